@@ -5,7 +5,7 @@ import { protocol } from 'electron';
 import { readFile } from 'node:fs/promises';
 import { extname, join, normalize, sep } from 'node:path';
 import { securityHeaders } from '../main/serve/headers.ts';
-import { SCHEME } from './origin.ts';
+import { CONSOLE_URL_SCHEME } from './origin.ts';
 
 const TYPES: Readonly<Record<string, string>> = {
   '.html': 'text/html; charset=utf-8',
@@ -19,9 +19,9 @@ const TYPES: Readonly<Record<string, string>> = {
 };
 
 /** Must run before the app is ready. */
-export function declareScheme(): void {
+export function registerConsoleScheme(): void {
   protocol.registerSchemesAsPrivileged([
-    { scheme: SCHEME, privileges: { standard: true, secure: true, supportFetchAPI: true } },
+    { scheme: CONSOLE_URL_SCHEME, privileges: { standard: true, secure: true, supportFetchAPI: true } },
   ]);
 }
 
@@ -60,16 +60,16 @@ function nameIn(address: string): string | undefined {
 }
 
 /** `onMissing` hears of a page, script or stylesheet that cannot be read. */
-export function serveConsole(folder: string, onMissing: OnMissing): void {
+export function serveRendererFiles(folder: string, onMissing: OnMissing): void {
   // Electron before 25 knows only the older call; it is what the shell's tests run on where no newer runtime can be had.
   if (typeof protocol.handle === 'function') {
-    protocol.handle(SCHEME, async (request) => {
+    protocol.handle(CONSOLE_URL_SCHEME, async (request) => {
       const { status, headers, body } = await answer(folder, request.url, onMissing);
       return new Response(new Uint8Array(body), { status, headers });
     });
     return;
   }
-  protocol.registerBufferProtocol(SCHEME, (request, callback) => {
+  protocol.registerBufferProtocol(CONSOLE_URL_SCHEME, (request, callback) => {
     void answer(folder, request.url, onMissing).then(({ status, headers, body }) =>
       callback({ statusCode: status, headers, data: body }),
     );

@@ -5,25 +5,25 @@ import { existsSync, lstatSync, mkdirSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { createLog, type Log } from '../main/kit/log.ts';
-import { declareScheme, serveConsole } from './console-protocol.ts';
-import { endTogether } from './ending.ts';
-import type { Engine } from './engine.ts';
+import { registerConsoleScheme, serveRendererFiles } from './console-protocol.ts';
+import { handleDesktopShutdown } from './ending.ts';
+import type { EngineChildProcess } from './engine.ts';
 import { ALREADY_OPEN_EXIT_CODE, FROM_TERMINAL_SWITCH } from './exit-codes.ts';
-import { createFailures, watchStart, type Failures } from './failures.ts';
+import { createShellErrorReporter, watchDesktopStartup, type ShellErrorReporter } from './failures.ts';
 import { openKeystore, type Keystore } from './keystore.ts';
-import { setMenu } from './menu.ts';
+import { installNativeMenu } from './menu.ts';
 import { showNotifications } from './notifications.ts';
 import { showInTray } from './tray.ts';
-import { openWindow, show } from './window.ts';
-import { connectWindow } from './wire.ts';
-import { speak, t } from './words.ts';
+import { openWindow, showAndFocusWindow } from './window.ts';
+import { connectWindowToEngine } from './wire.ts';
+import { setShellLanguage, t } from './words.ts';
 
 export interface DesktopOptions {
   /** The clone, or the archive of a package. */
   readonly root: string;
   readonly dataFolder: string;
   readonly platform: NodeJS.Platform;
-  readonly startEngine: (folder: string) => Engine;
+  readonly startEngine: (folder: string) => EngineChildProcess;
   /** Where signals and uncaught errors arrive. */
   readonly ownProcess: NodeJS.EventEmitter;
 }
@@ -33,13 +33,13 @@ export function runDesktop(options: DesktopOptions): void {
   const { dataFolder, platform, ownProcess } = options;
   const stateFolder = join(dataFolder, 'desktop');
   const log = createLog({ data: dataFolder });
-  const failures = createFailures(log, join(dataFolder, 'logs', 'marsad.log'));
+  const failures = createShellErrorReporter(log, join(dataFolder, 'logs', 'marsad.log'));
   ownProcess.on('uncaughtException', failures.report);
   ownProcess.on('unhandledRejection', failures.report);
   try {
     // Every process is sandboxed, unless the runtime was told that this user cannot have a sandbox (see launch.ts).
     if (!app.commandLine.hasSwitch('no-sandbox')) app.enableSandbox();
-    declareScheme();
+    registerConsoleScheme();
     if (platform === 'win32') app.setAppUserModelId('org.marsad.console'); // else notifications bear no name
     mkdirSync(stateFolder, { recursive: true, mode: 0o700 });
     app.setPath('userData', stateFolder);
@@ -61,7 +61,7 @@ function engineFolderOf(root: string): string {
 }
 
 /** Electron refuses the lock also where it could not make one. Then no other window opens in place of this one. */
-function leaveToFirstInstance(stateFolder: string, platform: NodeJS.Platform, failures: Failures): void {
+function leaveToFirstInstance(stateFolder: string, platform: NodeJS.Platform, failures: ShellErrorReporter): void {
   const lock = join(stateFolder, 'SingletonLock'); // Windows uses a mutex instead
   if (platform !== 'win32' && lstatSync(lock, { throwIfNoEntry: false }) === undefined)
     return failures.report(t('noLock', { folder: stateFolder }));
@@ -70,21 +70,26 @@ function leaveToFirstInstance(stateFolder: string, platform: NodeJS.Platform, fa
 
 async function start(
   { root, platform, ownProcess }: DesktopOptions,
-  { engine, stateFolder, log, failures }: { engine: Engine; stateFolder: string; log: Log; failures: Failures },
+  {
+    engine,
+    stateFolder,
+    log,
+    failures,
+  }: { engine: EngineChildProcess; stateFolder: string; log: Log; failures: ShellErrorReporter },
 ): Promise<void> {
-  speak(app.getLocale().startsWith('ar') ? 'ar' : 'en'); // until the page names its language
-  serveConsole(join(engineFolderOf(root), 'dist', 'renderer'), (file) => {
+  setShellLanguage(app.getLocale().startsWith('ar') ? 'ar' : 'en'); // until the page names its language
+  serveRendererFiles(join(engineFolderOf(root), 'dist', 'renderer'), (file) => {
     if (!failures.hasStarted()) failures.report(t('fileMissing', { file }));
   });
 
   const window = openWindow({ preload: join(root, 'dist', 'electron', 'preload.cjs'), stateFolder, log, failures });
-  connectWindow(window, engine, watchStart(window, engine, failures));
-  setMenu(window);
-  app.on('second-instance', () => show(window));
-  app.on('activate', () => show(window)); // a click in the Dock, while it stays in the tray
+  connectWindowToEngine(window, engine, watchDesktopStartup(window, engine, failures));
+  installNativeMenu(window);
+  app.on('second-instance', () => showAndFocusWindow(window));
+  app.on('activate', () => showAndFocusWindow(window)); // a click in the Dock, while it stays in the tray
   showNotifications(window, engine);
   const tray = showInTray({ window, engine, icon: join(root, 'assets', 'tray.png'), stateFolder });
-  endTogether({ window, engine, tray, log, failures, ownProcess });
+  handleDesktopShutdown({ window, engine, tray, log, failures, ownProcess });
 
   // The window is already there while a keyring asks for its password.
   const folder = join(stateFolder, 'secrets');
@@ -96,7 +101,7 @@ async function start(
   await warnOfPublicKey(window, keystore, folder).catch((error: unknown) => log.warn('desktop.not-warned', { error }));
 }
 
-function serveSecrets(engine: Engine, keystore: Keystore): void {
+function serveSecrets(engine: EngineChildProcess, keystore: Keystore): void {
   engine.onMessage((message) => {
     if (message.kind !== 'secret') return;
     const { id, operation, name, value } = message;

@@ -3,30 +3,30 @@
 
 import { app, dialog, powerMonitor, type BrowserWindow, type MessageBoxOptions } from 'electron';
 import type { Log } from '../main/kit/log.ts';
-import type { Engine } from './engine.ts';
-import type { Failures } from './failures.ts';
-import type { InTray } from './tray.ts';
-import { show } from './window.ts';
+import type { EngineChildProcess } from './engine.ts';
+import type { ShellErrorReporter } from './failures.ts';
+import type { TrayHandle } from './tray.ts';
+import { showAndFocusWindow } from './window.ts';
 import { t } from './words.ts';
 
 interface Parts {
   readonly window: BrowserWindow;
-  readonly engine: Engine;
-  readonly tray: InTray;
+  readonly engine: EngineChildProcess;
+  readonly tray: TrayHandle;
   readonly log: Log;
-  readonly failures: Failures;
+  readonly failures: ShellErrorReporter;
   readonly ownProcess: NodeJS.EventEmitter;
 }
 
 type Phase = 'open' | 'asking' | 'ending' | 'over';
 
 /** Room for a mail that is being sent. */
-export const STOP_LIMIT_MS = 60_000;
+export const ENGINE_STOP_TIMEOUT_MS = 60_000;
 /** A page that hangs must not keep the window open. */
 const PAGE_LIMIT_MS = 2_000;
 const WOULD_LOSE_WORK = `!dispatchEvent(new Event('beforeunload', { cancelable: true }))`;
 
-export function endTogether({ window, engine, tray, log, failures, ownProcess }: Parts): void {
+export function handleDesktopShutdown({ window, engine, tray, log, failures, ownProcess }: Parts): void {
   let phase: Phase = 'open';
   let running: readonly string[] = [];
   let stopLimit: NodeJS.Timeout | undefined;
@@ -54,12 +54,12 @@ export function endTogether({ window, engine, tray, log, failures, ownProcess }:
   /** A run may take as long as it needs. Without one, an engine that hangs is killed. */
   function limitTheWait(): void {
     clearTimeout(stopLimit);
-    if (phase === 'ending' && running.length === 0) stopLimit = setTimeout(engine.kill, STOP_LIMIT_MS);
+    if (phase === 'ending' && running.length === 0) stopLimit = setTimeout(engine.kill, ENGINE_STOP_TIMEOUT_MS);
   }
 
   /** True for the second button. */
   async function asks(message: string, buttons: [string, string], detail = ''): Promise<boolean> {
-    show(window); // on macOS the question is a sheet, and as hidden as its window
+    showAndFocusWindow(window); // on macOS the question is a sheet, and as hidden as its window
     return (await dialog.showMessageBox(window, { ...question(message, buttons), detail })).response === 1;
   }
 
@@ -110,7 +110,7 @@ export function endTogether({ window, engine, tray, log, failures, ownProcess }:
   window.on('query-session-end', (event) => {
     if (running.length === 0) return;
     event.preventDefault();
-    show(window); // Windows waits only for a program that has a visible window
+    showAndFocusWindow(window); // Windows waits only for a program that has a visible window
     end();
   });
   window.on('session-end', end);

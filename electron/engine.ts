@@ -8,7 +8,7 @@ import { findEngine } from '../main/cli/package/find-engine.mjs';
 import { ENGINE_FLAGS, ENGINE_MEMORY } from '../main/kit/engine-memory.mjs';
 import type { FromEngine, ToEngine } from '../main/process/engine-messages.ts';
 
-export interface EngineEnd {
+export interface EngineExit {
   readonly code: number | null;
   readonly signal: NodeJS.Signals | null;
   /** The end of what it wrote to stderr. */
@@ -17,11 +17,11 @@ export interface EngineEnd {
   readonly reason: string | undefined;
 }
 
-export interface Engine {
+export interface EngineChildProcess {
   send(message: ToEngine): void;
   onMessage(listener: (message: FromEngine) => void): void;
   /** Called once, when the process has ended, also if that was before. */
-  onEnd(listener: (end: EngineEnd) => void): void;
+  onEnd(listener: (end: EngineExit) => void): void;
   /** Asks it to finish safely; `onEnd` tells when it has. */
   stop(): void;
   /** Ends it at once, as a crash would. */
@@ -33,7 +33,7 @@ const MAX_OUTPUT_LENGTH = 8_000;
 const OUTPUT_LIMIT_MS = 500;
 
 /** `folder`: of the engine, which has its sources, its packages and its Node; the clone itself, or the one in a package. */
-export function startEngine(folder: string): Engine {
+export function spawnEngineProcess(folder: string): EngineChildProcess {
   const node = join(folder, 'node_modules', 'node', 'bin', process.platform === 'win32' ? 'node.exe' : 'node');
   const { file, compileCache } = findEngine(folder, 'desktop', node);
   // Electron refuses `fork` while the `runAsNode` fuse is off, whatever program it would start.
@@ -54,8 +54,8 @@ export function startEngine(folder: string): Engine {
     output = (output + text).slice(-MAX_OUTPUT_LENGTH);
     console.error(text.trimEnd());
   });
-  let resolveEnd: (end: EngineEnd) => void;
-  const ended = new Promise<EngineEnd>((resolve) => (resolveEnd = resolve));
+  let resolveEnd: (end: EngineExit) => void;
+  const ended = new Promise<EngineExit>((resolve) => (resolveEnd = resolve));
   const end = (code: number | null, signal: NodeJS.Signals | null, reason = code ? reasonIn(output) : undefined) =>
     resolveEnd({ code, signal, output, reason });
   child.once('exit', (code, signal) => setTimeout(end, OUTPUT_LIMIT_MS, code, signal).unref());

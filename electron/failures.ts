@@ -2,10 +2,10 @@
 
 import { app, dialog, type BrowserWindow } from 'electron';
 import type { Log } from '../main/kit/log.ts';
-import type { Engine } from './engine.ts';
+import type { EngineChildProcess } from './engine.ts';
 import { t } from './words.ts';
 
-export interface Failures {
+export interface ShellErrorReporter {
   /** The engine is ready and the page has spoken to it. */
   markStarted(): void;
   /** Ends the app if it has not started yet: a process without a page would keep the single-instance lock. Later it is only shown. */
@@ -16,10 +16,10 @@ export interface Failures {
 }
 
 /** Room for the keyring's prompt and for a virus scanner that reads the engine's files for the first time. */
-export const START_LIMIT_MS = 180_000;
+export const DESKTOP_START_TIMEOUT_MS = 180_000;
 const ERR_ABORTED = -3;
 
-export function createFailures(log: Log, logFile: string): Failures {
+export function createShellErrorReporter(log: Log, logFile: string): ShellErrorReporter {
   let hasStarted = false;
   let isExiting = false;
   let isShowing = false;
@@ -57,11 +57,15 @@ export function createFailures(log: Log, logFile: string): Failures {
 }
 
 /** Follows the start to its end. Returns what to call when the page has spoken. */
-export function watchStart(window: BrowserWindow, engine: Engine, failures: Failures): () => void {
+export function watchDesktopStartup(
+  window: BrowserWindow,
+  engine: EngineChildProcess,
+  failures: ShellErrorReporter,
+): () => void {
   const missing = new Set<'engineLate' | 'pageLate'>(['engineLate', 'pageLate']);
   const limit = setTimeout(
-    () => failures.report([...missing].map((key) => t(key, { limit: START_LIMIT_MS })).join(' ')),
-    START_LIMIT_MS,
+    () => failures.report([...missing].map((key) => t(key, { limit: DESKTOP_START_TIMEOUT_MS })).join(' ')),
+    DESKTOP_START_TIMEOUT_MS,
   );
   function arrived(part: 'engineLate' | 'pageLate'): void {
     if (!missing.delete(part) || missing.size > 0) return;

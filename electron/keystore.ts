@@ -28,7 +28,7 @@ export interface KeystoreOptions {
 }
 
 /** A keyring may ask for its password, and nobody may be there to answer. */
-export const UNLOCK_LIMIT_MS = 60_000;
+export const KEYRING_UNLOCK_TIMEOUT_MS = 60_000;
 /** What Chromium's PosixKeyProvider puts before its ciphertexts. On macOS and Windows the same tag marks the system's own key. */
 const PUBLIC_KEY_TAG = 'v10';
 const SECRET_FILE = /^[0-9a-f]{64}$/;
@@ -108,7 +108,7 @@ export async function openKeystore(
 /** `isAsyncEncryptionAvailable` is true with any key or none, so only a ciphertext shows which key is in use. Null: there is none. */
 function encryptProbe(): Promise<Buffer | null> {
   return new Promise((resolve) => {
-    const limit = setTimeout(resolve, UNLOCK_LIMIT_MS, null);
+    const limit = setTimeout(resolve, KEYRING_UNLOCK_TIMEOUT_MS, null);
     void safeStorage
       .encryptStringAsync('probe')
       .then(resolve, () => resolve(null))

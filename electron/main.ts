@@ -3,12 +3,12 @@
 import { app } from 'electron';
 import envPaths from 'env-paths';
 import { runDesktop } from './desktop.ts';
-import { startEngine } from './engine.ts';
+import { spawnEngineProcess } from './engine.ts';
 
 runDesktop({
   root: app.getAppPath(),
   dataFolder: envPaths('marsad', { suffix: '' }).data,
   platform: process.platform,
-  startEngine,
+  startEngine: spawnEngineProcess,
   ownProcess: process,
 });

@@ -2,31 +2,31 @@
 
 import { ipcMain, Menu, type BrowserWindow, type MenuItemConstructorOptions } from 'electron';
 import { z } from 'zod';
-import { START_URL, isOwnPage } from './origin.ts';
-import { speak, t } from './words.ts';
+import { CONSOLE_START_URL, isTrustedSenderFrame } from './origin.ts';
+import { setShellLanguage, t } from './words.ts';
 
 const Screens = z
   .array(z.strictObject({ name: z.string().max(60), address: z.string().regex(/^#\/[a-z-]{1,30}$/) }))
   .max(40);
 const FromPage = z.strictObject({ language: z.enum(['en', 'ar']), screens: Screens });
 
-export function setMenu(window: BrowserWindow): void {
+export function installNativeMenu(window: BrowserWindow): void {
   show(window, []);
   ipcMain.on('marsad:menu', (event, text: unknown) => {
     if (window.isDestroyed()) return;
-    if (!isOwnPage(event.senderFrame, window.webContents.mainFrame) || typeof text !== 'string') return;
+    if (!isTrustedSenderFrame(event.senderFrame, window.webContents.mainFrame) || typeof text !== 'string') return;
     const reported = FromPage.safeParse(JSON.parse(text));
     if (!reported.success) return;
-    speak(reported.data.language);
+    setShellLanguage(reported.data.language);
     show(window, reported.data.screens);
   });
 }
 
 function show(window: BrowserWindow, screens: z.output<typeof Screens>): void {
   const go: MenuItemConstructorOptions[] = screens.map(({ name, address }, index) => ({
-    label: literalLabel(name),
+    label: escapeMenuLabel(name),
     ...(index < 9 && { accelerator: `CmdOrCtrl+${index + 1}` }),
-    click: () => void window.loadURL(`${START_URL}${address}`),
+    click: () => void window.loadURL(`${CONSOLE_START_URL}${address}`),
   }));
   const isMac = process.platform === 'darwin';
   const template: MenuItemConstructorOptions[] = [
@@ -43,7 +43,7 @@ function show(window: BrowserWindow, screens: z.output<typeof Screens>): void {
 }
 
 /** In a label a single `&` marks the access key, and is not shown. */
-export function literalLabel(text: string): string {
+export function escapeMenuLabel(text: string): string {
   return text.replaceAll('&', '&&');
 }
 

@@ -1,15 +1,15 @@
 // Results of schedules and alerts as notifications of the system. The engine hears whether each was shown.
 
 import { Notification, type BrowserWindow } from 'electron';
-import type { Engine } from './engine.ts';
-import { START_URL } from './origin.ts';
-import { show } from './window.ts';
+import type { EngineChildProcess } from './engine.ts';
+import { CONSOLE_START_URL } from './origin.ts';
+import { showAndFocusWindow } from './window.ts';
 import { t } from './words.ts';
 
 /** One that nothing refers to is collected, and a click on it then does nothing. Windows keeps it clickable even after `close`. */
 const MAX_HELD = 50;
 
-export function showNotifications(window: BrowserWindow, engine: Engine): void {
+export function showNotifications(window: BrowserWindow, engine: EngineChildProcess): void {
   let held: readonly Notification[] = [];
   window.on('focus', () => window.flashFrame(false));
   engine.onMessage((message) => {
@@ -27,9 +27,9 @@ export function showNotifications(window: BrowserWindow, engine: Engine): void {
     // macOS refuses them to an app without a signature, and to one that the user has not allowed.
     notification.on('failed', (_event, reason) => refuse(reason));
     notification.on('click', () => {
-      show(window);
+      showAndFocusWindow(window);
       if (runId !== null && !window.isDestroyed())
-        void window.loadURL(`${START_URL}#/runs/${encodeURIComponent(runId)}`);
+        void window.loadURL(`${CONSOLE_START_URL}#/runs/${encodeURIComponent(runId)}`);
     });
     notification.show();
   });

@@ -5,21 +5,21 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { app, dialog, Menu, nativeImage, Tray, type BrowserWindow } from 'electron';
 import type { FromEngine } from '../main/process/engine-messages.ts';
-import type { Engine } from './engine.ts';
-import { literalLabel } from './menu.ts';
-import { show } from './window.ts';
-import { onLanguage, spokenLocale, t } from './words.ts';
+import type { EngineChildProcess } from './engine.ts';
+import { escapeMenuLabel } from './menu.ts';
+import { showAndFocusWindow } from './window.ts';
+import { onShellLanguageChange, shellLocale, t } from './words.ts';
 
 export interface TrayOptions {
   readonly window: BrowserWindow;
-  readonly engine: Engine;
+  readonly engine: EngineChildProcess;
   /** Absolute path of a small picture. */
   readonly icon: string;
   /** Where it is kept that the user was told. */
   readonly stateFolder: string;
 }
 
-export interface InTray {
+export interface TrayHandle {
   /** True where the window may be hidden instead of closed. */
   canStay(): boolean;
   /** Hides the window; the first time it asks. Resolves with false when the user would rather quit. */
@@ -28,7 +28,7 @@ export interface InTray {
 
 type Glance = Extract<FromEngine, { kind: 'schedules' }>;
 
-export function showInTray({ window, engine, icon, stateFolder }: TrayOptions): InTray {
+export function showInTray({ window, engine, icon, stateFolder }: TrayOptions): TrayHandle {
   const toldFile = join(stateFolder, 'told-tray');
   let tray: Tray | null = null;
   let glance: Glance = { kind: 'schedules', switchedOn: 0, next: null };
@@ -40,7 +40,7 @@ export function showInTray({ window, engine, icon, stateFolder }: TrayOptions): 
     else return;
     render();
   });
-  onLanguage(render);
+  onShellLanguageChange(render);
   engine.onEnd(() => {
     glance = { ...glance, switchedOn: 0 };
     tray?.destroy();
@@ -49,24 +49,24 @@ export function showInTray({ window, engine, icon, stateFolder }: TrayOptions): 
 
   function render(): void {
     if (glance.switchedOn === 0) {
-      if (tray !== null && !window.isDestroyed() && !window.isVisible()) show(window); // nothing else would lead back to it
+      if (tray !== null && !window.isDestroyed() && !window.isVisible()) showAndFocusWindow(window); // nothing else would lead back to it
       tray?.destroy();
       tray = null;
       return;
     }
     if (tray === null) {
       tray = new Tray(nativeImage.createFromPath(icon));
-      tray.on('click', () => show(window));
+      tray.on('click', () => showAndFocusWindow(window));
     }
     const next =
       glance.next === null ? t('nothingNext') : t('next', { name: glance.next.name, time: timeOf(glance.next.atMs) });
     tray.setToolTip(`Marsad · ${next}`);
     tray.setContextMenu(
       Menu.buildFromTemplate([
-        { label: t('open'), click: () => show(window) },
+        { label: t('open'), click: () => showAndFocusWindow(window) },
         { type: 'separator' },
-        { label: literalLabel(next), enabled: false },
-        ...running.map((title) => ({ label: literalLabel(t('running', { title })), enabled: false })),
+        { label: escapeMenuLabel(next), enabled: false },
+        ...running.map((title) => ({ label: escapeMenuLabel(t('running', { title })), enabled: false })),
         { type: 'separator' },
         { label: t('quit'), click: () => app.quit() },
       ]),
@@ -96,7 +96,7 @@ export function showInTray({ window, engine, icon, stateFolder }: TrayOptions): 
 }
 
 function timeOf(ms: number): string {
-  return new Date(ms).toLocaleString(spokenLocale(), {
+  return new Date(ms).toLocaleString(shellLocale(), {
     weekday: 'short',
     hour: '2-digit',
     minute: '2-digit',

@@ -4,8 +4,8 @@ import { BrowserWindow, screen, session, shell, type Rectangle } from 'electron'
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Log } from '../main/kit/log.ts';
-import type { Failures } from './failures.ts';
-import { ORIGIN, START_URL } from './origin.ts';
+import type { ShellErrorReporter } from './failures.ts';
+import { CONSOLE_ORIGIN, CONSOLE_START_URL } from './origin.ts';
 import { t } from './words.ts';
 
 const SMALLEST = { width: 1024, height: 640 };
@@ -23,7 +23,7 @@ interface WindowOptions {
   /** Where the window's place is kept. */
   readonly stateFolder: string;
   readonly log: Log;
-  readonly failures: Failures;
+  readonly failures: ShellErrorReporter;
 }
 
 export function openWindow({ preload, stateFolder, log, failures }: WindowOptions): BrowserWindow {
@@ -59,11 +59,11 @@ export function openWindow({ preload, stateFolder, log, failures }: WindowOption
   });
   confine(window, failures);
   reloadAfterCrash(window, log, failures);
-  void window.loadURL(START_URL);
+  void window.loadURL(CONSOLE_START_URL);
   return window;
 }
 
-export function show(window: BrowserWindow): void {
+export function showAndFocusWindow(window: BrowserWindow): void {
   if (window.isDestroyed()) return;
   if (window.isMinimized()) window.restore();
   window.show();
@@ -71,7 +71,7 @@ export function show(window: BrowserWindow): void {
 }
 
 /** The engine and its runs go on without the page; an empty window would not say so. A page that keeps crashing is reported. */
-function reloadAfterCrash(window: BrowserWindow, log: Log, failures: Failures): void {
+function reloadAfterCrash(window: BrowserWindow, log: Log, failures: ShellErrorReporter): void {
   let lastMs = -Infinity;
   window.webContents.on('render-process-gone', (_event, { reason, exitCode }) => {
     log.warn('desktop.page-gone', { reason, exitCode });
@@ -83,9 +83,9 @@ function reloadAfterCrash(window: BrowserWindow, log: Log, failures: Failures): 
 }
 
 /** No other page and no other window: only a hostile page would ask for them. */
-function confine(window: BrowserWindow, failures: Failures): void {
+function confine(window: BrowserWindow, failures: ShellErrorReporter): void {
   window.webContents.on('will-navigate', (event, url) => {
-    if (!url.startsWith(`${ORIGIN}/`)) event.preventDefault();
+    if (!url.startsWith(`${CONSOLE_ORIGIN}/`)) event.preventDefault();
   });
   window.webContents.on('will-attach-webview', (event) => event.preventDefault());
   window.webContents.setWindowOpenHandler(({ url }) => {
@@ -94,7 +94,7 @@ function confine(window: BrowserWindow, failures: Failures): void {
   });
 }
 
-function confineSession(failures: Failures): void {
+function confineSession(failures: ShellErrorReporter): void {
   const own = session.defaultSession;
   // A new session downloads a dictionary from Google, whatever the window's `spellcheck` says.
   own.setSpellCheckerLanguages([]);

@@ -3,13 +3,13 @@
 
 import { ipcMain, type BrowserWindow, type IpcMainEvent } from 'electron';
 import { MAX_FRAME_LENGTH } from '../shared/wire/wire.ts';
-import type { Engine } from './engine.ts';
-import { isOwnPage } from './origin.ts';
+import type { EngineChildProcess } from './engine.ts';
+import { isTrustedSenderFrame } from './origin.ts';
 
 let nextWire = 1;
 
 /** Connects a window for its whole life: a page that speaks has a wire. `onOpen` hears of each new one. */
-export function connectWindow(window: BrowserWindow, engine: Engine, onOpen: () => void): void {
+export function connectWindowToEngine(window: BrowserWindow, engine: EngineChildProcess, onOpen: () => void): void {
   let wire: number | null = null;
 
   function end(): void {
@@ -18,7 +18,7 @@ export function connectWindow(window: BrowserWindow, engine: Engine, onOpen: () 
   }
 
   function receive(event: IpcMainEvent, text: unknown): void {
-    if (!isOwnPage(event.senderFrame, window.webContents.mainFrame) || typeof text !== 'string') return;
+    if (!isTrustedSenderFrame(event.senderFrame, window.webContents.mainFrame) || typeof text !== 'string') return;
     if (text.length > MAX_FRAME_LENGTH) {
       end();
       return window.webContents.send('marsad:closed');
@@ -32,7 +32,7 @@ export function connectWindow(window: BrowserWindow, engine: Engine, onOpen: () 
   }
 
   function taken(event: IpcMainEvent, of: unknown, length: unknown): void {
-    if (!isOwnPage(event.senderFrame, window.webContents.mainFrame) || wire === null || of !== wire) return;
+    if (!isTrustedSenderFrame(event.senderFrame, window.webContents.mainFrame) || wire === null || of !== wire) return;
     if (typeof length === 'number' && Number.isSafeInteger(length) && length >= 0)
       engine.send({ kind: 'taken', wire, length });
   }

@@ -12,16 +12,16 @@ export function t(key: keyof typeof en, values?: Text['values']): string {
   return say(WORDS[language], values ? { key, values } : { key }, language);
 }
 
-export function speak(next: Language): void {
+export function setShellLanguage(next: Language): void {
   if (next === language) return;
   language = next;
   for (const listener of listeners) listener();
 }
 
-export function onLanguage(listener: () => void): void {
+export function onShellLanguageChange(listener: () => void): void {
   listeners.add(listener);
 }
 
-export function spokenLocale(): string {
+export function shellLocale(): string {
   return language === 'ar' ? 'ar-u-nu-latn' : 'en-GB';
 }

@@ -10,7 +10,7 @@ import { fileURLToPath } from 'node:url';
 import type { ConsoleMessage, ElectronApplication, Page } from 'playwright/test';
 import { makeDesktopFolder } from '../../electron/packaging/desktop-folder.ts';
 import { makeEngineFolder } from '../../electron/packaging/engine-folder.ts';
-import { START_URL } from '../../electron/origin.ts';
+import { CONSOLE_START_URL } from '../../electron/origin.ts';
 import { identityOf } from '../../main/kit/process/process-identity.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { callInPage } from '../fixtures/page/call-in-page.ts';
@@ -118,7 +118,7 @@ export const test = base.extend<Desktops, { readonly installed: Installed; reado
 
 /** Opens an address as the first one: what the story before it opened is gone. The second load begins while the first page still speaks. */
 async function show(page: Page, address: string): Promise<void> {
-  await page.goto(`${START_URL}${address}`);
+  await page.goto(`${CONSOLE_START_URL}${address}`);
   await page.reload();
 }
 

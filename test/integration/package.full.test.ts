@@ -11,7 +11,7 @@ import { cp, mkdir, readFile, symlink, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import packageInfo from '../../package.json' with { type: 'json' };
-import { startEngine } from '../../electron/engine.ts';
+import { spawnEngineProcess } from '../../electron/engine.ts';
 import { makeEngineFolder } from '../../electron/packaging/engine-folder.ts';
 import { makeArchive } from '../../electron/packaging/linux.ts';
 import { makeNotices } from '../../electron/packaging/notices.ts';
@@ -149,7 +149,7 @@ async function openDesktop(engineFolder: string): Promise<Desktop> {
     XDG_CACHE_HOME: join(home, 'cache'),
     MARSAD_LAB_DIR: join(home, 'lab'),
   });
-  const engine = startEngine(engineFolder);
+  const engine = spawnEngineProcess(engineFolder);
   const ended = new Promise<void>((resolve) => engine.onEnd(() => resolve()));
   servers.lifetime.add(() => engine.kill());
   // The shell is asked even without a keystore, because it may hold secrets from a time when there was one.

@@ -5,7 +5,7 @@ import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
 import type { Page } from 'playwright/test';
 import en from '../../../electron/en.json' with { type: 'json' };
-import { START_URL } from '../../../electron/origin.ts';
+import { CONSOLE_START_URL } from '../../../electron/origin.ts';
 import { expect, type Demo } from '../demo.ts';
 import { callEngine, enginesOf, isGone, test } from '../desktop.ts';
 
@@ -58,7 +58,7 @@ test('closing the window asks first about an unsaved draft and about a run, and 
   await expect.poll(asked).toEqual([expect.stringMatching(/A run is in progress[^]*A long wait/)]);
 
   page.on('dialog', () => undefined); // the shell answers the page's `beforeunload`, not Playwright
-  await page.goto(`${START_URL}#/editor`);
+  await page.goto(`${CONSOLE_START_URL}#/editor`);
   await page.getByRole('button', { name: 'Write one' }).first().click();
   await page.getByRole('menuitem', { name: 'From a health check' }).click();
   await page.getByRole('textbox', { name: 'Text', exact: true }).fill('# not saved');

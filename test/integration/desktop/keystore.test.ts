@@ -14,7 +14,7 @@ import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { boot, importShell, type System } from './electron-stand-in.ts';
 
-const { openKeystore, UNLOCK_LIMIT_MS } = await importShell(() => import('../../../electron/keystore.ts'));
+const { openKeystore, KEYRING_UNLOCK_TIMEOUT_MS } = await importShell(() => import('../../../electron/keystore.ts'));
 const base = await mkdtemp(join(tmpdir(), 'marsad-keystore-'));
 after(() => rm(base, { recursive: true }));
 const newFolder = (): Promise<string> => mkdtemp(join(base, 'secrets-'));
@@ -121,7 +121,7 @@ test('a prompt that nobody answers counts as a locked keyring', async (context) 
   const folder = await exposedFolder({ name: 'value' });
   context.mock.timers.enable({ apis: ['setTimeout'] });
   const opening = open(folder, { keyring: 'asking' });
-  context.mock.timers.tick(UNLOCK_LIMIT_MS);
+  context.mock.timers.tick(KEYRING_UNLOCK_TIMEOUT_MS);
   const keystore = await opening;
   assert.deepEqual([keystore.reason, await keystore.get('name')], ['locked', null]);
 });

@@ -9,13 +9,13 @@ import { join } from 'node:path';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { DesktopOptions } from '../../../electron/desktop.ts';
 import en from '../../../electron/en.json' with { type: 'json' };
-import { startEngine, type Engine, type EngineEnd } from '../../../electron/engine.ts';
-import { START_URL } from '../../../electron/origin.ts';
+import { spawnEngineProcess, type EngineChildProcess, type EngineExit } from '../../../electron/engine.ts';
+import { CONSOLE_START_URL } from '../../../electron/origin.ts';
 import type { FromEngine, ToEngine } from '../../../main/process/engine-messages.ts';
 import { createRemoteNotifications } from '../../../main/process/remote-notifications.ts';
 import * as electron from './electron-stand-in.ts';
 
-const [{ runDesktop }, { START_LIMIT_MS }, { STOP_LIMIT_MS }] = await electron.importShell(() =>
+const [{ runDesktop }, { DESKTOP_START_TIMEOUT_MS }, { ENGINE_STOP_TIMEOUT_MS }] = await electron.importShell(() =>
   Promise.all([
     import('../../../electron/desktop.ts'),
     import('../../../electron/failures.ts'),
@@ -37,8 +37,8 @@ async function launch(context: TestContext, system: Partial<electron.System> = {
   const dataFolder = own.dataFolder ?? (await mkdtemp(join(base, 'data-')));
   const events = new EventEmitter();
   const heard: ToEngine[] = [];
-  const end = (how: Partial<EngineEnd>) => events.emit('end', { code: 0, signal: null, output: '', ...how });
-  const engine: Engine = {
+  const end = (how: Partial<EngineExit>) => events.emit('end', { code: 0, signal: null, output: '', ...how });
+  const engine: EngineChildProcess = {
     send: (message) => void heard.push(message),
     onMessage: (listener) => void events.on('message', listener),
     onEnd: (listener) => void events.on('end', listener),
@@ -92,13 +92,13 @@ test('every way in which a start fails ends in one dialog, with the reason and t
   const faults: Record<string, (shell: Shell) => unknown> = {
     'disk is full': ({ end }) => end({ code: 1, reason: 'disk is full' }),
     SIGSEGV: ({ end }) => end({ code: null, signal: 'SIGSEGV' }),
-    'index.html': () => electron.serve(new Request(START_URL)),
+    'index.html': () => electron.serve(new Request(CONSOLE_START_URL)),
     'no preload': ({ window }) => window.webContents.emit('preload-error', {}, '', new Error('no preload')),
-    ERR_FAILED: ({ window }) => window.webContents.emit('did-fail-load', {}, -2, 'ERR_FAILED', START_URL, true),
+    ERR_FAILED: ({ window }) => window.webContents.emit('did-fail-load', {}, -2, 'ERR_FAILED', CONSOLE_START_URL, true),
     'launch-failed': ({ window }) =>
       [1, 2].map(() => window.webContents.emit('render-process-gone', {}, { reason: 'launch-failed' })),
     thrown: ({ ownProcess }) => ownProcess.emit('uncaughtException', new Error('thrown')),
-    '3 min': () => context.mock.timers.tick(START_LIMIT_MS),
+    '3 min': () => context.mock.timers.tick(DESKTOP_START_TIMEOUT_MS),
   };
   for (const [reason, cause] of Object.entries(faults)) {
     const shell = await launch(context);
@@ -112,13 +112,13 @@ test('every way in which a start fails ends in one dialog, with the reason and t
   const dataFolder = await mkdtemp(join(base, 'data-'));
   await writeFile(join(dataFolder, 'desktop'), '');
   await assertFailedStart(await launch(context, {}, { dataFolder }), 'EEXIST');
-  await assertFailedStart(await launch(context, {}, { startEngine }), 'ENOENT');
+  await assertFailedStart(await launch(context, {}, { startEngine: spawnEngineProcess }), 'ENOENT');
   // A real process, whose script is missing.
   const root = join(base, 'broken');
   await mkdir(join(root, 'node_modules', 'node', 'bin'), { recursive: true });
   await symlink(process.execPath, join(root, 'node_modules', 'node', 'bin', 'node'));
   context.mock.method(console, 'error', () => {});
-  await assertFailedStart(await launch(context, {}, { root, startEngine }), 'Cannot find module');
+  await assertFailedStart(await launch(context, {}, { root, startEngine: spawnEngineProcess }), 'Cannot find module');
 });
 
 test('a second instance ends without a word', async (context) => {
@@ -131,7 +131,7 @@ test('a second instance ends without a word', async (context) => {
 
 test('after the start, an error of the shell is shown and ends nothing', async (context) => {
   const { ownProcess, hasHeard } = await started(context);
-  context.mock.timers.tick(START_LIMIT_MS);
+  context.mock.timers.tick(DESKTOP_START_TIMEOUT_MS);
   ownProcess.emit('uncaughtException', new Error('thrown'));
   await nextTurn();
   const { questions, exitCode } = electron.seen;
@@ -167,10 +167,10 @@ test('quitting from the tray asks in a visible window, and kills an engine that 
   electron.app.quit();
   await until(() => hasHeard('stop'));
   assert.deepEqual(electron.seen.questions, [{ message: en.runGoesOn, isVisible: true }]);
-  context.mock.timers.tick(10 * STOP_LIMIT_MS);
+  context.mock.timers.tick(10 * ENGINE_STOP_TIMEOUT_MS);
   assert.equal(electron.seen.exitCode, null);
   say({ kind: 'runs', running: [] });
-  context.mock.timers.tick(STOP_LIMIT_MS);
+  context.mock.timers.tick(ENGINE_STOP_TIMEOUT_MS);
   assert.equal(electron.seen.exitCode, 0);
 });
 

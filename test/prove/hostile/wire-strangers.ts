@@ -1,7 +1,7 @@
 // Strangers to the wire: frames of the desktop's window that are not our page, and sockets of other sites.
 
 import { WebSocket } from 'ws';
-import { isOwnPage, ORIGIN } from '../../../electron/origin.ts';
+import { isTrustedSenderFrame, CONSOLE_ORIGIN } from '../../../electron/origin.ts';
 import { serveConsole, type ConsoleServer } from '../../../main/serve/serve-console.ts';
 import type { App } from '../../../main/app.ts';
 import { keyIn, sendRaw } from '../../fixtures/network/raw-request.ts';
@@ -17,19 +17,19 @@ export interface StrangersResult {
 export function tryForeignSenders(tried: number, random: () => number): StrangersResult {
   let letIn = 0;
   for (let count = 0; count < tried; count += 1) {
-    const mainFrame = { url: `${ORIGIN}/index.html` };
+    const mainFrame = { url: `${CONSOLE_ORIGIN}/index.html` };
     const sender = oneOf(random, [
       null,
       { url: mainFrame.url }, // a frame inside ours, on the same address
       { url: 'https://evil.example/' },
       { url: 'about:blank' },
-      { url: `${ORIGIN}.evil.example/` },
+      { url: `${CONSOLE_ORIGIN}.evil.example/` },
     ]);
-    if (isOwnPage(sender, mainFrame)) letIn += 1;
+    if (isTrustedSenderFrame(sender, mainFrame)) letIn += 1;
     const led = {
-      url: oneOf(random, ['file:///etc/passwd', 'data:text/html,x', `${ORIGIN}x/`, 'marsad://other/', '']),
+      url: oneOf(random, ['file:///etc/passwd', 'data:text/html,x', `${CONSOLE_ORIGIN}x/`, 'marsad://other/', '']),
     };
-    if (isOwnPage(led, led)) letIn += 1; // the main frame itself, led elsewhere
+    if (isTrustedSenderFrame(led, led)) letIn += 1; // the main frame itself, led elsewhere
   }
   return { kind: 'wrong sender (desktop)', tried: tried * 2, letIn };
 }
