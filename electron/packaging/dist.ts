@@ -13,7 +13,7 @@ import { build, type Configuration } from 'electron-builder';
 import { makeDesktopFolder } from './desktop-folder.ts';
 import { makeEngineFolder } from './engine-folder.ts';
 import { makeArchive, makeDeb, type LinuxPackage } from './linux.ts';
-import { makeNotices } from './notices.ts';
+import { writeLicenceNotices } from './notices.ts';
 
 const run = promisify(execFile);
 const root = fileURLToPath(new URL('../..', import.meta.url));
@@ -65,11 +65,11 @@ await makeEngineFolder(engine);
 const electronDist = process.env['ELECTRON_OVERRIDE_DIST_PATH'];
 if (process.platform === 'linux') {
   const name = `marsad-${about.version}-linux-${process.arch}`;
-  await makeNotices(notices, ['node']);
+  await writeLicenceNotices(notices, ['node']);
   await make('the engine for servers', () =>
     makeArchive(engine, join(out, name.replace('marsad', 'marsad-server') + '.tar.gz')),
   );
-  await makeNotices(notices, ['node', 'electron']);
+  await writeLicenceNotices(notices, ['node', 'electron']);
   const desktop = await make('the desktop on Electron', () => makeDesktopFolder(out, electronDist));
   if (desktop !== undefined) {
     await make('.deb', () => makeDeb(desktop, { ...about, out }));
@@ -77,7 +77,7 @@ if (process.platform === 'linux') {
     await make('AppImage', () => build({ projectDir: root, prepackaged: desktop, publish: 'never' }));
   }
 } else {
-  await makeNotices(notices, ['node', 'electron']);
+  await writeLicenceNotices(notices, ['node', 'electron']);
   const { CSC_LINK, CSC_NAME } = process.env;
   const config: Configuration = {
     ...(electronDist && { electronDist }),

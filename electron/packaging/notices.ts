@@ -33,7 +33,7 @@ interface Bom {
 }
 
 /** Makes `folder` anew. dist/renderer and dist/shop must be built: each build names what it holds. `runtimes` are those that the package brings. */
-export async function makeNotices(folder: string, runtimes: readonly ('node' | 'electron')[]): Promise<void> {
+export async function writeLicenceNotices(folder: string, runtimes: readonly ('node' | 'electron')[]): Promise<void> {
   await rm(folder, { recursive: true, force: true });
   await mkdir(folder, { recursive: true });
   for (const own of ['LICENSE', 'NOTICE']) await cp(join(root, own), join(folder, own));

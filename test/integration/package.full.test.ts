@@ -14,7 +14,7 @@ import packageInfo from '../../package.json' with { type: 'json' };
 import { spawnEngineProcess } from '../../electron/engine.ts';
 import { makeEngineFolder } from '../../electron/packaging/engine-folder.ts';
 import { makeArchive } from '../../electron/packaging/linux.ts';
-import { makeNotices } from '../../electron/packaging/notices.ts';
+import { writeLicenceNotices } from '../../electron/packaging/notices.ts';
 import { ensureRendererBuilt } from '../../main/cli/repository.ts';
 import { createPrinter } from '../../main/terminal/printer.ts';
 import { firstState } from '../../main/kit/within-time.ts';
@@ -48,7 +48,7 @@ test('the archive for servers holds the licences and contents of what is inside,
   const made = await servers.newFolder('made');
   const engine = join(made, 'engine');
   await makeEngineFolder(engine);
-  await makeNotices(join(engine, 'notices'), ['node']);
+  await writeLicenceNotices(join(engine, 'notices'), ['node']);
   const archive = await makeArchive(engine, join(made, 'marsad-server.tar.gz'), 1);
   await mkdir(dirname(installed), { recursive: true });
   await run('tar', ['xzf', archive, '-C', dirname(installed)]);
