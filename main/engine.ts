@@ -15,11 +15,11 @@ import { createBackupCatalogue } from './backup/catalogue.ts';
 import { createKeyRing } from './backup/keys/key-ring.ts';
 import { createAlertRules } from './alerting/alerts/alert-rules.ts';
 import { createAlerts } from './alerting/alerts/alerts.ts';
-import { createOpenEpisodes } from './alerting/alerts/open-episodes.ts';
+import { createAlertEpisodeStore } from './alerting/alerts/open-episodes.ts';
 import { createApprovals } from './approvals/approvals.ts';
 import type { Engine, ManagedLab } from './features/feature.ts';
-import { openDeliveries } from './alerting/notifications/deliveries.ts';
-import { createUrlLogins } from './alerting/notifications/url-logins.ts';
+import { openNotificationDeliveryLog } from './alerting/notifications/deliveries.ts';
+import { createUrlCredentialStore } from './alerting/notifications/url-logins.ts';
 import { createNotificationSecrets, createNotificationStore } from './alerting/notifications/notification-store.ts';
 import { createNotifier } from './alerting/notifications/notifier.ts';
 import { scannedSlots } from './fleet/scanned-slots.ts';
@@ -240,9 +240,9 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   });
   started = runbooks;
   const notifier = await createNotifier({
-    store: createNotificationStore(inSettings, createUrlLogins(secrets)),
+    store: createNotificationStore(inSettings, createUrlCredentialStore(secrets)),
     secrets: createNotificationSecrets(secrets),
-    deliveries: openDeliveries(paths.data, reportFile),
+    deliveries: openNotificationDeliveryLog(paths.data, reportFile),
     host,
     clock,
     lifetime,
@@ -263,7 +263,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     runbooks,
     library,
     rules: alertRules,
-    episodes: createOpenEpisodes(inSettings),
+    episodes: createAlertEpisodeStore(inSettings),
     isOfLab: (profileId) => labs.profiles().some(({ id }) => id === profileId),
   });
 

@@ -19,14 +19,20 @@ import type { Host } from '../../kit/host.ts';
 import type { Log } from '../../kit/log.ts';
 import type { RunbookEngine } from '../../runbook/runbook-engine.ts';
 import type { RunbookSource } from '../../runbook/runbook.ts';
-import { createSilences } from './silences.ts';
+import { createAlertSilences } from './silences.ts';
 import type { Notifier } from '../notifications/notifier.ts';
 import { postWebhook } from '../notifications/webhook.ts';
 import type { AlertRules } from './alert-rules.ts';
-import { beginWatch, judgeEpisode, type AlertEpisode, type AlertWatch, standingIn } from './episode.ts';
-import { heldBy, isExpected, silencedBy, type HeldAlerts } from './held.ts';
-import { noticeOf, noticeOfEvent, type Notice } from './notice.ts';
-import type { OpenEpisodes } from './open-episodes.ts';
+import {
+  initialAlertState,
+  advanceAlertEpisode,
+  type AlertEpisode,
+  type AlertTrackingState,
+  unresolvedNotifiedProblem,
+} from './episode.ts';
+import { alertsSuppressedByRuns, isAlertSuppressed, alertSilenceScope, type AlertSuppression } from './held.ts';
+import { buildAlertNotification, buildEventNotification, type AlertNotification } from './notice.ts';
+import type { AlertEpisodeStore } from './open-episodes.ts';
 
 export interface Alerts {
   readonly state: Live<AlertsState>;
@@ -53,7 +59,7 @@ export interface AlertsOptions {
   readonly runbooks: RunbookEngine;
   readonly library: RunbookSource;
   readonly rules: AlertRules;
-  readonly episodes: OpenEpisodes;
+  readonly episodes: AlertEpisodeStore;
   /** Its servers end with the lab, and the next lab has others. */
   readonly isOfLab: (profileId: string) => boolean;
 }
@@ -70,12 +76,12 @@ export function createAlerts(options: AlertsOptions): Alerts {
   const beganMs = clock.now();
   const heardMs = new Map<string, number>();
   const names = new Map<string, string>();
-  const watches = new Map<string, AlertWatch>();
+  const watches = new Map<string, AlertTrackingState>();
   const beginning = new Set<string>();
   const toldEvents = new Set<string>();
   const toldLines = new Map<string, number>();
-  const held = new Map<string, readonly HeldAlerts[]>();
-  const silences = createSilences({
+  const held = new Map<string, readonly AlertSuppression[]>();
+  const silences = createAlertSilences({
     clock,
     log,
     alertmanager: () => notifier.state.get().state.settings.monitoring.alertmanager,
@@ -84,11 +90,11 @@ export function createAlerts(options: AlertsOptions): Alerts {
   const settings = (): AlertSettings => notifier.state.get().state.settings.alerts;
   const watched = (): number => [...heardMs.values()].filter((atMs) => clock.now() - atMs < HEARD_MS).length;
   const nameOf = (profileId: string): string => names.get(profileId) ?? profileId;
-  const tell = ({ notice, document }: Notice, whom: 'chosen' | 'everybody'): void =>
+  const tell = ({ notice, document }: AlertNotification, whom: 'chosen' | 'everybody'): void =>
     notifier.alert(notice, document, whom);
 
   /** Undefined while it is being read what people know already. */
-  function watchOf(profileId: string): AlertWatch | undefined {
+  function watchOf(profileId: string): AlertTrackingState | undefined {
     const watch = watches.get(profileId);
     if (watch !== undefined || beginning.has(profileId)) return watch;
     beginning.add(profileId);
@@ -101,12 +107,12 @@ export function createAlerts(options: AlertsOptions): Alerts {
       .catch(unread)
       .then((episode) => {
         beginning.delete(profileId);
-        watches.set(profileId, beginWatch(clock.now(), episode));
+        watches.set(profileId, initialAlertState(clock.now(), episode));
       });
     return undefined;
   }
 
-  function keep(profileId: string, after: AlertWatch): void {
+  function keep(profileId: string, after: AlertTrackingState): void {
     const before = watches.get(profileId)?.episode ?? null;
     watches.set(profileId, after);
     const { episode } = after;
@@ -123,7 +129,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
       return;
     }
     const { level, sinceMs, toldMs, answeredBy, told: notified } = episode;
-    const standing = standingIn(notified);
+    const standing = unresolvedNotifiedProblem(notified);
     const open: OpenAlert = {
       profileId,
       connection: nameOf(profileId),
@@ -166,19 +172,22 @@ export function createAlerts(options: AlertsOptions): Alerts {
       const watch = watches.get(profileId);
       // The machine slept, or its clock was set: how long a problem has lasted is not known any more.
       if (watch !== undefined && Math.abs(nowMs - lastMs) >= HEARD_MS)
-        watches.set(profileId, beginWatch(nowMs, watch.episode));
+        watches.set(profileId, initialAlertState(nowMs, watch.episode));
       heardMs.set(profileId, nowMs);
       names.set(profileId, profile.name);
-      const holds = heldBy(runbooks, reading, profileId);
+      const holds = alertsSuppressedByRuns(runbooks, reading, profileId);
       held.set(profileId, holds);
-      silences.keep(profileId, holds.length === 0 ? null : { connection: profile.name, ...silencedBy(holds, reading) });
+      silences.keep(
+        profileId,
+        holds.length === 0 ? null : { connection: profile.name, ...alertSilenceScope(holds, reading) },
+      );
       const before = watchOf(profileId);
       if (before === undefined) return;
       const { unansweredMinutes } = settings();
-      const [after, message] = judgeEpisode(before, {
+      const [after, message] = advanceAlertEpisode(before, {
         problems,
         nowMs,
-        isExpected: (problem) => isExpected(holds, problem),
+        isExpected: (problem) => isAlertSuppressed(holds, problem),
         mayTell: (level) => level === 'page' || !isQuiet(settings(), nowMs),
         answerMs: unansweredMinutes === null ? null : unansweredMinutes * 60_000,
       });
@@ -188,7 +197,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
       const known = message.episode.told.map(({ problem: { id } }) => id);
       const standing = problemsInOrder(problems).filter(({ id }) => known.includes(id));
       const about = { ...message, nowMs, profile: { id: profileId, name: profile.name }, problems: standing };
-      tell(noticeOf(about, library), message.news === 'unanswered' ? 'everybody' : 'chosen');
+      tell(buildAlertNotification(about, library), message.news === 'unanswered' ? 'everybody' : 'chosen');
     },
     hearLog(profileId, events) {
       for (const event of events) {
@@ -205,7 +214,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
         const isAgain = lastMs !== undefined && Math.abs(event.atMs - lastMs) < SAME_LINE_MS;
         if (isAgain && key !== 'event.log.rollback') continue;
         toldLines.set(line, event.atMs);
-        tell(noticeOfEvent(event, { id: profileId, name: nameOf(profileId) }, library), 'chosen');
+        tell(buildEventNotification(event, { id: profileId, name: nameOf(profileId) }, library), 'chosen');
       }
     },
     async forget(profileId) {

@@ -3,7 +3,13 @@ import { test } from 'node:test';
 import type { Problem } from '../../../shared/model/health.ts';
 import { text } from '../../../shared/text.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
-import { beginWatch, judgeEpisode, type AlertEpisode, type EpisodeEvent, type AlertObservation } from './episode.ts';
+import {
+  initialAlertState,
+  advanceAlertEpisode,
+  type AlertEpisode,
+  type AlertEpisodeEvent,
+  type AlertObservation,
+} from './episode.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -26,14 +32,14 @@ function watched(
   minutes: number,
   { episode = null, seen }: Begin = {},
 ) {
-  let watch = beginWatch(0, episode);
+  let watch = initialAlertState(0, episode);
   let problems = table(...(at[0] ?? []));
-  const news: [number, EpisodeEvent, string][] = [];
+  const news: [number, AlertEpisodeEvent, string][] = [];
   for (let nowMs = 0; nowMs <= minutes * MINUTE_MS; nowMs += 1000) {
     const change = at[nowMs / MINUTE_MS];
     if (change !== undefined) problems = table(...change);
     const about = { problems, nowMs, isExpected: () => false, mayTell: () => true, answerMs: null, ...seen };
-    const [next, message] = judgeEpisode(watch, about);
+    const [next, message] = advanceAlertEpisode(watch, about);
     watch = next;
     if (message !== null) news.push([nowMs / MINUTE_MS, message.news, message.cause.id]);
   }
@@ -120,7 +126,7 @@ test('one that comes and goes is told once; one that gets worse is told again; o
       [5.25, 'worse'],
     ],
   );
-  const everyHour = ([minute, what]: readonly [number, EpisodeEvent, string]): unknown => [
+  const everyHour = ([minute, what]: readonly [number, AlertEpisodeEvent, string]): unknown => [
     Math.round(minute / 60),
     what,
   ];

@@ -36,7 +36,7 @@ interface Standing {
   readonly sinceMs: number;
 }
 
-export interface AlertWatch {
+export interface AlertTrackingState {
   readonly beganMs: number;
   readonly episode: AlertEpisode | null;
   readonly standing: Readonly<Record<string, Standing>>;
@@ -57,10 +57,10 @@ export interface AlertObservation {
  * `worse`: what could wait cannot any more. `also`: another trouble with a cause of its own. `unanswered`: for everybody. `still`: a reminder.
  * `ended`: one trouble is over, another one is not. `over`: all is well.
  */
-export type EpisodeEvent = 'began' | 'worse' | 'also' | 'unanswered' | 'still' | 'ended' | 'over';
+export type AlertEpisodeEvent = 'began' | 'worse' | 'also' | 'unanswered' | 'still' | 'ended' | 'over';
 
-export interface EpisodeMessage {
-  readonly news: EpisodeEvent;
+export interface AlertEpisodeMessage {
+  readonly news: AlertEpisodeEvent;
   /** What it is about. */
   readonly cause: Problem;
   readonly episode: AlertEpisode;
@@ -82,11 +82,14 @@ const EXPLAINS_MS = 60 * MINUTE_MS;
 const COUNTED_MS = 10 * MINUTE_MS;
 
 /** Before the first reading. `episode`: what people were told of earlier, perhaps by another console, and not yet that it is over. */
-export function beginWatch(nowMs: number, episode: AlertEpisode | null): AlertWatch {
+export function initialAlertState(nowMs: number, episode: AlertEpisode | null): AlertTrackingState {
   return { beganMs: nowMs, episode, standing: {} };
 }
 
-export function judgeEpisode(before: AlertWatch, seen: AlertObservation): [AlertWatch, EpisodeMessage | null] {
+export function advanceAlertEpisode(
+  before: AlertTrackingState,
+  seen: AlertObservation,
+): [AlertTrackingState, AlertEpisodeMessage | null] {
   const { problems, nowMs, mayTell } = seen;
   const { beganMs } = before;
   const counted = problemsInOrder(problems).filter((problem) => levelOf(problem) !== null);
@@ -111,7 +114,7 @@ export function judgeEpisode(before: AlertWatch, seen: AlertObservation): [Alert
 
 function standingOf(
   problem: Problem,
-  { beganMs, standing }: AlertWatch,
+  { beganMs, standing }: AlertTrackingState,
   { nowMs, isExpected }: AlertObservation,
 ): Standing {
   const { level, lastsMs } = levelOf(problem) ?? { level: null, lastsMs: 0 };
@@ -126,7 +129,11 @@ function standingOf(
 const isOver = ({ goneMs }: NotifiedProblem, nowMs: number): boolean => goneMs !== null && nowMs - goneMs >= WELL_MS;
 
 /** While an area cannot be read nothing is found in it, and what stood there is not over. */
-function withGone(episode: AlertEpisode, { beganMs }: AlertWatch, { problems, nowMs }: AlertObservation): AlertEpisode {
+function withGone(
+  episode: AlertEpisode,
+  { beganMs }: AlertTrackingState,
+  { problems, nowMs }: AlertObservation,
+): AlertEpisode {
   const notified = episode.told.map((each) => {
     const { id } = each.problem;
     const isGone = !(id in problems) && !(`${id.split('.', 1)[0]}.unreachable` in problems);
@@ -135,7 +142,7 @@ function withGone(episode: AlertEpisode, { beganMs }: AlertWatch, { problems, no
   return { ...episode, told: notified.filter((each) => each.named || !isOver(each, nowMs)) };
 }
 
-type Next = [AlertEpisode | null, EpisodeMessage | null];
+type Next = [AlertEpisode | null, AlertEpisodeMessage | null];
 
 const isPage = (problem: Problem): boolean => levelOf(problem)?.level === 'page';
 
@@ -215,7 +222,7 @@ function isNews(problem: Problem, { told: notified }: AlertEpisode, nowMs: numbe
 }
 
 /** What people know of and still stands: the last that had a message of its own, else the first. */
-export function standingIn(notified: readonly NotifiedProblem[]): Problem | undefined {
+export function unresolvedNotifiedProblem(notified: readonly NotifiedProblem[]): Problem | undefined {
   const here = notified.filter(({ goneMs }) => goneMs === null);
   return (here.findLast(({ named }) => named) ?? here[0])?.problem;
 }
@@ -230,7 +237,7 @@ function end(before: AlertEpisode, serious: readonly Problem[], { nowMs, mayTell
   }
   const ended = notified.find((each) => isOver(each, nowMs))?.problem;
   if (ended === undefined || !mayTell(levelOf(ended)?.level ?? 'notify')) return null;
-  const cause = standingIn(notified)!;
+  const cause = unresolvedNotifiedProblem(notified)!;
   const level = here.some(({ problem }) => isPage(problem)) ? 'page' : 'notify';
   const left = notified.filter(({ problem }) => problem !== ended);
   const named = left.map((each) => (each.problem === cause ? { ...each, named: true } : each));

@@ -8,7 +8,7 @@ import type { RunbookEngine } from '../../runbook/runbook-engine.ts';
 import type { SilencedAlerts } from './silences.ts';
 import { kindOf } from '../../../shared/texts/problem-order.ts';
 
-export interface HeldAlerts {
+export interface AlertSuppression {
   readonly area: Problem['area'];
   /** Ids of the servers that the plan names; null: it names none, so it may be about all of them. */
   readonly servers: ReadonlySet<string> | null;
@@ -23,11 +23,11 @@ const LOSSES: readonly ProblemKind[] = [
 ];
 
 /** A run that waits for somebody causes nothing, for hours. */
-export function heldBy(
+export function alertsSuppressedByRuns(
   runbooks: RunbookEngine,
   { redisNodes, mongoMembers }: FleetState,
   profileId: string,
-): readonly HeldAlerts[] {
+): readonly AlertSuppression[] {
   return Object.values(runbooks.runs.get().state.runs)
     .filter((run) => run.profileId === profileId && run.status === 'running' && !run.dryRun)
     .flatMap(({ id }) => {
@@ -41,15 +41,15 @@ export function heldBy(
     });
 }
 
-export function isExpected(held: readonly HeldAlerts[], problem: Problem): boolean {
+export function isAlertSuppressed(held: readonly AlertSuppression[], problem: Problem): boolean {
   const [, server = ''] = problem.id.split('/', 2);
   const isLoss = LOSSES.includes(kindOf(problem));
   return held.some((each) => each.area === problem.area && (!isLoss || (each.servers?.has(server) ?? true)));
 }
 
 /** What an Alertmanager is not to call anybody for. */
-export function silencedBy(
-  held: readonly HeldAlerts[],
+export function alertSilenceScope(
+  held: readonly AlertSuppression[],
   { redisNodes, mongoMembers }: FleetState,
 ): Pick<SilencedAlerts, 'areas' | 'servers'> {
   const rows = { redis: presentIn(redisNodes), mongo: presentIn(mongoMembers) };

@@ -9,7 +9,7 @@ import { shippedId } from '../../../shared/runbook-id.ts';
 import type { RunbookSource } from '../../runbook/runbook.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import type { EpisodeMessage } from './episode.ts';
+import type { AlertEpisodeMessage } from './episode.ts';
 
 /** The connection that it is about. */
 interface Connection {
@@ -17,14 +17,14 @@ interface Connection {
   readonly name: string;
 }
 
-export interface AlertToNotify extends EpisodeMessage {
+export interface AlertToNotify extends AlertEpisodeMessage {
   /** What people know of and still stands, the worst first. */
   readonly problems: readonly Problem[];
   readonly nowMs: number;
   readonly profile: Connection;
 }
 
-export interface Notice {
+export interface AlertNotification {
   readonly notice: AlertNotice;
   /** Its keys are an interface: scripts rely on them. */
   readonly document: object;
@@ -38,7 +38,7 @@ function line(key: keyof typeof en, values: Readonly<Record<string, string | num
   return (language: Language): string => say(WORDS[language], { key, values }, language);
 }
 
-export function noticeOf(about: AlertToNotify, library: RunbookSource): Notice {
+export function buildAlertNotification(about: AlertToNotify, library: RunbookSource): AlertNotification {
   const { news, cause, episode, problems, nowMs, profile } = about;
   const others = problems.filter(({ id }) => id !== cause.id);
   const problem = serverWording(cause.title);
@@ -83,11 +83,11 @@ function documentOf({ news, cause, episode, problems, profile }: AlertToNotify, 
 }
 
 /** What a server wrote down: a rollback, or a member that can never catch up. */
-export function noticeOfEvent(
+export function buildEventNotification(
   { id, atMs, health, title: event }: FleetEvent,
   profile: Connection,
   library: RunbookSource,
-): Notice {
+): AlertNotification {
   const text = inBoth(line('runbook', { runbook: titleOf(library, WAY_OUT) }));
   const title = inBoth(line('logged', { connection: profile.name, event: serverWording(event) }));
   return {

@@ -8,7 +8,7 @@ import type { StoreOptions } from '../../settings/settings-store.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 import type { AlertEpisode } from './episode.ts';
 
-export interface OpenEpisodes {
+export interface AlertEpisodeStore {
   /** Null: nothing is open on that connection. */
   of(profileId: string): Promise<AlertEpisode | null>;
   /** Null: it is over, and everybody was told. */
@@ -42,7 +42,7 @@ const Kept: z.ZodType<AlertEpisode> = z.object({
 const EpisodesFile = z.object({ version: z.literal(1), episodes: z.record(z.string(), Kept) });
 type EpisodesFile = z.infer<typeof EpisodesFile>;
 
-export function createOpenEpisodes({ folder, lifetime, report }: StoreOptions): OpenEpisodes {
+export function createAlertEpisodeStore({ folder, lifetime, report }: StoreOptions): AlertEpisodeStore {
   const file = storedFile<EpisodesFile>({
     path: join(folder, 'alert-episodes.json'),
     schema: EpisodesFile,

@@ -16,7 +16,7 @@ export interface SilencedAlerts {
   readonly servers: readonly string[];
 }
 
-export interface Silences {
+export interface AlertSilences {
   /** Called all the time: null when no run works on the connection. */
   keep(profileId: string, about: SilencedAlerts | null): void;
 }
@@ -39,14 +39,14 @@ interface Silence {
   readonly ids: Promise<readonly string[]>;
 }
 
-export interface SilencesOptions {
+export interface AlertSilencesOptions {
   /** Null: there is none. */
   readonly alertmanager: () => string | null;
   readonly clock: Clock;
   readonly log: Log;
 }
 
-export function createSilences({ alertmanager, clock, log }: SilencesOptions): Silences {
+export function createAlertSilences({ alertmanager, clock, log }: AlertSilencesOptions): AlertSilences {
   const silences = new Map<string, Silence>();
 
   async function ask(url: string, method: 'POST' | 'DELETE', path: string, body?: object): Promise<string> {

@@ -1,14 +1,14 @@
 // The webhook of the settings as a receiver of Alertmanager. Chats refuse the JSON of its plain webhook, so they get its integration for them.
 
 import type { WebhookSettings } from '../../../shared/model/alerting/notification.ts';
-import { chatOf } from './chats.ts';
+import { detectChatFormat } from './chats.ts';
 
 const SUMMARIES = '{{ range .Alerts }}{{ .Annotations.summary }}\n{{ end }}';
 
 /** Null where Alertmanager cannot post there: it has no integration for Google Chat, and knows a Telegram chat only by its number. */
 export function alertmanagerReceiver(webhook: WebhookSettings, secretFile: string | null): object | null {
   const { url } = webhook;
-  switch (chatOf(webhook)) {
+  switch (detectChatFormat(webhook)) {
     case null: {
       const authorization = secretFile !== null && { http_config: { authorization: { credentials_file: secretFile } } };
       return { webhook_configs: [{ url, ...authorization }] };

@@ -54,16 +54,20 @@ const PAYLOADS: Readonly<Record<ChatFormat, (text: string, url: URL) => object>>
 };
 
 /** Null: the receiver gets Marsad's own JSON. */
-export function chatOf({ url, format }: WebhookSettings): ChatFormat | null {
+export function detectChatFormat({ url, format }: WebhookSettings): ChatFormat | null {
   if (format !== undefined) return format === 'json' ? null : format;
   const { pathname } = new URL(url);
   return (Object.keys(PATHS) as ChatFormat[]).find((chat) => PATHS[chat].test(pathname)) ?? null;
 }
 
 /** Without a `message`, which a heartbeat has not, the document goes as it is. */
-export function requestFor(settings: WebhookSettings, document: object, message?: NotificationMessage): WebhookRequest {
+export function buildWebhookRequest(
+  settings: WebhookSettings,
+  document: object,
+  message?: NotificationMessage,
+): WebhookRequest {
   const url = new URL(settings.url);
-  const chat = chatOf(settings);
+  const chat = detectChatFormat(settings);
   if (chat === null || message === undefined)
     return { url, payload: document, chat: null, refusesAuthorization: false };
   // Otherwise Discord answers before it has saved the message, and never says that it could not.

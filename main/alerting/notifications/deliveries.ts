@@ -7,22 +7,30 @@ import type { NotificationSettings } from '../../../shared/model/alerting/notifi
 import { CHANNELS, type Channel } from '../../../shared/model/schedule.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 
-const Delivery = z.object({ channel: z.enum(CHANNELS), atMs: z.number(), isDelivered: z.boolean(), to: z.string() });
-export type Delivery = Omit<z.infer<typeof Delivery>, 'to'>;
+const NotificationDelivery = z.object({
+  channel: z.enum(CHANNELS),
+  atMs: z.number(),
+  isDelivered: z.boolean(),
+  to: z.string(),
+});
+export type NotificationDelivery = Omit<z.infer<typeof NotificationDelivery>, 'to'>;
 
-export interface Deliveries {
+export interface NotificationDeliveryLog {
   /** Never rejects: a full disk must not make a message that arrived look lost. */
-  note(delivery: Delivery, settings: NotificationSettings): Promise<void>;
+  note(delivery: NotificationDelivery, settings: NotificationSettings): Promise<void>;
   /** Only those that went where these settings lead. */
-  lastOf(settings: NotificationSettings): Promise<readonly Delivery[]>;
+  lastOf(settings: NotificationSettings): Promise<readonly NotificationDelivery[]>;
 }
 
 /** The address of a webhook may hold a token, so only its hash is kept. */
 const addressOf = (channel: Channel, settings: NotificationSettings): string =>
   hash('sha256', JSON.stringify(settings[channel]));
 
-export function openDeliveries(dataFolder: string, report: (error: unknown) => void): Deliveries {
-  const schema = z.object({ last: z.array(Delivery) });
+export function openNotificationDeliveryLog(
+  dataFolder: string,
+  report: (error: unknown) => void,
+): NotificationDeliveryLog {
+  const schema = z.object({ last: z.array(NotificationDelivery) });
   const file = storedFile({ path: join(dataFolder, 'deliveries.json'), schema, initial: { last: [] }, report });
   return {
     async note(delivery, settings) {

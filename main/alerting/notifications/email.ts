@@ -8,16 +8,16 @@ import { readPem } from '../../kit/files/user-file.ts';
 import { trustSystemAuthorities } from '../../connect/tls-files.ts';
 import type { NotificationMessage } from './message.ts';
 import { appError } from '../../kit/app-error.ts';
-import { tryAgain, type RetryPolicy } from './tries.ts';
+import { retryWithBackoff, type RetryPolicy } from './tries.ts';
 
-export interface Attachment {
+export interface EmailAttachment {
   readonly fileName: string;
   readonly mediaType: string;
   readonly content: Buffer;
 }
 
 export interface Mail extends NotificationMessage {
-  readonly attachments?: readonly Attachment[];
+  readonly attachments?: readonly EmailAttachment[];
 }
 
 export interface EmailOptions {
@@ -58,7 +58,7 @@ export async function sendEmail(message: Mail, options: EmailOptions): Promise<v
   }
 
   try {
-    await (tries === undefined ? sendToPending() : tryAgain(sendToPending, tries));
+    await (tries === undefined ? sendToPending() : retryWithBackoff(sendToPending, tries));
   } catch (error) {
     throw isAccepted ? notReached() : error; // whatever ended the tries, what matters now is who has not got it
   }

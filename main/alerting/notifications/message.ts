@@ -24,7 +24,7 @@ export interface ScheduleResult {
 const TEST = 'test';
 
 /** What a test of a channel sends. */
-export function exampleResult(nowMs: number): ScheduleResult {
+export function exampleScheduleResult(nowMs: number): ScheduleResult {
   const id = TEST;
   return {
     scheduleName: 'Test',
@@ -60,7 +60,7 @@ export interface NotificationMessage {
 
 const MAX_LETTERS = 600;
 
-export function messageOf(result: ScheduleResult, language: Language): NotificationMessage {
+export function scheduleResultMessage(result: ScheduleResult, language: Language): NotificationMessage {
   const words = WORDS[language];
   const { outcome, profileName } = result;
   const runbook = cut(say(result.texts[language] ?? result.texts.en ?? {}, result.runbookTitle, language));
@@ -71,7 +71,7 @@ export function messageOf(result: ScheduleResult, language: Language): Notificat
     [words.profile, profileName],
     [words.schedule, result.scheduleName],
     [words.due, timeIn(outcome.dueMs, result.timeZone)],
-    [words.verdict, resultWords(outcome, language)],
+    [words.verdict, formatScheduleOutcome(outcome, language)],
     ...tookLine(outcome, words.took, language),
     ...(outcome.missedBefore > 0 ? [[words.missed, String(outcome.missedBefore)] as const] : []),
     ...(error === null ? [] : [[words.error, cut(error.message)] as const]),
@@ -85,11 +85,11 @@ export function messageOf(result: ScheduleResult, language: Language): Notificat
 }
 
 /** The JSON of the webhook. Keys are an interface: scripts rely on them. */
-export function documentOf(result: ScheduleResult): Readonly<Record<string, unknown>> {
+export function scheduleWebhookPayload(result: ScheduleResult): Readonly<Record<string, unknown>> {
   const { outcome } = result;
   return {
     event: outcome.scheduleId === TEST ? 'test' : 'schedule.result',
-    text: messageOf(result, 'en').subject,
+    text: scheduleResultMessage(result, 'en').subject,
     schedule: { id: outcome.scheduleId, name: result.scheduleName },
     runbook: { id: result.runbookId, title: cut(say(result.texts.en ?? {}, result.runbookTitle)) },
     profile: { id: result.profileId, name: result.profileName },
@@ -124,7 +124,7 @@ function timeIn(ms: number, timeZone: string): string {
 }
 
 /** `Done`; `Skipped: no console ran at that time` */
-export function resultWords(
+export function formatScheduleOutcome(
   { result, skipped }: Pick<ScheduleOutcome, 'result' | 'skipped'>,
   language: Language,
 ): string {

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { DEFAULT_NOTIFICATIONS as none } from '../../../shared/model/alerting/notification.ts';
 import { memoryKeystore } from '../../settings/secret-scopes.ts';
 import { createNotificationSecrets } from './notification-store.ts';
-import { createUrlLogins } from './url-logins.ts';
+import { createUrlCredentialStore } from './url-logins.ts';
 
 const at = (host) => ({ email: { host, port: 465, security: 'tls' }, webhook: { url: `https://${host}/` } });
 
@@ -25,13 +25,13 @@ test('a login in a URL stays out of the file, and does not follow an edit to ano
   const url = 'https://ops:can%40ary%3A%25@a.test/x';
   const alerts = { ...none.alerts, heartbeat: { url } };
   const typed = { ...none, webhook: { url }, alerts, monitoring: { prometheus: url, alertmanager: url } };
-  const logins = createUrlLogins(memoryKeystore(), {});
+  const logins = createUrlCredentialStore(memoryKeystore(), {});
   const file = JSON.stringify(await logins.mask(typed, none));
   assert.doesNotMatch(file, /ops|ary/);
   assert.deepEqual(await logins.unmask(JSON.parse(file)), typed);
   assert.doesNotMatch(JSON.stringify(await logins.unmask(JSON.parse(file.replaceAll('a.test', 'b.test')))), /ops/);
 
-  const ofService = createUrlLogins(
+  const ofService = createUrlCredentialStore(
     { ...memoryKeystore(), available: false },
     { MARSAD_WEBHOOK_LOGIN: 'ops:can@ary:%' },
   );

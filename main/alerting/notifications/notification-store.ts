@@ -14,7 +14,7 @@ import { createSecretScopes, memoryKeystore, type SecretScope } from '../../sett
 import type { StoreOptions } from '../../settings/settings-store.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 import { errorPart } from '../../kit/app-error.ts';
-import type { UrlLogins } from './url-logins.ts';
+import type { UrlCredentialStore } from './url-logins.ts';
 
 export interface NotificationStore {
   read(): Promise<NotificationSettings>;
@@ -26,7 +26,7 @@ type NotificationsFile = z.infer<typeof NotificationsFile>;
 
 export function createNotificationStore(
   { folder, lifetime, report }: StoreOptions,
-  logins: UrlLogins,
+  logins: UrlCredentialStore,
 ): NotificationStore {
   const file = storedFile<NotificationsFile>({
     path: join(folder, 'notifications.json'),

@@ -15,9 +15,15 @@ import { CHANNELS, isTrouble, type Channel, type NotifyRule } from '../../../sha
 import type { Language } from '../../../shared/text.ts';
 import type { Host } from '../../kit/host.ts';
 import { live, type Live } from '../../kit/live.ts';
-import type { Deliveries } from './deliveries.ts';
+import type { NotificationDeliveryLog } from './deliveries.ts';
 import { sendEmail, type Mail } from './email.ts';
-import { documentOf, messageOf, oneLine, type NotificationMessage, type ScheduleResult } from './message.ts';
+import {
+  scheduleWebhookPayload,
+  scheduleResultMessage,
+  oneLine,
+  type NotificationMessage,
+  type ScheduleResult,
+} from './message.ts';
 import type { KnownNotificationSecrets, NotificationStore } from './notification-store.ts';
 import { postWebhook } from './webhook.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -32,7 +38,7 @@ export interface NotifierOptions {
   /** Turns whatever was thrown into what may be shown; unexpected things go to the log. */
   readonly toError: (thrown: unknown) => AppError;
   /** Keeps how the last message of each channel fared. */
-  readonly deliveries?: Pick<Deliveries, 'note'>;
+  readonly deliveries?: Pick<NotificationDeliveryLog, 'note'>;
   /** Hears of a channel that failed. */
   readonly onFailure: (channel: Channel, error: AppError) => void;
 }
@@ -117,8 +123,8 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
   }
 
   const letterOf = (result: ScheduleResult): Letter => ({
-    message: messageOf(result, language()),
-    document: documentOf(result),
+    message: scheduleResultMessage(result, language()),
+    document: scheduleWebhookPayload(result),
     runId: result.outcome.runId,
     show: () => showNotice(result),
   });

@@ -14,7 +14,10 @@ export interface RetryPolicy {
 const MAX_RETRY_AFTER_MS = 60_000;
 
 /** Throws what the last try failed with. */
-export async function tryAgain(work: () => Promise<void>, { pausesMs, clock, signal }: RetryPolicy): Promise<void> {
+export async function retryWithBackoff(
+  work: () => Promise<void>,
+  { pausesMs, clock, signal }: RetryPolicy,
+): Promise<void> {
   for (let attempt = 0; ; attempt += 1) {
     try {
       return await work();

@@ -5,9 +5,9 @@ import type { NotificationSettings } from '../../../shared/model/alerting/notifi
 import { appError } from '../../kit/app-error.ts';
 import type { Keystore } from '../../settings/secret-scopes.ts';
 
-export const MASKED_LOGIN = '***';
+export const MASKED_URL_CREDENTIALS = '***';
 
-export interface UrlLogins {
+export interface UrlCredentialStore {
   /** A URL that the file holds already stays as it is, because timers without a keystore may depend on it. */
   mask(settings: NotificationSettings, inFile: NotificationSettings): Promise<NotificationSettings>;
   /** A login that is not known here stays masked. */
@@ -24,7 +24,10 @@ const VARIABLES: Readonly<Record<Use, string>> = {
 };
 
 /** Takes the variables out of `environment`, so that no child process inherits them. */
-export function createUrlLogins(keystore: Keystore, environment: NodeJS.ProcessEnv = process.env): UrlLogins {
+export function createUrlCredentialStore(
+  keystore: Keystore,
+  environment: NodeJS.ProcessEnv = process.env,
+): UrlCredentialStore {
   const given = new Map(Object.values(VARIABLES).map((variable) => [variable, environment[variable]]));
   for (const variable of given.keys()) delete environment[variable];
   const fromEnvironment = (use: Use): string | undefined =>
@@ -33,29 +36,32 @@ export function createUrlLogins(keystore: Keystore, environment: NodeJS.ProcessE
   return {
     mask: (settings, inFile) =>
       mapUrls(settings, async (use, url) => {
-        const login = loginOf(url);
-        if (login === '' || login === MASKED_LOGIN || url === urlsOf(inFile)[use]) return url;
+        const login = credentialsInUrl(url);
+        if (login === '' || login === MASKED_URL_CREDENTIALS || url === urlsOf(inFile)[use]) return url;
         const known = fromEnvironment(use) || (await keystore.get(entryOf(use, url)));
-        if (login !== loginOf(withLogin(url, known ?? ''))) {
-          if (!keystore.available) throw unknownLoginError(use, url);
+        if (login !== credentialsInUrl(withLogin(url, known ?? ''))) {
+          if (!keystore.available) throw missingUrlCredentialsError(use, url);
           await keystore.set(entryOf(use, url), login);
           given.delete(VARIABLES[use]);
         }
-        return withLogin(url, MASKED_LOGIN);
+        return withLogin(url, MASKED_URL_CREDENTIALS);
       }),
     unmask: (settings) =>
       mapUrls(settings, async (use, url) => {
-        if (loginOf(url) !== MASKED_LOGIN) return url;
-        return withLogin(url, fromEnvironment(use) || (await keystore.get(entryOf(use, url))) || MASKED_LOGIN);
+        if (credentialsInUrl(url) !== MASKED_URL_CREDENTIALS) return url;
+        return withLogin(
+          url,
+          fromEnvironment(use) || (await keystore.get(entryOf(use, url))) || MASKED_URL_CREDENTIALS,
+        );
       }),
   };
 }
 
-export function unknownLoginError(use: Use, url: string): Error {
+export function missingUrlCredentialsError(use: Use, url: string): Error {
   return appError('denied', 'notifications.url-login', { host: new URL(url).host, variable: VARIABLES[use] });
 }
 
-export function loginOf(url: string): string {
+export function credentialsInUrl(url: string): string {
   const { username, password } = new URL(url);
   return password === '' ? username : `${username}:${password}`;
 }

@@ -8,10 +8,10 @@ import type { WebhookSettings } from '../../../shared/model/alerting/notificatio
 import { isTimeout, sendHttp, type HttpResponse } from '../../connect/http.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { requestFor, type WebhookRequest } from './chats.ts';
+import { buildWebhookRequest, type WebhookRequest } from './chats.ts';
 import { oneLine, type NotificationMessage } from './message.ts';
-import { tryAgain } from './tries.ts';
-import { loginOf, MASKED_LOGIN, unknownLoginError } from './url-logins.ts';
+import { retryWithBackoff } from './tries.ts';
+import { credentialsInUrl, MASKED_URL_CREDENTIALS, missingUrlCredentialsError } from './url-logins.ts';
 
 export interface WebhookOptions {
   readonly settings: WebhookSettings;
@@ -36,14 +36,14 @@ const MIN_TOKEN_LENGTH = 12;
 /** Throws what the last try failed with. */
 export async function postWebhook(document: object, options: WebhookOptions): Promise<void> {
   refuseOpenSecret(options);
-  if (loginOf(options.settings.url) === MASKED_LOGIN)
-    throw unknownLoginError(options.use ?? 'webhook', options.settings.url);
-  const request = requestFor(options.settings, document, options.message);
+  if (credentialsInUrl(options.settings.url) === MASKED_URL_CREDENTIALS)
+    throw missingUrlCredentialsError(options.use ?? 'webhook', options.settings.url);
+  const request = buildWebhookRequest(options.settings, document, options.message);
   async function postOnce(): Promise<void> {
     const answer = await post(request, options);
     if (!answer.ok) throw refusalOf(answer, request, options);
   }
-  return tryAgain(postOnce, { pausesMs: PAUSES_MS, ...options });
+  return retryWithBackoff(postOnce, { pausesMs: PAUSES_MS, ...options });
 }
 
 async function post(

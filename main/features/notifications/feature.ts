@@ -6,7 +6,7 @@ import type { Feature } from '../feature.ts';
 export const feature: Feature<typeof notificationsContract> = {
   contract: notificationsContract,
   async start({ notifier, clock }) {
-    const { exampleResult } = await import('../../alerting/notifications/message.ts');
+    const { exampleScheduleResult } = await import('../../alerting/notifications/message.ts');
     return {
       'notifications.watch': () => ({ live: notifier.state }),
       'notifications.save': async ({ settings, secrets }) => {
@@ -14,7 +14,7 @@ export const feature: Feature<typeof notificationsContract> = {
         return null;
       },
       'notifications.test': async ({ channel }) => {
-        await notifier.test(channel, exampleResult(clock.now()));
+        await notifier.test(channel, exampleScheduleResult(clock.now()));
         return null;
       },
     };

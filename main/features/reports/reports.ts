@@ -10,7 +10,7 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import { say, type Language, inBoth } from '../../../shared/text.ts';
 import { pdfOfMarkdown } from '../../evidence/pdf-of-markdown.ts';
 import type { Engine } from '../feature.ts';
-import type { Attachment } from '../../alerting/notifications/email.ts';
+import type { EmailAttachment } from '../../alerting/notifications/email.ts';
 import { readSlowQueries } from '../mongo-insight/slow-queries.ts';
 import { openHistoryFile } from '../recorder/history-file.ts';
 import { memoryLimitOf } from '../recorder/outlook-of.ts';
@@ -168,7 +168,7 @@ interface Wanted {
 async function reportsIn(engine: Engine, { profile, fromMs, toMs, path }: Wanted, languages: readonly Language[]) {
   const data = await dataOf(engine, profile, fromMs, toMs);
   const texts = languages.map((language) => reportOf(data, language));
-  const attachments: Attachment[] = [];
+  const attachments: EmailAttachment[] = [];
   for (const [place, language] of languages.entries()) {
     const ending = languages.length === 1 ? '.pdf' : `-${language}.pdf`;
     const content = await pdfOfMarkdown(texts[place]!, { title: reportTitle(data, language), language });

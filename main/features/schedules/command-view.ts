@@ -4,7 +4,7 @@ import type { ScheduleOutcome, ScheduleRow } from '../../../shared/model/schedul
 import { dateTime } from '../../terminal/figures.ts';
 import { printable } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
-import { resultWords } from '../../alerting/notifications/message.ts';
+import { formatScheduleOutcome } from '../../alerting/notifications/message.ts';
 import { table } from '../../terminal/table.ts';
 import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { localZone } from '../../../shared/input/time-zone.ts';
@@ -43,7 +43,7 @@ export function rowLines(rows: readonly ScheduleRow[]): string[] {
       `${inWords[spokenLanguage()]} (${schedule.timeZone})`,
       schedule.enabled ? dateTime(nextMs[0] ?? null) : style('dim', t('isOff')),
       current
-        ? style('cyan', resultWords(current, spokenLanguage()))
+        ? style('cyan', formatScheduleOutcome(current, spokenLanguage()))
         : last
           ? lastWord(last)
           : style('dim', t('never')),
@@ -59,7 +59,7 @@ function headings(
 
 function lastWord(outcome: ScheduleOutcome): string {
   const tone = outcome.result === 'done' ? 'green' : outcome.result === 'skipped' ? 'dim' : 'red';
-  return `${style(tone, resultWords(outcome, spokenLanguage()))} ${dateTime(outcome.dueMs)}`;
+  return `${style(tone, formatScheduleOutcome(outcome, spokenLanguage()))} ${dateTime(outcome.dueMs)}`;
 }
 
 export function outcomeLines(outcomes: readonly ScheduleOutcome[]): string[] {
@@ -68,7 +68,7 @@ export function outcomeLines(outcomes: readonly ScheduleOutcome[]): string[] {
     outcomes.map(({ dueMs, scheduleId, runId, kind, missedBefore, error, ...outcome }) => [
       dateTime(dueMs),
       scheduleId,
-      resultWords(outcome, spokenLanguage()),
+      formatScheduleOutcome(outcome, spokenLanguage()),
       runId ?? '',
       [
         ...(kind === 'due' ? [] : [t(`kind.${kind}`)]),

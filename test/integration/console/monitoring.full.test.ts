@@ -11,7 +11,7 @@ import { writeFiles } from '../../../main/features/monitoring/write-files.ts';
 import { DASHBOARDS, dashboardFile } from '../../../main/features/monitoring/dashboards.ts';
 import { alertmanagerFile, rulesFile } from '../../../main/features/monitoring/files.ts';
 import { queryNow } from '../../../main/connect/prometheus.ts';
-import { createSilences } from '../../../main/alerting/alerts/silences.ts';
+import { createAlertSilences } from '../../../main/alerting/alerts/silences.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { serveMetrics } from '../../../main/serve/serve-metrics.ts';
 import { redisFigure } from '../../../shared/model/redis.ts';
@@ -143,7 +143,7 @@ test('a Prometheus reads all servers, every panel and rule finds its figures, an
   );
   assert.deepEqual([compared.servers.length, compared.servers.every(({ isScraped }) => isScraped)], [8, true]);
 
-  const silences = createSilences({
+  const silences = createAlertSilences({
     alertmanager: () => alertmanager,
     clock: systemClock,
     log: { warn: (event: string, details: object) => console.error(event, details) } as never,

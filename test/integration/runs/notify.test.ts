@@ -15,13 +15,13 @@ import { DEFAULT_NOTIFICATIONS, type NotificationSettings } from '../../../share
 import type { ScheduleOutcome } from '../../../shared/model/schedule.ts';
 import { text } from '../../../shared/text.ts';
 import { sendEmail } from '../../../main/alerting/notifications/email.ts';
-import { messageOf, type ScheduleResult } from '../../../main/alerting/notifications/message.ts';
+import { scheduleResultMessage, type ScheduleResult } from '../../../main/alerting/notifications/message.ts';
 import {
   createNotificationSecrets,
   createNotificationStore,
 } from '../../../main/alerting/notifications/notification-store.ts';
 import { createNotifier, type Notifier } from '../../../main/alerting/notifications/notifier.ts';
-import { createUrlLogins } from '../../../main/alerting/notifications/url-logins.ts';
+import { createUrlCredentialStore } from '../../../main/alerting/notifications/url-logins.ts';
 import { memoryKeystore } from '../../../main/settings/secret-scopes.ts';
 import { postWebhook } from '../../../main/alerting/notifications/webhook.ts';
 import { openHistoryFile } from '../../../main/features/recorder/history-file.ts';
@@ -133,7 +133,10 @@ const email = (port: number, part: object = {}) => ({
 for (const security of ['starttls', 'tls'] as const) {
   test(`a mail by ${security} arrives, with every fact and no line of its own making`, async () => {
     const server = await mailServer(security === 'tls');
-    await sendEmail(messageOf(result, 'en'), { settings: email(server.port, { security }), password: PASSWORD });
+    await sendEmail(scheduleResultMessage(result, 'en'), {
+      settings: email(server.port, { security }),
+      password: PASSWORD,
+    });
     const [mail] = server.mails;
     assert.match(mail!, /^Subject: .*Failed: Take a backup|^Subject: =\?UTF-8/m);
     for (const fact of [/redis-1:7000 does not answer/, /Start it/, /run-1/, /1 min 1 s/, /Missed before it: 2/])
@@ -146,7 +149,7 @@ for (const security of ['starttls', 'tls'] as const) {
 test('what is wrong with a mail is said, without what was sent', async () => {
   const { port } = await mailServer(false);
   const send = (part: object, password: string | undefined = PASSWORD) =>
-    sendEmail(messageOf(result, 'en'), { settings: email(port, part), password });
+    sendEmail(scheduleResultMessage(result, 'en'), { settings: email(port, part), password });
   const refused = async (work: Promise<void>, code: string, message: RegExp): Promise<void> => {
     await assert.rejects(work, (error: AppError) => {
       assert.equal(error.code, code, error.message);
@@ -158,7 +161,7 @@ test('what is wrong with a mail is said, without what was sent', async () => {
   await refused(send({}, 'wrong-one'), 'denied', /rejected the user name or password/);
   await refused(send({}, ''), 'denied', /rejected/);
   await refused(
-    sendEmail(messageOf(result, 'en'), { settings: email(port), password: undefined }),
+    sendEmail(scheduleResultMessage(result, 'en'), { settings: email(port), password: undefined }),
     'denied',
     /not known here/,
   );
@@ -186,7 +189,7 @@ test('a mail counts as sent only when every recipient has it, and nobody gets it
       const server = await mailServer(false);
       const settings = email(server.port, { to: to.map((name) => `${name}@example.org`) });
       const tries = { pausesMs: [0], clock: systemClock, signal: new AbortController().signal };
-      const said = await sendEmail(messageOf(result, 'en'), { settings, password: PASSWORD, tries }).then(
+      const said = await sendEmail(scheduleResultMessage(result, 'en'), { settings, password: PASSWORD, tries }).then(
         () => '',
         ({ message }: AppError) => message,
       );
@@ -270,7 +273,7 @@ async function notifierWith(
   const settingsFolder = await mkdtemp(join(folder, 'settings-'));
   const store = createNotificationStore(
     { folder: settingsFolder, lifetime: own, report: assert.ifError },
-    createUrlLogins(memoryKeystore(), {}),
+    createUrlCredentialStore(memoryKeystore(), {}),
   );
   await store.save({ ...DEFAULT_NOTIFICATIONS, ...settings });
   return createNotifier({
@@ -331,11 +334,11 @@ test('a test says what is wrong; settings hold no secret', async () => {
 
 test('what is told is bounded', () => {
   const long = { ...outcome, error: { code: 'internal', message: 'x'.repeat(50_000), retryable: false } as const };
-  const { subject, body } = messageOf({ ...result, scheduleName: 'n'.repeat(80), outcome: long }, 'ar');
+  const { subject, body } = scheduleResultMessage({ ...result, scheduleName: 'n'.repeat(80), outcome: long }, 'ar');
   assert.ok(subject.length <= 150 && body.length < 2_000, `${subject.length} ${body.length}`);
   assert.match(subject, /فشل: أخذ نسخة احتياطية/);
   const failed = { ...outcome, error: appError('not_found', 'lab.no-lab-running').toData() };
-  assert.match(messageOf({ ...result, outcome: failed }, 'ar').body, /لا يوجد مختبر يعمل/);
+  assert.match(scheduleResultMessage({ ...result, outcome: failed }, 'ar').body, /لا يوجد مختبر يعمل/);
 });
 
 test('the report of the week that is over is mailed once, as a PDF in each language', async () => {

@@ -7,7 +7,7 @@ import { wordingsOf } from '../../../../shared/text.ts';
 import { problemsInOrder } from '../../../../shared/texts/problem-order.ts';
 import { serverWording } from '../../../../shared/texts/say-server.ts';
 import { findScrapeTargets } from '../../monitoring/figures-there.ts';
-import { openDeliveries } from '../../../alerting/notifications/deliveries.ts';
+import { openNotificationDeliveryLog } from '../../../alerting/notifications/deliveries.ts';
 import { DAY_MS, pointEarned, HOUR_MS, pointMissing, notUsed, pointUnknown, type ScorecardPoint } from '../point.ts';
 import ar from './monitoring.ar.json' with { type: 'json' };
 import en from './monitoring.en.json' with { type: 'json' };
@@ -65,7 +65,7 @@ const channel: ScorecardPoint = {
     // A notice on the desktop reaches nobody at night.
     const chosen = settings.alerts.channels.filter((id) => id !== 'desktop' && settings[id] !== null);
     if (chosen.length === 0) return pointMissing(w('channel.none'));
-    const known = await openDeliveries(engine.host.paths.data, engine.report).lastOf(settings);
+    const known = await openNotificationDeliveryLog(engine.host.paths.data, engine.report).lastOf(settings);
     const tried = known.filter((each) => chosen.includes(each.channel)).toSorted((a, b) => b.atMs - a.atMs);
     const delivered = tried.find(({ isDelivered }) => isDelivered);
     const last = delivered ?? tried[0];
