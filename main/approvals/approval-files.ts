@@ -13,7 +13,7 @@ import { plainLines } from '../../shared/input/decode-text.ts';
 import { describeFault } from '../../shared/input/fault.ts';
 import { parseJson } from '../../shared/input/json-text.ts';
 
-export const REQUEST_FORMAT = 'marsad-approval-request/1';
+export const APPROVAL_REQUEST_FORMAT = 'marsad-approval-request/1';
 export const APPROVAL_FORMAT = 'marsad-approval/1';
 /** A file of either kind is smaller. */
 const MAX_FILE_LENGTH = 1_000_000;
@@ -68,7 +68,7 @@ const Texts = z.strictObject({
 });
 
 const RequestFile = z.strictObject({
-  format: z.literal(REQUEST_FORMAT),
+  format: z.literal(APPROVAL_REQUEST_FORMAT),
   /** Made once; what was approved for it can be used once, on the console that asked. */
   id: z.string().regex(/^[0-9a-f-]{36}$/),
   plan: PlanShape,
@@ -106,12 +106,12 @@ const ApprovalFile = z.strictObject({
 export type Approval = z.infer<typeof ApprovalFile>;
 
 /** Throws `bad_request`; `damaged` where the plan inside is not the one its hash says. */
-export function parseRequest(text: string): ApprovalRequest {
+export function parseApprovalRequest(text: string): ApprovalRequest {
   const request = parseFile(
     text,
     RequestFile,
     errorPart('thing.request'),
-    REQUEST_FORMAT,
+    APPROVAL_REQUEST_FORMAT,
   ) as unknown as ApprovalRequest;
   const { hash: stated, createdMs: _when, ...plan } = request.plan;
   if (hashPlan(plan) !== stated) {
@@ -126,12 +126,12 @@ export function parseApproval(text: string): Approval {
 }
 
 /** What is signed: every field but the signature, in one possible order. */
-export function signedBytes(approval: Omit<Approval, 'signature'>): Buffer {
+export function approvalBytesToSign(approval: Omit<Approval, 'signature'>): Buffer {
   const { signature: _signature, ...body } = approval as Approval;
   return Buffer.from(canonicalJson(body));
 }
 
-export function hashTexts(texts: RunbookInfo['texts']): string {
+export function hashRunbookTexts(texts: RunbookInfo['texts']): string {
   return hash('sha256', canonicalJson(texts));
 }
 
@@ -144,7 +144,7 @@ function parseFile<Value>(text: string, schema: z.ZodType<Value>, what: Wording,
   const found = typeof json === 'object' && json !== null && 'format' in json ? json.format : undefined;
   if (found !== format) {
     const other =
-      found === REQUEST_FORMAT
+      found === APPROVAL_REQUEST_FORMAT
         ? errorPart('approvals.is-request')
         : found === APPROVAL_FORMAT
           ? errorPart('approvals.is-approval')

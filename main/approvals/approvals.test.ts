@@ -8,9 +8,9 @@ import type { Plan } from '../../shared/model/run.ts';
 import type { SecretStore } from '../kit/host.ts';
 import { hashPlan } from '../runbook/records/plan-hash.ts';
 import type { Clock } from '../../shared/clock.ts';
-import { parseRequest } from './approval-files.ts';
+import { parseApprovalRequest } from './approval-files.ts';
 import { createApprovals, type Approvals, type PlanToApprove } from './approvals.ts';
-import { createOperatorKey } from './operator-key.ts';
+import { createOperatorSigningKey } from './operator-key.ts';
 import { needsApproval } from '../../shared/weakened-rules.ts';
 
 const PASSPHRASE = 'correct horse battery';
@@ -148,7 +148,7 @@ test('a runbook that somebody writes into a request on its way is not offered to
   const steps = [{ id: 'calm', kind: 'check' as const, title: reading.text, commands: [], cancellable: true, reading }];
   const request = JSON.parse((await two.asks.request(await two.what(planOf({ steps })), 'maintenance')).content);
   request.plan.steps[0].reading.offers = [{ runbookId: 'redis.delete-keys', parameters: { pattern: '*' } }];
-  assert.deepEqual(parseRequest(JSON.stringify(request)).plan.steps[0]?.reading, reading);
+  assert.deepEqual(parseApprovalRequest(JSON.stringify(request)).plan.steps[0]?.reading, reading);
 });
 
 test('it is refused, with its own words, for whatever it was not given for', async (context) => {
@@ -275,7 +275,7 @@ test('the rule of a profile, and what a runbook asks for itself', () => {
 test('a key that was made with the BOM of its passphrase file opens without it', async (context) => {
   const settingsFolder = await mkdtemp(join(tmpdir(), 'marsad-key-'));
   context.after(() => rm(settingsFolder, { recursive: true }));
-  const key = createOperatorKey({ settingsFolder, secrets: noKeystore, now: () => 0 });
+  const key = createOperatorSigningKey({ settingsFolder, secrets: noKeystore, now: () => 0 });
   const { publicKey } = await key.create({ passphrase: `\uFEFF${PASSPHRASE}`, replace: false });
   assert.equal((await key.sign(Buffer.from('plan'), PASSPHRASE)).publicKey, publicKey);
   await assert.rejects(key.sign(Buffer.from('plan'), 'another passphrase'), { code: 'denied' });

@@ -10,16 +10,16 @@ import type { ExportedDocument, Plan, RunbookInfo } from '../../shared/model/run
 import type { SecretStore } from '../kit/host.ts';
 import {
   APPROVAL_FORMAT,
-  hashTexts,
-  parseRequest,
-  REQUEST_FORMAT,
-  signedBytes,
+  hashRunbookTexts,
+  parseApprovalRequest,
+  APPROVAL_REQUEST_FORMAT,
+  approvalBytesToSign,
   type Approval,
   type ApprovalRequest,
 } from './approval-files.ts';
-import { createOperatorKey } from './operator-key.ts';
-import { createRequestLedger, usedBefore } from './request-ledger.ts';
-import { verifyApproval, type GoodApproval } from './verify-approval.ts';
+import { createOperatorSigningKey } from './operator-key.ts';
+import { createApprovalRequestStore, approvalAlreadyUsedError } from './request-ledger.ts';
+import { verifyApproval, type VerifiedApproval } from './verify-approval.ts';
 import { appError, errorPart, type ErrorKey } from '../kit/app-error.ts';
 
 export interface ApprovalsOptions {
@@ -61,10 +61,10 @@ export interface Approvals {
 type Problem = InspectedRequest['problems'][number];
 
 export function createApprovals({ settingsFolder, dataFolder, secrets, clock, login }: ApprovalsOptions): Approvals {
-  const ownKey = createOperatorKey({ settingsFolder, secrets, now: clock.now });
-  const ledger = createRequestLedger(dataFolder, clock);
+  const ownKey = createOperatorSigningKey({ settingsFolder, secrets, now: clock.now });
+  const ledger = createApprovalRequestStore(dataFolder, clock);
 
-  async function verified({ plan, profile, texts }: PlanToApprove, approvalText: string): Promise<GoodApproval> {
+  async function verified({ plan, profile, texts }: PlanToApprove, approvalText: string): Promise<VerifiedApproval> {
     const { publicKey } = await ownKey.info();
     const nowMs = clock.now();
     const good = verifyApproval({
@@ -77,7 +77,7 @@ export function createApprovals({ settingsFolder, dataFolder, secrets, clock, lo
       nowMs,
     });
     await ledger.find(good.approval.requestId);
-    if (await ledger.isUsed(good.approval.requestId)) throw usedBefore();
+    if (await ledger.isUsed(good.approval.requestId)) throw approvalAlreadyUsedError();
     return good;
   }
 
@@ -102,7 +102,7 @@ export function createApprovals({ settingsFolder, dataFolder, secrets, clock, lo
     async request({ plan, profile, texts }, reason) {
       const { publicKey } = await ownKey.info();
       const request: ApprovalRequest = {
-        format: REQUEST_FORMAT,
+        format: APPROVAL_REQUEST_FORMAT,
         id: randomUUID(),
         plan,
         texts,
@@ -116,13 +116,13 @@ export function createApprovals({ settingsFolder, dataFolder, secrets, clock, lo
       return jsonDocument(`marsad-request-${plan.runbookId}-${request.id.slice(0, 8)}.json`, request);
     },
     async inspect(requestText) {
-      const request = parseRequest(requestText);
+      const request = parseApprovalRequest(requestText);
       const { id, plan, texts, profileName, requester, reason, created } = request;
       const problems = await problemsOf(request);
       return { requestId: id, plan, texts, profileName, requester, reason, createdMs: Date.parse(created), problems };
     },
     async sign({ request: requestText, hours, reason, passphrase }) {
-      const request = parseRequest(requestText);
+      const request = parseApprovalRequest(requestText);
       const against = (await problemsOf(request)).find(({ blocks }) => blocks);
       if (against) throw againstSigning(against.kind);
       const { plan } = request;
@@ -132,7 +132,7 @@ export function createApprovals({ settingsFolder, dataFolder, secrets, clock, lo
         format: APPROVAL_FORMAT,
         requestId: request.id,
         planHash: plan.hash,
-        textsHash: hashTexts(request.texts),
+        textsHash: hashRunbookTexts(request.texts),
         runbookId: plan.runbookId,
         profileId: plan.profileId,
         target: plan.target,
@@ -143,7 +143,7 @@ export function createApprovals({ settingsFolder, dataFolder, secrets, clock, lo
         expiresAt: new Date(nowMs + hours * 3_600_000).toISOString(),
         reason,
       };
-      const { signature } = await ownKey.sign(signedBytes(unsigned), passphrase);
+      const { signature } = await ownKey.sign(approvalBytesToSign(unsigned), passphrase);
       const approval: Approval = { ...unsigned, signature };
       return jsonDocument(`marsad-approval-${plan.runbookId}-${request.id.slice(0, 8)}.json`, approval);
     },

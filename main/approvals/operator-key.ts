@@ -13,7 +13,7 @@ import { appError } from '../kit/app-error.ts';
 import { writeAtomically } from '../kit/platform/files.ts';
 import { isTextNewerThan, newerVersionError } from '../kit/files/stored-version.ts';
 
-export interface OperatorKey {
+export interface OperatorSigningKey {
   info(): Promise<ApprovalKey>;
   /** Throws `conflict` where there is a key and `replace` is false, `bad_request` where a passphrase is needed or too short. */
   create(options: { readonly passphrase: string | null; readonly replace: boolean }): Promise<ApprovalKey>;
@@ -32,7 +32,7 @@ const SECRET_NAME = 'approval/private-key';
 const MIN_PASSPHRASE = 10;
 const BOM = '\uFEFF';
 
-export function createOperatorKey({
+export function createOperatorSigningKey({
   settingsFolder,
   secrets,
   now,
@@ -40,7 +40,7 @@ export function createOperatorKey({
   readonly settingsFolder: string;
   readonly secrets: SecretStore;
   readonly now: () => number;
-}): OperatorKey {
+}): OperatorSigningKey {
   const infoFile = join(settingsFolder, 'approval-key.json');
   const pemFile = join(settingsFolder, 'approval-key.pem');
   const keystore = { available: secrets.available, reason: secrets.reason };

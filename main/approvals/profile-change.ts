@@ -18,7 +18,7 @@ function titleOf(before: Profile, after: Profile | null): 'remove' | 'title' | '
 }
 
 /** The same change gives the same plan, whenever it is made. `after` null: the connection is removed. */
-export function profileChange(before: Profile, after: Profile | null, nowMs: number): PlanToApprove {
+export function profileChangeToApprove(before: Profile, after: Profile | null, nowMs: number): PlanToApprove {
   const { before: old, after: wanted } = changedFields(before, after);
   const [was, is] = [old, wanted].map((side) => (side ?? {}) as Readonly<Record<string, AuditDetail>>) as [
     Readonly<Record<string, AuditDetail>>,

@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { AppError } from '../../shared/errors.ts';
 import type { Clock } from '../../shared/clock.ts';
 import { readPlain } from '../kit/files/plain-file.ts';
-import { parseRequest, type ApprovalRequest } from './approval-files.ts';
+import { parseApprovalRequest, type ApprovalRequest } from './approval-files.ts';
 import { appError } from '../kit/app-error.ts';
 import { syncFolder } from '../kit/platform/files.ts';
 
-export interface RequestLedger {
+export interface ApprovalRequestStore {
   remember(request: ApprovalRequest): Promise<void>;
   /** Throws `denied` where this console made no such request. */
   find(id: string): Promise<ApprovalRequest>;
@@ -22,7 +22,7 @@ export interface RequestLedger {
 /** Longer than an approval can be valid. */
 const KEEP_MS = 90 * 86_400_000;
 
-export function createRequestLedger(dataFolder: string, clock: Clock): RequestLedger {
+export function createApprovalRequestStore(dataFolder: string, clock: Clock): ApprovalRequestStore {
   const folder = join(dataFolder, 'approvals');
   const requestFile = (id: string): string => join(folder, `${id}.request.json`);
   const usedFile = (id: string): string => join(folder, `${id}.used`);
@@ -35,7 +35,7 @@ export function createRequestLedger(dataFolder: string, clock: Clock): RequestLe
     },
     async find(id) {
       const text = await readPlain(requestFile(id)).catch(() => null);
-      if (text !== null) return parseRequest(text.toString('utf8'));
+      if (text !== null) return parseApprovalRequest(text.toString('utf8'));
       throw appError('denied', 'approvals.approval-answers-request-console-not');
     },
     isUsed: (id) =>
@@ -49,13 +49,13 @@ export function createRequestLedger(dataFolder: string, clock: Clock): RequestLe
         await create(folder, usedFile(id), new Date(clock.now()).toISOString());
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== 'EEXIST') throw error;
-        throw usedBefore();
+        throw approvalAlreadyUsedError();
       }
     },
   };
 }
 
-export function usedBefore(): AppError {
+export function approvalAlreadyUsedError(): AppError {
   return appError('conflict', 'approvals.approval-used-already-good-one', {}, { retryable: false });
 }
 

@@ -5,11 +5,11 @@ import { createPublicKey, verify, type KeyObject } from 'node:crypto';
 import { AppError } from '../../shared/errors.ts';
 import type { Approver, Profile } from '../../shared/model/profile.ts';
 import type { Plan, RunbookInfo } from '../../shared/model/run.ts';
-import { hashTexts, parseApproval, signedBytes, type Approval } from './approval-files.ts';
+import { hashRunbookTexts, parseApproval, approvalBytesToSign, type Approval } from './approval-files.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import type { Wording } from '../../shared/text.ts';
 
-export interface ApprovalCheck {
+export interface VerifyApprovalOptions {
   readonly plan: Plan;
   readonly profile: Profile;
   readonly approvalText: string;
@@ -22,7 +22,7 @@ export interface ApprovalCheck {
   readonly nowMs: number;
 }
 
-export interface GoodApproval {
+export interface VerifiedApproval {
   /** The name the profile knows the key by, not the one the file gives itself. */
   readonly approvedBy: string;
   readonly approval: Approval;
@@ -32,7 +32,7 @@ export interface GoodApproval {
 const CLOCK_SKEW_MS = 5 * 60_000;
 
 /** Throws `bad_request`, `conflict` (another plan or target) or `denied` (the approver, the time, the signature). */
-export function verifyApproval(check: ApprovalCheck): GoodApproval {
+export function verifyApproval(check: VerifyApprovalOptions): VerifiedApproval {
   const approval = parseApproval(check.approvalText);
   const approver = trustedApprover(check, approval);
   requireSignature(approval, approver);
@@ -42,7 +42,7 @@ export function verifyApproval(check: ApprovalCheck): GoodApproval {
   return { approvedBy: approver.name, approval };
 }
 
-function trustedApprover({ profile }: ApprovalCheck, { publicKey, approver }: Approval): Approver {
+function trustedApprover({ profile }: VerifyApprovalOptions, { publicKey, approver }: Approval): Approver {
   const approvers = profile.approval?.approvers ?? [];
   const known = approvers.find((each) => each.publicKey === publicKey);
   if (known) return known;
@@ -56,12 +56,12 @@ function trustedApprover({ profile }: ApprovalCheck, { publicKey, approver }: Ap
 
 function requireSignature(approval: Approval, { name, publicKey }: Approver): void {
   const signature = Buffer.from(approval.signature, 'base64');
-  if (verify(null, signedBytes(approval), publicKeyOf(publicKey), signature)) return;
+  if (verify(null, approvalBytesToSign(approval), publicKeyOf(publicKey), signature)) return;
   throw appError('denied', 'approvals.signature-not-one-approval-changed', { name });
 }
 
 function requireSecondPerson(
-  { ownPublicKey, operator, profile }: ApprovalCheck,
+  { ownPublicKey, operator, profile }: VerifyApprovalOptions,
   approval: Approval,
   { name, publicKey }: Approver,
 ): void {
@@ -71,7 +71,7 @@ function requireSecondPerson(
   throw appError('denied', 'approvals.both-asks-approves-second-person', { name, name2: profile.name });
 }
 
-function requireSamePlan({ plan, texts }: ApprovalCheck, approval: Approval): void {
+function requireSamePlan({ plan, texts }: VerifyApprovalOptions, approval: Approval): void {
   const other = (what: Wording, approved: string, now: string | Wording): AppError =>
     appError('conflict', 'approvals.approval-not', { what, approved, now }, { retryable: false });
   if (approval.runbookId !== plan.runbookId)
@@ -85,12 +85,12 @@ function requireSamePlan({ plan, texts }: ApprovalCheck, approval: Approval): vo
       approval.planHash.slice(0, 12),
       errorPart('approvals.plan-now', { hash: plan.hash.slice(0, 12) }),
     );
-  if (approval.textsHash !== hashTexts(texts)) {
+  if (approval.textsHash !== hashRunbookTexts(texts)) {
     throw appError('conflict', 'approvals.plan-approved-other-words-than', {}, { retryable: false });
   }
 }
 
-function requireTime({ nowMs }: ApprovalCheck, { issuedAt, expiresAt }: Approval): void {
+function requireTime({ nowMs }: VerifyApprovalOptions, { issuedAt, expiresAt }: Approval): void {
   if (Date.parse(issuedAt) > nowMs + CLOCK_SKEW_MS) {
     throw appError('denied', 'approvals.approval-valid-from', { issuedAt });
   }

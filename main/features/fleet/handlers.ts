@@ -5,7 +5,7 @@ import { fleetContract } from '../../../shared/contract/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { changedFields, audited } from '../../audit/audited.ts';
 import type { Engine } from '../feature.ts';
-import { profileChange } from '../../approvals/profile-change.ts';
+import { profileChangeToApprove } from '../../approvals/profile-change.ts';
 import { requireUnchanged } from '../../settings/profile-store.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { requireConsent } from './loosening.ts';
@@ -71,7 +71,7 @@ export function fleetHandlers({
       }),
     'profiles.requestApproval': async ({ id, profile, reason }) => {
       await fleet.newestProfile(id);
-      return approvals.request(profileChange(fleet.profile(id), profile, clock.now()), reason);
+      return approvals.request(profileChangeToApprove(fleet.profile(id), profile, clock.now()), reason);
     },
     'profiles.test': ({ profile, secrets }) => fleet.testProfile(profile, secrets),
     'profiles.connect': async ({ profileId, secrets }) => {

@@ -5,7 +5,7 @@ import type { LooseningConsent } from '../../../shared/contract/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { loosenedBy, needsSecondPerson } from '../../../shared/weakened-rules.ts';
 import type { Approvals } from '../../approvals/approvals.ts';
-import { profileChange } from '../../approvals/profile-change.ts';
+import { profileChangeToApprove } from '../../approvals/profile-change.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { appError } from '../../kit/app-error.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
@@ -45,5 +45,5 @@ export async function requireConsent(
       { details: { ...details, needsApproval: true } },
     );
   }
-  return approvals.approve(profileChange(of, change.after, systemClock.now()), approval);
+  return approvals.approve(profileChangeToApprove(of, change.after, systemClock.now()), approval);
 }

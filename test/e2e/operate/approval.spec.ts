@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { userInfo } from 'node:os';
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
-import { signedBytes, type Approval } from '../../../main/approvals/approval-files.ts';
+import { approvalBytesToSign, type Approval } from '../../../main/approvals/approval-files.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { expect, test } from '../demo.ts';
 import { labProfile, withOwnConsole } from '../own-console.ts';
@@ -116,5 +116,5 @@ async function expired(signedText: string, settingsFolder: string): Promise<stri
   const { signature: _, ...unsigned } = JSON.parse(signedText) as Approval;
   const past = { ...unsigned, issuedAt: '2020-01-01T00:00:00.000Z', expiresAt: '2020-01-01T01:00:00.000Z' };
   const key = createPrivateKey({ key: pem, passphrase: PASSPHRASE });
-  return JSON.stringify({ ...past, signature: sign(null, signedBytes(past), key).toString('base64') });
+  return JSON.stringify({ ...past, signature: sign(null, approvalBytesToSign(past), key).toString('base64') });
 }

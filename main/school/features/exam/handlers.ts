@@ -11,7 +11,7 @@ import { candidateOf } from '../../exam/candidate.ts';
 import { certificateOf, checkCertificate } from '../../exam/certificate/certificate.ts';
 import { sealed } from '../../exam/certificate/seal.ts';
 import { EMPTY_REGISTER, registerAt } from '../../exam/register.ts';
-import { createOperatorKey } from '../../../approvals/operator-key.ts';
+import { createOperatorSigningKey } from '../../../approvals/operator-key.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 import { sittingsOf } from './sittings-of.ts';
 
@@ -19,7 +19,7 @@ export function examHandlers(engine: SchoolEngine): Handlers<typeof examContract
   const { host, clock } = engine;
   const sittings = sittingsOf(engine);
   const register = registerAt(join(host.paths.data, 'school', 'certificates.json'), engine.reportFile);
-  const key = createOperatorKey({ settingsFolder: host.paths.settings, secrets: host.secrets, now: clock.now });
+  const key = createOperatorSigningKey({ settingsFolder: host.paths.settings, secrets: host.secrets, now: clock.now });
 
   async function candidates(): Promise<readonly ExamCandidate[]> {
     const { marks } = await register.read();
