@@ -10,7 +10,7 @@ import { LOCK_AFTER_MS } from '../shared/model/profile.ts';
 import { needsApproval } from '../shared/weakened-rules.ts';
 import type { Language } from '../shared/text.ts';
 import { createAuditLog } from './audit/audit-log.ts';
-import { runWitnesses } from './audit/run-witnesses.ts';
+import { auditHeadsFromJournals } from './audit/run-witnesses.ts';
 import { createBackupCatalogue } from './backup/catalogue.ts';
 import { createKeyRing } from './backup/keys/key-ring.ts';
 import { createAlertRules } from './alerting/alerts/alert-rules.ts';
@@ -93,7 +93,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const audit = createAuditLog({
     folder: join(paths.data, 'audit'),
     anchorFolder: paths.anchor ?? paths.settings,
-    witnesses: () => runWitnesses(paths.data),
+    witnesses: () => auditHeadsFromJournals(paths.data),
     secrets,
     clock,
     report,

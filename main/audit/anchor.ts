@@ -8,9 +8,9 @@ import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { AuditHead } from '../../shared/model/audit.ts';
 import { openPlainSync } from '../kit/files/plain-file.ts';
-import { openIfThere } from './log-file.ts';
+import { openFileIfExists } from './log-file.ts';
 
-export interface AnchorRecord extends AuditHead {
+export interface AuditAnchorRecord extends AuditHead {
   /** The hash of the entry that is being added; null: none is. */
   readonly next: string | null;
   readonly atMs: number;
@@ -20,7 +20,7 @@ export interface AnchorRecord extends AuditHead {
 
 export interface AuditAnchor {
   /** Null where there is none. Throws where neither place can be read. */
-  read(): Promise<AnchorRecord | null>;
+  read(): Promise<AuditAnchorRecord | null>;
   /** On disk when it resolves. */
   announce(head: AuditHead, next: string, atMs: number): Promise<void>;
   /** Survives the end of the console; a power cut may lose it, and then `announce` still stands. */
@@ -31,8 +31,8 @@ const PLACE_BYTES = 512;
 const toDisk = promisify(fdatasync);
 
 /** `key`: of the keystore, where there is one. */
-export function createAnchor(path: string, key: string | null): AuditAnchor {
-  async function write(place: 0 | 1, record: Omit<AnchorRecord, 'mac'>, sync: boolean): Promise<void> {
+export function createAuditAnchor(path: string, key: string | null): AuditAnchor {
+  async function write(place: 0 | 1, record: Omit<AuditAnchorRecord, 'mac'>, sync: boolean): Promise<void> {
     const mac = key === null ? null : macOf(key, record);
     const body = JSON.stringify({ ...record, mac });
     const bytes = Buffer.from(`${body} ${hash('sha256', body).slice(0, 16)}`.padEnd(PLACE_BYTES - 1).concat('\n'));
@@ -61,26 +61,26 @@ export function createAnchor(path: string, key: string | null): AuditAnchor {
 }
 
 /** True if a console that holds the key wrote the record. */
-export function isKeyed(key: string, record: AnchorRecord): boolean {
+export function hasValidAnchorMac(key: string, record: AuditAnchorRecord): boolean {
   return record.mac === macOf(key, record);
 }
 
-function macOf(key: string, { chain, number, hash: head, next, atMs }: Omit<AnchorRecord, 'mac'>): string {
+function macOf(key: string, { chain, number, hash: head, next, atMs }: Omit<AuditAnchorRecord, 'mac'>): string {
   return createHmac('sha256', key)
     .update(JSON.stringify([chain, number, head, next, atMs]))
     .digest('base64');
 }
 
 /** An announcement is overtaken by the confirmation of what it announced, and by nothing else. */
-function newer(announced: AnchorRecord | null, confirmed: AnchorRecord | null): AnchorRecord | null {
+function newer(announced: AuditAnchorRecord | null, confirmed: AuditAnchorRecord | null): AuditAnchorRecord | null {
   if (announced === null || confirmed === null) return announced ?? confirmed;
   if (confirmed.chain !== announced.chain) return confirmed.atMs >= announced.atMs ? confirmed : announced;
   return confirmed.number > announced.number ? confirmed : announced;
 }
 
-function parse(text: string): AnchorRecord | null {
+function parse(text: string): AuditAnchorRecord | null {
   const [, body, sum] = /^(\{.*\}) ([0-9a-f]{16})\s*$/.exec(text) ?? [];
-  return body !== undefined && hash('sha256', body).startsWith(sum!) ? (JSON.parse(body) as AnchorRecord) : null;
+  return body !== undefined && hash('sha256', body).startsWith(sum!) ? (JSON.parse(body) as AuditAnchorRecord) : null;
 }
 
 function openAnchor(path: string): number {
@@ -94,7 +94,7 @@ function openAnchor(path: string): number {
 }
 
 function readIfThere(path: string): Buffer | null {
-  const file = openIfThere(path);
+  const file = openFileIfExists(path);
   if (file === null) return null;
   try {
     return readFileSync(file);

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import type { SecretStore } from '../kit/host.ts';
 import { systemClock } from '../kit/system-clock.ts';
 import { createAuditLog, type AuditEvent, type AuditLog, type AuditLogOptions } from './audit-log.ts';
-import { lineAfter } from './chain.ts';
+import { buildNextAuditLine } from './chain.ts';
 
 const event = (why: string): AuditEvent => ({
   who: 'dba',
@@ -91,7 +91,7 @@ test('an entry that was added well, but by no console, is found, and so is anoth
   withLog(async ({ edit, fault }) => {
     await edit((lines) => {
       const { number, hash } = JSON.parse(lines.at(-1)!);
-      return [...lines, lineAfter({ number, hash }, event('forged'), 1).line];
+      return [...lines, buildNextAuditLine({ number, hash }, event('forged'), 1).line];
     });
     assert.equal(await fault(), 'grown 5');
     await edit(rebuilt);
@@ -102,7 +102,7 @@ test('an entry that was added well, but by no console, is found, and so is anoth
 function rebuilt(lines: string[]): string[] {
   let link = { number: 0, hash: JSON.parse(lines[0]!).prevHash as string };
   return lines.slice(0, 4).map((line) => {
-    const next = lineAfter(link, { ...JSON.parse(line), why: 'nothing to see' }, 1);
+    const next = buildNextAuditLine(link, { ...JSON.parse(line), why: 'nothing to see' }, 1);
     link = next.link;
     return next.line;
   });

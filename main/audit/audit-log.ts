@@ -16,12 +16,31 @@ import type {
 } from '../../shared/model/audit.ts';
 import { withFileLock, type AssertHeld } from '../kit/files/file-lock.ts';
 import type { SecretStore } from '../kit/host.ts';
-import { createAnchor, type AuditAnchor, type AnchorRecord } from './anchor.ts';
-import { AUDIT_VERSION, createChainCheck, lineAfter, parseLine, type AuditChainLink } from './chain.ts';
-import { appendLine, lengthOf, notWritten, nullIfMissing, readEnd, type LogEnd, readLines } from './log-file.ts';
-import { searchLog, type PageRequest } from './search.ts';
-import { openSeal, type AuditSeal } from './seal.ts';
-import { ACCEPT, verifyLog, type AuditSnapshot, type AuditWitness } from './verify-log.ts';
+import { createAuditAnchor, type AuditAnchor, type AuditAnchorRecord } from './anchor.ts';
+import {
+  AUDIT_VERSION,
+  createAuditChainVerifier,
+  buildNextAuditLine,
+  parseAuditLine,
+  type AuditChainLink,
+} from './chain.ts';
+import {
+  appendAuditLine,
+  auditLogSizeBytes,
+  auditWriteErrorHandler,
+  nullIfFileMissing,
+  readAuditLogTail,
+  type AuditLogTail,
+  readLines,
+} from './log-file.ts';
+import { searchAuditLog, type AuditPageRequest } from './search.ts';
+import { openAuditSeal, type AuditSeal } from './seal.ts';
+import {
+  AUDIT_ACCEPT_DAMAGE_ACTION,
+  verifyAuditLog,
+  type AuditSnapshot,
+  type ExternalAuditHead,
+} from './verify-log.ts';
 import { appError } from '../kit/app-error.ts';
 import { renamePath } from '../kit/platform/files.ts';
 import { isTextNewerThan, newerVersionError } from '../kit/files/stored-version.ts';
@@ -34,7 +53,7 @@ export interface AuditLog {
   /** Reads the whole log and holds it against its anchors. */
   verify(): Promise<AuditVerdict>;
   /** Newest first. */
-  search(filter: Partial<AuditFilter>, page: PageRequest, signal?: AbortSignal): Promise<AuditPage>;
+  search(filter: Partial<AuditFilter>, page: AuditPageRequest, signal?: AbortSignal): Promise<AuditPage>;
   /**
    * Sets the log aside as it is and begins a new chain, whose first entry tells so and why. Throws `conflict` where the log is
    * whole. Resolves with the path of what was set aside, null where nothing was left.
@@ -53,7 +72,7 @@ export interface AuditLogOptions {
   readonly anchorFolder?: string;
   readonly secrets?: Pick<SecretStore, 'available' | 'get' | 'set'>;
   /** Heads that are named outside of the log. */
-  readonly witnesses?: () => Promise<readonly AuditWitness[]>;
+  readonly witnesses?: () => Promise<readonly ExternalAuditHead[]>;
   readonly report?: (error: unknown) => void;
 }
 
@@ -66,7 +85,7 @@ function placeOf(folder: string): string {
   return hash('sha256', resolve(folder)).slice(0, 16);
 }
 
-export function anchorFileOf(folder: string, anchorFolder: string): string {
+export function auditAnchorPath(folder: string, anchorFolder: string): string {
   return join(anchorFolder, ANCHOR + placeOf(folder));
 }
 
@@ -74,17 +93,17 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
   const { folder, clock, anchorFolder = join(folder, 'anchor'), secrets, witnesses, report = () => {} } = options;
   const logFile = join(folder, LOG);
   const place = placeOf(folder);
-  const anchorFile = anchorFileOf(folder, anchorFolder);
+  const anchorFile = auditAnchorPath(folder, anchorFolder);
   const opened = once(async () => {
-    const seal = await openSeal(secrets, place, report);
+    const seal = await openAuditSeal(secrets, place, report);
     if (!seal.isKnown) await setOldFormatAside(folder, anchorFile);
-    return { seal, anchor: createAnchor(anchorFile, seal.key) };
+    return { seal, anchor: createAuditAnchor(anchorFile, seal.key) };
   });
   const listeners = new Set<(entry: AuditEntry) => void>();
   let last: Promise<unknown> = Promise.resolve();
 
-  function knownEnd(): LogEnd {
-    const end = readEnd(logFile);
+  function knownEnd(): AuditLogTail {
+    const end = readAuditLogTail(logFile);
     if (end.line !== null && isTextNewerThan(AUDIT_VERSION, end.line.toString('utf8')))
       throw newerVersionError(logFile);
     return end;
@@ -95,12 +114,12 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
    * of this path's if the log ends exactly where it says, and it is further on: an older one must not hide a cut.
    */
   async function followMove(anchor: AuditAnchor): Promise<void> {
-    const [own, { line }] = [await anchor.read(), readEnd(logFile)];
+    const [own, { line }] = [await anchor.read(), readAuditLogTail(logFile)];
     const link = line === null ? null : linkOf(line);
     if (link === null || (own !== null && own.number >= link.number)) return;
     for (const name of await readdir(anchorFolder).catch(() => [])) {
       if (!name.startsWith(ANCHOR) || join(anchorFolder, name) === anchorFile) continue;
-      const other = await createAnchor(join(anchorFolder, name), null).read();
+      const other = await createAuditAnchor(join(anchorFolder, name), null).read();
       if (other !== null && (own === null || own.chain === other.chain) && endsAt(other, link))
         return anchor.confirm({ chain: other.chain, ...link }, clock.now());
     }
@@ -114,11 +133,11 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     if (anchored === null) return appendUnanchored(event, found, assertHeld);
     const { end, wholeBytes } = anchored;
     const atMs = clock.now();
-    const { line, link } = lineAfter(end, event, atMs);
+    const { line, link } = buildNextAuditLine(end, event, atMs);
     assertHeld();
     await anchor.announce(end, link.hash, atMs);
     assertHeld();
-    await appendLine(logFile, line, wholeBytes);
+    await appendAuditLine(logFile, line, wholeBytes);
     return written({ anchor, seal }, { chain: end.chain, ...link }, line, atMs);
   }
 
@@ -126,18 +145,18 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
    * Settings that were put back from a copy bring an anchor of another day. That must not stop a backup or a restore, and must not hide a
    * change either. So the entry is written, the anchors stay as they are, and `verify` reports the fault until somebody accepts it.
    */
-  async function appendUnanchored(event: AuditEvent, found: LogEnd, assertHeld: AssertHeld): Promise<AuditHead> {
+  async function appendUnanchored(event: AuditEvent, found: AuditLogTail, assertHeld: AssertHeld): Promise<AuditHead> {
     const end = isOfRecovery(event) ? await ownEnd(logFile, found) : null;
     if (end === null) throw appError('damaged', 'audit.audit-log-does-not-end');
-    const { line, link } = lineAfter(end, event, clock.now());
+    const { line, link } = buildNextAuditLine(end, event, clock.now());
     assertHeld();
-    await appendLine(logFile, line, found.wholeBytes);
+    await appendAuditLine(logFile, line, found.wholeBytes);
     notify(line);
     return { chain: end.chain, ...link };
   }
 
   function notify(line: string): void {
-    const entry = parseLine(line);
+    const entry = parseAuditLine(line);
     if (entry !== null) for (const listener of listeners) listener(entry);
   }
 
@@ -155,7 +174,7 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
   }
 
   function inOrder<Result>(work: (assertHeld: AssertHeld) => Promise<Result>): Promise<Result> {
-    const result = last.then(() => exclusively(work)).catch(notWritten(folder));
+    const result = last.then(() => exclusively(work)).catch(auditWriteErrorHandler(folder));
     last = result.catch(() => undefined);
     return result;
   }
@@ -163,19 +182,19 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
   async function snapshot(): Promise<AuditSnapshot> {
     const { anchor, seal } = await opened();
     await followMove(anchor);
-    return { lengthBytes: await lengthOf(logFile), record: await anchor.read(), sealed: await seal.read() };
+    return { lengthBytes: await auditLogSizeBytes(logFile), record: await anchor.read(), sealed: await seal.read() };
   }
 
   async function verifyAt(take: () => Promise<AuditSnapshot>): Promise<AuditVerdict> {
     const seen = (await witnesses?.()) ?? []; // before the snapshot: what they name must be in it
     const { seal } = await opened();
-    return verifyLog({ logFile, seal, ...(await take()), witnesses: seen, nowMs: clock.now });
+    return verifyAuditLog({ logFile, seal, ...(await take()), witnesses: seen, nowMs: clock.now });
   }
 
   return {
     append: (event) => inOrder((assertHeld) => appendOne(event, assertHeld)),
     verify: () => verifyAt(() => inOrder(snapshot)),
-    search: (filter, page, signal) => searchLog(logFile, filter, page, signal),
+    search: (filter, page, signal) => searchAuditLog(logFile, filter, page, signal),
     accept: ({ who, reason }) =>
       inOrder(async () => {
         knownEnd(); // what looks damaged here may be whole for the version that wrote it
@@ -187,9 +206,9 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
         const atMs = clock.now();
         const aside = await setAside(logFile, atMs);
         const start = newChain();
-        const { line, link } = lineAfter(start, acceptance(who, reason, verdict, aside), atMs);
+        const { line, link } = buildNextAuditLine(start, acceptance(who, reason, verdict, aside), atMs);
         await anchor.announce(start, link.hash, atMs);
-        await appendLine(logFile, line, 0);
+        await appendAuditLine(logFile, line, 0);
         await written({ anchor, seal }, { chain: start.chain, ...link }, line, atMs);
         return aside;
       }),
@@ -212,7 +231,7 @@ interface Opened {
 /** Where the next line goes. Null where the log does not end where its anchor says. */
 async function anchoredEnd(
   anchor: AuditAnchor,
-  { line, wholeBytes }: LogEnd,
+  { line, wholeBytes }: AuditLogTail,
 ): Promise<{ end: AuditHead; wholeBytes: number } | null> {
   const record = await anchor.read();
   if (record === null && line === null) return { end: newChain(), wholeBytes: 0 };
@@ -227,9 +246,9 @@ async function anchoredEnd(
 }
 
 /** Where the log ends by its own lines. Null if the first or the last is damaged. */
-async function ownEnd(logFile: string, { line, wholeBytes }: LogEnd): Promise<AuditHead | null> {
+async function ownEnd(logFile: string, { line, wholeBytes }: AuditLogTail): Promise<AuditHead | null> {
   if (line === null) return newChain();
-  const [link, check] = [linkOf(line), createChainCheck()];
+  const [link, check] = [linkOf(line), createAuditChainVerifier()];
   for await (const [first] of readLines(logFile, wholeBytes))
     if (first) return link && check.take(first) === null ? { chain: check.chain!, ...link } : null;
   return null;
@@ -246,15 +265,17 @@ function isOfRecovery({ action, subject }: AuditEvent): boolean {
 }
 
 /** True if the link is the anchor's, or the one that it announces. */
-function endsAt({ number, hash: anchored, next }: AnchorRecord, link: AuditChainLink): boolean {
+function endsAt({ number, hash: anchored, next }: AuditAnchorRecord, link: AuditChainLink): boolean {
   return (link.number === number && link.hash === anchored) || (link.number === number + 1 && link.hash === next);
 }
 
 /** Null where the line itself is damaged. */
 function linkOf(line: Buffer): AuditChainLink | null {
-  const entry = parseLine(line.toString('utf8'));
+  const entry = parseAuditLine(line.toString('utf8'));
   if (entry === null) return null;
-  return createChainCheck(entry.number - 1).take(line) === null ? { number: entry.number, hash: entry.hash } : null;
+  return createAuditChainVerifier(entry.number - 1).take(line) === null
+    ? { number: entry.number, hash: entry.hash }
+    : null;
 }
 
 function newChain(): AuditHead {
@@ -273,14 +294,14 @@ async function setOldFormatAside(folder: string, anchorFile: string): Promise<vo
       () => false,
     );
   if (!(await isThere(join(folder, OLD_HEAD))) || (await isThere(anchorFile))) return;
-  await renamePath(join(folder, LOG), join(folder, 'audit-0.1.jsonl')).catch(nullIfMissing);
-  await renamePath(join(folder, OLD_HEAD), join(folder, 'audit-0.1-head.json')).catch(nullIfMissing);
+  await renamePath(join(folder, LOG), join(folder, 'audit-0.1.jsonl')).catch(nullIfFileMissing);
+  await renamePath(join(folder, OLD_HEAD), join(folder, 'audit-0.1-head.json')).catch(nullIfFileMissing);
 }
 
 /** Null where there was no log any more. */
 async function setAside(logFile: string, atMs: number): Promise<string | null> {
   const aside = logFile.replace(/\.jsonl$/, `.damaged-${new Date(atMs).toISOString().replaceAll(':', '-')}.jsonl`);
-  return renamePath(logFile, aside).then(() => aside, nullIfMissing);
+  return renamePath(logFile, aside).then(() => aside, nullIfFileMissing);
 }
 
 function acceptance(
@@ -291,7 +312,7 @@ function acceptance(
 ): AuditEvent {
   return {
     who,
-    action: ACCEPT,
+    action: AUDIT_ACCEPT_DAMAGE_ACTION,
     target: '',
     subject: 'audit.accept',
     why,

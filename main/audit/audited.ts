@@ -18,7 +18,7 @@ export interface AuditedAction {
 }
 
 /** Does nothing at all where the audit log cannot be written. */
-export async function audited<Result>(
+export async function runAudited<Result>(
   { audit, operator }: { readonly audit: Pick<AuditLog, 'append'>; readonly operator: () => string },
   { action, profileId, subject, why = '', approvedBy = null, before = null, after = null }: AuditedAction,
   work: () => Promise<Result>,

@@ -23,7 +23,7 @@ const TAIL_LENGTH = TAIL.length + HASH_LENGTH + '"}'.length;
 const MAX_DETAIL_LENGTH = 4000;
 
 /** The line of the entry that follows `previous`, without its line end. */
-export function lineAfter(
+export function buildNextAuditLine(
   previous: AuditChainLink,
   event: AuditEvent,
   atMs: number,
@@ -59,7 +59,7 @@ function bounded(detail: AuditDetail | undefined): AuditDetail {
 }
 
 /** Null where the line is no entry. */
-export function parseLine(line: string): AuditEntry | null {
+export function parseAuditLine(line: string): AuditEntry | null {
   try {
     const entry = JSON.parse(line) as Partial<AuditEntry> | null;
     if (typeof entry?.hash !== 'string' || typeof entry.number !== 'number') return null;
@@ -70,7 +70,7 @@ export function parseLine(line: string): AuditEntry | null {
 }
 
 /** Takes lines in order; tells the first that is wrong. Stateful, one for a reading. */
-export interface ChainCheck {
+export interface AuditChainVerifier {
   /** `line` without its line end. Null: it follows. */
   take(line: Buffer): AuditFault | null;
   readonly last: AuditChainLink;
@@ -79,7 +79,7 @@ export interface ChainCheck {
 }
 
 /** `afterNumber`: the first line it takes has the number that follows; its forerunner is not checked. */
-export function createChainCheck(afterNumber = 0): ChainCheck {
+export function createAuditChainVerifier(afterNumber = 0): AuditChainVerifier {
   let last: AuditChainLink = { number: afterNumber, hash: '' };
   let chain: string | null = null;
   const fault = (kind: 'unreadable' | 'changed' | 'order'): AuditFault => auditFault(kind, last.number + 1);

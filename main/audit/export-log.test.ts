@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { AuditEntry, AuditVerdict } from '../../shared/model/audit.ts';
-import { csvOf, documentOf, type ExportFormat } from './export-log.ts';
+import { formatAuditCsv, renderAuditExport, type AuditExportFormat } from './export-log.ts';
 
 const entry = (change: Partial<AuditEntry> = {}): AuditEntry => ({
   number: 1,
@@ -32,12 +32,12 @@ const verdict: AuditVerdict = {
   tookMs: 0,
 };
 
-const exported = (format: ExportFormat, entries: readonly AuditEntry[], language: 'en' | 'ar' = 'en') =>
-  documentOf({ entries, leftOut: false }, { format, language, filter: {}, verdict, nowMs: 0 });
+const exported = (format: AuditExportFormat, entries: readonly AuditEntry[], language: 'en' | 'ar' = 'en') =>
+  renderAuditExport({ entries, leftOut: false }, { format, language, filter: {}, verdict, nowMs: 0 });
 
 for (const formula of ['=1+1', '+1', '-1', '@SUM(A1)', ' =1', '|calc', '%0A', 'ï¼1']) {
   test(`${JSON.stringify(formula)} is text to a spreadsheet`, () => {
-    const cell = csvOf([entry({ who: formula })])
+    const cell = formatAuditCsv([entry({ who: formula })])
       .split('\r\n')[1]!
       .split(',')[2]!;
     assert.equal(cell, `"'${formula}"`);
@@ -45,9 +45,9 @@ for (const formula of ['=1+1', '+1', '-1', '@SUM(A1)', ' =1', '|calc', '%0A', 'ï
 }
 
 test('quotes, commas and lines stay inside their cell', () => {
-  const [, row] = csvOf([entry({ why: 'a "b", c' })]).split('\r\n');
+  const [, row] = formatAuditCsv([entry({ why: 'a "b", c' })]).split('\r\n');
   assert.ok(row?.includes('"a ""b"", c"'));
-  assert.ok(csvOf([entry({ before: { a: 1 } })]).includes('"{""a"":1}"'));
+  assert.ok(formatAuditCsv([entry({ before: { a: 1 } })]).includes('"{""a"":1}"'));
 });
 
 test('JSON tells what the check said, and every field of the entries', async () => {

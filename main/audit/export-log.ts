@@ -18,10 +18,10 @@ const MAX_CHARACTERS = 2_000_000;
 const MAX_IN_PDF = 2_000;
 const PAGE = 500;
 
-export type ExportFormat = 'json' | 'csv' | 'pdf';
+export type AuditExportFormat = 'json' | 'csv' | 'pdf';
 
-export interface ExportOptions {
-  readonly format: ExportFormat;
+export interface AuditExportOptions {
+  readonly format: AuditExportFormat;
   readonly language: Language;
   readonly filter: Partial<AuditFilter>;
   readonly verdict: AuditVerdict;
@@ -33,18 +33,21 @@ interface Search {
 }
 
 /** The newest entries that match, as many as one message holds. */
-export async function exportLog(log: AuditLog, options: ExportOptions & Search): Promise<ExportedDocument> {
-  return documentOf(await collect(log, options), options);
+export async function exportAuditLog(log: AuditLog, options: AuditExportOptions & Search): Promise<ExportedDocument> {
+  return renderAuditExport(await collect(log, options), options);
 }
 
-export async function documentOf(found: FoundEntries, options: ExportOptions): Promise<ExportedDocument> {
+export async function renderAuditExport(
+  found: MatchingAuditEntries,
+  options: AuditExportOptions,
+): Promise<ExportedDocument> {
   const { format, nowMs, language } = options;
   const fileName = `marsad-audit-${new Date(nowMs).toISOString().slice(0, 19).replaceAll(':', '-')}.${format}`;
   switch (format) {
     case 'json':
       return { fileName, mediaType: 'application/json', encoding: 'utf8', content: jsonOf(found, options) };
     case 'csv':
-      return { fileName, mediaType: 'text/csv', encoding: 'utf8', content: csvOf(found.entries) };
+      return { fileName, mediaType: 'text/csv', encoding: 'utf8', content: formatAuditCsv(found.entries) };
     case 'pdf': {
       const title = tell(language, 'title');
       const bytes = await pdfOfMarkdown(markdownOf(found, options), { title, language, createdMs: nowMs });
@@ -53,12 +56,15 @@ export async function documentOf(found: FoundEntries, options: ExportOptions): P
   }
 }
 
-export interface FoundEntries {
+export interface MatchingAuditEntries {
   readonly entries: readonly AuditEntry[];
   readonly leftOut: boolean;
 }
 
-async function collect(log: AuditLog, { format, filter, signal }: ExportOptions & Search): Promise<FoundEntries> {
+async function collect(
+  log: AuditLog,
+  { format, filter, signal }: AuditExportOptions & Search,
+): Promise<MatchingAuditEntries> {
   const entries: AuditEntry[] = [];
   let characters = 0;
   for (let cursor: number | null = null; ;) {
@@ -74,7 +80,7 @@ async function collect(log: AuditLog, { format, filter, signal }: ExportOptions 
   }
 }
 
-function jsonOf({ entries, leftOut }: FoundEntries, { verdict, filter, nowMs }: ExportOptions): string {
+function jsonOf({ entries, leftOut }: MatchingAuditEntries, { verdict, filter, nowMs }: AuditExportOptions): string {
   const about = { format: 'marsad-audit/1', exportedAt: new Date(nowMs).toISOString(), filter, verdict, leftOut };
   return `${JSON.stringify({ ...about, entries }, null, 1)}\n`;
 }
@@ -99,7 +105,7 @@ const CSV_FIELDS = [
 ] as const satisfies readonly (keyof AuditEntry)[];
 
 /** RFC 4180, with a byte order mark so that spreadsheets read Arabic. */
-export function csvOf(entries: readonly AuditEntry[]): string {
+export function formatAuditCsv(entries: readonly AuditEntry[]): string {
   return csvFile([CSV_FIELDS, ...entries.map((entry) => CSV_FIELDS.map((field) => valueOf(entry, field)))]);
 }
 
@@ -115,7 +121,10 @@ function tell(language: Language, key: keyof typeof en, values: Text['values'] =
   return say(WORDS[language], { key, values }, language);
 }
 
-function markdownOf({ entries, leftOut }: FoundEntries, { verdict, language, nowMs }: ExportOptions): string {
+function markdownOf(
+  { entries, leftOut }: MatchingAuditEntries,
+  { verdict, language, nowMs }: AuditExportOptions,
+): string {
   const words = (key: keyof typeof en, values: Text['values'] = {}): string => tell(language, key, values);
   const { fault, head } = verdict;
   const rows = entries.map((entry) => {

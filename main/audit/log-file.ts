@@ -13,7 +13,7 @@ const END_BYTES = 16 * 1024;
 const NEWLINE = 0x0a;
 const toDisk = promisify(fdatasync);
 
-export interface LogEnd {
+export interface AuditLogTail {
   /** The last whole line; null where there is none. */
   readonly line: Buffer | null;
   /** Where the next line begins. */
@@ -21,8 +21,8 @@ export interface LogEnd {
 }
 
 /** Reads backwards, so that a long log costs no more than a short one; and at once: it is the end that was just written. */
-export function readEnd(path: string): LogEnd {
-  const file = openIfThere(path);
+export function readAuditLogTail(path: string): AuditLogTail {
+  const file = openFileIfExists(path);
   if (file === null) return { line: null, wholeBytes: 0 };
   try {
     const { size } = fstatSync(file);
@@ -42,7 +42,7 @@ export function readEnd(path: string): LogEnd {
 }
 
 /** Resolves when the line is on the disk. What stood behind `wholeBytes` is cut off first. */
-export async function appendLine(path: string, line: string, wholeBytes: number): Promise<void> {
+export async function appendAuditLine(path: string, line: string, wholeBytes: number): Promise<void> {
   const file = openPlainSync(path, { to: 'append' });
   try {
     if (fstatSync(file).size !== wholeBytes) await truncatePlain(path, wholeBytes);
@@ -53,7 +53,7 @@ export async function appendLine(path: string, line: string, wholeBytes: number)
   }
 }
 
-export async function lengthOf(path: string): Promise<number> {
+export async function auditLogSizeBytes(path: string): Promise<number> {
   const file = await openToRead(path);
   if (file === null) return 0;
   try {
@@ -138,24 +138,24 @@ async function readAt(file: FileHandle, position: number, length: number): Promi
 }
 
 /** Null where there is no such file. */
-export function openIfThere(path: string): number | null {
+export function openFileIfExists(path: string): number | null {
   try {
     return openPlainSync(path);
   } catch (error) {
-    return nullIfMissing(error as NodeJS.ErrnoException);
+    return nullIfFileMissing(error as NodeJS.ErrnoException);
   }
 }
 
 function openToRead(path: string): Promise<FileHandle | null> {
-  return openPlain(path).catch(nullIfMissing);
+  return openPlain(path).catch(nullIfFileMissing);
 }
 
-export function nullIfMissing(error: NodeJS.ErrnoException): null {
+export function nullIfFileMissing(error: NodeJS.ErrnoException): null {
   if (error.code === 'ENOENT') return null;
   throw error;
 }
 
-export function notWritten(folder: string): (error: unknown) => never {
+export function auditWriteErrorHandler(folder: string): (error: unknown) => never {
   return (error) => {
     if (error instanceof AppError) throw error;
     const isFull = ['ENOSPC', 'EDQUOT'].includes((error as NodeJS.ErrnoException).code ?? '');

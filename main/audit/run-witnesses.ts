@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { openPlain } from '../kit/files/plain-file.ts';
-import type { AuditWitness } from './verify-log.ts';
+import type { ExternalAuditHead } from './verify-log.ts';
 
 /** The newest are enough: an older head is covered by every later one. */
 const MAX = 50;
@@ -14,7 +14,7 @@ const FirstLine = z.looseObject({
   auditHead: z.object({ chain: z.string(), number: z.number().int().positive(), hash: z.string() }),
 });
 
-export async function runWitnesses(dataFolder: string): Promise<readonly AuditWitness[]> {
+export async function auditHeadsFromJournals(dataFolder: string): Promise<readonly ExternalAuditHead[]> {
   const folder = join(dataFolder, 'runs');
   const runIds = await readdir(folder).catch(() => []); // no run yet
   const newest = runIds.sort().slice(-MAX);
@@ -23,7 +23,7 @@ export async function runWitnesses(dataFolder: string): Promise<readonly AuditWi
 }
 
 /** Undefined where the journal names none: an old one, a damaged one, one that was not begun. */
-async function witnessOf(runId: string, journal: string): Promise<AuditWitness | undefined> {
+async function witnessOf(runId: string, journal: string): Promise<ExternalAuditHead | undefined> {
   try {
     const parsed = FirstLine.safeParse(JSON.parse(await firstLine(journal)));
     return parsed.success ? { ...parsed.data.auditHead, who: `run ${runId}` } : undefined;

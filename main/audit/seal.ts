@@ -18,7 +18,7 @@ export interface AuditSeal {
 }
 
 /** `place` tells logs of several data folders apart. */
-export async function openSeal(
+export async function openAuditSeal(
   secrets: Pick<SecretStore, 'available' | 'get' | 'set'> | undefined,
   place: string,
   report: (error: unknown) => void,

@@ -8,19 +8,19 @@ import {
   type AuditFilter,
   type AuditPage,
 } from '../../shared/model/audit.ts';
-import { parseLine } from './chain.ts';
+import { parseAuditLine } from './chain.ts';
 import { readLinesBackwards } from './log-file.ts';
 
-export interface PageRequest {
+export interface AuditPageRequest {
   readonly limit: number;
   /** Of the page before; null: the newest. */
   readonly cursor: number | null;
 }
 
-export async function searchLog(
+export async function searchAuditLog(
   logFile: string,
   filter: Partial<AuditFilter>,
-  { limit, cursor }: PageRequest,
+  { limit, cursor }: AuditPageRequest,
   signal?: AbortSignal,
 ): Promise<AuditPage> {
   const whole = { ...EVERYTHING, ...filter };
@@ -30,7 +30,7 @@ export async function searchLog(
   for await (const lines of readLinesBackwards(logFile, cursor ?? undefined)) {
     signal?.throwIfAborted();
     for (const { line, start } of lines) {
-      const entry = mayMatch(line) ? parseLine(line) : null;
+      const entry = mayMatch(line) ? parseAuditLine(line) : null;
       if (entry === null) continue;
       const verdict = matches(entry);
       if (verdict === 'past') return { entries, cursor: null };

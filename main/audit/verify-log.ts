@@ -6,15 +6,15 @@
 // Not found: who rewrites log, anchor, keystore and journals alike. Against that only copies elsewhere help: exported reports.
 
 import type { AuditFault, AuditHead, AuditVerdict } from '../../shared/model/audit.ts';
-import { isKeyed, type AnchorRecord } from './anchor.ts';
-import { auditFault, type ChainCheck, createChainCheck, parseLine } from './chain.ts';
+import { hasValidAnchorMac, type AuditAnchorRecord } from './anchor.ts';
+import { auditFault, type AuditChainVerifier, createAuditChainVerifier, parseAuditLine } from './chain.ts';
 import { readLines } from './log-file.ts';
 import type { AuditSeal } from './seal.ts';
 import { errorPart } from '../kit/app-error.ts';
 import type { Wording } from '../../shared/text.ts';
 
 /** A head that something outside of the log names. */
-export interface AuditWitness extends AuditHead {
+export interface ExternalAuditHead extends AuditHead {
   /** In words: `run 2026-11-20T06-40-00Z-k3f9`. */
   readonly who: string;
 }
@@ -22,22 +22,22 @@ export interface AuditWitness extends AuditHead {
 /** What was known at one moment, between two entries. */
 export interface AuditSnapshot {
   readonly lengthBytes: number;
-  readonly record: AnchorRecord | null;
+  readonly record: AuditAnchorRecord | null;
   readonly sealed: AuditHead | null;
 }
 
-export interface VerifyOptions extends AuditSnapshot {
+export interface VerifyAuditLogOptions extends AuditSnapshot {
   readonly logFile: string;
   readonly seal: AuditSeal;
-  readonly witnesses: readonly AuditWitness[];
+  readonly witnesses: readonly ExternalAuditHead[];
   readonly nowMs: () => number;
 }
 
 /** The first entry of a chain that took the place of a damaged one. */
-export const ACCEPT = 'audit.accept';
+export const AUDIT_ACCEPT_DAMAGE_ACTION = 'audit.accept';
 
 /** Entries may be added meanwhile: only what was there at the moment of the snapshot is read. */
-export async function verifyLog(options: VerifyOptions): Promise<AuditVerdict> {
+export async function verifyAuditLog(options: VerifyAuditLogOptions): Promise<AuditVerdict> {
   const { logFile, lengthBytes, record, sealed, seal, witnesses, nowMs } = options;
   const startedMs = performance.now();
   const known = [...(record ? [record] : []), ...(sealed ? [sealed] : []), ...witnesses];
@@ -63,7 +63,7 @@ export async function verifyLog(options: VerifyOptions): Promise<AuditVerdict> {
 }
 
 interface Found {
-  readonly check: ChainCheck;
+  readonly check: AuditChainVerifier;
   /** By entry number, for the numbers that were asked for. */
   readonly hashes: ReadonlyMap<number, string>;
   readonly beganAnew: boolean;
@@ -74,7 +74,7 @@ async function readChain(
   lengthBytes: number,
   wanted: ReadonlySet<number>,
 ): Promise<Found & { fault: AuditFault | null }> {
-  const check = createChainCheck();
+  const check = createAuditChainVerifier();
   const hashes = new Map<number, string>();
   let beganAnew = false;
   for await (const lines of readLines(logFile, lengthBytes)) {
@@ -82,19 +82,19 @@ async function readChain(
       const fault = check.take(line);
       if (fault !== null) return { check, hashes, beganAnew, fault };
       const { number, hash } = check.last;
-      if (number === 1) beganAnew = parseLine(line.toString('utf8'))?.action === ACCEPT;
+      if (number === 1) beganAnew = parseAuditLine(line.toString('utf8'))?.action === AUDIT_ACCEPT_DAMAGE_ACTION;
       if (wanted.has(number)) hashes.set(number, hash);
     }
   }
   return { check, hashes, beganAnew, fault: null };
 }
 
-function againstAnchor({ check, hashes }: Found, anchor: AnchorRecord | null, seal: AuditSeal): AuditFault | null {
+function againstAnchor({ check, hashes }: Found, anchor: AuditAnchorRecord | null, seal: AuditSeal): AuditFault | null {
   const { last, chain } = check;
   if (anchor === null) {
     return last.number === 0 ? null : auditFault('anchor-missing', 1);
   }
-  if (anchor.mac !== null && seal.key !== null && !isKeyed(seal.key, anchor)) {
+  if (anchor.mac !== null && seal.key !== null && !hasValidAnchorMac(seal.key, anchor)) {
     return seal.isKnown ? auditFault('anchor-forged', 1) : auditFault('seal-missing', 1);
   }
   if (last.number < anchor.number) return auditFault('cut', last.number + 1);
@@ -111,7 +111,7 @@ function againstSeal(found: Found, sealed: AuditHead | null): AuditFault | null 
 }
 
 /** Heads of an earlier chain count only where the present one does not say that it took its place. */
-function againstWitnesses(found: Found, witnesses: readonly AuditWitness[]): AuditFault | null {
+function againstWitnesses(found: Found, witnesses: readonly ExternalAuditHead[]): AuditFault | null {
   for (const witness of witnesses) {
     if (witness.chain !== found.check.chain && found.beganAnew) continue;
     const fault = against(found, witness, witness.who);

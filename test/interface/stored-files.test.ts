@@ -8,7 +8,7 @@ import { basename, dirname, join } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import { test, type TestContext } from 'node:test';
 import { createApp, type App } from '../../main/app.ts';
-import { anchorFileOf } from '../../main/audit/audit-log.ts';
+import { auditAnchorPath } from '../../main/audit/audit-log.ts';
 import { writeVerification } from '../../main/backup/set/verification.ts';
 import { createFileLog } from '../../main/kit/log.ts';
 import { createNodeHost } from '../../main/kit/node-host.ts';
@@ -26,7 +26,7 @@ async function copyOf(release: string, context: TestContext) {
   const folder = await mkdtemp(join(tmpdir(), 'marsad-release-'));
   const paths = { settings: join(folder, 'settings'), data: join(folder, 'data'), cache: join(folder, 'cache') };
   await cp(release, folder, { recursive: true });
-  await rename(join(paths.settings, 'audit-anchor'), anchorFileOf(join(paths.data, 'audit'), paths.settings));
+  await rename(join(paths.settings, 'audit-anchor'), auditAnchorPath(join(paths.data, 'audit'), paths.settings));
   const { nowMs, answers } = answersOf(release);
   const files = globSync('{settings,data}/**', { cwd: folder })
     .map((file) => join(folder, file))

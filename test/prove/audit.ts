@@ -4,9 +4,9 @@
 import { mkdir, mkdtemp, readFile, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { dirname, join } from 'node:path';
-import { createAnchor } from '../../main/audit/anchor.ts';
-import { anchorFileOf, createAuditLog, type AuditEvent, type AuditLog } from '../../main/audit/audit-log.ts';
-import { lineAfter } from '../../main/audit/chain.ts';
+import { createAuditAnchor } from '../../main/audit/anchor.ts';
+import { auditAnchorPath, createAuditLog, type AuditEvent, type AuditLog } from '../../main/audit/audit-log.ts';
+import { buildNextAuditLine } from '../../main/audit/chain.ts';
 import { systemClock } from '../../main/kit/system-clock.ts';
 import { EDITS, type EditContext, type Files } from './hostile/audit-edits.ts';
 import { oneOf, seededRandom, type Prove } from './proof.ts';
@@ -92,7 +92,7 @@ async function openPlace(root: string): Promise<Place> {
   };
   return {
     log: join(folder, 'audit.jsonl'),
-    anchor: anchorFileOf(folder, anchorFolder),
+    anchor: auditAnchorPath(folder, anchorFolder),
     open: () => createAuditLog({ folder, anchorFolder, clock: systemClock, secrets }),
   };
 }
@@ -118,14 +118,14 @@ async function verificationRate(folder: string): Promise<number> {
   let link = { number: 0, hash: chain };
   const lines: string[] = [];
   for (let n = 0; n < RATE_ENTRIES; n += 1) {
-    const next = lineAfter(link, { ...EVENT, why: `change ${n}` }, n);
+    const next = buildNextAuditLine(link, { ...EVENT, why: `change ${n}` }, n);
     lines.push(next.line);
     link = next.link;
   }
   const anchorFolder = join(folder, 'settings');
-  await mkdir(dirname(anchorFileOf(folder, anchorFolder)), { recursive: true });
+  await mkdir(dirname(auditAnchorPath(folder, anchorFolder)), { recursive: true });
   await writeFile(join(folder, 'audit.jsonl'), `${lines.join('\n')}\n`);
-  await createAnchor(anchorFileOf(folder, anchorFolder), null).confirm({ chain, ...link }, 0);
+  await createAuditAnchor(auditAnchorPath(folder, anchorFolder), null).confirm({ chain, ...link }, 0);
   const rates: number[] = [];
   for (let run = 0; run < 3; run += 1) {
     const before = process.cpuUsage();

@@ -4,7 +4,7 @@
 import type { approvalsContract } from '../../../shared/contract/approvals.ts';
 import type { PlanToApprove } from '../../approvals/approvals.ts';
 import type { Engine } from '../feature.ts';
-import { audited } from '../../audit/audited.ts';
+import { runAudited } from '../../audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { appError } from '../../kit/app-error.ts';
 import { routeToWorkers } from '../../worker/route.ts';
@@ -31,7 +31,7 @@ export function approvalsHandlers(engine: Engine): Handlers<typeof approvalsCont
   return routeToWorkers<Handlers<typeof approvalsContract>>(engine, {
     'approvals.key': () => approvals.key(),
     'approvals.createKey': ({ passphrase, replace }) =>
-      audited(
+      runAudited(
         { audit, operator },
         { action: 'approval.createKey', profileId: '', subject: 'approvals.createKey' },
         () => approvals.createKey({ passphrase, replace }),
@@ -41,7 +41,7 @@ export function approvalsHandlers(engine: Engine): Handlers<typeof approvalsCont
     'approvals.sign': async (input) => {
       const { plan, requester } = await approvals.inspect(input.request);
       const subject = `${plan.runbookId}, asked by ${requester}`;
-      return audited({ audit, operator }, { action: 'approval.sign', profileId: plan.profileId, subject }, () =>
+      return runAudited({ audit, operator }, { action: 'approval.sign', profileId: plan.profileId, subject }, () =>
         approvals.sign(input),
       );
     },

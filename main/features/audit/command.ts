@@ -9,7 +9,7 @@ import {
   type AuditPage,
   type AuditVerdict,
 } from '../../../shared/model/audit.ts';
-import type { ExportFormat } from '../../audit/export-log.ts';
+import type { AuditExportFormat } from '../../audit/export-log.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { dateTime } from '../../terminal/figures.ts';
 import { typedCount } from '../../terminal/parameters.ts';
@@ -35,7 +35,7 @@ interface AuditOptions extends CommonOptions {
   readonly until?: string;
   readonly limit: string;
   readonly export?: string;
-  readonly format?: ExportFormat;
+  readonly format?: AuditExportFormat;
 }
 
 const auditJson = (): string => `
@@ -103,16 +103,16 @@ async function exportTo(
     if (page.cursor === null) break;
     cursor = page.cursor;
   }
-  const { documentOf } = await import('../../audit/export-log.ts'); // it draws PDF: too much to load for help
+  const { renderAuditExport } = await import('../../audit/export-log.ts'); // it draws PDF: too much to load for help
   const about = { format, language: spokenLanguage(), filter, verdict, nowMs: Date.now() } as const;
-  const path = await writeDocument(out, await documentOf({ entries, leftOut: false }, about));
+  const path = await writeDocument(out, await renderAuditExport({ entries, leftOut: false }, about));
   printer.result({ file: path, entries: entries.length, verdict }, () => [
     t('written', { entries: entries.length, file: path }),
     ...verdictLines(verdict),
   ]);
 }
 
-function formatOf(path: string): ExportFormat {
+function formatOf(path: string): AuditExportFormat {
   const ending = extname(path).slice(1);
   if (ending === 'json' || ending === 'csv' || ending === 'pdf') return ending;
   throw appError('bad_request', 'audit.format-export-not-clear-from');

@@ -12,7 +12,7 @@ export function auditHandlers({ audit, clock, lifetime, operator, report }: Engi
     'audit.search': ({ limit, cursor, ...filter }, { signal }) => audit.search(filter, { limit, cursor }, signal),
     'audit.verify': () => watch.verify(),
     'audit.export': async ({ format, language, ...filter }, { signal }) =>
-      (await import('../../audit/export-log.ts')).exportLog(audit, {
+      (await import('../../audit/export-log.ts')).exportAuditLog(audit, {
         format,
         language,
         filter,

@@ -2,7 +2,7 @@
 
 import type { backupKeysContract } from '../../../shared/contract/backup-keys.ts';
 import type { backupsContract } from '../../../shared/contract/backups.ts';
-import { audited } from '../../audit/audited.ts';
+import { runAudited } from '../../audit/audited.ts';
 import { readCoverage, withOutrun } from '../../backup/read-coverage.ts';
 import { readRedisSettings } from '../../backup/redis/copy/server-settings.ts';
 import type { Handlers } from '../../kit/handlers.ts';
@@ -58,7 +58,7 @@ export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract
 /** Whatever makes, shows, takes in or forgets a key is in the audit log; no key is. */
 function keyHandlers({ keyRing, fleet, audit, operator }: Engine): Handlers<typeof backupKeysContract> {
   const noted = <Result>(action: string, subject: string, work: () => Promise<Result>): Promise<Result> =>
-    audited({ audit, operator }, { action, profileId: '', subject }, work);
+    runAudited({ audit, operator }, { action, profileId: '', subject }, work);
   const nameOf = async (keyId: string): Promise<string> => `${(await keyRing.nameOf(keyId)) ?? '?'} (${keyId})`;
 
   return {

@@ -4,7 +4,7 @@ import { release } from 'node:os';
 import { appContract } from '../../../shared/contract/app.ts';
 import type { Settings } from '../../../shared/model/settings.ts';
 import packageInfo from '../../../package.json' with { type: 'json' };
-import { audited } from '../../audit/audited.ts';
+import { runAudited } from '../../audit/audited.ts';
 import { operatorName } from '../../kit/host.ts';
 import { PLATFORM } from '../../kit/platform/system.ts';
 import type { Engine, Feature } from '../feature.ts';
@@ -52,5 +52,5 @@ function saveSettings(engine: Engine, change: Partial<Settings>): Promise<Settin
   if (next === now) return settings.save(change);
   const rename = { action: 'operator.rename', profileId: '', subject: 'settings.save' };
   const names = { before: { operator: now }, after: { operator: next } };
-  return audited(engine, { ...rename, ...names }, () => settings.save(change));
+  return runAudited(engine, { ...rename, ...names }, () => settings.save(change));
 }

@@ -5,7 +5,7 @@ import type { continuousContract } from '../../../shared/contract/backups.ts';
 import { rpoOf, databaseKindsOf } from '../../../shared/backups/rpo.ts';
 import { rtoStatus } from '../../../shared/backups/rto/rto.ts';
 import type { ContinuousStatus, RtoStatus } from '../../../shared/model/continuous.ts';
-import { audited } from '../../audit/audited.ts';
+import { runAudited } from '../../audit/audited.ts';
 import {
   readHeartbeat,
   enabledHeartbeat,
@@ -51,7 +51,7 @@ export function continuousHandlers(engine: Engine): Handlers<typeof continuousCo
       const { name, stores } = fleet.profile(profileId);
       if (stores.length === 0) throw appError('bad_request', 'continuous.needs-store', { name });
       const subject = `${name}: ${objectiveMs === null ? 'off' : `${objectiveMs / 1000} s`}`;
-      await audited(engine, { action: 'continuous.rto', profileId, subject }, async () =>
+      await runAudited(engine, { action: 'continuous.rto', profileId, subject }, async () =>
         writeObjective((await fleet.storesOf(profileId)).backups, profileId, objectiveMs),
       );
       return rto(profileId);
@@ -70,7 +70,7 @@ export function continuousHandlers(engine: Engine): Handlers<typeof continuousCo
       if (enabled && (profile.stores.length === 0 || databaseKindsOf(profile).length === 0))
         throw appError('bad_request', 'continuous.needs-store', { name: profile.name });
       const action = enabled ? 'continuous.enable' : 'continuous.disable';
-      await audited(engine, { action, profileId, subject: profile.name }, async () => {
+      await runAudited(engine, { action, profileId, subject: profile.name }, async () => {
         if (enabled) await announce(profileId, true); // a store that cannot be written refuses the switch
         await switches.set(profileId, enabled);
         await service.look();

@@ -3,7 +3,7 @@
 import { signInPrompts } from '../../kit/sign-in-prompts.ts';
 import { fleetContract } from '../../../shared/contract/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { changedFields, audited } from '../../audit/audited.ts';
+import { changedFields, runAudited } from '../../audit/audited.ts';
 import type { Engine } from '../feature.ts';
 import { profileChangeToApprove } from '../../approvals/profile-change.ts';
 import { requireUnchanged } from '../../settings/profile-store.ts';
@@ -31,7 +31,7 @@ export function fleetHandlers({
       refuseLoginInEndpoints(profile, before);
       const { approvedBy, use } = await requireConsent(approvals, { before, after: profile }, stored(), consent);
       // Its environment decides what is asked before a change: that is what the log must tell.
-      const saved = await audited(
+      const saved = await runAudited(
         log,
         {
           action: 'profile.save',
@@ -53,7 +53,7 @@ export function fleetHandlers({
       const before = await fleet.newestProfile(id);
       const { approvedBy, use } = await requireConsent(approvals, { before, after: null }, stored(), consent);
       const about = { profileId: id, subject: 'profiles.remove', why: consent.reason, approvedBy };
-      await audited(log, { action: 'profile.remove', ...about, ...changedFields(before, null) }, async () => {
+      await runAudited(log, { action: 'profile.remove', ...about, ...changedFields(before, null) }, async () => {
         await use();
         await fleet.removeProfile(id, before ?? undefined);
       });
@@ -91,7 +91,7 @@ export function fleetHandlers({
         before: { readOnly: fleet.profiles.get().state.profiles[profileId]?.readOnly ?? null },
         after: { readOnly },
       };
-      await audited(log, entry, async () => fleet.setReadOnly(profileId, readOnly, confirmation));
+      await runAudited(log, entry, async () => fleet.setReadOnly(profileId, readOnly, confirmation));
       return null;
     },
     'fleet.watch': ({ profileId, quickStart }) => {

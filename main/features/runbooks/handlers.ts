@@ -4,7 +4,7 @@
 import { runbookFilesContract } from '../../../shared/contract/runbook-files.ts';
 import { createOwnFiles } from '../../runbook-files/file-library.ts';
 import type { Engine } from '../feature.ts';
-import { audited } from '../../audit/audited.ts';
+import { runAudited } from '../../audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 
 export async function runbookFilesHandlers({
@@ -16,7 +16,7 @@ export async function runbookFilesHandlers({
   const runbookFiles = await loadRunbookFiles();
   const ownFiles = createOwnFiles(runbookFiles, () => clock.now());
   const change = <Result>(action: string, subject: string, work: () => Promise<Result>): Promise<Result> =>
-    audited({ audit, operator }, { action, profileId: '', subject }, work);
+    runAudited({ audit, operator }, { action, profileId: '', subject }, work);
   return {
     'runbookFiles.watch': () => ({ live: runbookFiles.own }),
     'runbookFiles.read': async ({ id }) => ownFiles.read(id),

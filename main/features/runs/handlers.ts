@@ -3,7 +3,7 @@
 import type { leasesContract } from '../../../shared/contract/runs.ts';
 import type { runsContract } from '../../../shared/contract/runs.ts';
 import type { Engine } from '../feature.ts';
-import { audited } from '../../audit/audited.ts';
+import { runAudited } from '../../audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { routeToWorkers } from '../../worker/route.ts';
 
@@ -21,7 +21,7 @@ function ownHandlers({ fleet, runbooks, operator, audit }: Engine): ReturnType<t
     'backups.removeUnfinished': async ({ profileId, store, folder }) => {
       const session = fleet.session(profileId);
       const action = { action: 'backup.removeUnfinished', profileId, subject: `${store}/${folder}` };
-      await audited({ audit, operator }, action, () => session.backups.removeUnfinished(store, folder));
+      await runAudited({ audit, operator }, action, () => session.backups.removeUnfinished(store, folder));
       session.backupsChanged();
       return null;
     },

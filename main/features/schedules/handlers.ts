@@ -1,7 +1,7 @@
 // Answers the calls and the stream about schedules.
 
 import type { schedulesContract } from '../../../shared/contract/schedules.ts';
-import { audited } from '../../audit/audited.ts';
+import { runAudited } from '../../audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { connectionsNamed } from '../../terminal/parameters.ts';
 import { findInfo } from '../../runbook/runbook.ts';
@@ -16,7 +16,7 @@ export async function schedulesHandlers(engine: Engine): Promise<Handlers<typeof
 
   async function changed<Result>(action: string, id: string, work: () => Promise<Result>): Promise<Result> {
     const { profileId } = await schedules.find(id);
-    return audited(engine, { action, profileId, subject: id }, work);
+    return runAudited(engine, { action, profileId, subject: id }, work);
   }
 
   return {
@@ -27,7 +27,7 @@ export async function schedulesHandlers(engine: Engine): Promise<Handlers<typeof
     'schedules.preview': ({ cron, timeZone, count }) => schedules.preview(cron, timeZone, count),
     'schedules.choices': ({ profileId }) => schedules.choices(profileId),
     'schedules.save': ({ id, schedule, confirmation }) =>
-      audited(engine, { action: 'schedule.save', profileId: schedule.profileId, subject: schedule.runbookId }, () =>
+      runAudited(engine, { action: 'schedule.save', profileId: schedule.profileId, subject: schedule.runbookId }, () =>
         schedules.save(id, schedule, confirmation),
       ),
     'schedules.remove': ({ id }) => changed('schedule.remove', id, () => schedules.remove(id)).then(() => null),

@@ -3,7 +3,7 @@
 import type { Schedule, ScheduleOutcome } from '../../../shared/model/schedule.ts';
 import { text } from '../../../shared/text.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
-import { audited } from '../../audit/audited.ts';
+import { runAudited } from '../../audit/audited.ts';
 import { mapError } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import type { ScheduleResult } from '../../alerting/notifications/message.ts';
@@ -36,7 +36,7 @@ export async function startSchedules(engine: Engine): Promise<ScheduleService> {
     setReadOnly: (profileId, readOnly, why) => {
       const action = readOnly ? 'profile.lock' : 'profile.unlock';
       const change = { before: { readOnly: !readOnly }, after: { readOnly } };
-      return audited(engine, { action, profileId, subject: 'schedules', why, ...change }, async () =>
+      return runAudited(engine, { action, profileId, subject: 'schedules', why, ...change }, async () =>
         fleet.setReadOnly(profileId, readOnly, fleet.profile(profileId).name),
       );
     },

@@ -7,7 +7,7 @@ import type { ProbeRequest, SecurityState } from '../../../shared/contract/ready
 import type { Profile } from '../../../shared/model/profile.ts';
 import { Finding, SecurityReport, SitePath, worstFirst } from '../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../shared/text.ts';
-import { audited } from '../../audit/audited.ts';
+import { runAudited } from '../../audit/audited.ts';
 import { appError } from '../../kit/app-error.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
@@ -84,7 +84,7 @@ export async function probe(engine: Engine, request: ProbeRequest, signal: Abort
   const origins = addresses.length === 0 ? [] : originsOf(profile);
   const subject = [...seeds, ...origins].join(', ');
   const after = origins.length === 0 ? null : { loginPaths, burstPath: burstPath ?? null };
-  return audited(engine, { action: 'security.probe', profileId, subject, after }, async () => {
+  return runAudited(engine, { action: 'security.probe', profileId, subject, after }, async () => {
     const probing = { signal, now: () => engine.clock.now() };
     const atMs = probing.now();
     const [ofServers, ofSite] = await Promise.all([

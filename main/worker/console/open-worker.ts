@@ -7,7 +7,7 @@ import { runsOnWorker, workerLocationOf, type WorkerLocation } from '../../../sh
 import { Secrets, type Profile } from '../../../shared/model/profile.ts';
 import type { RpcClient } from '../../../shared/wire/rpc-client.ts';
 import type { AuditLog } from '../../audit/audit-log.ts';
-import { audited } from '../../audit/audited.ts';
+import { runAudited } from '../../audit/audited.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Host } from '../../kit/host.ts';
@@ -72,7 +72,7 @@ export async function openWorker(parts: ConsoleParts, request: WorkerRequest): P
     if (verb === undefined) return send();
     // The worker's audit log has the whole run. The console's own says what was asked of which worker.
     const action = { action: `worker.${verb}`, profileId: profile.id, subject: runbookId ?? runId, why: reason };
-    return audited(parts, { ...action, after: { worker: place } }, send);
+    return runAudited(parts, { ...action, after: { worker: place } }, send);
   };
   return {
     place,

@@ -6,7 +6,7 @@ import { cp, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { createApp, type App } from '../../../main/app.ts';
-import { anchorFileOf } from '../../../main/audit/audit-log.ts';
+import { auditAnchorPath } from '../../../main/audit/audit-log.ts';
 import { createFileLog } from '../../../main/kit/log.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
@@ -25,7 +25,7 @@ before(async () => {
   const settings = await servers.newFolder('settings');
   await cp(OLDER, data, { recursive: true });
   await cp(join(OLDER, 'settings'), settings, { recursive: true });
-  await cp(join(OLDER, 'settings/audit-anchor'), anchorFileOf(join(data, 'audit'), settings)); // it is named after the place of its log
+  await cp(join(OLDER, 'settings/audit-anchor'), auditAnchorPath(join(data, 'audit'), settings)); // it is named after the place of its log
   app = await createApp({
     host: { ...createNodeHost('command-line'), paths: { settings, data, cache: await servers.newFolder('cache') } },
     clock: systemClock,

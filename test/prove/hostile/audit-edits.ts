@@ -2,8 +2,8 @@
 // never gives back what was there.
 
 import { readFile, rm } from 'node:fs/promises';
-import { createAnchor } from '../../../main/audit/anchor.ts';
-import { lineAfter, parseLine } from '../../../main/audit/chain.ts';
+import { createAuditAnchor } from '../../../main/audit/anchor.ts';
+import { buildNextAuditLine, parseAuditLine } from '../../../main/audit/chain.ts';
 import type { AuditEvent } from '../../../shared/model/audit.ts';
 import { oneOf } from '../proof.ts';
 
@@ -114,15 +114,15 @@ const FORGED: AuditEvent = {
 };
 
 function forgedAfter(line: string): string {
-  const { number, hash } = parseLine(line)!;
-  return lineAfter({ number, hash }, FORGED, 0).line;
+  const { number, hash } = parseAuditLine(line)!;
+  return buildNextAuditLine({ number, hash }, FORGED, 0).line;
 }
 
 /** The entry with another author, well hashed. */
 function rewritten(lines: readonly string[], index: number): string {
-  const entry = parseLine(lines[index]!)!;
+  const entry = parseAuditLine(lines[index]!)!;
   const previous = { number: entry.number - 1, hash: entry.prevHash };
-  return lineAfter(previous, { ...entry, who: `not ${entry.who}` }, Date.parse(entry.at)).line;
+  return buildNextAuditLine(previous, { ...entry, who: `not ${entry.who}` }, Date.parse(entry.at)).line;
 }
 
 /** From a random entry on, all that follows is written anew: whole in itself. */
@@ -130,10 +130,10 @@ function rebuilt({ now: { lines }, random }: EditContext): string[] {
   const from = at(random, lines.length);
   const result = lines.slice(0, from);
   for (let index = from; index < lines.length; index += 1) {
-    const entry = parseLine(lines[index]!)!;
-    const before = index === 0 ? { number: 0, hash: entry.prevHash } : parseLine(result[index - 1]!)!;
+    const entry = parseAuditLine(lines[index]!)!;
+    const before = index === 0 ? { number: 0, hash: entry.prevHash } : parseAuditLine(result[index - 1]!)!;
     const changed = index === from ? { ...entry, why: `${entry.why}, they say` } : entry;
-    result.push(lineAfter(before, changed, Date.parse(entry.at)).line);
+    result.push(buildNextAuditLine(before, changed, Date.parse(entry.at)).line);
   }
   return result;
 }
@@ -141,7 +141,7 @@ function rebuilt({ now: { lines }, random }: EditContext): string[] {
 /** As a console without a keystore would have written it. */
 async function anchorFor(lines: readonly string[], scratch: string): Promise<Buffer> {
   await rm(scratch, { force: true });
-  const { number, hash } = parseLine(lines.at(-1)!)!;
-  await createAnchor(scratch, null).confirm({ chain: parseLine(lines[0]!)!.prevHash, number, hash }, 0);
+  const { number, hash } = parseAuditLine(lines.at(-1)!)!;
+  await createAuditAnchor(scratch, null).confirm({ chain: parseAuditLine(lines[0]!)!.prevHash, number, hash }, 0);
   return readFile(scratch);
 }

@@ -28,8 +28,8 @@ export function classroomHandlers(
     change(({ client }) => work(client).then(client.state));
 
   async function noted<Result>(action: string, subject: string, work: (classroom: Classroom) => Promise<Result>) {
-    const { audited } = await import('../../../audit/audited.ts');
-    return audited(engine, { action, profileId: '', subject }, () => change(work));
+    const { runAudited } = await import('../../../audit/audited.ts');
+    return runAudited(engine, { action, profileId: '', subject }, () => change(work));
   }
 
   async function results(classId: string) {

@@ -4,7 +4,7 @@
 import { join } from 'node:path';
 import type { examContract } from '../../../../shared/contract/school/exam.ts';
 import type { ExamCandidate } from '../../../../shared/model/school/exam.ts';
-import { audited } from '../../../audit/audited.ts';
+import { runAudited } from '../../../audit/audited.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { Handlers } from '../../../kit/handlers.ts';
 import { candidateOf } from '../../exam/candidate.ts';
@@ -58,7 +58,7 @@ export function examHandlers(engine: SchoolEngine): Handlers<typeof examContract
       return find(id);
     },
     'exam.forget': () =>
-      audited(engine, { action: 'exam.forget', profileId: '', subject: 'exam.forget' }, async () => {
+      runAudited(engine, { action: 'exam.forget', profileId: '', subject: 'exam.forget' }, async () => {
         await register.change(() => EMPTY_REGISTER);
         return sittings.forget();
       }),
@@ -69,7 +69,7 @@ export function examHandlers(engine: SchoolEngine): Handlers<typeof examContract
       const certificate = certificateOf(candidate, { ...order, fingerprint, nowMs: clock.now() });
       const { certificatePdf } = await import('../../exam/certificate/certificate-pdf.ts');
       const pages = await certificatePdf(certificate, language, clock.now());
-      return audited(engine, { action: 'certificate.issue', profileId: '', subject: certificate.code }, async () => {
+      return runAudited(engine, { action: 'certificate.issue', profileId: '', subject: certificate.code }, async () => {
         const content = (await sealed(pages, certificate, (bytes) => key.sign(bytes, passphrase))).toString('base64');
         await register.change((value) => ({ ...value, issued: [...value.issued, { certificate, publicKey }] }));
         const fileName = `certificate-${certificate.code}.pdf`;
