@@ -12,7 +12,7 @@ import type { Language } from '../shared/text.ts';
 import { createAuditLog } from './audit/audit-log.ts';
 import { auditHeadsFromJournals } from './audit/run-witnesses.ts';
 import { createBackupCatalogue } from './backup/catalogue.ts';
-import { createKeyRing } from './backup/keys/key-ring.ts';
+import { createBackupKeyRing } from './backup/keys/key-ring.ts';
 import { createAlertRules } from './alerting/alerts/alert-rules.ts';
 import { createAlerts } from './alerting/alerts/alerts.ts';
 import { createAlertEpisodeStore } from './alerting/alerts/open-episodes.ts';
@@ -105,7 +105,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     clock,
     login: host.operator,
   });
-  const keyRing = createKeyRing({ settingsFolder: paths.settings, secrets, clock, report: reportFile });
+  const keyRing = createBackupKeyRing({ settingsFolder: paths.settings, secrets, clock, report: reportFile });
   const alertRules = await createAlertRules(inSettings);
   const outlooks = new Map<string, readonly Outlook[]>();
   const lab = await createLabService({ paths, clock, lifetime, report });

@@ -14,18 +14,18 @@ import {
   type UnfinishedSet,
 } from '../../shared/model/backup.ts';
 import type { Profile, StoreKeys, StoreTarget } from '../../shared/model/profile.ts';
-import { type BackupKeys, createBackupKeys, type KeyFinder } from './keys/backup-keys.ts';
-import { storeError } from './set/errors.ts';
+import { type BackupKeys, createBackupKeys, type BackupKeyFinder } from './keys/backup-keys.ts';
+import { toBackupStoreError } from './set/errors.ts';
 import type { Manifest } from './set/manifest.ts';
-import { openDocument, type OpenSet, openSet, toBackupSet } from './set/open-set.ts';
+import { openStoredManifest, type OpenedBackup, openBackupSet, toBackupSet } from './set/open-set.ts';
 import type { DiskSpace } from './set/room.ts';
-import type { Verification } from './set/verification.ts';
-import { createLocalStore } from './stores/local-store.ts';
-import type { SetStore, StoredSet, UnfinishedBackup } from './stores/set-store.ts';
+import type { BackupVerification } from './set/verification.ts';
+import { createLocalBackupStore } from './stores/local-store.ts';
+import type { BackupSetStore, StoredBackup, UnfinishedBackup } from './stores/set-store.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
 import { joinedWords } from '../../shared/text.ts';
 
-export interface SetReading {
+export interface BackupReadOptions {
   /** The store whose copy is read. Default: the one that holds the set. */
   readonly storeId?: string | null | undefined;
   /** Ends requests that are under way. */
@@ -33,7 +33,7 @@ export interface SetReading {
 }
 
 /** One kind of sets in the stores of a profile. */
-export interface SetCatalogue {
+export interface BackupSetCatalogue {
   /** Every complete set once, newest first. Reads manifests only. */
   list(): Promise<readonly BackupSet[]>;
   /** What the Backups screen shows. Cheap enough to call every few seconds. */
@@ -41,18 +41,18 @@ export interface SetCatalogue {
   /** Forgets what it remembers of the stores, because they changed. */
   expire(): void;
   /** A store of the profile; without an id the first one. Throws `not_found`. */
-  find(storeId?: string): Promise<SetStore>;
+  find(storeId?: string): Promise<BackupSetStore>;
   /** The store a set is read from; one on this machine comes first. Throws `not_found`. */
-  holderOf(setId: string): Promise<SetStore>;
+  holderOf(setId: string): Promise<BackupSetStore>;
   /** `storeId`: default is the store that holds the set. Throws `not_found`, `damaged`, `unsupported`, `denied` without its key. */
   manifestOf(setId: string, storeId?: string): Promise<Manifest>;
-  verificationOf(setId: string): Promise<Verification>;
+  verificationOf(setId: string): Promise<BackupVerification>;
   /** Notes what was learnt about the copy that is read. */
-  recordVerification(setId: string, change: Partial<Verification>): Promise<void>;
+  recordVerification(setId: string, change: Partial<BackupVerification>): Promise<void>;
   /** The folder of a set on this machine: in its store, or where an earlier version made it for a bucket. Throws `not_found`. */
   folderOf(setId: string): Promise<string>;
   /** Opens a set for reading. Throws `not_found`, `damaged`, `unsupported`, `denied` without its key. */
-  open(setId: string, reading?: SetReading): Promise<OpenSet>;
+  open(setId: string, reading?: BackupReadOptions): Promise<OpenedBackup>;
   /** Encrypts new sets and opens encrypted ones. */
   readonly keys: BackupKeys;
   /** Where new sets of a store are made, and the free space there; without an id of the first store. Throws `not_found`, `unreachable`. */
@@ -61,11 +61,11 @@ export interface SetCatalogue {
   removeUnfinished(storeId: string, folder: string): Promise<void>;
 }
 
-export interface BackupCatalogue extends SetCatalogue {
+export interface BackupCatalogue extends BackupSetCatalogue {
   /** Slices of the oplog: sets of their own kind, below `oplog` in every store. */
-  readonly oplog: SetCatalogue;
+  readonly oplog: BackupSetCatalogue;
   /** Slices of Redis' replication stream, below `redis-stream`. */
-  readonly stream: SetCatalogue;
+  readonly stream: BackupSetCatalogue;
 }
 
 export interface BackupCatalogueOptions {
@@ -80,7 +80,7 @@ export interface BackupCatalogueOptions {
   readonly passphrase: string | undefined;
   /** Recovery texts of backup keys that no keystore holds. */
   readonly backupKey?: string | undefined;
-  readonly keyRing?: KeyFinder;
+  readonly keyRing?: BackupKeyFinder;
   readonly clock: Clock;
   readonly lifetime: Lifetime;
 }
@@ -88,26 +88,26 @@ export interface BackupCatalogueOptions {
 export function createBackupCatalogue(options: BackupCatalogueOptions): BackupCatalogue {
   const { profile, passphrase, backupKey, keyRing } = options;
   const keys = createBackupKeys({ settings: profile.backup, passphrase, recoveryTexts: backupKey, ring: keyRing });
-  const slicesIn = (part: string): SetCatalogue => {
+  const slicesIn = (part: string): BackupSetCatalogue => {
     const stores = profile.stores.map((store) => placeOfSlices(store, part));
     return openCatalogue({ ...options, profile: { ...profile, stores }, part }, keys);
   };
   return {
     ...openCatalogue({ ...options, part: '' }, keys),
-    oplog: slicesIn(OPLOG_PART),
-    stream: slicesIn(STREAM_PART),
+    oplog: slicesIn(OPLOG_STORE_FOLDER),
+    stream: slicesIn(REDIS_STREAM_STORE_FOLDER),
   };
 }
 
 /** `part`: keeps the folders on this machine apart that belong to one bucket. */
 type PartOptions = BackupCatalogueOptions & { readonly part: string };
 
-function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
+function openCatalogue(options: PartOptions, keys: BackupKeys): BackupSetCatalogue {
   const { profile } = options;
   /** Stores on this machine come first, the others in the profile's order. */
   const targets = profile.stores.toSorted((a, b) => Number(a.kind === 's3') - Number(b.kind === 's3'));
-  const opened = new Map<string, Promise<SetStore>>();
-  const open = (target: StoreTarget): Promise<SetStore> => {
+  const opened = new Map<string, Promise<BackupSetStore>>();
+  const open = (target: StoreTarget): Promise<BackupSetStore> => {
     const store = opened.get(target.id) ?? openStore(target, options);
     opened.set(target.id, store);
     return store;
@@ -159,7 +159,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
     }
   };
 
-  const holderOf = async (setId: string): Promise<SetStore> => {
+  const holderOf = async (setId: string): Promise<BackupSetStore> => {
     let failure: unknown;
     for (const target of targets) {
       const store = await open(target);
@@ -185,7 +185,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
     list: async () => newestFirst(Object.values((await read()).sets)),
     async open(setId, { storeId, signal } = {}) {
       const store = await (storeId ? open(findTarget(storeId)) : holderOf(setId));
-      return openSet(await store.files(setId, signal), keys);
+      return openBackupSet(await store.files(setId, signal), keys);
     },
     keys,
     expire() {
@@ -195,7 +195,7 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
     holderOf,
     manifestOf: async (setId, storeId) => {
       const store = storeId === undefined ? await holderOf(setId) : await open(findTarget(storeId));
-      return (await openDocument(await store.document(setId), keys)).manifest;
+      return (await openStoredManifest(await store.document(setId), keys)).manifest;
     },
     verificationOf: async (setId) => (await holderOf(setId)).verification(setId),
     recordVerification: async (setId, change) => (await holderOf(setId)).recordVerification(setId, change),
@@ -208,12 +208,12 @@ function openCatalogue(options: PartOptions, keys: BackupKeys): SetCatalogue {
   };
 }
 
-async function openStore(target: StoreTarget, options: PartOptions): Promise<SetStore> {
+async function openStore(target: StoreTarget, options: PartOptions): Promise<BackupSetStore> {
   const { profile, part, dataFolder, cacheFolder, storeKeys, clock, lifetime } = options;
   if (target.kind === 'local') {
     const isOwn = !isAbsolute(target.folder);
     const folder = isOwn ? join(dataFolder, target.folder) : target.folder;
-    return createLocalStore({ id: target.id, folder, makesParents: isOwn, isPart: part !== '', clock });
+    return createLocalBackupStore({ id: target.id, folder, makesParents: isOwn, isPart: part !== '', clock });
   }
   // The SDK is large: only profiles that have such a store pay for it.
   const { createS3Store } = await import('./stores/s3-store.ts');
@@ -232,11 +232,11 @@ async function openStore(target: StoreTarget, options: PartOptions): Promise<Set
 
 interface StoreRead {
   readonly state: Omit<BackupStoreState, 'unfinished'>;
-  readonly sets: readonly StoredSet[];
+  readonly sets: readonly StoredBackup[];
   readonly unfinished: readonly UnfinishedBackup[];
 }
 
-async function readStore(store: SetStore): Promise<StoreRead> {
+async function readStore(store: BackupSetStore): Promise<StoreRead> {
   const base = { id: store.id, kind: store.kind, place: store.place } as const;
   try {
     const { sets, troubles, freeBytes, unfinished } = await store.read();
@@ -246,7 +246,7 @@ async function readStore(store: SetStore): Promise<StoreRead> {
       unfinished,
     };
   } catch (error) {
-    const trouble = errorWording(storeError(error, store.place));
+    const trouble = errorWording(toBackupStoreError(error, store.place));
     return { state: { ...base, freeBytes: null, trouble }, sets: [], unfinished: [] };
   }
 }
@@ -259,8 +259,8 @@ function noSuchSet(setId: string): AppError {
  * Slices of the oplog lie below this name. Stores treat them like any set, but there are hundreds of them for one set of data, and nobody
  * wants to see them in the same list.
  */
-export const OPLOG_PART = 'oplog';
-export const STREAM_PART = 'redis-stream';
+export const OPLOG_STORE_FOLDER = 'oplog';
+export const REDIS_STREAM_STORE_FOLDER = 'redis-stream';
 
 function placeOfSlices(store: StoreTarget, part: string): StoreTarget {
   if (store.kind === 'local') return { ...store, folder: `${store.folder}/${part}` };

@@ -7,73 +7,79 @@ import { compareMoments, later } from '../../shared/backups/moment.ts';
 import type { BackupSet, BackupStoreState } from '../../shared/model/backup.ts';
 import type { BaseSet, Coverage, Slice } from '../../shared/model/coverage.ts';
 import { withinTime } from '../kit/within-time.ts';
-import type { BackupCatalogue, SetCatalogue } from './catalogue.ts';
+import type { BackupCatalogue, BackupSetCatalogue } from './catalogue.ts';
 
-export async function readCoverage(backups: BackupCatalogue, profileId: string): Promise<Coverage> {
-  return (await readOplog(backups, profileId)).coverage;
+export async function readMongoPitrCoverage(backups: BackupCatalogue, profileId: string): Promise<Coverage> {
+  return (await readOplogBackupStatus(backups, profileId)).coverage;
 }
 
 const OPLOG_TIMEOUT_MS = 3000;
 
 /** Adds whether a slice could still extend it. The stores can be asked while the servers are down, so without an answer it stays as it is. */
-export async function withOutrun(
+export async function withOplogRolloverCheck(
   coverage: Coverage,
   mongo: { client(): MongoClient } | null,
   clock: Clock,
 ): Promise<Coverage> {
   if (mongo === null || coverage.spans.length === 0) return coverage;
   // They load the driver.
-  const [{ oldestEntry }, { locate }] = await Promise.all([
+  const [{ oldestOplogEntry }, { locateOplogBranch }] = await Promise.all([
     import('./mongo/oplog/find-entry.ts'),
     import('./mongo/oplog/lineage.ts'),
   ]);
   const { spans } = coverage;
   const saved = { sets: spans.flatMap(({ sets }) => sets), slices: spans.flatMap(({ slices }) => slices) };
   const ask = async (): Promise<Coverage> => {
-    if ((await locate(mongo.client(), saved)).fork) return { ...coverage, outrun: true, diverged: true };
+    if ((await locateOplogBranch(mongo.client(), saved)).fork) return { ...coverage, outrun: true, diverged: true };
     const end = spans.map(({ to }) => to).reduce(later);
-    return compareMoments((await oldestEntry(mongo.client())).at, end) > 0 ? { ...coverage, outrun: true } : coverage;
+    return compareMoments((await oldestOplogEntry(mongo.client())).at, end) > 0
+      ? { ...coverage, outrun: true }
+      : coverage;
   };
   return withinTime(ask(), { clock, timeoutMs: OPLOG_TIMEOUT_MS }).catch(() => coverage);
 }
 
 /** What the saving of the oplog is judged by. */
-export interface OplogReading {
+export interface OplogBackupStatus {
   readonly coverage: Coverage;
   /** Slices of this profile, in the order they were finished. */
-  readonly saved: readonly SavedSlice[];
+  readonly saved: readonly SavedOplogSlice[];
   /** Stores whose slices could not all be read. */
   readonly troubled: readonly BackupStoreState[];
 }
 
-export interface SavedSlice extends Slice {
+export interface SavedOplogSlice extends Slice {
   readonly finishedMs: number;
 }
 
-export async function readOplog(backups: BackupCatalogue, profileId: string): Promise<OplogReading> {
+export async function readOplogBackupStatus(backups: BackupCatalogue, profileId: string): Promise<OplogBackupStatus> {
   const [sets, { sets: all, stores }] = await Promise.all([backups.list(), backups.oplog.read()]);
-  const saved = slicesOf(Object.values(all), profileId).toSorted((a, b) => a.finishedMs - b.finishedMs);
+  const saved = oplogSlicesOf(Object.values(all), profileId).toSorted((a, b) => a.finishedMs - b.finishedMs);
   return {
-    coverage: coverageOf(basesOf(sets, profileId), saved),
+    coverage: coverageOf(pitrBaseBackups(sets, profileId), saved),
     saved,
     troubled: Object.values(stores).filter(({ trouble }) => trouble !== null),
   };
 }
 
 /** Only of this profile, because others may use the same store. `storeId`: only slices in that store. */
-export async function readSlices(oplog: SetCatalogue, profileId: string, storeId?: string): Promise<readonly Slice[]> {
+export async function readOplogSlices(
+  oplog: BackupSetCatalogue,
+  profileId: string,
+  storeId?: string,
+): Promise<readonly Slice[]> {
   const all = await oplog.list();
   const listed = all.filter(({ copies }) => storeId === undefined || copies.some(({ store }) => store === storeId));
-  return slicesOf(listed, profileId);
+  return oplogSlicesOf(listed, profileId);
 }
 
-export function slicesOf(sets: readonly BackupSet[], profileId: string): readonly SavedSlice[] {
+export function oplogSlicesOf(sets: readonly BackupSet[], profileId: string): readonly SavedOplogSlice[] {
   return sets.flatMap(({ id, sizeBytes, finishedMs, oplog, profileId: of }) =>
     oplog && of === profileId ? [{ id, sizeBytes, finishedMs, ...oplog }] : [],
   );
 }
 
 /** Sets that the oplog can be replayed on, and that are not known to be damaged. */
-export function basesOf(sets: readonly BackupSet[], profileId: string): readonly BaseSet[] {
+export function pitrBaseBackups(sets: readonly BackupSet[], profileId: string): readonly BaseSet[] {
   return sets.flatMap((set) => (set.profileId === profileId && set.verified?.ok !== false && baseOf(set)) || []);
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { baseOf } from '../../shared/backups/coverage.ts';
 import { backupSet } from '../../test/fixtures/fleet-rows.ts';
-import { marksOf, marksWithoutNames } from './set-marks.ts';
+import { backupAnnotationsOf, redactBackupAnnotations } from './set-marks.ts';
 import type { Manifest } from './set/manifest.ts';
 
 const MONGO = { consistency: 'point-in-time', replicaSet: 'rs0', apart: [], databases: ['shop'], collections: [] };
@@ -24,7 +24,7 @@ test('a set of any format is marked with the reason why it is not consistent, an
     [{ shard: 'shard0' }, 'shard', false],
   ];
   for (const [mongo, reason, isBase] of cases) {
-    const marks = marksOf(manifestOf(mongo));
+    const marks = backupAnnotationsOf(manifestOf(mongo));
     assert.deepEqual(marks.inconsistent, reason && [reason]);
     const set = backupSet({ ...marks, mongo: { ...backupSet().mongo!, moment: '1.1' } });
     assert.equal(baseOf(set) !== null, isBase, reason);
@@ -33,14 +33,14 @@ test('a set of any format is marked with the reason why it is not consistent, an
 
 test('a set says what it leaves out, and the header of an encrypted one does so without names', () => {
   const missing = [{ namespace: 'shop.orders' }];
-  const marks = marksOf(manifestOf({ missing }, { what: 'mongo', mongoAccounts: 'databases' }));
+  const marks = backupAnnotationsOf(manifestOf({ missing }, { what: 'mongo', mongoAccounts: 'databases' }));
   assert.deepEqual(marks.leftOut, [
     { kind: 'redis', names: [] },
     { kind: 'unreadable', names: ['shop.orders'] },
     { kind: 'admin-accounts', names: [] },
   ]);
-  assert.doesNotMatch(JSON.stringify(marksWithoutNames(marks)), /shop/);
-  assert.deepEqual(marksOf(manifestOf({}, { mongoAccounts: 'all' })).leftOut, []);
-  const denied = marksOf(manifestOf({ accountsDenied: true }, { mongoAccounts: 'all' }));
+  assert.doesNotMatch(JSON.stringify(redactBackupAnnotations(marks)), /shop/);
+  assert.deepEqual(backupAnnotationsOf(manifestOf({}, { mongoAccounts: 'all' })).leftOut, []);
+  const denied = backupAnnotationsOf(manifestOf({ accountsDenied: true }, { mongoAccounts: 'all' }));
   assert.equal(denied.leftOut?.[0]?.kind, 'accounts-denied');
 });

@@ -4,17 +4,17 @@
 import type { Inconsistency, Omission, SetSizes } from '../../shared/backups/marks.ts';
 import type { BackupSet } from '../../shared/model/backup.ts';
 import { parseNamespace } from './mongo/collections/names.ts';
-import type { Manifest, MongoInSet } from './set/manifest.ts';
+import type { Manifest, MongoManifest } from './set/manifest.ts';
 
-export type SetMarks = Pick<BackupSet, 'inconsistent' | 'leftOut' | 'sizes' | 'isAdopted'>;
+export type BackupAnnotations = Pick<BackupSet, 'inconsistent' | 'leftOut' | 'sizes' | 'isAdopted'>;
 
 /** A slice of the oplog has none. */
-export function marksOf(manifest: Manifest): SetMarks {
+export function backupAnnotationsOf(manifest: Manifest): BackupAnnotations {
   if (manifest.mongo === null && manifest.redis === null) return {};
-  const inconsistent = inconsistenciesOf(manifest);
+  const inconsistent = backupInconsistencies(manifest);
   return {
     ...(inconsistent.length > 0 && { inconsistent }),
-    leftOut: omissionsOf(manifest),
+    leftOut: backupOmissions(manifest),
     sizes: sizesOf(manifest),
     ...(isAdopted(manifest) && { isAdopted: true }),
   };
@@ -25,12 +25,12 @@ function isAdopted({ mongo, redis }: Manifest): boolean {
 }
 
 /** At most one reason for each side. Empty if the set is consistent. */
-export function inconsistenciesOf({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>): readonly Inconsistency[] {
+export function backupInconsistencies({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>): readonly Inconsistency[] {
   const ofMongo = mongo && mongoInconsistency(mongo);
   return [...(ofMongo ? [ofMongo] : []), ...(redis?.consistency === 'each-key' ? (['scan'] as const) : [])];
 }
 
-function mongoInconsistency(mongo: MongoInSet): Inconsistency | null {
+function mongoInconsistency(mongo: MongoManifest): Inconsistency | null {
   if (mongo.inconsistency !== undefined) return mongo.inconsistency;
   if (mongo.shard !== undefined) return 'shard';
   if (mongo.consistency === 'point-in-time') {
@@ -42,7 +42,7 @@ function mongoInconsistency(mongo: MongoInSet): Inconsistency | null {
   return mongo.replicaSet === '' ? 'standalone' : 'several-times';
 }
 
-export function omissionsOf(manifest: Manifest): readonly Omission[] {
+export function backupOmissions(manifest: Manifest): readonly Omission[] {
   const { mongo, redis, parameters } = manifest;
   const modules = (redis?.shards ?? []).flatMap((shard) => Object.entries(shard.modules ?? {}));
   const withMoreData = [...new Set(modules.filter(([, { hasMore }]) => hasMore).map(([name]) => name))];
@@ -100,7 +100,7 @@ function sum(values: readonly number[]): number {
 }
 
 /** For the clear header of an encrypted set. The databases are sorted by size, so that their order does not hint at their names. */
-export function marksWithoutNames({ leftOut, sizes, ...marks }: SetMarks): SetMarks {
+export function redactBackupAnnotations({ leftOut, sizes, ...marks }: BackupAnnotations): BackupAnnotations {
   const databases = sizes?.databases.map((each) => ({ ...each, name: null })).sort((a, b) => b.documents - a.documents);
   return {
     ...marks,

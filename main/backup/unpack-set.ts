@@ -4,28 +4,28 @@
 import { mkdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { aclFileText, configurationText } from '../../shared/backups/redis-files.ts';
-import { respelled } from './set/case-twins.ts';
-import { damaged, storeError } from './set/errors.ts';
-import type { OpenSet } from './set/open-set.ts';
-import { readFile } from './set/read-file.ts';
-import type { Manifest, MongoCollectionInSet, RedisShardInSet } from './set/manifest.ts';
-import { storedName } from './mongo/collections/list-collections.ts';
-import { dataFile, metadataFile, MONGO_FOLDER } from './mongo/collections/names.ts';
-import { oplogForTools } from './mongo/oplog/oplog-for-tools.ts';
-import { readDocuments } from './mongo/restore/load-collection.ts';
-import { readSettingsOf } from './redis/copy/server-settings.ts';
+import { caseSafeFilePath } from './set/case-twins.ts';
+import { damaged, toBackupStoreError } from './set/errors.ts';
+import type { OpenedBackup } from './set/open-set.ts';
+import { readBackupFile } from './set/read-file.ts';
+import type { Manifest, CollectionManifest, RedisShardManifest } from './set/manifest.ts';
+import { storageCollectionName } from './mongo/collections/list-collections.ts';
+import { collectionDataPath, collectionMetadataPath, MONGO_BACKUP_FOLDER } from './mongo/collections/names.ts';
+import { oplogForMongorestore } from './mongo/oplog/oplog-for-tools.ts';
+import { readBackupDocuments } from './mongo/restore/load-collection.ts';
+import { readBackedUpShardSettings } from './redis/copy/server-settings.ts';
 import { sizeOnDisk, writeDurably } from './set/files.ts';
 import { appError } from '../kit/app-error.ts';
 
 /** A file to write, and where in the set its bytes come from. */
 export interface UnpackedFile {
   readonly path: string;
-  read(set: OpenSet): AsyncIterable<Buffer>;
+  read(set: OpenedBackup): AsyncIterable<Buffer>;
   /** Null if the set does not tell before it is unpacked. */
   readonly sizeBytes: number | null;
 }
 
-export interface UnpackOptions {
+export interface UnpackBackupOptions {
   readonly folder: string;
   readonly signal: AbortSignal;
   readonly onBytes: (bytes: number, path: string) => void;
@@ -39,29 +39,32 @@ export function filesToUnpack(manifest: Manifest): readonly UnpackedFile[] {
   const sizes = new Map(manifest.files.map(({ path, chunks }) => [path, chunks?.plainBytes ?? null]));
   const one = (path: string, from: string): UnpackedFile => ({
     path: inside(path),
-    read: (set) => readFile(set, from),
+    read: (set) => readBackupFile(set, from),
     sizeBytes: sizes.get(from) ?? null,
   });
-  const documentsOf = (collection: MongoCollectionInSet): UnpackedFile => ({
-    path: inside(dataFile(collection.database, storedName(collection))),
-    read: (set) => readDocuments(set, collection),
+  const documentsOf = (collection: CollectionManifest): UnpackedFile => ({
+    path: inside(collectionDataPath(collection.database, storageCollectionName(collection))),
+    read: (set) => readBackupDocuments(set, collection),
     sizeBytes: collection.sizeBytes,
   });
   // Also where it is empty, so that the same command restores every set that is one point in time.
   const hasOplog = mongo?.oplog !== undefined || (mongo?.consistency === 'point-in-time' && !mongo.dump);
   return [
-    ...(hasOplog ? [{ path: `${MONGO_FOLDER}/oplog.bson`, read: oplogForTools, sizeBytes: null }] : []),
+    ...(hasOplog ? [{ path: `${MONGO_BACKUP_FOLDER}/oplog.bson`, read: oplogForMongorestore, sizeBytes: null }] : []),
     ...(mongo?.collections ?? []).flatMap((each) => [
       ...(each.type === 'view' ? [] : [documentsOf(each)]),
-      one(metadataFile(each.database, each.name), each.metadataFile),
+      one(collectionMetadataPath(each.database, each.name), each.metadataFile),
     ]),
-    ...(mongo?.dump?.oplog ? [one(`${MONGO_FOLDER}/oplog.bson`, mongo.dump.oplog.file)] : []),
+    ...(mongo?.dump?.oplog ? [one(`${MONGO_BACKUP_FOLDER}/oplog.bson`, mongo.dump.oplog.file)] : []),
     ...(redis?.shards ?? []).map((shard) => one(`${stemOf(shard)}.rdb`, shard.file)),
   ];
 }
 
 /** `folder` exists and is empty. Resolves when everything is on disk. Throws `damaged` and names the damaged chunk. */
-export async function unpackSet(set: OpenSet, { folder, signal, onBytes }: UnpackOptions): Promise<void> {
+export async function unpackBackupSet(
+  set: OpenedBackup,
+  { folder, signal, onBytes }: UnpackBackupOptions,
+): Promise<void> {
   const writeTo = (path: string, fill: Fill): Promise<void> => write(join(folder, path), signal, fill);
   for (const { path, read } of filesToUnpack(set.manifest)) {
     await writeTo(path, async (append) => {
@@ -73,7 +76,7 @@ export async function unpackSet(set: OpenSet, { folder, signal, onBytes }: Unpac
     });
   }
   for (const shard of set.manifest.redis?.shards ?? []) {
-    const settings = await readSettingsOf(set, shard);
+    const settings = await readBackedUpShardSettings(set, shard);
     const { users = null, configuration = null } = settings ?? {};
     const stem = inside(stemOf(shard));
     if (users !== null) await writeTo(`${stem}.users.acl`, (append) => append(Buffer.from(aclFileText(users))));
@@ -83,9 +86,9 @@ export async function unpackSet(set: OpenSet, { folder, signal, onBytes }: Unpac
 }
 
 /** The first file that is not there at full length; null if all are. */
-export async function firstMissing(folder: string, manifest: Manifest): Promise<string | null> {
+export async function firstMissingUnpackedFile(folder: string, manifest: Manifest): Promise<string | null> {
   for (const { path, sizeBytes } of filesToUnpack(manifest)) {
-    const other = await sizeOnDisk(join(folder, respelled(path) ?? path));
+    const other = await sizeOnDisk(join(folder, caseSafeFilePath(path) ?? path));
     const size = other >= 0 ? other : await sizeOnDisk(join(folder, path));
     if (size < 0 || (sizeBytes !== null && size !== sizeBytes)) return path;
   }
@@ -97,16 +100,16 @@ async function write(target: string, signal: AbortSignal, fill: Fill): Promise<v
   try {
     await mkdir(dirname(target), { recursive: true, mode: 0o700 });
     const isTaken = (await sizeOnDisk(target)) >= 0;
-    const name = (isTaken ? respelled(basename(target)) : null) ?? basename(target);
+    const name = (isTaken ? caseSafeFilePath(basename(target)) : null) ?? basename(target);
     await writeDurably(join(dirname(target), name), 'wx', (file) => fill((bytes) => file.writeFile(bytes)));
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOSPC')
       throw appError('limited', 'backup.disk-full-writing', { target }, { cause: error });
-    throw signal.aborted ? signal.reason : storeError(error, target);
+    throw signal.aborted ? signal.reason : toBackupStoreError(error, target);
   }
 }
 
-function stemOf({ primary, adoptedFrom, ranges, readFrom: { host, port } }: RedisShardInSet): string {
+function stemOf({ primary, adoptedFrom, ranges, readFrom: { host, port } }: RedisShardManifest): string {
   if (adoptedFrom !== undefined) return `redis/${primary}`;
   return `redis/${ranges[0]?.from ?? 0}-${host.replaceAll(/[^\w.-]/g, '_')}-${port}`;
 }

@@ -1,33 +1,33 @@
 // Reads a whole set and checks it against its manifest: every byte, every structure, every count. Changes nothing.
 
 import { AppError } from '../../shared/errors.ts';
-import { openSet, type OpenSet } from './set/open-set.ts';
+import { openBackupSet, type OpenedBackup } from './set/open-set.ts';
 import type { BackupKeys } from './keys/backup-keys.ts';
-import { dataFilesOf } from './mongo/collections/data-files.ts';
+import { collectionDataFiles } from './mongo/collections/data-files.ts';
 import { hashKindOf } from './mongo/bson/content-hash.ts';
-import { MANIFEST_FILE, type DocumentsInFile, type Manifest, type SetFile } from './set/manifest.ts';
-import { VERIFICATION_FILE } from './set/verification.ts';
-import type { CheckedFile, FileContent, FileCheck } from './workers/tasks.ts';
-import { checkFile } from './workers/check-file.ts';
+import { MANIFEST_FILE, type BsonFileEntry, type Manifest, type ManifestFileEntry } from './set/manifest.ts';
+import { BACKUP_VERIFICATION_FILE } from './set/verification.ts';
+import type { VerifyFileResult, BackupFileKind, VerifyFileTask } from './workers/tasks.ts';
+import { verifyBackupFile } from './workers/check-file.ts';
 import { WorkerPool } from './workers/worker-pool.ts';
 import { countOf, type Noun, type Wording } from '../../shared/text.ts';
 import type { FileFault } from '../../shared/model/backup.ts';
 import { errorPart, errorWording } from '../kit/app-error.ts';
 import { unlessAborted } from '../kit/within-time.ts';
-import { sumOf } from './set/files.ts';
+import { sumFileSizes } from './set/files.ts';
 import { isBucketFailure } from './set/errors.ts';
-import { forEachFile, type SetFiles } from './set/set-files.ts';
+import { forEachFile, type BackupFiles } from './set/set-files.ts';
 
-export interface VerifyOptions extends Pick<FileCheck, 'isJustWritten'> {
-  readonly files: SetFiles;
+export interface VerifyBackupOptions extends Pick<VerifyFileTask, 'isJustWritten'> {
+  readonly files: BackupFiles;
   readonly keys: BackupKeys;
   /** Checks only these files and does not look for extra ones. Default: all. */
-  readonly only?: (file: SetFile) => boolean;
+  readonly only?: (file: ManifestFileEntry) => boolean;
   /**
    * Checks only the bytes of these files, not their structure. That is enough if they are unpacked and compared afterwards anyway. Default:
    * none.
    */
-  readonly onlyBytesOf?: (file: SetFile) => boolean;
+  readonly onlyBytesOf?: (file: ManifestFileEntry) => boolean;
   readonly signal: AbortSignal;
   readonly onProgress?: (progress: {
     readonly doneBytes: number;
@@ -36,7 +36,7 @@ export interface VerifyOptions extends Pick<FileCheck, 'isJustWritten'> {
   }) => void;
 }
 
-export interface VerifyResult {
+export interface VerifyBackupResult {
   /** Null if the manifest itself is damaged; then that is the fault. */
   readonly manifest: Manifest | null;
   readonly faults: readonly FileFault[];
@@ -44,19 +44,19 @@ export interface VerifyResult {
   readonly bytes: number;
 }
 
-export async function verifySet(options: VerifyOptions): Promise<VerifyResult> {
+export async function verifyBackupSet(options: VerifyBackupOptions): Promise<VerifyBackupResult> {
   const { files: source, keys, only, onlyBytesOf, isJustWritten = false, signal, onProgress } = options;
-  let set: OpenSet;
+  let set: OpenedBackup;
   try {
-    set = await openSet(source, keys);
+    set = await openBackupSet(source, keys);
   } catch (error) {
     if (isBucketFailure(error)) throw error;
     if (!(error instanceof AppError) || !['damaged', 'not_found', 'unsupported'].includes(error.code)) throw error;
-    return { manifest: null, faults: [faultIn(MANIFEST_FILE, errorWording(error))], files: 0, bytes: 0 };
+    return { manifest: null, faults: [backupFileFault(MANIFEST_FILE, errorWording(error))], files: 0, bytes: 0 };
   }
   const { manifest, seal } = set;
   const files = only ? manifest.files.filter(only) : manifest.files;
-  const totalBytes = sumOf(files);
+  const totalBytes = sumFileSizes(files);
   const sizes = await source.sizes(manifest.files.map(({ path }) => path));
   const faults: FileFault[] = [...missingFromManifest(manifest), ...(only ? [] : extraFiles(sizes, manifest))];
   const contents = new Map(documentFilesOf(manifest).map((each) => [each.file, each]));
@@ -66,7 +66,7 @@ export async function verifySet(options: VerifyOptions): Promise<VerifyResult> {
   let doneBytes = 0;
   try {
     signal.throwIfAborted();
-    const check = async (file: SetFile): Promise<void> => {
+    const check = async (file: ManifestFileEntry): Promise<void> => {
       signal.throwIfAborted();
       const { path } = file;
       const content = onlyBytesOf?.(file) === true ? null : contentOf(path);
@@ -83,7 +83,7 @@ export async function verifySet(options: VerifyOptions): Promise<VerifyResult> {
         doneBytes += bytes;
         onProgress?.({ doneBytes: Math.min(doneBytes, totalBytes), totalBytes, file: path });
       };
-      const checked = await checkFile(source, task, onBytes, pool);
+      const checked = await verifyBackupFile(source, task, onBytes, pool);
       faults.push(...faultsOf(file, checked, manifest, contents.get(path)));
     };
     await unlessAborted(signal, forEachFile(files, pool.size, check)); // a file system that is gone never answers
@@ -98,24 +98,24 @@ export async function verifySet(options: VerifyOptions): Promise<VerifyResult> {
   return { manifest, faults, files: files.length, bytes: totalBytes };
 }
 
-function contentOf(path: string): FileContent {
+function contentOf(path: string): BackupFileKind {
   const [, ending] = /\.(rdb|bson)(\.gz|\.zst)?(\.enc)?$/.exec(path) ?? [];
   return ending === 'rdb' || ending === 'bson' ? ending : 'metadata';
 }
 
-const oplogIn = ({ path }: SetFile, { oplog, mongo }: Manifest) =>
+const oplogIn = ({ path }: ManifestFileEntry, { oplog, mongo }: Manifest) =>
   [oplog, mongo?.dump?.oplog].find((each) => each?.file === path);
 
-function documentFilesOf({ mongo }: Pick<Manifest, 'mongo'>): readonly DocumentsInFile[] {
-  return [...(mongo?.collections ?? []).flatMap(dataFilesOf), ...(mongo?.oplog?.parts ?? [])];
+function documentFilesOf({ mongo }: Pick<Manifest, 'mongo'>): readonly BsonFileEntry[] {
+  return [...(mongo?.collections ?? []).flatMap(collectionDataFiles), ...(mongo?.oplog?.parts ?? [])];
 }
 
 /** Compares the content of a file with what the manifest says of it. */
 function faultsOf(
-  checked: SetFile,
-  { fault, bson, rdb }: CheckedFile,
+  checked: ManifestFileEntry,
+  { fault, bson, rdb }: VerifyFileResult,
   manifest: Manifest,
-  documents?: DocumentsInFile,
+  documents?: BsonFileEntry,
 ): FileFault[] {
   const { path } = checked;
   const shard = manifest.redis?.shards.find(({ file }) => file === path);
@@ -128,10 +128,10 @@ function faultsOf(
   ];
   return reasons
     .filter((reason) => typeof reason === 'object' && reason !== null)
-    .map((reason) => faultIn(path, reason));
+    .map((reason) => backupFileFault(path, reason));
 }
 
-function otherDocuments(found: NonNullable<CheckedFile['bson']>, written: DocumentsInFile): Wording | null {
+function otherDocuments(found: NonNullable<VerifyFileResult['bson']>, written: BsonFileEntry): Wording | null {
   if (found.documents !== written.documents) return otherCount(found.documents, written.documents, 'documents');
   if (found.bytes !== written.sizeBytes)
     return errorPart('damage.other-size', { found: found.bytes, written: written.sizeBytes });
@@ -144,7 +144,7 @@ function otherCount(found: number, written: number, noun: Noun): Wording {
 }
 
 /** `reason` is what an older console reads. */
-export function faultIn(file: string, said: Wording): FileFault {
+export function backupFileFault(file: string, said: Wording): FileFault {
   return { file, reason: said.en, said };
 }
 
@@ -158,11 +158,11 @@ function missingFromManifest({ mongo, redis, oplog, files }: Manifest): FileFaul
     ...[oplog?.file, mongo?.dump?.oplog?.file],
   ];
   const missing = named.filter((path) => !listed.has(path)) as string[];
-  return missing.map((file) => faultIn(file, errorPart('damage.no-hash')));
+  return missing.map((file) => backupFileFault(file, errorPart('damage.no-hash')));
 }
 
 function extraFiles(sizes: ReadonlyMap<string, number>, { files }: Manifest): FileFault[] {
-  const known = new Set([...files.map(({ path }) => path), MANIFEST_FILE, VERIFICATION_FILE]);
+  const known = new Set([...files.map(({ path }) => path), MANIFEST_FILE, BACKUP_VERIFICATION_FILE]);
   const extra = [...sizes.keys()].filter((path) => !known.has(path));
-  return extra.map((file) => faultIn(file, errorPart('damage.not-of-backup')));
+  return extra.map((file) => backupFileFault(file, errorPart('damage.not-of-backup')));
 }

@@ -9,7 +9,7 @@ import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
 import type { RpcClient } from '../../shared/wire/rpc-client.ts';
 import type { Language } from '../../shared/text.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
-import type { KeyRing } from '../backup/keys/key-ring.ts';
+import type { BackupKeyRing } from '../backup/keys/key-ring.ts';
 import type { Fleet } from '../fleet/fleet.ts';
 import type { Recall } from '../fleet/history.ts';
 import type { LabProfile } from '../fleet/profiles/lab-profile.ts';
@@ -53,7 +53,7 @@ export interface Engine {
   readonly damagedFiles: DamagedFiles;
   readonly audit: AuditLog;
   readonly approvals: Approvals;
-  readonly keyRing: KeyRing;
+  readonly keyRing: BackupKeyRing;
   readonly lab: LabService;
   /** When the servers of a managed lab's profile were built. Null for any other profile. */
   labBuiltMs(profileId: string): number | null;

@@ -10,8 +10,8 @@ import type { FleetEvent } from '../../shared/model/health.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
-import { heartbeatReader, type BackupHeartbeat } from '../backup/continuous/heartbeat.ts';
-import { readOplog, type OplogReading } from '../backup/read-coverage.ts';
+import { createBackupHeartbeatReader, type BackupHeartbeat } from '../backup/continuous/heartbeat.ts';
+import { readOplogBackupStatus, type OplogBackupStatus } from '../backup/read-coverage.ts';
 import { collectBetweenRounds } from '../kit/garbage.ts';
 import { live, whileWatched, type Live } from '../kit/live.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
@@ -142,7 +142,7 @@ export function createSession(options: SessionOptions): Session {
   const reader = <Reading>(ask: (() => Promise<Reading>) | null, periodMs = 0) => areaReader({ clock, periodMs, ask });
   const hasStore = profile.stores.length > 0;
   const { apps } = profile;
-  const heartbeats = heartbeatReader(backups, profile.id, clock);
+  const heartbeats = createBackupHeartbeatReader(backups, profile.id, clock);
   const readers = {
     heartbeat: reader(hasStore ? heartbeats.read : null, HEARTBEAT_PERIOD_MS),
     apps: reader(apps === undefined ? null : () => readApps(apps, ended.signal)),
@@ -153,10 +153,13 @@ export function createSession(options: SessionOptions): Session {
       COLLECTIONS_PERIOD_MS,
     ),
     backups: reader(hasStore ? () => backups.read() : null, BACKUPS_PERIOD_MS),
-    oplog: reader(hasStore && mongo !== null ? () => readOplog(backups, profile.id) : null, OPLOG_PERIOD_MS),
+    oplog: reader(
+      hasStore && mongo !== null ? () => readOplogBackupStatus(backups, profile.id) : null,
+      OPLOG_PERIOD_MS,
+    ),
   };
   let sets: BackupsState | null = null;
-  let oplog: OplogReading | null = null;
+  let oplog: OplogBackupStatus | null = null;
   let heartbeat: BackupHeartbeat | null = null;
 
   const addEvent: Session['addEvent'] = (event) => {

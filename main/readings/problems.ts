@@ -2,8 +2,8 @@
 
 import { problemsInOrder } from '../../shared/texts/problem-order.ts';
 import type { Problem } from '../../shared/model/health.ts';
-import { readHeartbeat } from '../backup/continuous/heartbeat.ts';
-import { readOplog } from '../backup/read-coverage.ts';
+import { readBackupHeartbeat } from '../backup/continuous/heartbeat.ts';
+import { readOplogBackupStatus } from '../backup/read-coverage.ts';
 import { toRunError } from '../runbook/step-context.ts';
 import { initialState, joinReadings, withProblems } from '../fleet/state.ts';
 import { appsReading, redisReading, mongoReading } from './shared-reading.ts';
@@ -27,9 +27,9 @@ async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
     outcome(context.redis === null ? null : () => redisReading(context)),
     outcome(context.mongo === null ? null : () => mongoReading(context)),
     outcome(hasStore ? () => context.backups.read() : null),
-    outcome(hasStore && context.mongo !== null ? () => readOplog(context.backups, profile.id) : null),
+    outcome(hasStore && context.mongo !== null ? () => readOplogBackupStatus(context.backups, profile.id) : null),
     outcome(profile.apps === undefined ? null : () => appsReading(context)),
-    outcome(hasStore ? () => readHeartbeat(context.backups, profile.id) : null),
+    outcome(hasStore ? () => readBackupHeartbeat(context.backups, profile.id) : null),
   ]);
   const state = joinReadings(initialState(profile, true, 1000), {
     startedMs,

@@ -26,7 +26,7 @@ import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { SlotSizes } from '../redis/keys/slot-sizes.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
-import type { PartRunner } from '../backup/parts/exchange.ts';
+import type { BackupPartRunner } from '../backup/parts/exchange.ts';
 import type { ScratchTargets } from '../scratch/scratch-targets.ts';
 import type { Intent } from './harm/intents.ts';
 import type { OtherConnections } from './other-connections.ts';
@@ -84,7 +84,7 @@ export interface RunbookContext {
   /** Several cursors read a MongoDB collection of at least twice this size. The default is 128 MiB; tests set less. */
   readonly rangeBytes?: number;
   /** Starts other processes that copy the parts of a backup. Null wherever the Helm chart has not set that up. */
-  partRunner?(): Promise<PartRunner | null>;
+  partRunner?(): Promise<BackupPartRunner | null>;
   /** What the keys of each slot take, where somebody has scanned them. */
   readonly slotSizes?: SlotSizes | undefined;
   /** True while a confirmed plan is made again for its start. Nobody decides by the words of its checks any more. */

@@ -4,7 +4,7 @@ import { execFile } from 'node:child_process';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { isOlder } from '../backup/mongo/collections/needed-version.ts';
+import { isOlderVersion } from '../backup/mongo/collections/needed-version.ts';
 import { appError } from '../kit/app-error.ts';
 import { onPath } from '../lab/programs/on-path.ts';
 import { programsFolder, settingOf } from '../lab/programs/programs.ts';
@@ -49,7 +49,7 @@ async function fetchFor({ server, version }: RedisRelease): Promise<boolean> {
       () => null,
     );
     const [program] = folder === null ? [] : await describe(join(folder, name), false);
-    if (program && !isOlder(program.version, series)) return true;
+    if (program && !isOlderVersion(program.version, series)) return true;
   }
   return false;
 }
@@ -58,7 +58,7 @@ const seriesOf = (version: string): string => version.split('.', 2).join('.');
 
 export function canReplay({ server, version }: RedisRelease, wanted: RedisRelease): boolean {
   const series = seriesOf(wanted.version);
-  return !isOlder(version, series) && (server === wanted.server || isOlder(series, PARTED_AT));
+  return !isOlderVersion(version, series) && (server === wanted.server || isOlderVersion(series, PARTED_AT));
 }
 
 async function installedFor(wanted: RedisRelease): Promise<RedisProgram> {

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createAuditLog } from '../../main/audit/audit-log.ts';
-import { type BackupCatalogue, createBackupCatalogue, OPLOG_PART } from '../../main/backup/catalogue.ts';
+import { type BackupCatalogue, createBackupCatalogue, OPLOG_STORE_FOLDER } from '../../main/backup/catalogue.ts';
 import { createOpenRun } from '../../main/lease/open-run.ts';
 import { createMongoAccess } from '../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../main/redis/create-redis-access.ts';
@@ -37,7 +37,7 @@ import type { Profile, Retention, StoreKeys, StoreTarget } from '../../shared/mo
 import type { RunState } from '../../shared/model/run.ts';
 import { backupProveReplay } from '../../main/runbooks/backup/prove-replay/prove-replay.ts';
 import { RTO_FILE_PREFIX } from '../../main/backup/recovery/rto-files.ts';
-import { GUIDE_FILE } from '../../main/backup/recovery/restore-guide.ts';
+import { RESTORE_GUIDE_FILE } from '../../main/backup/recovery/restore-guide.ts';
 
 export type Parameters = Readonly<Record<string, string>>;
 
@@ -191,6 +191,6 @@ export function assertDone(state: RunState): void {
 /** What is in the store, hidden files too, beside its guide and the place of the oplog's slices. */
 export async function inStore({ storeFolder }: BackupBench): Promise<string[]> {
   return (await readdir(storeFolder))
-    .filter((name) => name !== OPLOG_PART && name !== GUIDE_FILE && !name.startsWith(RTO_FILE_PREFIX))
+    .filter((name) => name !== OPLOG_STORE_FOLDER && name !== RESTORE_GUIDE_FILE && !name.startsWith(RTO_FILE_PREFIX))
     .sort();
 }

@@ -9,7 +9,7 @@ import { DatabaseSync } from 'node:sqlite';
 import { test, type TestContext } from 'node:test';
 import { createApp, type App } from '../../main/app.ts';
 import { auditAnchorPath } from '../../main/audit/audit-log.ts';
-import { writeVerification } from '../../main/backup/set/verification.ts';
+import { writeBackupVerification } from '../../main/backup/set/verification.ts';
 import { createFileLog } from '../../main/kit/log.ts';
 import { createNodeHost } from '../../main/kit/node-host.ts';
 import { systemClock } from '../../main/kit/system-clock.ts';
@@ -158,6 +158,6 @@ test('nothing is added to an audit log or a verification of a newer version', as
   const newer = { details: { cause: 'newer-version' } };
   await assert.rejects(app.call('backupKeys.create', { name: 'New' }), newer);
   await assert.rejects(app.call('audit.accept', { reason: 'It cannot be read.' }), newer);
-  await assert.rejects(writeVerification(folder, { proven: null }), newer);
+  await assert.rejects(writeBackupVerification(folder, { proven: null }), newer);
   assert.deepEqual(changedSince(contents), []);
 });

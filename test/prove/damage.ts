@@ -5,17 +5,17 @@ import { randomBytes } from 'node:crypto';
 import { cp, rm } from 'node:fs/promises';
 import { basename, join } from 'node:path';
 import { Redis } from 'ioredis';
-import { openSet, type OpenSet } from '../../main/backup/set/open-set.ts';
-import { readFile } from '../../main/backup/set/read-file.ts';
+import { openBackupSet, type OpenedBackup } from '../../main/backup/set/open-set.ts';
+import { readBackupFile } from '../../main/backup/set/read-file.ts';
 import type { BackupKeys } from '../../main/backup/keys/backup-keys.ts';
-import { verifySet } from '../../main/backup/verify-set.ts';
+import { verifyBackupSet } from '../../main/backup/verify-set.ts';
 import { AppError } from '../../shared/errors.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../fixtures/servers.ts';
 import { backupBench } from '../integration/backup-bench.ts';
 import { EDITS, type Named, type Unharmed } from './hostile/damage-edits.ts';
 import { oneOf, seededRandom, type Prove } from './proof.ts';
-import { folderFiles } from '../../main/backup/set/set-files.ts';
+import { backupFilesInFolder } from '../../main/backup/set/set-files.ts';
 
 const SEED = 20_261_121;
 /** Three chunks of documents and two of keys, of bytes that do not pack. */
@@ -89,7 +89,7 @@ async function makeWorlds(servers: TestServers): Promise<World[]> {
         mongo: { seeds: mongo.seeds, replicaSet: mongo.name },
         ...(passphrase === undefined ? {} : { passphrase }),
       });
-      const take = async (): Promise<OpenSet> => {
+      const take = async (): Promise<OpenedBackup> => {
         await write();
         return bench.catalogue.open((await bench.take()).id);
       };
@@ -131,7 +131,11 @@ async function tryEdit(
 
 /** What verification tells, file by file; null where it finds nothing. */
 async function isFound({ folder, keys }: World): Promise<ReadonlyMap<string, string> | null> {
-  const { faults } = await verifySet({ files: folderFiles(folder), keys, signal: new AbortController().signal });
+  const { faults } = await verifyBackupSet({
+    files: backupFilesInFolder(folder),
+    keys,
+    signal: new AbortController().signal,
+  });
   return faults.length === 0 ? null : new Map(faults.map(({ file, reason }) => [file, reason]));
 }
 
@@ -142,9 +146,9 @@ function isNamed(told: ReadonlyMap<string, string>, { file, chunk }: Named): boo
 
 /** True if reading the set for a restore gives anything but what was backed up, or an error. */
 async function readsAsIfWhole({ folder, keys, contents }: World): Promise<boolean> {
-  let set: OpenSet;
+  let set: OpenedBackup;
   try {
-    set = await openSet(folderFiles(folder), keys);
+    set = await openBackupSet(backupFilesInFolder(folder), keys);
   } catch (error) {
     if (error instanceof AppError) return false;
     throw error;
@@ -158,10 +162,13 @@ async function readsAsIfWhole({ folder, keys, contents }: World): Promise<boolea
 }
 
 /** What was handed out before the end, or before the error. */
-async function readAll(set: OpenSet, path: string): Promise<{ readonly bytes: Buffer; readonly isWhole: boolean }> {
+async function readAll(
+  set: OpenedBackup,
+  path: string,
+): Promise<{ readonly bytes: Buffer; readonly isWhole: boolean }> {
   const parts: Buffer[] = [];
   try {
-    for await (const part of readFile(set, path)) parts.push(part);
+    for await (const part of readBackupFile(set, path)) parts.push(part);
     return { bytes: Buffer.concat(parts), isWhole: true };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;

@@ -5,11 +5,11 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Timestamp, type MongoClient } from 'mongodb';
-import { openSet } from '../../main/backup/set/open-set.ts';
-import { folderFiles } from '../../main/backup/set/set-files.ts';
+import { openBackupSet } from '../../main/backup/set/open-set.ts';
+import { backupFilesInFolder } from '../../main/backup/set/set-files.ts';
 import { createBackupKeys } from '../../main/backup/keys/backup-keys.ts';
-import { checkpointOf } from '../../main/backup/set/manifest-figures.ts';
-import { isSetId } from '../../main/backup/set/set-folder.ts';
+import { backupDataTimeSpan } from '../../main/backup/set/manifest-figures.ts';
+import { isBackupId } from '../../main/backup/set/set-folder.ts';
 import type { MongoSetHandle } from '../../main/lab/servers/mongo-set.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { runRunbook, startConsole, type TestConsole } from '../fixtures/console.ts';
@@ -115,8 +115,8 @@ async function proveOnce(
   } finally {
     await bank.stop();
   }
-  const id = (await readdir(console.store)).filter(isSetId).sort().at(-1)!;
-  const { mongo } = (await openSet(folderFiles(join(console.store, id)), NO_KEYS)).manifest;
+  const id = (await readdir(console.store)).filter(isBackupId).sort().at(-1)!;
+  const { mongo } = (await openBackupSet(backupFilesInFolder(join(console.store, id)), NO_KEYS)).manifest;
   await runRunbook(console, 'backup.restore', { set: id, what: 'mongo', mode: 'beside', databases: database });
   const { databases } = await client.db('admin').admin().listDatabases({ nameOnly: true });
   const side = databases.map(({ name }) => name).find((name) => name.startsWith(`${database}__restore_`))!;
@@ -127,7 +127,7 @@ async function proveOnce(
   const [seconds, increment] = (mongo?.clusterTime ?? '0.0').split('.').map(Number);
   const moment = new Timestamp({ t: seconds!, i: increment! });
   counts.violations.push(...(await violations(client, side, moment, bank)));
-  const checkpoint = checkpointOf({ mongo, redis: null });
+  const checkpoint = backupDataTimeSpan({ mongo, redis: null });
   if (checkpoint === null) counts.violations.push(`${id} does not say when it is of`);
   else counts.violations.push(...(await falseTimes(client, side, checkpoint, bank)));
   for (const name of [side, database]) await client.db(name).dropDatabase();

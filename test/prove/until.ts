@@ -5,7 +5,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { MongoClient } from 'mongodb';
-import { isSetId } from '../../main/backup/set/set-folder.ts';
+import { isBackupId } from '../../main/backup/set/set-folder.ts';
 import type { MongoSetHandle } from '../../main/lab/servers/mongo-set.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { compareMoments, type Moment } from '../../shared/backups/moment.ts';
@@ -15,7 +15,7 @@ import { waitFor } from '../fixtures/wait-for.ts';
 import { openBank, violations, type Bank } from './load/bank.ts';
 import { injectFault, recover } from './load/faults.ts';
 import { seededRandom, type ProofOptions, type ProofResult } from './proof.ts';
-import { timestampOf } from '../../main/backup/mongo/oplog/find-entry.ts';
+import { toBsonTimestamp } from '../../main/backup/mongo/oplog/find-entry.ts';
 
 interface World {
   readonly set: MongoSetHandle;
@@ -82,7 +82,7 @@ async function proveOnce({ set, client, console, random }: World, round: number,
   } finally {
     await bank.stop();
   }
-  const id = (await readdir(console.store)).filter(isSetId).sort().at(-1)!;
+  const id = (await readdir(console.store)).filter(isBackupId).sort().at(-1)!;
   const { spans } = await console.app.call('backups.coverage', { profileId: console.profileId });
   const span = spans.find(({ sets }) => sets.some((base) => base.id === id))!;
   const from = span.sets.find((base) => base.id === id)!.moment;
@@ -92,7 +92,7 @@ async function proveOnce({ set, client, console, random }: World, round: number,
     await runRunbook(console, 'backup.restore', parameters);
     const { databases } = await client.db('admin').admin().listDatabases({ nameOnly: true });
     const side = databases.map(({ name }) => name).find((name) => name.startsWith(`${database}__restore_`))!;
-    counts.violations.push(...(await violations(client, side, timestampOf(until), bank)));
+    counts.violations.push(...(await violations(client, side, toBsonTimestamp(until), bank)));
     counts.moments += 1;
     await client.db(side).dropDatabase();
   }
@@ -109,7 +109,7 @@ async function wroteMore(bank: Bank): Promise<void> {
 /** That of a write, or of a second between two. */
 async function randomMoment(client: MongoClient, random: () => number, from: Moment, to: Moment): Promise<Moment> {
   const oplog = client.db('local').collection('oplog.rs');
-  const within = { ts: { $gte: timestampOf(from), $lte: timestampOf(to) } };
+  const within = { ts: { $gte: toBsonTimestamp(from), $lte: toBsonTimestamp(to) } };
   const entries = await oplog.find(within).project({ ts: 1 }).toArray();
   const { ts } = entries[Math.floor(random() * entries.length)]!;
   const second: Moment = `${ts.getHighBitsUnsigned()}.0`;

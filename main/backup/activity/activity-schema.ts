@@ -6,7 +6,7 @@ import { MARK_KINDS, MOST_COUNTS, MOST_MARKS, type Activity } from '../../../sha
 
 const Count = z.number().int().nonnegative();
 
-export const ActivityInSet: z.ZodType<Activity> = z.strictObject({
+export const WriteActivitySchema: z.ZodType<Activity> = z.strictObject({
   stepMs: Count.min(1000),
   counts: z.array(z.tuple([Count, Count, Count])).max(MOST_COUNTS),
   marks: z

@@ -5,10 +5,10 @@ import { SAME_EVENT_MS, type ActivityMark } from '../../../shared/timeline/activ
 import type { Moment } from '../../../shared/backups/moment.ts';
 
 /** The smallest bulk change. Single writes of MongoDB need more, because applications send many of those. */
-export const LEAST_BULK = 200;
-export const LEAST_BULK_OF_SINGLES = 1000;
+export const MIN_BULK_CHANGE_WRITES = 200;
+export const MIN_BULK_SINGLE_WRITES = 1000;
 /** How many times faster than usual it is, at least. */
-export const ABOVE_USUAL = 3;
+export const BULK_CHANGE_RATE_FACTOR = 3;
 const LEAST_PER_MS = 0.1;
 /** A server updates faster than this by itself. What is slower may be a client without retryable writes. */
 const COMMAND_PER_MS = 1;
@@ -48,7 +48,7 @@ interface Shape {
 
 export type WriteOrigin = 'command' | 'singles' | 'unknown';
 
-export class BulkDetector {
+export class BulkChangeDetector {
   readonly #shapes = new Map<number | string, Shape>();
   readonly #marks: ActivityMark[] = [];
 
@@ -100,7 +100,7 @@ export class BulkDetector {
       for (const [rare] of [...this.#shapes].sort(([, a], [, b]) => weight(a) - weight(b)).slice(0, MOST_SHAPES / 2))
         this.#shapes.delete(rare);
     }
-    const least = origin === 'singles' ? LEAST_BULK_OF_SINGLES : LEAST_BULK;
+    const least = origin === 'singles' ? MIN_BULK_SINGLE_WRITES : MIN_BULK_CHANGE_WRITES;
     const group = { atMs, toMs: atMs, count: 0, before: undefined };
     const shape = {
       least,
@@ -121,7 +121,7 @@ export class BulkDetector {
 
   #endGroup(shape: Shape, nowMs: number): void {
     const { group } = shape;
-    const expected = ABOVE_USUAL * shape.usualPerMs * Math.max(GROUP_GAP_MS, group.toMs - group.atMs);
+    const expected = BULK_CHANGE_RATE_FACTOR * shape.usualPerMs * Math.max(GROUP_GAP_MS, group.toMs - group.atMs);
     const follows = shape.burst !== null && group.atMs - shape.burst.toMs <= GROUP_GAP_MS;
     // Random traffic comes in small clusters. Where there is none, even a few writes may be the edge of a burst.
     const isEdge = shape.usualPerMs * SAME_EVENT_MS < 1 && (follows || shape.isOneCommand);
@@ -167,7 +167,7 @@ export class BulkDetector {
   #report({ burst, least, usualPerMs }: Shape): void {
     if (burst === null || burst.count === burst.reported) return;
     // A stream that stalls delivers some seconds of usual traffic at once.
-    if (burst.count < Math.max(least, usualPerMs * ABOVE_USUAL * Math.max(1000, lengthOf(burst)))) return;
+    if (burst.count < Math.max(least, usualPerMs * BULK_CHANGE_RATE_FACTOR * Math.max(1000, lengthOf(burst)))) return;
     const { atMs, toMs, count, reported, before } = burst;
     this.#marks.push({
       kind: 'updates',

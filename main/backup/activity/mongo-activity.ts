@@ -4,19 +4,26 @@ import type { Moment } from '../../../shared/backups/moment.ts';
 import type { MarkKind } from '../../../shared/timeline/activity.ts';
 import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
 import { idOfSideBySideDatabase, parseWorkingName } from '../../mongo/own-names.ts';
-import { documentOf, documentsOf, fieldsOf, isTrue, stringOf, type RawFields } from '../mongo/bson/bson.ts';
-import { ActivityRecorder } from './recorder.ts';
+import {
+  bsonDocumentField,
+  bsonDocumentArrayField,
+  parseBsonFields,
+  isBsonFieldTrue,
+  bsonStringField,
+  type RawBsonFields,
+} from '../mongo/bson/bson.ts';
+import { WriteActivityRecorder } from './recorder.ts';
 import type { CollectionSwap } from '../../../shared/model/coverage.ts';
 import { parseNamespace } from '../mongo/collections/names.ts';
 import { hashOfBytes } from './bulk-detector.ts';
-import { mongoShape, updatedPaths } from './write-shapes.ts';
+import { mongoWriteShape, updatedFieldPaths } from './write-shapes.ts';
 
 const DATE = 0x09;
 const HASHED_BYTES = 256;
 
 type OnDestroyed = (kind: MarkKind, namespace: string, atMs: number) => void;
 
-export class MongoActivity extends ActivityRecorder {
+export class MongoWriteActivityRecorder extends WriteActivityRecorder {
   readonly #onDestroyed: OnDestroyed | undefined;
   readonly #swaps = new Map<string, CollectionSwap>();
   /** Of the entry that is being read. */
@@ -30,10 +37,10 @@ export class MongoActivity extends ActivityRecorder {
 
   /** One whole entry as BSON. */
   entry(bytes: Buffer): void {
-    this.fields(fieldsOf(bytes));
+    this.fields(parseBsonFields(bytes));
   }
 
-  fields(fields: RawFields): void {
+  fields(fields: RawBsonFields): void {
     const [ts, wall] = [fields.get('ts')?.bytes, fields.get('wall')];
     if (ts === undefined) return;
     const seconds = ts.readUInt32LE(4);
@@ -58,21 +65,21 @@ export class MongoActivity extends ActivityRecorder {
     return swaps;
   }
 
-  #operation(fields: RawFields, atMs: number, before: Moment): void {
-    const [op, namespace] = [stringOf(fields, 'op'), stringOf(fields, 'ns')];
-    if (op === 'c') return this.#command(namespace, fieldsOf(documentOf(fields, 'o')!), atMs, before);
+  #operation(fields: RawBsonFields, atMs: number, before: Moment): void {
+    const [op, namespace] = [bsonStringField(fields, 'op'), bsonStringField(fields, 'ns')];
+    if (op === 'c') return this.#command(namespace, parseBsonFields(bsonDocumentField(fields, 'o')!), atMs, before);
     if (op === 'n' || !isUserNamespace(namespace)) return;
     this.count(atMs, 1, op === 'd' ? 1 : 0);
     if (op === 'u' && !namespace.includes('.system.')) this.#update(namespace, fields, atMs, before);
-    if (op !== 'd' || isTrue(fields, 'fromMigrate')) return;
+    if (op !== 'd' || isBsonFieldTrue(fields, 'fromMigrate')) return;
     this.deleted(atMs, 1, before);
     this.#onDestroyed?.('deletes', seriesName(namespace), atMs);
   }
 
-  #update(namespace: string, fields: RawFields, atMs: number, before: Moment): void {
-    const [o, id] = [documentOf(fields, 'o'), documentOf(fields, 'o2')];
+  #update(namespace: string, fields: RawBsonFields, atMs: number, before: Moment): void {
+    const [o, id] = [bsonDocumentField(fields, 'o'), bsonDocumentField(fields, 'o2')];
     if (!o || !id) return;
-    const shape = mongoShape(namespace, this.#hasSession, updatedPaths(o));
+    const shape = mongoWriteShape(namespace, this.#hasSession, updatedFieldPaths(o));
     this.bulk.write(
       shape,
       this.#hasSession ? 'singles' : 'command',
@@ -84,36 +91,37 @@ export class MongoActivity extends ActivityRecorder {
     );
   }
 
-  #command(namespace: string, command: RawFields, atMs: number, before: Moment): void {
-    for (const inner of documentsOf(command, 'applyOps')) this.#operation(fieldsOf(inner), atMs, before);
+  #command(namespace: string, command: RawBsonFields, atMs: number, before: Moment): void {
+    for (const inner of bsonDocumentArrayField(command, 'applyOps'))
+      this.#operation(parseBsonFields(inner), atMs, before);
     const prefix = namespace.slice(0, -'$cmd'.length);
     const kind = isUserNamespace(namespace) && destroys(prefix, command);
     if (!kind) return;
     this.count(atMs, 1, 0);
     this.mark(kind, atMs, before);
-    const name = kind === 'rename' ? stringOf(command, 'to') : prefix + stringOf(command, 'drop');
+    const name = kind === 'rename' ? bsonStringField(command, 'to') : prefix + bsonStringField(command, 'drop');
     this.#onDestroyed?.(kind, seriesName(name), atMs);
   }
 }
 
 /** The restore whose leftover collection this entry gives a live name. */
-function swappedBy(fields: RawFields): string | null {
-  if (stringOf(fields, 'op') !== 'c') return null;
-  const command = fieldsOf(documentOf(fields, 'o')!);
-  if (!command.has('renameCollection') || !isUserNamespace(stringOf(command, 'to'))) return null;
-  return parseWorkingName(parseNamespace(stringOf(command, 'renameCollection')).name)?.id ?? null;
+function swappedBy(fields: RawBsonFields): string | null {
+  if (bsonStringField(fields, 'op') !== 'c') return null;
+  const command = parseBsonFields(bsonDocumentField(fields, 'o')!);
+  if (!command.has('renameCollection') || !isUserNamespace(bsonStringField(command, 'to'))) return null;
+  return parseWorkingName(parseNamespace(bsonStringField(command, 'renameCollection')).name)?.id ?? null;
 }
 
 /** `prefix`: the database and a dot. */
-function destroys(prefix: string, command: RawFields): MarkKind | null {
+function destroys(prefix: string, command: RawBsonFields): MarkKind | null {
   const [name] = command.keys();
   if (name === 'dropDatabase') return 'drop-database';
-  if (name === 'drop') return isUserNamespace(prefix + stringOf(command, 'drop')) ? 'drop' : null;
+  if (name === 'drop') return isUserNamespace(prefix + bsonStringField(command, 'drop')) ? 'drop' : null;
   if (name !== 'renameCollection') return null;
   // `dropTarget` is the UUID of the collection that was replaced.
-  const replaces = command.get('dropTarget')?.type === 0x05 || isTrue(command, 'dropTarget');
-  const isOwn = parseWorkingName(stringOf(command, name).slice(prefix.length)) !== null;
-  return replaces && !isOwn && isUserNamespace(stringOf(command, 'to')) ? 'rename' : null;
+  const replaces = command.get('dropTarget')?.type === 0x05 || isBsonFieldTrue(command, 'dropTarget');
+  const isOwn = parseWorkingName(bsonStringField(command, name).slice(prefix.length)) !== null;
+  return replaces && !isOwn && isUserNamespace(bsonStringField(command, 'to')) ? 'rename' : null;
 }
 
 /** The oplog names a time series by its buckets. */

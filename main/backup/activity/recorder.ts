@@ -9,18 +9,18 @@ import {
   type Counts,
   type MarkKind,
 } from '../../../shared/timeline/activity.ts';
-import { BulkDetector } from './bulk-detector.ts';
+import { BulkChangeDetector } from './bulk-detector.ts';
 
 /** So many keys or documents, deleted within a second, are a burst. */
-export const BURST_DELETES = 1000;
+export const DELETE_BURST_THRESHOLD = 1000;
 const BURST_MS = 1000;
 const PAUSE_MS = 250;
 
 const NEVER: { readonly atMs: number; readonly before: Moment | undefined } = { atMs: 0, before: undefined };
 
 /** Keep one for as long as a stream is read: a burst may begin in one slice and reach its size in the next. */
-export class ActivityRecorder {
-  protected readonly bulk = new BulkDetector();
+export class WriteActivityRecorder {
+  protected readonly bulk = new BulkChangeDetector();
   #counts: Counts[] = [];
   #marks: ActivityMark[] = [];
   #secondMs = 0;
@@ -78,7 +78,7 @@ export class ActivityRecorder {
   #reportBurst(): void {
     const { began, toMs, count, reported } = this.#burst;
     const { atMs, before } = began;
-    if (count < BURST_DELETES || count === reported) return;
+    if (count < DELETE_BURST_THRESHOLD || count === reported) return;
     const times = { atMs: Math.floor(atMs), toMs: Math.floor(toMs) };
     this.#marks.push({ kind: 'deletes', ...times, count: count - reported, ...(before && { before }) });
     this.#burst.reported = count;

@@ -1,9 +1,9 @@
 // Tells the recorder what a command of the replication stream is. Most are decided by the length and first letter of their name.
 
-import { ActivityRecorder } from './recorder.ts';
+import { WriteActivityRecorder } from './recorder.ts';
 import { USUAL_FAMILY, writeUsualFamily } from '../../redis/keys/key-family.ts';
 import { hashOfBytes } from './bulk-detector.ts';
-import { OVERWRITES } from './write-shapes.ts';
+import { OVERWRITING_COMMANDS } from './write-shapes.ts';
 
 const NO_WRITES = ['ping', 'select', 'multi', 'exec', 'replconf', 'publish', 'spublish', 'script'];
 const NAMES = [...NO_WRITES, 'del', 'unlink', 'flushall', 'flushdb', 'restore-asking'].map((name) => ({
@@ -18,7 +18,7 @@ const CANDIDATES = Array.from({ length: 16 * 32 }, (_, index) =>
   NAMES.filter(({ letters }) => letters.length * 32 + (letters[0]! & 31) === index),
 );
 
-export class RedisActivity extends ActivityRecorder {
+export class RedisWriteActivityRecorder extends WriteActivityRecorder {
   /** By a hash of their bytes, so that only the first command of each name allocates. */
   readonly #names = new Map<number, { readonly name: string; readonly atMs: number }>();
   /** The scanner puts the beginning of a command's first argument here. */
@@ -37,7 +37,7 @@ export class RedisActivity extends ActivityRecorder {
     if (!this.#names.has(hash))
       this.#names.set(hash, { name: String.fromCharCode(...bytes.subarray(from, to)).toUpperCase(), atMs });
     const command = this.#names.get(hash)!.name;
-    if (OVERWRITES.has(command))
+    if (OVERWRITING_COMMANDS.has(command))
       this.#overwrite(hash, Math.min(keyBytes, this.key.length), command === 'MSET' ? parts >> 1 : 1, atMs);
     const name = knownName(bytes, from, to);
     if (name === undefined) this.count(atMs, 1, 0);

@@ -7,9 +7,9 @@ import type { RedisGap, RedisFork } from '../../../shared/model/redis-coverage.t
 import type { BackupCatalogue } from '../catalogue.ts';
 
 /** A slice is closed this often, which leaves the rest of the promised 10 s for writing it. */
-export const SLICE_EVERY_MS = 4000;
+export const BACKUP_SLICE_INTERVAL_MS = 4000;
 
-export interface FollowerContext<Access> {
+export interface BackupFollowerContext<Access> {
   /** It only reads. */
   readonly access: Access;
   readonly profile: Profile;
@@ -36,4 +36,4 @@ export interface FollowerContext<Access> {
 }
 
 /** Runs until `signal` aborts. What it throws is shown as the problem, and it is started again after a pause: it resumes from the store. */
-export type Follower<Access> = (following: FollowerContext<Access>) => Promise<void>;
+export type ContinuousBackupFollower<Access> = (following: BackupFollowerContext<Access>) => Promise<void>;

@@ -5,8 +5,8 @@ import { z } from 'zod';
 import { isRested, type Clock } from '../../../shared/clock.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { GAP_REASONS } from '../../../shared/model/redis-coverage.ts';
-import type { SetCatalogue } from '../catalogue.ts';
-import { BranchInSlice } from '../redis/stream/slice-schema.ts';
+import type { BackupSetCatalogue } from '../catalogue.ts';
+import { ReplicationBranchSchema } from '../redis/stream/slice-schema.ts';
 
 const Side = z.object({
   phase: z.enum(['starting', 'base', 'saving', 'retrying']),
@@ -19,7 +19,7 @@ const Side = z.object({
   /** Redis' newest. MongoDB's gaps are read from its slices, which a schedule may save too. */
   gap: z.object({ fromMs: z.number(), toMs: z.number(), reason: z.enum(GAP_REASONS) }).optional(),
   forks: z
-    .array(BranchInSlice.extend({ lostMs: z.number() }))
+    .array(ReplicationBranchSchema.extend({ lostMs: z.number() }))
     .readonly()
     .optional(),
 });
@@ -42,7 +42,10 @@ const LARGEST_STATUS_BYTES = 64 * 1024;
 const nameOf = (profileId: string): string => `continuous-${encodeURIComponent(profileId)}.json`;
 
 /** Null if there is none. A damaged one counts as none, because the next beat replaces it. */
-export async function readHeartbeat(backups: SetCatalogue, profileId: string): Promise<BackupHeartbeat | null> {
+export async function readBackupHeartbeat(
+  backups: BackupSetCatalogue,
+  profileId: string,
+): Promise<BackupHeartbeat | null> {
   const content = await (await backups.find()).objects.get(nameOf(profileId), LARGEST_STATUS_BYTES);
   try {
     return content === null ? null : BackupHeartbeat.parse(JSON.parse(content.toString()));
@@ -51,8 +54,8 @@ export async function readHeartbeat(backups: SetCatalogue, profileId: string): P
   }
 }
 
-export async function writeHeartbeat(
-  backups: SetCatalogue,
+export async function writeBackupHeartbeat(
+  backups: BackupSetCatalogue,
   profileId: string,
   heartbeat: BackupHeartbeat,
 ): Promise<void> {
@@ -60,7 +63,7 @@ export async function writeHeartbeat(
 }
 
 /** The same, turned on. What was saved before it was turned off says nothing of the RPO. */
-export function enabledHeartbeat(
+export function enabledBackupHeartbeat(
   heartbeat: BackupHeartbeat | null,
   databases: readonly ContinuousDatabase[],
   nowMs: number,
@@ -79,14 +82,14 @@ export function enabledHeartbeat(
 const OFF_LASTS_MS = 60_000;
 
 /** For the board. Requests cost money, so a bucket is asked only once a minute while continuous backup is off. */
-export function heartbeatReader(backups: SetCatalogue, profileId: string, clock: Clock) {
+export function createBackupHeartbeatReader(backups: BackupSetCatalogue, profileId: string, clock: Clock) {
   let last: BackupHeartbeat | null = null;
   let dueMs = Number.NEGATIVE_INFINITY;
   return {
     async read(): Promise<BackupHeartbeat | null> {
       if (!isRested(dueMs, OFF_LASTS_MS, clock.now())) return last;
       if (!last?.on && (await backups.find()).objects.isRemote) dueMs = clock.now() + OFF_LASTS_MS;
-      last = await readHeartbeat(backups, profileId);
+      last = await readBackupHeartbeat(backups, profileId);
       if (last?.on) dueMs = Number.NEGATIVE_INFINITY;
       return last;
     },

@@ -7,19 +7,19 @@ import { AppError } from '../../../shared/errors.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
-import { startedMsOf } from '../set/set-folder.ts';
-import type { ReplacedSlice, SliceKind } from './slice-kind.ts';
-import type { SliceTarget } from './write-slice.ts';
-import { leaveRestoreGuide } from '../recovery/restore-guide.ts';
+import { startMsFromBackupId } from '../set/set-folder.ts';
+import type { ReplacedBackupSlice, BackupSliceAdapter } from './slice-kind.ts';
+import type { BackupSliceTarget } from './write-slice.ts';
+import { writeRestoreGuide } from '../recovery/restore-guide.ts';
 
 /** Replaced slices stay this long, for listings that are under way and plans that were just made. */
-export const GRACE_MS = 5 * 60_000;
+export const REPLACED_SLICE_RETENTION_MS = 5 * 60_000;
 const ABANDONED_MS = 3_600_000;
 
-export interface Housekeeping extends Omit<SliceTarget, 'catalogue'> {
+export interface SliceHousekeepingOptions extends Omit<BackupSliceTarget, 'catalogue'> {
   readonly backups: BackupCatalogue;
   readonly side: ContinuousDatabase;
-  readonly kind: SliceKind;
+  readonly kind: BackupSliceAdapter;
   /** The connection's other stores. */
   readonly copyTo: readonly string[];
   /** Asked before every removal. */
@@ -27,7 +27,7 @@ export interface Housekeeping extends Omit<SliceTarget, 'catalogue'> {
 }
 
 /** A step that fails does not keep the others from being done. Throws the first failure at the end. */
-export async function runHousekeeping(work: Housekeeping): Promise<void> {
+export async function runSliceHousekeeping(work: SliceHousekeepingOptions): Promise<void> {
   const { storeId, copyTo, kind, backups, clock, signal } = work;
   const failures: unknown[] = [];
   const attempt = async (step: () => Promise<void>): Promise<void> => {
@@ -47,7 +47,7 @@ export async function runHousekeeping(work: Housekeeping): Promise<void> {
 
 /** Retention runs beside housekeeping, and may remove a slice while it is read. The next round does without it. */
 async function unlessRemoved(
-  work: Housekeeping,
+  work: SliceHousekeepingOptions,
   ids: readonly string[],
   step: () => Promise<void>,
   storeId = work.storeId,
@@ -62,7 +62,7 @@ async function unlessRemoved(
 }
 
 /** The connection's full backups in all stores, and its slices in one. Throws if that store cannot be read. */
-async function readStore({ backups, kind, profileId }: Housekeeping, storeId: string) {
+async function readStore({ backups, kind, profileId }: SliceHousekeepingOptions, storeId: string) {
   const catalogue = kind.catalogueIn(backups);
   const { unfinished } = await (await catalogue.find(storeId)).read();
   const own = (all: readonly BackupSet[]) => all.filter((set) => set.profileId === profileId);
@@ -74,14 +74,16 @@ function isIn({ copies }: BackupSet, storeId: string): boolean {
   return copies.some(({ store }) => store === storeId);
 }
 
-async function removeSpare(work: Housekeeping, storeId: string): Promise<void> {
+async function removeSpare(work: SliceHousekeepingOptions, storeId: string): Promise<void> {
   const { kind, backups, clock, signal, mayRemove } = work;
   const catalogue = kind.catalogueIn(backups);
   const store = await catalogue.find(storeId);
   const { sets, slices, unfinished } = await readStore(work, storeId);
   const finishedMs = new Map(slices.map((slice) => [slice.id, slice.finishedMs]));
-  const due = kind.replacedIn(sets, slices).filter(({ by }) => clock.now() - finishedMs.get(by)! >= GRACE_MS);
-  const removeParts = async (by: string, replaced: readonly ReplacedSlice[]): Promise<void> => {
+  const due = kind
+    .replacedIn(sets, slices)
+    .filter(({ by }) => clock.now() - finishedMs.get(by)! >= REPLACED_SLICE_RETENTION_MS);
+  const removeParts = async (by: string, replaced: readonly ReplacedBackupSlice[]): Promise<void> => {
     if (!mayRemove() || (await store.incompleteness(by)) !== null) return;
     // Another store may keep its copy in an archive storage class. Its hashes were compared when it was copied.
     const copy = isIn(
@@ -100,12 +102,16 @@ async function removeSpare(work: Housekeeping, storeId: string): Promise<void> {
   for (const [by, replaced] of Map.groupBy(due, (each) => each.by))
     await unlessRemoved(work, [by, ...replaced.map(({ id }) => id)], () => removeParts(by, replaced), storeId);
   for (const { name, setId, lastWriteMs } of unfinished)
-    if (clock.now() - Math.max(lastWriteMs, startedMsOf(setId)) > ABANDONED_MS)
+    if (clock.now() - Math.max(lastWriteMs, startMsFromBackupId(setId)) > ABANDONED_MS)
       await store.removeUnfinished(name).catch(unless('not_found', 'denied'));
 }
 
 /** Passes over those that have gone since they were listed. */
-async function* openEach({ kind, backups, signal }: Housekeeping, storeId: string, slices: readonly ReplacedSlice[]) {
+async function* openEach(
+  { kind, backups, signal }: SliceHousekeepingOptions,
+  storeId: string,
+  slices: readonly ReplacedBackupSlice[],
+) {
   for (const { id } of slices) {
     const slice = await kind.catalogueIn(backups).open(id, { storeId, signal }).catch(unless('not_found'));
     if (slice) yield slice;
@@ -116,7 +122,7 @@ async function* openEach({ kind, backups, signal }: Housekeeping, storeId: strin
  * Gives another store the newest full backup, and the slices from its own oldest on: what its retention policy removed is not brought
  * back. Slices wait until they are merged, which saves most requests.
  */
-async function copyInto(work: Housekeeping, storeId: string): Promise<void> {
+async function copyInto(work: SliceHousekeepingOptions, storeId: string): Promise<void> {
   const { backups, kind, side: database, clock, signal } = work;
   const [from, to] = [await readStore(work, work.storeId), await readStore(work, storeId)];
   const base = from.sets.find((set) => set[database] !== null && !set.isAdopted && set.verified?.ok !== false);
@@ -125,7 +131,7 @@ async function copyInto(work: Housekeeping, storeId: string): Promise<void> {
     const files = await (await backups.holderOf(base.id)).files(base.id, signal);
     const store = await backups.find(storeId);
     await store.put(base.id, files, { signal }, base.proven);
-    await leaveRestoreGuide(store);
+    await writeRestoreGuide(store);
   }
   const held = new Set(to.slices.map(({ id }) => id));
   const starts = kind.chainsOf(to.sets, to.slices).map((chain) => chain[0]!.toMs);

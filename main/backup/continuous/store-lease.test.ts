@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import type { SetCatalogue } from '../catalogue.ts';
-import { readHeartbeat } from './heartbeat.ts';
-import { StoreLease } from './store-lease.ts';
+import type { BackupSetCatalogue } from '../catalogue.ts';
+import { readBackupHeartbeat } from './heartbeat.ts';
+import { ContinuousBackupLease } from './store-lease.ts';
 
 const { signal } = new AbortController();
 
@@ -11,9 +11,9 @@ function consoles() {
   const notes = {
     objects: { get: async () => store.note, put: async (_: string, to: string) => void (store.note = to) },
   };
-  const backups = { find: async () => notes } as unknown as SetCatalogue;
+  const backups = { find: async () => notes } as unknown as BackupSetCatalogue;
   const clock = { now: () => store.nowMs, sleep: () => new Promise<void>((resolve) => setImmediate(resolve)) };
-  const open = () => new StoreLease({ backups, profileId: 'shop', sides: ['mongo'], clock, beatMs: 2000 });
+  const open = () => new ContinuousBackupLease({ backups, profileId: 'shop', sides: ['mongo'], clock, beatMs: 2000 });
   return { store, backups, a: open(), b: open() };
 }
 
@@ -33,7 +33,7 @@ test('a frozen console is no longer certain before it is replaced, and learns of
   for (; (await b.tryToTake(signal)) === null && looks < 20; looks += 1) store.nowMs += 2000;
   assert.deepEqual([looks, a.isHeld, b.isHeld, await a.beat({})], [7, false, true, false]);
   await a.giveBack({}, false);
-  const heartbeat = await readHeartbeat(backups, 'shop');
+  const heartbeat = await readBackupHeartbeat(backups, 'shop');
   assert.deepEqual([heartbeat?.on, heartbeat?.sides.mongo?.savedUpToMs, await b.beat({})], [true, 7, true]);
 });
 

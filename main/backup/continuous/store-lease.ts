@@ -7,36 +7,36 @@ import type { Clock } from '../../../shared/clock.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { machineName } from '../../kit/platform/process-table.ts';
 import { mayBeAlive, ownIdentity } from '../../kit/process/process-identity.ts';
-import type { SetCatalogue } from '../catalogue.ts';
+import type { BackupSetCatalogue } from '../catalogue.ts';
 import {
-  readHeartbeat,
-  enabledHeartbeat,
-  writeHeartbeat,
+  readBackupHeartbeat,
+  enabledBackupHeartbeat,
+  writeBackupHeartbeat,
   type BackupHeartbeat,
   type HeartbeatByDatabase,
 } from './heartbeat.ts';
 
-export const BEAT_MS = 2000;
+export const BACKUP_HEARTBEAT_INTERVAL_MS = 2000;
 /** Another console takes over after it has seen the beat stand still this many times. */
 const SILENT_BEATS = 7;
 const CERTAIN_BEATS = 4;
 
-export interface StoreLeaseOptions {
-  readonly backups: SetCatalogue;
+export interface ContinuousBackupLeaseOptions {
+  readonly backups: BackupSetCatalogue;
   readonly profileId: string;
   readonly sides: readonly ContinuousDatabase[];
   readonly clock: Clock;
   readonly beatMs: number;
 }
 
-export class StoreLease {
-  readonly #options: StoreLeaseOptions;
+export class ContinuousBackupLease {
+  readonly #options: ContinuousBackupLeaseOptions;
   readonly #holder = { token: randomUUID(), host: machineName(), ...ownIdentity() };
   #written: BackupHeartbeat | null = null;
   #seen = { beat: '', times: 0 };
   #confirmedMs = Number.NEGATIVE_INFINITY;
 
-  constructor(options: StoreLeaseOptions) {
+  constructor(options: ContinuousBackupLeaseOptions) {
     this.#options = options;
   }
 
@@ -48,7 +48,7 @@ export class StoreLease {
   /** Call it once a beat. Resolves with the status file if the lease is this console's now. */
   async tryToTake(signal: AbortSignal): Promise<BackupHeartbeat | null> {
     const { backups, profileId, clock, beatMs } = this.#options;
-    const found = await readHeartbeat(backups, profileId);
+    const found = await readBackupHeartbeat(backups, profileId);
     if (!this.#isFree(found)) return null;
     await this.#write(found, { holder: this.#holder });
     await clock.sleep(beatMs / 2, signal); // of two that wrote together, both now read the later one
@@ -70,7 +70,7 @@ export class StoreLease {
   }
 
   async #writeIfOwn(databases: HeartbeatByDatabase, change: Partial<BackupHeartbeat>): Promise<boolean> {
-    const found = await readHeartbeat(this.#options.backups, this.#options.profileId);
+    const found = await readBackupHeartbeat(this.#options.backups, this.#options.profileId);
     if (found?.holder && found.holder.token !== this.#holder.token) return false;
     const own = this.#written;
     await this.#write(own && { ...own, sides: { ...own.sides, ...databases } }, change);
@@ -79,8 +79,8 @@ export class StoreLease {
 
   async #write(before: BackupHeartbeat | null, change: Partial<BackupHeartbeat>): Promise<void> {
     const { backups, profileId, sides: databases, clock } = this.#options;
-    this.#written = { ...enabledHeartbeat(before, databases, clock.now()), ...change };
-    await writeHeartbeat(backups, profileId, this.#written);
+    this.#written = { ...enabledBackupHeartbeat(before, databases, clock.now()), ...change };
+    await writeBackupHeartbeat(backups, profileId, this.#written);
   }
 
   #isFree(found: BackupHeartbeat | null): boolean {

@@ -2,16 +2,16 @@
 
 import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../shared/clock.ts';
-import type { SetCatalogue } from '../catalogue.ts';
+import type { BackupSetCatalogue } from '../catalogue.ts';
 import { damaged } from '../set/errors.ts';
-import type { SetFormat } from '../set/file-writer.ts';
-import { manifestText, NEW_MANIFEST, TOOL_VERSION, type Manifest } from '../set/manifest.ts';
-import { sealedManifestText } from '../set/sealed-manifest.ts';
-import { setIdOf } from '../set/set-folder.ts';
+import type { BackupWriteContext } from '../set/file-writer.ts';
+import { serialiseManifest, CURRENT_MANIFEST_FORMAT, MANIFEST_TOOL_VERSION, type Manifest } from '../set/manifest.ts';
+import { encryptManifest } from '../set/sealed-manifest.ts';
+import { makeBackupId } from '../set/set-folder.ts';
 import type { WorkerPool } from '../workers/worker-pool.ts';
 
-export interface SliceTarget {
-  readonly catalogue: SetCatalogue;
+export interface BackupSliceTarget {
+  readonly catalogue: BackupSetCatalogue;
   readonly storeId: string;
   readonly profileId: string;
   readonly operator: string;
@@ -20,15 +20,15 @@ export interface SliceTarget {
   readonly signal: AbortSignal;
 }
 
-export type SliceContent = Pick<Manifest, 'files'> & Partial<Manifest>;
+export type BackupSliceContent = Pick<Manifest, 'files'> & Partial<Manifest>;
 
 /** The files are read back before the manifest makes them a slice. */
-export async function writeSlice(
-  { catalogue, storeId, profileId, operator, clock, pool, signal }: SliceTarget,
-  write: (format: SetFormat) => Promise<SliceContent>,
+export async function writeBackupSlice(
+  { catalogue, storeId, profileId, operator, clock, pool, signal }: BackupSliceTarget,
+  write: (format: BackupWriteContext) => Promise<BackupSliceContent>,
 ): Promise<Manifest> {
   const startedMs = clock.now();
-  const id = setIdOf(startedMs, randomUUID());
+  const id = makeBackupId(startedMs, randomUUID());
   const key = await catalogue.keys.create(id);
   const seal = key && { setId: id, dataKey: await catalogue.keys.open(id, key) };
   const store = await catalogue.find(storeId);
@@ -39,8 +39,8 @@ export async function writeSlice(
     const wrong = content.files.find(({ path }) => !intact.has(path));
     if (wrong) throw damaged('damage.copy-in-not-what-written', { path: wrong.path, storeFolder: store.place });
     const manifest: Manifest = {
-      ...NEW_MANIFEST,
-      tool: { name: 'marsad', version: TOOL_VERSION },
+      ...CURRENT_MANIFEST_FORMAT,
+      tool: { name: 'marsad', version: MANIFEST_TOOL_VERSION },
       id,
       profileId,
       operator,
@@ -51,7 +51,7 @@ export async function writeSlice(
       redis: null,
       ...content,
     };
-    await store.finish(manifest, key && seal ? sealedManifestText(manifest, key, seal) : manifestText(manifest));
+    await store.finish(manifest, key && seal ? encryptManifest(manifest, key, seal) : serialiseManifest(manifest));
     return manifest;
   } catch (error) {
     await store.discard(id).catch(() => undefined); // housekeeping removes it once the store answers again

@@ -6,14 +6,15 @@ import { buffer } from 'node:stream/consumers';
 import { test } from 'node:test';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { seededRandom } from '../../../test/prove/proof.ts';
-import { decompressed } from './decompress.ts';
+import { readDecompressed } from './decompress.ts';
 
 const SKIPPABLE = Buffer.from('502a4d180400000001020304', 'hex');
 
 test('a file of many frames or members is read whole, and one that is cut or goes on is damaged', async (t) => {
   const folder = await mkdtemp(join(tmpdir(), 'marsad-frames-'));
   t.after(() => rm(folder, { recursive: true }));
-  const read = (...parts) => writeFile(join(folder, 'a'), parts).then(() => buffer(decompressed(join(folder, 'a'))));
+  const read = (...parts) =>
+    writeFile(join(folder, 'a'), parts).then(() => buffer(readDecompressed(join(folder, 'a'))));
   const random = seededRandom(1);
   const noise = Buffer.alloc(1_500_000).map(() => random() * 256);
   for (const compress of [

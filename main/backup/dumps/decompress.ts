@@ -5,9 +5,9 @@ import { constants, createGunzip, createZstdDecompress, type Zlib } from 'node:z
 import { streamPlain } from '../../kit/files/plain-file.ts';
 import { damaged } from '../set/errors.ts';
 
-export const COMPRESSED_NAME = /\.(?:gz|zstd?)$/i;
+export const COMPRESSED_SUFFIX_PATTERN = /\.(?:gz|zstd?)$/i;
 
-export interface DumpReading {
+export interface DumpReadOptions {
   /** False where the content may begin like a compressed file, as the length of a BSON document can. */
   readonly mayBeCompressed?: boolean;
   /** Called with the length of every portion of the file. The portion is used when it resolves. */
@@ -34,9 +34,9 @@ export async function isCompressed(path: string): Promise<boolean> {
 }
 
 /** Throws `damaged` if the file does not decompress to its very end. */
-export async function* decompressed(
+export async function* readDecompressed(
   path: string,
-  { mayBeCompressed = true, onRead, signal }: DumpReading = {},
+  { mayBeCompressed = true, onRead, signal }: DumpReadOptions = {},
 ): AsyncGenerator<Buffer> {
   const stored = streamPlain(path, { mayBeLink: true, ...(signal && { signal }) });
   const read = async (): Promise<Buffer | undefined> => {

@@ -8,11 +8,11 @@ import { pipeline } from 'node:stream/promises';
 import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
 import { RdbReader } from '../redis/rdb/rdb-reader.ts';
-import { reasonOf, storeError } from '../set/errors.ts';
-import { requireRoom } from '../set/room.ts';
-import { decompressed, type DumpReading } from './decompress.ts';
+import { readFailureReason, toBackupStoreError } from '../set/errors.ts';
+import { requireDiskSpace } from '../set/room.ts';
+import { readDecompressed, type DumpReadOptions } from './decompress.ts';
 
-export interface Tar {
+export interface TarArchiveInfo {
   readonly path: string;
   readonly sizeBytes: number;
   readonly modifiedMs: number;
@@ -25,7 +25,7 @@ const MAGIC_AT = 257;
 const NO_DATA = /(?:^|\/)(?:\.|README)[^/]*$|\.(?:conf|acl|log|txt|sh|md5|sha\d*)$/i;
 
 /** Null for anything else, also for what cannot be read: the reader of dumps says why. It reads only the beginning. */
-export async function findTar(path: string): Promise<Tar | null> {
+export async function detectTarArchive(path: string): Promise<TarArchiveInfo | null> {
   if (!(await hasMagic(path).catch(() => false))) return null;
   const { size: sizeBytes, mtimeMs } = await stat(path);
   let takenMs = Math.floor(mtimeMs);
@@ -49,21 +49,22 @@ async function savedMsOf(content: Readable): Promise<number> {
 
 async function hasMagic(path: string): Promise<boolean> {
   let head = Buffer.alloc(0);
-  for await (const part of decompressed(path)) if ((head = Buffer.concat([head, part])).length >= BLOCK_BYTES) break;
+  for await (const part of readDecompressed(path))
+    if ((head = Buffer.concat([head, part])).length >= BLOCK_BYTES) break;
   return /^ustar[\0 ]/.test(head.toString('latin1', MAGIC_AT, MAGIC_AT + 6));
 }
 
-export function extractTar(path: string, folder: string, reading: DumpReading): Promise<void> {
+export function extractTar(path: string, folder: string, reading: DumpReadOptions): Promise<void> {
   return eachFile(path, reading, async ({ name, mtime, size }, content) => {
     const file = join(folder, name);
     try {
       await mkdir(dirname(file), { recursive: true, mode: 0o700 });
-      await requireRoom(folder, size);
+      await requireDiskSpace(folder, size);
       // Not over another: on macOS and Windows, `Orders` and `orders` are one file.
       await pipeline(content, createWriteStream(file, { mode: 0o600, flags: 'wx' }));
       await utimes(file, mtime, mtime);
     } catch (error) {
-      throw (error as NodeJS.ErrnoException).syscall === undefined ? error : storeError(error, file);
+      throw (error as NodeJS.ErrnoException).syscall === undefined ? error : toBackupStoreError(error, file);
     }
   });
 }
@@ -73,9 +74,9 @@ type OnFile = (
   content: Readable,
 ) => Promise<'stop' | void>;
 
-async function eachFile(path: string, reading: DumpReading, onFile: OnFile): Promise<void> {
+async function eachFile(path: string, reading: DumpReadOptions, onFile: OnFile): Promise<void> {
   const entries = (await import('tar-stream')).default.extract();
-  const source = Readable.from(decompressed(path, reading), { objectMode: false });
+  const source = Readable.from(readDecompressed(path, reading), { objectMode: false });
   let tail = Buffer.alloc(0);
   source.on(
     'data',
@@ -101,7 +102,7 @@ async function eachFile(path: string, reading: DumpReading, onFile: OnFile): Pro
   } catch (error) {
     reading.signal?.throwIfAborted();
     if (error instanceof AppError && error.code !== 'damaged') throw error;
-    throw appError('damaged', 'backup.tar-damaged', { path, reason: reasonOf(error) }, { cause: error });
+    throw appError('damaged', 'backup.tar-damaged', { path, reason: readFailureReason(error) }, { cause: error });
   } finally {
     source.destroy();
   }

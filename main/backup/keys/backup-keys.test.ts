@@ -10,8 +10,8 @@ import { test } from 'node:test';
 import { systemClock } from '../../kit/system-clock.ts';
 import type { SecretStore } from '../../kit/host.ts';
 import { createBackupKeys } from './backup-keys.ts';
-import { createKeyRing, type KeyRing } from './key-ring.ts';
-import { keyIdOf, recoveryTextOf } from './recovery-text.ts';
+import { createBackupKeyRing, type BackupKeyRing } from './key-ring.ts';
+import { computeBackupKeyId, formatKeyRecoveryText } from './recovery-text.ts';
 
 const PASSPHRASE = 'correct horse battery';
 
@@ -30,14 +30,14 @@ function keystore(available = true): SecretStore & { readonly kept: Map<string, 
 
 async function withRing(
   secrets: SecretStore,
-  use: (ring: KeyRing, settingsFolder: string) => Promise<void>,
+  use: (ring: BackupKeyRing, settingsFolder: string) => Promise<void>,
 ): Promise<void> {
   const settingsFolder = await mkdtemp(join(tmpdir(), 'marsad-keys-'));
   const report = (trouble: unknown): never => {
     throw trouble;
   };
   try {
-    await use(createKeyRing({ settingsFolder, secrets, clock: systemClock, report }), settingsFolder);
+    await use(createBackupKeyRing({ settingsFolder, secrets, clock: systemClock, report }), settingsFolder);
   } finally {
     await rm(settingsFolder, { recursive: true });
   }
@@ -51,7 +51,7 @@ test('a key that is made is in the keystore and in no file; its recovery text br
     assert.equal(await ring.export(keyId), recoveryText);
     assert.doesNotMatch(await readFile(join(settingsFolder, 'backup-keys.json'), 'utf8'), /MK1/);
     await ring.check(keyId, recoveryText.toLowerCase());
-    await assert.rejects(ring.check(keyId, recoveryTextOf(randomBytes(32))), {
+    await assert.rejects(ring.check(keyId, formatKeyRecoveryText(randomBytes(32))), {
       code: 'bad_request',
       message: /another/,
     });
@@ -120,9 +120,9 @@ test('a set is given another key: the data key stays, the old wrapping is of no 
 
 test('several recovery texts can be typed at once; one that is mistyped is refused', async () => {
   const keys = [randomBytes(32), randomBytes(32)];
-  const recoveryTexts = keys.map(recoveryTextOf).join(' \n');
+  const recoveryTexts = keys.map(formatKeyRecoveryText).join(' \n');
   for (const key of keys) {
-    const settings = { encryption: 'key', keyId: keyIdOf(key) } as const;
+    const settings = { encryption: 'key', keyId: computeBackupKeyId(key) } as const;
     assert.ok(await createBackupKeys({ settings, recoveryTexts }).create('a'));
     const mistyped = recoveryTexts.replace(/.$/, (last) => (last === '2' ? '3' : '2'));
     await assert.rejects(createBackupKeys({ settings, recoveryTexts: mistyped }).create('a'), { code: 'bad_request' });

@@ -2,10 +2,10 @@
 
 import type { BackupSettings } from '../../../shared/model/profile.ts';
 import { newDataKey } from '../set/seal.ts';
-import { keyIdOf, parseRecoveryText, shownKeyId } from './recovery-text.ts';
+import { computeBackupKeyId, parseKeyRecoveryText, formatBackupKeyId } from './recovery-text.ts';
 import {
   derivePassphraseKey,
-  newDerivation,
+  newKeyDerivation,
   unwrapDataKey,
   wrapDataKey,
   type KeyDerivation,
@@ -28,7 +28,7 @@ export interface BackupKeys {
 }
 
 /** Finds named keys, wherever they are kept. */
-export interface KeyFinder {
+export interface BackupKeyFinder {
   find(keyId: string): Promise<Uint8Array | undefined>;
   /** The key's name on this machine; undefined if nobody here knows it. */
   nameOf(keyId: string): Promise<string | undefined>;
@@ -40,10 +40,10 @@ export interface BackupKeysOptions {
   readonly passphrase?: string | undefined;
   /** Recovery texts that were typed for this session, separated by blanks. */
   readonly recoveryTexts?: string | undefined;
-  readonly ring?: KeyFinder | undefined;
+  readonly ring?: BackupKeyFinder | undefined;
 }
 
-const NO_RING: KeyFinder = { find: async () => undefined, nameOf: async () => undefined };
+const NO_RING: BackupKeyFinder = { find: async () => undefined, nameOf: async () => undefined };
 const SHORTEST_PASSPHRASE = 12;
 
 export function createBackupKeys(options: BackupKeysOptions): BackupKeys {
@@ -56,7 +56,7 @@ export function createBackupKeys(options: BackupKeysOptions): BackupKeys {
   };
 
   /** Deriving a key is slow on purpose, so all sets of this session share one derivation. Sets of earlier sessions have their own. */
-  const own = newDerivation();
+  const own = newKeyDerivation();
   const derived = new Map<string, Promise<Uint8Array>>();
   const passphraseKey = ({ by, salt, cost, blockSize, parallelization }: KeyDerivation): Promise<Uint8Array> => {
     const how = { by, salt, cost, blockSize, parallelization };
@@ -74,7 +74,7 @@ export function createBackupKeys(options: BackupKeysOptions): BackupKeys {
   };
 
   const knownKey = async (keyId: string, what: Wording): Promise<Uint8Array> => {
-    const typed = typedKeys(recoveryTexts).find((key) => keyIdOf(key) === keyId);
+    const typed = typedKeys(recoveryTexts).find((key) => computeBackupKeyId(key) === keyId);
     const key = typed ?? (await ring.find(keyId));
     if (key) return key;
     throw appError(
@@ -87,7 +87,7 @@ export function createBackupKeys(options: BackupKeysOptions): BackupKeys {
 
   const nameOfKey = async (keyId: string): Promise<string> => {
     const name = await ring.nameOf(keyId);
-    return name === undefined ? shownKeyId(keyId) : `“${name}” (${shownKeyId(keyId)})`;
+    return name === undefined ? formatBackupKeyId(keyId) : `“${name}” (${formatBackupKeyId(keyId)})`;
   };
 
   const wrap = async (setId: string, dataKey: Uint8Array): Promise<WrappedKey> => {
@@ -129,5 +129,5 @@ function typedKeys(recoveryTexts: string | undefined): readonly Buffer[] {
   return (recoveryTexts ?? '')
     .split(/[\s,;]+(?=MK1)/i)
     .filter((text) => text.trim() !== '')
-    .map(parseRecoveryText);
+    .map(parseKeyRecoveryText);
 }

@@ -9,12 +9,18 @@ import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { SecretStore } from '../../kit/host.ts';
 import { storedFile } from '../../settings/stored-file.ts';
-import type { KeyFinder } from './backup-keys.ts';
-import { KEY_BYTES, keyIdOf, parseRecoveryText, recoveryTextOf, shownKeyId } from './recovery-text.ts';
+import type { BackupKeyFinder } from './backup-keys.ts';
+import {
+  BACKUP_KEY_BYTES,
+  computeBackupKeyId,
+  parseKeyRecoveryText,
+  formatKeyRecoveryText,
+  formatBackupKeyId,
+} from './recovery-text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
 
-export interface KeyRing extends KeyFinder {
+export interface BackupKeyRing extends BackupKeyFinder {
   list(): Promise<BackupKeysHere>;
   /** Throws `conflict` if a key has that name. Without a keystore the recovery text is the only copy of the key. */
   create(name: string): Promise<CreatedBackupKey>;
@@ -28,7 +34,7 @@ export interface KeyRing extends KeyFinder {
   remove(keyId: string): Promise<void>;
 }
 
-export interface KeyRingOptions {
+export interface BackupKeyRingOptions {
   readonly settingsFolder: string;
   readonly secrets: SecretStore;
   readonly clock: Clock;
@@ -41,39 +47,39 @@ const KnownKeys = z.array(
 type KnownKey = z.infer<typeof KnownKeys>[number];
 
 /** The key's name in the keystore. */
-export const keystoreEntryOf = (keyId: string): string => `backup-key/${keyId}`;
+export const backupKeystoreEntryName = (keyId: string): string => `backup-key/${keyId}`;
 
-export function createKeyRing({ settingsFolder, secrets, clock, report }: KeyRingOptions): KeyRing {
+export function createBackupKeyRing({ settingsFolder, secrets, clock, report }: BackupKeyRingOptions): BackupKeyRing {
   const file = storedFile({ path: join(settingsFolder, 'backup-keys.json'), schema: KnownKeys, initial: [], report });
 
   const find = async (keyId: string): Promise<Buffer | undefined> => {
-    const text = await secrets.get(keystoreEntryOf(keyId));
+    const text = await secrets.get(backupKeystoreEntryName(keyId));
     if (text === undefined) return undefined;
-    const key = parseRecoveryText(text);
-    if (keyIdOf(key) === keyId) return key;
-    throw appError('damaged', 'backup.keystore-holds-another-key-where', { keyId: shownKeyId(keyId) });
+    const key = parseKeyRecoveryText(text);
+    if (computeBackupKeyId(key) === keyId) return key;
+    throw appError('damaged', 'backup.keystore-holds-another-key-where', { keyId: formatBackupKeyId(keyId) });
   };
 
   const infoOf = async (known: KnownKey): Promise<BackupKeyInfo> => ({
     ...known,
-    isHere: (await secrets.get(keystoreEntryOf(known.keyId))) !== undefined,
+    isHere: (await secrets.get(backupKeystoreEntryName(known.keyId))) !== undefined,
   });
 
   const add = async (key: Buffer, name: string): Promise<BackupKeyInfo> => {
-    const keyId = keyIdOf(key);
+    const keyId = computeBackupKeyId(key);
     const known = await file.read();
     const namesake = known.find((each) => each.name === name && each.keyId !== keyId);
     if (namesake) {
       throw appError(
         'conflict',
         'backup.backup-key-already',
-        { name, keyId: shownKeyId(namesake.keyId) },
+        { name, keyId: formatBackupKeyId(namesake.keyId) },
         { retryable: false },
       );
     }
     const added = { keyId, name, createdMs: known.find((each) => each.keyId === keyId)?.createdMs ?? clock.now() };
     // The key first, then its name: a name without a key would look like a lost key.
-    if (secrets.available) await secrets.set(keystoreEntryOf(keyId), recoveryTextOf(key));
+    if (secrets.available) await secrets.set(backupKeystoreEntryName(keyId), formatKeyRecoveryText(key));
     await file.change((all) => [...all.filter((each) => each.keyId !== keyId), added]);
     return infoOf(added);
   };
@@ -86,33 +92,33 @@ export function createKeyRing({ settingsFolder, secrets, clock, report }: KeyRin
       keystore: { available: secrets.available, reason: secrets.reason },
     }),
     async create(name) {
-      const key = randomBytes(KEY_BYTES);
-      return { ...(await add(key, name)), recoveryText: recoveryTextOf(key) };
+      const key = randomBytes(BACKUP_KEY_BYTES);
+      return { ...(await add(key, name)), recoveryText: formatKeyRecoveryText(key) };
     },
     async export(keyId) {
       const key = await find(keyId);
-      if (key) return recoveryTextOf(key);
-      throw appError('not_found', 'backup.backup-key-not-keystore-machine', { keyId: shownKeyId(keyId) });
+      if (key) return formatKeyRecoveryText(key);
+      throw appError('not_found', 'backup.backup-key-not-keystore-machine', { keyId: formatBackupKeyId(keyId) });
     },
     async import(name, recoveryText) {
-      const key = parseRecoveryText(recoveryText);
+      const key = parseKeyRecoveryText(recoveryText);
       if (secrets.available) return add(key, name);
       throw appError('unsupported', 'backup.backup-keys-cannot-kept-machine', {
         reason: keystoreWording(secrets.reason),
       });
     },
     async check(keyId, recoveryText) {
-      const typed = keyIdOf(parseRecoveryText(recoveryText));
+      const typed = computeBackupKeyId(parseKeyRecoveryText(recoveryText));
       if (typed === keyId) return;
       throw appError(
         'bad_request',
         'backup.recovery-text-another-key',
-        { typed: shownKeyId(typed), keyId: shownKeyId(keyId) },
+        { typed: formatBackupKeyId(typed), keyId: formatBackupKeyId(keyId) },
         { details: { field: 'recoveryText' } },
       );
     },
     async remove(keyId) {
-      await secrets.remove(keystoreEntryOf(keyId));
+      await secrets.remove(backupKeystoreEntryName(keyId));
       await file.change((all) => all.filter((each) => each.keyId !== keyId));
     },
   };

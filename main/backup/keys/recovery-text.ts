@@ -5,14 +5,14 @@ import { createHash, hash } from 'node:crypto';
 import { AppError } from '../../../shared/errors.ts';
 import { appError, type ErrorKey } from '../../kit/app-error.ts';
 
-export const KEY_BYTES = 32;
+export const BACKUP_KEY_BYTES = 32;
 const CHECK_BYTES = 3;
 const MARK = 'MK1';
 const DIGITS = '0123456789ABCDEFGHJKMNPQRSTVWXYZ';
-const LENGTH = ((KEY_BYTES + CHECK_BYTES) * 8) / 5;
+const LENGTH = ((BACKUP_KEY_BYTES + CHECK_BYTES) * 8) / 5;
 
 /** `MK1-7F3A-…`, fourteen groups. */
-export function recoveryTextOf(key: Uint8Array): string {
+export function formatKeyRecoveryText(key: Uint8Array): string {
   const bits = BigInt(`0x${Buffer.concat([key, checkOf(key)]).toString('hex')}`);
   const digits = Array.from({ length: LENGTH }, (_, index) => {
     const shift = BigInt((LENGTH - 1 - index) * 5);
@@ -22,7 +22,7 @@ export function recoveryTextOf(key: Uint8Array): string {
 }
 
 /** Accepts it as people type it: any case, any spaces and dashes, O for 0, I and L for 1. Throws `bad_request` if it is mistyped. */
-export function parseRecoveryText(text: string): Buffer {
+export function parseKeyRecoveryText(text: string): Buffer {
   const typed = text
     .toUpperCase()
     .replaceAll(/[\s-]/g, '')
@@ -34,19 +34,19 @@ export function parseRecoveryText(text: string): Buffer {
   if (typed.length !== LENGTH) throw mistyped('backup.recovery-text-length', { typed: typed.length, wanted: LENGTH });
   let bits = 0n;
   for (const letter of typed) bits = (bits << 5n) | BigInt(DIGITS.indexOf(letter));
-  const bytes = Buffer.from(bits.toString(16).padStart((KEY_BYTES + CHECK_BYTES) * 2, '0'), 'hex');
-  const key = bytes.subarray(0, KEY_BYTES);
-  if (!checkOf(key).equals(bytes.subarray(KEY_BYTES))) throw mistyped('backup.recovery-text-mistyped');
+  const bytes = Buffer.from(bits.toString(16).padStart((BACKUP_KEY_BYTES + CHECK_BYTES) * 2, '0'), 'hex');
+  const key = bytes.subarray(0, BACKUP_KEY_BYTES);
+  if (!checkOf(key).equals(bytes.subarray(BACKUP_KEY_BYTES))) throw mistyped('backup.recovery-text-mistyped');
   return key;
 }
 
 /** The key's name in the sets it opens. It tells nothing about the key. */
-export function keyIdOf(key: Uint8Array): string {
+export function computeBackupKeyId(key: Uint8Array): string {
   return hash('sha256', Buffer.concat([Buffer.from('marsad backup key'), key]), 'hex').slice(0, 16);
 }
 
 /** `7f3a 9c21 …`, so that people can compare it. */
-export function shownKeyId(keyId: string): string {
+export function formatBackupKeyId(keyId: string): string {
   return keyId.match(/.{1,4}/g)?.join(' ') ?? keyId;
 }
 

@@ -3,7 +3,7 @@
 
 import { randomBytes, scrypt } from 'node:crypto';
 import { z } from 'zod';
-import { deriveKey, openText, sealText } from '../set/seal.ts';
+import { deriveKey, decryptText, encryptText } from '../set/seal.ts';
 import { appError } from '../../kit/app-error.ts';
 
 const SALT_BYTES = 16;
@@ -41,7 +41,7 @@ export type WrappedKey = z.infer<typeof WrappedKey>;
 /** How a passphrase becomes a key. */
 export type KeyDerivation = Omit<ByPassphrase, 'key'>;
 
-export function newDerivation(): KeyDerivation {
+export function newKeyDerivation(): KeyDerivation {
   return { by: 'passphrase', salt: randomBytes(SALT_BYTES).toString('hex'), ...COST };
 }
 
@@ -51,13 +51,13 @@ type How = KeyDerivation | Omit<ByKey, 'key'>;
 /** `key`: the backup key itself, or what {@link derivePassphraseKey} makes with the same derivation. */
 export function wrapDataKey(dataKey: Uint8Array, setId: string, how: How, key: Uint8Array): WrappedKey {
   const text = Buffer.from(dataKey).toString('hex');
-  return { ...how, key: sealText(text, wrappingKey(how, setId, key), contextOf(setId, how)) };
+  return { ...how, key: encryptText(text, wrappingKey(how, setId, key), contextOf(setId, how)) };
 }
 
 /** Throws `damaged` if the header was changed. With a passphrase it throws `denied`, because a wrong one looks the same. */
 export function unwrapDataKey({ key: sealed, ...how }: WrappedKey, setId: string, key: Uint8Array): Buffer {
   try {
-    return Buffer.from(openText(sealed, wrappingKey(how, setId, key), contextOf(setId, how)), 'hex');
+    return Buffer.from(decryptText(sealed, wrappingKey(how, setId, key), contextOf(setId, how)), 'hex');
   } catch (cause) {
     if (how.by === 'key') throw cause;
     throw appError('denied', 'backup.backup-passphrase-does-not-open', { setId }, { cause });
@@ -86,7 +86,7 @@ export function derivePassphraseKey(passphrase: string, how: KeyDerivation): Pro
 }
 
 /** A wrapped data key in a store. `id`: what it was wrapped for. */
-export interface StoredKey {
+export interface StoredWrappedKey {
   readonly id: string;
   readonly key: WrappedKey;
   replace(key: WrappedKey): Promise<unknown>;

@@ -14,17 +14,17 @@ const ELECTION_CODES: ReadonlySet<number> = new Set([91, 189, 10058, 10107, 1160
 const CURSOR_CODES: ReadonlySet<number> = new Set([43, 175, 237, 11601]);
 
 /** How long work waits for the member it needs. */
-export const LONGEST_LOSS_MS = 60_000;
+export const MEMBER_RECONNECT_TIMEOUT_MS = 60_000;
 const PAUSE_MS = 200;
 
-export function isElection(error: unknown): boolean {
+export function isElectionError(error: unknown): boolean {
   if (error instanceof MongoServerError) return ELECTION_CODES.has(Number(error.code));
   return error instanceof MongoNetworkError || error instanceof MongoServerSelectionError;
 }
 
 /** The cause lies outside of what is read. */
-export function isBrokenOff(error: unknown): boolean {
-  return isElection(error) || (error instanceof MongoServerError && CURSOR_CODES.has(Number(error.code)));
+export function isTransientMongoError(error: unknown): boolean {
+  return isElectionError(error) || (error instanceof MongoServerError && CURSOR_CODES.has(Number(error.code)));
 }
 
 /** `tries`: how often it was tried, for a state that mostly comes within milliseconds. The pause grows with it. */
@@ -33,7 +33,7 @@ export function pauseBeforeNextTry(signal?: AbortSignal, tries = Infinity): Prom
 }
 
 /** Repeats work that only reads while it is broken off. */
-export async function repeatWhenBrokenOff<Result>(
+export async function retryOnTransientError<Result>(
   work: () => Promise<Result>,
   source: { renew(): Promise<void> },
   signal: AbortSignal,
@@ -44,7 +44,7 @@ export async function repeatWhenBrokenOff<Result>(
     } catch (error) {
       signal.throwIfAborted();
       lostAtMs ??= performance.now();
-      if (!isBrokenOff(error) || performance.now() - lostAtMs > LONGEST_LOSS_MS) throw error;
+      if (!isTransientMongoError(error) || performance.now() - lostAtMs > MEMBER_RECONNECT_TIMEOUT_MS) throw error;
       await pauseBeforeNextTry(signal);
       await source.renew();
     }
@@ -56,21 +56,23 @@ const OF_SERVER_CODES: ReadonlySet<number> = new Set([13, 18, 50, 64, 79, 100, 1
 const OF_CONTENT: ReadonlySet<string> = new Set(['damaged', 'conflict', 'unsupported']);
 
 /** True if the error concerns one collection, index or document, so that the rest can go on. */
-export function isRefusal(error: unknown): error is AppError | MongoServerError {
+export function isPerItemMongoError(error: unknown): error is AppError | MongoServerError {
   if (error instanceof AppError) return OF_CONTENT.has(error.code);
-  return error instanceof MongoServerError && !isBrokenOff(error) && !isOfServer(Number(error.code));
+  return (
+    error instanceof MongoServerError && !isTransientMongoError(error) && !isServerWideErrorCode(Number(error.code))
+  );
 }
 
-export function isOfServer(code: number): boolean {
+export function isServerWideErrorCode(code: number): boolean {
   return OF_SERVER_CODES.has(code);
 }
 
 /** Leaves out what a server quotes of documents. */
-export function reasonOf(error: AppError | MongoServerError): string | Wording {
+export function mongoErrorReason(error: AppError | MongoServerError): string | Wording {
   return error instanceof AppError ? errorWording(error) : String(error.codeName ?? `error ${error.code}`);
 }
 
-export interface RefusedPart {
+export interface RejectedDocumentsSummary {
   readonly documents: number;
   readonly contentHash: string;
   readonly reason: string;

@@ -8,23 +8,23 @@ import { z } from 'zod';
 import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
 import { WrappedKey } from '../keys/wrapped-key.ts';
-import type { SetFormat } from '../set/file-writer.ts';
-import { deriveKey, openText, sealText, type SetSeal } from '../set/seal.ts';
-import type { SetFiles } from '../set/set-files.ts';
+import type { BackupWriteContext } from '../set/file-writer.ts';
+import { deriveKey, decryptText, encryptText, type BackupDataKey } from '../set/seal.ts';
+import type { BackupFiles } from '../set/set-files.ts';
 
 /** Starts the processes. Scheduling and retries are its business. */
-export interface PartRunner {
+export interface BackupPartRunner {
   /** How many parts are copied at a time. */
   readonly count: number;
   /** Resolves when each index has succeeded once. `name` is new for every call. */
   run(
-    work: { readonly name: string; readonly ticket: PartTicket; readonly indexes: number },
+    work: { readonly name: string; readonly ticket: BackupPartTicket; readonly indexes: number },
     signal: AbortSignal,
   ): Promise<void>;
 }
 
 /** Tells a process where its order is. It holds no secret: the key is wrapped as in the manifest. */
-export const PartTicket = z.strictObject({
+export const BackupPartTicket = z.strictObject({
   version: z.string(),
   profileId: z.string(),
   store: z.string(),
@@ -32,18 +32,18 @@ export const PartTicket = z.strictObject({
   key: WrappedKey.nullable(),
   folder: z.string().regex(/^parts\/[0-9a-f]+$/),
 });
-export type PartTicket = z.infer<typeof PartTicket>;
+export type BackupPartTicket = z.infer<typeof BackupPartTicket>;
 
-type Exchange = Pick<SetFormat, 'files' | 'seal'>;
+type Exchange = Pick<BackupWriteContext, 'files' | 'seal'>;
 
 const orderFile = (folder: string): string => `${folder}/order`;
 const receiptsOf = (folder: string, index: number): string => `${folder}/receipt-${index}-`;
 
 /** Has one process do each order, and returns their receipts. The caller removes the files that no receipt names. */
-export async function dispatchParts(
-  runner: PartRunner,
+export async function dispatchBackupParts(
+  runner: BackupPartRunner,
   exchange: Exchange,
-  about: Omit<PartTicket, 'folder'>,
+  about: Omit<BackupPartTicket, 'folder'>,
   orders: readonly unknown[],
   signal: AbortSignal,
 ): Promise<readonly unknown[]> {
@@ -67,11 +67,11 @@ export async function dispatchParts(
 }
 
 /** One attempt at a part. `work` writes through the files that it is given, and returns the receipt. */
-export async function runPart(
+export async function runBackupPart(
   exchange: Exchange,
-  { folder }: PartTicket,
+  { folder }: BackupPartTicket,
   index: number,
-  work: (order: unknown, files: SetFiles) => Promise<unknown>,
+  work: (order: unknown, files: BackupFiles) => Promise<unknown>,
 ): Promise<void> {
   const size = (await exchange.files.sizes()).get(orderFile(folder));
   if (size === undefined) throw withdrawn();
@@ -84,7 +84,7 @@ export async function runPart(
 const withdrawn = (): AppError => appError('conflict', 'worker.order-withdrawn');
 
 /** A set must hold no file that its manifest does not name. So an attempt that has outlived its order leaves nothing. */
-function fenced(files: SetFiles, order: string): SetFiles {
+function fenced(files: BackupFiles, order: string): BackupFiles {
   async function requireOrder(): Promise<void> {
     try {
       await buffer(files.read(order, 0, [1]));
@@ -112,11 +112,11 @@ function fenced(files: SetFiles, order: string): SetFiles {
   };
 }
 
-const keyOf = ({ dataKey, setId }: SetSeal): Buffer => deriveKey(dataKey, Buffer.from(setId), 'marsad parts');
+const keyOf = ({ dataKey, setId }: BackupDataKey): Buffer => deriveKey(dataKey, Buffer.from(setId), 'marsad parts');
 
 async function writeMessage({ files, seal }: Exchange, path: string, message: unknown): Promise<void> {
   const text = JSON.stringify(message);
-  const bytes = Buffer.from(seal ? sealText(text, keyOf(seal), path) : text);
+  const bytes = Buffer.from(seal ? encryptText(text, keyOf(seal), path) : text);
   const sink = await files.create(path, bytes.length);
   await sink.write(bytes);
   await sink.finish(createHash('sha256').update(bytes).digest('hex'));
@@ -125,5 +125,5 @@ async function writeMessage({ files, seal }: Exchange, path: string, message: un
 
 async function readMessage({ files, seal }: Exchange, path: string, sizeBytes: number): Promise<unknown> {
   const text = (await buffer(files.read(path, 0, [sizeBytes]))).toString();
-  return JSON.parse(seal ? openText(text, keyOf(seal), path) : text);
+  return JSON.parse(seal ? decryptText(text, keyOf(seal), path) : text);
 }

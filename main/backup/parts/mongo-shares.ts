@@ -6,21 +6,26 @@ import { compareMoments } from '../../../shared/backups/moment.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { isUnauthorized } from '../../mongo/errors.ts';
 import { batchSizeOf } from '../mongo/bson/raw-batches.ts';
-import { canBeSplit, keyOf, statsOf, type KeptCollection } from '../mongo/copy/dump-collection.ts';
-import type { CopyElsewhere } from '../mongo/copy/dump-mongo.ts';
-import { coveredBy, splitById } from '../mongo/copy/id-ranges.ts';
-import { readRange, type ReadOptions } from '../mongo/copy/read-segments.ts';
-import { CollectionGone, Snapshots, type DumpSource } from '../mongo/copy/snapshots.ts';
-import { isRefusal, repeatWhenBrokenOff } from '../mongo/server-errors.ts';
-import { CONTENTS } from '../unfinished/journal.ts';
-import { fromBytes, toBytes } from '../unfinished/kept-dump.ts';
+import {
+  canSplitCollection,
+  stableCollectionKey,
+  readStatsForDump,
+  type CollectionResumeState,
+} from '../mongo/copy/dump-collection.ts';
+import type { DelegateCollectionDump } from '../mongo/copy/dump-mongo.ts';
+import { idRangeCoverage, splitIntoIdRanges } from '../mongo/copy/id-ranges.ts';
+import { readIdRange, type SegmentReadOptions } from '../mongo/copy/read-segments.ts';
+import { CollectionDroppedError, MongoSnapshotReader, type DumpSource } from '../mongo/copy/snapshots.ts';
+import { isPerItemMongoError, retryOnTransientError } from '../mongo/server-errors.ts';
+import { BACKUP_JOURNAL_SCHEMAS } from '../unfinished/journal.ts';
+import { decodeListedCollection, encodeListedCollection } from '../unfinished/kept-dump.ts';
 
 /** A smaller collection is not worth a process. */
 const MIN_SHARED_BYTES = 1024 * 1024;
 const STATS_AT_ONCE = 4;
 const RANGES_AT_ONCE = 2;
 
-export const MongoShare = z.strictObject({
+export const MongoBackupPart = z.strictObject({
   start: z.string(),
   ranges: z.array(
     z.strictObject({
@@ -31,30 +36,43 @@ export const MongoShare = z.strictObject({
     }),
   ),
 });
-export type MongoShare = z.infer<typeof MongoShare>;
+export type MongoBackupPart = z.infer<typeof MongoBackupPart>;
 
 /** `upTo`: no document shows a later write. */
-const Receipt = z.strictObject({ segments: z.array(CONTENTS.segment), upTo: z.string() });
+const Receipt = z.strictObject({ segments: z.array(BACKUP_JOURNAL_SCHEMAS.segment), upTo: z.string() });
 type Receipt = z.infer<typeof Receipt>;
 
-export function inShares(
+export function distributeMongoDump(
   source: DumpSource,
   count: number,
-  handOut: (shares: readonly MongoShare[], signal: AbortSignal) => Promise<readonly unknown[]>,
-): CopyElsewhere {
+  handOut: (shares: readonly MongoBackupPart[], signal: AbortSignal) => Promise<readonly unknown[]>,
+): DelegateCollectionDump {
   return async (all, start, signal) => {
-    const candidates = all.filter((found) => found.type !== 'view' && canBeSplit(found));
-    const stats = await atOnce(candidates, STATS_AT_ONCE, (found) => statsOf(found, { source, signal }), signal);
-    const shares = Array.from({ length: count }, () => ({ start, ranges: [] as MongoShare['ranges'] }));
+    const candidates = all.filter((found) => found.type !== 'view' && canSplitCollection(found));
+    const stats = await atOnce(
+      candidates,
+      STATS_AT_ONCE,
+      (found) => readStatsForDump(found, { source, signal }),
+      signal,
+    );
+    const shares = Array.from({ length: count }, () => ({ start, ranges: [] as MongoBackupPart['ranges'] }));
     const boundsOf = new Map<string, readonly string[]>();
     let turn = 0;
     for (const [index, found] of candidates.entries()) {
       const { size = 0, avgObjSize = 0 } = stats[index]!;
       if (Number(size) < MIN_SHARED_BYTES) continue;
-      const bounds = await repeatWhenBrokenOff(() => splitById(source.client(), found, count), source, signal);
-      boundsOf.set(keyOf(found), bounds);
-      for (const range of coveredBy([], bounds).gaps)
-        shares[turn++ % count]!.ranges.push({ found: toBytes(found), ...range, documentBytes: Number(avgObjSize) });
+      const bounds = await retryOnTransientError(
+        () => splitIntoIdRanges(source.client(), found, count),
+        source,
+        signal,
+      );
+      boundsOf.set(stableCollectionKey(found), bounds);
+      for (const range of idRangeCoverage([], bounds).gaps)
+        shares[turn++ % count]!.ranges.push({
+          found: encodeListedCollection(found),
+          ...range,
+          documentBytes: Number(avgObjSize),
+        });
     }
     const needed = shares.filter(({ ranges }) => ranges.length > 0);
     const receipts = needed.length === 0 ? [] : z.array(Receipt).parse(await handOut(needed, signal));
@@ -62,7 +80,7 @@ export function inShares(
       receipts.flatMap(({ segments }) => segments),
       ({ key }) => key,
     );
-    const collections = new Map<string, KeptCollection>();
+    const collections = new Map<string, CollectionResumeState>();
     for (const [key, bounds] of boundsOf)
       collections.set(key, {
         bounds,
@@ -72,22 +90,32 @@ export function inShares(
   };
 }
 
-export async function copyShare(
-  { start, ranges }: MongoShare,
-  options: Pick<ReadOptions, 'source' | 'format' | 'pace' | 'signal'> & { readonly bytesPerSecond: number | null },
+export async function dumpMongoPart(
+  { start, ranges }: MongoBackupPart,
+  options: Pick<SegmentReadOptions, 'source' | 'format' | 'pace' | 'signal'> & {
+    readonly bytesPerSecond: number | null;
+  },
 ): Promise<Receipt> {
   const { source, bytesPerSecond, signal } = options;
   const ignore = (): void => undefined; // the run learns of changed collections from the oplog
-  const snapshots = new Snapshots({ source, start, onChanged: ignore });
+  const snapshots = new MongoSnapshotReader({ source, start, onChanged: ignore });
   const segments: Receipt['segments'] = [];
-  async function copyRange({ from, to, ...range }: MongoShare['ranges'][number], stopped: AbortSignal): Promise<void> {
-    const found = fromBytes(range.found);
+  async function copyRange(
+    { from, to, ...range }: MongoBackupPart['ranges'][number],
+    stopped: AbortSignal,
+  ): Promise<void> {
+    const found = decodeListedCollection(range.found);
     const batchSize = batchSizeOf(range.documentBytes, bytesPerSecond ?? Infinity);
     const reading = { ...options, snapshots, found, batchSize, signal: stopped, onReading: ignore, onBatch: ignore };
     try {
-      await readRange({ from, to }, reading, async (segment) => void segments.push({ key: keyOf(found), ...segment }));
+      await readIdRange(
+        { from, to },
+        reading,
+        async (segment) => void segments.push({ key: stableCollectionKey(found), ...segment }),
+      );
     } catch (error) {
-      if (!(error instanceof CollectionGone || isRefusal(error) || isUnauthorized(error))) throw error;
+      if (!(error instanceof CollectionDroppedError || isPerItemMongoError(error) || isUnauthorized(error)))
+        throw error;
     }
   }
   await atOnce(ranges, RANGES_AT_ONCE, copyRange, signal);

@@ -3,39 +3,44 @@
 import { randomBytes } from 'node:crypto';
 import { z } from 'zod';
 import { appError } from '../../kit/app-error.ts';
-import { dumpRedis, REDIS_METHODS, type DumpedRedis, type DumpRedisOptions } from '../redis/copy/dump-redis.ts';
+import {
+  dumpRedis,
+  REDIS_BACKUP_METHODS,
+  type RedisDumpResult,
+  type DumpRedisOptions,
+} from '../redis/copy/dump-redis.ts';
 import {
   readSlotLayout,
-  REDIS_SOURCES,
-  requireSameLayout,
-  shardSources,
-  type ShardSource,
+  REDIS_BACKUP_SOURCE_ROLES,
+  requireSameSlotLayout,
+  chooseShardBackupSources,
+  type ShardBackupSource,
 } from '../redis/copy/shard-sources.ts';
-import { CONTENTS } from '../unfinished/journal.ts';
+import { BACKUP_JOURNAL_SCHEMAS } from '../unfinished/journal.ts';
 import { readRedisWithRetry } from '../read-with-retry.ts';
-import { trustedSources } from '../redis/copy/trusted-sources.ts';
+import { verifyShardBackupSources } from '../redis/copy/trusted-sources.ts';
 
 /** A shard is named by its first slot, which a failover does not change. */
-export const RedisShard = z.strictObject({
+export const RedisBackupPart = z.strictObject({
   slot: z.number(),
-  from: z.enum(REDIS_SOURCES),
-  method: z.enum(REDIS_METHODS),
+  from: z.enum(REDIS_BACKUP_SOURCE_ROLES),
+  method: z.enum(REDIS_BACKUP_METHODS),
 });
-export type RedisShard = z.infer<typeof RedisShard>;
+export type RedisBackupPart = z.infer<typeof RedisBackupPart>;
 
-const slotOf = ({ shard }: ShardSource): number => shard.primary.ranges[0]?.from ?? 0;
+const slotOf = ({ shard }: ShardBackupSource): number => shard.primary.ranges[0]?.from ?? 0;
 
-export async function byShards(
+export async function distributeRedisDump(
   { redis, reading, sources, method, format: { files: inSet }, clock }: DumpRedisOptions,
-  from: RedisShard['from'],
-  handOut: (shards: readonly RedisShard[]) => Promise<readonly unknown[]>,
-): Promise<DumpedRedis> {
+  from: RedisBackupPart['from'],
+  handOut: (shards: readonly RedisBackupPart[]) => Promise<readonly unknown[]>,
+): Promise<RedisDumpResult> {
   const layout = await readSlotLayout(redis, reading);
   const startedMs = clock.now();
   const receipts = await handOut(sources.map((source) => ({ slot: slotOf(source), from, method })));
   const finishedMs = clock.now();
-  await requireSameLayout(redis, layout);
-  const copies = z.array(CONTENTS.redis).parse(receipts);
+  await requireSameSlotLayout(redis, layout);
+  const copies = z.array(BACKUP_JOURNAL_SCHEMAS.redis).parse(receipts);
   const files = copies.flatMap((copy) => copy.files);
   for (const path of (await inSet.sizes()).keys())
     if (path.startsWith('redis/') && !files.some((file) => file.path === path)) await inSet.remove(path);
@@ -45,15 +50,15 @@ export async function byShards(
   return { redis: { ...copies[0]!.redis, shards }, files };
 }
 
-export async function copyShard(
-  { slot, from, method }: RedisShard,
+export async function dumpRedisPart(
+  { slot, from, method }: RedisBackupPart,
   options: Pick<DumpRedisOptions, 'redis' | 'format' | 'clock' | 'pace' | 'signal'>,
-): Promise<DumpedRedis> {
+): Promise<RedisDumpResult> {
   const reading = await readRedisWithRetry(options.redis, options.signal);
-  const source = shardSources(reading, from).find((each) => slotOf(each) === slot);
+  const source = chooseShardBackupSources(reading, from).find((each) => slotOf(each) === slot);
   if (source === undefined) throw appError('conflict', 'worker.no-shard', { slot: String(slot) });
   const file = source.file.replace(/\.rdb$/, `-${randomBytes(4).toString('hex')}.rdb`);
   const ignore = (): void => undefined;
-  const sources = await trustedSources([{ ...source, file }], from, options);
+  const sources = await verifyShardBackupSources([{ ...source, file }], from, options);
   return dumpRedis({ ...options, method, reading, sources, onBegin: ignore, onBytes: ignore, onEnd: ignore });
 }

@@ -2,14 +2,14 @@
 // into buckets by key. Only if those differ are both read again, to name the keys in some of those buckets.
 
 import { hash } from 'node:crypto';
-import { isOlder } from '../mongo/collections/needed-version.ts';
+import { isOlderVersion } from '../mongo/collections/needed-version.ts';
 import type { LargeRdbEntry, RdbEntry } from '../redis/rdb/rdb-reader.ts';
-import { valueDigest } from '../redis/rdb/value-digest.ts';
-import { digestOfLargeValue, OPAQUE_TYPES } from '../redis/restore/dump-digest.ts';
+import { redisValueDigest } from '../redis/rdb/value-digest.ts';
+import { digestOfLargeValue, OPAQUE_RDB_TYPES } from '../redis/restore/dump-digest.ts';
 import { readRdbFile } from '../redis/restore/each-key.ts';
-import { fingerprintOf, nameOfKey } from '../redis/restore/keys.ts';
-import type { OpenSet } from '../set/open-set.ts';
-import { readRange } from '../set/read-file.ts';
+import { redisKeyFingerprint, printableKeyName } from '../redis/restore/keys.ts';
+import type { OpenedBackup } from '../set/open-set.ts';
+import { readBackupFileRange } from '../set/read-file.ts';
 
 const BUCKETS = 2 ** 18;
 const NAMED_BUCKETS = 20;
@@ -23,10 +23,14 @@ export interface RdbComparison {
 }
 
 /** Keys that had expired when `expected` was taken do not count. Throws `damaged`. */
-export async function compareRdbs(expected: OpenSet, found: OpenSet, signal: AbortSignal): Promise<RdbComparison> {
+export async function compareRdbs(
+  expected: OpenedBackup,
+  found: OpenedBackup,
+  signal: AbortSignal,
+): Promise<RdbComparison> {
   const { version, shards } = expected.manifest.redis!;
   // Before 7.0 each server counts a TTL from when the command reached it.
-  const hasExactTimes = !isOlder(version, '7.0');
+  const hasExactTimes = !isOlderVersion(version, '7.0');
   const asOfMs = Math.max(...shards.map(({ finishedMs }) => finishedMs));
   const reading = { signal, hasExactTimes, expiredMs: hasExactTimes ? asOfMs : -1 };
   const sums = new BigUint64Array(BUCKETS);
@@ -47,7 +51,7 @@ export async function compareRdbs(expected: OpenSet, found: OpenSet, signal: Abo
   ] as const) {
     await eachDigest(set, reading, (entry, digest) => {
       if (!unequal.has(bucketOf(entry))) return;
-      const name = `${nameOfKey(entry.key)} (db${entry.database})`;
+      const name = `${printableKeyName(entry.key)} (db${entry.database})`;
       byName.set(name, (byName.get(name) ?? 0n) + sign * digest);
     });
   }
@@ -56,7 +60,7 @@ export async function compareRdbs(expected: OpenSet, found: OpenSet, signal: Abo
 
 type Entry = RdbEntry | LargeRdbEntry;
 
-const bucketOf = (entry: Entry): number => fingerprintOf(entry) % BUCKETS;
+const bucketOf = (entry: Entry): number => redisKeyFingerprint(entry) % BUCKETS;
 
 interface Reading {
   readonly signal: AbortSignal;
@@ -65,7 +69,7 @@ interface Reading {
 }
 
 async function eachDigest(
-  set: OpenSet,
+  set: OpenedBackup,
   { signal, hasExactTimes, expiredMs }: Reading,
   onKey: (entry: Entry, digest: bigint) => void,
 ): Promise<void> {
@@ -80,18 +84,21 @@ async function eachDigest(
       signal.throwIfAborted();
       for (const entry of entries.filter(({ expiresAtMs }) => (expiresAtMs ?? Infinity) > expiredMs)) {
         if ('value' in entry)
-          give(entry, isOpaque(entry) ? null : valueDigest(entry.type, entry.value, rdbVersion, true));
+          give(entry, isOpaque(entry) ? null : redisValueDigest(entry.type, entry.value, rdbVersion, true));
         else large.push({ ...entry, key: Buffer.from(entry.key) });
       }
     });
     for (const entry of large)
       give(
         entry,
-        await digestOfLargeValue({ type: entry.type, rdbVersion, isOutline: true }, readRange(set, file, entry)),
+        await digestOfLargeValue(
+          { type: entry.type, rdbVersion, isOutline: true },
+          readBackupFileRange(set, file, entry),
+        ),
       );
   }
 }
 
 function isOpaque({ type, value }: RdbEntry): boolean {
-  return OPAQUE_TYPES.includes(type) || (type === 0 && value.subarray(0, 16).includes(HYPERLOGLOG));
+  return OPAQUE_RDB_TYPES.includes(type) || (type === 0 && value.subarray(0, 16).includes(HYPERLOGLOG));
 }

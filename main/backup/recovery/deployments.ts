@@ -8,17 +8,17 @@ import type { RedisCoverage } from '../../../shared/model/redis-coverage.ts';
 import type { SavedDeployment } from '../../../shared/model/timeline.ts';
 import { mongoLane, redisLane } from '../../../shared/timeline/lanes.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
-import { readCoverage } from '../read-coverage.ts';
-import { readRedisCoverage } from '../redis/stream/read-stream.ts';
+import { readMongoPitrCoverage } from '../read-coverage.ts';
+import { readRedisPitrCoverage } from '../redis/stream/read-stream.ts';
 
 /** `target`: the databases of the connection that they would be restored into. */
-export async function readDeployments(
+export async function listBackedUpDeployments(
   backups: BackupCatalogue,
   target: readonly DatabaseKind[],
 ): Promise<readonly SavedDeployment[]> {
   const deployments: SavedDeployment[] = [];
   for (const [id, sets] of Map.groupBy(await backups.list(), ({ profileId }) => profileId)) {
-    const [mongo, redis] = await Promise.all([readCoverage(backups, id), readRedisCoverage(backups, id)]);
+    const [mongo, redis] = await Promise.all([readMongoPitrCoverage(backups, id), readRedisPitrCoverage(backups, id)]);
     const { id: newest, finishedMs, isEncrypted, keyId } = sets[0]!;
     deployments.push({
       id,

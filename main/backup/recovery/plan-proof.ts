@@ -7,22 +7,22 @@ import type { ReplayVerdict } from '../../../shared/model/backup.ts';
 import type { RestorePoint } from '../../../shared/model/coverage.ts';
 import type { RedisReach, ShardReplay, StreamPosition } from '../../../shared/model/redis-coverage.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
-import { basesOf, readSlices } from '../read-coverage.ts';
-import { readRedisCoverage } from '../redis/stream/read-stream.ts';
+import { pitrBaseBackups, readOplogSlices } from '../read-coverage.ts';
+import { readRedisPitrCoverage } from '../redis/stream/read-stream.ts';
 
-export type ProofPeriod = Pick<ReplayVerdict, 'from' | 'fromMs' | 'toMs'>;
+export type ReplayCheckPeriod = Pick<ReplayVerdict, 'from' | 'fromMs' | 'toMs'>;
 
 /** Null unless saved writes lead to that set from an earlier one. */
-export async function planMongoProof(
+export async function planMongoReplayCheck(
   backups: BackupCatalogue,
   source: string,
   setId: string,
-): Promise<(ProofPeriod & { readonly point: RestorePoint }) | null> {
-  const bases = basesOf(await backups.list(), source);
+): Promise<(ReplayCheckPeriod & { readonly point: RestorePoint }) | null> {
+  const bases = pitrBaseBackups(await backups.list(), source);
   const set = bases.find(({ id }) => id === setId);
   if (set === undefined) return null;
   const earlier = bases.filter(({ moment }) => compareMoments(moment, set.moment) < 0);
-  const coverage = coverageOf(earlier, await readSlices(backups.oplog, source));
+  const coverage = coverageOf(earlier, await readOplogSlices(backups.oplog, source));
   const [point] = pointsFor(coverage, set.moment, { branch: set.lineage?.branch });
   return point
     ? { from: point.set.id, fromMs: msOfMoment(point.set.moment), toMs: msOfMoment(set.moment), point }
@@ -30,12 +30,12 @@ export async function planMongoProof(
 }
 
 /** The same for Redis. Each of `shards` ends at the very offset of one shard of the set. */
-export async function planRedisProof(
+export async function planRedisReplayCheck(
   backups: BackupCatalogue,
   source: string,
   setId: string,
-): Promise<(ProofPeriod & { readonly shards: readonly ShardReplay[] }) | null> {
-  const { reaches } = await readRedisCoverage(backups, source);
+): Promise<(ReplayCheckPeriod & { readonly shards: readonly ShardReplay[] }) | null> {
+  const { reaches } = await readRedisPitrCoverage(backups, source);
   const { base, branch } = reaches.find((reach) => reach.base.id === setId) ?? {};
   const earlier =
     base &&

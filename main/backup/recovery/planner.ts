@@ -10,26 +10,35 @@ import type { Coverage, RestorePoint } from '../../../shared/model/coverage.ts';
 import type { RedisAnswer, RedisPoint } from '../../../shared/model/redis-coverage.ts';
 import { someOf } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
-import type { BackupCatalogue, SetReading } from '../catalogue.ts';
-import { readCoverage } from '../read-coverage.ts';
-import { FLUSH_WITHIN_MS, type RedisTime, type ShardHistory } from '../redis/replay/history.ts';
-import { listIn, readRedisCoverage, readRedisSlices, readShardStream } from '../redis/stream/read-stream.ts';
+import type { BackupCatalogue, BackupReadOptions } from '../catalogue.ts';
+import { readMongoPitrCoverage } from '../read-coverage.ts';
+import { CLUSTER_FLUSH_WINDOW_MS, type RedisPitrTarget, type ShardHistory } from '../redis/replay/history.ts';
+import {
+  listBackupsInStore,
+  readRedisPitrCoverage,
+  readRedisSlices,
+  readShardStream,
+} from '../redis/stream/read-stream.ts';
 import { DATABASE_NAMES, type DatabaseKind } from '../../../shared/backups/marks.ts';
 
 /** The form shows the error where the time is typed. */
 const OF_TIME = { details: { field: 'until' } } as const;
 const OF_BRANCH = { details: { field: 'branch' } } as const;
 
-export interface MongoTime extends CoverageNarrowing {
+export interface MongoPitrTarget extends CoverageNarrowing {
   readonly moment: Moment;
   /** Adds what the servers know. It is asked only to explain a refusal. */
   readonly explain?: (coverage: Coverage) => Promise<Coverage>;
 }
 
 /** `source`: the connection that saved the history. Throws `bad_request`, with the nearest times that can be restored. */
-export async function planMongo(backups: BackupCatalogue, source: string, time: MongoTime): Promise<RestorePoint> {
+export async function planMongoPitr(
+  backups: BackupCatalogue,
+  source: string,
+  time: MongoPitrTarget,
+): Promise<RestorePoint> {
   const { moment, set, branch, explain } = time;
-  const coverage = await readCoverage(backups, source);
+  const coverage = await readMongoPitrCoverage(backups, source);
   requireBranch(branch, coverage.spans);
   const answer = answerFor(coverage, moment, time);
   if (answer.possible) return answer.point;
@@ -63,20 +72,20 @@ function twoBranches(side: DatabaseKind, moment: string, branches: readonly stri
   return appError('bad_request', 'backup.moment-of-two-branches', values, OF_BRANCH);
 }
 
-export async function redisAnswerAt(
+export async function lookUpRedisRestorePoint(
   backups: BackupCatalogue,
   connection: string,
-  time: RedisTime,
+  time: RedisPitrTarget,
 ): Promise<RedisAnswer> {
   const { atMs, stop, storeId, branch, source = connection } = time;
   const [sets, slices] = await Promise.all([
-    listIn(backups, storeId),
+    listBackupsInStore(backups, storeId),
     readRedisSlices(backups.stream, source, storeId),
   ]);
   const flushes = slices
     .flatMap(({ activity }) => activity.marks)
     .filter(({ kind }) => kind === 'flushall' || kind === 'flushdb');
-  const next = flushes.filter((mark) => atMs <= mark.toMs && mark.atMs <= atMs + FLUSH_WITHIN_MS);
+  const next = flushes.filter((mark) => atMs <= mark.toMs && mark.atMs <= atMs + CLUSTER_FLUSH_WINDOW_MS);
   if (stop === 'flushdb' && !next.some(({ kind }) => kind === 'flushdb'))
     throw appError('bad_request', 'backup.no-flushdb-there', {}, OF_TIME);
   const isBeforeFlush = stop !== undefined && next.some((mark) => atMs <= mark.atMs);
@@ -85,35 +94,35 @@ export async function redisAnswerAt(
   return redisAnswerFor(coverage, atMs, { isBeforeFlush, branch });
 }
 
-export interface RedisPlan {
+export interface RedisPitrPlan {
   readonly histories: readonly ShardHistory[];
   /** See `RedisPoint`. */
   readonly exactMs: number;
 }
 
-/** `connection`: whose history it is, unless the time names another. Throws as `planMongo` does. */
-export async function planRedis(
+/** `connection`: whose history it is, unless the time names another. Throws as `planMongoPitr` does. */
+export async function planRedisPitr(
   backups: BackupCatalogue,
   connection: string,
-  time: RedisTime,
+  time: RedisPitrTarget,
   signal: AbortSignal,
-): Promise<RedisPlan> {
+): Promise<RedisPitrPlan> {
   const { atMs, storeId, source = connection } = time;
-  const answer = await redisAnswerAt(backups, connection, time);
+  const answer = await lookUpRedisRestorePoint(backups, connection, time);
   if (!answer.possible) {
     if (answer.branches) throw twoBranches('redis', exactTimeText(atMs), answer.branches);
     const near = [answer.beforeMs, answer.afterMs].filter((each) => each !== null);
     throw await notCovered(backups, source, 'redis', exactTimeText(atMs), near.map(exactTimeText));
   }
   const { setId, shards, exactMs } = answer.point;
-  return { histories: await historiesOf(backups, setId, shards, { storeId, signal }), exactMs };
+  return { histories: await openShardHistories(backups, setId, shards, { storeId, signal }), exactMs };
 }
 
-export async function historiesOf(
+export async function openShardHistories(
   backups: BackupCatalogue,
   setId: string,
   shards: RedisPoint['shards'],
-  reading: SetReading,
+  reading: BackupReadOptions,
 ): Promise<readonly ShardHistory[]> {
   const set = await backups.open(setId, reading);
   return shards.map((shard) => ({
@@ -147,24 +156,24 @@ async function notCovered(
 }
 
 /** Whole seconds, both ends included. */
-export type Seconds = readonly (readonly [from: number, to: number])[];
+export type SecondRanges = readonly (readonly [from: number, to: number])[];
 
-export interface CoveredSeconds {
+export interface RestorableTimeRanges {
   /** Those of the databases that were asked for whose writes are saved. */
   readonly kinds: Readonly<Record<DatabaseKind, boolean>>;
-  readonly seconds: Seconds;
+  readonly seconds: SecondRanges;
 }
 
 /** The seconds that all those databases can be restored to. */
-export async function coveredSeconds(
+export async function readRestorableTimeRanges(
   backups: BackupCatalogue,
   source: string,
-  wanted: CoveredSeconds['kinds'],
-): Promise<CoveredSeconds> {
-  const ofMongo = (wanted.mongo ? (await readCoverage(backups, source)).spans : [])
+  wanted: RestorableTimeRanges['kinds'],
+): Promise<RestorableTimeRanges> {
+  const ofMongo = (wanted.mongo ? (await readMongoPitrCoverage(backups, source)).spans : [])
     .filter(({ slices }) => slices.length > 0)
     .map(({ from, to }) => [msOfMoment(from) / 1000 + 1, msOfMoment(to) / 1000] as const);
-  const ofRedis = (wanted.redis ? (await readRedisCoverage(backups, source)).spans : []).map(
+  const ofRedis = (wanted.redis ? (await readRedisPitrCoverage(backups, source)).spans : []).map(
     ({ fromMs, toMs }) => [Math.ceil(fromMs / 1000), Math.floor(toMs / 1000)] as const,
   );
   const kinds = { mongo: ofMongo.length > 0, redis: ofRedis.length > 0 };

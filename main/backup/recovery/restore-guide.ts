@@ -3,17 +3,17 @@
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
-import type { SetStore } from '../stores/set-store.ts';
+import type { BackupSetStore } from '../stores/set-store.ts';
 
-export const GUIDE_FILE = 'HOW-TO-RESTORE.txt';
+export const RESTORE_GUIDE_FILE = 'HOW-TO-RESTORE.txt';
 const LARGEST_GUIDE_BYTES = 64 * 1024;
 
 /** A store that refuses it still holds its backups, so that fails nothing. */
-export async function leaveRestoreGuide(store: SetStore): Promise<void> {
-  const guide = await readFile(join(import.meta.dirname, '../../../assets', GUIDE_FILE), 'utf8');
+export async function writeRestoreGuide(store: BackupSetStore): Promise<void> {
+  const guide = await readFile(join(import.meta.dirname, '../../../assets', RESTORE_GUIDE_FILE), 'utf8');
   try {
-    if (String(await store.objects.get(GUIDE_FILE, LARGEST_GUIDE_BYTES)) !== guide)
-      await store.objects.put(GUIDE_FILE, guide);
+    if (String(await store.objects.get(RESTORE_GUIDE_FILE, LARGEST_GUIDE_BYTES)) !== guide)
+      await store.objects.put(RESTORE_GUIDE_FILE, guide);
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
   }

@@ -6,7 +6,7 @@ import { withTiming, type RestoreTiming } from '../../../shared/backups/rto/rest
 import type { Clock } from '../../../shared/clock.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withinTime } from '../../kit/within-time.ts';
-import type { SetCatalogue } from '../catalogue.ts';
+import type { BackupSetCatalogue } from '../catalogue.ts';
 
 export const RTO_FILE_PREFIX = 'rto-';
 const LARGEST_FILE_BYTES = 64 * 1024;
@@ -29,7 +29,7 @@ const Timings = z.object({
 const nameOf = (kind: 'objective' | 'timings', profileId: string): string =>
   `${RTO_FILE_PREFIX}${kind}-${encodeURIComponent(profileId)}.json`;
 
-async function read<Content>(backups: SetCatalogue, name: string, schema: z.ZodType<Content>) {
+async function read<Content>(backups: BackupSetCatalogue, name: string, schema: z.ZodType<Content>) {
   const content = await (await backups.find()).objects.get(name, LARGEST_FILE_BYTES);
   try {
     return content && schema.parse(JSON.parse(content.toString()));
@@ -38,36 +38,47 @@ async function read<Content>(backups: SetCatalogue, name: string, schema: z.ZodT
   }
 }
 
-async function write(backups: SetCatalogue, name: string, content: object): Promise<void> {
+async function write(backups: BackupSetCatalogue, name: string, content: object): Promise<void> {
   await (await backups.find()).objects.put(name, `${JSON.stringify(content)}\n`);
 }
 
 /** Throws `damaged`: an RTO must not lapse unnoticed. */
-export async function readObjective(backups: SetCatalogue, profileId: string): Promise<number | null> {
+export async function readRtoTarget(backups: BackupSetCatalogue, profileId: string): Promise<number | null> {
   const name = nameOf('objective', profileId);
   const found = await read(backups, name, Objective);
   if (found === 'damaged') throw appError('damaged', 'continuous.rto-damaged', { name });
   return found?.objectiveMs ?? null;
 }
 
-export function writeObjective(backups: SetCatalogue, profileId: string, objectiveMs: number | null): Promise<void> {
+export function writeRtoTarget(
+  backups: BackupSetCatalogue,
+  profileId: string,
+  objectiveMs: number | null,
+): Promise<void> {
   return write(backups, nameOf('objective', profileId), { objectiveMs });
 }
 
 /** A damaged file counts as none, because the next restore replaces it. */
-export async function readTimings(backups: SetCatalogue, profileId: string): Promise<readonly RestoreTiming[]> {
+export async function readRestoreTimings(
+  backups: BackupSetCatalogue,
+  profileId: string,
+): Promise<readonly RestoreTiming[]> {
   const found = await read(backups, nameOf('timings', profileId), Timings);
   return found === 'damaged' ? [] : (found?.timings ?? []);
 }
 
-export async function addTiming(backups: SetCatalogue, profileId: string, timing: RestoreTiming): Promise<void> {
-  const timings = withTiming(await readTimings(backups, profileId), timing);
+export async function addRestoreTiming(
+  backups: BackupSetCatalogue,
+  profileId: string,
+  timing: RestoreTiming,
+): Promise<void> {
+  const timings = withTiming(await readRestoreTimings(backups, profileId), timing);
   // Writing would create the folder of a store whose disk is not mounted.
   if (timings.length === 1 && (await (await backups.find()).objects.folders()).length === 0) return;
   await write(backups, nameOf('timings', profileId), { timings });
 }
 
 /** Null if the work fails or is late. Timings never fail a restore or its plan, and hold neither up for long. */
-export function ifAtHand<Result>(work: Promise<Result>, clock: Clock): Promise<Result | null> {
+export function nullOnErrorOrTimeout<Result>(work: Promise<Result>, clock: Clock): Promise<Result | null> {
   return withinTime(work, { clock, timeoutMs: WAIT_MS }).catch(() => null);
 }

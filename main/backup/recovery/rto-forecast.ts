@@ -20,9 +20,9 @@ import type { Slice } from '../../../shared/model/coverage.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { Activity } from '../../../shared/timeline/activity.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
-import { readCoverage } from '../read-coverage.ts';
-import { readRedisCoverage, readRedisSlices } from '../redis/stream/read-stream.ts';
-import { readObjective, readTimings } from './rto-files.ts';
+import { readMongoPitrCoverage } from '../read-coverage.ts';
+import { readRedisPitrCoverage, readRedisSlices } from '../redis/stream/read-stream.ts';
+import { readRtoTarget, readRestoreTimings } from './rto-files.ts';
 
 /** The rate of writes is that of this period. */
 const RECENT_MS = 5 * 60_000;
@@ -34,9 +34,13 @@ interface History {
   readonly newest: { readonly setId: string; readonly toMs: number } | undefined;
 }
 
-export async function readHistory(backups: BackupCatalogue, profileId: string, side: DatabaseKind): Promise<History> {
+export async function readPitrHistory(
+  backups: BackupCatalogue,
+  profileId: string,
+  side: DatabaseKind,
+): Promise<History> {
   if (side === 'mongo') {
-    const coverage = await readCoverage(backups, profileId);
+    const coverage = await readMongoPitrCoverage(backups, profileId);
     const span = coverage.spans.at(-1);
     const [point] = span ? pointsFor(coverage, span.to, { branch: span.branch }) : [];
     return {
@@ -44,7 +48,7 @@ export async function readHistory(backups: BackupCatalogue, profileId: string, s
       newest: point && span!.slices.length > 0 ? { setId: point.set.id, toMs: msOfMoment(point.moment) } : undefined,
     };
   }
-  const { reaches } = await readRedisCoverage(backups, profileId);
+  const { reaches } = await readRedisPitrCoverage(backups, profileId);
   const pieces = reaches.flatMap(({ shards }) => shards.flatMap((shard) => shard.pieces));
   const used = new Set(pieces.map(({ sliceId }) => sliceId));
   const slices = await readRedisSlices(backups.stream, profileId);
@@ -61,21 +65,21 @@ function activityOf({ activity, after, upTo, entries }: Slice): Activity {
   return activity ?? { stepMs: msOfMoment(upTo) + 1000 - fromMs, counts: [[fromMs, entries, 0]], marks: [] };
 }
 
-export function replayBetween({ activities }: History, fromMs: number, toMs: number): ReplaySize {
+export function replaySizeBetween({ activities }: History, fromMs: number, toMs: number): ReplaySize {
   const slices = activities.filter((activity) => writesBetween([activity], fromMs, toMs) > 0);
   return { writes: writesBetween(slices, fromMs, toMs), slices: slices.length };
 }
 
 export async function readRtoForecast(backups: BackupCatalogue, profile: Profile): Promise<RtoForecast> {
   const [objectiveMs, timings] = await Promise.all([
-    readObjective(backups, profile.id),
-    readTimings(backups, profile.id),
+    readRtoTarget(backups, profile.id),
+    readRestoreTimings(backups, profile.id),
   ]);
   if (timings.length === 0) return { objectiveMs, sides: null };
   const sets = (await backups.list()).filter((set) => set.profileId === profile.id && set.verified?.ok !== false);
   const saved = databaseKindsOf(profile).filter((side) => sets.some((set) => set[side] !== null));
   const sides = await Promise.all(
-    saved.map(async (side) => forecastOf(side, sets, await readHistory(backups, profile.id, side), timings)),
+    saved.map(async (side) => forecastOf(side, sets, await readPitrHistory(backups, profile.id, side), timings)),
   );
   return { objectiveMs, sides: sides.length > 0 && sides.every((each) => each !== null) ? sides : null };
 }
@@ -92,7 +96,7 @@ function forecastOf(
   const set = sets.find(({ id }) => id === newest?.setId) ?? last;
   if (set.sizes === undefined) return null;
   const since = (fromMs: number): number | null =>
-    estimateMs(timings, workOf(set, side, newest ? replayBetween(history, fromMs, Infinity) : null));
+    estimateMs(timings, workOf(set, side, newest ? replaySizeBetween(history, fromMs, Infinity) : null));
   const [baseMs, wholeMs] = [since(Infinity), since(set.startedMs)];
   if (baseMs === null || wholeMs === null) return null;
   const recentMs = since((newest?.toMs ?? 0) - RECENT_MS) ?? wholeMs;

@@ -7,27 +7,27 @@ import { compareMoments, momentOfMs, msOfMoment, type Moment } from '../../../sh
 import type { TimelineMark } from '../../../shared/model/timeline.ts';
 import { isBurst, markId, type MarkName } from '../../../shared/timeline/marks.ts';
 import { appError } from '../../kit/app-error.ts';
-import { ABOVE_USUAL, LEAST_BULK, LEAST_BULK_OF_SINGLES } from '../activity/bulk-detector.ts';
+import { BULK_CHANGE_RATE_FACTOR, MIN_BULK_CHANGE_WRITES, MIN_BULK_SINGLE_WRITES } from '../activity/bulk-detector.ts';
 import { isUserNamespace } from '../activity/mongo-activity.ts';
-import { OVERWRITES, parseMongoShape, redisShape } from '../activity/write-shapes.ts';
+import { OVERWRITING_COMMANDS, parseMongoWriteShape, redisWriteShape } from '../activity/write-shapes.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
-import { openSlice } from '../mongo/oplog/open-slice.ts';
-import { readSlices } from '../read-coverage.ts';
-import { redisAnswerAt } from '../recovery/planner.ts';
-import { OplogReader, shapeOfOperation } from './mongo/oplog-reader.ts';
-import { namesIn, pathsOverlap } from './paths.ts';
-import { kindOfCommand } from './redis/commands.ts';
-import { writtenValue } from './redis/key-survey.ts';
-import { StreamReader, type StreamCommand } from './redis/stream-reader.ts';
-import type { MongoRule, WriteRule } from './selection.ts';
+import { openOplogSlice } from '../mongo/oplog/open-slice.ts';
+import { readOplogSlices } from '../read-coverage.ts';
+import { lookUpRedisRestorePoint } from '../recovery/planner.ts';
+import { OplogReader, oplogWriteShape } from './mongo/oplog-reader.ts';
+import { splitFieldPath, pathsOverlap } from './paths.ts';
+import { commandWriteKind } from './redis/commands.ts';
+import { valueSetByCommand } from './redis/key-survey.ts';
+import { ReplicatedCommandReader, type ReplicatedCommand } from './redis/stream-reader.ts';
+import type { MongoRevertRule, RevertRule } from './selection.ts';
 
-export interface MarkSource {
+export interface TimelineMarkSource {
   readonly backups: BackupCatalogue;
   readonly profileId: string;
   readonly signal: AbortSignal;
 }
 
-export interface MarkRule<Rule> {
+export interface TimelineMarkRevertRule<Rule> {
   readonly rule: Rule;
   readonly names: Pick<TimelineMark, 'collections' | 'fields' | 'families'>;
 }
@@ -65,11 +65,11 @@ class ShapeTally {
   bulk(leastOf: (shape: string) => number): readonly string[] {
     const share = Math.max(PAUSE_MS, this.#mark.toMs - this.#mark.atMs) / USUAL_MS;
     return [...this.shapes].flatMap(([shape, { usual, count }]) =>
-      count >= leastOf(shape) && count > ABOVE_USUAL * usual * share ? [shape] : [],
+      count >= leastOf(shape) && count > BULK_CHANGE_RATE_FACTOR * usual * share ? [shape] : [],
     );
   }
 
-  ruleFor(shapes: readonly string[]): WriteRule {
+  ruleFor(shapes: readonly string[]): RevertRule {
     const toMs = shapes.reduce((last, shape) => Math.max(last, this.shapes.get(shape)!.toMs), this.#mark.toMs);
     if (shapes.length === 0)
       throw appError('not_found', 'revert.no-such-mark', { mark: markId(this.#mark) }, { details: { field: 'mark' } });
@@ -83,7 +83,7 @@ class ShapeTally {
   }
 }
 
-function windowOf({ kind, atMs, toMs }: MarkName): WriteRule {
+function windowOf({ kind, atMs, toMs }: MarkName): RevertRule {
   return {
     fromMs: atMs,
     toMs: toMs + 1,
@@ -101,11 +101,11 @@ function grown(mark: MarkName, slices: readonly { readonly activity?: Activity |
 const distinct = (names: readonly string[]): readonly string[] =>
   [...new Set(names)].filter((name) => name !== '').sort();
 
-export async function mongoMarkRule(
-  { backups: { oplog }, profileId, signal }: MarkSource,
+export async function mongoRevertRuleForMark(
+  { backups: { oplog }, profileId, signal }: TimelineMarkSource,
   named: MarkName,
-): Promise<MarkRule<MongoRule>> {
-  const saved = await readSlices(oplog, profileId);
+): Promise<TimelineMarkRevertRule<MongoRevertRule>> {
+  const saved = await readOplogSlices(oplog, profileId);
   const mark = grown(named, saved);
   const after = mark.before!;
   // A cluster time may be ahead of the clock, so both are counted from the mark's beginning.
@@ -116,19 +116,19 @@ export async function mongoMarkRule(
   const near = saved
     .filter((slice) => compareMoments(slice.upTo, from) >= 0 && compareMoments(slice.after, upTo) < 0)
     .sort((a, b) => compareMoments(a.after, b.after));
-  const slices = await Promise.all(near.map((slice) => openSlice({ oplog, profileId, signal }, slice)));
+  const slices = await Promise.all(near.map((slice) => openOplogSlice({ oplog, profileId, signal }, slice)));
   const [tally, op] = [new ShapeTally(mark), mark.kind === 'updates' ? 'u' : 'd'];
   await new OplogReader({ slices, client: null, signal }, from).read((operation) => {
     if (operation.op === op && isUserNamespace(operation.namespace))
-      tally.add(shapeOfOperation(operation), operation.atMs, operation.o);
+      tally.add(oplogWriteShape(operation), operation.atMs, operation.o);
   }, upTo);
 
   const bulk = tally
-    .bulk((shape) => (parseMongoShape(shape).hasSession ? LEAST_BULK_OF_SINGLES : LEAST_BULK) / 2)
-    .map(parseMongoShape);
+    .bulk((shape) => (parseMongoWriteShape(shape).hasSession ? MIN_BULK_SINGLE_WRITES : MIN_BULK_CHANGE_WRITES) / 2)
+    .map(parseMongoWriteShape);
   // One `updateMany` logs other fields for a document that had some of the values already, or lacked their parent.
   const belongs = (shape: string): boolean => {
-    const { namespace, hasSession, paths } = parseMongoShape(shape);
+    const { namespace, hasSession, paths } = parseMongoWriteShape(shape);
     return bulk.some(
       (main) =>
         main.namespace === namespace &&
@@ -142,38 +142,38 @@ export async function mongoMarkRule(
     rule: { ...tally.ruleFor(tally.bulk(() => 1).filter(belongs)), after, upTo },
     names: {
       collections: distinct(bulk.map(({ namespace }) => namespace.replaceAll(',', '*'))),
-      fields: distinct(bulk.flatMap(({ paths }) => paths.map((path) => namesIn(path).join('.')))),
+      fields: distinct(bulk.flatMap(({ paths }) => paths.map((path) => splitFieldPath(path).join('.')))),
     },
   };
 }
 
-export async function redisMarkRule(
-  { backups, profileId, signal }: MarkSource,
+export async function redisRevertRuleForMark(
+  { backups, profileId, signal }: TimelineMarkSource,
   named: MarkName,
-): Promise<MarkRule<WriteRule>> {
+): Promise<TimelineMarkRevertRule<RevertRule>> {
   const mark = grown(named, await readRedisSlices(backups.stream, profileId));
   if (!isBurst(mark)) return { rule: windowOf(mark), names: {} };
-  const answer = await redisAnswerAt(backups, profileId, { atMs: mark.atMs });
+  const answer = await lookUpRedisRestorePoint(backups, profileId, { atMs: mark.atMs });
   const tally = new ShapeTally(mark);
-  const counts = (command: StreamCommand): boolean =>
+  const counts = (command: ReplicatedCommand): boolean =>
     mark.kind === 'updates'
-      ? OVERWRITES.has(command.name)
-      : kindOfCommand(command) === 'delete' && !command.mayBeExpiry;
+      ? OVERWRITING_COMMANDS.has(command.name)
+      : commandWriteKind(command) === 'delete' && !command.mayBeExpiry;
   for (const { offset, pieces } of answer.possible ? answer.point.shards : []) {
     const earlier = pieces.findLast(({ toMs, resumeAt, to }) => toMs < mark.atMs - USUAL_MS && resumeAt <= to);
-    for await (const commands of new StreamReader(Math.max(offset, earlier?.resumeAt ?? 0), 0).read(
+    for await (const commands of new ReplicatedCommandReader(Math.max(offset, earlier?.resumeAt ?? 0), 0).read(
       backups.stream,
       pieces,
       signal,
     )) {
       if (commands[0]!.atMs > mark.toMs + TAIL_MS) break;
       for (const each of commands.filter(counts))
-        tally.add(redisShape(each.name, each.words), each.atMs, writtenValue(each));
+        tally.add(redisWriteShape(each.name, each.words), each.atMs, valueSetByCommand(each));
     }
   }
   // Deletes by a pattern may reach families of any size.
   const shapes = tally.bulk((shape) =>
-    mark.kind === 'deletes' && tally.shapes.get(shape)!.usual === 0 ? 1 : LEAST_BULK / 2,
+    mark.kind === 'deletes' && tally.shapes.get(shape)!.usual === 0 ? 1 : MIN_BULK_CHANGE_WRITES / 2,
   );
   const part = (index: number): readonly string[] => distinct(shapes.map((shape) => shape.split('\0')[index]!));
   return { rule: tally.ruleFor(shapes), names: { families: part(1), fields: part(2) } };

@@ -1,10 +1,10 @@
 // The three-way merge of one document or key: its changes are taken back one by one, the newest first. Pure.
 
 import type { RevertOutcome, RevertRow } from '../../../shared/model/revert.ts';
-import { ROOT_PATH, type FieldPath } from './paths.ts';
+import { ROOT_FIELD_PATH, type FieldPath } from './paths.ts';
 
 /** What one selected write did, or several with no other write between them. Null: it did not exist. */
-export interface SelectedChange<Value> {
+export interface ChangeToRevert<Value> {
   readonly before: Value | null;
   readonly after: Value | null;
   /** Its position in the stream. */
@@ -17,14 +17,14 @@ export interface RevertSubject<Value> {
   readonly container: string;
   readonly id: Buffer;
   /** Oldest first. */
-  readonly changes: readonly SelectedChange<Value>[];
+  readonly changes: readonly ChangeToRevert<Value>[];
 }
 
 /** For each path, the position of the last write to it that is no part of the mistake. */
-export type LaterWrites = ReadonlyMap<FieldPath, number>;
+export type LaterWritesByField = ReadonlyMap<FieldPath, number>;
 
 /** The documents or keys that the selected writes changed, with what was written to them since. */
-export interface Mistake<Value> {
+export interface RevertChangeSet<Value> {
   readonly size: number;
   readonly fields?: readonly FieldPath[] | undefined;
   readonly laterWrites: number;
@@ -35,10 +35,10 @@ export interface Mistake<Value> {
   batchAfter(after: number, most: number): Promise<readonly RevertSubject<Value>[]>;
   /** Reads the writes that came since the last call, and returns the position of the last one. */
   catchUp(): Promise<number>;
-  touchesOf(subject: RevertSubject<Value>): LaterWrites;
+  touchesOf(subject: RevertSubject<Value>): LaterWritesByField;
 }
 
-export interface MergeStep {
+export interface RevertMergeStep {
   /** What later writes have touched. */
   readonly touched: ReadonlySet<FieldPath>;
   /** Only these paths go back. */
@@ -49,14 +49,14 @@ export interface MergeStep {
 }
 
 /** What the merge needs to know about the values of one database. */
-export interface ValueModel<Value> {
-  takeBack(change: SelectedChange<Value>, now: Value | null, step: MergeStep): Value | null;
+export interface RevertMergeStrategy<Value> {
+  takeBack(change: ChangeToRevert<Value>, now: Value | null, step: RevertMergeStep): Value | null;
   /** Corrects the result once all changes are taken back. */
   finish?(
     result: Value | null,
     now: Value | null,
     hasLaterWrites: boolean,
-    onConflict: MergeStep['onConflict'],
+    onConflict: RevertMergeStep['onConflict'],
   ): Value | null;
   isSame(a: Value | null, b: Value | null, path?: FieldPath): boolean;
   differences(a: Value | null, b: Value | null): readonly FieldPath[];
@@ -67,14 +67,14 @@ export interface ValueModel<Value> {
   decode(text: string): Value;
 }
 
-export interface MergeOptions {
-  readonly touches?: LaterWrites | undefined;
+export interface RevertMergeOptions {
+  readonly touches?: LaterWritesByField | undefined;
   readonly fields?: readonly FieldPath[] | undefined;
   /** The old value wins over writes up to this position. */
   readonly forcedUpTo?: number | undefined;
 }
 
-export interface MergeResult<Value> {
+export interface RevertMergeResult<Value> {
   readonly subject: RevertSubject<Value>;
   readonly now: Value | null;
   readonly result: Value | null;
@@ -82,13 +82,13 @@ export interface MergeResult<Value> {
   readonly conflicts: readonly FieldPath[];
 }
 
-export function mergeSubject<Value>(
-  model: ValueModel<Value>,
+export function mergeRevertSubject<Value>(
+  model: RevertMergeStrategy<Value>,
   subject: RevertSubject<Value>,
   now: Value | null,
-  options: MergeOptions = {},
-): MergeResult<Value> {
-  const { touches = [], fields = [ROOT_PATH], forcedUpTo } = options;
+  options: RevertMergeOptions = {},
+): RevertMergeResult<Value> {
+  const { touches = [], fields = [ROOT_FIELD_PATH], forcedUpTo } = options;
   const [first, last] = [subject.changes[0]!, subject.changes.at(-1)!];
   const touchedAfter = (position: number): Set<FieldPath> =>
     new Set([...touches].flatMap(([path, at]) => (at > position ? [path] : [])));
@@ -108,13 +108,13 @@ export function mergeSubject<Value>(
   return { subject, now, result, isChanged: !model.isSame(now, result), conflicts };
 }
 
-export function conflictKind({ now, result }: MergeResult<unknown>): 'conflict' | 'deleted' {
+export function revertConflictKind({ now, result }: RevertMergeResult<unknown>): 'conflict' | 'deleted' {
   return now === null && result === null ? 'deleted' : 'conflict';
 }
 
-export function* revertRows<Value>(
-  model: ValueModel<Value>,
-  merged: MergeResult<Value>,
+export function* revertReportRows<Value>(
+  model: RevertMergeStrategy<Value>,
+  merged: RevertMergeResult<Value>,
   outcome: RevertOutcome,
   reason?: string,
 ): Generator<RevertRow> {

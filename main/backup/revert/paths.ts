@@ -2,13 +2,13 @@
 
 export type FieldPath = string;
 
-export const ROOT_PATH: FieldPath = '';
+export const ROOT_FIELD_PATH: FieldPath = '';
 
-export function pathOf(...names: readonly string[]): FieldPath {
-  return names.reduce((path, name) => `${path}${JSON.stringify(name)},`, ROOT_PATH);
+export function toFieldPath(...names: readonly string[]): FieldPath {
+  return names.reduce((path, name) => `${path}${JSON.stringify(name)},`, ROOT_FIELD_PATH);
 }
 
-export function namesIn(path: FieldPath): readonly string[] {
+export function splitFieldPath(path: FieldPath): readonly string[] {
   return JSON.parse(`[${path.slice(0, -1)}]`) as string[];
 }
 

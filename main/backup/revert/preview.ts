@@ -1,8 +1,14 @@
 // What a revert would do now, and what single changes did. Nothing is written.
 
 import { NO_COUNTS, type RevertPreview, type RevertRow, type ValueChange } from '../../../shared/model/revert.ts';
-import { mergeSubject, revertRows, type SelectedChange, type ValueModel, type Mistake } from './merge.ts';
-import { BATCH_SUBJECTS, batchesOf, outcomesOf, type LiveValues } from './revert.ts';
+import {
+  mergeRevertSubject,
+  revertReportRows,
+  type ChangeToRevert,
+  type RevertMergeStrategy,
+  type RevertChangeSet,
+} from './merge.ts';
+import { REVERT_BATCH_SIZE, revertSubjectBatches, revertOutcomesOf, type LiveValueAccess } from './revert.ts';
 
 const SAMPLE_ROWS = 50;
 const CONFLICT_ROWS = 1000;
@@ -21,15 +27,15 @@ function* firstRows(rows: Iterable<RevertRow>, most: number): Generator<RevertRo
   }
 }
 
-export async function previewMistake<Value>(
-  mistake: Mistake<Value>,
-  live: LiveValues<Value>,
+export async function previewRevertChangeSet<Value>(
+  mistake: RevertChangeSet<Value>,
+  live: LiveValueAccess<Value>,
   { oldWins, onShare }: { readonly oldWins: boolean; readonly onShare: (share: number) => void },
 ): Promise<Omit<RevertPreview, 'database' | 'recreated' | 'skipped'>> {
   const counts = { ...NO_COUNTS };
   const [sample, conflicts]: [RevertRow[], RevertRow[]] = [[], []];
   await mistake.catchUp();
-  for await (const { subjects, done } of batchesOf(mistake, 0, BATCH_SUBJECTS)) {
+  for await (const { subjects, done } of revertSubjectBatches(mistake, 0, REVERT_BATCH_SIZE)) {
     for (const [index, now] of (await live.read(subjects)).entries()) {
       const subject = subjects[index]!;
       const options = {
@@ -37,11 +43,12 @@ export async function previewMistake<Value>(
         fields: mistake.fields,
         forcedUpTo: oldWins ? Infinity : undefined,
       };
-      const merged = mergeSubject(live.model, subject, now, options);
-      for (const outcome of outcomesOf(merged)) {
+      const merged = mergeRevertSubject(live.model, subject, now, options);
+      for (const outcome of revertOutcomesOf(merged)) {
         counts[outcome] += 1;
         if (outcome === 'unchanged') continue;
-        const rows = (most: number): Iterable<RevertRow> => firstRows(revertRows(live.model, merged, outcome), most);
+        const rows = (most: number): Iterable<RevertRow> =>
+          firstRows(revertReportRows(live.model, merged, outcome), most);
         if (sample.length < SAMPLE_ROWS) sample.push(...rows(ROWS_OF_ONE));
         if (outcome !== 'reverted') conflicts.push(...rows(CONFLICT_ROWS - conflicts.length));
       }
@@ -52,8 +59,8 @@ export async function previewMistake<Value>(
 }
 
 export function changedFields<Value>(
-  model: ValueModel<Value>,
-  { before, after }: SelectedChange<Value>,
+  model: RevertMergeStrategy<Value>,
+  { before, after }: ChangeToRevert<Value>,
 ): Pick<ValueChange, 'fields' | 'moreFields'> {
   const paths = model.differences(before, after);
   const fields = paths.slice(0, SHOWN_FIELDS).map((path) => ({

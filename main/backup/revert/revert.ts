@@ -6,24 +6,24 @@ import { crc32 } from 'node:zlib';
 import { collectNow } from '../../kit/garbage.ts';
 import { NO_COUNTS, type RevertCounts, type RevertOutcome } from '../../../shared/model/revert.ts';
 import {
-  conflictKind,
-  mergeSubject,
-  revertRows,
-  type MergeResult,
+  revertConflictKind,
+  mergeRevertSubject,
+  revertReportRows,
+  type RevertMergeResult,
   type RevertSubject,
-  type Mistake,
-  type ValueModel,
+  type RevertChangeSet,
+  type RevertMergeStrategy,
 } from './merge.ts';
 import type { UndoLog } from './undo-log.ts';
 
 /** `unsure`: the condition failed, or the reply was lost. `mayPass`: it may be accepted once other documents are reverted. */
-export type WriteResult = 'written' | 'unsure' | { readonly reason: string; readonly mayPass?: boolean };
+export type RevertWriteResult = 'written' | 'unsure' | { readonly reason: string; readonly mayPass?: boolean };
 
-export interface LiveValues<Value> {
-  readonly model: ValueModel<Value>;
+export interface LiveValueAccess<Value> {
+  readonly model: RevertMergeStrategy<Value>;
   read(subjects: readonly RevertSubject<Value>[]): Promise<readonly (Value | null)[]>;
   /** `tries`: how often these were sent before. */
-  write(edits: readonly MergeResult<Value>[], tries: number): Promise<readonly WriteResult[]>;
+  write(edits: readonly RevertMergeResult<Value>[], tries: number): Promise<readonly RevertWriteResult[]>;
 }
 
 export interface RevertCheckpoint {
@@ -35,7 +35,12 @@ export interface RevertCheckpoint {
   readonly conflictPages: number;
 }
 
-export const FIRST_CHECKPOINT: RevertCheckpoint = { done: 0, checksum: 0, counts: NO_COUNTS, conflictPages: 0 };
+export const INITIAL_REVERT_CHECKPOINT: RevertCheckpoint = {
+  done: 0,
+  checksum: 0,
+  counts: NO_COUNTS,
+  conflictPages: 0,
+};
 
 export interface RevertOptions {
   readonly log: UndoLog;
@@ -47,45 +52,50 @@ export interface RevertOptions {
   onCheckpoint(checkpoint: RevertCheckpoint): Promise<void>;
 }
 
-export const BATCH_SUBJECTS = 1000;
+export const REVERT_BATCH_SIZE = 1000;
 const COLLECT_EVERY_SUBJECTS = 10_000;
 const MAX_TRIES = 30;
 /** They wait in memory. */
 const MAX_POSTPONED = 20_000;
 
-export interface SettledMerge<Value> extends MergeResult<Value> {
-  readonly refusal?: Exclude<WriteResult, string>;
+export interface SettledRevertMerge<Value> extends RevertMergeResult<Value> {
+  readonly refusal?: Exclude<RevertWriteResult, string>;
 }
 
-export function outcomesOf(settled: SettledMerge<unknown>): readonly RevertOutcome[] {
+export function revertOutcomesOf(settled: SettledRevertMerge<unknown>): readonly RevertOutcome[] {
   const outcomes: RevertOutcome[] = settled.isChanged ? [settled.refusal ? 'refused' : 'reverted'] : [];
-  if (settled.conflicts.length > 0) outcomes.push(conflictKind(settled));
+  if (settled.conflicts.length > 0) outcomes.push(revertConflictKind(settled));
   return outcomes.length > 0 ? outcomes : ['unchanged'];
 }
 
-export async function revertMistake<Value>(
-  mistake: Mistake<Value>,
-  live: LiveValues<Value>,
+export async function revertChangeSet<Value>(
+  mistake: RevertChangeSet<Value>,
+  live: LiveValueAccess<Value>,
   options: RevertOptions,
 ): Promise<RevertCounts> {
   const { log, batchSize } = options;
   // The numbers are others if retention has removed the backup since. Going over everything again is harmless.
   const [reached] = options.from.done === 0 ? [] : await mistake.batchAfter(options.from.done - 1, 1);
-  const from = reached && crc32(reached.id) === options.from.checksum ? options.from : FIRST_CHECKPOINT;
+  const from = reached && crc32(reached.id) === options.from.checksum ? options.from : INITIAL_REVERT_CHECKPOINT;
   const startedAt = await mistake.catchUp();
   const write = (subjects: readonly RevertSubject<Value>[]) =>
     writeBatch(subjects, { mistake, live, log, forcedUpTo: options.oldWins ? startedAt : undefined });
   const counts = { ...from.counts };
   let { done, conflictPages } = from;
-  let postponed: SettledMerge<Value>[] = [];
+  let postponed: SettledRevertMerge<Value>[] = [];
 
-  const report = async (batch: readonly SettledMerge<Value>[]): Promise<void> => {
+  const report = async (batch: readonly SettledRevertMerge<Value>[]): Promise<void> => {
     const rows = batch.flatMap((settled) =>
-      outcomesOf(settled).flatMap((outcome) => {
+      revertOutcomesOf(settled).flatMap((outcome) => {
         counts[outcome] += 1;
         if (outcome === 'reverted' || outcome === 'unchanged') return [];
         return [
-          ...revertRows(live.model, settled, outcome, outcome === 'refused' ? settled.refusal!.reason : undefined),
+          ...revertReportRows(
+            live.model,
+            settled,
+            outcome,
+            outcome === 'refused' ? settled.refusal!.reason : undefined,
+          ),
         ];
       }),
     );
@@ -107,7 +117,7 @@ export async function revertMistake<Value>(
     while (postponed.length > 0) await report(postponed.splice(0, batchSize));
   };
 
-  for await (const batch of batchesOf(mistake, done, batchSize)) {
+  for await (const batch of revertSubjectBatches(mistake, done, batchSize)) {
     await settle(batch.subjects);
     done = batch.done;
     if (done === mistake.size || postponed.length > MAX_POSTPONED) await retryPostponed();
@@ -117,8 +127,8 @@ export async function revertMistake<Value>(
   return counts;
 }
 
-export async function* batchesOf<Value>(
-  mistake: Mistake<Value>,
+export async function* revertSubjectBatches<Value>(
+  mistake: RevertChangeSet<Value>,
   after: number,
   size: number,
 ): AsyncGenerator<{
@@ -150,8 +160,8 @@ export async function* batchesOf<Value>(
 }
 
 interface BatchWork<Value> {
-  readonly mistake: Mistake<Value>;
-  readonly live: LiveValues<Value>;
+  readonly mistake: RevertChangeSet<Value>;
+  readonly live: LiveValueAccess<Value>;
   readonly log: UndoLog;
   readonly forcedUpTo: number | undefined;
 }
@@ -159,15 +169,15 @@ interface BatchWork<Value> {
 async function writeBatch<Value>(
   subjects: readonly RevertSubject<Value>[],
   { mistake, live, log, forcedUpTo }: BatchWork<Value>,
-): Promise<readonly SettledMerge<Value>[]> {
+): Promise<readonly SettledRevertMerge<Value>[]> {
   const { model } = live;
-  const settled = new Map<RevertSubject<Value>, SettledMerge<Value>>();
+  const settled = new Map<RevertSubject<Value>, SettledRevertMerge<Value>>();
   let open = (await live.read(subjects)).map((now, index) => ({ subject: subjects[index]!, now, forcedUpTo }));
   for (let tries = 0; open.length > 0; tries += 1) {
     await mistake.catchUp();
-    const edits: MergeResult<Value>[] = [];
+    const edits: RevertMergeResult<Value>[] = [];
     for (const { subject, now, forcedUpTo } of open) {
-      const merged = mergeSubject(model, subject, now, {
+      const merged = mergeRevertSubject(model, subject, now, {
         touches: mistake.touchesOf(subject),
         fields: mistake.fields,
         forcedUpTo,

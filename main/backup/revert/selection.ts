@@ -2,11 +2,11 @@
 
 import type { Document } from 'mongodb';
 import type { WriteKind } from '../../../shared/model/revert.ts';
-import type { RawField } from '../mongo/bson/bson.ts';
+import type { RawBsonField } from '../mongo/bson/bson.ts';
 import type { FieldPath } from './paths.ts';
 import type { Moment } from '../../../shared/backups/moment.ts';
 
-export interface WriteRule {
+export interface RevertRule {
   /** By the time of the write: `fromMs` is included, and `toMs` is not. */
   readonly fromMs: number;
   readonly toMs: number;
@@ -15,35 +15,35 @@ export interface WriteRule {
   readonly shapes?: ReadonlyMap<string, Buffer | null> | undefined;
 }
 
-export interface MongoRule extends WriteRule {
+export interface MongoRevertRule extends RevertRule {
   readonly after: Moment;
   readonly upTo: Moment;
 }
 
-export interface MongoSelection {
-  readonly rules: readonly MongoRule[];
+export interface MongoRevertSelection {
+  readonly rules: readonly MongoRevertRule[];
   readonly hasCollection: (namespace: string) => boolean;
-  readonly id?: RawField | undefined;
+  readonly id?: RawBsonField | undefined;
   readonly fields?: readonly FieldPath[] | undefined;
   /** A query that the document matches before or after the write. */
   readonly filter?: Document | undefined;
 }
 
-export interface RedisSelection {
-  readonly rules: readonly WriteRule[];
+export interface RedisRevertSelection {
+  readonly rules: readonly RevertRule[];
   /** Without `database`: in any of them. */
   readonly hasKey: (key: Buffer, database?: number) => boolean;
   readonly fields?: readonly FieldPath[] | undefined;
 }
 
-export interface RuledWrite {
+export interface RevertCandidateWrite {
   readonly atMs: number;
   readonly kind: WriteKind;
   shape(): string;
   value(): Buffer;
 }
 
-export function meetsRule({ fromMs, toMs, kinds, shapes }: WriteRule, write: RuledWrite): boolean {
+export function matchesRevertRule({ fromMs, toMs, kinds, shapes }: RevertRule, write: RevertCandidateWrite): boolean {
   if (write.atMs < fromMs || write.atMs >= toMs || !kinds.includes(write.kind)) return false;
   const value = shapes === undefined ? null : shapes.get(write.shape());
   return value === null || value?.equals(write.value()) === true;

@@ -8,10 +8,10 @@ import type { RevertRow } from '../../../shared/model/revert.ts';
 import type { Database } from '../../../shared/model/timeline.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { BackupCatalogue } from '../catalogue.ts';
-import { WrappedKey, type StoredKey } from '../keys/wrapped-key.ts';
-import { SALT_BYTES, openChunk, sealChunk, sealOfFile, type SetSeal } from '../set/seal.ts';
-import type { SelectedChange, MergeResult, ValueModel, Mistake } from './merge.ts';
-import { WriteIndex, type IndexedWrite } from './write-index.ts';
+import { WrappedKey, type StoredWrappedKey } from '../keys/wrapped-key.ts';
+import { SALT_BYTES, decryptChunk, encryptChunk, deriveFileEncryptionKey, type BackupDataKey } from '../set/seal.ts';
+import type { ChangeToRevert, RevertMergeResult, RevertMergeStrategy, RevertChangeSet } from './merge.ts';
+import { RevertWriteIndex, type IndexedWrite } from './write-index.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 
 const FOLDER = 'reverts';
@@ -64,7 +64,7 @@ export async function listUndoLogs(objects: ObjectStore, profileId: string): Pro
 }
 
 /** Null unless the log is encrypted. */
-export async function keyOfUndoLog(objects: ObjectStore, folder: string): Promise<StoredKey | null> {
+export async function readUndoLogWrappedKey(objects: ObjectStore, folder: string): Promise<StoredWrappedKey | null> {
   const header = await readHeader(objects, folder);
   if (!header?.key) return null;
   const replace = (key: WrappedKey) => objects.put(`${folder}/${HEADER}`, JSON.stringify({ ...header, key }));
@@ -88,10 +88,10 @@ function unlessDamaged<Result>(name: string, read: () => Result): Result {
 export class UndoLog {
   readonly #objects: ObjectStore;
   readonly #folder: string;
-  readonly #seal: SetSeal | null;
+  readonly #seal: BackupDataKey | null;
   #lastPage: number | undefined;
 
-  constructor(objects: ObjectStore, folder: string, seal: SetSeal | null) {
+  constructor(objects: ObjectStore, folder: string, seal: BackupDataKey | null) {
     this.#objects = objects;
     this.#folder = folder;
     this.#seal = seal;
@@ -99,8 +99,8 @@ export class UndoLog {
 
   /** Adds a page, or replaces the given one. Returns its number. */
   async saveEdits<Value>(
-    model: ValueModel<Value>,
-    edits: readonly MergeResult<Value>[],
+    model: RevertMergeStrategy<Value>,
+    edits: readonly RevertMergeResult<Value>[],
     page?: number,
   ): Promise<number> {
     page ??= this.#lastPage = (this.#lastPage ?? (await this.#countPages())) + 1;
@@ -127,7 +127,7 @@ export class UndoLog {
   }
 
   /** The revert's own writes, as a mistake that can be reverted in turn. Later writes show in their values alone. */
-  async asMistake<Value>(model: ValueModel<Value>, index: WriteIndex): Promise<Mistake<Value>> {
+  async asMistake<Value>(model: RevertMergeStrategy<Value>, index: RevertWriteIndex): Promise<RevertChangeSet<Value>> {
     const containers: string[] = [];
     for (let page = 1, pages = await this.#countPages(); page <= pages; page += 1) {
       const edits = await this.#get(`undo-${page}`, Edits.parse);
@@ -145,7 +145,7 @@ export class UndoLog {
         });
       }
     }
-    const changeOf = ({ position, body }: IndexedWrite): SelectedChange<Value> => {
+    const changeOf = ({ position, body }: IndexedWrite): ChangeToRevert<Value> => {
       const [before = null, after = null] = (JSON.parse(String(body)) as (string | null)[]).map((each) =>
         each === null ? null : model.decode(each),
       );
@@ -177,7 +177,9 @@ export class UndoLog {
     const packed = zstdCompressSync(JSON.stringify(content), { params: { [constants.ZSTD_c_checksumFlag]: 1 } });
     await this.#objects.put(
       name,
-      this.#seal ? Buffer.concat([salt, sealChunk(packed, sealOfFile(this.#seal, name, salt), ONLY_CHUNK)]) : packed,
+      this.#seal
+        ? Buffer.concat([salt, encryptChunk(packed, deriveFileEncryptionKey(this.#seal, name, salt), ONLY_CHUNK)])
+        : packed,
     );
   }
 
@@ -186,8 +188,8 @@ export class UndoLog {
     const stored = await this.#objects.get(name, MAX_PAGE_BYTES);
     if (stored === null) return null;
     return unlessDamaged(name, () => {
-      const seal = this.#seal && sealOfFile(this.#seal, name, stored.subarray(0, SALT_BYTES));
-      const packed = seal ? openChunk(stored.subarray(SALT_BYTES), seal, ONLY_CHUNK) : stored;
+      const seal = this.#seal && deriveFileEncryptionKey(this.#seal, name, stored.subarray(0, SALT_BYTES));
+      const packed = seal ? decryptChunk(stored.subarray(SALT_BYTES), seal, ONLY_CHUNK) : stored;
       return parse(JSON.parse(zstdDecompressSync(packed, { maxOutputLength: MAX_PAGE_BYTES }).toString()));
     });
   }

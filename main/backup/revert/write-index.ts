@@ -14,7 +14,7 @@ export interface IndexedWrite {
   readonly body: Buffer | null;
 }
 
-export interface IndexedSubject {
+export interface IndexedRevertSubject {
   readonly number: number;
   readonly container: number;
   readonly id: Buffer;
@@ -44,7 +44,7 @@ function hashOf(id: Buffer): number {
   return hash >>> 0;
 }
 
-export class WriteIndex implements Disposable {
+export class RevertWriteIndex implements Disposable {
   /** Subjects are numbered from 1, in the order in which they were added. */
   size = 0;
   readonly #database = new DatabaseSync('');
@@ -107,8 +107,8 @@ export class WriteIndex implements Disposable {
   }
 
   /** The next subjects after that number: at most `most`, and fewer if they are large. */
-  batchAfter(after: number, most: number): readonly IndexedSubject[] {
-    const batch: (IndexedSubject & { readonly writes: IndexedWrite[] })[] = [];
+  batchAfter(after: number, most: number): readonly IndexedRevertSubject[] {
+    const batch: (IndexedRevertSubject & { readonly writes: IndexedWrite[] })[] = [];
     const rows = this.rows<WriteRow>(
       `SELECT number, container, id, position, atMs, moment, operation, isSelected, body FROM subjects LEFT JOIN writes ON subject = number
        WHERE number > ? AND number <= ? ORDER BY number, position, writes.rowid`,

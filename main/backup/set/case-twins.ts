@@ -7,7 +7,7 @@ const MAX_NAME_BYTES = 255;
  * Escapes every capital letter of the collection's name, or its first letter if it has none, so names that differ only in case differ in
  * more afterwards. Null if the name has no letter or would become too long.
  */
-export function respelled(path: string): string | null {
+export function caseSafeFilePath(path: string): string | null {
   const [, folder = '', stem = '', ending = ''] =
     /^(.*\/)?(.*?)((?:\.bson|\.metadata\.json)(?:\.\w+)?)$/.exec(path) ?? [];
   const units = stem.match(/%[0-9A-F]{2}|./g) ?? [];

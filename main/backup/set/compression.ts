@@ -8,7 +8,7 @@ export const COMPRESSIONS = ['zstd', 'gzip', 'none'] as const;
 export type Compression = (typeof COMPRESSIONS)[number];
 
 /** Plain bytes of every chunk; the last one of a file may have fewer. */
-export const CHUNK_BYTES = 4 * 1024 * 1024;
+export const BACKUP_CHUNK_BYTES = 4 * 1024 * 1024;
 
 /** 2.3 times as fast as level 6, for a fifth more bytes of typical documents. Level 4 is slower and no smaller. */
 const GZIP_LEVEL = 3;
@@ -25,7 +25,7 @@ const unpackZstd = promisify(zstdDecompress);
  * Name and packing of a file. An RDB stays plain if the vendor's tools are to read it. The ending only helps people, so it is left off if
  * the name would become too long.
  */
-export function packedName(path: string, compression: Compression): { path: string; compression: Compression } {
+export function compressedFileName(path: string, compression: Compression): { path: string; compression: Compression } {
   const own = compression === 'gzip' && path.endsWith('.rdb') ? 'none' : compression;
   const named = path + ENDINGS[own];
   const isTooLong = Buffer.byteLength(named.slice(named.lastIndexOf('/') + 1)) > LONGEST_NAME_BYTES;
@@ -44,7 +44,7 @@ function pieceFor(bytes: number): number {
 const LARGE_BYTES = 128 * 1024;
 
 /** True if the memory of this chunk may be freed, or sent to another thread. */
-export function ownsMemory({ buffer }: Uint8Array): boolean {
+export function isChunkTransferable({ buffer }: Uint8Array): boolean {
   return buffer.byteLength >= LARGE_BYTES;
 }
 
@@ -53,10 +53,10 @@ export function ownsMemory({ buffer }: Uint8Array): boolean {
  * through all of its memory after every few.
  */
 export function freeChunk(chunk: Uint8Array): void {
-  if (ownsMemory(chunk)) (chunk.buffer as ArrayBuffer).transfer(0);
+  if (isChunkTransferable(chunk)) (chunk.buffer as ArrayBuffer).transfer(0);
 }
 
-export function pack(plain: Uint8Array, compression: Compression): Uint8Array {
+export function compressChunk(plain: Uint8Array, compression: Compression): Uint8Array {
   // With room for the worst case (ZSTD_compressBound), zstd packs in one pass and does not copy the chunk first.
   const chunkSize = pieceFor(plain.length + (plain.length >> 8));
   switch (compression) {
@@ -73,8 +73,15 @@ export function pack(plain: Uint8Array, compression: Compression): Uint8Array {
 }
 
 /** Never returns more than a chunk holds, whatever the header claims. Throws what zlib throws. */
-export async function unpack(packed: Buffer, compression: Compression, expectedBytes: number): Promise<Buffer> {
-  const limits = { maxOutputLength: CHUNK_BYTES, chunkSize: pieceFor(Math.min(expectedBytes, CHUNK_BYTES)) };
+export async function decompressChunk(
+  packed: Buffer,
+  compression: Compression,
+  expectedBytes: number,
+): Promise<Buffer> {
+  const limits = {
+    maxOutputLength: BACKUP_CHUNK_BYTES,
+    chunkSize: pieceFor(Math.min(expectedBytes, BACKUP_CHUNK_BYTES)),
+  };
   switch (compression) {
     case 'zstd':
       return unpackZstd(packed, limits);

@@ -4,24 +4,24 @@ import { AppError } from '../../../shared/errors.ts';
 import type { TextValue, Wording } from '../../../shared/text.ts';
 import { appError, errorPart, errorWording, type ErrorKey } from '../../kit/app-error.ts';
 
-export type DamageKey = Extract<ErrorKey, `damage.${string}`>;
+export type CorruptionErrorKey = Extract<ErrorKey, `damage.${string}`>;
 
 /** Stored bytes are not what was written. `offset`: the byte where that was seen. */
 export function damaged(
-  key: DamageKey,
+  key: CorruptionErrorKey,
   { offset, ...values }: Readonly<Record<string, TextValue>> & { readonly offset?: number } = {},
 ): AppError {
-  return damagedBy(errorPart(key, values), offset);
+  return backupCorruptionError(errorPart(key, values), offset);
 }
 
 /** The same with evidence that is in words already. */
-export function damagedBy(what: Wording, offset?: number): AppError {
+export function backupCorruptionError(what: Wording, offset?: number): AppError {
   if (offset === undefined) return appError('damaged', 'backup.damaged', { what });
   return appError('damaged', 'backup.damaged-at', { what, offset }, { details: { offset } });
 }
 
 /** Maps an error of the file system about `path`. Errors that are already mapped pass through. */
-export function storeError(error: unknown, path: string): AppError {
+export function toBackupStoreError(error: unknown, path: string): AppError {
   if (error instanceof AppError) return error;
   const { code, message } = error as NodeJS.ErrnoException;
   switch (code) {
@@ -48,7 +48,7 @@ export function isBucketFailure(error: unknown): boolean {
 }
 
 /** Why something could not be read, as evidence of damage. */
-export function reasonOf(error: unknown): Wording {
+export function readFailureReason(error: unknown): Wording {
   if (error instanceof AppError) return errorWording(error);
   const { code, message } = error as NodeJS.ErrnoException;
   if (code?.startsWith('Z_') === true) return errorPart('damage.does-not-unpack', { message });

@@ -8,12 +8,12 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { gunzipSync, zstdDecompressSync } from 'node:zlib';
 import { WorkerPool } from '../workers/worker-pool.ts';
-import { CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
-import { FileWriter, writeText } from './file-writer.ts';
-import { NEW_MANIFEST, type SetFile } from './manifest.ts';
-import type { OpenSet } from './open-set.ts';
-import { readFile } from './read-file.ts';
-import { folderFiles } from './set-files.ts';
+import { BACKUP_CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
+import { BackupFileWriter, writeBackupTextFile } from './file-writer.ts';
+import { CURRENT_MANIFEST_FORMAT, type ManifestFileEntry } from './manifest.ts';
+import type { OpenedBackup } from './open-set.ts';
+import { readBackupFile } from './read-file.ts';
+import { backupFilesInFolder } from './set-files.ts';
 
 const pool = new WorkerPool();
 const folder = await mkdtemp(join(tmpdir(), 'marsad-format-'));
@@ -23,9 +23,13 @@ after(async () => {
 });
 
 /** Half of it packs well, half not at all. */
-const CONTENT = Buffer.concat([Buffer.alloc(CHUNK_BYTES, 'orders '), randomBytes(CHUNK_BYTES), Buffer.from('the end')]);
+const CONTENT = Buffer.concat([
+  Buffer.alloc(BACKUP_CHUNK_BYTES, 'orders '),
+  randomBytes(BACKUP_CHUNK_BYTES),
+  Buffer.from('the end'),
+]);
 
-function setOf(file: SetFile): OpenSet {
+function setOf(file: ManifestFileEntry): OpenedBackup {
   const about = {
     tool: { name: 'marsad', version: '0' },
     id: 'x',
@@ -33,19 +37,30 @@ function setOf(file: SetFile): OpenSet {
     operator: 'o',
     parameters: {},
   } as const;
-  const manifest = { ...NEW_MANIFEST, ...about, startedMs: 1, finishedMs: 2, mongo: null, redis: null, files: [file] };
-  return { files: folderFiles(folder), manifest, seal: null };
+  const manifest = {
+    ...CURRENT_MANIFEST_FORMAT,
+    ...about,
+    startedMs: 1,
+    finishedMs: 2,
+    mongo: null,
+    redis: null,
+    files: [file],
+  };
+  return { files: backupFilesInFolder(folder), manifest, seal: null };
 }
 
-async function read(file: SetFile): Promise<Buffer> {
+async function read(file: ManifestFileEntry): Promise<Buffer> {
   const parts: Buffer[] = [];
-  for await (const part of readFile(setOf(file), file.path)) parts.push(part);
+  for await (const part of readBackupFile(setOf(file), file.path)) parts.push(part);
   return Buffer.concat(parts);
 }
 
 for (const compression of COMPRESSIONS) {
   test(`${compression}: portions of any size come back as they were, in chunks`, async () => {
-    const writer = await FileWriter.create({ files: folderFiles(folder), compression, pool, seal: null }, 'a.bson');
+    const writer = await BackupFileWriter.create(
+      { files: backupFilesInFolder(folder), compression, pool, seal: null },
+      'a.bson',
+    );
     for (let from = 0; from < CONTENT.length; from += 1_000_003)
       await writer.write(CONTENT.subarray(from, from + 1_000_003));
     const file = await writer.finish();
@@ -59,7 +74,7 @@ for (const compression of COMPRESSIONS) {
 
   test(`${compression}: an empty file has one chunk`, async () => {
     const file = await (
-      await FileWriter.create({ files: folderFiles(folder), compression, pool, seal: null }, 'empty.bson')
+      await BackupFileWriter.create({ files: backupFilesInFolder(folder), compression, pool, seal: null }, 'empty.bson')
     ).finish();
     assert.equal(file.chunks?.stored.length, 1);
     assert.equal((await read(file)).length, 0);
@@ -68,18 +83,18 @@ for (const compression of COMPRESSIONS) {
 
 test('a small file gives back the memory it was written in, and is read into little', async (t) => {
   const [take, give] = [t.mock.method(pool.slabs, 'take'), t.mock.method(pool.slabs, 'give')];
-  const file = await writeText(
-    { files: folderFiles(folder), compression: 'zstd', pool, seal: null },
+  const file = await writeBackupTextFile(
+    { files: backupFilesInFolder(folder), compression: 'zstd', pool, seal: null },
     'small.json',
     '{}',
   );
   assert.deepEqual([take.mock.callCount(), give.mock.callCount()], [1, 1]);
-  for await (const { buffer } of readFile(setOf(file), file.path)) assert.ok(buffer.byteLength < 100_000);
+  for await (const { buffer } of readBackupFile(setOf(file), file.path)) assert.ok(buffer.byteLength < 100_000);
 });
 
 test('a damaged chunk is named, and none of its bytes are handed out', async () => {
-  const writer = await FileWriter.create(
-    { files: folderFiles(folder), compression: 'zstd', pool, seal: null },
+  const writer = await BackupFileWriter.create(
+    { files: backupFilesInFolder(folder), compression: 'zstd', pool, seal: null },
     'b.bson',
   );
   await writer.write(CONTENT);
@@ -92,20 +107,20 @@ test('a damaged chunk is named, and none of its bytes are handed out', async () 
   let seen = 0;
   await assert.rejects(
     async () => {
-      for await (const part of readFile(setOf(file), file.path)) seen += part.length;
+      for await (const part of readBackupFile(setOf(file), file.path)) seen += part.length;
     },
     { code: 'damaged', message: /b\.bson\.zst, chunk 2 of 3 .* was changed/ },
   );
-  assert.equal(seen, CHUNK_BYTES);
+  assert.equal(seen, BACKUP_CHUNK_BYTES);
 });
 
 test('a chunk that unpacks to more than a chunk holds is refused', async () => {
-  const writer = await FileWriter.create(
-    { files: folderFiles(folder), compression: 'none', pool, seal: null },
+  const writer = await BackupFileWriter.create(
+    { files: backupFilesInFolder(folder), compression: 'none', pool, seal: null },
     'c.bson',
   );
-  const { pack } = await import('./compression.ts');
-  await writer.write(Buffer.from(pack(Buffer.alloc(64 * 1024 * 1024), 'zstd')));
+  const { compressChunk } = await import('./compression.ts');
+  await writer.write(Buffer.from(compressChunk(Buffer.alloc(64 * 1024 * 1024), 'zstd')));
   const plain = await writer.finish();
   const file = { ...plain, chunks: { ...plain.chunks!, compression: 'zstd' } } as const;
   await assert.rejects(read(file), { code: 'damaged', message: /cannot be decompressed/ });

@@ -3,32 +3,32 @@
 
 import { createHash, randomBytes } from 'node:crypto';
 import { AppError } from '../../../shared/errors.ts';
-import type { HashLanes, PackedChunk } from '../workers/tasks.ts';
+import type { ContentHashState, EncodedBackupChunk } from '../workers/tasks.ts';
 import type { WorkerPool } from '../workers/worker-pool.ts';
-import { respelled } from './case-twins.ts';
-import { CHUNK_BYTES, type Compression, packedName } from './compression.ts';
-import type { SetFile } from './manifest.ts';
-import type { RoomWatch } from './room.ts';
-import { type FileSeal, SALT_BYTES, sealOfFile, type SetSeal } from './seal.ts';
-import type { SetFiles } from './set-files.ts';
+import { caseSafeFilePath } from './case-twins.ts';
+import { BACKUP_CHUNK_BYTES, type Compression, compressedFileName } from './compression.ts';
+import type { ManifestFileEntry } from './manifest.ts';
+import type { DiskSpaceGuard } from './room.ts';
+import { type FileEncryptionKey, SALT_BYTES, deriveFileEncryptionKey, type BackupDataKey } from './seal.ts';
+import type { BackupFiles } from './set-files.ts';
 import type { FileSink } from '../stores/object-store.ts';
 
 const CROWDED_SLABS = 12;
 
-export interface SetFormat {
-  readonly files: SetFiles;
+export interface BackupWriteContext {
+  readonly files: BackupFiles;
   readonly compression: Compression;
   readonly pool: WorkerPool;
   /** Null if the set is not encrypted. */
-  readonly seal: SetSeal | null;
+  readonly seal: BackupDataKey | null;
   /** Asked before every chunk. If it is absent, the disk is written until it is full. */
-  readonly room?: RoomWatch;
+  readonly room?: DiskSpaceGuard;
   /** About how many plain bytes the next file gets, if that is known. A bucket chooses the size of its parts by it. */
   readonly fileBytes?: number;
 }
 
 /** Receives, chunk by chunk and in order, the hash of the documents given to `addDocument`. */
-export type OnDocuments = (lanes: HashLanes) => void;
+export type DocumentHashCallback = (lanes: ContentHashState) => void;
 
 interface OpenFile {
   readonly path: string;
@@ -43,25 +43,25 @@ interface Filling {
   readonly documents: { from: number; to: number };
 }
 
-export class FileWriter {
-  readonly #format: SetFormat;
+export class BackupFileWriter {
+  readonly #format: BackupWriteContext;
   readonly #file: OpenFile;
-  readonly #onDocuments: OnDocuments | undefined;
+  readonly #onDocuments: DocumentHashCallback | undefined;
   readonly #salt = randomBytes(SALT_BYTES);
-  readonly #seal: FileSeal | null;
+  readonly #seal: FileEncryptionKey | null;
   readonly #hash = createHash('sha256');
   readonly #stored: [number, string][] = [];
-  readonly #packing: Promise<PackedChunk>[] = [];
+  readonly #packing: Promise<EncodedBackupChunk>[] = [];
   #chunk: Filling;
   #chunks = 0;
   #plainBytes = 0;
   #sizeBytes = 0;
 
-  private constructor(format: SetFormat, file: OpenFile, onDocuments: OnDocuments | undefined) {
+  private constructor(format: BackupWriteContext, file: OpenFile, onDocuments: DocumentHashCallback | undefined) {
     this.#format = format;
     this.#file = file;
     this.#onDocuments = onDocuments;
-    this.#seal = format.seal && sealOfFile(format.seal, file.path, this.#salt);
+    this.#seal = format.seal && deriveFileEncryptionKey(format.seal, file.path, this.#salt);
     this.#chunk = this.#newChunk();
   }
 
@@ -69,11 +69,15 @@ export class FileWriter {
    * `name` uses `/` and lies inside the set's folder; the ending for its packing is added. In an encrypted set only its first folder and
    * its ending remain. Throws `conflict` if the file exists. On a disk that ignores case, `orders` beside `Orders` gets another name.
    */
-  static async create(format: SetFormat, name: string, onDocuments?: OnDocuments): Promise<FileWriter> {
-    const { path: packed, compression } = packedName(format.seal ? hiddenName(name) : name, format.compression);
+  static async create(
+    format: BackupWriteContext,
+    name: string,
+    onDocuments?: DocumentHashCallback,
+  ): Promise<BackupFileWriter> {
+    const { path: packed, compression } = compressedFileName(format.seal ? hiddenName(name) : name, format.compression);
     const path = format.seal ? `${packed}.enc` : packed;
-    const create = async (at: string): Promise<FileWriter> =>
-      new FileWriter(
+    const create = async (at: string): Promise<BackupFileWriter> =>
+      new BackupFileWriter(
         format,
         { path: at, compression, sink: await format.files.create(at, format.fileBytes) },
         onDocuments,
@@ -83,7 +87,7 @@ export class FileWriter {
     } catch (error) {
       const isTaken = error instanceof AppError && error.code === 'conflict';
       if (!isTaken || format.seal || (await format.files.sizes()).has(path)) throw error;
-      return create(respelled(path) ?? packedName(hiddenName(name), format.compression).path);
+      return create(caseSafeFilePath(path) ?? compressedFileName(hiddenName(name), format.compression).path);
     }
   }
 
@@ -96,9 +100,9 @@ export class FileWriter {
   async write(bytes: Buffer, from = 0, to = bytes.length): Promise<void> {
     this.#plainBytes += to - from;
     for (let at = from; at < to;) {
-      if (this.#chunk.bytes === CHUNK_BYTES) await this.#sendChunk(false);
+      if (this.#chunk.bytes === BACKUP_CHUNK_BYTES) await this.#sendChunk(false);
       const chunk = this.#chunk;
-      const next = Math.min(to, at + CHUNK_BYTES - chunk.bytes);
+      const next = Math.min(to, at + BACKUP_CHUNK_BYTES - chunk.bytes);
       bytes.copy(chunk.slab, chunk.bytes, at, next);
       chunk.bytes += next - at;
       at = next;
@@ -109,7 +113,7 @@ export class FileWriter {
   addDocument(bytes: Buffer, from: number, to: number): boolean {
     const chunk = this.#chunk;
     const end = chunk.bytes + to - from;
-    if (end > CHUNK_BYTES) return false;
+    if (end > BACKUP_CHUNK_BYTES) return false;
     bytes.copy(chunk.slab, chunk.bytes, from, to);
     const { documents } = chunk;
     if (documents.to !== chunk.bytes) documents.from = chunk.bytes;
@@ -119,7 +123,7 @@ export class FileWriter {
   }
 
   /** Resolves when the file is on disk. A file without bytes has one empty chunk. */
-  async finish(): Promise<SetFile> {
+  async finish(): Promise<ManifestFileEntry> {
     const { path, compression, sink } = this.#file;
     await this.#sendChunk(true);
     while (this.#packing.length > 0) await this.#writeNext();
@@ -176,8 +180,12 @@ export class FileWriter {
 }
 
 /** Writes a small file as a whole. Leaves nothing behind if it fails. */
-export async function writeText(format: SetFormat, name: string, text: string): Promise<SetFile> {
-  const file = await FileWriter.create(format, name);
+export async function writeBackupTextFile(
+  format: BackupWriteContext,
+  name: string,
+  text: string,
+): Promise<ManifestFileEntry> {
+  const file = await BackupFileWriter.create(format, name);
   try {
     await file.write(Buffer.from(text));
     return await file.finish();

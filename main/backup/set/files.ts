@@ -4,7 +4,7 @@
 import { open, readdir, stat, type FileHandle } from 'node:fs/promises';
 import { dirname, join, relative, sep } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
-import { storeError } from './errors.ts';
+import { toBackupStoreError } from './errors.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { syncFolder } from '../../kit/platform/files.ts';
 import { foldFileName, isFileManagerFile } from '../../kit/platform/file-names.ts';
@@ -14,16 +14,20 @@ import type { Wording } from '../../../shared/text.ts';
  * The path of every file below the folder, with `/`, without what a file manager has left there. Throws `damaged` if it contains anything
  * but files and folders.
  */
-export async function requireOnlyFiles(folder: string): Promise<readonly string[]> {
+export async function listRegularFilesOrThrow(folder: string): Promise<readonly string[]> {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true });
   const stranger = entries.find((entry) => !entry.isFile() && !entry.isDirectory());
-  if (stranger) throw notOnlyFiles(join(stranger.parentPath, stranger.name));
+  if (stranger) throw notRegularFileError(join(stranger.parentPath, stranger.name));
   const files = entries.filter((entry) => entry.isFile() && !isFileManagerFile(entry.name));
   return files.map(({ parentPath, name }) => relative(folder, join(parentPath, name)).split(sep).join('/'));
 }
 
 /** A disk may list a file in another case or Unicode form than it was written in. Such paths are given the spelling in `known`. */
-export function spelledAsKnown(folder: string, listed: readonly string[], known: Iterable<string>): Promise<string[]> {
+export function normalisePathSpelling(
+  folder: string,
+  listed: readonly string[],
+  known: Iterable<string>,
+): Promise<string[]> {
   const found = new Set(listed);
   const missing = Map.groupBy(
     [...known].filter((path) => !found.has(path)),
@@ -42,7 +46,7 @@ export function spelledAsKnown(folder: string, listed: readonly string[], known:
   );
 }
 
-export function notOnlyFiles(path: string): AppError {
+export function notRegularFileError(path: string): AppError {
   return appError('damaged', 'backup.neither-file-nor-folder-no', { path });
 }
 
@@ -52,17 +56,17 @@ export interface LocalFile {
   readonly sizeBytes: number;
 }
 
-export function sumOf(files: readonly { readonly sizeBytes: number }[]): number {
+export function sumFileSizes(files: readonly { readonly sizeBytes: number }[]): number {
   return files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
 }
 
-/** -1 if the file does not exist. If it cannot be looked at, throws as {@link storeError} says. */
+/** -1 if the file does not exist. If it cannot be looked at, throws as {@link toBackupStoreError} says. */
 export async function sizeOnDisk(file: string): Promise<number> {
   return stat(file).then(
     ({ size }) => size,
     (error: unknown) => {
-      if (isMissing(error)) return -1;
-      throw storeError(error, file);
+      if (isFileNotFoundError(error)) return -1;
+      throw toBackupStoreError(error, file);
     },
   );
 }
@@ -83,7 +87,7 @@ export async function writeDurably(
 }
 
 /** A new file is only safe once the folders above it are on disk, too. */
-export async function syncFolders(folder: string, files: readonly Pick<LocalFile, 'path'>[]): Promise<void> {
+export async function fsyncFolders(folder: string, files: readonly Pick<LocalFile, 'path'>[]): Promise<void> {
   const folders = new Set([folder]);
   for (const { path } of files)
     for (let parent = dirname(join(folder, path)); !folders.has(parent); parent = dirname(parent)) folders.add(parent);
@@ -91,7 +95,7 @@ export async function syncFolders(folder: string, files: readonly Pick<LocalFile
 }
 
 /** Names the first file that is not there at full length; null if all are. `sizeOf` gives bytes, or -1 for a missing file. */
-export async function firstIncomplete(
+export async function firstIncompleteFile(
   files: readonly LocalFile[],
   sizeOf: (path: string) => number | Promise<number>,
 ): Promise<Wording | null> {
@@ -103,12 +107,12 @@ export async function firstIncomplete(
   return null;
 }
 
-export function isMissing(error: unknown): boolean {
+export function isFileNotFoundError(error: unknown): boolean {
   return ['ENOENT', 'ENOTDIR'].includes((error as NodeJS.ErrnoException).code ?? '');
 }
 
 /** Size of all files together, and age of the newest; 0 if there is none. */
-export async function sizeAndAge(
+export async function folderSizeAndAge(
   folder: string,
 ): Promise<{ readonly sizeBytes: number; readonly lastWriteMs: number }> {
   const entries = await readdir(folder, { recursive: true, withFileTypes: true }).catch(() => []);

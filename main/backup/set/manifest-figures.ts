@@ -6,24 +6,28 @@ import type { RedisPositions } from '../../../shared/model/redis-coverage.ts';
 import { msOfMoment } from '../../../shared/backups/moment.ts';
 import { countSlots } from '../../../shared/slots.ts';
 import { accountCollections } from '../mongo/collections/names.ts';
-import { marksOf, type SetMarks } from '../set-marks.ts';
+import { backupAnnotationsOf, type BackupAnnotations } from '../set-marks.ts';
 import {
-  checksumOf,
+  manifestChecksum,
   type Manifest,
-  type MongoCollectionInSet,
-  type MongoInSet,
-  type RedisInSet,
-  type StoredFile,
+  type CollectionManifest,
+  type MongoManifest,
+  type RedisManifest,
+  type StoredBackupFile,
 } from './manifest.ts';
 
 /**
  * What can be known of a slice without its key. The next slice refers to it by `link`, a hash of everything that a new key leaves as it is.
  */
-export function sliceHeader(id: string, slice: Omit<SliceHeader, 'link'>, files: readonly StoredFile[]): SliceHeader {
+export function buildOplogSliceHeader(
+  id: string,
+  slice: Omit<SliceHeader, 'link'>,
+  files: readonly StoredBackupFile[],
+): SliceHeader {
   const { after, upTo, term, entries, previous, gap, activity, endsAs, lineage, swaps } = slice;
   const hashes = files.map(({ path, sha256 }) => [path, sha256]);
   const linked = [id, after, upTo, term, entries, previous && [previous.id, previous.link], gap, hashes];
-  const link = checksumOf(endsAs ? [...linked, [endsAs.id, endsAs.link]] : linked);
+  const link = manifestChecksum(endsAs ? [...linked, [endsAs.id, endsAs.link]] : linked);
   const optional = {
     ...(endsAs && { endsAs }),
     ...(activity && { activity }),
@@ -34,7 +38,7 @@ export function sliceHeader(id: string, slice: Omit<SliceHeader, 'link'>, files:
 }
 
 /** Without the manifest itself. */
-export function sizeOf({ files }: { readonly files: readonly StoredFile[] }): number {
+export function backupSizeBytes({ files }: { readonly files: readonly StoredBackupFile[] }): number {
   return files.reduce((sum, file) => sum + file.sizeBytes, 0);
 }
 
@@ -43,16 +47,16 @@ export type BackupContents = Pick<
   BackupSet,
   'mongo' | 'redis' | 'oplog' | 'stream' | 'positions' | 'lineage' | 'checkpoint'
 > &
-  SetMarks;
+  BackupAnnotations;
 
-export function contentsOf(manifest: Manifest): BackupContents {
+export function backupContentsOf(manifest: Manifest): BackupContents {
   const { id, mongo, redis, oplog, stream, files } = manifest;
   const positions = redis && positionsOf(redis);
   const moment = mongo?.consistency === 'point-in-time' ? mongo.clusterTime : null;
   return {
-    checkpoint: checkpointOf({ mongo, redis }),
-    ...marksOf(manifest),
-    ...(oplog && { oplog: sliceHeader(id, oplog, files) }),
+    checkpoint: backupDataTimeSpan({ mongo, redis }),
+    ...backupAnnotationsOf(manifest),
+    ...(oplog && { oplog: buildOplogSliceHeader(id, oplog, files) }),
     ...(stream && { stream }),
     ...(positions && { positions }),
     ...(mongo?.lineage && { lineage: mongo.lineage }),
@@ -76,7 +80,7 @@ export function contentsOf(manifest: Manifest): BackupContents {
 }
 
 /** All of the set is from between these two times, by the clock of the machine that took it. Null if a part does not say. */
-export function checkpointOf({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>): TimeSpan | null {
+export function backupDataTimeSpan({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>): TimeSpan | null {
   const ofShards = redis?.shards.map(({ startedMs, begunMs }) => begunMs && { fromMs: startedMs, toMs: begunMs });
   const parts = [...(mongo ? [mongo.asOf] : []), ...(ofShards ?? [])];
   const known = parts.filter((part) => typeof part === 'object');
@@ -84,7 +88,7 @@ export function checkpointOf({ mongo, redis }: Pick<Manifest, 'mongo' | 'redis'>
   return { fromMs: Math.min(...known.map((part) => part.fromMs)), toMs: Math.max(...known.map((part) => part.toMs)) };
 }
 
-function positionsOf({ shards: all }: RedisInSet): RedisPositions | null {
+function positionsOf({ shards: all }: RedisManifest): RedisPositions | null {
   const shards = all.flatMap(({ replicationId, replicationOffset: offset, adoptedFrom }) =>
     replicationId === null || offset === null || adoptedFrom !== undefined ? [] : [{ replicationId, offset }],
   );
@@ -92,10 +96,10 @@ function positionsOf({ shards: all }: RedisInSet): RedisPositions | null {
   return { atMs: Math.max(...all.map(({ begunMs, finishedMs }) => begunMs ?? finishedMs)), shards };
 }
 
-function countsOf({ databases, collections }: MongoInSet) {
+function countsOf({ databases, collections }: MongoManifest) {
   const ofUser = collections.filter(({ database }) => databases.includes(database));
   const { users, roles } = accountCollections(collections);
-  const sum = (of: readonly MongoCollectionInSet[], figure: 'documents' | 'indexes'): number =>
+  const sum = (of: readonly CollectionManifest[], figure: 'documents' | 'indexes'): number =>
     of.reduce((total, collection) => total + collection[figure], 0);
   return {
     collections: ofUser.length,

@@ -7,12 +7,12 @@ import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { isMoment } from '../../../shared/backups/moment.ts';
 import { readPlain } from '../../kit/files/plain-file.ts';
-import { ActivityInSet } from '../activity/activity-schema.ts';
-import { StreamInSet } from '../redis/stream/slice-schema.ts';
-import { CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
-import { damaged, storeError } from './errors.ts';
+import { WriteActivitySchema } from '../activity/activity-schema.ts';
+import { RedisSliceHeaderSchema } from '../redis/stream/slice-schema.ts';
+import { BACKUP_CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
+import { damaged, toBackupStoreError } from './errors.ts';
 import { appError } from '../../kit/app-error.ts';
-import { LineageInSet, LineageInSlice, SwapsInSlice } from '../mongo/oplog/lineage-schema.ts';
+import { BackupLineageSchema, OplogLineageSchema, CollectionSwapsSchema } from '../mongo/oplog/lineage-schema.ts';
 
 /** Relative, with `/`, and never out of the folder. */
 const SetPath = z
@@ -22,7 +22,7 @@ const SetPath = z
     (path) => path.split('/').every((part) => part !== '' && part !== '.' && part !== '..') && !path.includes('\\'),
     'a path inside the set',
   );
-export const Count = z.number().int().nonnegative();
+export const NonNegativeIntSchema = z.number().int().nonnegative();
 
 const Sha256 = z.string().regex(/^[0-9a-f]{64}$/);
 
@@ -30,7 +30,7 @@ const MomentText = z.string().refine(isMoment, 'seconds.increment');
 
 export const MANIFEST_FILE = 'manifest.json';
 /** Enough for a set of 10 TB. */
-export const LARGEST_MANIFEST_BYTES = 256 * 1024 * 1024;
+export const MAX_MANIFEST_BYTES = 256 * 1024 * 1024;
 const FORMAT = 'marsad-set';
 /**
  * 1: files are hashed as a whole. 2: files are in chunks. 3: content hashes may be MurmurHash3. 4: a set may hold the oplog of its copy, and
@@ -39,15 +39,15 @@ const FORMAT = 'marsad-set';
 const FORMAT_VERSION = 5;
 
 /** Data that does not compress grows a little, and a seal adds 16 bytes. */
-const LARGEST_CHUNK_BYTES = CHUNK_BYTES + 64 * 1024;
+const LARGEST_CHUNK_BYTES = BACKUP_CHUNK_BYTES + 64 * 1024;
 
 /** A file in chunks, each packed by itself (see docs/backup-format.md). */
 export const FileChunks = z.strictObject({
   compression: z.enum(COMPRESSIONS),
   /** Of the whole file before packing. Every chunk holds 4 MiB of them, the last one the rest. */
-  plainBytes: Count,
+  plainBytes: NonNegativeIntSchema,
   /** Stored size and SHA-256 of each chunk, in order. */
-  stored: z.array(z.tuple([Count.max(LARGEST_CHUNK_BYTES), Sha256])).min(1),
+  stored: z.array(z.tuple([NonNegativeIntSchema.max(LARGEST_CHUNK_BYTES), Sha256])).min(1),
   /** Only in an encrypted set. The file's own key is derived with it. */
   salt: z
     .string()
@@ -57,27 +57,27 @@ export const FileChunks = z.strictObject({
 export type FileChunks = z.infer<typeof FileChunks>;
 
 /** What anybody can see in the folder. */
-export const StoredFile = z.strictObject({ path: SetPath, sizeBytes: Count, sha256: Sha256 });
-export type StoredFile = z.infer<typeof StoredFile>;
+export const StoredBackupFile = z.strictObject({ path: SetPath, sizeBytes: NonNegativeIntSchema, sha256: Sha256 });
+export type StoredBackupFile = z.infer<typeof StoredBackupFile>;
 
-export const SetFile = StoredFile.extend({ chunks: FileChunks.optional() }).refine(
+export const ManifestFileEntry = StoredBackupFile.extend({ chunks: FileChunks.optional() }).refine(
   hasWholeChunks,
   'chunks that make up the file',
 );
-export type SetFile = z.infer<typeof SetFile>;
+export type ManifestFileEntry = z.infer<typeof ManifestFileEntry>;
 
 /** A file of BSON documents, with what it must hold. */
-export const DocumentsInFile = z.strictObject({
+export const BsonFileEntry = z.strictObject({
   file: SetPath,
-  documents: Count,
-  sizeBytes: Count,
+  documents: NonNegativeIntSchema,
+  sizeBytes: NonNegativeIntSchema,
   contentHash: z.string(),
 });
-export type DocumentsInFile = z.infer<typeof DocumentsInFile>;
+export type BsonFileEntry = z.infer<typeof BsonFileEntry>;
 
 /** The source's own count of a collection at a cluster time. */
-export const ServerCount = z.strictObject({ clusterTime: MomentText, documents: Count });
-export type ServerCount = z.infer<typeof ServerCount>;
+export const ServerDocumentCount = z.strictObject({ clusterTime: MomentText, documents: NonNegativeIntSchema });
+export type ServerDocumentCount = z.infer<typeof ServerDocumentCount>;
 
 /** Tells which writes of the set's oplog the files of a collection lack. */
 export const CollectionReplay = z.strictObject({
@@ -90,38 +90,38 @@ export const CollectionReplay = z.strictObject({
   ranges: z.array(z.strictObject({ from: z.base64().nullable(), clusterTime: MomentText })).min(1),
   /** False if the files may hold later writes, too. */
   isExact: z.boolean(),
-  counted: ServerCount.nullable(),
+  counted: ServerDocumentCount.nullable(),
 });
 export type CollectionReplay = z.infer<typeof CollectionReplay>;
 
-export const MongoCollectionInSet = z.strictObject({
+export const CollectionManifest = z.strictObject({
   database: z.string(),
   name: z.string(),
   type: z.enum(['collection', 'view', 'timeseries']),
-  documents: Count,
+  documents: NonNegativeIntSchema,
   /** Uncompressed BSON. */
-  sizeBytes: Count,
+  sizeBytes: NonNegativeIntSchema,
   /** Hash of all documents in any order (see `ContentHash`). */
   contentHash: z.string(),
-  indexes: Count,
+  indexes: NonNegativeIntSchema,
   /** `snapshot`: the collection as it was at one moment (`clusterTime`). `majority`, `local`: it was read while writes went on. */
   readConcern: z.enum(['snapshot', 'majority', 'local']),
   clusterTime: z.string().nullable(),
   /** Null for views, and if it has `segments`. */
   dataFile: SetPath.nullable(),
   /** The files of a collection that was read in parts. The figures above are their sums. */
-  segments: z.array(DocumentsInFile).optional(),
+  segments: z.array(BsonFileEntry).optional(),
   metadataFile: SetPath,
   /** Present if the set's oplog holds writes to it. */
   replay: CollectionReplay.optional(),
 });
-export type MongoCollectionInSet = z.infer<typeof MongoCollectionInSet>;
+export type CollectionManifest = z.infer<typeof CollectionManifest>;
 
 /** Two times by the clock of the machine that took the set. */
-export const TimeSpan = z.strictObject({ fromMs: Count, toMs: Count });
+export const TimeSpan = z.strictObject({ fromMs: NonNegativeIntSchema, toMs: NonNegativeIntSchema });
 
 /** A collection that is not from the common moment. */
-export const MongoApart = z.strictObject({
+export const InconsistentCollection = z.strictObject({
   namespace: z.string(),
   /**
    * `capped`: the server keeps no history of it. `changed`: it was dropped, renamed or recreated around the moment; if it is not in the
@@ -129,17 +129,17 @@ export const MongoApart = z.strictObject({
    */
   reason: z.enum(['capped', 'changed', 'history']),
 });
-export type MongoApart = z.infer<typeof MongoApart>;
+export type InconsistentCollection = z.infer<typeof InconsistentCollection>;
 
 /** A collection, or a whole database, that could not be read. */
-export const MongoMissing = z.strictObject({
+export const UnreadableNamespace = z.strictObject({
   namespace: z.string(),
   reason: z.strictObject({ en: z.string(), ar: z.string() }),
 });
-export type MongoMissing = z.infer<typeof MongoMissing>;
+export type UnreadableNamespace = z.infer<typeof UnreadableNamespace>;
 
 /** Only in a set that was made from a dump of mongodump. */
-export const DumpInSet = z.strictObject({
+export const MongodumpManifest = z.strictObject({
   /** Empty if the dump does not tell. */
   toolVersion: z.string(),
   /**
@@ -151,18 +151,20 @@ export const DumpInSet = z.strictObject({
       /** Its first and last entry. */
       from: MomentText,
       upTo: MomentText,
-      entries: Count,
-      sizeBytes: Count,
+      entries: NonNegativeIntSchema,
+      sizeBytes: NonNegativeIntSchema,
       contentHash: z.string(),
     })
     .nullable(),
 });
-export type DumpInSet = z.infer<typeof DumpInSet>;
+export type MongodumpManifest = z.infer<typeof MongodumpManifest>;
 
-export const MongoInSet = z.strictObject({
+export const MongoManifest = z.strictObject({
   version: z.string(),
   replicaSet: z.string(),
-  members: z.array(z.strictObject({ key: z.string(), host: z.string(), port: Count, state: z.string() })),
+  members: z.array(
+    z.strictObject({ key: z.string(), host: z.string(), port: NonNegativeIntSchema, state: z.string() }),
+  ),
   /**
    * What the set promises. `point-in-time`: a restore gives all collections as they were at `clusterTime`, except those
    * in `apart`. `each-collection`: they are of different times.
@@ -175,53 +177,58 @@ export const MongoInSet = z.strictObject({
    * after. Absent in older sets, and if there was no primary.
    */
   asOf: TimeSpan.optional(),
-  lineage: LineageInSet.optional(),
+  lineage: BackupLineageSchema.optional(),
   /** The writes that were made during the copy. Absent if the files of the collections alone are as of `clusterTime`. */
-  oplog: z.strictObject({ after: MomentText, parts: z.array(DocumentsInFile) }).optional(),
+  oplog: z.strictObject({ after: MomentText, parts: z.array(BsonFileEntry) }).optional(),
   /** Why the set is not one point in time of the whole deployment. */
   inconsistency: z.enum(['standalone', 'no-oplog-access', 'oplog-outrun', 'shard']).optional(),
   /** The replica set is one shard of a sharded cluster. */
   shard: z.literal(true).optional(),
   /** Collections that are not from that moment. */
-  apart: z.array(MongoApart).default([]),
+  apart: z.array(InconsistentCollection).default([]),
   /**
    * No majority of the replica set could confirm what was read, so it may be rolled back after an election. Absent if all of it was
    * confirmed, or if it is no replica set.
    */
   unconfirmed: z.literal(true).optional(),
   /** What there was and is not in the set. Absent if it holds all of it. */
-  missing: z.array(MongoMissing).min(1).optional(),
+  missing: z.array(UnreadableNamespace).min(1).optional(),
   /** Users and roles were wanted, and the user of the backup was not allowed to read them. */
   accountsDenied: z.literal(true).optional(),
-  startedMs: Count,
-  finishedMs: Count,
+  startedMs: NonNegativeIntSchema,
+  finishedMs: NonNegativeIntSchema,
   /** User databases, including empty ones, which a dump would leave out, and those that are missing. */
   databases: z.array(z.string()),
-  collections: z.array(MongoCollectionInSet),
+  collections: z.array(CollectionManifest),
   /** Absent if the set was read from servers. A dump does not tell the members, and not always the versions. */
-  dump: DumpInSet.optional(),
+  dump: MongodumpManifest.optional(),
 });
-export type MongoInSet = z.infer<typeof MongoInSet>;
+export type MongoManifest = z.infer<typeof MongoManifest>;
 
-export const RedisShardInSet = z.strictObject({
+export const RedisShardManifest = z.strictObject({
   primary: z.string(),
-  ranges: z.array(z.strictObject({ from: Count, to: Count })),
-  readFrom: z.strictObject({ nodeId: z.string(), role: z.enum(['primary', 'replica']), host: z.string(), port: Count }),
+  ranges: z.array(z.strictObject({ from: NonNegativeIntSchema, to: NonNegativeIntSchema })),
+  readFrom: z.strictObject({
+    nodeId: z.string(),
+    role: z.enum(['primary', 'replica']),
+    host: z.string(),
+    port: NonNegativeIntSchema,
+  }),
   file: SetPath,
-  rdbVersion: Count,
-  keys: Count,
-  keysWithTtl: Count,
+  rdbVersion: NonNegativeIntSchema,
+  keys: NonNegativeIntSchema,
+  keysWithTtl: NonNegativeIntSchema,
   /** Keys outside database 0. Standalone servers and Valkey 9 clusters have them. */
-  keysElsewhere: Count.default(0),
-  functions: Count,
+  keysElsewhere: NonNegativeIntSchema.default(0),
+  functions: NonNegativeIntSchema,
   /** The largest value as the RDB holds it; a server must take it in one piece. Absent in older sets. */
-  largestValueBytes: Count.optional(),
+  largestValueBytes: NonNegativeIntSchema.optional(),
   /** Number of keys of each RDB type. Older sets do not have it, nor modules. */
-  keysByType: z.record(z.string().regex(/^\d{1,3}$/), Count).optional(),
+  keysByType: z.record(z.string().regex(/^\d{1,3}$/), NonNegativeIntSchema).optional(),
   /** Keys written by modules, by the name of their data type. */
-  modules: z.record(z.string(), z.strictObject({ keys: Count, hasMore: z.boolean() })).optional(),
+  modules: z.record(z.string(), z.strictObject({ keys: NonNegativeIntSchema, hasMore: z.boolean() })).optional(),
   /** Memory of the keys on the node that wrote the RDB, as it reports it. */
-  memoryBytes: Count.optional(),
+  memoryBytes: NonNegativeIntSchema.optional(),
   /** Users and configuration of the node. Absent in older sets. */
   settingsFile: SetPath.optional(),
   hasChecksum: z.boolean(),
@@ -230,15 +237,15 @@ export const RedisShardInSet = z.strictObject({
   /** The file or AOF manifest that the shard was made from. `readFrom` then names no server. */
   adoptedFrom: z.string().optional(),
   replicationId: z.string().nullable(),
-  replicationOffset: Count.nullable(),
-  startedMs: Count,
+  replicationOffset: NonNegativeIntSchema.nullable(),
+  startedMs: NonNegativeIntSchema,
   /** When its first bytes came. The moment of the shard lies between `startedMs` and this. Absent in older sets. */
-  begunMs: Count.optional(),
-  finishedMs: Count,
+  begunMs: NonNegativeIntSchema.optional(),
+  finishedMs: NonNegativeIntSchema,
 });
-export type RedisShardInSet = z.infer<typeof RedisShardInSet>;
+export type RedisShardManifest = z.infer<typeof RedisShardManifest>;
 
-export const RedisInSet = z.strictObject({
+export const RedisManifest = z.strictObject({
   version: z.string(),
   mode: z.enum(['cluster', 'standalone']),
   /** `each-shard`: each shard is of one point in time. `each-key`: it was read by SCAN, and each key is of a time of its own. */
@@ -247,17 +254,17 @@ export const RedisInSet = z.strictObject({
     z.strictObject({
       id: z.string(),
       host: z.string(),
-      port: Count,
+      port: NonNegativeIntSchema,
       role: z.enum(['primary', 'replica']),
       primary: z.string().nullable(),
     }),
   ),
-  shards: z.array(RedisShardInSet),
+  shards: z.array(RedisShardManifest),
 });
-export type RedisInSet = z.infer<typeof RedisInSet>;
+export type RedisManifest = z.infer<typeof RedisManifest>;
 
 /** A slice of the oplog. It begins with the last entry of the slice before it, which proves that nothing is missing in between. */
-export const OplogInSet = z.strictObject({
+export const OplogSliceManifest = z.strictObject({
   version: z.string(),
   replicaSet: z.string(),
   readFrom: z.string(),
@@ -265,10 +272,10 @@ export const OplogInSet = z.strictObject({
   after: MomentText,
   /** Its last entry, and the term of the primary that wrote it. */
   upTo: MomentText,
-  term: Count,
+  term: NonNegativeIntSchema,
   /** Without the first one, which belongs to the slice before. */
-  entries: Count,
-  sizeBytes: Count,
+  entries: NonNegativeIntSchema,
+  sizeBytes: NonNegativeIntSchema,
   /** Hash of all entries in any order (see `ContentHash`). */
   contentHash: z.string(),
   file: SetPath,
@@ -279,41 +286,41 @@ export const OplogInSet = z.strictObject({
   /** Why a new chain begins. */
   gap: z.enum(['outrun', 'rollback']).nullable(),
   /** Absent in older slices. No part of the link. */
-  activity: ActivityInSet.optional(),
-  lineage: LineageInSlice.optional(),
-  swaps: SwapsInSlice.optional(),
+  activity: WriteActivitySchema.optional(),
+  lineage: OplogLineageSchema.optional(),
+  swaps: CollectionSwapsSchema.optional(),
 });
-export type OplogInSet = z.infer<typeof OplogInSet>;
+export type OplogSliceManifest = z.infer<typeof OplogSliceManifest>;
 
-export const Tool = z.strictObject({ name: z.literal('marsad'), version: z.string() });
+export const ManifestToolSchema = z.strictObject({ name: z.literal('marsad'), version: z.string() });
 
 export const Manifest = z.strictObject({
   format: z.literal(FORMAT),
   formatVersion: z.literal([1, 2, 3, 4, FORMAT_VERSION]),
-  tool: Tool,
+  tool: ManifestToolSchema,
   id: z.string(),
   profileId: z.string(),
   operator: z.string(),
   parameters: z.record(z.string(), z.string()),
-  startedMs: Count,
-  finishedMs: Count,
-  mongo: MongoInSet.nullable(),
-  redis: RedisInSet.nullable(),
+  startedMs: NonNegativeIntSchema,
+  finishedMs: NonNegativeIntSchema,
+  mongo: MongoManifest.nullable(),
+  redis: RedisManifest.nullable(),
   /** Only in a slice, which contains nothing else. */
-  oplog: OplogInSet.optional(),
+  oplog: OplogSliceManifest.optional(),
   /** Only in a slice of Redis' replication stream. */
-  stream: StreamInSet.optional(),
+  stream: RedisSliceHeaderSchema.optional(),
   /** Of such a slice: the real names of its renamed commands. They are secrets of the server, so no clear header has them. */
   renamedCommands: z.record(z.string(), z.string()).optional(),
-  files: z.array(SetFile),
+  files: z.array(ManifestFileEntry),
 });
 export type Manifest = z.infer<typeof Manifest>;
 
-export const NEW_MANIFEST = { format: FORMAT, formatVersion: FORMAT_VERSION } as const;
+export const CURRENT_MANIFEST_FORMAT = { format: FORMAT, formatVersion: FORMAT_VERSION } as const;
 
 /** The text of a manifest, clear or sealed, with a checksum of everything else. */
-export function manifestText(document: object): string {
-  return textOf({ ...document, checksum: checksumOf(document) });
+export function serialiseManifest(document: object): string {
+  return textOf({ ...document, checksum: manifestChecksum(document) });
 }
 
 function textOf(manifest: object): string {
@@ -323,21 +330,21 @@ function textOf(manifest: object): string {
 /**
  * The content of the manifest's file; its checksum has been checked. Throws `not_found`, `damaged`, or `unsupported` for a newer format.
  */
-export async function readDocument(setFolder: string): Promise<Record<string, unknown>> {
-  return parseDocument(await readManifestText(setFolder));
+export async function readManifestJson(setFolder: string): Promise<Record<string, unknown>> {
+  return parseManifestJson(await readManifestText(setFolder));
 }
 
 /** The manifest as it lies in the folder. Throws `not_found`, `damaged`, `limited`. */
 export async function readManifestText(setFolder: string): Promise<string> {
   try {
-    const bytes = await readPlain(join(setFolder, MANIFEST_FILE), { mostBytes: LARGEST_MANIFEST_BYTES });
+    const bytes = await readPlain(join(setFolder, MANIFEST_FILE), { mostBytes: MAX_MANIFEST_BYTES });
     return bytes.toString('utf8');
   } catch (error) {
-    throw storeError(error, MANIFEST_FILE);
+    throw toBackupStoreError(error, MANIFEST_FILE);
   }
 }
 
-export function parseDocument(content: string): Record<string, unknown> {
+export function parseManifestJson(content: string): Record<string, unknown> {
   let raw: unknown;
   try {
     raw = JSON.parse(content);
@@ -363,13 +370,13 @@ export function parseDocument(content: string): Record<string, unknown> {
 
 function isAsWritten(content: string, raw: object, rest: object, checksum: unknown): boolean {
   try {
-    return checksum === checksumOf(rest) && content === textOf(raw);
+    return checksum === manifestChecksum(rest) && content === textOf(raw);
   } catch {
     return false; // nested deeper than can be written at all
   }
 }
 
-export function asManifest<Schema extends z.ZodType>(document: unknown, schema: Schema): z.output<Schema> {
+export function validateManifest<Schema extends z.ZodType>(document: unknown, schema: Schema): z.output<Schema> {
   const parsed = schema.safeParse(document);
   if (!parsed.success)
     throw damaged('damage.manifest-of-other-shape', {
@@ -383,13 +390,13 @@ export function asManifest<Schema extends z.ZodType>(document: unknown, schema: 
 function hasWholeChunks({ sizeBytes, chunks }: { sizeBytes: number; chunks?: FileChunks | undefined }): boolean {
   if (chunks === undefined) return true;
   const whole = chunks.stored.reduce((sum, [bytes]) => sum + bytes, 0) === sizeBytes;
-  return whole && chunks.stored.length === Math.max(1, Math.ceil(chunks.plainBytes / CHUNK_BYTES));
+  return whole && chunks.stored.length === Math.max(1, Math.ceil(chunks.plainBytes / BACKUP_CHUNK_BYTES));
 }
 
 /** SHA-256 of its JSON text, in hex. */
-export function checksumOf(manifest: object): string {
+export function manifestChecksum(manifest: object): string {
   return createHash('sha256').update(JSON.stringify(manifest)).digest('hex');
 }
 
 /** Every manifest names it. */
-export const TOOL_VERSION = packageInfo.version;
+export const MANIFEST_TOOL_VERSION = packageInfo.version;

@@ -4,69 +4,79 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { BackupKeys } from '../keys/backup-keys.ts';
 import { damaged } from './errors.ts';
-import { contentsOf, sizeOf, type BackupContents } from './manifest-figures.ts';
-import { asManifest, Manifest, MANIFEST_FILE, parseDocument, readDocument, type StoredFile } from './manifest.ts';
-import type { SetSeal } from './seal.ts';
-import { sealedContentsOf, openManifest, SealedManifest, type SetDocument } from './sealed-manifest.ts';
-import type { SetFiles } from './set-files.ts';
-import type { Verification } from './verification.ts';
+import { backupContentsOf, backupSizeBytes, type BackupContents } from './manifest-figures.ts';
+import {
+  validateManifest,
+  Manifest,
+  MANIFEST_FILE,
+  parseManifestJson,
+  readManifestJson,
+  type StoredBackupFile,
+} from './manifest.ts';
+import type { BackupDataKey } from './seal.ts';
+import { encryptedBackupContents, decryptManifest, EncryptedManifest, type StoredManifest } from './sealed-manifest.ts';
+import type { BackupFiles } from './set-files.ts';
+import type { BackupVerification } from './verification.ts';
 
-export interface OpenSet {
-  readonly files: SetFiles;
+export interface OpenedBackup {
+  readonly files: BackupFiles;
   readonly manifest: Manifest;
   /** Null if the set is not encrypted. */
-  readonly seal: SetSeal | null;
+  readonly seal: BackupDataKey | null;
   /** Awaited before bytes of a file are returned, to limit the speed. */
   readonly pace?: (bytes: number) => Promise<void>;
 }
 
 /** What anybody can read of a set: enough to list it, to copy it, and to check the hash of every file. */
-export interface SetHeader
+export interface BackupHeader
   extends BackupContents, Pick<BackupSet, 'id' | 'profileId' | 'sources' | 'startedMs' | 'finishedMs'> {
   readonly isEncrypted: boolean;
   readonly keyId: string | null;
-  readonly files: readonly StoredFile[];
+  readonly files: readonly StoredBackupFile[];
 }
 
 /**
  * Throws `not_found`, `unsupported`, `damaged` (also if the folder has another set's name), and `denied` without the key of an encrypted
  * set.
  */
-export async function openSet(files: SetFiles, keys: BackupKeys): Promise<OpenSet> {
-  const document = parseSetDocument(await files.manifestText());
-  const { id } = headerOf(document);
+export async function openBackupSet(files: BackupFiles, keys: BackupKeys): Promise<OpenedBackup> {
+  const document = parseStoredManifest(await files.manifestText());
+  const { id } = backupHeaderOf(document);
   if (id !== files.name) throw damaged('damage.another-set', { file: MANIFEST_FILE, id });
-  return { files, ...(await openDocument(document, keys)) };
+  return { files, ...(await openStoredManifest(document, keys)) };
 }
 
 /** Throws `damaged`, and `denied` without the key of an encrypted set. */
-export async function openDocument(document: SetDocument, keys: BackupKeys): Promise<Omit<OpenSet, 'files'>> {
+export async function openStoredManifest(
+  document: StoredManifest,
+  keys: BackupKeys,
+): Promise<Omit<OpenedBackup, 'files'>> {
   if ('manifest' in document) return { manifest: document.manifest, seal: null };
   const { id, key } = document.sealed;
   const seal = { setId: id, dataKey: await keys.open(id, key) };
-  return { manifest: openManifest(document.sealed, seal), seal };
+  return { manifest: decryptManifest(document.sealed, seal), seal };
 }
 
 /** Needs no key. Throws `not_found`, `damaged`, `unsupported`. */
-export async function readSetDocument(folder: string): Promise<SetDocument> {
-  return asSetDocument(await readDocument(folder));
+export async function readStoredManifest(folder: string): Promise<StoredManifest> {
+  return asSetDocument(await readManifestJson(folder));
 }
 
 /** Throws `damaged`, `unsupported`. */
-export function parseSetDocument(content: string): SetDocument {
-  return asSetDocument(parseDocument(content));
+export function parseStoredManifest(content: string): StoredManifest {
+  return asSetDocument(parseManifestJson(content));
 }
 
-function asSetDocument(document: Record<string, unknown>): SetDocument {
+function asSetDocument(document: Record<string, unknown>): StoredManifest {
   return 'sealed' in document
-    ? { sealed: asManifest(document, SealedManifest) }
-    : { manifest: asManifest(document, Manifest) };
+    ? { sealed: validateManifest(document, EncryptedManifest) }
+    : { manifest: validateManifest(document, Manifest) };
 }
 
-export function headerOf(document: SetDocument): SetHeader {
+export function backupHeaderOf(document: StoredManifest): BackupHeader {
   const isEncrypted = 'sealed' in document;
   const { id, profileId, startedMs, finishedMs, files } = isEncrypted ? document.sealed : document.manifest;
-  const holds = isEncrypted ? sealedContentsOf(document.sealed) : contentsOf(document.manifest);
+  const holds = isEncrypted ? encryptedBackupContents(document.sealed) : backupContentsOf(document.manifest);
   const keyId = isEncrypted && document.sealed.key.by === 'key' ? document.sealed.key.keyId : null;
   const sources = isEncrypted ? {} : { sources: sourcesOf(document.manifest) };
   return { id, profileId, ...sources, startedMs, finishedMs, files, isEncrypted, keyId, ...holds };
@@ -78,7 +88,7 @@ function sourcesOf({ mongo, redis }: Manifest): readonly string[] {
   return [mongo?.members ?? [], redis?.members ?? []].flatMap((all) => all.slice(0, MAX_SOURCES).map(formatAddress));
 }
 
-export function toBackupSet({ files, ...header }: SetHeader, store: string, verification: Verification) {
+export function toBackupSet({ files, ...header }: BackupHeader, store: string, verification: BackupVerification) {
   const { verified, proven, drill } = verification;
-  return { ...header, store, sizeBytes: sizeOf({ files }), verified, proven, drill };
+  return { ...header, store, sizeBytes: backupSizeBytes({ files }), verified, proven, drill };
 }

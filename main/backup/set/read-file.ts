@@ -3,41 +3,47 @@
 import { hash } from 'node:crypto';
 import { Readable } from 'node:stream';
 import { createGunzip } from 'node:zlib';
-import { CHUNK_BYTES, freeChunk, unpack } from './compression.ts';
+import { BACKUP_CHUNK_BYTES, freeChunk, decompressChunk } from './compression.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { damaged, reasonOf } from './errors.ts';
-import type { FileChunks, SetFile } from './manifest.ts';
-import type { OpenSet } from './open-set.ts';
-import { type ChunkPosition, type FileSeal, openChunk, sealOfFile, type SetSeal } from './seal.ts';
-import { readStored, type SetFiles } from './set-files.ts';
+import { damaged, readFailureReason } from './errors.ts';
+import type { FileChunks, ManifestFileEntry } from './manifest.ts';
+import type { OpenedBackup } from './open-set.ts';
+import {
+  type ChunkPosition,
+  type FileEncryptionKey,
+  decryptChunk,
+  deriveFileEncryptionKey,
+  type BackupDataKey,
+} from './seal.ts';
+import { readStoredBytes, type BackupFiles } from './set-files.ts';
 
 const UNPACKED_BYTES = 256 * 1024;
 
 type Pieces = AsyncIterable<Buffer> | Iterable<Buffer>;
 
-const filesByPath = new WeakMap<readonly SetFile[], ReadonlyMap<string, SetFile>>();
+const filesByPath = new WeakMap<readonly ManifestFileEntry[], ReadonlyMap<string, ManifestFileEntry>>();
 
 /** By an index, as a search for each of 20,000 files would take seconds. */
-function fileAt({ manifest: { files } }: OpenSet, path: string): SetFile | undefined {
+function fileAt({ manifest: { files } }: OpenedBackup, path: string): ManifestFileEntry | undefined {
   if (!filesByPath.has(files)) filesByPath.set(files, new Map(files.map((file) => [file.path, file])));
   return filesByPath.get(files)!.get(path);
 }
 
 /** The plain bytes of the set's file at `path`; of a file in chunks, from `firstChunk` on. Throws `damaged` and names the damaged chunk. */
-export async function* readFile(set: OpenSet, path: string, firstChunk = 0): AsyncGenerator<Buffer> {
+export async function* readBackupFile(set: OpenedBackup, path: string, firstChunk = 0): AsyncGenerator<Buffer> {
   const file = fileAt(set, path);
   if (!file) throw damaged('damage.manifest-has-no-hash-for', { path });
   if (file.chunks === undefined) {
-    for await (const part of readStream(set.files, file)) {
+    for await (const part of readV1BackupFile(set.files, file)) {
       await set.pace?.(part.length);
       yield part;
     }
     return;
   }
   const cached = firstChunk === 0 ? set.files.cached?.(path) : undefined;
-  const pieces = cached ? [Buffer.from(cached)] : readPieces(set.files, path, file.chunks, firstChunk);
-  const open = chunkOpener(file, file.chunks, set.seal);
+  const pieces = cached ? [Buffer.from(cached)] : readUnverifiedChunks(set.files, path, file.chunks, firstChunk);
+  const open = createChunkDecoder(file, file.chunks, set.seal);
   for await (const stored of readStoredChunks(pieces, file.chunks, firstChunk)) {
     const chunk = await open(stored);
     if ('fault' in chunk) throw damaged('damage.in-file', { path, fault: chunk.fault });
@@ -48,11 +54,15 @@ export async function* readFile(set: OpenSet, path: string, firstChunk = 0): Asy
 }
 
 /** The plain bytes from `from` to `to`. Earlier chunks are not read. */
-export async function* readRange(set: OpenSet, path: string, { from, to }: { from: number; to: number }) {
+export async function* readBackupFileRange(
+  set: OpenedBackup,
+  path: string,
+  { from, to }: { from: number; to: number },
+) {
   const file = fileAt(set, path);
-  const firstChunk = file?.chunks === undefined ? 0 : Math.floor(from / CHUNK_BYTES);
-  let at = firstChunk * CHUNK_BYTES;
-  for await (const plain of readFile(set, path, firstChunk)) {
+  const firstChunk = file?.chunks === undefined ? 0 : Math.floor(from / BACKUP_CHUNK_BYTES);
+  let at = firstChunk * BACKUP_CHUNK_BYTES;
+  for await (const plain of readBackupFile(set, path, firstChunk)) {
     const part = plain.subarray(Math.max(0, from - at), Math.max(0, to - at));
     at += plain.length;
     if (part.length > 0) yield part;
@@ -64,7 +74,7 @@ export async function* readRange(set: OpenSet, path: string, { from, to }: { fro
 const LARGEST_TEXT_BYTES = 16 * 1024 * 1024;
 
 /** Joins the portions of a small file. Throws `damaged` if it is not small. */
-export class SmallText {
+export class BoundedTextBuffer {
   readonly #what: string | Wording;
   readonly #mostBytes: number;
   readonly #parts: Buffer[] = [];
@@ -76,11 +86,11 @@ export class SmallText {
   }
 
   static async of(portions: AsyncIterable<Buffer>, what?: string | Wording, mostBytes?: number): Promise<string> {
-    return (await SmallText.bytesOf(portions, what, mostBytes)).toString('utf8');
+    return (await BoundedTextBuffer.bytesOf(portions, what, mostBytes)).toString('utf8');
   }
 
   static async bytesOf(portions: AsyncIterable<Buffer>, what?: string | Wording, mostBytes?: number): Promise<Buffer> {
-    const text = new SmallText(what, mostBytes);
+    const text = new BoundedTextBuffer(what, mostBytes);
     for await (const portion of portions) text.push(portion);
     return Buffer.concat(text.#parts);
   }
@@ -96,8 +106,8 @@ export class SmallText {
   }
 }
 
-export function readText(set: OpenSet, path: string): Promise<string> {
-  return SmallText.of(readFile(set, path));
+export function readBackupTextFile(set: OpenedBackup, path: string): Promise<string> {
+  return BoundedTextBuffer.of(readBackupFile(set, path));
 }
 
 /** `stored`: the bytes on disk, as far as they exist. `fault`: why they are not what was written. */
@@ -109,7 +119,7 @@ export interface StoredChunk {
 }
 
 /** The stored bytes of each chunk from `firstChunk` on, unchecked. */
-export function readPieces(files: SetFiles, path: string, { stored }: FileChunks, firstChunk = 0) {
+export function readUnverifiedChunks(files: BackupFiles, path: string, { stored }: FileChunks, firstChunk = 0) {
   const lengths = stored.map(([bytes]) => bytes);
   return files.read(path, offsetOf(stored, firstChunk), lengths.slice(firstChunk));
 }
@@ -138,33 +148,37 @@ export async function* readStoredChunks(
   }
 }
 
-export type ReadChunk = { readonly stored: Buffer } & ({ readonly plain: Buffer } | { readonly fault: Wording });
+export type ChunkReadResult = { readonly stored: Buffer } & ({ readonly plain: Buffer } | { readonly fault: Wording });
 
 /** Makes the function that unpacks a chunk of this file, or names its fault. It never rejects. */
-export function chunkOpener({ path }: SetFile, chunks: FileChunks, setSeal: SetSeal | null) {
-  const seal = setSeal && sealOfFile(setSeal, path, Buffer.from(chunks.salt ?? '', 'hex'));
-  return async (chunk: StoredChunk): Promise<ReadChunk> => {
+export function createChunkDecoder({ path }: ManifestFileEntry, chunks: FileChunks, setSeal: BackupDataKey | null) {
+  const seal = setSeal && deriveFileEncryptionKey(setSeal, path, Buffer.from(chunks.salt ?? '', 'hex'));
+  return async (chunk: StoredChunk): Promise<ChunkReadResult> => {
     const { stored, fault } = chunk;
     return { stored, ...(fault === undefined ? await plainOf(chunk, chunks, seal) : { fault }) };
   };
 }
 
-async function plainOf({ stored, place, where }: StoredChunk, chunks: FileChunks, seal: FileSeal | null) {
+async function plainOf({ stored, place, where }: StoredChunk, chunks: FileChunks, seal: FileEncryptionKey | null) {
   const { compression, plainBytes } = chunks;
-  const expected = place.isLast ? plainBytes - place.index * CHUNK_BYTES : CHUNK_BYTES;
+  const expected = place.isLast ? plainBytes - place.index * BACKUP_CHUNK_BYTES : BACKUP_CHUNK_BYTES;
   try {
-    const plain = await unpack(seal === null ? stored : openChunk(stored, seal, place), compression, expected);
+    const plain = await decompressChunk(
+      seal === null ? stored : decryptChunk(stored, seal, place),
+      compression,
+      expected,
+    );
     if (plain.length === expected) return { plain };
     return { fault: errorPart('damage.chunk-size', { where, found: plain.length, written: expected }) };
   } catch (error) {
-    return { fault: errorPart('damage.chunk-packing', { where, reason: reasonOf(error) }) };
+    return { fault: errorPart('damage.chunk-packing', { where, reason: readFailureReason(error) }) };
   }
 }
 
 /** For sets of format version 1, whose files are hashed as a whole and checked before use. */
-export function readStream(files: SetFiles, file: SetFile): AsyncIterable<Buffer> {
-  if (!file.path.endsWith('.gz')) return readStored(files, file);
-  const source = Readable.from(readStored(files, file), { objectMode: false });
+export function readV1BackupFile(files: BackupFiles, file: ManifestFileEntry): AsyncIterable<Buffer> {
+  if (!file.path.endsWith('.gz')) return readStoredBytes(files, file);
+  const source = Readable.from(readStoredBytes(files, file), { objectMode: false });
   const gunzip = createGunzip({ chunkSize: UNPACKED_BYTES });
   source.on('error', (error) => gunzip.destroy(error));
   gunzip.on('close', () => source.destroy());

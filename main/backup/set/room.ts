@@ -2,7 +2,7 @@
 // during it follow this one rule.
 
 import { statfs } from 'node:fs/promises';
-import { storeError } from './errors.ts';
+import { toBackupStoreError } from './errors.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
 
@@ -16,9 +16,9 @@ export interface DiskSpace {
 }
 
 /** Throws `not_found`, `denied`, `unreachable`, as the file system says. */
-export async function roomIn(folder: string): Promise<DiskSpace> {
+export async function readDiskSpace(folder: string): Promise<DiskSpace> {
   const { bavail, blocks, bsize } = await statfs(folder).catch((error: unknown) => {
-    throw storeError(error, folder);
+    throw toBackupStoreError(error, folder);
   });
   return {
     freeBytes: bavail * bsize,
@@ -27,8 +27,8 @@ export async function roomIn(folder: string): Promise<DiskSpace> {
 }
 
 /** Throws `limited` if `bytes` more would use the reserve. `soFar`: what the error adds; without it, how much was needed. */
-export async function requireRoom(folder: string, bytes: number, soFar?: () => Wording): Promise<DiskSpace> {
-  const room = await roomIn(folder);
+export async function requireDiskSpace(folder: string, bytes: number, soFar?: () => Wording): Promise<DiskSpace> {
+  const room = await readDiskSpace(folder);
   const { freeBytes, reserveBytes } = room;
   // A file system that reports no size does not report free space either.
   if (reserveBytes === 0 || freeBytes - bytes >= reserveBytes) return room;
@@ -41,7 +41,7 @@ export async function requireRoom(folder: string, bytes: number, soFar?: () => W
   );
 }
 
-export interface RoomWatch {
+export interface DiskSpaceGuard {
   /** Call it before `bytes` are written. Throws `limited` and tells how much was written and expected. */
   require(bytes: number): Promise<void>;
   /** As last seen; null before the first look. */
@@ -49,10 +49,10 @@ export interface RoomWatch {
 }
 
 /** For a bucket, which does not tell its free space. */
-export const UNLIMITED_ROOM: RoomWatch = { require: () => Promise.resolve(), freeBytes: () => null };
+export const NO_DISK_SPACE_LIMIT: DiskSpaceGuard = { require: () => Promise.resolve(), freeBytes: () => null };
 
 /** `expectedBytes`: the most that will be written; null if nobody knows. */
-export function watchRoom(folder: string, expectedBytes: number | null): RoomWatch {
+export function createDiskSpaceGuard(folder: string, expectedBytes: number | null): DiskSpaceGuard {
   let written = 0;
   let seen: number | null = null;
   const soFar = (): Wording =>
@@ -61,7 +61,7 @@ export function watchRoom(folder: string, expectedBytes: number | null): RoomWat
       : errorPart('backup.room-written-of', { written, expected: expectedBytes });
   return {
     async require(bytes) {
-      seen = (await requireRoom(folder, bytes, soFar)).freeBytes;
+      seen = (await requireDiskSpace(folder, bytes, soFar)).freeBytes;
       written += bytes;
     },
     freeBytes: () => seen,

@@ -5,32 +5,32 @@ import { randomBytes } from 'node:crypto';
 import { test } from 'node:test';
 import { createBackupKeys } from '../keys/backup-keys.ts';
 import type { WrappedKey } from '../keys/wrapped-key.ts';
-import { asManifest, type Manifest, NEW_MANIFEST, manifestText } from './manifest.ts';
-import { newDataKey, openChunk, sealChunk, sealOfFile } from './seal.ts';
-import { openManifest, SealedManifest, sealedManifestText } from './sealed-manifest.ts';
+import { validateManifest, type Manifest, CURRENT_MANIFEST_FORMAT, serialiseManifest } from './manifest.ts';
+import { newDataKey, decryptChunk, encryptChunk, deriveFileEncryptionKey } from './seal.ts';
+import { decryptManifest, EncryptedManifest, encryptManifest } from './sealed-manifest.ts';
 
 const dataKey = newDataKey();
-const seal = sealOfFile({ setId: 'a', dataKey }, 'mongo/1.bson.enc', randomBytes(32));
+const seal = deriveFileEncryptionKey({ setId: 'a', dataKey }, 'mongo/1.bson.enc', randomBytes(32));
 const plain = Buffer.from('orders');
 const place = { index: 2, isLast: false };
 
 test('a chunk opens in its own place, and nowhere else', () => {
-  const stored = sealChunk(plain, seal, place);
-  assert.deepEqual(openChunk(stored, seal, place), plain);
+  const stored = encryptChunk(plain, seal, place);
+  assert.deepEqual(decryptChunk(stored, seal, place), plain);
   const others = [
-    () => openChunk(stored, seal, { index: 3, isLast: false }),
-    () => openChunk(stored, seal, { index: 2, isLast: true }),
-    () => openChunk(stored, { ...seal, path: 'mongo/2.bson.enc' }, place),
-    () => openChunk(stored, { ...seal, setId: 'b' }, place),
-    () => openChunk(stored, sealOfFile({ setId: 'a', dataKey }, seal.path, randomBytes(32)), place),
-    () => openChunk(stored.subarray(0, 10), seal, place),
-    () => openChunk(Buffer.from(stored.map((byte, index) => (index === 1 ? byte ^ 1 : byte))), seal, place),
+    () => decryptChunk(stored, seal, { index: 3, isLast: false }),
+    () => decryptChunk(stored, seal, { index: 2, isLast: true }),
+    () => decryptChunk(stored, { ...seal, path: 'mongo/2.bson.enc' }, place),
+    () => decryptChunk(stored, { ...seal, setId: 'b' }, place),
+    () => decryptChunk(stored, deriveFileEncryptionKey({ setId: 'a', dataKey }, seal.path, randomBytes(32)), place),
+    () => decryptChunk(stored.subarray(0, 10), seal, place),
+    () => decryptChunk(Buffer.from(stored.map((byte, index) => (index === 1 ? byte ^ 1 : byte))), seal, place),
   ];
   for (const open of others) assert.throws(open, { code: 'damaged' });
 });
 
 const MANIFEST: Manifest = {
-  ...NEW_MANIFEST,
+  ...CURRENT_MANIFEST_FORMAT,
   tool: { name: 'marsad', version: '1' },
   id: 'a',
   profileId: 'orders',
@@ -47,14 +47,14 @@ test('a sealed manifest comes back under its key, shows no names, and any change
   const keys = createBackupKeys({ settings: { encryption: 'passphrase' }, passphrase: 'correct horse battery' });
   const key = (await keys.create('a'))!;
   const own = { setId: 'a', dataKey: await keys.open('a', key) };
-  const text = sealedManifestText(MANIFEST, key, own);
+  const text = encryptManifest(MANIFEST, key, own);
   assert.doesNotMatch(text, /secret|tester/);
   const { checksum: _sum, ...document } = JSON.parse(text) as Record<string, unknown>;
-  const sealed = asManifest(document, SealedManifest);
-  assert.equal(manifestText(sealed), text);
-  assert.deepEqual(openManifest(sealed, own), MANIFEST);
+  const sealed = validateManifest(document, EncryptedManifest);
+  assert.equal(serialiseManifest(sealed), text);
+  assert.deepEqual(decryptManifest(sealed, own), MANIFEST);
   for (const change of [{ id: 'b' }, { startedMs: 3 }, { profileId: 'other' }, { files: [] }])
-    assert.throws(() => openManifest({ ...sealed, ...change }, own), { code: 'damaged' });
+    assert.throws(() => decryptManifest({ ...sealed, ...change }, own), { code: 'damaged' });
 });
 
 test('a wrong passphrase, a missing one, a short one and a changed header are refused', async () => {

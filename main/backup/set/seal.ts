@@ -5,13 +5,13 @@
 import { createCipheriv, createDecipheriv, hkdfSync, randomBytes } from 'node:crypto';
 import { damaged } from './errors.ts';
 
-export interface SetSeal {
+export interface BackupDataKey {
   readonly setId: string;
   /** 32 bytes. It leaves memory only encrypted (see keys/wrapped-key.ts). */
   readonly dataKey: Uint8Array;
 }
 
-export interface FileSeal {
+export interface FileEncryptionKey {
   readonly setId: string;
   readonly path: string;
   readonly key: Uint8Array;
@@ -33,27 +33,31 @@ export function newDataKey(): Buffer {
   return randomBytes(KEY_BYTES);
 }
 
-export function sealOfFile({ setId, dataKey }: SetSeal, path: string, salt: Uint8Array): FileSeal {
+export function deriveFileEncryptionKey(
+  { setId, dataKey }: BackupDataKey,
+  path: string,
+  salt: Uint8Array,
+): FileEncryptionKey {
   return { setId, path, key: deriveKey(dataKey, salt, 'marsad set file') };
 }
 
 /** The encrypted bytes and their tag of 16 bytes. */
-export function sealChunk(plain: Uint8Array, seal: FileSeal, place: ChunkPosition): Buffer {
+export function encryptChunk(plain: Uint8Array, seal: FileEncryptionKey, place: ChunkPosition): Buffer {
   return encrypt(plain, seal.key, chunkNonce(place), placeOf(seal, place));
 }
 
 /** Throws `damaged` for anything but what was sealed for this place. */
-export function openChunk(stored: Buffer, seal: FileSeal, place: ChunkPosition): Buffer {
+export function decryptChunk(stored: Buffer, seal: FileEncryptionKey, place: ChunkPosition): Buffer {
   return decrypt(stored, seal.key, chunkNonce(place), placeOf(seal, place));
 }
 
 /** For a key that is used once. Returns nonce, encrypted bytes and tag. */
-export function sealText(text: string, key: Uint8Array, context: string): string {
+export function encryptText(text: string, key: Uint8Array, context: string): string {
   const nonce = randomBytes(NONCE_BYTES);
   return Buffer.concat([nonce, encrypt(Buffer.from(text), key, nonce, Buffer.from(context))]).toString('base64');
 }
 
-export function openText(sealed: string, key: Uint8Array, context: string): string {
+export function decryptText(sealed: string, key: Uint8Array, context: string): string {
   const bytes = Buffer.from(sealed, 'base64');
   return decrypt(bytes.subarray(NONCE_BYTES), key, bytes.subarray(0, NONCE_BYTES), Buffer.from(context)).toString(
     'utf8',
@@ -70,7 +74,7 @@ function chunkNonce({ index }: ChunkPosition): Buffer {
   return nonce;
 }
 
-function placeOf({ setId, path }: FileSeal, { index, isLast }: ChunkPosition): Buffer {
+function placeOf({ setId, path }: FileEncryptionKey, { index, isLast }: ChunkPosition): Buffer {
   return Buffer.from(JSON.stringify([setId, path, index, isLast]));
 }
 

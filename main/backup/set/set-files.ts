@@ -10,22 +10,22 @@ import { openPlain } from '../../kit/files/plain-file.ts';
 import { appError } from '../../kit/app-error.ts';
 import { canCreateName } from '../../kit/platform/file-names.ts';
 import { removePath } from '../../kit/platform/files.ts';
-import { storeError } from './errors.ts';
-import { requireOnlyFiles, sizeOnDisk, spelledAsKnown, type LocalFile } from './files.ts';
-import { readManifestText, type SetFile, type StoredFile } from './manifest.ts';
-import type { FileSink, ObjectFolder } from '../stores/object-store.ts';
+import { toBackupStoreError } from './errors.ts';
+import { listRegularFilesOrThrow, sizeOnDisk, normalisePathSpelling, type LocalFile } from './files.ts';
+import { readManifestText, type ManifestFileEntry, type StoredBackupFile } from './manifest.ts';
+import type { FileSink, ObjectStoreFolder } from '../stores/object-store.ts';
 
-export interface SetFiles extends ObjectFolder {
+export interface BackupFiles extends ObjectStoreFolder {
   /** Throws `not_found`, `damaged`, `limited`. */
   manifestText(): Promise<string>;
 }
 
 const PIECE_BYTES = 1024 * 1024;
 /** A small file costs a round trip and little else, so many are under way together. */
-export const SMALL_FILES_AT_ONCE = 16;
+export const SMALL_FILE_CONCURRENCY = 16;
 const SMALL_FILE_BYTES = 256 * 1024;
 
-type Sized = Pick<SetFile, 'sizeBytes' | 'chunks'>;
+type Sized = Pick<ManifestFileEntry, 'sizeBytes' | 'chunks'>;
 
 /** Works on the small files first, many at a time, and then on `largeAtOnce` of the others at a time. Fails as `atOnce` does. */
 export async function forEachFile<File extends Sized>(
@@ -34,33 +34,37 @@ export async function forEachFile<File extends Sized>(
   work: (file: File, stopped: AbortSignal) => Promise<void>,
   signal?: AbortSignal,
 ): Promise<void> {
-  const { small = [], large = [] } = Object.groupBy(files, (file) => (isSmall(file) ? 'small' : 'large'));
-  await atOnce(small, SMALL_FILES_AT_ONCE, work, signal);
+  const { small = [], large = [] } = Object.groupBy(files, (file) => (isSmallFile(file) ? 'small' : 'large'));
+  await atOnce(small, SMALL_FILE_CONCURRENCY, work, signal);
   await atOnce(large, largeAtOnce, work, signal);
 }
 
-export function isSmall({ sizeBytes, chunks }: Sized): boolean {
+export function isSmallFile({ sizeBytes, chunks }: Sized): boolean {
   return Math.max(sizeBytes, chunks?.plainBytes ?? 0) <= SMALL_FILE_BYTES;
 }
 
 /** The stored bytes of a file, up to the size that it should have. */
-export function readStored(files: ObjectFolder, { path, sizeBytes }: LocalFile): AsyncGenerator<Buffer> {
+export function readStoredBytes(files: ObjectStoreFolder, { path, sizeBytes }: LocalFile): AsyncGenerator<Buffer> {
   const length = Math.ceil(sizeBytes / PIECE_BYTES);
   const lengths = Array.from({ length }, (_, index) => Math.min(PIECE_BYTES, sizeBytes - index * PIECE_BYTES));
   return files.read(path, 0, lengths);
 }
 
-export function folderFiles(folder: string): SetFiles {
-  const files: SetFiles = {
+export function backupFilesInFolder(folder: string): BackupFiles {
+  const files: BackupFiles = {
     name: basename(folder),
     place: folder,
     async sizes(known = []) {
-      const paths = await spelledAsKnown(folder, await requireOnlyFiles(folder).catch(failIn(folder)), known);
+      const paths = await normalisePathSpelling(
+        folder,
+        await listRegularFilesOrThrow(folder).catch(failIn(folder)),
+        known,
+      );
       const sizes = await Promise.all(paths.map(async (path) => [path, await sizeOnDisk(join(folder, path))] as const));
       return new Map(sizes.filter(([, size]) => size >= 0));
     },
     async manifestText() {
-      await requireOnlyFiles(folder).catch(failIn(folder));
+      await listRegularFilesOrThrow(folder).catch(failIn(folder));
       return readManifestText(folder);
     },
     read: (path, from, lengths) => readPieces(folder, path, from, lengths),
@@ -78,18 +82,22 @@ export function folderFiles(folder: string): SetFiles {
     },
   };
 
-  async function isIntact(file: StoredFile, signal: AbortSignal): Promise<boolean> {
+  async function isIntact(file: StoredBackupFile, signal: AbortSignal): Promise<boolean> {
     if ((await stat(join(folder, file.path))).size !== file.sizeBytes) return false;
-    return readsBack(files, file, signal);
+    return hasValidFileChecksum(files, file, signal);
   }
 
   return files;
 }
 
 /** True if the stored bytes have the file's SHA-256. */
-export async function readsBack(files: ObjectFolder, file: StoredFile, signal: AbortSignal): Promise<boolean> {
+export async function hasValidFileChecksum(
+  files: ObjectStoreFolder,
+  file: StoredBackupFile,
+  signal: AbortSignal,
+): Promise<boolean> {
   const hash = createHash('sha256');
-  for await (const bytes of readStored(files, file)) {
+  for await (const bytes of readStoredBytes(files, file)) {
     signal.throwIfAborted();
     hash.update(bytes);
   }
@@ -97,8 +105,8 @@ export async function readsBack(files: ObjectFolder, file: StoredFile, signal: A
 }
 
 /** As `SetFiles.sizes`, but empty if the folder does not exist. */
-export function sizesIn(folder: string, known?: Iterable<string>): Promise<ReadonlyMap<string, number>> {
-  return folderFiles(folder)
+export function fileSizesInFolder(folder: string, known?: Iterable<string>): Promise<ReadonlyMap<string, number>> {
+  return backupFilesInFolder(folder)
     .sizes(known)
     .catch((error: unknown) => {
       if (error instanceof AppError && error.code === 'not_found') return new Map();
@@ -109,7 +117,7 @@ export function sizesIn(folder: string, known?: Iterable<string>): Promise<Reado
 const failIn =
   (path: string) =>
   (error: unknown): never => {
-    throw storeError(error, path);
+    throw toBackupStoreError(error, path);
   };
 
 async function* readPieces(folder: string, path: string, from: number, lengths: readonly number[]) {

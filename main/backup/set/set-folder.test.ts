@@ -5,22 +5,22 @@ import { mkdtemp, readdir, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { dataFile } from '../mongo/collections/names.ts';
+import { collectionDataPath } from '../mongo/collections/names.ts';
 import { WorkerPool } from '../workers/worker-pool.ts';
-import { storeError } from './errors.ts';
-import { FileWriter, writeText } from './file-writer.ts';
-import { type Manifest, manifestText, NEW_MANIFEST, type SetFile } from './manifest.ts';
-import { finishPartial, openPartial, removePartial, setIdOf } from './set-folder.ts';
-import { folderFiles } from './set-files.ts';
+import { toBackupStoreError } from './errors.ts';
+import { BackupFileWriter, writeBackupTextFile } from './file-writer.ts';
+import { type Manifest, serialiseManifest, CURRENT_MANIFEST_FORMAT, type ManifestFileEntry } from './manifest.ts';
+import { commitPartialBackup, openPartialBackup, removePartialBackup, makeBackupId } from './set-folder.ts';
+import { backupFilesInFolder } from './set-files.ts';
 
 const pool = new WorkerPool();
 after(() => pool.close());
 
-const id = setIdOf(1.7e12, 'a run');
+const id = makeBackupId(1.7e12, 'a run');
 
-function manifestOf(files: SetFile[]): Manifest {
+function manifestOf(files: ManifestFileEntry[]): Manifest {
   return {
-    ...NEW_MANIFEST,
+    ...CURRENT_MANIFEST_FORMAT,
     tool: { name: 'marsad', version: '0' },
     id,
     profileId: 'lab',
@@ -34,8 +34,11 @@ function manifestOf(files: SetFile[]): Manifest {
   };
 }
 
-async function write(folder: string, path: string, content: string): Promise<SetFile> {
-  const file = await FileWriter.create({ files: folderFiles(folder), compression: 'none', pool, seal: null }, path);
+async function write(folder: string, path: string, content: string): Promise<ManifestFileEntry> {
+  const file = await BackupFileWriter.create(
+    { files: backupFilesInFolder(folder), compression: 'none', pool, seal: null },
+    path,
+  );
   await file.write(Buffer.from(content));
   return file.finish();
 }
@@ -43,11 +46,12 @@ async function write(folder: string, path: string, content: string): Promise<Set
 test('what was removed while a backup was interrupted is missed before the set gets its name', async () => {
   const store = await mkdtemp(join(tmpdir(), 'marsad-set-'));
   try {
-    const earlier = await write(await openPartial(store, id, 1), 'redis/0.rdb', 'keys');
-    await removePartial(store, id);
-    const folder = await openPartial(store, id, 2);
+    const earlier = await write(await openPartialBackup(store, id, 1), 'redis/0.rdb', 'keys');
+    await removePartialBackup(store, id);
+    const folder = await openPartialBackup(store, id, 2);
     const later = await write(folder, 'mongo/shop/orders.bson', 'documents');
-    const finish = () => finishPartial(store, manifestOf([earlier, later]), manifestText(manifestOf([earlier, later])));
+    const finish = () =>
+      commitPartialBackup(store, manifestOf([earlier, later]), serialiseManifest(manifestOf([earlier, later])));
     await assert.rejects(finish(), { code: 'conflict', message: /redis\/0\.rdb/ });
     assert.deepEqual(await readdir(store), [`${id}.partial`]);
     await write(folder, 'redis/0.rdb', 'keys');
@@ -63,9 +67,9 @@ test('a set is listed as it was written, whatever its databases are called and w
   try {
     const paths: string[] = [];
     for (const database of ['أرشيف', 'Été', 'été', 'été'.normalize('NFD'), 'a:b?', 'aux'])
-      paths.push((await write(store, dataFile(database, `con.${paths.length}`), 'documents')).path);
+      paths.push((await write(store, collectionDataPath(database, `con.${paths.length}`), 'documents')).path);
     for (const name of ['.DS_Store', 'mongo/._aux', 'mongo/Thumbs.db']) await writeFile(join(store, name), '');
-    assert.deepEqual(new Set((await folderFiles(store).sizes(paths)).keys()), new Set(paths));
+    assert.deepEqual(new Set((await backupFilesInFolder(store).sizes(paths)).keys()), new Set(paths));
   } finally {
     await rm(store, { recursive: true });
   }
@@ -83,20 +87,20 @@ test('a file is never written over another of the same name', async () => {
 
 test('on a disk that ignores case, names that differ only in case get files that decode to them', async () => {
   const store = await mkdtemp(join(tmpdir(), 'marsad-set-'));
-  const disk = folderFiles(store);
+  const disk = backupFilesInFolder(store);
   const taken = new Set<string>();
   const create: typeof disk.create = async (path) => {
-    if (taken.has(path.toLowerCase())) throw storeError({ code: 'EEXIST' }, path);
+    if (taken.has(path.toLowerCase())) throw toBackupStoreError({ code: 'EEXIST' }, path);
     taken.add(path.toLowerCase());
     return disk.create(path);
   };
   const format = { files: { ...disk, create }, compression: 'gzip', pool, seal: null } as const;
   try {
     for (const name of ['Orders', 'orders', 'ORDERS', 'oRders', '%C3%A9a', '%C3%A9A']) {
-      const { path } = await writeText(format, `mongo/shop/${name}.bson`, name);
+      const { path } = await writeBackupTextFile(format, `mongo/shop/${name}.bson`, name);
       assert.equal(decodeURIComponent(path), decodeURIComponent(`mongo/shop/${name}.bson.gz`));
     }
-    for (const letter of ['a', 'A']) await writeText(format, `mongo/shop/${letter.repeat(230)}.bson`, letter);
+    for (const letter of ['a', 'A']) await writeBackupTextFile(format, `mongo/shop/${letter.repeat(230)}.bson`, letter);
     assert.equal((await disk.sizes()).size, 8);
   } finally {
     await rm(store, { recursive: true });

@@ -7,14 +7,14 @@ import { join } from 'node:path';
 import type { Wording } from '../../../shared/text.ts';
 import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
 import { mayBeAlive, ownIdentity } from '../../kit/process/process-identity.ts';
-import { storeError } from './errors.ts';
+import { toBackupStoreError } from './errors.ts';
 import {
-  firstIncomplete,
+  firstIncompleteFile,
   type LocalFile,
-  notOnlyFiles,
-  requireOnlyFiles,
+  notRegularFileError,
+  listRegularFilesOrThrow,
   sizeOnDisk,
-  syncFolders,
+  fsyncFolders,
   writeDurably,
 } from './files.ts';
 import { MANIFEST_FILE } from './manifest.ts';
@@ -23,14 +23,14 @@ import { removePath, renamePath, syncFolder } from '../../kit/platform/files.ts'
 import { machineName } from '../../kit/platform/process-table.ts';
 
 const PARTIAL = '.partial';
-export const OWNER_FILE = 'owner.json';
+export const PARTIAL_BACKUP_OWNER_FILE = 'owner.json';
 /** Lists what is finished (see unfinished/journal.ts). */
-export const UNFINISHED_FILE = 'unfinished.jsonl';
+export const BACKUP_RESUME_JOURNAL_FILE = 'unfinished.jsonl';
 const LARGEST_OWNER_BYTES = 64 * 1024;
 const SET_ID = /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\dZ-[a-z0-9]{4}$/;
 
 /** Sorts by time and is unique to the run. The same run gets the same id when it goes on in another process. */
-export function setIdOf(startedMs: number, runId: string): string {
+export function makeBackupId(startedMs: number, runId: string): string {
   const moment = new Date(startedMs).toISOString().slice(0, 19).replaceAll(':', '-');
   const suffix = BigInt(`0x${createHash('sha256').update(runId).digest('hex').slice(0, 12)}`)
     .toString(36)
@@ -39,46 +39,46 @@ export function setIdOf(startedMs: number, runId: string): string {
 }
 
 /** When the set was begun, to the second. */
-export function startedMsOf(setId: string): number {
+export function startMsFromBackupId(setId: string): number {
   const [day, time] = setId.split('T') as [string, string];
   return Date.parse(`${day}T${time.slice(0, 8).replaceAll('-', ':')}Z`);
 }
 
-export function isSetId(name: string): boolean {
+export function isBackupId(name: string): boolean {
   return SET_ID.test(name);
 }
 
-export function setIdIn(name: string): string {
+export function backupIdFromFolderName(name: string): string {
   return name.endsWith(PARTIAL) ? name.slice(0, -PARTIAL.length) : name;
 }
 
 function isPartial(name: string): boolean {
-  return name.endsWith(PARTIAL) && isSetId(setIdIn(name));
+  return name.endsWith(PARTIAL) && isBackupId(backupIdFromFolderName(name));
 }
 
-export function partialFolder(storeFolder: string, setId: string): string {
+export function partialBackupPath(storeFolder: string, setId: string): string {
   return join(storeFolder, setId + PARTIAL);
 }
 
 /** True if this process was the last to write there and has not finished. */
-export async function isWrittenHere(partial: string): Promise<boolean> {
+export async function isWrittenByThisProcess(partial: string): Promise<boolean> {
   const { pid, started } = ownIdentity();
   const owner = await ownerOf(partial);
   return owner?.pid === pid && owner.started === started && owner.host === machineName();
 }
 
 /** Makes the folder, or takes over what this run left in it, and notes who writes. */
-export async function openPartial(storeFolder: string, setId: string, nowMs: number): Promise<string> {
-  const folder = partialFolder(storeFolder, setId);
+export async function openPartialBackup(storeFolder: string, setId: string, nowMs: number): Promise<string> {
+  const folder = partialBackupPath(storeFolder, setId);
   try {
     await mkdir(folder, { recursive: true, mode: 0o700 });
-    if (!(await lstat(folder)).isDirectory()) throw notOnlyFiles(folder);
-    await requireOnlyFiles(folder); // where others may write to the store, a link would lead what is written elsewhere
+    if (!(await lstat(folder)).isDirectory()) throw notRegularFileError(folder);
+    await listRegularFilesOrThrow(folder); // where others may write to the store, a link would lead what is written elsewhere
     const owner = { ...ownIdentity(), host: machineName(), startedMs: nowMs };
-    await replacePlain(join(folder, OWNER_FILE), JSON.stringify(owner));
+    await replacePlain(join(folder, PARTIAL_BACKUP_OWNER_FILE), JSON.stringify(owner));
     return folder;
   } catch (error) {
-    throw storeError(error, `${setId}${PARTIAL}`);
+    throw toBackupStoreError(error, `${setId}${PARTIAL}`);
   }
 }
 
@@ -86,66 +86,66 @@ export async function openPartial(storeFolder: string, setId: string, nowMs: num
  * Writes the manifest (`document`: its text, clear or sealed), makes sure that everything is on disk, and gives the folder its name. Throws
  * `conflict` if a file is not as it was written: somebody may have removed it before the run went on.
  */
-export async function finishPartial(
+export async function commitPartialBackup(
   storeFolder: string,
   manifest: { readonly id: string; readonly files: readonly LocalFile[] },
   document: string,
 ): Promise<string> {
-  const partial = partialFolder(storeFolder, manifest.id);
+  const partial = partialBackupPath(storeFolder, manifest.id);
   const folder = join(storeFolder, manifest.id);
   try {
-    const missing = await firstIncomplete(manifest.files, (path) => sizeOnDisk(join(partial, path)));
-    if (missing !== null) throw notAsWritten(missing);
-    await removeOwner(partial);
+    const missing = await firstIncompleteFile(manifest.files, (path) => sizeOnDisk(join(partial, path)));
+    if (missing !== null) throw incompleteBackupError(missing);
+    await removeBackupOwnerFile(partial);
     await writeDurably(join(partial, MANIFEST_FILE), 'w', (file) => file.writeFile(document));
-    await rm(join(partial, UNFINISHED_FILE), { force: true });
-    await syncFolders(partial, manifest.files);
+    await rm(join(partial, BACKUP_RESUME_JOURNAL_FILE), { force: true });
+    await fsyncFolders(partial, manifest.files);
     await renamePath(partial, folder);
     await syncFolder(storeFolder);
     return folder;
   } catch (error) {
-    throw storeError(error, manifest.id);
+    throw toBackupStoreError(error, manifest.id);
   }
 }
 
-export function notAsWritten(missing: Wording): Error {
+export function incompleteBackupError(missing: Wording): Error {
   return appError('conflict', 'backup.unfinished-set-not-written', { missing }, { retryable: false });
 }
 
 /** Removes the note of who writes, right before the folder gets its name. */
-export async function removeOwner(partial: string): Promise<void> {
-  await rm(join(partial, OWNER_FILE), { force: true });
+export async function removeBackupOwnerFile(partial: string): Promise<void> {
+  await rm(join(partial, PARTIAL_BACKUP_OWNER_FILE), { force: true });
 }
 
-export async function removePartial(storeFolder: string, setId: string): Promise<void> {
-  await removePath(partialFolder(storeFolder, setId));
+export async function removePartialBackup(storeFolder: string, setId: string): Promise<void> {
+  await removePath(partialBackupPath(storeFolder, setId));
 }
 
-export interface PartialFolder {
+export interface PartialBackupFolder {
   readonly name: string;
   /** The process that writes it; null if none does any more. */
   readonly writer: { readonly pid: number; readonly host: string } | null;
 }
 
-export async function listPartials(storeFolder: string): Promise<readonly PartialFolder[]> {
+export async function listPartialBackups(storeFolder: string): Promise<readonly PartialBackupFolder[]> {
   const entries = await readdir(storeFolder, { withFileTypes: true });
   const partials = entries.filter((entry) => entry.isDirectory() && isPartial(entry.name));
   return Promise.all(partials.map(async ({ name }) => ({ name, writer: await livingWriter(join(storeFolder, name)) })));
 }
 
 /** Throws `bad_request` unless it is what an interrupted backup left, and `conflict` while it is being written. */
-export async function requireAbandoned(storeFolder: string, name: string): Promise<void> {
+export async function requireAbandonedBackup(storeFolder: string, name: string): Promise<void> {
   if (!isPartial(name)) {
     throw appError('bad_request', 'backup.not-what-interrupted-backup-leaves', { name });
   }
-  const found = (await listPartials(storeFolder)).find((partial) => partial.name === name);
+  const found = (await listPartialBackups(storeFolder)).find((partial) => partial.name === name);
   if (!found) throw appError('not_found', 'backup.no-unfinished-folder-store', { name });
   const { writer } = found;
   if (writer)
     throw appError('conflict', 'backup.being-written-now-by-process', { name, pid: writer.pid, host: writer.host });
 }
 
-async function livingWriter(folder: string): Promise<PartialFolder['writer']> {
+async function livingWriter(folder: string): Promise<PartialBackupFolder['writer']> {
   const owner = await ownerOf(folder);
   if (owner === null) return null;
   const { pid, started = '', host } = owner;
@@ -155,7 +155,7 @@ async function livingWriter(folder: string): Promise<PartialFolder['writer']> {
 
 async function ownerOf(folder: string): Promise<{ pid: number; started?: string; host: string } | null> {
   try {
-    const content = await readPlain(join(folder, OWNER_FILE), { mostBytes: LARGEST_OWNER_BYTES });
+    const content = await readPlain(join(folder, PARTIAL_BACKUP_OWNER_FILE), { mostBytes: LARGEST_OWNER_BYTES });
     return JSON.parse(content.toString('utf8'));
   } catch {
     return null;

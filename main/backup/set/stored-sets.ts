@@ -7,30 +7,30 @@ import type { Wording } from '../../../shared/text.ts';
 import { errorAdvice, errorPart } from '../../kit/app-error.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
-import { isArchived } from '../stores/bucket/s3-errors.ts';
-import type { SetStore, SetTransfer, StoredSet, StoreReading } from '../stores/set-store.ts';
-import { damaged, isBucketFailure, reasonOf, storeError } from './errors.ts';
-import { firstIncomplete, type LocalFile } from './files.ts';
-import { LARGEST_MANIFEST_BYTES, MANIFEST_FILE } from './manifest.ts';
-import { headerOf, parseSetDocument, type SetHeader } from './open-set.ts';
-import type { SetDocument } from './sealed-manifest.ts';
-import { isSetId } from './set-folder.ts';
+import { isS3ObjectArchived } from '../stores/bucket/s3-errors.ts';
+import type { BackupSetStore, BackupStoreTransfer, StoredBackup, BackupStoreListing } from '../stores/set-store.ts';
+import { damaged, isBucketFailure, readFailureReason, toBackupStoreError } from './errors.ts';
+import { firstIncompleteFile, type LocalFile } from './files.ts';
+import { MAX_MANIFEST_BYTES, MANIFEST_FILE } from './manifest.ts';
+import { backupHeaderOf, parseStoredManifest, type BackupHeader } from './open-set.ts';
+import type { StoredManifest } from './sealed-manifest.ts';
+import { isBackupId } from './set-folder.ts';
 import {
-  changeableVerification,
-  LARGEST_VERIFICATION_BYTES,
-  NO_VERIFICATION,
-  parseVerification,
-  VERIFICATION_FILE,
-  verificationText,
-  type Verification,
+  parseVerificationForUpdate,
+  MAX_VERIFICATION_FILE_BYTES,
+  EMPTY_BACKUP_VERIFICATION,
+  parseBackupVerification,
+  BACKUP_VERIFICATION_FILE,
+  serialiseBackupVerification,
+  type BackupVerification,
 } from './verification.ts';
 
 /** A remote store is not asked again sooner. What this console changes shows at once. */
 const READING_LASTS_MS = 60_000;
 const VERIFICATION_LASTS_MS = 10 * 60_000;
-export const ASKED_AT_ONCE = 8;
+export const STORE_REQUEST_CONCURRENCY = 8;
 
-export interface StoredSetsOptions {
+export interface StoredBackupsOptions {
   readonly objects: ObjectStore;
   readonly clock: Clock;
   /** True for slices in a remote store: one request for each would cost money and tell nothing. */
@@ -43,54 +43,54 @@ export interface StoredSetsOptions {
   readonly readRest: (
     names: readonly string[],
     complete: ReadonlySet<string>,
-  ) => Promise<Pick<StoreReading, 'unfinished' | 'freeBytes'>>;
+  ) => Promise<Pick<BackupStoreListing, 'unfinished' | 'freeBytes'>>;
   readonly notFound: (setId: string) => AppError;
 }
 
-export interface StoredSets extends Omit<SetStore, keyof SetTransfer | 'id' | 'kind'> {
+export interface StoredBackups extends Omit<BackupSetStore, keyof BackupStoreTransfer | 'id' | 'kind'> {
   /** For whoever has changed the set. */
   forget(setId: string): void;
 }
 
-type Listed = StoredSet | { readonly trouble: Wording } | null;
+type Listed = StoredBackup | { readonly trouble: Wording } | null;
 
-export function storedSets(options: StoredSetsOptions): StoredSets {
+export function createStoredBackups(options: StoredBackupsOptions): StoredBackups {
   const { objects, clock, skipsVerifications, isFinished, filesOf, readRest, notFound } = options;
-  const headers = new Map<string, { readonly version: string; readonly header: SetHeader }>();
+  const headers = new Map<string, { readonly version: string; readonly header: BackupHeader }>();
   // Only of a remote store.
-  const documents = new Map<string, SetDocument>();
-  const verifications = new Map<string, { readonly atMs: number; readonly found: Verification }>();
-  let last: { readonly atMs: number; readonly reading: StoreReading } | undefined;
+  const documents = new Map<string, StoredManifest>();
+  const verifications = new Map<string, { readonly atMs: number; readonly found: BackupVerification }>();
+  let last: { readonly atMs: number; readonly reading: BackupStoreListing } | undefined;
 
   function forget(setId: string): void {
     for (const cache of [headers, documents, verifications]) cache.delete(setId);
     last = undefined;
   }
 
-  async function findDocument(setId: string): Promise<SetDocument | null> {
+  async function findDocument(setId: string): Promise<StoredManifest | null> {
     if (documents.has(setId)) return documents.get(setId)!;
-    const content = isSetId(setId) ? await objects.get(manifestIn(setId), LARGEST_MANIFEST_BYTES) : null;
+    const content = isBackupId(setId) ? await objects.get(manifestIn(setId), MAX_MANIFEST_BYTES) : null;
     if (content === null) return null;
-    const found = parseSetDocument(content.toString());
+    const found = parseStoredManifest(content.toString());
     const { id } = 'sealed' in found ? found.sealed : found.manifest;
     if (id !== setId) throw damaged('damage.manifest-another-set', { setId, id });
     if (objects.isRemote) documents.set(setId, found);
     return found;
   }
 
-  async function document(setId: string): Promise<SetDocument> {
+  async function document(setId: string): Promise<StoredManifest> {
     const found = await findDocument(setId);
     if (found) return found;
-    throw (await isFinished?.(setId)) ? storeError({ code: 'ENOENT' }, MANIFEST_FILE) : notFound(setId);
+    throw (await isFinished?.(setId)) ? toBackupStoreError({ code: 'ENOENT' }, MANIFEST_FILE) : notFound(setId);
   }
 
-  async function findHeader(setId: string): Promise<SetHeader | null> {
+  async function findHeader(setId: string): Promise<BackupHeader | null> {
     const version = objects.isRemote ? '' : (await objects.stat(manifestIn(setId)))?.version;
     if (version === undefined) return null;
     if (headers.get(setId)?.version !== version) {
       const found = await findDocument(setId);
       if (found === null) return null;
-      headers.set(setId, { version, header: headerOf(found) });
+      headers.set(setId, { version, header: backupHeaderOf(found) });
     }
     return headers.get(setId)!.header;
   }
@@ -99,18 +99,18 @@ export function storedSets(options: StoredSetsOptions): StoredSets {
   async function verificationContent(setId: string): Promise<string> {
     if (skipsVerifications) return '';
     try {
-      return (await objects.get(verificationIn(setId), LARGEST_VERIFICATION_BYTES))?.toString() ?? '';
+      return (await objects.get(verificationIn(setId), MAX_VERIFICATION_FILE_BYTES))?.toString() ?? '';
     } catch (error) {
       if (isBucketFailure(error)) throw error;
       return '';
     }
   }
 
-  async function verificationOf(setId: string): Promise<Verification> {
+  async function verificationOf(setId: string): Promise<BackupVerification> {
     const known = verifications.get(setId);
     if (known && clock.now() - known.atMs < VERIFICATION_LASTS_MS) return known.found;
     const content = await verificationContent(setId);
-    const found = content === '' ? NO_VERIFICATION : parseVerification(content);
+    const found = content === '' ? EMPTY_BACKUP_VERIFICATION : parseBackupVerification(content);
     if (objects.isRemote) verifications.set(setId, { atMs: clock.now(), found });
     return found;
   }
@@ -122,18 +122,18 @@ export function storedSets(options: StoredSetsOptions): StoredSets {
       if (header) return { header, verification: await verificationOf(name) };
       return (await isFinished?.(name)) ? troubled(errorPart('damage.file-missing', { file: MANIFEST_FILE })) : null;
     } catch (error) {
-      if (error instanceof AppError && isArchived(error)) return troubled(errorAdvice(error));
+      if (error instanceof AppError && isS3ObjectArchived(error)) return troubled(errorAdvice(error));
       if (isBucketFailure(error)) throw error;
-      return troubled(reasonOf(error));
+      return troubled(readFailureReason(error));
     }
   }
 
-  async function read(): Promise<StoreReading> {
+  async function read(): Promise<BackupStoreListing> {
     if (last && clock.now() - last.atMs < READING_LASTS_MS) return last.reading;
-    const names = (await objects.folders()).filter(isSetId);
+    const names = (await objects.folders()).filter(isBackupId);
     const present = new Set(names);
     for (const setId of [...headers.keys(), ...documents.keys()]) if (!present.has(setId)) forget(setId);
-    const found = await atOnce(names, ASKED_AT_ONCE, list);
+    const found = await atOnce(names, STORE_REQUEST_CONCURRENCY, list);
     const reading = {
       sets: found.flatMap((each) => (each !== null && 'header' in each ? [each] : [])),
       troubles: found.flatMap((each) => (each !== null && 'trouble' in each ? [each.trouble] : [])),
@@ -159,16 +159,16 @@ export function storedSets(options: StoredSetsOptions): StoredSets {
     async incompleteness(setId) {
       if ((await objects.stat(manifestIn(setId))) === null)
         return errorPart('damage.file-missing', { file: manifestIn(setId) });
-      const files = (await filesOf?.(setId)) ?? headerOf(await document(setId)).files;
+      const files = (await filesOf?.(setId)) ?? backupHeaderOf(await document(setId)).files;
       const sizes = await objects.folder(setId).sizes(files.map(({ path }) => path));
-      return firstIncomplete(files, (path) => sizes.get(path) ?? -1);
+      return firstIncompleteFile(files, (path) => sizes.get(path) ?? -1);
     },
     verification: verificationOf,
     async recordVerification(setId, change) {
       await requireSet(setId);
       const name = verificationIn(setId);
-      const before = changeableVerification(await verificationContent(setId), `${objects.location}/${name}`);
-      await objects.put(name, verificationText({ ...before, ...change }));
+      const before = parseVerificationForUpdate(await verificationContent(setId), `${objects.location}/${name}`);
+      await objects.put(name, serialiseBackupVerification({ ...before, ...change }));
       verifications.delete(setId);
       last = undefined;
     },
@@ -181,4 +181,4 @@ export function storedSets(options: StoredSetsOptions): StoredSets {
 }
 
 const manifestIn = (setId: string): string => `${setId}/${MANIFEST_FILE}`;
-const verificationIn = (setId: string): string => `${setId}/${VERIFICATION_FILE}`;
+const verificationIn = (setId: string): string => `${setId}/${BACKUP_VERIFICATION_FILE}`;

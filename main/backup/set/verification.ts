@@ -5,12 +5,12 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { DATABASE_KINDS } from '../../../shared/backups/marks.ts';
 import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
-import { storeError } from './errors.ts';
+import { toBackupStoreError } from './errors.ts';
 import { isTextNewerThan, newerVersionError } from '../../kit/files/stored-version.ts';
 
-export const VERIFICATION_FILE = 'verification.json';
+export const BACKUP_VERIFICATION_FILE = 'verification.json';
 /** Limits the file however many files have faults. */
-export const LARGEST_VERIFICATION_BYTES = 32 * 1024 * 1024;
+export const MAX_VERIFICATION_FILE_BYTES = 32 * 1024 * 1024;
 
 const ReplayVerdict = z.object({
   outcome: z.enum(['proven', 'failed', 'unproven']),
@@ -22,7 +22,7 @@ const ReplayVerdict = z.object({
   runId: z.string(),
 });
 
-const Verification = z.object({
+const BackupVerification = z.object({
   verified: z
     .object({
       atMs: z.number(),
@@ -65,47 +65,52 @@ const Verification = z.object({
     .object({ atMs: z.number(), by: z.string(), runId: z.string(), sides: z.array(z.enum(DATABASE_KINDS)).readonly() })
     .optional(),
 });
-export type Verification = z.infer<typeof Verification>;
+export type BackupVerification = z.infer<typeof BackupVerification>;
 
 const VERSION = 1;
 
-export const NO_VERIFICATION: Verification = { verified: null, proven: null, drill: null };
+export const EMPTY_BACKUP_VERIFICATION: BackupVerification = { verified: null, proven: null, drill: null };
 
 /** Empty if the file is missing or cannot be read. */
-export async function readVerification(setFolder: string): Promise<Verification> {
-  return parseVerification(await contentIn(setFolder));
+export async function readBackupVerification(setFolder: string): Promise<BackupVerification> {
+  return parseBackupVerification(await contentIn(setFolder));
 }
 
 async function contentIn(setFolder: string): Promise<string> {
-  const content = readPlain(join(setFolder, VERIFICATION_FILE), { mostBytes: LARGEST_VERIFICATION_BYTES });
+  const content = readPlain(join(setFolder, BACKUP_VERIFICATION_FILE), { mostBytes: MAX_VERIFICATION_FILE_BYTES });
   return (await content.catch(() => '')).toString();
 }
 
 /** What a change starts from. Throws `damaged` for the file of a newer version, which must not be overwritten. */
-export function changeableVerification(content: string, place: string): Verification {
+export function parseVerificationForUpdate(content: string, place: string): BackupVerification {
   if (isTextNewerThan(VERSION, content)) throw newerVersionError(place);
-  return parseVerification(content);
+  return parseBackupVerification(content);
 }
 
 /** Empty if it cannot be read. */
-export function parseVerification(content: string): Verification {
+export function parseBackupVerification(content: string): BackupVerification {
   try {
-    return isTextNewerThan(VERSION, content) ? NO_VERIFICATION : Verification.parse(JSON.parse(content));
+    return isTextNewerThan(VERSION, content)
+      ? EMPTY_BACKUP_VERIFICATION
+      : BackupVerification.parse(JSON.parse(content));
   } catch {
-    return NO_VERIFICATION;
+    return EMPTY_BACKUP_VERIFICATION;
   }
 }
 
-export function verificationText(verification: Verification): string {
+export function serialiseBackupVerification(verification: BackupVerification): string {
   return `${JSON.stringify({ version: VERSION, ...verification }, null, 1)}\n`;
 }
 
 /** Replaces the fields in `change` and keeps the rest. */
-export async function writeVerification(setFolder: string, change: Partial<Verification>): Promise<void> {
-  const next = { ...changeableVerification(await contentIn(setFolder), join(setFolder, VERIFICATION_FILE)), ...change };
+export async function writeBackupVerification(setFolder: string, change: Partial<BackupVerification>): Promise<void> {
+  const next = {
+    ...parseVerificationForUpdate(await contentIn(setFolder), join(setFolder, BACKUP_VERIFICATION_FILE)),
+    ...change,
+  };
   try {
-    await replacePlain(join(setFolder, VERIFICATION_FILE), verificationText(next));
+    await replacePlain(join(setFolder, BACKUP_VERIFICATION_FILE), serialiseBackupVerification(next));
   } catch (error) {
-    throw storeError(error, VERIFICATION_FILE);
+    throw toBackupStoreError(error, BACKUP_VERIFICATION_FILE);
   }
 }

@@ -3,67 +3,76 @@
 import { createHash } from 'node:crypto';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { freeChunk } from '../set/compression.ts';
-import { notOnlyFiles, sumOf, type LocalFile } from '../set/files.ts';
-import { MANIFEST_FILE, StoredFile } from '../set/manifest.ts';
-import { headerOf, parseSetDocument } from '../set/open-set.ts';
-import { forEachFile, readStored, type SetFiles } from '../set/set-files.ts';
-import { OWNER_FILE, UNFINISHED_FILE } from '../set/set-folder.ts';
-import { VERIFICATION_FILE } from '../set/verification.ts';
-import type { SetCopy } from './set-store.ts';
+import { notRegularFileError, sumFileSizes, type LocalFile } from '../set/files.ts';
+import { MANIFEST_FILE, StoredBackupFile } from '../set/manifest.ts';
+import { backupHeaderOf, parseStoredManifest } from '../set/open-set.ts';
+import { forEachFile, readStoredBytes, type BackupFiles } from '../set/set-files.ts';
+import { PARTIAL_BACKUP_OWNER_FILE, BACKUP_RESUME_JOURNAL_FILE } from '../set/set-folder.ts';
+import { BACKUP_VERIFICATION_FILE } from '../set/verification.ts';
+import type { BackupCopyOptions } from './set-store.ts';
 
 const LARGE_FILES_AT_ONCE = 2;
 /** The manifest is written last, and the others belong to one copy. */
-const NOT_COPIED = new Set([MANIFEST_FILE, VERIFICATION_FILE, OWNER_FILE, UNFINISHED_FILE]);
+const NOT_COPIED = new Set([
+  MANIFEST_FILE,
+  BACKUP_VERIFICATION_FILE,
+  PARTIAL_BACKUP_OWNER_FILE,
+  BACKUP_RESUME_JOURNAL_FILE,
+]);
 
-export interface PreparedCopy {
+export interface PreparedBackupCopy {
   /** The text of the manifest. */
   readonly document: string;
   /** What an earlier try has copied. */
-  readonly kept: readonly StoredFile[];
+  readonly kept: readonly StoredBackupFile[];
   readonly rest: readonly LocalFile[];
   /** A file that has another hash than is given here stops the copy with `damaged`. */
   readonly hashes: ReadonlyMap<string, string>;
 }
 
 /** Removes from the target whatever an earlier try left that is of no use. */
-export async function prepareCopy(source: SetFiles, target: SetFiles, work: SetCopy): Promise<PreparedCopy> {
+export async function prepareBackupCopy(
+  source: BackupFiles,
+  target: BackupFiles,
+  work: BackupCopyOptions,
+): Promise<PreparedBackupCopy> {
   const document = await source.manifestText();
-  const expected = work.isDamaged ? [] : headerOf(parseSetDocument(document)).files;
+  const expected = work.isDamaged ? [] : backupHeaderOf(parseStoredManifest(document)).files;
   const known = expected.map(({ path }) => path);
   const files = await filesToCopy(source, known);
-  const present = [...(await target.sizes(known)).keys()].filter((path) => path !== OWNER_FILE);
+  const present = [...(await target.sizes(known)).keys()].filter((path) => path !== PARTIAL_BACKUP_OWNER_FILE);
   const intact = present.length === 0 ? new Set<string>() : await target.intact(expected, work.signal);
   for (const path of present) if (!intact.has(path)) await target.remove(path);
   const kept = expected.filter(({ path }) => intact.has(path));
-  if (kept.length > 0) work.onBytes?.(sumOf(kept));
+  if (kept.length > 0) work.onBytes?.(sumFileSizes(kept));
   const hashes = new Map(expected.map(({ path, sha256 }) => [path, sha256]));
   return { document, kept, rest: files.filter(({ path }) => !intact.has(path)), hashes };
 }
 
 /** Throws `damaged` if a name leads out of the set, as the key of an object may. */
-export async function filesToCopy(source: SetFiles, known: readonly string[] = []): Promise<readonly LocalFile[]> {
+export async function filesToCopy(source: BackupFiles, known: readonly string[] = []): Promise<readonly LocalFile[]> {
   const files = [...(await source.sizes(known))].map(([path, sizeBytes]) => ({ path, sizeBytes }));
-  const outside = files.find(({ path }) => !StoredFile.shape.path.safeParse(path).success);
-  if (outside) throw notOnlyFiles(`${source.place}/${outside.path}`);
+  const outside = files.find(({ path }) => !StoredBackupFile.shape.path.safeParse(path).success);
+  if (outside) throw notRegularFileError(`${source.place}/${outside.path}`);
   return files.filter(({ path }) => !NOT_COPIED.has(path));
 }
 
-export interface FileCopy extends Pick<PreparedCopy, 'rest' | 'hashes'> {
-  readonly source: SetFiles;
-  readonly target: SetFiles;
+export interface CopyBackupFilesOptions extends Pick<PreparedBackupCopy, 'rest' | 'hashes'> {
+  readonly source: BackupFiles;
+  readonly target: BackupFiles;
   readonly signal: AbortSignal;
   /** Awaited before this many bytes are written. */
   readonly beforeWrite?: (bytes: number) => Promise<void>;
 }
 
-export async function copyFiles(copy: FileCopy): Promise<readonly StoredFile[]> {
+export async function copyBackupFiles(copy: CopyBackupFilesOptions): Promise<readonly StoredBackupFile[]> {
   const { source, target, hashes, beforeWrite } = copy;
-  const copied: StoredFile[] = [];
+  const copied: StoredBackupFile[] = [];
   const copyOne = async (file: LocalFile, signal: AbortSignal): Promise<void> => {
     const sink = await target.create(file.path, file.sizeBytes);
     try {
       const hash = createHash('sha256');
-      for await (const bytes of readStored(source, file)) {
+      for await (const bytes of readStoredBytes(source, file)) {
         signal.throwIfAborted();
         hash.update(bytes);
         await beforeWrite?.(bytes.length);
@@ -83,7 +92,7 @@ export async function copyFiles(copy: FileCopy): Promise<readonly StoredFile[]> 
   return copied;
 }
 
-function notAsInManifest({ place }: SetFiles, { path }: LocalFile): Error {
+function notAsInManifest({ place }: BackupFiles, { path }: LocalFile): Error {
   const what = errorPart('damage.not-as-in-manifest', { place, file: path });
   return appError('damaged', 'backup.damaged', { what }, { details: { damagedFile: path } });
 }

@@ -5,12 +5,12 @@ import { mkdir, readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { appError } from '../../kit/app-error.ts';
 import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
-import { storeError } from '../set/errors.ts';
-import { isMissing, syncFolders } from '../set/files.ts';
-import { folderFiles, sizesIn } from '../set/set-files.ts';
-import { objectName, type ObjectStore } from './object-store.ts';
+import { toBackupStoreError } from '../set/errors.ts';
+import { isFileNotFoundError, fsyncFolders } from '../set/files.ts';
+import { backupFilesInFolder, fileSizesInFolder } from '../set/set-files.ts';
+import { requireSafeObjectName, type ObjectStore } from './object-store.ts';
 
-export interface FolderOptions {
+export interface FolderStoreOptions {
   readonly folder: string;
   /** True if folders above it may be made, too. That holds inside the console's own data folder. */
   readonly makesParents: boolean;
@@ -18,18 +18,18 @@ export interface FolderOptions {
   readonly isPart?: boolean;
 }
 
-export function folderObjects(options: FolderOptions): ObjectStore {
+export function createFolderObjectStore(options: FolderStoreOptions): ObjectStore {
   const { folder } = options;
-  const pathOf = (name: string): string => join(folder, objectName(name));
+  const pathOf = (name: string): string => join(folder, requireSafeObjectName(name));
   return {
     location: folder,
     isRemote: false,
     get: async (name, mostBytes) => readPlain(pathOf(name), { mostBytes }).catch(unlessMissing(pathOf(name))),
     put: (name, content) =>
-      inFolder(options, name, async () => {
+      withStoreFolder(options, name, async () => {
         await mkdir(dirname(pathOf(name)), { recursive: true, mode: 0o700 });
         await replacePlain(pathOf(name), content);
-        await syncFolders(join(folder, '.'), [{ path: name }]);
+        await fsyncFolders(join(folder, '.'), [{ path: name }]);
       }),
     async stat(name) {
       const found = await stat(pathOf(name)).catch(unlessMissing(basename(name)));
@@ -41,7 +41,10 @@ export function folderObjects(options: FolderOptions): ObjectStore {
       const entries = (await readdir(path, { withFileTypes: true }).catch(unlessMissing(path))) ?? [];
       return entries.filter((entry) => !entry.isFile()).map((entry) => entry.name);
     },
-    folder: (name) => ({ ...folderFiles(pathOf(name)), sizes: (known) => sizesIn(pathOf(name), known) }),
+    folder: (name) => ({
+      ...backupFilesInFolder(pathOf(name)),
+      sizes: (known) => fileSizesInFolder(pathOf(name), known),
+    }),
   };
 }
 
@@ -49,8 +52,8 @@ export function folderObjects(options: FolderOptions): ObjectStore {
  * Makes the store's own folder before `work`. If the parent is missing, a disk is not mounted or the path is wrong. `about`: the path that
  * an error names.
  */
-export async function inFolder<Answer>(
-  { folder, makesParents, isPart }: FolderOptions,
+export async function withStoreFolder<Answer>(
+  { folder, makesParents, isPart }: FolderStoreOptions,
   about: string,
   work: () => Promise<Answer>,
 ): Promise<Answer> {
@@ -58,16 +61,16 @@ export async function inFolder<Answer>(
   if (!isPart && /\p{Cc}/u.test(folder) && !existsSync(folder))
     throw appError('bad_request', 'backup.control-character-in-folder', { folder: JSON.stringify(folder) });
   await mkdir(folder, { recursive: makesParents, mode: 0o700 }).catch((error: NodeJS.ErrnoException) => {
-    if (error.code !== 'EEXIST') throw storeError(error, folder);
+    if (error.code !== 'EEXIST') throw toBackupStoreError(error, folder);
   });
   return work().catch((error: unknown) => {
-    throw storeError(error, about);
+    throw toBackupStoreError(error, about);
   });
 }
 
 function unlessMissing(path: string): (error: unknown) => null {
   return (error) => {
-    if (isMissing(error)) return null;
-    throw storeError(error, path);
+    if (isFileNotFoundError(error)) return null;
+    throw toBackupStoreError(error, path);
   };
 }

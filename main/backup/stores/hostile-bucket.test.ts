@@ -10,8 +10,8 @@ import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
 import { systemClock } from '../../kit/system-clock.ts';
 import { createS3Store, type OpenS3Store } from './s3-store.ts';
-import { createLocalStore } from './local-store.ts';
-import { manifestText, NEW_MANIFEST } from '../set/manifest.ts';
+import { createLocalBackupStore } from './local-store.ts';
+import { serialiseManifest, CURRENT_MANIFEST_FORMAT } from '../set/manifest.ts';
 
 const SET = '2026-11-20T14-00-00Z-aaaa';
 const XML = '<?xml version="1.0" encoding="UTF-8"?>';
@@ -55,12 +55,17 @@ function pour(response: ServerResponse, part: string): void {
 const listing = (inside: string): string => `${XML}<ListBucketResult>${inside}</ListBucketResult>`;
 
 async function fetching({ store, root }: { store: OpenS3Store; root: string }): Promise<void> {
-  const here = createLocalStore({ id: 'here', folder: join(root, 'a', 'b'), makesParents: true, clock: systemClock });
+  const here = createLocalBackupStore({
+    id: 'here',
+    folder: join(root, 'a', 'b'),
+    makesParents: true,
+    clock: systemClock,
+  });
   await here.put(SET, await store.files(SET), { signal: new AbortController().signal }, null);
 }
 
-const MANIFEST = manifestText({
-  ...NEW_MANIFEST,
+const MANIFEST = serialiseManifest({
+  ...CURRENT_MANIFEST_FORMAT,
   tool: { name: 'marsad', version: '1.2.3' },
   id: SET,
   profileId: 'orders',

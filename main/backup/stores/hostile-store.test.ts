@@ -7,13 +7,13 @@ import { mkdir, mkdtemp, readdir, readFile, rename, rm, symlink, truncate, write
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { openSet } from '../set/open-set.ts';
+import { openBackupSet } from '../set/open-set.ts';
 import type { BackupKeys } from '../keys/backup-keys.ts';
-import { manifestText, NEW_MANIFEST } from '../set/manifest.ts';
+import { serialiseManifest, CURRENT_MANIFEST_FORMAT } from '../set/manifest.ts';
 import { systemClock } from '../../kit/system-clock.ts';
-import { createLocalStore } from './local-store.ts';
-import type { SetStore } from './set-store.ts';
-import { folderFiles } from '../set/set-files.ts';
+import { createLocalBackupStore } from './local-store.ts';
+import type { BackupSetStore } from './set-store.ts';
+import { backupFilesInFolder } from '../set/set-files.ts';
 
 const ONLY_UNIX = { skip: process.platform === 'win32' };
 const SETS = ['2026-11-20T14-00-00Z-aaaa', '2026-11-20T15-00-00Z-bbbb', '2026-11-20T16-00-00Z-cccc'] as const;
@@ -24,7 +24,7 @@ interface Shared {
   /** Of this user, and no business of the store. */
   readonly home: string;
   readonly folder: string;
-  readonly store: SetStore;
+  readonly store: BackupSetStore;
   makeSet(id: string): Promise<string>;
 }
 
@@ -37,7 +37,7 @@ async function sharedStore(context: TestContext): Promise<Shared> {
   return {
     home,
     folder,
-    store: createLocalStore({ id: 'shared', folder, makesParents: false, clock: systemClock }),
+    store: createLocalBackupStore({ id: 'shared', folder, makesParents: false, clock: systemClock }),
     async makeSet(id) {
       const set = join(folder, id);
       await mkdir(join(set, 'redis'), { recursive: true });
@@ -46,7 +46,10 @@ async function sharedStore(context: TestContext): Promise<Shared> {
       const about = { tool: { name: 'marsad' as const, version: '1' }, profileId: 'p', operator: 'o', parameters: {} };
       const times = { startedMs: 1, finishedMs: 2, mongo: null, redis: null };
       const files = [{ path: 'redis/keys', sizeBytes: 3, sha256 }];
-      await writeFile(join(set, 'manifest.json'), manifestText({ ...NEW_MANIFEST, ...about, ...times, id, files }));
+      await writeFile(
+        join(set, 'manifest.json'),
+        serialiseManifest({ ...CURRENT_MANIFEST_FORMAT, ...about, ...times, id, files }),
+      );
       return set;
     },
   };
@@ -93,22 +96,31 @@ test('a link inside a set leads nowhere: not when it is read, copied or written 
 
   await symlink(join(home, 'secret'), join(set, 'verification.json'));
   await assert.rejects(store.recordVerification(GOOD, { proven: null }), refused);
-  await assert.rejects(openSet(folderFiles(set), NO_KEYS), refused);
+  await assert.rejects(openBackupSet(backupFilesInFolder(set), NO_KEYS), refused);
   await rm(join(set, 'verification.json'));
 
   const other = join(home, 'copies');
-  const copies = createLocalStore({ id: 'copies', folder: other, makesParents: true, clock: systemClock });
+  const copies = createLocalBackupStore({ id: 'copies', folder: other, makesParents: true, clock: systemClock });
   await rename(join(set, 'redis'), join(home, 'redis'));
   await symlink(join(home, 'redis'), join(set, 'redis'));
-  await assert.rejects(openSet(folderFiles(set), NO_KEYS), refused);
-  await assert.rejects(copies.put(GOOD, folderFiles(set), { signal: new AbortController().signal }, null), refused);
+  await assert.rejects(openBackupSet(backupFilesInFolder(set), NO_KEYS), refused);
+  await assert.rejects(
+    copies.put(GOOD, backupFilesInFolder(set), { signal: new AbortController().signal }, null),
+    refused,
+  );
 
   // Somebody who expects the copy has prepared its folder, so that its files land elsewhere.
   const from = await makeSet(BAD);
-  const target = createLocalStore({ id: 'target', folder: join(folder, 'in'), makesParents: true, clock: systemClock });
+  const target = createLocalBackupStore({
+    id: 'target',
+    folder: join(folder, 'in'),
+    makesParents: true,
+    clock: systemClock,
+  });
   await mkdir(join(folder, 'in', `${BAD}.partial`), { recursive: true });
   await symlink(home, join(folder, 'in', `${BAD}.partial`, 'redis'));
-  const put = (): Promise<void> => target.put(BAD, folderFiles(from), { signal: new AbortController().signal }, null);
+  const put = (): Promise<void> =>
+    target.put(BAD, backupFilesInFolder(from), { signal: new AbortController().signal }, null);
   await assert.rejects(put(), refused);
   await rm(join(folder, 'in', `${BAD}.partial`), { recursive: true });
   await symlink(home, join(folder, 'in', `${BAD}.partial`));
@@ -121,7 +133,7 @@ test('a link inside a set leads nowhere: not when it is read, copied or written 
 test('a folder whose backslashes JSON took for escapes is not made', async (context) => {
   const { home } = await sharedStore(context);
   const folder = join(home, JSON.parse(String.raw`"C:\backups\new"`));
-  const store = createLocalStore({ id: 'typed', folder, makesParents: true, clock: systemClock });
+  const store = createLocalBackupStore({ id: 'typed', folder, makesParents: true, clock: systemClock });
   await assert.rejects(store.read(), { code: 'bad_request' });
   assert.deepEqual(await readdir(home), ['secret']);
 });

@@ -7,39 +7,39 @@ import type { Clock } from '../../../shared/clock.ts';
 import { damaged } from '../set/errors.ts';
 import { MANIFEST_FILE } from '../set/manifest.ts';
 import {
-  isSetId,
-  finishPartial,
-  listPartials,
-  openPartial,
-  partialFolder,
-  removeOwner,
-  removePartial,
-  requireAbandoned,
+  isBackupId,
+  commitPartialBackup,
+  listPartialBackups,
+  openPartialBackup,
+  partialBackupPath,
+  removeBackupOwnerFile,
+  removePartialBackup,
+  requireAbandonedBackup,
 } from '../set/set-folder.ts';
-import { requireRoom, roomIn, watchRoom } from '../set/room.ts';
-import { describeUnfinished } from '../unfinished/journal.ts';
-import { sizeOnDisk, sumOf } from '../set/files.ts';
-import { folderFiles, sizesIn, type SetFiles } from '../set/set-files.ts';
-import { copyFiles, prepareCopy } from './copy-files.ts';
-import type { SetCopy, SetStore } from './set-store.ts';
+import { requireDiskSpace, readDiskSpace, createDiskSpaceGuard } from '../set/room.ts';
+import { describeUnfinishedBackup } from '../unfinished/journal.ts';
+import { sizeOnDisk, sumFileSizes } from '../set/files.ts';
+import { backupFilesInFolder, fileSizesInFolder, type BackupFiles } from '../set/set-files.ts';
+import { copyBackupFiles, prepareBackupCopy } from './copy-files.ts';
+import type { BackupCopyOptions, BackupSetStore } from './set-store.ts';
 import { appError } from '../../kit/app-error.ts';
 import { removePath, renamePath, syncFolder } from '../../kit/platform/files.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
-import { folderObjects, inFolder, type FolderOptions } from './folder.ts';
-import { storedSets } from '../set/stored-sets.ts';
+import { createFolderObjectStore, withStoreFolder, type FolderStoreOptions } from './folder.ts';
+import { createStoredBackups } from '../set/stored-sets.ts';
 import type { AppError } from '../../../shared/errors.ts';
 
-export interface LocalStoreOptions extends FolderOptions {
+export interface LocalBackupStoreOptions extends FolderStoreOptions {
   readonly id: string;
   readonly clock: Clock;
 }
 
-export function createLocalStore(options: LocalStoreOptions): SetStore {
+export function createLocalBackupStore(options: LocalBackupStoreOptions): BackupSetStore {
   const { id, folder, isPart, clock } = options;
   const notFound = (setId: string): AppError => appError('not_found', 'backup.no-backup-set-2', { setId, folder });
 
   const folderOf = async (setId: string): Promise<string | null> => {
-    if (!isSetId(setId)) return null;
+    if (!isBackupId(setId)) return null;
     const isFolder = await stat(join(folder, setId)).then(
       (found) => found.isDirectory(),
       () => false,
@@ -53,17 +53,19 @@ export function createLocalStore(options: LocalStoreOptions): SetStore {
     throw notFound(setId);
   };
 
-  const sets = storedSets({
-    objects: folderObjects(options),
+  const sets = createStoredBackups({
+    objects: createFolderObjectStore(options),
     clock,
     notFound,
     isFinished: async (setId) => (await folderOf(setId)) !== null,
     async readRest() {
       if (isPart && (await isYetToBeMade(folder))) return { freeBytes: null, unfinished: [] };
-      return inFolder(options, folder, async () => {
-        const abandoned = (await listPartials(folder)).filter(({ writer }) => writer === null);
-        const unfinished = await Promise.all(abandoned.map(({ name }) => describeUnfinished(name, join(folder, name))));
-        return { unfinished, freeBytes: (await roomIn(folder)).freeBytes };
+      return withStoreFolder(options, folder, async () => {
+        const abandoned = (await listPartialBackups(folder)).filter(({ writer }) => writer === null);
+        const unfinished = await Promise.all(
+          abandoned.map(({ name }) => describeUnfinishedBackup(name, join(folder, name))),
+        );
+        return { unfinished, freeBytes: (await readDiskSpace(folder)).freeBytes };
       });
     },
   });
@@ -72,43 +74,48 @@ export function createLocalStore(options: LocalStoreOptions): SetStore {
     ...sets,
     id,
     kind: 'local',
-    workFolder: () => inFolder(options, folder, async () => ({ folder, ...(await roomIn(folder)) })),
+    workFolder: () => withStoreFolder(options, folder, async () => ({ folder, ...(await readDiskSpace(folder)) })),
     folderOf,
-    files: async (setId) => folderFiles(await requireFolder(setId)),
+    files: async (setId) => backupFilesInFolder(await requireFolder(setId)),
     cacheSmallFiles: () => undefined,
     dropFetched: () => Promise.resolve(),
     async begin(setId) {
-      const partial = await inFolder(options, folder, () => openPartial(folder, setId, clock.now()));
-      return { folder: partial, files: folderFiles(partial), watchRoom: (expected) => watchRoom(folder, expected) };
+      const partial = await withStoreFolder(options, folder, () => openPartialBackup(folder, setId, clock.now()));
+      return {
+        folder: partial,
+        files: backupFilesInFolder(partial),
+        watchRoom: (expected) => createDiskSpaceGuard(folder, expected),
+      };
     },
-    sizesOf: async (setId, known) => sizesIn((await folderOf(setId)) ?? partialFolder(folder, setId), known),
-    finish: async (manifest, document) => void (await finishPartial(folder, manifest, document)),
-    discard: (setId) => removePartial(folder, setId),
+    sizesOf: async (setId, known) =>
+      fileSizesInFolder((await folderOf(setId)) ?? partialBackupPath(folder, setId), known),
+    finish: async (manifest, document) => void (await commitPartialBackup(folder, manifest, document)),
+    discard: (setId) => removePartialBackup(folder, setId),
     put: (setId, source, work, proven) =>
-      inFolder(options, setId, async () => {
+      withStoreFolder(options, setId, async () => {
         if ((await sizeOnDisk(join(folder, setId, MANIFEST_FILE))) >= 0) return;
         await copySet(setId, source, folder, clock, work);
         if (proven) await sets.recordVerification(setId, { proven });
       }),
     test: () =>
-      inFolder(options, folder, async () => {
+      withStoreFolder(options, folder, async () => {
         const probe = join(folder, `.write-probe-${randomUUID()}`);
         try {
           await writeFile(probe, 'probe');
         } finally {
           await rm(probe, { force: true });
         }
-        const count = (await readdir(folder)).filter(isSetId).length;
+        const count = (await readdir(folder)).filter(isBackupId).length;
         return sharedText('tested.store', { place: folder, backups: count });
       }),
     async removeUnfinished(name) {
-      await requireAbandoned(folder, name);
+      await requireAbandonedBackup(folder, name);
       await removePath(join(folder, name));
     },
     lockedUntilMs: () => Promise.resolve(null),
     remove: (setId) =>
-      inFolder(options, setId, async () => {
-        const partial = partialFolder(folder, setId);
+      withStoreFolder(options, setId, async () => {
+        const partial = partialBackupPath(folder, setId);
         const setFolder = await requireFolder(setId);
         await removePath(partial); // of a copy that was begun again
         await renamePath(setFolder, partial);
@@ -122,22 +129,28 @@ export function createLocalStore(options: LocalStoreOptions): SetStore {
  * Every copied file is read back and compared; the manifest comes last. After a failure the folder belongs to nobody: it can be removed,
  * and the next try goes on from it.
  */
-async function copySet(id: string, source: SetFiles, storeFolder: string, clock: Clock, work: SetCopy): Promise<void> {
+async function copySet(
+  id: string,
+  source: BackupFiles,
+  storeFolder: string,
+  clock: Clock,
+  work: BackupCopyOptions,
+): Promise<void> {
   const { signal, onBytes } = work;
-  const partial = await openPartial(storeFolder, id, clock.now());
+  const partial = await openPartialBackup(storeFolder, id, clock.now());
   try {
-    const target = folderFiles(partial);
-    const { document, kept, rest, hashes } = await prepareCopy(source, target, work);
-    await requireRoom(storeFolder, sumOf(rest));
-    const room = watchRoom(storeFolder, sumOf(rest));
+    const target = backupFilesInFolder(partial);
+    const { document, kept, rest, hashes } = await prepareBackupCopy(source, target, work);
+    await requireDiskSpace(storeFolder, sumFileSizes(rest));
+    const room = createDiskSpaceGuard(storeFolder, sumFileSizes(rest));
     const beforeWrite = (bytes: number): Promise<void> => room.require(bytes).then(() => onBytes?.(bytes));
-    const copied = await copyFiles({ source, target, rest, hashes, signal, beforeWrite });
+    const copied = await copyBackupFiles({ source, target, rest, hashes, signal, beforeWrite });
     const intact = await target.intact(copied, signal);
     const wrong = copied.find(({ path }) => !intact.has(path));
     if (wrong) throw damaged('damage.copy-in-not-what-written', { path: wrong.path, storeFolder });
-    await finishPartial(storeFolder, { id, files: [...kept, ...copied] }, document);
+    await commitPartialBackup(storeFolder, { id, files: [...kept, ...copied] }, document);
   } catch (error) {
-    await removeOwner(partial);
+    await removeBackupOwnerFile(partial);
     throw error;
   }
 }

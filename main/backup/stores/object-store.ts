@@ -2,7 +2,7 @@
 // Names use `/`. Every kind of store passes test/integration/backup/backup-stores.test.ts.
 
 import { appError } from '../../kit/app-error.ts';
-import { StoredFile } from '../set/manifest.ts';
+import { StoredBackupFile } from '../set/manifest.ts';
 
 export interface ObjectStore {
   /** A folder, or `s3://bucket/prefix`. */
@@ -18,10 +18,10 @@ export interface ObjectStore {
   /** The folders directly in `folder`, or at the top. Empty if it does not exist. */
   folders(folder?: string): Promise<readonly string[]>;
   /** Streams, ranges, listing and removal of the objects below a name. `signal` ends requests that are under way. */
-  folder(name: string, signal?: AbortSignal): ObjectFolder;
+  folder(name: string, signal?: AbortSignal): ObjectStoreFolder;
 }
 
-export interface ObjectFolder {
+export interface ObjectStoreFolder {
   /** The last part of `place`. Of a complete set it is the id. */
   readonly name: string;
   /** A folder, or `s3://bucket/prefix/id`. */
@@ -45,7 +45,7 @@ export interface ObjectFolder {
   /** Removes a file, or a folder with everything in it. It need not exist. */
   remove(path: string): Promise<void>;
   /** The paths of those files that are still as they were written. */
-  intact(files: readonly StoredFile[], signal: AbortSignal): Promise<ReadonlySet<string>>;
+  intact(files: readonly StoredBackupFile[], signal: AbortSignal): Promise<ReadonlySet<string>>;
 }
 
 /** A file that is written in order. */
@@ -59,7 +59,7 @@ export interface FileSink {
 }
 
 /** Throws `bad_request` for a name that would lead out of the store. */
-export function objectName(name: string): string {
-  if (StoredFile.shape.path.safeParse(name).success) return name;
+export function requireSafeObjectName(name: string): string {
+  if (StoredBackupFile.shape.path.safeParse(name).success) return name;
   throw appError('bad_request', 'backup.bad-object-name', { name });
 }

@@ -6,33 +6,40 @@ import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { S3Store, StoreKeys } from '../../../shared/model/profile.ts';
 import { atOnce } from '../../kit/at-once.ts';
-import { storeError } from '../set/errors.ts';
-import { sizeOnDisk, sumOf } from '../set/files.ts';
+import { toBackupStoreError } from '../set/errors.ts';
+import { sizeOnDisk, sumFileSizes } from '../set/files.ts';
 import { MANIFEST_FILE } from '../set/manifest.ts';
-import { roomIn } from '../set/room.ts';
-import { folderFiles, sizesIn } from '../set/set-files.ts';
-import { isSetId, listPartials, partialFolder, removePartial, requireAbandoned, setIdIn } from '../set/set-folder.ts';
-import { describeUnfinished } from '../unfinished/journal.ts';
-import { copyFiles, prepareCopy } from './copy-files.ts';
-import { openBucket, type Bucket } from './bucket/s3-bucket.ts';
-import { createDrafts } from './bucket/s3-drafts.ts';
-import { bucketFiles, SmallFileCache } from './bucket/s3-files.ts';
+import { readDiskSpace } from '../set/room.ts';
+import { backupFilesInFolder, fileSizesInFolder } from '../set/set-files.ts';
+import {
+  isBackupId,
+  listPartialBackups,
+  partialBackupPath,
+  removePartialBackup,
+  requireAbandonedBackup,
+  backupIdFromFolderName,
+} from '../set/set-folder.ts';
+import { describeUnfinishedBackup } from '../unfinished/journal.ts';
+import { copyBackupFiles, prepareBackupCopy } from './copy-files.ts';
+import { openS3Bucket, type S3Bucket } from './bucket/s3-bucket.ts';
+import { createS3BackupDrafts } from './bucket/s3-drafts.ts';
+import { backupFilesInBucket, SmallFileCache } from './bucket/s3-files.ts';
 import {
   abortUploads,
-  listObjects,
-  listUploads,
-  listVersions,
-  lockedUntilMs,
-  removeObjects,
-  type ObjectVersion,
+  listS3Objects,
+  listUnfinishedUploads,
+  listS3ObjectVersions,
+  objectLockExpiryMs,
+  removeS3Objects,
+  type S3ObjectVersion,
 } from './bucket/s3-objects.ts';
 import { probeBucket } from './bucket/s3-probe.ts';
-import { completeSet, firstMissing, setNotFoundError, readObjects } from './bucket/s3-set.ts';
-import type { RemoveSetOptions, SetStore, UnfinishedBackup } from './set-store.ts';
+import { completeS3Backup, firstMissingS3File, backupNotInBucketError, readUploadedFileList } from './bucket/s3-set.ts';
+import type { RemoveBackupOptions, BackupSetStore, UnfinishedBackup } from './set-store.ts';
 import { appError } from '../../kit/app-error.ts';
 import { removePath } from '../../kit/platform/files.ts';
-import { ASKED_AT_ONCE, storedSets, type StoredSetsOptions } from '../set/stored-sets.ts';
-import { bucketObjects } from './s3.ts';
+import { STORE_REQUEST_CONCURRENCY, createStoredBackups, type StoredBackupsOptions } from '../set/stored-sets.ts';
+import { createS3ObjectStore } from './s3.ts';
 
 export interface S3StoreOptions {
   readonly target: S3Store;
@@ -49,13 +56,13 @@ export interface S3StoreOptions {
   readonly silenceMs?: number;
 }
 
-export interface OpenS3Store extends SetStore {
+export interface OpenS3Store extends BackupSetStore {
   close(): void;
 }
 
 export function createS3Store({ target, keys, clock, ...options }: S3StoreOptions): OpenS3Store {
   const { madeFolder, fetchedFolder, learnsNothing = false } = options;
-  const bucket = openBucket(target, keys, clock, options.silenceMs);
+  const bucket = openS3Bucket(target, keys, clock, options.silenceMs);
   let cached: { readonly setId: string; readonly files: SmallFileCache } | undefined;
 
   /**
@@ -63,43 +70,43 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
    * bucket with versions, some endpoints still list a folder whose objects are all behind delete markers.
    */
   const describe = async (name: string, isHere: boolean): Promise<UnfinishedBackup | null> => {
-    const here = await describeUnfinished(name, join(madeFolder, name));
-    const objects = [...(await listObjects(bucket, `${here.setId}/`)).values()];
-    const uploads = [...(await listUploads(bucket, `${here.setId}/`)).values()].map(({ atMs }) => atMs);
+    const here = await describeUnfinishedBackup(name, join(madeFolder, name));
+    const objects = [...(await listS3Objects(bucket, `${here.setId}/`)).values()];
+    const uploads = [...(await listUnfinishedUploads(bucket, `${here.setId}/`)).values()].map(({ atMs }) => atMs);
     if (!isHere && objects.length === 0 && uploads.length === 0) return null;
     return {
       ...here,
-      sizeBytes: Math.max(here.sizeBytes, sumOf(objects)),
+      sizeBytes: Math.max(here.sizeBytes, sumFileSizes(objects)),
       lastWriteMs: Math.max(here.lastWriteMs, ...objects.map(({ writtenMs }) => writtenMs), ...uploads),
     };
   };
 
-  const readRest: StoredSetsOptions['readRest'] = async (names, complete) => {
+  const readRest: StoredBackupsOptions['readRest'] = async (names, complete) => {
     const namesHere = await readdir(madeFolder).catch((): string[] => []);
     const begun = [...names, ...(await uploadsOf(bucket)), ...namesHere];
-    const partials = await listPartials(madeFolder).catch(() => []);
+    const partials = await listPartialBackups(madeFolder).catch(() => []);
     // The objects of a set that this machine began are listed under the name of its journal's folder, and not while it is written.
-    const ownIds = new Set(partials.map(({ name }) => setIdIn(name)));
+    const ownIds = new Set(partials.map(({ name }) => backupIdFromFolderName(name)));
     const abandoned = partials.filter(({ writer }) => writer === null).map(({ name }) => name);
-    for (const name of abandoned.filter((each) => complete.has(setIdIn(each))))
-      await removePartial(madeFolder, setIdIn(name)); // its writer ended right after the manifest
+    for (const name of abandoned.filter((each) => complete.has(backupIdFromFolderName(each))))
+      await removePartialBackup(madeFolder, backupIdFromFolderName(name)); // its writer ended right after the manifest
     const unfinished = new Set([
-      ...begun.filter((setId) => isSetId(setId) && !complete.has(setId) && !ownIds.has(setId)),
-      ...abandoned.filter((name) => !complete.has(setIdIn(name))),
+      ...begun.filter((setId) => isBackupId(setId) && !complete.has(setId) && !ownIds.has(setId)),
+      ...abandoned.filter((name) => !complete.has(backupIdFromFolderName(name))),
     ]);
-    const described = await atOnce([...unfinished].sort(), ASKED_AT_ONCE, (name) =>
+    const described = await atOnce([...unfinished].sort(), STORE_REQUEST_CONCURRENCY, (name) =>
       describe(name, namesHere.includes(name)),
     );
     return { freeBytes: null, unfinished: described.filter((each) => each !== null) };
   };
 
-  const { forget, ...sets } = storedSets({
-    objects: bucketObjects(bucket),
+  const { forget, ...sets } = createStoredBackups({
+    objects: createS3ObjectStore(bucket),
     clock,
     skipsVerifications: learnsNothing,
-    filesOf: (setId) => readObjects(bucket, setId),
+    filesOf: (setId) => readUploadedFileList(bucket, setId),
     readRest,
-    notFound: (setId) => setNotFoundError(bucket, setId),
+    notFound: (setId) => backupNotInBucketError(bucket, setId),
   });
 
   const dropFetched = async (setId: string): Promise<void> => {
@@ -108,17 +115,17 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     await removePath(join(fetchedFolder, `${setId}.partial`));
   };
 
-  const removeAll = async (setId: string, { evenIfLocked = false }: RemoveSetOptions = {}) => {
-    const objects: readonly ObjectVersion[] =
+  const removeAll = async (setId: string, { evenIfLocked = false }: RemoveBackupOptions = {}) => {
+    const objects: readonly S3ObjectVersion[] =
       target.objectLock === undefined || evenIfLocked
-        ? [...(await listObjects(bucket, `${setId}/`)).keys()].map((path) => ({ path }))
-        : await listVersions(bucket, `${setId}/`);
+        ? [...(await listS3Objects(bucket, `${setId}/`)).keys()].map((path) => ({ path }))
+        : await listS3ObjectVersions(bucket, `${setId}/`);
     const { manifest = [], rest = [] } = Object.groupBy(objects, ({ path }) =>
       path === `${setId}/${MANIFEST_FILE}` ? 'manifest' : 'rest',
     );
-    const removal = await removeObjects(bucket, manifest);
+    const removal = await removeS3Objects(bucket, manifest);
     forget(setId); // from here on it is no set any more, whatever happens to the rest
-    await removeObjects(bucket, rest);
+    await removeS3Objects(bucket, rest);
     await abortUploads(bucket, `${setId}/`);
     await dropFetched(setId);
     return removal;
@@ -133,10 +140,12 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     if (!(await isComplete(setId))) await removeAll(setId);
   };
 
-  const drafts = createDrafts({ bucket, folder: madeFolder, removeIncomplete });
+  const drafts = createS3BackupDrafts({ bucket, folder: madeFolder, removeIncomplete });
 
   const folderOf = async (setId: string): Promise<string | null> =>
-    isSetId(setId) && (await sizeOnDisk(join(madeFolder, setId, MANIFEST_FILE))) >= 0 ? join(madeFolder, setId) : null;
+    isBackupId(setId) && (await sizeOnDisk(join(madeFolder, setId, MANIFEST_FILE))) >= 0
+      ? join(madeFolder, setId)
+      : null;
 
   const dropMade = (setId: string): Promise<void> => removePath(join(madeFolder, setId));
 
@@ -147,17 +156,17 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     async workFolder() {
       try {
         await mkdir(madeFolder, { recursive: true, mode: 0o700 });
-        return { folder: madeFolder, ...(await roomIn(madeFolder)) };
+        return { folder: madeFolder, ...(await readDiskSpace(madeFolder)) };
       } catch (error) {
-        throw storeError(error, madeFolder);
+        throw toBackupStoreError(error, madeFolder);
       }
     },
     folderOf,
     async files(setId, signal) {
-      if (!isSetId(setId)) throw setNotFoundError(bucket, setId);
+      if (!isBackupId(setId)) throw backupNotInBucketError(bucket, setId);
       const folder = await folderOf(setId);
-      if (folder !== null && !(await isComplete(setId))) return folderFiles(folder);
-      return bucketFiles(bucket, setId, { signal, cache: cached?.setId === setId ? cached.files : undefined });
+      if (folder !== null && !(await isComplete(setId))) return backupFilesInFolder(folder);
+      return backupFilesInBucket(bucket, setId, { signal, cache: cached?.setId === setId ? cached.files : undefined });
     },
     cacheSmallFiles(setId) {
       cached = { setId, files: new SmallFileCache() };
@@ -165,36 +174,38 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
     dropFetched,
     begin: (setId, draft) => drafts.begin(setId, draft).finally(() => forget(setId)),
     async sizesOf(setId, known) {
-      const here = await sizesIn((await folderOf(setId)) ?? partialFolder(madeFolder, setId), known);
-      return new Map([...(await bucketFiles(bucket, setId).sizes()), ...here]);
+      const here = await fileSizesInFolder((await folderOf(setId)) ?? partialBackupPath(madeFolder, setId), known);
+      return new Map([...(await backupFilesInBucket(bucket, setId).sizes()), ...here]);
     },
     finish: (manifest, document) => drafts.finish(manifest, document).finally(() => forget(manifest.id)),
     discard: (setId) => drafts.discard(setId).finally(() => forget(setId)),
     async put(setId, source, work, proven) {
       if (!(await isComplete(setId))) {
         const { signal, onBytes } = work;
-        const objects = bucketFiles(bucket, setId, { signal, onBytes, resumes: true });
-        const { document, kept, rest, hashes } = await prepareCopy(source, objects, work);
-        const files = [...kept, ...(await copyFiles({ source, target: objects, rest, hashes, signal }))];
-        const missing = await firstMissing(bucket, setId, files, signal);
+        const objects = backupFilesInBucket(bucket, setId, { signal, onBytes, resumes: true });
+        const { document, kept, rest, hashes } = await prepareBackupCopy(source, objects, work);
+        const files = [...kept, ...(await copyBackupFiles({ source, target: objects, rest, hashes, signal }))];
+        const missing = await firstMissingS3File(bucket, setId, files, signal);
         if (missing !== null) throw appError('conflict', 'backup.while-uploaded', { missing });
-        await completeSet(bucket, setId, { files, document, proven, signal });
+        await completeS3Backup(bucket, setId, { files, document, proven, signal });
         forget(setId);
       }
       await dropMade(setId);
     },
     test: () => probeBucket(bucket),
     async removeUnfinished(name) {
-      const setId = setIdIn(name);
-      const partial = (await listPartials(madeFolder).catch(() => [])).find((each) => setIdIn(each.name) === setId);
-      if (!isSetId(name) || partial !== undefined) await requireAbandoned(madeFolder, partial?.name ?? name);
-      if (isSetId(name) && (await isComplete(name)))
+      const setId = backupIdFromFolderName(name);
+      const partial = (await listPartialBackups(madeFolder).catch(() => [])).find(
+        (each) => backupIdFromFolderName(each.name) === setId,
+      );
+      if (!isBackupId(name) || partial !== undefined) await requireAbandonedBackup(madeFolder, partial?.name ?? name);
+      if (isBackupId(name) && (await isComplete(name)))
         throw appError('bad_request', 'backup.complete-set-removes-only-what', { name });
       await drafts.discard(setId).finally(() => forget(setId));
       await dropMade(setId);
     },
     lockedUntilMs: async (setId) =>
-      target.objectLock === undefined ? null : lockedUntilMs(bucket, `${setId}/${MANIFEST_FILE}`),
+      target.objectLock === undefined ? null : objectLockExpiryMs(bucket, `${setId}/${MANIFEST_FILE}`),
     // A copy that an earlier version downloaded has the manifest of before.
     replaceManifest: (setId, document) => sets.replaceManifest(setId, document).then(() => dropFetched(setId)),
     remove: removeAll,
@@ -203,9 +214,9 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
 }
 
 /** Sets with a file that is being uploaded, or was when the upload broke off. */
-async function uploadsOf(bucket: Bucket): Promise<readonly string[]> {
+async function uploadsOf(bucket: S3Bucket): Promise<readonly string[]> {
   try {
-    return [...(await listUploads(bucket, '')).keys()].map((path) => path.split('/')[0]!).filter(isSetId);
+    return [...(await listUnfinishedUploads(bucket, '')).keys()].map((path) => path.split('/')[0]!).filter(isBackupId);
   } catch (error) {
     // A user who may only read the bucket need not see uploads.
     if (error instanceof AppError && (error.code === 'denied' || error.code === 'unsupported')) return [];

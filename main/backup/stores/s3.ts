@@ -1,30 +1,30 @@
 // Objects in an S3 bucket.
 
 import { HeadObjectCommand } from '@aws-sdk/client-s3';
-import { objectName, type ObjectStore } from './object-store.ts';
-import type { Bucket } from './bucket/s3-bucket.ts';
-import { statusOf } from './bucket/s3-errors.ts';
-import { bucketFiles } from './bucket/s3-files.ts';
-import { listFolders, readWhole, writeObject } from './bucket/s3-objects.ts';
+import { requireSafeObjectName, type ObjectStore } from './object-store.ts';
+import type { S3Bucket } from './bucket/s3-bucket.ts';
+import { s3ErrorHttpStatus } from './bucket/s3-errors.ts';
+import { backupFilesInBucket } from './bucket/s3-files.ts';
+import { listS3Folders, readS3Object, writeS3Object } from './bucket/s3-objects.ts';
 
-export function bucketObjects(bucket: Bucket): ObjectStore {
+export function createS3ObjectStore(bucket: S3Bucket): ObjectStore {
   return {
     location: bucket.place,
     isRemote: true,
-    get: async (name, maxBytes) => readWhole(bucket, objectName(name), maxBytes),
+    get: async (name, maxBytes) => readS3Object(bucket, requireSafeObjectName(name), maxBytes),
     async put(name, content, { isLocked } = { isLocked: false }) {
-      await writeObject(bucket, objectName(name), content, { isLocked, inDefaultClass: true });
+      await writeS3Object(bucket, requireSafeObjectName(name), content, { isLocked, inDefaultClass: true });
     },
     async stat(name) {
       try {
-        const head = await bucket.send(name, new HeadObjectCommand(bucket.at(objectName(name))));
+        const head = await bucket.send(name, new HeadObjectCommand(bucket.at(requireSafeObjectName(name))));
         return { sizeBytes: head.ContentLength ?? 0, version: head.ETag ?? '' };
       } catch (error) {
-        if (statusOf(error) === 404) return null;
+        if (s3ErrorHttpStatus(error) === 404) return null;
         throw error;
       }
     },
-    folders: async (name) => listFolders(bucket, name === undefined ? '' : `${objectName(name)}/`),
-    folder: (name, signal) => bucketFiles(bucket, objectName(name), { signal }),
+    folders: async (name) => listS3Folders(bucket, name === undefined ? '' : `${requireSafeObjectName(name)}/`),
+    folder: (name, signal) => backupFilesInBucket(bucket, requireSafeObjectName(name), { signal }),
   };
 }

@@ -8,46 +8,51 @@ import { ERROR_CODES } from '../../../shared/errors.ts';
 import { openPlain, readPlain, replacePlain } from '../../kit/files/plain-file.ts';
 import { WrappedKey } from '../keys/wrapped-key.ts';
 import { damaged } from '../set/errors.ts';
-import { sizeAndAge } from '../set/files.ts';
+import { folderSizeAndAge } from '../set/files.ts';
 import {
   TimeSpan,
-  Count,
-  LARGEST_MANIFEST_BYTES,
-  MongoApart,
-  MongoCollectionInSet,
-  RedisInSet,
-  ServerCount,
-  SetFile,
+  NonNegativeIntSchema,
+  MAX_MANIFEST_BYTES,
+  InconsistentCollection,
+  CollectionManifest,
+  RedisManifest,
+  ServerDocumentCount,
+  ManifestFileEntry,
 } from '../set/manifest.ts';
-import { deriveKey, openText, sealText, type SetSeal } from '../set/seal.ts';
-import { setIdIn, startedMsOf, UNFINISHED_FILE } from '../set/set-folder.ts';
+import { deriveKey, decryptText, encryptText, type BackupDataKey } from '../set/seal.ts';
+import { backupIdFromFolderName, startMsFromBackupId, BACKUP_RESUME_JOURNAL_FILE } from '../set/set-folder.ts';
 import type { UnfinishedBackup } from '../stores/set-store.ts';
 
 /** A line is on disk after this time at most, or when the part ends. */
 const SYNC_EVERY_MS = 1000;
 
-const JournalHeader = z.strictObject({
+const BackupJournalHeader = z.strictObject({
   format: z.literal('marsad-unfinished'),
   formatVersion: z.literal(1),
   id: z.string(),
   profileId: z.string(),
-  startedMs: Count,
+  startedMs: NonNegativeIntSchema,
   /** The encrypted data key of the set; null if the set is not encrypted. */
   key: WrappedKey.nullable(),
 });
-export type JournalHeader = z.infer<typeof JournalHeader>;
+export type BackupJournalHeader = z.infer<typeof BackupJournalHeader>;
 
 /** `file` is null if there were no documents. */
-const inFile = { file: SetFile.nullable(), documents: Count, sizeBytes: Count, contentHash: z.string() };
+const inFile = {
+  file: ManifestFileEntry.nullable(),
+  documents: NonNegativeIntSchema,
+  sizeBytes: NonNegativeIntSchema,
+  contentHash: z.string(),
+};
 
 /** What a kind of line contains; encrypted if the set is. */
-export const CONTENTS = {
+export const BACKUP_JOURNAL_SCHEMAS = {
   /** How the set was asked for. */
   asked: z.strictObject({ operator: z.string(), parameters: z.record(z.string(), z.string()) }),
   /** All shards. */
   redis: z.strictObject({
-    redis: RedisInSet.refine(({ shards }) => shards.length > 0, 'shards'),
-    files: z.array(SetFile),
+    redis: RedisManifest.refine(({ shards }) => shards.length > 0, 'shards'),
+    files: z.array(ManifestFileEntry),
   }),
   /** MongoDB begins, or begins anew: earlier lines of collections no longer count. `found`: one BSON document each, in base64. */
   moment: z.strictObject({
@@ -66,17 +71,17 @@ export const CONTENTS = {
     key: z.string(),
     from: z.base64().nullable(),
     to: z.base64().nullable(),
-    readConcern: MongoCollectionInSet.shape.readConcern,
+    readConcern: CollectionManifest.shape.readConcern,
     clusterTime: z.string().nullable(),
     ...inFile,
   }),
   /** All its segments are written. The second form is that of older versions, which had no segments. */
   collection: z.union([
-    z.strictObject({ key: z.string(), counted: ServerCount.nullable() }),
+    z.strictObject({ key: z.string(), counted: ServerDocumentCount.nullable() }),
     z.strictObject({
       namespace: z.string(),
-      written: z.strictObject({ collection: MongoCollectionInSet, files: z.array(SetFile) }).nullable(),
-      apart: MongoApart.nullable(),
+      written: z.strictObject({ collection: CollectionManifest, files: z.array(ManifestFileEntry) }).nullable(),
+      apart: InconsistentCollection.nullable(),
     }),
   ]),
   oplog: z.strictObject({
@@ -88,41 +93,41 @@ export const CONTENTS = {
   }),
   stopped: z.strictObject({ message: z.string(), hint: z.string().nullable() }),
 };
-export type JournalLineContents = {
-  readonly [Kind in keyof typeof CONTENTS]: z.infer<(typeof CONTENTS)[Kind]>;
+export type BackupJournalLineContents = {
+  readonly [Kind in keyof typeof BACKUP_JOURNAL_SCHEMAS]: z.infer<(typeof BACKUP_JOURNAL_SCHEMAS)[Kind]>;
 };
-export type JournalLineKind = keyof JournalLineContents;
+export type BackupJournalLineKind = keyof BackupJournalLineContents;
 
-const line = { atMs: Count, content: z.unknown() };
-const JournalLine = z.discriminatedUnion('kind', [
+const line = { atMs: NonNegativeIntSchema, content: z.unknown() };
+const BackupJournalLine = z.discriminatedUnion('kind', [
   z.strictObject({ ...line, kind: z.literal('asked'), runId: z.string() }),
-  z.strictObject({ ...line, kind: z.literal('redis'), shards: Count, keys: Count }),
-  z.strictObject({ ...line, kind: z.literal('moment'), collections: Count }),
-  z.strictObject({ ...line, kind: z.literal('collection'), documents: Count }),
+  z.strictObject({ ...line, kind: z.literal('redis'), shards: NonNegativeIntSchema, keys: NonNegativeIntSchema }),
+  z.strictObject({ ...line, kind: z.literal('moment'), collections: NonNegativeIntSchema }),
+  z.strictObject({ ...line, kind: z.literal('collection'), documents: NonNegativeIntSchema }),
   z.strictObject({ ...line, kind: z.literal('ranges') }),
   z.strictObject({ ...line, kind: z.literal('segment') }),
   z.strictObject({ ...line, kind: z.literal('oplog') }),
   z.strictObject({ ...line, kind: z.literal('stopped'), code: z.enum(ERROR_CODES) }),
 ]);
-export type JournalLine = z.infer<typeof JournalLine>;
-type Of<Each extends JournalLineKind> = Extract<JournalLine, { readonly kind: Each }>;
+export type BackupJournalLine = z.infer<typeof BackupJournalLine>;
+type Of<Each extends BackupJournalLineKind> = Extract<BackupJournalLine, { readonly kind: Each }>;
 /** The part of a line that is never encrypted. */
-export type UnencryptedFields<Each extends JournalLineKind> = Omit<Of<Each>, 'kind' | 'content'>;
+export type UnencryptedJournalFields<Each extends BackupJournalLineKind> = Omit<Of<Each>, 'kind' | 'content'>;
 
-export interface UnfinishedLines {
-  readonly begin: JournalHeader;
-  readonly lines: readonly JournalLine[];
+export interface BackupJournal {
+  readonly begin: BackupJournalHeader;
+  readonly lines: readonly BackupJournalLine[];
 }
 
 /** Null if there is no journal of ours. Lines after the first incomplete one are ignored. */
-export async function readUnfinished(folder: string): Promise<UnfinishedLines | null> {
-  const bytes = readPlain(join(folder, UNFINISHED_FILE), { mostBytes: LARGEST_MANIFEST_BYTES });
+export async function readBackupJournal(folder: string): Promise<BackupJournal | null> {
+  const bytes = readPlain(join(folder, BACKUP_RESUME_JOURNAL_FILE), { mostBytes: MAX_MANIFEST_BYTES });
   const [first, ...rest] = (await bytes.catch(() => '')).toString().split('\n');
-  const begin = parseLine(JournalHeader, first ?? '');
+  const begin = parseLine(BackupJournalHeader, first ?? '');
   if (begin === null) return null;
-  const lines: JournalLine[] = [];
+  const lines: BackupJournalLine[] = [];
   for (const each of rest) {
-    const parsed = parseLine(JournalLine, each);
+    const parsed = parseLine(BackupJournalLine, each);
     if (parsed === null) break;
     lines.push(parsed);
   }
@@ -138,71 +143,75 @@ function parseLine<Schema extends z.ZodType>(schema: Schema, content: string): z
 }
 
 /** Throws `damaged` if the line is not what was written there. `index` counts the lines after the first. */
-export function openLine<Each extends JournalLineKind>(
-  { begin, line, index }: { readonly begin: JournalHeader; readonly line: Of<Each>; readonly index: number },
-  seal: SetSeal | null,
-): JournalLineContents[Each] {
+export function decodeBackupJournalLine<Each extends BackupJournalLineKind>(
+  { begin, line, index }: { readonly begin: BackupJournalHeader; readonly line: Of<Each>; readonly index: number },
+  seal: BackupDataKey | null,
+): BackupJournalLineContents[Each] {
   const { content, ...shown } = line;
   const plain =
-    seal === null ? content : JSON.parse(openText(String(content), keyOf(seal), placeOf(begin, index, shown)));
-  const parsed = CONTENTS[line.kind].safeParse(plain);
-  if (!parsed.success) throw damaged('damage.line-not-one-unfinished-set', { index: index + 2, file: UNFINISHED_FILE });
-  return parsed.data as JournalLineContents[Each];
+    seal === null ? content : JSON.parse(decryptText(String(content), keyOf(seal), placeOf(begin, index, shown)));
+  const parsed = BACKUP_JOURNAL_SCHEMAS[line.kind].safeParse(plain);
+  if (!parsed.success)
+    throw damaged('damage.line-not-one-unfinished-set', { index: index + 2, file: BACKUP_RESUME_JOURNAL_FILE });
+  return parsed.data as BackupJournalLineContents[Each];
 }
 
 /** The last line that says how the set was asked for. Throws `damaged`. */
-export function lastAsked({ begin, lines }: UnfinishedLines, seal: SetSeal | null): JournalLineContents['asked'] {
+export function lastBackupRequest(
+  { begin, lines }: BackupJournal,
+  seal: BackupDataKey | null,
+): BackupJournalLineContents['asked'] {
   const index = lines.findLastIndex(({ kind }) => kind === 'asked');
   const line = lines[index];
-  if (line?.kind !== 'asked') throw damaged('damage.does-not-say-how-set', { file: UNFINISHED_FILE });
-  return openLine({ begin, line, index }, seal);
+  if (line?.kind !== 'asked') throw damaged('damage.does-not-say-how-set', { file: BACKUP_RESUME_JOURNAL_FILE });
+  return decodeBackupJournalLine({ begin, line, index }, seal);
 }
 
-export interface OpenedJournal {
-  readonly line: JournalLine;
-  readonly content: JournalLineContents[JournalLineKind];
+export interface DecodedBackupJournalLine {
+  readonly line: BackupJournalLine;
+  readonly content: BackupJournalLineContents[BackupJournalLineKind];
 }
 
-export interface UnfinishedWriter {
+export interface BackupJournalWriter {
   /** Lines are written one after another, however many calls are under way. */
-  append<Each extends JournalLineKind>(
+  append<Each extends BackupJournalLineKind>(
     kind: Each,
-    shown: UnencryptedFields<Each>,
-    content: JournalLineContents[Each],
+    shown: UnencryptedJournalFields<Each>,
+    content: BackupJournalLineContents[Each],
   ): Promise<void>;
   /** Resolves when all lines are on disk. */
   close(): Promise<void>;
 }
 
 /** Begins a journal in the folder. With `kept` it starts with these lines of an earlier one. */
-export async function writeUnfinished(
+export async function createBackupJournalWriter(
   folder: string,
-  begin: JournalHeader,
-  kept: readonly OpenedJournal[],
-  seal: SetSeal | null,
-): Promise<UnfinishedWriter> {
+  begin: BackupJournalHeader,
+  kept: readonly DecodedBackupJournalLine[],
+  seal: BackupDataKey | null,
+): Promise<BackupJournalWriter> {
   const lineText = lineWriter(begin, seal);
   const texts = kept.map(({ line: { content: _sealed, ...shown }, content }, index) => lineText(index, shown, content));
-  const path = join(folder, UNFINISHED_FILE);
+  const path = join(folder, BACKUP_RESUME_JOURNAL_FILE);
   await replacePlain(path, [JSON.stringify(begin), ...texts, ''].join('\n'));
   const handle = await openPlain(path, { to: 'append' });
   return createWriter(handle, kept.length, lineText);
 }
 
 /** Notes in the journal why nobody goes on with it, whoever wrote it until then. */
-export async function noteStopped(
+export async function recordBackupStopped(
   folder: string,
-  { begin, lines }: UnfinishedLines,
-  seal: SetSeal | null,
-  { atMs, code, ...content }: UnencryptedFields<'stopped'> & JournalLineContents['stopped'],
+  { begin, lines }: BackupJournal,
+  seal: BackupDataKey | null,
+  { atMs, code, ...content }: UnencryptedJournalFields<'stopped'> & BackupJournalLineContents['stopped'],
 ): Promise<void> {
-  const kept = lines.map((line, index) => ({ line, content: openLine({ begin, line, index }, seal) }));
-  const writer = await writeUnfinished(folder, begin, kept, seal);
+  const kept = lines.map((line, index) => ({ line, content: decodeBackupJournalLine({ begin, line, index }, seal) }));
+  const writer = await createBackupJournalWriter(folder, begin, kept, seal);
   await writer.append('stopped', { atMs, code }, content);
   await writer.close();
 }
 
-function createWriter(handle: FileHandle, first: number, lineText: ReturnType<typeof lineWriter>): UnfinishedWriter {
+function createWriter(handle: FileHandle, first: number, lineText: ReturnType<typeof lineWriter>): BackupJournalWriter {
   let index = first;
   let syncedMs = performance.now();
   let last: Promise<void> = Promise.resolve();
@@ -230,30 +239,30 @@ function createWriter(handle: FileHandle, first: number, lineText: ReturnType<ty
   };
 }
 
-function lineWriter(begin: JournalHeader, seal: SetSeal | null) {
+function lineWriter(begin: BackupJournalHeader, seal: BackupDataKey | null) {
   return (index: number, shown: object, content: object): string => {
-    const sealed = seal && sealText(JSON.stringify(content), keyOf(seal), placeOf(begin, index, shown));
+    const sealed = seal && encryptText(JSON.stringify(content), keyOf(seal), placeOf(begin, index, shown));
     return JSON.stringify({ ...shown, content: sealed ?? content });
   };
 }
 
-function keyOf({ dataKey, setId }: SetSeal): Buffer {
+function keyOf({ dataKey, setId }: BackupDataKey): Buffer {
   return deriveKey(dataKey, Buffer.from(setId), 'marsad unfinished set');
 }
 
 /** Binds an encrypted line to its set, its place and its clear part. */
-function placeOf({ id, profileId, startedMs }: JournalHeader, index: number, shown: object): string {
+function placeOf({ id, profileId, startedMs }: BackupJournalHeader, index: number, shown: object): string {
   return JSON.stringify([id, profileId, startedMs, index, Object.entries(shown).sort(([a], [b]) => (a < b ? -1 : 1))]);
 }
 
 /** What anybody can say of an unfinished set without its key. `folder` may be missing. */
-export async function describeUnfinished(name: string, folder: string): Promise<UnfinishedBackup> {
-  const setId = setIdIn(name);
-  const [{ sizeBytes, lastWriteMs }, read] = await Promise.all([sizeAndAge(folder), readUnfinished(folder)]);
-  const reported = { name, setId, startedMs: startedMsOf(setId), sizeBytes, lastWriteMs };
+export async function describeUnfinishedBackup(name: string, folder: string): Promise<UnfinishedBackup> {
+  const setId = backupIdFromFolderName(name);
+  const [{ sizeBytes, lastWriteMs }, read] = await Promise.all([folderSizeAndAge(folder), readBackupJournal(folder)]);
+  const reported = { name, setId, startedMs: startMsFromBackupId(setId), sizeBytes, lastWriteMs };
   if (read === null) return { ...reported, profileId: null, holds: null, stopped: null, isNoted: false };
   const { begin, lines } = read;
-  const last = <Each extends JournalLineKind>(kind: Each) =>
+  const last = <Each extends BackupJournalLineKind>(kind: Each) =>
     lines.findLast((line): line is Of<Each> => line.kind === kind);
   const redis = last('redis');
   const moment = last('moment');

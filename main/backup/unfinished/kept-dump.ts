@@ -5,21 +5,25 @@ import { BSON, type Document } from 'mongodb';
 import { fromBase64 } from '../../mongo/values/documents.ts';
 import { readRawBatches } from '../mongo/bson/raw-batches.ts';
 import { hashKindOf } from '../mongo/bson/content-hash.ts';
-import type { FoundCollection } from '../mongo/collections/list-collections.ts';
+import type { ListedCollection } from '../mongo/collections/list-collections.ts';
 import { namespaceOf } from '../mongo/collections/names.ts';
-import { keyOf } from '../mongo/copy/dump-collection.ts';
-import type { DumpNote, FoundMoment, KeptDump } from '../mongo/copy/dump-mongo.ts';
-import { timeText } from '../mongo/copy/moment.ts';
-import { ALL_IDS, namespaceToRead, type CollectionSegment } from '../mongo/copy/read-segments.ts';
-import { type DumpSource, isGone, isSnapshotRefused } from '../mongo/copy/snapshots.ts';
+import { stableCollectionKey } from '../mongo/copy/dump-collection.ts';
+import type { DumpCheckpoint, DumpStartCatalog, DumpResumeState } from '../mongo/copy/dump-mongo.ts';
+import { formatClusterTime } from '../mongo/copy/moment.ts';
+import { FULL_ID_RANGE, namespaceToRead, type CollectionSegment } from '../mongo/copy/read-segments.ts';
+import { type DumpSource, isCollectionDropped, isSnapshotRefused } from '../mongo/copy/snapshots.ts';
 import type { OplogPart } from '../mongo/oplog/save-writes.ts';
-import { repeatWhenBrokenOff } from '../mongo/server-errors.ts';
-import type { ServerCount, SetFile } from '../set/manifest.ts';
-import type { JournalLineContents, UnfinishedWriter } from './journal.ts';
-import type { KeptMongo } from './take-over.ts';
-import { canReadOplog, findEntry, timestampOf } from '../mongo/oplog/find-entry.ts';
+import { retryOnTransientError } from '../mongo/server-errors.ts';
+import type { ServerDocumentCount, ManifestFileEntry } from '../set/manifest.ts';
+import type { BackupJournalLineContents, BackupJournalWriter } from './journal.ts';
+import type { ResumableMongoJournal } from './take-over.ts';
+import { canReadOplog, findOplogEntry, toBsonTimestamp } from '../mongo/oplog/find-entry.ts';
 
-export function noteDump(append: UnfinishedWriter['append'], atMs: number, note: DumpNote): Promise<void> {
+export function appendDumpCheckpoint(
+  append: BackupJournalWriter['append'],
+  atMs: number,
+  note: DumpCheckpoint,
+): Promise<void> {
   switch (note.kind) {
     case 'moment': {
       const { collections, accounts } = note.found;
@@ -39,34 +43,40 @@ export function noteDump(append: UnfinishedWriter['append'], atMs: number, note:
   }
 }
 
-function momentContent(found: FoundMoment): JournalLineContents['moment'] {
+function momentContent(found: DumpStartCatalog): BackupJournalLineContents['moment'] {
   const { clusterTime, asOf, databases, collections, accounts, unsettled } = found;
   return {
-    clusterTime: clusterTime && timeText(clusterTime),
+    clusterTime: clusterTime && formatClusterTime(clusterTime),
     asOf: asOf && { fromMs: asOf.fromMs, toMs: asOf.toMs },
     databases: [...databases],
-    found: collections.map(toBytes),
-    accounts: accounts && accounts.map(toBytes),
+    found: collections.map(encodeListedCollection),
+    accounts: accounts && accounts.map(encodeListedCollection),
     unsettled: [...unsettled],
   };
 }
 
-export function keptDump({ moment, ranges, segments, collections: finished, oplog: parts }: KeptMongo): KeptDump {
+export function toDumpResumeState({
+  moment,
+  ranges,
+  segments,
+  collections: finished,
+  oplog: parts,
+}: ResumableMongoJournal): DumpResumeState {
   const { clusterTime, asOf, databases, accounts, unsettled } = moment;
-  const found: FoundMoment = {
-    clusterTime: clusterTime === null ? null : timestampOf(clusterTime),
+  const found: DumpStartCatalog = {
+    clusterTime: clusterTime === null ? null : toBsonTimestamp(clusterTime),
     asOf,
     databases,
-    collections: moment.found.map(fromBytes),
-    accounts: accounts && accounts.map(fromBytes),
+    collections: moment.found.map(decodeListedCollection),
+    accounts: accounts && accounts.map(decodeListedCollection),
     unsettled: new Set(unsettled),
   };
   const collections = new Map<
     string,
-    { bounds?: string[]; segments: CollectionSegment[]; counted?: ServerCount | null }
+    { bounds?: string[]; segments: CollectionSegment[]; counted?: ServerDocumentCount | null }
   >();
   const of = (key: string) => collections.get(key) ?? collections.set(key, { segments: [] }).get(key)!;
-  const keys = new Map(found.collections.map((each) => [namespaceOf(each), keyOf(each)]));
+  const keys = new Map(found.collections.map((each) => [namespaceOf(each), stableCollectionKey(each)]));
   for (const { key, bounds } of ranges) of(key).bounds = bounds;
   for (const { key, ...segment } of segments) of(key).segments.push(segment);
   for (const line of finished) {
@@ -83,38 +93,41 @@ export function keptDump({ moment, ranges, segments, collections: finished, oplo
 }
 
 /** What it read at another time than the start is read again. */
-function ofOlderVersion({ written, apart }: Exclude<JournalLineContents['collection'], { key: string }>) {
+function ofOlderVersion({ written, apart }: Exclude<BackupJournalLineContents['collection'], { key: string }>) {
   const file = written?.files.find(({ path }) => path === written.collection.dataFile);
   if (!written || !file || apart || hashKindOf(written.collection.contentHash) !== 'murmur3') return { segments: [] };
   const { readConcern, clusterTime, documents, sizeBytes, contentHash } = written.collection;
   return {
-    segments: [{ ...ALL_IDS, readConcern, clusterTime, file, documents, sizeBytes, contentHash }],
+    segments: [{ ...FULL_ID_RANGE, readConcern, clusterTime, file, documents, sizeBytes, contentHash }],
     counted: null,
   };
 }
 
-export function filesOfKept({ collections, oplog }: KeptDump): readonly SetFile[] {
+export function resumableDumpFiles({ collections, oplog }: DumpResumeState): readonly ManifestFileEntry[] {
   return [...[...collections.values()].flatMap(({ segments }) => segments), ...oplog].flatMap(({ file }) => file ?? []);
 }
 
 /** True if going on gives as consistent a set as beginning again would. */
-export function canContinue(kept: KeptDump, source: DumpSource, signal: AbortSignal): Promise<boolean> {
+export function canResumeDump(kept: DumpResumeState, source: DumpSource, signal: AbortSignal): Promise<boolean> {
   const { found, collections, oplog } = kept;
   const ask = async (): Promise<boolean> => {
     const client = source.client();
     // A standalone server has no point in time to lose.
     if (found.clusterTime === null) return (await client.db('admin').command({ hello: 1 }))['setName'] === undefined;
-    const start = timeText(found.clusterTime);
-    if (await canReadOplog(client)) return (await findEntry(client, oplog.at(-1)?.upTo ?? start)) !== null;
+    const start = formatClusterTime(found.clusterTime);
+    if (await canReadOplog(client)) return (await findOplogEntry(client, oplog.at(-1)?.upTo ?? start)) !== null;
     const segments = [...collections.values()].flatMap((each) => each.segments);
     return segments.some(({ clusterTime }) => clusterTime !== start) || isStartServed(kept, source, signal);
   };
-  return repeatWhenBrokenOff(ask, source, signal);
+  return retryOnTransientError(ask, source, signal);
 }
 
-async function isStartServed({ found, collections }: KeptDump, source: DumpSource, signal: AbortSignal) {
+async function isStartServed({ found, collections }: DumpResumeState, source: DumpSource, signal: AbortSignal) {
   const next = found.collections.find(
-    (each) => each.type !== 'view' && !each.options['capped'] && collections.get(keyOf(each))?.counted === undefined,
+    (each) =>
+      each.type !== 'view' &&
+      !each.options['capped'] &&
+      collections.get(stableCollectionKey(each))?.counted === undefined,
   );
   if (next === undefined) return true;
   const reading = { level: 'snapshot', at: found.clusterTime, batchSize: 1, signal } as const;
@@ -124,15 +137,15 @@ async function isStartServed({ found, collections }: KeptDump, source: DumpSourc
     await batches.return(undefined);
     return true;
   } catch (error) {
-    if (isSnapshotRefused(error) || isGone(error)) return false;
+    if (isSnapshotRefused(error) || isCollectionDropped(error)) return false;
     throw error;
   }
 }
 
-export function toBytes(found: FoundCollection): string {
+export function encodeListedCollection(found: ListedCollection): string {
   return Buffer.from(BSON.serialize(found as unknown as Document, { ignoreUndefined: true })).toString('base64');
 }
 
-export function fromBytes(bytes: string): FoundCollection {
-  return fromBase64(bytes) as unknown as FoundCollection;
+export function decodeListedCollection(bytes: string): ListedCollection {
+  return fromBase64(bytes) as unknown as ListedCollection;
 }

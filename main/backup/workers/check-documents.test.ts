@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { BSON } from 'mongodb';
 import { ContentHash } from '../mongo/bson/content-hash.ts';
-import { DocumentsCheck } from './check-documents.ts';
+import { BsonStreamVerifier } from './check-documents.ts';
 import { WorkerPool } from './worker-pool.ts';
 
 const pool = new WorkerPool();
@@ -16,7 +16,7 @@ const documents = Array.from({ length: 2000 }, (_, index) =>
 );
 
 async function check(file: Buffer, workers: WorkerPool | null) {
-  const checking = new DocumentsCheck('murmur3', workers);
+  const checking = new BsonStreamVerifier('murmur3', workers);
   for (let at = 0; at < file.length; at += PORTION_BYTES)
     await checking.push(Buffer.from(file.subarray(at, at + PORTION_BYTES)));
   return (await checking.end()).bson;

@@ -3,40 +3,45 @@
 
 import type { Wording } from '../../../shared/text.ts';
 import { errorPart } from '../../kit/app-error.ts';
-import { checkDocument, documentLength } from '../mongo/bson/bson.ts';
+import { validateBsonDocument, bsonDocumentLength } from '../mongo/bson/bson.ts';
 import { ContentHash, type HashKind } from '../mongo/bson/content-hash.ts';
 import { DocumentSplitter } from '../mongo/bson/split-documents.ts';
-import { ownsMemory } from '../set/compression.ts';
-import { damagedBy, reasonOf } from '../set/errors.ts';
-import type { CheckedFile, InspectedDocuments } from './tasks.ts';
+import { isChunkTransferable } from '../set/compression.ts';
+import { backupCorruptionError, readFailureReason } from '../set/errors.ts';
+import type { VerifyFileResult, DocumentValidationResult } from './tasks.ts';
 import type { WorkerPool } from './worker-pool.ts';
 
 /** Checks and hashes the documents that follow one another in `bytes[from, to)`, up to the first one that is damaged. */
-export function inspectDocuments(bytes: Buffer, from: number, to: number, hash: HashKind): InspectedDocuments {
+export function validateAndHashDocuments(
+  bytes: Buffer,
+  from: number,
+  to: number,
+  hash: HashKind,
+): DocumentValidationResult {
   const content = new ContentHash(hash);
   let [at, documents] = [from, 0];
   let fault: Wording | null = null;
   try {
     for (; at < to; documents += 1) {
-      const end = at + documentLength(bytes, at);
-      checkDocument(bytes, at, end);
+      const end = at + bsonDocumentLength(bytes, at);
+      validateBsonDocument(bytes, at, end);
       content.add(bytes, at, end);
       at = end;
     }
   } catch (error) {
-    fault = reasonOf(error);
+    fault = readFailureReason(error);
   }
   return { documents, bytes: at - from, lanes: content.lanes, fault };
 }
 
 /** Both methods reject with `damaged`, which names the first damaged document, or with the error of the pool. */
-export class DocumentsCheck {
+export class BsonStreamVerifier {
   readonly #pool: WorkerPool | null;
   readonly #splitter = new DocumentSplitter();
   readonly #hash: HashKind;
   readonly #content: ContentHash;
   /** In the order of the file. */
-  readonly #inspecting: (InspectedDocuments | Promise<InspectedDocuments>)[] = [];
+  readonly #inspecting: (DocumentValidationResult | Promise<DocumentValidationResult>)[] = [];
   #documents = 0;
   #bytes = 0;
 
@@ -54,7 +59,7 @@ export class DocumentsCheck {
       this.#splitter.push(plain, (bytes, from, to) => {
         if (bytes === plain && first < 0) first = from;
         if (bytes === plain) end = to;
-        else this.#inspecting.push(inspectDocuments(bytes, from, to, this.#hash)); // it began in an earlier chunk
+        else this.#inspecting.push(validateAndHashDocuments(bytes, from, to, this.#hash)); // it began in an earlier chunk
       }),
     );
     if (first >= 0) this.#inspecting.push(this.#inspect(plain, first, end));
@@ -63,15 +68,16 @@ export class DocumentsCheck {
     if (broken !== null) throw this.#inNextDocument(broken);
   }
 
-  async end(): Promise<Pick<CheckedFile, 'bson'>> {
+  async end(): Promise<Pick<VerifyFileResult, 'bson'>> {
     await this.#addUp(0);
     const cut = faultOf(() => this.#splitter.end());
     if (cut !== null) throw this.#inNextDocument(cut);
     return { bson: { documents: this.#documents, bytes: this.#bytes, contentHash: this.#content.toString() } };
   }
 
-  #inspect(plain: Buffer, from: number, to: number): InspectedDocuments | Promise<InspectedDocuments> {
-    if (this.#pool === null || !ownsMemory(plain)) return inspectDocuments(plain, from, to, this.#hash);
+  #inspect(plain: Buffer, from: number, to: number): DocumentValidationResult | Promise<DocumentValidationResult> {
+    if (this.#pool === null || !isChunkTransferable(plain))
+      return validateAndHashDocuments(plain, from, to, this.#hash);
     const { buffer, byteOffset, length } = plain as Buffer<ArrayBuffer>;
     const slab = new Uint8Array(buffer.transfer(), byteOffset, length); // now: the task may have to wait for a worker
     const job = this.#pool.run({ kind: 'inspect', slab, from, to, hash: this.#hash });
@@ -91,7 +97,9 @@ export class DocumentsCheck {
   }
 
   #inNextDocument(reason: Wording): Error {
-    return damagedBy(errorPart('damage.in-document', { reason, number: this.#documents + 1, offset: this.#bytes }));
+    return backupCorruptionError(
+      errorPart('damage.in-document', { reason, number: this.#documents + 1, offset: this.#bytes }),
+    );
   }
 }
 
@@ -100,6 +108,6 @@ function faultOf(read: () => void): Wording | null {
     read();
     return null;
   } catch (error) {
-    return reasonOf(error);
+    return readFailureReason(error);
   }
 }

@@ -7,20 +7,20 @@ import { AppError } from '../../../shared/errors.ts';
 import { joinedWords, type Wording } from '../../../shared/text.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import { freeChunk } from '../set/compression.ts';
-import { isBucketFailure, reasonOf, storeError } from '../set/errors.ts';
+import { isBucketFailure, readFailureReason, toBackupStoreError } from '../set/errors.ts';
 import {
-  chunkOpener,
-  readPieces,
+  createChunkDecoder,
+  readUnverifiedChunks,
   readStoredChunks,
-  readStream,
-  SmallText,
-  type ReadChunk,
+  readV1BackupFile,
+  BoundedTextBuffer,
+  type ChunkReadResult,
   type StoredChunk,
 } from '../set/read-file.ts';
-import { isSmall, readStored, type SetFiles } from '../set/set-files.ts';
-import { DocumentsCheck } from './check-documents.ts';
-import { servePieces } from './piece-port.ts';
-import type { CheckedFile, FileCheck } from './tasks.ts';
+import { isSmallFile, readStoredBytes, type BackupFiles } from '../set/set-files.ts';
+import { BsonStreamVerifier } from './check-documents.ts';
+import { sendChunksToWorker } from './piece-port.ts';
+import type { VerifyFileResult, VerifyFileTask } from './tasks.ts';
 import type { WorkerPool } from './worker-pool.ts';
 
 const FAULTS_IN_WORDS = 3;
@@ -28,21 +28,22 @@ const FAULTS_IN_WORDS = 3;
 type OnBytes = (bytes: number) => void;
 
 /** This thread reads the file. `onBytes` may throw to stop it. */
-export async function checkFile(
-  files: SetFiles,
-  task: FileCheck,
+export async function verifyBackupFile(
+  files: BackupFiles,
+  task: VerifyFileTask,
   onBytes: OnBytes,
   pool: WorkerPool,
-): Promise<CheckedFile> {
+): Promise<VerifyFileResult> {
   const { file, content } = task;
   try {
     if (file.chunks === undefined) return await checkWhole(files, task, onBytes);
-    const pieces = counted(readPieces(files, file.path, file.chunks), onBytes);
+    const pieces = counted(readUnverifiedChunks(files, file.path, file.chunks), onBytes);
     // Documents can be checked in any order, so all workers share the chunks of one file. Other large files are each a worker's task.
-    if (content === 'bson' || isSmall(file)) return await pool.sharing(() => checkChunks(task, pieces, pool));
-    return await servePieces(pieces, (port) => pool.run({ ...task, kind: 'check', port }));
+    if (content === 'bson' || isSmallFile(file))
+      return await pool.sharing(() => verifyBackupChunks(task, pieces, pool));
+    return await sendChunksToWorker(pieces, (port) => pool.run({ ...task, kind: 'check', port }));
   } catch (error) {
-    return { fault: evidenceIn(storeError(error, file.path)), bson: null, rdb: null };
+    return { fault: evidenceIn(toBackupStoreError(error, file.path)), bson: null, rdb: null };
   }
 }
 
@@ -54,11 +55,11 @@ async function* counted(pieces: AsyncIterable<Buffer>, onBytes: OnBytes): AsyncG
 }
 
 /** Goes on after a damaged chunk, because the others do not depend on it, and names each damaged one. */
-export async function checkChunks(
-  task: FileCheck,
+export async function verifyBackupChunks(
+  task: VerifyFileTask,
   pieces: AsyncIterable<Buffer>,
   pool: WorkerPool | null,
-): Promise<CheckedFile> {
+): Promise<VerifyFileResult> {
   const { file, seal } = task;
   const chunks = file.chunks!;
   const reader = contentReader(task, chunks.plainBytes, pool);
@@ -67,9 +68,9 @@ export async function checkChunks(
   if (size !== null) faults.push(size);
   const sum = task.isJustWritten ? null : createHash('sha256');
   let damagedChunks = 0;
-  const open = reader === null ? async (chunk: StoredChunk) => chunk : chunkOpener(file, chunks, seal);
+  const open = reader === null ? async (chunk: StoredChunk) => chunk : createChunkDecoder(file, chunks, seal);
   const ahead = (): number => pool?.share ?? 1;
-  for await (const chunk of mapAhead<StoredChunk, StoredChunk | ReadChunk>(
+  for await (const chunk of mapAhead<StoredChunk, StoredChunk | ChunkReadResult>(
     readStoredChunks(pieces, chunks),
     open,
     ahead,
@@ -110,11 +111,11 @@ async function* mapAhead<Value, Result>(
 }
 
 /** For sets of format version 1. */
-async function checkWhole(files: SetFiles, task: FileCheck, onBytes: OnBytes): Promise<CheckedFile> {
+async function checkWhole(files: BackupFiles, task: VerifyFileTask, onBytes: OnBytes): Promise<VerifyFileResult> {
   const reader = contentReader(task, task.file.path.endsWith('.gz') ? undefined : task.file.sizeBytes, null);
   const faults: Wording[] = [];
   const sum = createHash('sha256');
-  for await (const part of readStored(files, task.file)) {
+  for await (const part of readStoredBytes(files, task.file)) {
     sum.update(part);
     onBytes(part.length);
   }
@@ -123,7 +124,7 @@ async function checkWhole(files: SetFiles, task: FileCheck, onBytes: OnBytes): P
   else if (sum.digest('hex') !== task.file.sha256) faults.push(errorPart('damage.changed'));
   if (reader === null) return endOf(reader, faults);
   try {
-    for await (const part of readStream(files, task.file)) {
+    for await (const part of readV1BackupFile(files, task.file)) {
       onBytes(0);
       await reader.push(part);
     }
@@ -134,13 +135,13 @@ async function checkWhole(files: SetFiles, task: FileCheck, onBytes: OnBytes): P
   return endOf(reader, faults);
 }
 
-function compareSize({ foundBytes: size, file: { sizeBytes } }: FileCheck): Wording | null {
+function compareSize({ foundBytes: size, file: { sizeBytes } }: VerifyFileTask): Wording | null {
   if (size < sizeBytes) return errorPart('damage.cut', { found: size, written: sizeBytes });
   if (size > sizeBytes) return errorPart('damage.too-long', { found: size, written: sizeBytes });
   return null;
 }
 
-async function endOf(reader: ContentReader | null, faults: readonly Wording[]): Promise<CheckedFile> {
+async function endOf(reader: ContentReader | null, faults: readonly Wording[]): Promise<VerifyFileResult> {
   const nothing = { bson: null, rdb: null };
   if (faults.length > 0) return { ...nothing, fault: joinedWords(faults) };
   try {
@@ -154,10 +155,10 @@ async function endOf(reader: ContentReader | null, faults: readonly Wording[]): 
 function evidenceIn(error: unknown): Wording {
   if (isBucketFailure(error)) throw error;
   if (error instanceof AppError && ['cancelled', 'internal'].includes(error.code)) throw error;
-  return reasonOf(error);
+  return readFailureReason(error);
 }
 
-type Found = Partial<Pick<CheckedFile, 'bson' | 'rdb'>>;
+type Found = Partial<Pick<VerifyFileResult, 'bson' | 'rdb'>>;
 
 interface ContentReader {
   /** Throws if the structure is wrong. */
@@ -167,7 +168,7 @@ interface ContentReader {
 
 /** Checks the structure of the plain bytes as they come by, and trusts none of them. `plainBytes`: their number, if it is known. */
 function contentReader(
-  { content, hash }: FileCheck,
+  { content, hash }: VerifyFileTask,
   plainBytes: number | undefined,
   pool: WorkerPool | null,
 ): ContentReader | null {
@@ -175,13 +176,13 @@ function contentReader(
     case null:
       return null;
     case 'bson':
-      return new DocumentsCheck(hash, pool);
+      return new BsonStreamVerifier(hash, pool);
     case 'rdb': {
       const reader = new RdbReader(plainBytes === undefined ? {} : { totalBytes: plainBytes });
       return { push: (plain) => reader.push(plain), end: () => ({ rdb: reader.end() }) };
     }
     case 'metadata': {
-      const text = new SmallText();
+      const text = new BoundedTextBuffer();
       return {
         push: (plain) => text.push(plain),
         end() {

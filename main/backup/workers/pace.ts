@@ -7,7 +7,7 @@ export interface RateLimiter {
   take(bytes: number, signal: AbortSignal): Promise<void>;
 }
 
-export interface PaceOptions {
+export interface RateLimiterOptions {
   /** Null: no limit. */
   readonly bytesPerSecond: number | null;
   /** Awaited every time; resolves when the run is not paused. */
@@ -17,7 +17,7 @@ export interface PaceOptions {
 /** Timers are no more precise. A shorter wait is added to the next one. */
 const SHORTEST_WAIT_MS = 5;
 
-export function createPace({ bytesPerSecond, untilContinued }: PaceOptions): RateLimiter {
+export function createRateLimiter({ bytesPerSecond, untilContinued }: RateLimiterOptions): RateLimiter {
   let freeAtMs = 0;
   return {
     async take(bytes, signal) {
@@ -30,4 +30,4 @@ export function createPace({ bytesPerSecond, untilContinued }: PaceOptions): Rat
   };
 }
 
-export const FREE_PACE: RateLimiter = createPace({ bytesPerSecond: null });
+export const NO_RATE_LIMIT: RateLimiter = createRateLimiter({ bytesPerSecond: null });

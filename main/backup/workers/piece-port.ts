@@ -2,10 +2,10 @@
 
 import { on } from 'node:events';
 import { MessageChannel, type MessagePort } from 'node:worker_threads';
-import { ownsMemory } from '../set/compression.ts';
+import { isChunkTransferable } from '../set/compression.ts';
 
 /** Runs `work` with a port that serves `pieces`. If they cannot be read, that error is thrown in place of its result. */
-export async function servePieces<Result>(
+export async function sendChunksToWorker<Result>(
   pieces: AsyncGenerator<Buffer>,
   work: (port: MessagePort) => Promise<Result>,
 ): Promise<Result> {
@@ -13,7 +13,7 @@ export async function servePieces<Result>(
   const failures: unknown[] = [];
   const send = ({ done, value }: IteratorResult<Buffer>): void => {
     if (done === true) return here.postMessage(null);
-    const own = ownsMemory(value) ? value : new Uint8Array(value);
+    const own = isChunkTransferable(value) ? value : new Uint8Array(value);
     here.postMessage(own, [own.buffer as ArrayBuffer]);
   };
   here.on('message', () => {
@@ -36,7 +36,7 @@ export async function servePieces<Result>(
 }
 
 /** Ends early if the main thread closes the port. */
-export async function* receivePieces(port: MessagePort): AsyncGenerator<Buffer> {
+export async function* receiveChunksInWorker(port: MessagePort): AsyncGenerator<Buffer> {
   const answers = on(port, 'message', { close: ['close'] }) as AsyncIterable<[Uint8Array | null]>;
   try {
     port.postMessage('next');

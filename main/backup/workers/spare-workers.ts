@@ -16,7 +16,7 @@ function forget(worker: Worker): void {
   for (const event of ['message', 'error', 'exit']) worker.removeAllListeners(event);
 }
 
-export const spareWorkers = {
+export const idleWorkerThreads = {
   /** Frees their memory now, before long work that needs none of them. */
   async endAll(): Promise<void> {
     const workers = [...spare];

@@ -6,10 +6,10 @@ import type { Wording } from '../../../shared/text.ts';
 import type { HashKind } from '../mongo/bson/content-hash.ts';
 import type { RdbSummary } from '../redis/rdb/rdb-summary.ts';
 import type { Compression } from '../set/compression.ts';
-import type { SetFile } from '../set/manifest.ts';
-import type { ChunkPosition, FileSeal, SetSeal } from '../set/seal.ts';
+import type { ManifestFileEntry } from '../set/manifest.ts';
+import type { ChunkPosition, FileEncryptionKey, BackupDataKey } from '../set/seal.ts';
 
-export type WorkerTask =
+export type WorkerThreadTask =
   /** Hashes the documents in the first `bytes` of a slab, which lie one after another. */
   | { readonly kind: 'digest'; readonly slab: Uint8Array<ArrayBuffer>; readonly bytes: number; readonly hash: HashKind }
   /** Checks and hashes the documents in `slab[from, to)`. The slab is freed, not handed back. */
@@ -30,18 +30,18 @@ export type WorkerTask =
       readonly compression: Compression;
       readonly place: ChunkPosition;
       /** Null if the set is not encrypted. */
-      readonly seal: FileSeal | null;
+      readonly seal: FileEncryptionKey | null;
     }
   /** Checks every hash of a file in chunks, and the structure of its content. The chunks come through `port`. */
-  | ({ readonly kind: 'check'; readonly port: MessagePort } & FileCheck);
+  | ({ readonly kind: 'check'; readonly port: MessagePort } & VerifyFileTask);
 
-export interface FileCheck {
-  readonly file: SetFile;
+export interface VerifyFileTask {
+  readonly file: ManifestFileEntry;
   /** How large it is in the store. */
   readonly foundBytes: number;
-  readonly seal: SetSeal | null;
+  readonly seal: BackupDataKey | null;
   /** Null: the content stays packed, and its structure is not checked. */
-  readonly content: FileContent | null;
+  readonly content: BackupFileKind | null;
   /** Documents are hashed in this way. Other content ignores it. */
   readonly hash: HashKind;
   /**
@@ -51,59 +51,59 @@ export interface FileCheck {
   readonly isJustWritten?: boolean;
 }
 
-export type FileContent = 'bson' | 'rdb' | 'metadata';
+export type BackupFileKind = 'bson' | 'rdb' | 'metadata';
 
 /** The state of a `ContentHash`. */
-export type HashLanes = Uint32Array;
+export type ContentHashState = Uint32Array;
 
-export interface Digest {
+export interface DocumentHashResult {
   /** The slab that was lent, handed back. */
   readonly slab: Uint8Array<ArrayBuffer>;
-  readonly lanes: HashLanes;
+  readonly lanes: ContentHashState;
 }
 
 /** Of the documents before the first damaged one. */
-export interface InspectedDocuments {
+export interface DocumentValidationResult {
   readonly documents: number;
   readonly bytes: number;
-  readonly lanes: HashLanes;
+  readonly lanes: ContentHashState;
   /** What is wrong with the next document; null if all are sound. */
   readonly fault: Wording | null;
 }
 
-export interface PackedChunk {
+export interface EncodedBackupChunk {
   readonly slab: Uint8Array<ArrayBuffer>;
   /** How many bytes of the slab are to be stored. */
   readonly storedBytes: number;
   readonly sha256: string;
   /** The hash of the documents, if there were any. */
-  readonly lanes: HashLanes | null;
+  readonly lanes: ContentHashState | null;
 }
 
-export interface CheckedFile {
+export interface VerifyFileResult {
   /** Why the file is not as it was written; null if it is. */
   readonly fault: Wording | null;
   readonly bson: { readonly documents: number; readonly bytes: number; readonly contentHash: string } | null;
   readonly rdb: RdbSummary | null;
 }
 
-export interface TaskResults {
-  readonly digest: Digest;
-  readonly inspect: InspectedDocuments;
-  readonly pack: PackedChunk;
-  readonly check: CheckedFile;
+export interface WorkerThreadResults {
+  readonly digest: DocumentHashResult;
+  readonly inspect: DocumentValidationResult;
+  readonly pack: EncodedBackupChunk;
+  readonly check: VerifyFileResult;
 }
 
-export type TaskResult = TaskResults[keyof TaskResults];
+export type WorkerThreadResult = WorkerThreadResults[keyof WorkerThreadResults];
 
-export type FromWorker =
-  | { readonly id: number; readonly result: TaskResult }
+export type MessageFromWorkerThread =
+  | { readonly id: number; readonly result: WorkerThreadResult }
   | { readonly id: number; readonly error: ErrorData };
 
-export interface WorkerRequest {
+export interface WorkerThreadRequest {
   readonly id: number;
-  readonly task: WorkerTask;
+  readonly task: WorkerThreadTask;
 }
 
 /** `end`: the thread gives up its task, and ends. */
-export type ToWorker = WorkerRequest | 'end';
+export type MessageToWorkerThread = WorkerThreadRequest | 'end';

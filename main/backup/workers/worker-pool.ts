@@ -4,25 +4,31 @@ import { once } from 'node:events';
 import { availableParallelism } from 'node:os';
 import type { Transferable, Worker } from 'node:worker_threads';
 import { AppError } from '../../../shared/errors.ts';
-import { CHUNK_BYTES } from '../set/compression.ts';
-import type { FromWorker, WorkerRequest, WorkerTask, TaskResults, ToWorker } from './tasks.ts';
+import { BACKUP_CHUNK_BYTES } from '../set/compression.ts';
+import type {
+  MessageFromWorkerThread,
+  WorkerThreadRequest,
+  WorkerThreadTask,
+  WorkerThreadResults,
+  MessageToWorkerThread,
+} from './tasks.ts';
 import { appError } from '../../kit/app-error.ts';
-import { digest, packChunk } from './slab-tasks.ts';
-import { spareWorkers } from './spare-workers.ts';
+import { runDocumentHashTask, encodeBackupChunk } from './slab-tasks.ts';
+import { idleWorkerThreads } from './spare-workers.ts';
 
 const MAX_WORKERS = 4;
 /** So few bytes take less time than the way to a worker and back, and thousands of small collections start no thread. */
 const INLINE_BYTES = 32 * 1024;
 
 interface Job {
-  readonly message: WorkerRequest;
+  readonly message: WorkerThreadRequest;
   readonly transfer: Transferable[];
   readonly resolve: (result: never) => void;
   readonly reject: (error: unknown) => void;
 }
 
 /** Runs `work` with a pool of its own, and ends the pool afterwards. */
-export async function withPool<Result>(work: (pool: WorkerPool) => Promise<Result>): Promise<Result> {
+export async function withWorkerPool<Result>(work: (pool: WorkerPool) => Promise<Result>): Promise<Result> {
   const pool = new WorkerPool();
   try {
     return await work(pool);
@@ -59,12 +65,14 @@ export class WorkerPool {
     return work().finally(() => (this.#sharers -= 1));
   }
 
-  run<Kind extends WorkerTask['kind']>(task: Extract<WorkerTask, { kind: Kind }>): Promise<TaskResults[Kind]> {
+  run<Kind extends WorkerThreadTask['kind']>(
+    task: Extract<WorkerThreadTask, { kind: Kind }>,
+  ): Promise<WorkerThreadResults[Kind]> {
     return new Promise((resolve, reject) => {
       if (this.#isClosed) return reject(appError('cancelled', 'backup.backups-workers-were-stopped'));
-      const given: WorkerTask = task;
-      if (given.kind === 'pack' && given.bytes <= INLINE_BYTES) return resolve(packChunk(given) as never);
-      if (given.kind === 'digest' && given.bytes <= INLINE_BYTES) return resolve(digest(given) as never);
+      const given: WorkerThreadTask = task;
+      if (given.kind === 'pack' && given.bytes <= INLINE_BYTES) return resolve(encodeBackupChunk(given) as never);
+      if (given.kind === 'digest' && given.bytes <= INLINE_BYTES) return resolve(runDocumentHashTask(given) as never);
       const message = { id: (this.#nextId += 1), task };
       const transfer = [given.kind === 'check' ? given.port : given.slab.buffer];
       this.#queue.push({ message, transfer, resolve, reject });
@@ -80,7 +88,7 @@ export class WorkerPool {
     this.#busy.clear();
     const rested = this.#isGentle ? [] : this.#idle.splice(0);
     const others = this.#all.splice(0).filter((worker) => !rested.includes(worker));
-    for (const worker of rested) spareWorkers.give(worker);
+    for (const worker of rested) idleWorkerThreads.give(worker);
     await Promise.all(others.map(endWorker));
     this.slabs.free();
   }
@@ -97,9 +105,9 @@ export class WorkerPool {
 
   #start(): Worker | undefined {
     if (this.#all.length >= this.size) return undefined;
-    const worker = spareWorkers.take(this.#isGentle);
+    const worker = idleWorkerThreads.take(this.#isGentle);
     this.#all.push(worker);
-    worker.on('message', (message: FromWorker) => this.#onMessage(worker, message));
+    worker.on('message', (message: MessageFromWorkerThread) => this.#onMessage(worker, message));
     worker.on('error', (error) => {
       this.#all.splice(this.#all.indexOf(worker), 1);
       this.#busy
@@ -111,7 +119,7 @@ export class WorkerPool {
     return worker;
   }
 
-  #onMessage(worker: Worker, message: FromWorker): void {
+  #onMessage(worker: Worker, message: MessageFromWorkerThread): void {
     const job = this.#busy.get(worker);
     if (!job) return;
     this.#busy.delete(worker);
@@ -128,14 +136,14 @@ const ENDS_WITHIN_MS = 2000;
 /** Between two chunks. Node aborts the whole process where a thread is ended while it sets up zlib. */
 async function endWorker(worker: Worker): Promise<void> {
   const signal = AbortSignal.timeout(ENDS_WITHIN_MS);
-  worker.postMessage('end' satisfies ToWorker);
+  worker.postMessage('end' satisfies MessageToWorkerThread);
   await once(worker, 'exit', { signal }).catch(() => worker.terminate());
 }
 
 /** For data that does not compress, and for the tag of a seal. */
 const GROWTH_BYTES = 64 * 1024;
 /** Room for a chunk, plain or packed. */
-const SLAB_BYTES = CHUNK_BYTES + GROWTH_BYTES;
+const SLAB_BYTES = BACKUP_CHUNK_BYTES + GROWTH_BYTES;
 
 /** Memory that is lent to workers and used again. So it depends on the chunks under way, not on the size of the data. */
 class Slabs {

@@ -4,11 +4,17 @@ import { constants, setPriority } from 'node:os';
 import { parentPort, workerData } from 'node:worker_threads';
 import { AppError } from '../../../shared/errors.ts';
 import { freeChunk } from '../set/compression.ts';
-import { inspectDocuments } from './check-documents.ts';
-import { checkChunks } from './check-file.ts';
-import { receivePieces } from './piece-port.ts';
-import { digest, packChunk } from './slab-tasks.ts';
-import type { FromWorker, InspectedDocuments, WorkerTask, TaskResult, ToWorker } from './tasks.ts';
+import { validateAndHashDocuments } from './check-documents.ts';
+import { verifyBackupChunks } from './check-file.ts';
+import { receiveChunksInWorker } from './piece-port.ts';
+import { runDocumentHashTask, encodeBackupChunk } from './slab-tasks.ts';
+import type {
+  MessageFromWorkerThread,
+  DocumentValidationResult,
+  WorkerThreadTask,
+  WorkerThreadResult,
+  MessageToWorkerThread,
+} from './tasks.ts';
 import { appError } from '../../kit/app-error.ts';
 import { system } from '../../kit/platform/system.ts';
 
@@ -17,10 +23,11 @@ const port = parentPort!;
 // On Linux a priority belongs to the thread. Elsewhere it would slow down the whole console.
 if ((workerData as { isGentle: boolean }).isGentle && system.isLinux) setPriority(constants.priority.PRIORITY_LOW);
 
-port.on('message', (message: ToWorker) => {
+port.on('message', (message: MessageToWorkerThread) => {
   if (message === 'end') return port.close();
   const { id, task } = message;
-  const answer = (said: FromWorker, transfer: ArrayBuffer[] = []): void => port.postMessage(said, transfer);
+  const answer = (said: MessageFromWorkerThread, transfer: ArrayBuffer[] = []): void =>
+    port.postMessage(said, transfer);
   run(task).then(
     (result) => answer({ id, result }, 'slab' in result ? [result.slab.buffer] : []),
     (error: unknown) => {
@@ -33,21 +40,26 @@ port.on('message', (message: ToWorker) => {
   );
 });
 
-async function run(task: WorkerTask): Promise<TaskResult> {
+async function run(task: WorkerThreadTask): Promise<WorkerThreadResult> {
   switch (task.kind) {
     case 'digest':
-      return digest(task);
+      return runDocumentHashTask(task);
     case 'inspect':
       return inspect(task);
     case 'pack':
-      return packChunk(task);
+      return encodeBackupChunk(task);
     case 'check':
-      return checkChunks(task, receivePieces(task.port), null);
+      return verifyBackupChunks(task, receiveChunksInWorker(task.port), null);
   }
 }
 
-function inspect({ slab, from, to, hash: kind }: Extract<WorkerTask, { kind: 'inspect' }>): InspectedDocuments {
-  const inspected = inspectDocuments(Buffer.from(slab.buffer, slab.byteOffset, slab.length), from, to, kind);
+function inspect({
+  slab,
+  from,
+  to,
+  hash: kind,
+}: Extract<WorkerThreadTask, { kind: 'inspect' }>): DocumentValidationResult {
+  const inspected = validateAndHashDocuments(Buffer.from(slab.buffer, slab.byteOffset, slab.length), from, to, kind);
   freeChunk(slab);
   return inspected;
 }

@@ -69,13 +69,13 @@ function knownNames({ host, log }: Session, open: () => Promise<AppSession>): Kn
     },
     profiles: async () => (await profiles()).map(({ profile }) => [profile.id, profile.name]),
     async sets() {
-      const { isSetId } = await import('../../backup/set/set-folder.ts');
+      const { isBackupId } = await import('../../backup/set/set-folder.ts');
       const stores = (await profiles()).flatMap(({ profile }) => profile.stores);
       const folders = new Set(stores.flatMap((store) => (store.kind === 'local' ? [store.folder] : [])));
       const names = await Promise.all([...folders].map((folder) => readdir(folder).catch(() => [])));
       return names
         .flat()
-        .filter(isSetId)
+        .filter(isBackupId)
         .toSorted()
         .toReversed()
         .map((name) => [name, '']);

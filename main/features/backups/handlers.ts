@@ -3,15 +3,15 @@
 import type { backupKeysContract } from '../../../shared/contract/backup-keys.ts';
 import type { backupsContract } from '../../../shared/contract/backups.ts';
 import { runAudited } from '../../audit/audited.ts';
-import { readCoverage, withOutrun } from '../../backup/read-coverage.ts';
-import { readRedisSettings } from '../../backup/redis/copy/server-settings.ts';
+import { readMongoPitrCoverage, withOplogRolloverCheck } from '../../backup/read-coverage.ts';
+import { readBackedUpRedisSettings } from '../../backup/redis/copy/server-settings.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { redisLane } from '../../../shared/timeline/lanes.ts';
-import { readRedisCoverage } from '../../backup/redis/stream/read-stream.ts';
-import { redisAnswerAt } from '../../backup/recovery/planner.ts';
-import { readDeployments } from '../../backup/recovery/deployments.ts';
+import { readRedisPitrCoverage } from '../../backup/redis/stream/read-stream.ts';
+import { lookUpRedisRestorePoint } from '../../backup/recovery/planner.ts';
+import { listBackedUpDeployments } from '../../backup/recovery/deployments.ts';
 import { databaseKindsOf } from '../../../shared/backups/rpo.ts';
 
 export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract & typeof backupKeysContract> {
@@ -19,25 +19,25 @@ export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract
   return {
     ...keyHandlers(engine),
     'backups.coverage': async ({ profileId }) => {
-      const coverage = await readCoverage((await fleet.storesOf(profileId)).backups, profileId);
-      return withOutrun(coverage, fleet.sessionOf(profileId)?.mongo ?? null, engine.clock);
+      const coverage = await readMongoPitrCoverage((await fleet.storesOf(profileId)).backups, profileId);
+      return withOplogRolloverCheck(coverage, fleet.sessionOf(profileId)?.mongo ?? null, engine.clock);
     },
     'backups.redisCoverage': async ({ profileId, atMs }) => {
       const { backups } = await fleet.storesOf(profileId);
-      const lane = redisLane(await readRedisCoverage(backups, profileId));
+      const lane = redisLane(await readRedisPitrCoverage(backups, profileId));
       if (atMs === undefined) return lane;
-      const answer = await redisAnswerAt(backups, profileId, { atMs });
+      const answer = await lookUpRedisRestorePoint(backups, profileId, { atMs });
       return { ...lane, set: answer.possible ? answer.point.setId : null };
     },
     'backups.deployments': async ({ profileId }) =>
-      readDeployments((await fleet.storesOf(profileId)).backups, databaseKindsOf(fleet.profile(profileId))),
+      listBackedUpDeployments((await fleet.storesOf(profileId)).backups, databaseKindsOf(fleet.profile(profileId))),
     'backups.restoresLeft': async ({ profileId }) => {
       const { mongo } = fleet.session(profileId);
       if (mongo === null) return [];
       // They load the driver, which a list of backups does not need.
-      const { readRestoresLeft } = await import('../../backup/mongo/in-place/find-restored.ts');
+      const { readRestoreLeftovers } = await import('../../backup/mongo/in-place/find-restored.ts');
       const { toMongoError } = await import('../../mongo/errors.ts');
-      return readRestoresLeft(mongo.client()).catch((error: unknown) => {
+      return readRestoreLeftovers(mongo.client()).catch((error: unknown) => {
         throw toMongoError(error, errorPart('server.primary'));
       });
     },
@@ -51,7 +51,7 @@ export function backupsHandlers(engine: Engine): Handlers<typeof backupsContract
       }));
     },
     'backups.redisSettings': async ({ profileId, setId }) =>
-      readRedisSettings((await fleet.storesOf(profileId)).backups, setId),
+      readBackedUpRedisSettings((await fleet.storesOf(profileId)).backups, setId),
   };
 }
 

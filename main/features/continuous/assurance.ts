@@ -1,7 +1,7 @@
 // Continuous backup proves by itself that the saved writes lead from one full backup to the next.
 
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
-import { planMongoProof, planRedisProof } from '../../backup/recovery/plan-proof.ts';
+import { planMongoReplayCheck, planRedisReplayCheck } from '../../backup/recovery/plan-proof.ts';
 import type { Session } from '../../fleet/session.ts';
 import type { Engine } from '../feature.ts';
 import type { BaseBackups } from './bases.ts';
@@ -39,7 +39,10 @@ export async function proveNewest(
   }
   const known = set?.replayed?.[database];
   if (set === undefined || (known && (known.outcome !== 'unproven' || nowMs - known.atMs < UNPROVEN_AGAIN_MS))) return;
-  if ((await (database === 'mongo' ? planMongoProof : planRedisProof)(backups, profile.id, set.id)) === null) return;
+  if (
+    (await (database === 'mongo' ? planMongoReplayCheck : planRedisReplayCheck)(backups, profile.id, set.id)) === null
+  )
+    return;
   try {
     await runUnattended(engine, {
       profile,

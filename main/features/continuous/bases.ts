@@ -2,7 +2,7 @@
 // that a fault never turns into a stream of full backups.
 
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
-import type { SliceKind } from '../../backup/continuous/slice-kind.ts';
+import type { BackupSliceAdapter } from '../../backup/continuous/slice-kind.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Engine } from '../feature.ts';
@@ -82,7 +82,7 @@ export function createBaseBackups(engine: Engine, session: Session, signal: Abor
 export async function isBaseDue(
   { backups, profile }: Pick<Session, 'backups' | 'profile'>,
   database: ContinuousDatabase,
-  kind: SliceKind,
+  kind: BackupSliceAdapter,
   nowMs: number,
 ): Promise<boolean> {
   const [sets, slices] = (await Promise.all([backups.list(), kind.catalogueIn(backups).list()])).map((all) =>

@@ -1,24 +1,27 @@
 // The follower and the slices of each database. Each is loaded when it is needed, with its driver.
 
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
-import type { FollowerContext } from '../../backup/continuous/follower.ts';
-import type { SliceKind } from '../../backup/continuous/slice-kind.ts';
+import type { BackupFollowerContext } from '../../backup/continuous/follower.ts';
+import type { BackupSliceAdapter } from '../../backup/continuous/slice-kind.ts';
 import type { Session } from '../../fleet/session.ts';
 
 interface Database {
-  follow(session: Session, following: Omit<FollowerContext<never>, 'access'>): Promise<void>;
-  slices(): Promise<SliceKind>;
+  follow(session: Session, following: Omit<BackupFollowerContext<never>, 'access'>): Promise<void>;
+  slices(): Promise<BackupSliceAdapter>;
 }
 
 export const DATABASES: Readonly<Record<ContinuousDatabase, Database>> = {
   mongo: {
     follow: async ({ mongo }, following) =>
       (await import('../../backup/mongo/oplog/follow-oplog.ts')).followOplog({ ...following, access: mongo! }),
-    slices: async () => (await import('../../backup/mongo/oplog/oplog-slices.ts')).OPLOG_SLICES,
+    slices: async () => (await import('../../backup/mongo/oplog/oplog-slices.ts')).OPLOG_SLICE_ADAPTER,
   },
   redis: {
     follow: async ({ redis }, following) =>
-      (await import('../../backup/redis/stream/follow-redis.ts')).followRedis({ ...following, access: redis! }),
-    slices: async () => (await import('../../backup/redis/stream/stream-slices.ts')).STREAM_SLICES,
+      (await import('../../backup/redis/stream/follow-redis.ts')).followRedisReplication({
+        ...following,
+        access: redis!,
+      }),
+    slices: async () => (await import('../../backup/redis/stream/stream-slices.ts')).REDIS_SLICE_ADAPTER,
   },
 };

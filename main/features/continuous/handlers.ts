@@ -7,12 +7,12 @@ import { rtoStatus } from '../../../shared/backups/rto/rto.ts';
 import type { ContinuousStatus, RtoStatus } from '../../../shared/model/continuous.ts';
 import { runAudited } from '../../audit/audited.ts';
 import {
-  readHeartbeat,
-  enabledHeartbeat,
-  writeHeartbeat,
+  readBackupHeartbeat,
+  enabledBackupHeartbeat,
+  writeBackupHeartbeat,
   type BackupHeartbeat,
 } from '../../backup/continuous/heartbeat.ts';
-import { writeObjective } from '../../backup/recovery/rto-files.ts';
+import { writeRtoTarget } from '../../backup/recovery/rto-files.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
@@ -28,10 +28,10 @@ export function continuousHandlers(engine: Engine): Handlers<typeof continuousCo
   /** The board of every console warns from now on, also while none saves; or no longer. */
   async function announce(profileId: string, enabled: boolean): Promise<void> {
     const { backups } = await fleet.storesOf(profileId);
-    const heartbeat = await readHeartbeat(backups, profileId);
+    const heartbeat = await readBackupHeartbeat(backups, profileId);
     if ((heartbeat?.on ?? false) === enabled) return;
-    const next = enabledHeartbeat(heartbeat, databaseKindsOf(fleet.profile(profileId)), clock.now());
-    await writeHeartbeat(backups, profileId, { ...next, on: enabled });
+    const next = enabledBackupHeartbeat(heartbeat, databaseKindsOf(fleet.profile(profileId)), clock.now());
+    await writeBackupHeartbeat(backups, profileId, { ...next, on: enabled });
     fleet.sessionOf(profileId)?.backupsChanged();
   }
 
@@ -52,7 +52,7 @@ export function continuousHandlers(engine: Engine): Handlers<typeof continuousCo
       if (stores.length === 0) throw appError('bad_request', 'continuous.needs-store', { name });
       const subject = `${name}: ${objectiveMs === null ? 'off' : `${objectiveMs / 1000} s`}`;
       await runAudited(engine, { action: 'continuous.rto', profileId, subject }, async () =>
-        writeObjective((await fleet.storesOf(profileId)).backups, profileId, objectiveMs),
+        writeRtoTarget((await fleet.storesOf(profileId)).backups, profileId, objectiveMs),
       );
       return rto(profileId);
     },
@@ -90,7 +90,7 @@ async function statusOf(
   const profile = fleet.profile(profileId);
   const work = service.workOf(profileId);
   const read = async (): Promise<BackupHeartbeat | null> =>
-    profile.stores.length === 0 ? null : readHeartbeat((await fleet.storesOf(profileId)).backups, profileId);
+    profile.stores.length === 0 ? null : readBackupHeartbeat((await fleet.storesOf(profileId)).backups, profileId);
   // While the store is away, the console that works knows why.
   const heartbeat = await (work === undefined ? read() : read().catch(() => null));
   const reported = heartbeat?.on ? heartbeat.sides : {};

@@ -3,15 +3,15 @@
 
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { joinedWords } from '../../../shared/text.ts';
-import { entriesOf } from '../../backup/mongo/oplog/entries.ts';
-import { openSlice } from '../../backup/mongo/oplog/open-slice.ts';
+import { readOplogEntries } from '../../backup/mongo/oplog/entries.ts';
+import { openOplogSlice } from '../../backup/mongo/oplog/open-slice.ts';
 import { surveyOplog } from '../../backup/mongo/oplog/survey.ts';
-import { readCoverage } from '../../backup/read-coverage.ts';
-import { planMongo } from '../../backup/recovery/planner.ts';
-import { deniedCommands } from '../../backup/redis/restore/target.ts';
-import { readRedisCoverage } from '../../backup/redis/stream/read-stream.ts';
-import { damagedBy } from '../../backup/set/errors.ts';
-import { sumOf } from '../../backup/set/files.ts';
+import { readMongoPitrCoverage } from '../../backup/read-coverage.ts';
+import { planMongoPitr } from '../../backup/recovery/planner.ts';
+import { deniedRestoreCommands } from '../../backup/redis/restore/target.ts';
+import { readRedisPitrCoverage } from '../../backup/redis/stream/read-stream.ts';
+import { backupCorruptionError } from '../../backup/set/errors.ts';
+import { sumFileSizes } from '../../backup/set/files.ts';
 import { appError } from '../../kit/app-error.ts';
 import { isUnauthorized } from '../../mongo/errors.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
@@ -29,21 +29,21 @@ export function requireRestorable(
 }
 
 async function requireRedis(context: RunbookContext, readsWrites: boolean): Promise<void> {
-  const span = (await readRedisCoverage(context.backups, context.profile.id)).spans.at(-1);
+  const span = (await readRedisPitrCoverage(context.backups, context.profile.id)).spans.at(-1);
   if (span === undefined) return;
   const time = { atMs: span.toMs, ...(span.branch && { branch: span.branch }) };
   const { histories } = await prepareReplay(context, time);
   await requireComplete(context, histories[0]!.set.manifest.id);
-  const denied = await deniedCommands(context.redis!);
+  const denied = await deniedRestoreCommands(context.redis!);
   if (denied.length > 0) throw appError('denied', 'backup.restore-needs-rights', { missing: denied.join(', ') });
   if (readsWrites) await inBackground(context, (own) => withRedisAt(own, time, async () => undefined));
 }
 
 async function requireMongo(context: RunbookContext, readsWrites: boolean): Promise<void> {
   const { backups, profile, signal } = context;
-  const span = (await readCoverage(backups, profile.id)).spans.at(-1);
+  const span = (await readMongoPitrCoverage(backups, profile.id)).spans.at(-1);
   if (span === undefined) return;
-  const { set, slices, moment, branch } = await planMongo(backups, profile.id, {
+  const { set, slices, moment, branch } = await planMongoPitr(backups, profile.id, {
     moment: span.to,
     branch: span.branch,
   });
@@ -61,16 +61,16 @@ async function requireMongo(context: RunbookContext, readsWrites: boolean): Prom
         if (!isUnauthorized(error)) throw error;
       });
     const freeBytes = stats && Number(stats['fsTotalSize']) - Number(stats['fsUsedSize']);
-    const bytes = sumOf(files.filter(({ path }) => path.startsWith('mongo/')));
+    const bytes = sumFileSizes(files.filter(({ path }) => path.startsWith('mongo/')));
     if (freeBytes !== undefined && freeBytes < bytes)
       throw appError('limited', 'backup.restore-needs-disk', { bytes, freeBytes });
   })(context);
   if (!readsWrites) return;
   const from = { oplog: backups.oplog, profileId: profile.id, signal };
-  const opened = await Promise.all(slices.map((slice) => openSlice(from, { ...slice, branch })));
+  const opened = await Promise.all(slices.map((slice) => openOplogSlice(from, { ...slice, branch })));
   const pace = async (): Promise<void> => signal.throwIfAborted();
   await surveyOplog(
-    entriesOf(
+    readOplogEntries(
       opened.map((slice) => ({ ...slice, pace })),
       moment,
     ),
@@ -80,5 +80,5 @@ async function requireMongo(context: RunbookContext, readsWrites: boolean): Prom
 
 async function requireComplete({ backups }: RunbookContext, setId: string): Promise<void> {
   const missing = await (await backups.holderOf(setId)).incompleteness(setId);
-  if (missing !== null) throw damagedBy(missing);
+  if (missing !== null) throw backupCorruptionError(missing);
 }

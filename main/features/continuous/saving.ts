@@ -4,9 +4,9 @@ import { isDueForRto, RTO_CHECK_MS, rtoStatus } from '../../../shared/backups/rt
 import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import type { RedisGap, RedisFork } from '../../../shared/model/redis-coverage.ts';
-import { SLICE_EVERY_MS, type FollowerContext } from '../../backup/continuous/follower.ts';
-import { runHousekeeping } from '../../backup/continuous/housekeeping.ts';
-import { readObjective } from '../../backup/recovery/rto-files.ts';
+import { BACKUP_SLICE_INTERVAL_MS, type BackupFollowerContext } from '../../backup/continuous/follower.ts';
+import { runSliceHousekeeping } from '../../backup/continuous/housekeeping.ts';
+import { readRtoTarget } from '../../backup/recovery/rto-files.ts';
 import { readRtoForecast } from '../../backup/recovery/rto-forecast.ts';
 import { WorkerPool } from '../../backup/workers/worker-pool.ts';
 import type { Session } from '../../fleet/session.ts';
@@ -80,13 +80,13 @@ async function keepFollowing(
     if (error.message !== state.error?.message) log.warn('continuous.retrying', { side: database, error });
     [state.phase, state.error] = ['retrying', error];
   };
-  const following = (): Omit<FollowerContext<never>, 'access'> => ({
+  const following = (): Omit<BackupFollowerContext<never>, 'access'> => ({
     profile: session.profile,
     backups: session.backups,
     storeId: session.profile.stores[0]?.id ?? '',
     operator: engine.operator(),
     clock,
-    sliceEveryMs: SLICE_EVERY_MS,
+    sliceEveryMs: BACKUP_SLICE_INTERVAL_MS,
     signal,
     onSaved(atMs) {
       if (state.phase !== 'saving') state.error = null;
@@ -118,7 +118,7 @@ async function keepTidy(saving: SavingContext, database: ContinuousDatabase, bas
     const kind = await DATABASES[database].slices();
     const pool = new WorkerPool({ isGentle: true });
     const target = { storeId, profileId: profile.id, operator: engine.operator(), clock, pool, signal };
-    await runHousekeeping({ ...target, backups, side: database, kind, copyTo, mayRemove: isHeld }).finally(() =>
+    await runSliceHousekeeping({ ...target, backups, side: database, kind, copyTo, mayRemove: isHeld }).finally(() =>
       pool.close(),
     );
   }
@@ -129,7 +129,7 @@ async function keepTidy(saving: SavingContext, database: ContinuousDatabase, bas
   }
   async function keepRto(): Promise<void> {
     const { backups, profile } = session;
-    const isSet = (await readObjective(backups, profile.id)) !== null;
+    const isSet = (await readRtoTarget(backups, profile.id)) !== null;
     const forecast = isSet ? await readRtoForecast(backups, profile) : { objectiveMs: null, sides: null };
     const { state: verdict, objectiveMs, leastMs } = rtoStatus(forecast);
     state.unreachableRto = verdict === 'unreachable' ? { objectiveMs: objectiveMs!, leastMs: leastMs! } : undefined;
@@ -168,7 +168,7 @@ function keepChecking(saving: SavingContext, database: ContinuousDatabase): Prom
     { readsWrites: true, dueMs: clock.now() + PROVE_EVERY_MS, againMs: READ_AGAIN_MS },
   ];
   const errors: (AppError | null)[] = [];
-  return every(SLICE_EVERY_MS, saving, async () => {
+  return every(BACKUP_SLICE_INTERVAL_MS, saving, async () => {
     for (const [index, check] of checks.entries()) {
       if (state.phase !== 'saving' || clock.now() < check.dueMs || errors[index - 1]) continue;
       try {

@@ -5,7 +5,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { encryptsSets } from '../../../shared/model/profile.ts';
 import type { HeartbeatByDatabase } from '../../backup/continuous/heartbeat.ts';
-import { BEAT_MS, StoreLease } from '../../backup/continuous/store-lease.ts';
+import { BACKUP_HEARTBEAT_INTERVAL_MS, ContinuousBackupLease } from '../../backup/continuous/store-lease.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError, errorAdvice } from '../../kit/app-error.ts';
 import { mapError } from '../../kit/handlers.ts';
@@ -37,18 +37,24 @@ export function startBackupLoop(engine: Engine, profileId: string): BackupLoop {
   async function inSession(session: Session): Promise<void> {
     const signal = AbortSignal.any([stopping.signal, session.ended]);
     const databases = await unlessAborted(signal, followedSides(session));
-    const lease = new StoreLease({ backups: session.backups, profileId, sides: databases, clock, beatMs: BEAT_MS });
+    const lease = new ContinuousBackupLease({
+      backups: session.backups,
+      profileId,
+      sides: databases,
+      clock,
+      beatMs: BACKUP_HEARTBEAT_INTERVAL_MS,
+    });
     while (!signal.aborted) {
       const heartbeat = await unlessAborted(signal, lease.tryToTake(signal));
       work.error = null;
       if (heartbeat !== null) await hold(session, lease, heartbeat.sides, signal);
-      await rest(BEAT_MS, signal);
+      await rest(BACKUP_HEARTBEAT_INTERVAL_MS, signal);
     }
   }
 
   async function hold(
     session: Session,
-    lease: StoreLease,
+    lease: ContinuousBackupLease,
     before: HeartbeatByDatabase,
     outer: AbortSignal,
   ): Promise<void> {
@@ -77,7 +83,7 @@ export function startBackupLoop(engine: Engine, profileId: string): BackupLoop {
         if (!isOwn) deposed.abort(appError('cancelled', 'kit.call-cancelled'));
       }, noteError);
       await unlessAborted(signal, beating).catch(() => undefined);
-      await rest(BEAT_MS, signal);
+      await rest(BACKUP_HEARTBEAT_INTERVAL_MS, signal);
     }
     await inTime(Promise.all([saving, beating])).catch(noteError);
     work.sides = {};
@@ -89,10 +95,10 @@ export function startBackupLoop(engine: Engine, profileId: string): BackupLoop {
     while (!stopping.signal.aborted) {
       try {
         await inSession(await unlessAborted(stopping.signal, fleet.connect(profileId, {})));
-        await rest(BEAT_MS, stopping.signal);
+        await rest(BACKUP_HEARTBEAT_INTERVAL_MS, stopping.signal);
       } catch (error) {
         if (!stopping.signal.aborted) noteError(error);
-        await rest(fleet.sessionOf(profileId) ? BEAT_MS : RECONNECT_MS, stopping.signal);
+        await rest(fleet.sessionOf(profileId) ? BACKUP_HEARTBEAT_INTERVAL_MS : RECONNECT_MS, stopping.signal);
       }
     }
   }
@@ -114,9 +120,9 @@ async function followedSides({ profile, mongo, redis }: Session): Promise<readon
   const reading = await mongo?.read().catch(() => null); // its follower says why it does not answer
   if (reading?.summary.mode === 'standalone') return ['redis'];
   const node = Object.values((await redis?.read().catch(() => null))?.nodes ?? {})[0];
-  const { requireCopyable } = await import('../../backup/redis/copy/replication-stream.ts');
+  const { requirePsyncSupport } = await import('../../backup/redis/copy/replication-stream.ts');
   return node
-    ? requireCopyable(redis!, node).then(
+    ? requirePsyncSupport(redis!, node).then(
         () => databases,
         () => ['mongo'],
       )

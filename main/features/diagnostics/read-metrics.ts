@@ -3,7 +3,7 @@
 // As described in src/mongo/db/ftdc/README.md of MongoDB.
 
 import { inflateSync } from 'node:zlib';
-import { documentLength, eachField, fieldsOf, type RawField } from '../../backup/mongo/bson/bson.ts';
+import { bsonDocumentLength, eachBsonField, parseBsonFields, type RawBsonField } from '../../backup/mongo/bson/bson.ts';
 import { damaged } from '../../backup/set/errors.ts';
 
 /** So many readings, each of their numbers a column. */
@@ -34,7 +34,7 @@ const TYPES = {
 /** `wanted`: picks columns by name. Ends at a document that was cut off: the server writes the newest file while it runs. Throws `damaged`. */
 export function* readMetrics(file: Buffer, wanted: (name: string) => boolean): Generator<DiagnosticReadings> {
   for (const { type, document } of documentsIn(file)) {
-    const data = type === METRICS ? fieldsOf(document).get('data') : undefined;
+    const data = type === METRICS ? parseBsonFields(document).get('data') : undefined;
     if (data !== undefined) yield readingsOf(binaryOf(data), wanted);
   }
 }
@@ -42,31 +42,31 @@ export function* readMetrics(file: Buffer, wanted: (name: string) => boolean): G
 /** What the file says of its server: its command line, among other things. Null where it does not. */
 export function metadataOf(file: Buffer): Buffer | null {
   for (const { type, document } of documentsIn(file)) {
-    const about = type === METADATA ? fieldsOf(document).get('doc')?.bytes : undefined;
-    if (about !== undefined) return fieldsOf(about).get(COMMON)?.bytes ?? about;
+    const about = type === METADATA ? parseBsonFields(document).get('doc')?.bytes : undefined;
+    if (about !== undefined) return parseBsonFields(about).get(COMMON)?.bytes ?? about;
   }
   return null;
 }
 
 function* documentsIn(file: Buffer): Generator<{ readonly type: number; readonly document: Buffer }> {
   for (let at = 0; at + 4 <= file.length;) {
-    const length = documentLength(file, at);
+    const length = bsonDocumentLength(file, at);
     if (at + length > file.length) return;
     const document = file.subarray(at, at + length);
-    yield { type: fieldsOf(document).get('type')?.bytes.readInt32LE(0) ?? -1, document };
+    yield { type: parseBsonFields(document).get('type')?.bytes.readInt32LE(0) ?? -1, document };
     at += length;
   }
 }
 
 /** Length, kind, bytes. */
-function binaryOf({ bytes }: RawField): Buffer {
+function binaryOf({ bytes }: RawBsonField): Buffer {
   return bytes.subarray(5);
 }
 
 function readingsOf(packed: Buffer, wanted: (name: string) => boolean): DiagnosticReadings {
   if (packed.length < 4 || packed.readUInt32LE(0) > MAX_BYTES) throw damaged('damage.document-length-wrong');
   const bytes = inflateSync(packed.subarray(4), { maxOutputLength: MAX_BYTES });
-  const end = documentLength(bytes, 0);
+  const end = bsonDocumentLength(bytes, 0);
   const first: (readonly [name: string, value: number])[] = [];
   collect(bytes.subarray(0, end), '', first);
   const [numbers, changes] = [bytes.readUInt32LE(end), bytes.readUInt32LE(end + 4)];
@@ -88,7 +88,7 @@ function readingsOf(packed: Buffer, wanted: (name: string) => boolean): Diagnost
 
 /** Every number of a document, in its order; all else has no column. */
 function collect(document: Buffer, path: string, into: (readonly [name: string, value: number])[]): void {
-  for (const [name, { type, bytes }] of eachField(document)) {
+  for (const [name, { type, bytes }] of eachBsonField(document)) {
     const place = path === '' || path === COMMON ? name : `${path}.${name}`;
     if (type === TYPES.document || type === TYPES.array) collect(bytes, place, into);
     else if (type === TYPES.double) into.push([place, Math.trunc(bytes.readDoubleLE(0))]);

@@ -2,7 +2,7 @@
 
 import { ObjectId, type Collection, type Document } from 'mongodb';
 import type { CollectionSample, FieldNode } from '../../../shared/contract/mongo/data.ts';
-import { eachField } from '../../backup/mongo/bson/bson.ts';
+import { eachBsonField } from '../../backup/mongo/bson/bson.ts';
 import type { Session } from '../../fleet/session.ts';
 import { describeFields, type Sampled } from '../../mongo/queries/describe-fields.ts';
 import { decodeDocument } from '../../mongo/values/documents.ts';
@@ -79,7 +79,7 @@ export async function takeSample(
 const OBJECT_ID = 0x07;
 
 export function sampledOf(document: Buffer): Sampled {
-  const field = [...eachField(document)].find(([name]) => name === '_id')?.[1];
+  const field = [...eachBsonField(document)].find(([name]) => name === '_id')?.[1];
   return { id: field?.type === OBJECT_ID ? new ObjectId(field.bytes) : null, read: () => decodeDocument(document) };
 }
 

@@ -48,8 +48,11 @@ export function markNamer(clock: Clock, lifetime: Lifetime): Namer {
       );
     }
     for (const mark of bulk.slice(0, MOST_READ_MARKS)) {
-      const { mongoMarkRule, redisMarkRule } = await import('../../backup/revert/mark-rules.ts');
-      await (mark.database === 'mongo' ? mongoMarkRule : redisMarkRule)({ ...source, signal: stop.signal }, mark).then(
+      const { mongoRevertRuleForMark, redisRevertRuleForMark } = await import('../../backup/revert/mark-rules.ts');
+      await (mark.database === 'mongo' ? mongoRevertRuleForMark : redisRevertRuleForMark)(
+        { ...source, signal: stop.signal },
+        mark,
+      ).then(
         ({ names }) => ofBulk.set(bulkKey(source, mark), names),
         () => failedMs.set(bulkKey(source, mark), clock.now()),
       );
@@ -101,18 +104,21 @@ function namesOf(mark: TimelineMark, found: Found): readonly string[] {
 }
 
 async function readNames({ backups: { oplog }, profileId }: Source, slice: Slice, signal: AbortSignal): Promise<Found> {
-  const [{ entriesOf }, { openSlice }, { MongoActivity }] = await Promise.all([
+  const [{ readOplogEntries }, { openOplogSlice }, { MongoWriteActivityRecorder }] = await Promise.all([
     import('../../backup/mongo/oplog/entries.ts'),
     import('../../backup/mongo/oplog/open-slice.ts'),
     import('../../backup/activity/mongo-activity.ts'),
   ]);
   const found = slice.activity!.marks.map((mark) => ({ mark, counts: new Map<string, number>() }));
-  const activity = new MongoActivity((kind, namespace, atMs) => {
+  const activity = new MongoWriteActivityRecorder((kind, namespace, atMs) => {
     const { counts } = found.find(({ mark }) => mark.kind === kind && mark.atMs <= atMs && atMs <= mark.toMs) ?? {};
     const name = namespace.replaceAll(',', '*'); // a list of names has no way to hold a comma
     counts?.set(name, (counts.get(name) ?? 0) + 1);
   });
-  for await (const { at, fields } of entriesOf([await openSlice({ oplog, profileId, signal }, slice)], slice.upTo)) {
+  for await (const { at, fields } of readOplogEntries(
+    [await openOplogSlice({ oplog, profileId, signal }, slice)],
+    slice.upTo,
+  )) {
     signal.throwIfAborted();
     if (compareMoments(at, slice.after) > 0) activity.fields(fields);
   }

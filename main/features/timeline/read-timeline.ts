@@ -18,7 +18,7 @@ import type { Activity, ActivityMark, MarkKind } from '../../../shared/timeline/
 import { eventsOf, foremost } from '../../../shared/timeline/marks.ts';
 import { columnsOf, ratesOf } from '../../../shared/timeline/rates.ts';
 import type { BackupCatalogue } from '../../backup/catalogue.ts';
-import { readOplog, readSlices } from '../../backup/read-coverage.ts';
+import { readOplogBackupStatus, readOplogSlices } from '../../backup/read-coverage.ts';
 import { readRedisSlices } from '../../backup/redis/stream/read-stream.ts';
 import type { Engine } from '../feature.ts';
 import { markNamer } from './mark-names.ts';
@@ -49,7 +49,7 @@ export function timelineReader({ clock, lifetime }: Pick<Engine, 'clock' | 'life
   return async (backups, { profileId, lengthMs, toMs = clock.now(), patienceMs = PATIENCE_MS }) => {
     const [all, oplog, stream] = await Promise.all([
       backups.list(),
-      readOplog(backups, profileId),
+      readOplogBackupStatus(backups, profileId),
       readRedisSlices(backups.stream, profileId),
     ]);
     const sets = all.filter((set) => set.profileId === profileId);
@@ -94,7 +94,10 @@ export async function recentLosses(
   nowMs: number,
 ): Promise<readonly TimelineMark[]> {
   const isLoss = ({ kind, toMs }: ActivityMark): boolean => LOSSES.has(kind) && toMs >= nowMs - RECENT_MS;
-  const slices = await Promise.all([readSlices(backups.oplog, profileId), readRedisSlices(backups.stream, profileId)]);
+  const slices = await Promise.all([
+    readOplogSlices(backups.oplog, profileId),
+    readRedisSlices(backups.stream, profileId),
+  ]);
   if (!slices.flat().some(({ activity }) => activity?.marks.some(isLoss))) return [];
   const { marks } = await read(backups, { profileId, lengthMs: RECENT_MS });
   return marks.filter((mark) => mark.isRestorable && isLoss(mark));

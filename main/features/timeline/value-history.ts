@@ -7,18 +7,18 @@ import { DATABASE_NAMES } from '../../../shared/backups/marks.ts';
 import { earlier, later, momentOfMs, msOfMoment } from '../../../shared/backups/moment.ts';
 import type { HistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
 import { WRITE_KINDS, type ValueChange, type ValueHistory } from '../../../shared/model/revert.ts';
-import { readCoverage } from '../../backup/read-coverage.ts';
-import { readRedisCoverage } from '../../backup/redis/stream/read-stream.ts';
-import { documentModel } from '../../backup/revert/mongo/document-model.ts';
-import { MongoMistake } from '../../backup/revert/mongo/mongo-mistake.ts';
+import { readMongoPitrCoverage } from '../../backup/read-coverage.ts';
+import { readRedisPitrCoverage } from '../../backup/redis/stream/read-stream.ts';
+import { documentMergeStrategy } from '../../backup/revert/mongo/document-model.ts';
+import { MongoRevertChangeSet } from '../../backup/revert/mongo/mongo-mistake.ts';
 import { END_OF_OPLOG } from '../../backup/revert/mongo/oplog-reader.ts';
 import type { TemporaryMongo } from '../../backup/revert/mongo/replay-documents.ts';
 import { changedFields } from '../../backup/revert/preview.ts';
-import { keyModel } from '../../backup/revert/redis/key-model.ts';
-import { KEY_TABLES } from '../../backup/revert/redis/key-survey.ts';
-import { RedisMistake } from '../../backup/revert/redis/redis-mistake.ts';
-import type { RedisSelection } from '../../backup/revert/selection.ts';
-import { WriteIndex } from '../../backup/revert/write-index.ts';
+import { keyMergeStrategy } from '../../backup/revert/redis/key-model.ts';
+import { REVERT_KEY_TABLES_SQL } from '../../backup/revert/redis/key-survey.ts';
+import { RedisRevertChangeSet } from '../../backup/revert/redis/redis-mistake.ts';
+import type { RedisRevertSelection } from '../../backup/revert/selection.ts';
+import { RevertWriteIndex } from '../../backup/revert/write-index.ts';
 import { appError } from '../../kit/app-error.ts';
 import { elementOf } from '../../mongo/values/documents.ts';
 import { patternOfKey } from '../../redis/keys/key-pattern.ts';
@@ -55,7 +55,7 @@ async function documentHistory(
   const { backups, profile, mongo } = context;
   if (mongo === null) throw appError('not_found', 'readings.profile-no-mongodb', { name: profile.name });
   const wanted = elementOf(parseValue(id, 'id'));
-  const { spans } = await readCoverage(backups, profile.id);
+  const { spans } = await readMongoPitrCoverage(backups, profile.id);
   const span =
     spans.findLast(({ slices, branch }) => slices.length > 0 && branch === spans.at(-1)!.branch) ?? spans.at(-1);
   if (span === undefined) throw appError('not_found', 'revert.never-saved', { database: DATABASE_NAMES.mongo });
@@ -65,8 +65,8 @@ async function documentHistory(
     hasCollection: (name: string) => name === collection,
     id: wanted,
   };
-  using index = new WriteIndex();
-  const writes = new MongoMistake(
+  using index = new RevertWriteIndex();
+  const writes = new MongoRevertChangeSet(
     await (await planMongoHistory(context, after, after)).open(),
     selection,
     index,
@@ -81,7 +81,7 @@ async function documentHistory(
     return {
       atMs,
       operation,
-      ...changedFields(documentModel, change),
+      ...changedFields(documentMergeStrategy, change),
       revert: { from, to: moment, collections: collection.replaceAll(',', '*'), id },
     };
   });
@@ -97,18 +97,18 @@ async function keyHistory(
   const { backups, profile, clock, redis } = context;
   if (redis === null) throw appError('not_found', 'readings.profile-no-redis', { name: profile.name });
   const [key, database] = [Buffer.from(of.key, 'base64'), databaseOf(profile, of.redisDatabase)];
-  const { spans, reaches } = await readRedisCoverage(backups, profile.id);
+  const { spans, reaches } = await readRedisPitrCoverage(backups, profile.id);
   const reach = reaches.find(({ toMs }) => toMs === reaches.at(-1)!.toMs);
   const wantedMs = reach ? Math.min(reach.toMs, Math.max(sinceMs, reach.base.atMs)) : Infinity;
   const span = spans.find(({ toMs }) => toMs >= wantedMs);
   if (span === undefined) throw appError('not_found', 'revert.never-saved', { database: DATABASE_NAMES.redis });
   const fromMs = Math.max(wantedMs, span.fromMs);
-  const selection: RedisSelection = {
+  const selection: RedisRevertSelection = {
     rules: [{ ...ANY_WRITE, fromMs }],
     hasKey: (name, db = database) => db === database && name.equals(key),
   };
-  using index = new WriteIndex(KEY_TABLES);
-  const writes = new RedisMistake(
+  using index = new RevertWriteIndex(REVERT_KEY_TABLES_SQL);
+  const writes = new RedisRevertChangeSet(
     await planRedisHistory(context, { fromMs, toMs: fromMs, isFlush: false }, Math.floor(clock.now())),
     selection,
     index,
@@ -123,7 +123,7 @@ async function keyHistory(
       redisKeys: patternOfKey(key),
       redisDatabase: String(database),
     };
-    return { atMs, operation: command, ...changedFields(keyModel(clock, 0), change), revert };
+    return { atMs, operation: command, ...changedFields(keyMergeStrategy(clock, 0), change), revert };
   });
   return { fromMs, changes: listed.reverse(), moreChanges: more };
 }

@@ -2,7 +2,7 @@
 // before (only `wasProblem`, to keep figures near a limit from flickering).
 
 import type { BackupHeartbeat } from '../../backup/continuous/heartbeat.ts';
-import type { OplogReading } from '../../backup/read-coverage.ts';
+import type { OplogBackupStatus } from '../../backup/read-coverage.ts';
 import type { AlertRule, Outlook } from '../../../shared/model/alerting/alert.ts';
 import type { BackupsState } from '../../../shared/model/backup.ts';
 import type { SlotWork } from '../run-work.ts';
@@ -21,7 +21,7 @@ export interface BackupsView {
   /** Null: not read yet, or the profile has no store. */
   readonly backups: BackupsState | null;
   /** Null: not read yet, or there is no MongoDB or no store. */
-  readonly oplog: OplogReading | null;
+  readonly oplog: OplogBackupStatus | null;
   /** Of continuous backup. Null or absent: it was never on, or nobody asked. */
   readonly heartbeat?: BackupHeartbeat | null;
   /** False: the connection names nowhere for backups to go. */

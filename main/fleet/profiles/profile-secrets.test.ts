@@ -5,7 +5,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { recoveryTextOf } from '../../backup/keys/recovery-text.ts';
+import { formatKeyRecoveryText } from '../../backup/keys/recovery-text.ts';
 import { memoryKeystore } from '../../settings/secret-scopes.ts';
 import { createProfileSecrets } from './profile-secrets.ts';
 
@@ -84,7 +84,7 @@ for (const [way, give] of Object.entries(WAYS))
   });
 
 test('a worker on another jump host gets a backup key or passphrase only after it was typed again', async () => {
-  const [key, other] = [1, 2].map((byte) => recoveryTextOf(Buffer.alloc(32, byte)));
+  const [key, other] = [1, 2].map((byte) => formatKeyRecoveryText(Buffer.alloc(32, byte)));
   for (const [name, backup, entry] of [
     ['backupKey', { encryption: 'key', keyId: 'k' }, 'backup-key/k'],
     ['backupPassphrase', { encryption: 'passphrase' }, 'shop/backupPassphrase'],

@@ -2,8 +2,8 @@
 // cluster for which it was given.
 
 import type { Profile, Secrets } from '../../../shared/model/profile.ts';
-import { keystoreEntryOf } from '../../backup/keys/key-ring.ts';
-import { parseRecoveryText } from '../../backup/keys/recovery-text.ts';
+import { backupKeystoreEntryName } from '../../backup/keys/key-ring.ts';
+import { parseKeyRecoveryText } from '../../backup/keys/recovery-text.ts';
 import { createSecretScopes, type Keystore } from '../../settings/secret-scopes.ts';
 import { tunnelScopeOf } from './profile-scopes.ts';
 
@@ -25,7 +25,7 @@ export function createWorkerKeys(keystore: Keystore): WorkerKeys {
   const scopes = createSecretScopes(keystore);
   const entryOf = (profileId: string, name: keyof BackupSecrets): string => `${profileId}/${name}/worker`;
   const namedKeyOf = async ({ backup }: Profile): Promise<string | undefined> =>
-    backup?.keyId === undefined ? undefined : keystore.get(keystoreEntryOf(backup.keyId));
+    backup?.keyId === undefined ? undefined : keystore.get(backupKeystoreEntryName(backup.keyId));
 
   async function withheld(profile: Profile): Promise<BackupSecrets> {
     const secrets: BackupSecrets = {};
@@ -48,7 +48,7 @@ export function createWorkerKeys(keystore: Keystore): WorkerKeys {
       const stored = await withheld(profile);
       for (const name of NAMES) {
         const [a, b] = [stored[name], typed[name]];
-        if (a && b && (name === 'backupKey' ? parseRecoveryText(a).equals(parseRecoveryText(b)) : a === b))
+        if (a && b && (name === 'backupKey' ? parseKeyRecoveryText(a).equals(parseKeyRecoveryText(b)) : a === b))
           await scopes.set(entryOf(profile.id, name), await tunnelScopeOf(profile));
       }
     },

@@ -10,7 +10,7 @@ import { encryptsSets } from '../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../shared/model/run.ts';
 import { text, type Text } from '../../../shared/text.ts';
 import { isSame } from '../../../shared/wire/same.ts';
-import { extractTar, findTar, type Tar } from '../../backup/dumps/tar.ts';
+import { extractTar, detectTarArchive, type TarArchiveInfo } from '../../backup/dumps/tar.ts';
 import { COMPRESSIONS } from '../../backup/set/compression.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { ActStep, CheckStep, RunbookContext, Step, StepContext } from '../../runbook/runbook.ts';
@@ -78,12 +78,12 @@ export async function planAdoption(context: RunbookContext, { path, store, compr
 }
 
 export interface TarData extends AdoptionData {
-  readonly tar: Tar;
+  readonly tar: TarArchiveInfo;
   readonly dated: NonNullable<AdoptionData['dated']>;
 }
 
 /** A tar has no index, so only the run finds out what is in it. */
-export async function planTar(context: RunbookContext, tar: Tar, given: Given, warnings: readonly Text[]) {
+export async function planTar(context: RunbookContext, tar: TarArchiveInfo, given: Given, warnings: readonly Text[]) {
   const { path, sizeBytes: bytes } = tar;
   const { stores, common } = await planAdoption(context, { ...given, path });
   const nowMs = context.clock.now();
@@ -115,14 +115,14 @@ export async function planTar(context: RunbookContext, tar: Tar, given: Given, w
 
 export const tarCheck = ({ tar }: TarData): CheckStep =>
   check('source', async () =>
-    isSame(await findTar(tar.path), tar)
+    isSame(await detectTarArchive(tar.path), tar)
       ? { ok: true, text: text('tar.ok', { bytes: tar.sizeBytes }) }
       : blocked('backup.dump-changed-since', { path: tar.path }),
   );
 
 export async function withExtracted<Result>(
   context: StepContext,
-  tar: Tar,
+  tar: TarArchiveInfo,
   use: (folder: string) => Promise<Result>,
 ): Promise<Result> {
   const work = context.scratch.workFolder(`tar-${context.runId}`);

@@ -8,26 +8,32 @@ import { AppError } from '../../../shared/errors.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { wordsOf } from '../../../shared/name-patterns.ts';
 import { text, type Wording } from '../../../shared/text.ts';
-import type { SetCatalogue } from '../../backup/catalogue.ts';
+import type { BackupSetCatalogue } from '../../backup/catalogue.ts';
 import type { WrappedKey } from '../../backup/keys/wrapped-key.ts';
 import type { Compression } from '../../backup/set/compression.ts';
-import { storeError } from '../../backup/set/errors.ts';
-import type { SetFormat } from '../../backup/set/file-writer.ts';
-import { sizeOf } from '../../backup/set/manifest-figures.ts';
-import { manifestText, NEW_MANIFEST, TOOL_VERSION, type Manifest, type SetFile } from '../../backup/set/manifest.ts';
-import { headerOf } from '../../backup/set/open-set.ts';
-import type { RoomWatch } from '../../backup/set/room.ts';
-import type { SetSeal } from '../../backup/set/seal.ts';
-import { sealedManifestText } from '../../backup/set/sealed-manifest.ts';
-import { listPartials, setIdOf } from '../../backup/set/set-folder.ts';
-import { writeVerification, type Verification } from '../../backup/set/verification.ts';
-import type { DraftOptions, SetStore } from '../../backup/stores/set-store.ts';
+import { toBackupStoreError } from '../../backup/set/errors.ts';
+import type { BackupWriteContext } from '../../backup/set/file-writer.ts';
+import { backupSizeBytes } from '../../backup/set/manifest-figures.ts';
+import {
+  serialiseManifest,
+  CURRENT_MANIFEST_FORMAT,
+  MANIFEST_TOOL_VERSION,
+  type Manifest,
+  type ManifestFileEntry,
+} from '../../backup/set/manifest.ts';
+import { backupHeaderOf } from '../../backup/set/open-set.ts';
+import type { DiskSpaceGuard } from '../../backup/set/room.ts';
+import type { BackupDataKey } from '../../backup/set/seal.ts';
+import { encryptManifest } from '../../backup/set/sealed-manifest.ts';
+import { listPartialBackups, makeBackupId } from '../../backup/set/set-folder.ts';
+import { writeBackupVerification, type BackupVerification } from '../../backup/set/verification.ts';
+import type { BackupDraftOptions, BackupSetStore } from '../../backup/stores/set-store.ts';
 import type { WorkerPool } from '../../backup/workers/worker-pool.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
 import { check } from '../parts.ts';
 import { copyInto, damagedSet, readSet } from './stored-set.ts';
 import { errorPart } from '../../kit/app-error.ts';
-import { leaveRestoreGuide } from '../../backup/recovery/restore-guide.ts';
+import { writeRestoreGuide } from '../../backup/recovery/restore-guide.ts';
 
 export const ALL_STORES = 'all';
 
@@ -41,7 +47,7 @@ export function namedStores({ stores }: Profile, wanted = ''): readonly string[]
 export async function chooseStores(
   { backups, profile }: RunbookContext,
   wanted: string | undefined,
-): Promise<{ readonly made: SetStore; readonly copies: readonly SetStore[] }> {
+): Promise<{ readonly made: BackupSetStore; readonly copies: readonly BackupSetStore[] }> {
   const ids = namedStores(profile, wanted);
   const chosen = await Promise.all((ids.length > 0 ? ids : [undefined]).map((id) => backups.find(id)));
   const made = chosen.find(({ kind }) => kind === 'local') ?? chosen[0]!;
@@ -58,7 +64,7 @@ export const storeCheck = ({ store: storeId }: Pick<UnderWayData, 'store'>): Che
       await rm(probe, { force: true });
     } catch (error) {
       await rm(probe, { force: true }).catch(() => undefined);
-      throw storeError(error, folder);
+      throw toBackupStoreError(error, folder);
     }
     return { ok: true, text: text('store.ok', { folder }) };
   });
@@ -66,7 +72,7 @@ export const storeCheck = ({ store: storeId }: Pick<UnderWayData, 'store'>): Che
 export const othersCheck = ({ store: storeId }: Pick<UnderWayData, 'store'>): CheckStep =>
   check('others', async ({ backups }) => {
     const { folder } = await backups.store(storeId);
-    const running = (await listPartials(folder)).find(({ writer }) => writer !== null);
+    const running = (await listPartialBackups(folder)).find(({ writer }) => writer !== null);
     if (!running?.writer) return { ok: true, text: text('others.none') };
     return { ok: false, text: text('others.running', { ...running.writer, name: running.name }) };
   });
@@ -130,13 +136,13 @@ export function setUnderWay(context: StepContext): SetUnderWay | undefined {
  * `expectedBytes`: of this part, at most. */
 export async function openPart(
   context: StepContext,
-  catalogue: SetCatalogue,
+  catalogue: BackupSetCatalogue,
   { store, compression, dated }: UnderWayData,
   part: string,
   pool: WorkerPool,
   expectedBytes: number | null,
-  options: Pick<DraftOptions, 'defersWrites'> = {},
-): Promise<SetFormat & { readonly room: RoomWatch }> {
+  options: Pick<BackupDraftOptions, 'defersWrites'> = {},
+): Promise<BackupWriteContext & { readonly room: DiskSpaceGuard }> {
   const set = setUnderWay(context) ?? (await beginSet(context, catalogue, { startedMs: dated?.startedMs }));
   const { files, watchRoom } = await (
     await catalogue.find(store)
@@ -149,13 +155,13 @@ export async function openPart(
 /** Its id is in the journal after this. `earlier`: the unfinished set this run goes on with. `startedMs`: where it is not now. */
 export async function beginSet(
   context: StepContext,
-  { keys }: Pick<SetCatalogue, 'keys'>,
+  { keys }: Pick<BackupSetCatalogue, 'keys'>,
   {
     earlier,
     startedMs = context.clock.now(),
   }: { readonly earlier?: SetUnderWay | undefined; readonly startedMs?: number | undefined },
 ): Promise<SetUnderWay> {
-  const id = setIdOf(startedMs, context.runId);
+  const id = makeBackupId(startedMs, context.runId);
   const set = earlier ?? { id, startedMs, key: await keys.create(id) };
   await context.record('set', set);
   return set;
@@ -164,14 +170,14 @@ export async function beginSet(
 /** Writes the manifest and gives the set its name. */
 export async function finishUnderWay(
   context: StepContext,
-  catalogue: SetCatalogue,
+  catalogue: BackupSetCatalogue,
   { store, parameters, dated }: UnderWayData,
   content: Pick<Manifest, 'mongo' | 'redis' | 'oplog' | 'files'>,
 ): Promise<Manifest> {
   const set = setUnderWay(context)!;
   const manifest: Manifest = {
-    ...NEW_MANIFEST,
-    tool: { name: 'marsad', version: TOOL_VERSION },
+    ...CURRENT_MANIFEST_FORMAT,
+    tool: { name: 'marsad', version: MANIFEST_TOOL_VERSION },
     id: set.id,
     profileId: context.profile.id,
     operator: context.operator,
@@ -181,14 +187,18 @@ export async function finishUnderWay(
     ...content,
   };
   const seal = await sealOf(catalogue, set);
-  const document = seal ? sealedManifestText(manifest, set.key!, seal) : manifestText(manifest);
+  const document = seal ? encryptManifest(manifest, set.key!, seal) : serialiseManifest(manifest);
   const target = await catalogue.find(store);
   await target.finish(manifest, document);
-  if (manifest.oplog === undefined) await leaveRestoreGuide(target);
+  if (manifest.oplog === undefined) await writeRestoreGuide(target);
   return manifest;
 }
 
-export async function removeUnfinished(context: StepContext, catalogue: SetCatalogue, store: string): Promise<void> {
+export async function removeUnfinished(
+  context: StepContext,
+  catalogue: BackupSetCatalogue,
+  store: string,
+): Promise<void> {
   const set = setUnderWay(context);
   if (set) await (await catalogue.find(store)).discard(set.id);
 }
@@ -199,21 +209,21 @@ export function unlessProtected(error: unknown): void {
 }
 
 export async function sealOf(
-  catalogue: SetCatalogue,
+  catalogue: BackupSetCatalogue,
   { id, key }: Pick<SetUnderWay, 'id' | 'key'>,
-): Promise<SetSeal | null> {
+): Promise<BackupDataKey | null> {
   return key && { setId: id, dataKey: await catalogue.keys.open(id, key) };
 }
 
 /** Done when all files of that piece are where they must be, at full length. */
 export async function observePiece(
   context: StepContext,
-  catalogue: SetCatalogue,
+  catalogue: BackupSetCatalogue,
   store: string,
   name: 'redis' | 'mongo' | 'oplog',
 ): Promise<'done' | 'not-done'> {
   const set = setUnderWay(context);
-  const piece = context.recorded(name) as { readonly files: readonly SetFile[] } | undefined;
+  const piece = context.recorded(name) as { readonly files: readonly ManifestFileEntry[] } | undefined;
   if (!set || !piece) return 'not-done';
   const known = piece.files.map(({ path }) => path);
   const sizes = await (await catalogue.find(store)).sizesOf(set.id, known);
@@ -221,13 +231,13 @@ export async function observePiece(
 }
 
 /** True if the set has its manifest. */
-export async function isFinished(store: SetStore, setId: string): Promise<boolean> {
+export async function isFinished(store: BackupSetStore, setId: string): Promise<boolean> {
   return (await store.folderOf(setId)) !== null || store.has(setId);
 }
 
 export async function observeFinished(
   context: StepContext,
-  catalogue: SetCatalogue,
+  catalogue: BackupSetCatalogue,
   store: string,
 ): Promise<'done' | 'not-done'> {
   const set = setUnderWay(context);
@@ -236,7 +246,7 @@ export async function observeFinished(
 
 export async function observeCopied(
   context: StepContext,
-  catalogue: SetCatalogue,
+  catalogue: BackupSetCatalogue,
   store: string,
 ): Promise<'done' | 'not-done'> {
   const set = setUnderWay(context);
@@ -278,7 +288,7 @@ export const readBack = ({ store: storeId }: Pick<UnderWayData, 'store'>): ActSt
     }
     const { verified, reading } = read;
     if (await store.has(id)) await store.recordVerification(id, { verified });
-    else await writeVerification(files.place, { verified }); // an earlier version made it here, and has not uploaded it yet
+    else await writeBackupVerification(files.place, { verified }); // an earlier version made it here, and has not uploaded it yet
     if (!verified.ok) throw damagedSet(id, verified.faults);
     await context.record(VERIFIED, verified);
     return reading;
@@ -292,8 +302,8 @@ function unlessArchived(error: unknown): null {
 }
 
 /** Of this very content, which was read before it was copied. */
-async function learnVerified(context: StepContext, store: SetStore, id: string): Promise<void> {
-  const verified = context.recorded(VERIFIED) as Verification['verified'] | undefined;
+async function learnVerified(context: StepContext, store: BackupSetStore, id: string): Promise<void> {
+  const verified = context.recorded(VERIFIED) as BackupVerification['verified'] | undefined;
   if (verified) await store.recordVerification(id, { verified });
 }
 
@@ -318,7 +328,7 @@ export const verifyListed = ({
       const incompleteness = await store.incompleteness(id);
       if (incompleteness !== null) return missing(incompleteness);
     }
-    const { files } = headerOf(await (await context.backups.holderOf(id)).document(id));
-    return { ok: true, text: text('listed.ok', { id, files: files.length, bytes: sizeOf({ files }) }) };
+    const { files } = backupHeaderOf(await (await context.backups.holderOf(id)).document(id));
+    return { ok: true, text: text('listed.ok', { id, files: files.length, bytes: backupSizeBytes({ files }) }) };
   },
 });

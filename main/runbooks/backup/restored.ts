@@ -6,27 +6,27 @@ import { text } from '../../../shared/text.ts';
 import type { CollectionExpiry } from '../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, type Namespace } from '../../backup/mongo/collections/names.ts';
 import { copyCollection } from '../../backup/mongo/in-place/copy-collection.ts';
-import { findRestored, type FoundRestore } from '../../backup/mongo/in-place/find-restored.ts';
+import { findRestoresOnServer, type RestoreOnServer } from '../../backup/mongo/in-place/find-restored.ts';
 import {
   collectionIdentityOf,
-  cutBack,
-  cutOver,
-  readNames,
-  throughElections,
+  undoCollectionCutover,
+  swapInRestoredCollections,
+  readCollectionsByName,
+  retryAfterElection,
   type CollectionIdentity,
   type CollectionEntry,
   type CutOverResult,
   type CollectionsByName,
-  type Placement,
+  type CutoverEntry,
 } from '../../backup/mongo/in-place/put-in-place.ts';
-import { stagingCollection } from '../../backup/mongo/in-place/restore-names.ts';
+import { stagingCollectionName } from '../../backup/mongo/in-place/restore-names.ts';
 import {
   awaitMajority,
-  writeRestored,
+  writeRestoredRecord,
   type RestoredCollection,
   type RestoredRecord,
 } from '../../backup/mongo/in-place/restored-record.ts';
-import type { IndexFaults } from '../../backup/mongo/restore/build-indexes.ts';
+import type { IndexBuildFailures } from '../../backup/mongo/restore/build-indexes.ts';
 import { dropCollection } from '../../backup/mongo/restore/load-collection.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
@@ -40,8 +40,8 @@ export function renameCommand(from: Namespace, to: Namespace): PlannedCommand {
 }
 
 /** Throws `not_found` naming what there is. */
-export async function restoredNamed(context: RunbookContext, id: string): Promise<FoundRestore> {
-  const all = await withMongoErrors(errorPart('server.primary'), () => findRestored(mongoOf(context).client()));
+export async function restoredNamed(context: RunbookContext, id: string): Promise<RestoreOnServer> {
+  const all = await withMongoErrors(errorPart('server.primary'), () => findRestoresOnServer(mongoOf(context).client()));
   const found = all.find((each) => each.id === id.trim());
   if (found) return found;
   throw appError(
@@ -57,7 +57,7 @@ const PLACEMENTS = 'placements';
 
 /** On the server first, for every console; in the journal, for whoever goes on with this run. */
 export async function rememberRestored(context: StepContext, record: RestoredRecord): Promise<void> {
-  await writeRestored(context.mongo!.client(), record);
+  await writeRestoredRecord(context.mongo!.client(), record);
   await context.record(RECORD, record);
 }
 
@@ -68,8 +68,8 @@ function recordOf(context: StepContext): RestoredRecord {
 }
 
 /** What this run puts in place. Undefined before it has begun to. */
-export function placementsOf(context: StepContext): readonly Placement[] | undefined {
-  return context.recorded(PLACEMENTS) as readonly Placement[] | undefined;
+export function placementsOf(context: StepContext): readonly CutoverEntry[] | undefined {
+  return context.recorded(PLACEMENTS) as readonly CutoverEntry[] | undefined;
 }
 
 interface Placed extends CutOverResult {
@@ -82,9 +82,14 @@ export async function cutOverAll(
   isChosen: (collection: RestoredCollection) => boolean = () => true,
 ): Promise<Placed> {
   const client = context.mongo!.client();
-  const placements = placementsOf(context) ?? (await throughElections(() => beginPlacing(context, isChosen)));
+  const placements = placementsOf(context) ?? (await retryAfterElection(() => beginPlacing(context, isChosen)));
   const { id } = recordOf(context);
-  const exchanged = await cutOver({ client, id, placements, settle: () => awaitMajority(client, id) });
+  const exchanged = await swapInRestoredCollections({
+    client,
+    id,
+    placements,
+    settle: () => awaitMajority(client, id),
+  });
   measure(context, exchanged);
   await context.record('mongo-placed', true);
   return { ...exchanged, collections: placements.length };
@@ -96,7 +101,7 @@ export async function rollBackCutOver(context: StepContext): Promise<void> {
   if (placements === undefined || context.recorded('mongo-placed') === true) return;
   const client = context.mongo!.client();
   const { id } = recordOf(context);
-  await cutBack({ client, id, placements, settle: () => awaitMajority(client, id) });
+  await undoCollectionCutover({ client, id, placements, settle: () => awaitMajority(client, id) });
 }
 
 export function measure(context: StepContext, { longestGapMs, tookMs }: CutOverResult): void {
@@ -108,10 +113,10 @@ export function measure(context: StepContext, { longestGapMs, tookMs }: CutOverR
 async function beginPlacing(
   context: StepContext,
   isChosen: (collection: RestoredCollection) => boolean,
-): Promise<readonly Placement[]> {
+): Promise<readonly CutoverEntry[]> {
   const { id } = recordOf(context);
   const names = new Map<string, CollectionsByName>();
-  const placements: Placement[] = [];
+  const placements: CutoverEntry[] = [];
   const collections: RestoredCollection[] = [];
   for (const collection of recordOf(context).collections) {
     const { database, name, restored } = collection;
@@ -119,12 +124,12 @@ async function beginPlacing(
       collections.push(collection);
       continue;
     }
-    if (!names.has(database)) names.set(database, await readNames(context.mongo!.client(), database));
+    if (!names.has(database)) names.set(database, await readCollectionsByName(context.mongo!.client(), database));
     const live = names.get(database)!.get(name);
     const placement = {
       database,
       name,
-      restored: identityOf(restored, names.get(database)!.get(stagingCollection(id, { database, name }))),
+      restored: identityOf(restored, names.get(database)!.get(stagingCollectionName(id, { database, name }))),
       was: live === undefined ? null : collectionIdentityOf(live),
     };
     placements.push(placement);
@@ -141,7 +146,11 @@ function identityOf(restored: CollectionIdentity, waiting: CollectionEntry | und
 }
 
 /** Returns whether there were any. The run then ends incomplete. */
-export async function reportIndexFaults(context: StepContext, place: Namespace, faults: IndexFaults): Promise<boolean> {
+export async function reportIndexFaults(
+  context: StepContext,
+  place: Namespace,
+  faults: IndexBuildFailures,
+): Promise<boolean> {
   const where = namespaceOf(place);
   const { refused, different } = faults;
   if (refused.length > 0)
@@ -171,13 +180,13 @@ export function isCopied(context: StepContext, at: Namespace): boolean {
 export async function copyToName(
   context: StepContext,
   { at, expiry, ...to }: CopiedEntry,
-  onIndexes: (faults: IndexFaults) => Promise<unknown>,
+  onIndexes: (faults: IndexBuildFailures) => Promise<unknown>,
 ): Promise<void> {
   const client = mongoOf(context).client();
   const begun = `copying ${namespaceOf(to)}`;
   if (!isCopied(context, at)) {
     if (context.recorded(begun) !== true) {
-      if ((await readNames(client, to.database, to.name)).has(to.name))
+      if ((await readCollectionsByName(client, to.database, to.name)).has(to.name))
         throw appError('conflict', 'backup.somebody-taken-name-meanwhile');
       await context.record(begun, true);
     }

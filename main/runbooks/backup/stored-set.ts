@@ -4,20 +4,20 @@
 import type { AppError } from '../../../shared/errors.ts';
 import { isolate, joinedWords, text, type Text } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
-import { sumOf } from '../../backup/set/files.ts';
-import { sizeOf } from '../../backup/set/manifest-figures.ts';
-import { headerOf, type OpenSet } from '../../backup/set/open-set.ts';
-import type { SetFiles } from '../../backup/set/set-files.ts';
-import type { Verification } from '../../backup/set/verification.ts';
+import { sumFileSizes } from '../../backup/set/files.ts';
+import { backupSizeBytes } from '../../backup/set/manifest-figures.ts';
+import { backupHeaderOf, type OpenedBackup } from '../../backup/set/open-set.ts';
+import type { BackupFiles } from '../../backup/set/set-files.ts';
+import type { BackupVerification } from '../../backup/set/verification.ts';
 import { filesToCopy } from '../../backup/stores/copy-files.ts';
-import type { SetStore } from '../../backup/stores/set-store.ts';
-import { type VerifyOptions, verifySet } from '../../backup/verify-set.ts';
-import { createPace } from '../../backup/workers/pace.ts';
+import type { BackupSetStore } from '../../backup/stores/set-store.ts';
+import { type VerifyBackupOptions, verifyBackupSet } from '../../backup/verify-set.ts';
+import { createRateLimiter } from '../../backup/workers/pace.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
 import { blocked, blocks, check, checkStep, field, journalledAct } from '../parts.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { FileFault } from '../../../shared/model/backup.ts';
-import { leaveRestoreGuide } from '../../backup/recovery/restore-guide.ts';
+import { writeRestoreGuide } from '../../backup/recovery/restore-guide.ts';
 
 const NEWEST = 'newest';
 
@@ -36,7 +36,7 @@ export async function chosenSet(
 export async function chosenCopy(
   context: RunbookContext,
   wanted: { readonly set: string; readonly store?: string | undefined },
-): Promise<{ readonly set: string; readonly store: SetStore; readonly fetchFrom: string | null }> {
+): Promise<{ readonly set: string; readonly store: BackupSetStore; readonly fetchFrom: string | null }> {
   const { backups } = context;
   const set = await chosenSet(context, wanted.set);
   const store = wanted.store ? await backups.find(wanted.store) : await backups.holderOf(set);
@@ -55,7 +55,7 @@ export const setCheck = ({ set, fetchFrom }: { readonly set: string; readonly fe
       });
     const incompleteness = await store.incompleteness(set);
     if (incompleteness !== null) return blocks(incompleteness);
-    return { ok: true, text: text('set.ok', { files: manifest.files.length, bytes: sizeOf(manifest) }) };
+    return { ok: true, text: text('set.ok', { files: manifest.files.length, bytes: backupSizeBytes(manifest) }) };
   });
 
 export const STORE_FIELD = field('store', 'backup-store');
@@ -68,10 +68,10 @@ export const fetchSet = (set: string, from: string, how: 'anew' | 'once'): ActSt
     cancellable: true,
     async act(context) {
       const store = await context.backups.find(from);
-      const header = headerOf(await store.document(set));
+      const header = backupHeaderOf(await store.document(set));
       await store.dropFetched(set);
       if (how === 'once') store.cacheSmallFiles(set);
-      return text('fetch.done', { bytes: sizeOf(header) });
+      return text('fetch.done', { bytes: backupSizeBytes(header) });
     },
   });
 
@@ -101,10 +101,10 @@ export function countBytes({ progress }: StepContext, expected: number) {
 /** Reads the files of a set, every byte of them. `options`: of a restore, which needs only some. */
 export function readBytes(
   context: StepContext,
-  files: SetFiles,
-  options: Pick<VerifyOptions, 'only' | 'onlyBytesOf' | 'isJustWritten'> = {},
-): ReturnType<typeof verifySet> {
-  return verifySet({
+  files: BackupFiles,
+  options: Pick<VerifyBackupOptions, 'only' | 'onlyBytesOf' | 'isJustWritten'> = {},
+): ReturnType<typeof verifyBackupSet> {
+  return verifyBackupSet({
     files,
     keys: context.backups.keys,
     signal: context.signal,
@@ -118,9 +118,9 @@ export function readBytes(
 export async function readSet(
   context: StepContext,
   set: string,
-  source: SetFiles,
+  source: BackupFiles,
   by: 'backup.verify' | 'backup.take' = 'backup.verify',
-): Promise<{ readonly verified: NonNullable<Verification['verified']>; readonly reading: Text }> {
+): Promise<{ readonly verified: NonNullable<BackupVerification['verified']>; readonly reading: Text }> {
   const { faults, files, bytes } = await readBytes(context, source, { isJustWritten: by === 'backup.take' });
   context.measure('faults', { label: text('measure.faults'), value: faults.length, unit: 'count' });
   const { unconfirmed } = (await context.backups.list()).find(({ id }) => id === set)?.mongo ?? {};
@@ -165,16 +165,16 @@ export const copyCheck = (storeId: string): CheckStep =>
 export async function copyInto(
   context: StepContext,
   storeId: string,
-  source: SetFiles,
-  { proven, isDamaged = false }: { readonly proven: Verification['proven']; readonly isDamaged?: boolean },
+  source: BackupFiles,
+  { proven, isDamaged = false }: { readonly proven: BackupVerification['proven']; readonly isDamaged?: boolean },
 ): Promise<Text> {
   const store = await context.backups.find(storeId);
   const files = await filesToCopy(source);
-  const total = sumOf(files);
+  const total = sumFileSizes(files);
   const copied = countBytes(context, total);
   const work = { signal: context.signal, isDamaged, onBytes: (bytes: number) => copied.add(bytes) };
   await store.put(source.name, source, work, proven);
-  await leaveRestoreGuide(store);
+  await writeRestoreGuide(store);
   return text('copy.done', { files: files.length, bytes: total });
 }
 
@@ -201,7 +201,7 @@ interface ChosenCopy {
 }
 
 /** Opens the copy of the set that the plan chose. */
-export function openChosen({ backups, signal }: RunbookContext, { set, fetchFrom }: ChosenCopy): Promise<OpenSet> {
+export function openChosen({ backups, signal }: RunbookContext, { set, fetchFrom }: ChosenCopy): Promise<OpenedBackup> {
   return backups.open(set, { storeId: fetchFrom, signal });
 }
 
@@ -209,8 +209,8 @@ export function openChosen({ backups, signal }: RunbookContext, { set, fetchFrom
 export async function openPaced(
   context: StepContext,
   data: ChosenCopy & { readonly bytesPerSecond: number | null },
-): Promise<OpenSet> {
+): Promise<OpenedBackup> {
   const { untilContinued, signal } = context;
-  const pace = createPace({ bytesPerSecond: data.bytesPerSecond, untilContinued });
+  const pace = createRateLimiter({ bytesPerSecond: data.bytesPerSecond, untilContinued });
   return { ...(await openChosen(context, data)), pace: (bytes) => pace.take(bytes, signal) };
 }

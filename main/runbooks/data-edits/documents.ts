@@ -2,7 +2,7 @@
 
 import type { Document } from 'mongodb';
 import type { ParameterField, PlannedCommand } from '../../../shared/model/run.ts';
-import { rawDocumentsOf } from '../../backup/mongo/bson/raw-batches.ts';
+import { readRawCursorDocuments } from '../../backup/mongo/bson/raw-batches.ts';
 import { appError } from '../../kit/app-error.ts';
 import { elementsOf, rawDocument, rawValue } from '../../mongo/values/documents.ts';
 import { versionOf } from '../../mongo/values/edits.ts';
@@ -40,7 +40,7 @@ export const idOf = (document: Buffer): unknown => rawValue(elementsOf(document)
 export async function findById(context: RunbookContext, namespace: Namespace, id: unknown): Promise<Buffer | null> {
   const command = { find: namespace.collection, filter: { _id: { $eq: id } }, limit: 1 };
   const [found] = await mongoCall(namespace, () =>
-    rawDocumentsOf(mongoOf(context).client(), namespace.database, command),
+    readRawCursorDocuments(mongoOf(context).client(), namespace.database, command),
   );
   return found ?? null;
 }

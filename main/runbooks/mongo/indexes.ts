@@ -3,9 +3,9 @@
 
 import type { AggregateOptions, Collection, Db, Document } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
-import { rawDocumentsOf } from '../../backup/mongo/bson/raw-batches.ts';
-import { withoutNamespace } from '../../backup/mongo/collections/list-collections.ts';
-import { fromJsonText } from '../../backup/mongo/collections/metadata.ts';
+import { readRawCursorDocuments } from '../../backup/mongo/bson/raw-batches.ts';
+import { withoutIndexNamespace } from '../../backup/mongo/collections/list-collections.ts';
+import { parseMetadataEjson } from '../../backup/mongo/collections/metadata.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import { liveIndex, type LiveIndex } from '../../mongo/queries/live-index.ts';
 import { asListed } from '../../mongo/queries/same-index.ts';
@@ -32,12 +32,12 @@ const WORKED_MS = 30_000;
 
 /** What is journalled of a spec, and what two specs are compared by: its BSON, as extended JSON loses the order of numeric names. */
 export function specText(spec: IndexSpec): string {
-  return toBase64(withoutNamespace(spec));
+  return toBase64(withoutIndexNamespace(spec));
 }
 
 /** Also from journals of before, which hold extended JSON. */
 export function specFromText(value: string): IndexSpec {
-  return (value.startsWith('{') ? fromJsonText(value) : fromBase64(value)) as IndexSpec;
+  return (value.startsWith('{') ? parseMetadataEjson(value) : fromBase64(value)) as IndexSpec;
 }
 
 export function isSameSpec(spec: IndexSpec | undefined, planned: string): boolean {
@@ -105,7 +105,7 @@ export function listIndexes(context: RunbookContext, namespace: Namespace): Prom
   return mongoCall(namespace, async () => {
     // Everything as the server has it: a key written as 1.0 is built again as 1.0, and in its order.
     const command = { listIndexes: namespace.collection, includeIndexBuildInfo: true };
-    const rows = await rawDocumentsOf(mongoOf(context).client(), namespace.database, command);
+    const rows = await readRawCursorDocuments(mongoOf(context).client(), namespace.database, command);
     const entries = rows.map(decodeDocument).map((row) => ({
       spec: (row['spec'] ?? row) as IndexSpec,
       isBuilding: row['indexBuildInfo'] !== undefined,
@@ -128,7 +128,7 @@ export async function buildIndexes(
   specs: readonly IndexSpec[],
   leaveOutMs = LEAVE_OUT_MS,
 ): Promise<void> {
-  const indexes = specs.map((spec) => asListed(withoutNamespace(spec)));
+  const indexes = specs.map((spec) => asListed(withoutIndexNamespace(spec)));
   const watching = new AbortController();
   const names = specs.map(({ name }) => name);
   const watch = watchBuild(context, namespace, { names, leaveOutMs, signal: watching.signal });

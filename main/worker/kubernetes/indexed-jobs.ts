@@ -3,12 +3,12 @@
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { V1Job } from '@kubernetes/client-node';
 import { AppError } from '../../../shared/errors.ts';
-import type { PartRunner } from '../../backup/parts/exchange.ts';
+import type { BackupPartRunner } from '../../backup/parts/exchange.ts';
 import { appError } from '../../kit/app-error.ts';
 import { JOBS, KubeClient } from '../../kubernetes/client.ts';
 import type { PartsFile } from './parts-file.ts';
 
-type Work = Parameters<PartRunner['run']>[0];
+type Work = Parameters<BackupPartRunner['run']>[0];
 
 const POLL_MS = 1000;
 /** Pods keep working while the API server is away. */

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
-import type { PartRunner } from '../../backup/parts/exchange.ts';
+import type { BackupPartRunner } from '../../backup/parts/exchange.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
 import { valueOf } from '../../kit/files/user-file.ts';
 import { textIfThere } from '../setup.ts';
@@ -21,7 +21,7 @@ const PartsFile = z.strictObject({
 });
 export type PartsFile = z.infer<typeof PartsFile>;
 
-export async function openPartRunner(settingsFolder: string): Promise<PartRunner | null> {
+export async function openPartRunner(settingsFolder: string): Promise<BackupPartRunner | null> {
   const path = join(settingsFolder, 'parts.json');
   const text = await textIfThere(path);
   if (text === null) return null;

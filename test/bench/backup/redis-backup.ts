@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import { rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { keyIdOf, recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
+import { computeBackupKeyId, formatKeyRecoveryText } from '../../../main/backup/keys/recovery-text.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
@@ -49,8 +49,8 @@ async function benchShape({ name, megabytes, shards, isEncrypted, least }: Shape
       folder: join(servers.folder, 'console'),
       redisSeeds: ports.map((port) => `127.0.0.1:${port}`),
       ...(isEncrypted && {
-        profile: { backup: { encryption: 'key', keyId: keyIdOf(backupKey) } },
-        secrets: { backupKey: recoveryTextOf(backupKey) },
+        profile: { backup: { encryption: 'key', keyId: computeBackupKeyId(backupKey) } },
+        secrets: { backupKey: formatKeyRecoveryText(backupKey) },
       }),
     });
     const { path: redisCli } = await findProgram('redis-cli');

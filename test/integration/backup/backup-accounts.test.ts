@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { MongoClient } from 'mongodb';
-import { findAccounts } from '../../../main/backup/mongo/collections/accounts.ts';
+import { findUsersAndRoles } from '../../../main/backup/mongo/collections/accounts.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
@@ -107,6 +107,10 @@ test('a user who may not read them is told so, and takes the backup without them
   await root.db('admin').command({ createUser: 'reader', pwd: 'reader', roles: ['readAnyDatabase'] });
   const reader = new MongoClient(guarded.uri, { auth: { username: 'reader', password: 'reader' } });
   servers.lifetime.add(() => reader.close());
-  assert.equal(await findAccounts(reader, ['shop'], 'databases'), null);
-  assert.equal((await findAccounts(root, ['shop'], 'all'))?.length, 2, 'users and the version; there are no roles');
+  assert.equal(await findUsersAndRoles(reader, ['shop'], 'databases'), null);
+  assert.equal(
+    (await findUsersAndRoles(root, ['shop'], 'all'))?.length,
+    2,
+    'users and the version; there are no roles',
+  );
 });

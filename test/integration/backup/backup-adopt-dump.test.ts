@@ -9,8 +9,8 @@ import { before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { BSON, type MongoClient } from 'mongodb';
-import { readText } from '../../../main/backup/set/read-file.ts';
-import { verifySet } from '../../../main/backup/verify-set.ts';
+import { readBackupTextFile } from '../../../main/backup/set/read-file.ts';
+import { verifyBackupSet } from '../../../main/backup/verify-set.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import { archiveOf, writeDumpFolder } from '../../fixtures/backup/mongodump-files.ts';
@@ -229,7 +229,7 @@ test('a dump made by hand: dated by its files or by what is typed, what no set h
   assert.deepEqual(collections.map(({ database, name }) => `${database}.${name}`).toSorted(), HELD);
   const shown = collections.find(({ name }) => name === 'shown')!;
   assert.equal(shown.type, 'collection');
-  assert.match(await readText(open, shown.metadataFile), /"name":"_id_"/);
+  assert.match(await readBackupTextFile(open, shown.metadataFile), /"name":"_id_"/);
   assertDone(await own.run('backup.restore', { set: set.id, mode: 'in-place' }));
   assert.equal(await client.db('made').collection('shown').countDocuments(), 5);
   await client.db('made').dropDatabase();
@@ -363,7 +363,7 @@ test('a dump that changes after it was looked at is another one', async () => {
   });
   await symlink(folder, join(dirname(folder), 'link'));
   const set = await adopt(own, { path: join(dirname(folder), 'link') });
-  const { faults } = await verifySet({
+  const { faults } = await verifyBackupSet({
     files: (await own.catalogue.open(set.id)).files,
     keys: own.catalogue.keys,
     signal: new AbortController().signal,

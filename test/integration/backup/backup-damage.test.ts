@@ -162,12 +162,12 @@ test('an edited manifest is found, and the set is no set any more', async () => 
 test('a manifest written by hand, with a right checksum, still has to fit the content', async () => {
   await rm(folder, { recursive: true });
   await cp(unharmed, folder, { recursive: true });
-  const { manifestText } = await import('../../../main/backup/set/manifest.ts');
+  const { serialiseManifest } = await import('../../../main/backup/set/manifest.ts');
   const { manifest } = await bench.catalogue.open(set);
   const [orders] = manifest.mongo!.collections;
   await writeFile(
     join(folder, 'manifest.json'),
-    manifestText({ ...manifest, mongo: { ...manifest.mongo!, collections: [{ ...orders!, documents: 2999 }] } }),
+    serialiseManifest({ ...manifest, mongo: { ...manifest.mongo!, collections: [{ ...orders!, documents: 2999 }] } }),
   );
   const state = await bench.run('backup.verify', { set });
   assert.match(

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
 import { Cluster } from 'ioredis';
 import type { MongoClient } from 'mongodb';
-import { estimateKeys } from '../../../main/backup/redis/restore/estimate-keys.ts';
+import { estimateKeyConflicts } from '../../../main/backup/redis/restore/estimate-keys.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
@@ -148,7 +148,7 @@ test('in place and with keys replaced: every collection and family is told, and 
 test('of very many keys every n-th is asked: counts are exact, what exists is an estimate', async () => {
   const access = createRedisAccess({ target: { seeds: [...seeds] }, lifetime: servers.lifetime, clock: systemClock });
   const opened = await bench.catalogue.open(set.id);
-  const families = await estimateKeys(
+  const families = await estimateKeyConflicts(
     {
       redis: access,
       set: opened,

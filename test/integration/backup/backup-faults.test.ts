@@ -8,8 +8,8 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
-import { openPartial, removePartial, setIdOf } from '../../../main/backup/set/set-folder.ts';
-import { readNames } from '../../../main/backup/mongo/in-place/put-in-place.ts';
+import { openPartialBackup, removePartialBackup, makeBackupId } from '../../../main/backup/set/set-folder.ts';
+import { readCollectionsByName } from '../../../main/backup/mongo/in-place/put-in-place.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -25,7 +25,7 @@ import {
 } from '../backup-bench.ts';
 import { describeDatabase } from '../backup-mongo-data.ts';
 import { consoleAfter, killWhen, startConsoleToKill, type ConsoleTarget } from '../killed-console.ts';
-import { folderFiles } from '../../../main/backup/set/set-files.ts';
+import { backupFilesInFolder } from '../../../main/backup/set/set-files.ts';
 
 const servers = await testServers();
 let options: Omit<BackupBenchOptions, 'lifetime' | 'dataFolder'>;
@@ -77,14 +77,14 @@ test('a disk that fills up during the backup: an error with a way out, no set, n
   // The check is passed by what fills the disk while the backup runs.
   const { dumpMongo } = await import('../../../main/backup/mongo/copy/dump-mongo.ts');
   const { WorkerPool } = await import('../../../main/backup/workers/worker-pool.ts');
-  const id = setIdOf(Date.now(), 'full');
-  const setFolder = await openPartial(disk.folder, id, Date.now());
+  const id = makeBackupId(Date.now(), 'full');
+  const setFolder = await openPartialBackup(disk.folder, id, Date.now());
   const pool = new WorkerPool();
   const signal = new AbortController().signal;
   const dump = dumpMongo({
     source: { client: () => client, renew: async () => undefined },
     databases: ['shop'],
-    format: { files: folderFiles(setFolder), compression: 'gzip', pool, seal: null },
+    format: { files: backupFilesInFolder(setFolder), compression: 'gzip', pool, seal: null },
     level: 'snapshot',
     clock: systemClock,
     signal,
@@ -96,7 +96,7 @@ test('a disk that fills up during the backup: an error with a way out, no set, n
   );
   await pool.close();
   assert.deepEqual(await bench.catalogue.list(), []);
-  await removePartial(disk.folder, id);
+  await removePartialBackup(disk.folder, id);
   assert.deepEqual(await inStore(bench), []);
 });
 
@@ -163,7 +163,7 @@ test('a restore that is cancelled while it loads leaves the database as it was',
   const earlier = await describeDatabase(client, 'shop');
   const runId = await bench.start('backup.restore', { set: set.id, mode: 'in-place' });
   await waitFor(async () =>
-    [...(await readNames(client, 'shop')).keys()].some((name) => name.startsWith('__restore_')),
+    [...(await readCollectionsByName(client, 'shop')).keys()].some((name) => name.startsWith('__restore_')),
   );
   await bench.engine.cancel(runId);
   const state = await bench.engine.settled(runId);
@@ -217,11 +217,11 @@ for (const moment of ['__restore_', '__before_']) {
     await redis.set('key:1', 'changed');
     await killWhen(
       startChild(target, 'backup.restore', { set: set.id, mode: 'in-place', redisConflict: 'replace' }),
-      async () => [...(await readNames(client, 'shop')).keys()].some((name) => name.startsWith(moment)),
+      async () => [...(await readCollectionsByName(client, 'shop')).keys()].some((name) => name.startsWith(moment)),
     );
     const { bench, interrupted } = await nextConsole(target);
     assert.ok(interrupted, 'the run is known as interrupted');
-    const names = [...(await readNames(client, 'shop')).keys()];
+    const names = [...(await readCollectionsByName(client, 'shop')).keys()];
     for (const name of COLLECTIONS)
       assert.ok(
         names.some((found) => found === name || found.endsWith(`.${name}`)),
@@ -253,7 +253,7 @@ test('an interrupted restore can be given up: what it made beside is removed @fu
   await taking.lifetime.dispose();
   const earlier = await describeDatabase(client, 'shop');
   await killWhen(startChild(target, 'backup.restore', { set: set.id, mode: 'in-place', what: 'mongo' }), async () =>
-    [...(await readNames(client, 'shop')).keys()].some((name) => name.startsWith('__restore_')),
+    [...(await readCollectionsByName(client, 'shop')).keys()].some((name) => name.startsWith('__restore_')),
   );
   const { bench, interrupted } = await nextConsole(target);
   assert.ok(interrupted);
@@ -265,7 +265,7 @@ test('an interrupted restore can be given up: what it made beside is removed @fu
 test('a partial folder whose writer is gone does not hold backups up, whoever has its process id now', async () => {
   const bench = await newBench();
   const { folder } = await bench.catalogue.store();
-  const partial = await openPartial(folder, setIdOf(Date.now(), 'gone'), Date.now());
+  const partial = await openPartialBackup(folder, makeBackupId(Date.now(), 'gone'), Date.now());
   const others = async () =>
     (await bench.engine.plan('bench', 'backup.take', {})).steps.find(({ id }) => id === 'check-others')?.reading?.ok;
   assert.equal(await others(), false, 'this very process writes it');

@@ -7,9 +7,13 @@ import { join } from 'node:path';
 import { before as beforeAll, test } from 'node:test';
 import { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
-import { keyIdOf, recoveryTextOf, shownKeyId } from '../../../main/backup/keys/recovery-text.ts';
+import {
+  computeBackupKeyId,
+  formatKeyRecoveryText,
+  formatBackupKeyId,
+} from '../../../main/backup/keys/recovery-text.ts';
 import { COMPRESSIONS } from '../../../main/backup/set/compression.ts';
-import { manifestText } from '../../../main/backup/set/manifest.ts';
+import { serialiseManifest } from '../../../main/backup/set/manifest.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, backupBench, type BackupBench, type BackupBenchOptions } from '../backup-bench.ts';
@@ -97,12 +101,12 @@ test('a passphrase that does not open the newest set of the store takes no backu
 
 test('a set that is encrypted by a key comes back; where the key is not at hand, it is named before anything is done', async () => {
   const backupKey = randomBytes(32);
-  const keyId = keyIdOf(backupKey);
-  const keyed = await newBench(undefined, { keyId, recoveryText: recoveryTextOf(backupKey) });
+  const keyId = computeBackupKeyId(backupKey);
+  const keyed = await newBench(undefined, { keyId, recoveryText: formatKeyRecoveryText(backupKey) });
   const set = await keyed.take();
   assert.deepEqual([set.isEncrypted, set.keyId], [true, keyId]);
   await verifyAndRestore(set.id, keyed);
-  const missing = new RegExp(`${shownKeyId(keyId)}, which is not available`);
+  const missing = new RegExp(`${formatBackupKeyId(keyId)}, which is not available`);
   const lost = await newBench(undefined, { keyId });
   const plan = await lost.engine.plan('bench', 'backup.take', {});
   assert.equal(plan.blocked, true);
@@ -116,8 +120,8 @@ test('a set that is encrypted by a key comes back; where the key is not at hand,
 
 test('sets of a passphrase and of another key are given the key of the profile; no byte of their data changes', async () => {
   const [former, key] = [randomBytes(32), randomBytes(32)];
-  const texts = [former, key].map(recoveryTextOf).join(' ');
-  const bySomeKey = await newBench(undefined, { keyId: keyIdOf(former), recoveryText: texts });
+  const texts = [former, key].map(formatKeyRecoveryText).join(' ');
+  const bySomeKey = await newBench(undefined, { keyId: computeBackupKeyId(former), recoveryText: texts });
   const sets = [await bySomeKey.take({ what: 'redis' }), await sealing.take({ what: 'redis' })];
   const clear = await bench.take({ what: 'redis' });
   const bytesOf = async ({ id }: BackupSet): Promise<unknown> => {
@@ -127,7 +131,7 @@ test('sets of a passphrase and of another key are given the key of the profile; 
     } = await rotating.catalogue.open(id);
     return Promise.all(manifest.files.map(async ({ path }) => hash('sha256', await readFile(join(folder, path)))));
   };
-  const rotating = await newBench(PASSPHRASE, { keyId: keyIdOf(key), recoveryText: texts });
+  const rotating = await newBench(PASSPHRASE, { keyId: computeBackupKeyId(key), recoveryText: texts });
   const others = (await rotating.catalogue.list()).filter(
     ({ keyId, id }) => keyId !== null && !sets.some((set) => set.id === id),
   );
@@ -137,7 +141,7 @@ test('sets of a passphrase and of another key are given the key of the profile; 
   assertDone(await rotating.run('backup.rotate-key'));
   for (const { id } of stored) {
     const set = (await rotating.catalogue.list()).find((each) => each.id === id);
-    assert.equal(set?.keyId, keyIdOf(key), id);
+    assert.equal(set?.keyId, computeBackupKeyId(key), id);
     assertDone(await rotating.run('backup.verify', { set: id }));
   }
   assert.deepEqual(await Promise.all(sets.map(bytesOf)), before);
@@ -154,7 +158,7 @@ test('a set of format version 1 verifies and comes back, and damage in it is fou
     manifest,
   } = await bench.catalogue.open(id);
   const files = manifest.files.map(({ chunks: _later, ...file }) => file);
-  await writeFile(join(folder, 'manifest.json'), manifestText({ ...manifest, formatVersion: 1, files }));
+  await writeFile(join(folder, 'manifest.json'), serialiseManifest({ ...manifest, formatVersion: 1, files }));
   await verifyAndRestore(id);
   for (const file of ['mongo/shop/orders.bson.gz', 'redis/0-standalone.rdb']) {
     const stored = await readFile(join(folder, file));

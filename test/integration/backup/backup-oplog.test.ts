@@ -5,8 +5,13 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { before as beforeAll, test } from 'node:test';
 import type { MongoClient } from 'mongodb';
-import { readCoverage, readOplog, readSlices, withOutrun } from '../../../main/backup/read-coverage.ts';
-import { verifySet } from '../../../main/backup/verify-set.ts';
+import {
+  readMongoPitrCoverage,
+  readOplogBackupStatus,
+  readOplogSlices,
+  withOplogRolloverCheck,
+} from '../../../main/backup/read-coverage.ts';
+import { verifyBackupSet } from '../../../main/backup/verify-set.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { initialState } from '../../../main/fleet/state.ts';
 import { oplogProblems } from '../../../main/fleet/areas/backups/oplog-problems.ts';
@@ -17,7 +22,7 @@ import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { inEnglish } from '../../fixtures/view-words.ts';
 import { assertDone, backupBench, type BackupBench, type BackupBenchOptions } from '../backup-bench.ts';
-import { folderFiles } from '../../../main/backup/set/set-files.ts';
+import { backupFilesInFolder } from '../../../main/backup/set/set-files.ts';
 
 const servers = await testServers();
 let set: MongoSetHandle;
@@ -50,7 +55,7 @@ async function slice(on: BackupBench): Promise<void> {
 
 /** What the fleet would say of the slices, and which runbook leads out. */
 async function problemsOf({ catalogue }: BackupBench): Promise<(string | undefined)[][]> {
-  const [backups, oplog] = await Promise.all([catalogue.read(), readOplog(catalogue, 'bench')]);
+  const [backups, oplog] = await Promise.all([catalogue.read(), readOplogBackupStatus(catalogue, 'bench')]);
   const state = initialState(
     { id: 'bench', name: 'Bench', environment: 'lab', colour: '#336699', stores: [] },
     true,
@@ -83,7 +88,9 @@ for (const [how, passphrase, rounds] of [
       await slice(own);
     }
     const [base] = await own.catalogue.list();
-    const slices = (await readSlices(own.catalogue.oplog, 'bench')).toSorted((a, b) => compareMoments(a.upTo, b.upTo));
+    const slices = (await readOplogSlices(own.catalogue.oplog, 'bench')).toSorted((a, b) =>
+      compareMoments(a.upTo, b.upTo),
+    );
     assert.equal(slices.length, rounds);
     assert.equal((await own.catalogue.list()).length, 1, 'slices are not among the sets');
     assert.equal(slices[0]!.after, base?.mongo?.moment);
@@ -92,13 +99,13 @@ for (const [how, passphrase, rounds] of [
       assert.deepEqual(previous, before ? { id: before.id, link: before.link } : null);
       assert.ok(entries >= 7);
     }
-    const { spans, gaps } = await readCoverage(own.catalogue, 'bench');
+    const { spans, gaps } = await readMongoPitrCoverage(own.catalogue, 'bench');
     assert.deepEqual([spans.length, gaps.length], [1, 0]);
     assert.deepEqual([spans[0]!.from, spans[0]!.to], [base?.mongo?.moment, slices.at(-1)!.upTo]);
     for (const { id } of slices) {
       const setFolder = await own.catalogue.oplog.folderOf(id);
-      const { faults } = await verifySet({
-        files: folderFiles(setFolder),
+      const { faults } = await verifyBackupSet({
+        files: backupFilesInFolder(setFolder),
         keys: own.catalogue.keys,
         signal: new AbortController().signal,
       });
@@ -114,14 +121,16 @@ test('a slice that is gone leaves a gap; slices go on, and what comes after the 
     await write(3);
     await slice(own);
   }
-  const slices = (await readSlices(own.catalogue.oplog, 'bench')).toSorted((a, b) => compareMoments(a.upTo, b.upTo));
+  const slices = (await readOplogSlices(own.catalogue.oplog, 'bench')).toSorted((a, b) =>
+    compareMoments(a.upTo, b.upTo),
+  );
   assert.deepEqual(await problemsOf(own), []);
   await rm(join(own.storeFolder, 'oplog', slices[1]!.id), { recursive: true });
   assert.deepEqual(await problemsOf(own), [['backup.oplog-adrift', 'backup.take']]);
   await own.take({ what: 'mongo' });
   await write(1);
   await slice(own);
-  const { spans, gaps } = await readCoverage(own.catalogue, 'bench');
+  const { spans, gaps } = await readMongoPitrCoverage(own.catalogue, 'bench');
   assert.equal(spans.length, 2);
   assert.deepEqual(
     gaps.map(({ from, reason }) => [from, reason]),
@@ -137,7 +146,9 @@ test('servers that were made anew are told from the saved ones; a new set is ask
   await write(1);
   await slice(before);
   // Servers that were made anew: their oplog begins later. Oplogs count in seconds, so in a later one.
-  const [last] = (await readSlices(before.catalogue.oplog, 'bench')).toSorted((a, b) => compareMoments(b.upTo, a.upTo));
+  const [last] = (await readOplogSlices(before.catalogue.oplog, 'bench')).toSorted((a, b) =>
+    compareMoments(b.upTo, a.upTo),
+  );
   await waitFor(async () => Date.now() >= msOfMoment(last!.upTo) + 1_000, { what: 'the next second' });
   const other = await servers.mongoSet({ members: [{}] });
   const own = await bench({ dataFolder, mongo: { seeds: other.seeds, replicaSet: other.name } });
@@ -147,7 +158,13 @@ test('servers that were made anew are told from the saved ones; a new set is ask
   assert.match(inEnglish(reading?.text.values?.['reason']), /these are other servers/);
   const otherClient = await other.connect();
   const isOutrun = async () =>
-    (await withOutrun(await readCoverage(own.catalogue, 'bench'), { client: () => otherClient }, systemClock)).outrun;
+    (
+      await withOplogRolloverCheck(
+        await readMongoPitrCoverage(own.catalogue, 'bench'),
+        { client: () => otherClient },
+        systemClock,
+      )
+    ).outrun;
   assert.equal(await isOutrun(), true);
   await otherClient.db('shop').collection<{ _id: number }>('orders').insertOne({ _id: 1 });
   await own.take({ what: 'mongo' });
@@ -155,7 +172,7 @@ test('servers that were made anew are told from the saved ones; a new set is ask
   await otherClient.db('shop').collection<{ _id: number }>('orders').insertOne({ _id: 2 });
   await otherClient.close();
   await slice(own);
-  const { spans, gaps } = await readCoverage(own.catalogue, 'bench');
+  const { spans, gaps } = await readMongoPitrCoverage(own.catalogue, 'bench');
   assert.equal(spans.length, 2);
   assert.deepEqual(
     gaps.map(({ reason }) => reason),
@@ -206,7 +223,7 @@ test('slices go to a bucket too; what a store lacks is made up for, and the buck
   );
   await rm(both.storeFolder, { recursive: true });
   const bucket = await bench({ dataFolder, ...s3, withoutLocal: true });
-  const { spans } = await readCoverage(bucket.catalogue, 'bench');
+  const { spans } = await readMongoPitrCoverage(bucket.catalogue, 'bench');
   const until = spans[0]!.to;
   assertDone(await bucket.run('backup.restore', { set: spans[0]!.sets[0]!.id, what: 'mongo', until }));
   const { databases } = await client.db('admin').admin().listDatabases({ nameOnly: true });
@@ -216,6 +233,6 @@ test('slices go to a bucket too; what a store lacks is made up for, and the buck
   assert.equal(restored, original);
   await write(4);
   assertDone(await bucket.run('backup.oplog-slice'));
-  assert.equal((await readCoverage(bucket.catalogue, 'bench')).spans[0]?.slices.length, 3);
+  assert.equal((await readMongoPitrCoverage(bucket.catalogue, 'bench')).spans[0]?.slices.length, 3);
   await client.db(side).dropDatabase();
 });

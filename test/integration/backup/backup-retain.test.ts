@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { createS3Store } from '../../../main/backup/stores/s3-store.ts';
-import { writeVerification } from '../../../main/backup/set/verification.ts';
+import { writeBackupVerification } from '../../../main/backup/set/verification.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { say } from '../../../shared/text.ts';
 import { backupRetain } from '../../../main/runbooks/backup/retain/retain.ts';
@@ -17,7 +17,7 @@ import { DAY_MS, emptySetId, makeEmptySet } from '../../fixtures/backup/empty-se
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, backupBench, inStore, type BackupBench } from '../backup-bench.ts';
-import { folderFiles } from '../../../main/backup/set/set-files.ts';
+import { backupFilesInFolder } from '../../../main/backup/set/set-files.ts';
 
 const PROVEN = { atMs: 1, by: 'tester', tookMs: 1 };
 
@@ -38,7 +38,7 @@ test('what is past its time goes, with what was left unfinished; the last proven
   const bench = await backupBench({ dataFolder, lifetime: servers.lifetime, keep: { days: 7 } });
   const ids = new Map<number, string>();
   for (const daysAgo of [0, 5, 8, 20, 30]) ids.set(daysAgo, await makeSet(bench.storeFolder, daysAgo));
-  await writeVerification(join(bench.storeFolder, ids.get(20)!), { proven: PROVEN });
+  await writeBackupVerification(join(bench.storeFolder, ids.get(20)!), { proven: PROVEN });
   const unfinished = async (daysAgo: number): Promise<string> => {
     const name = `${emptySetId(daysAgo)}.partial`;
     await mkdir(join(bench.storeFolder, name));
@@ -138,7 +138,7 @@ test('7 days here, 30 in a bucket: each store by its own rule; a right that is r
   const seed = createS3Store({ target, keys, clock: systemClock, madeFolder: made, fetchedFolder: made });
   servers.lifetime.add(seed.close);
   const signal = new AbortController().signal;
-  for (const id of ids.values()) await seed.put(id, folderFiles(join(made, id)), { signal }, null);
+  for (const id of ids.values()) await seed.put(id, backupFilesInFolder(join(made, id)), { signal }, null);
 
   const bench = await backupBench({
     dataFolder,
@@ -197,7 +197,7 @@ test('what an object lock keeps is said with its end, and what is free of it goe
     });
     servers.lifetime.add(store.close);
     const id = await makeSet(made, daysAgo);
-    await store.put(id, folderFiles(join(made, id)), { signal }, null);
+    await store.put(id, backupFilesInFolder(join(made, id)), { signal }, null);
     return id;
   };
   const newest = await put(1, true);

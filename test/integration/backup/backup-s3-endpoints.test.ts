@@ -6,7 +6,7 @@ import { randomBytes } from 'node:crypto';
 import type { IncomingMessage } from 'node:http';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { folderFiles } from '../../../main/backup/set/set-files.ts';
+import { backupFilesInFolder } from '../../../main/backup/set/set-files.ts';
 import type { S3Store } from '../../../shared/model/profile.ts';
 import { makeSetOfKeys } from '../../fixtures/backup/empty-set.ts';
 import { s3Server, type S3Server } from '../../fixtures/backup/s3-server.ts';
@@ -184,7 +184,7 @@ scene(
     const [store, folder] = [await bench.catalogue.find('offsite'), await servers.newFolder('sets')];
     const addSet = async (daysAgo: number): Promise<void> => {
       const id = await makeSetOfKeys(folder, daysAgo, 'bench', 100);
-      await store.put(id, folderFiles(join(folder, id)), work(), null);
+      await store.put(id, backupFilesInFolder(join(folder, id)), work(), null);
     };
     await addSet(1);
     for (const rule of [() => false, refusing(/^POST .*\?delete/, 501, 'NotImplemented')]) {

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Redis } from 'ioredis';
 import { beginUndoLog, findUndoLog } from '../../../main/backup/revert/undo-log.ts';
-import { keyIdOf, recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
+import { computeBackupKeyId, formatKeyRecoveryText } from '../../../main/backup/keys/recovery-text.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, backupBench, inStore, type BackupBench } from '../backup-bench.ts';
@@ -77,9 +77,9 @@ test('one encrypted backup goes to a folder and a bucket; either copy verifies, 
 
   // A console that encrypts by a key gives it to the set in the bucket, and to the undo log of a revert.
   const key = randomBytes(32);
-  const keyId = keyIdOf(key);
+  const keyId = computeBackupKeyId(key);
   const inBucket = { withoutLocal: true, stores: [target], storeKeys: { offsite: server.keys } };
-  const byKey = { ...inBucket, key: { keyId, recoveryText: recoveryTextOf(key) } };
+  const byKey = { ...inBucket, key: { keyId, recoveryText: formatKeyRecoveryText(key) } };
   const revert = { profileId: 'bench', runId: 'run-1', database: 'redis' };
   const reverting = await redisBench({ ...inBucket, passphrase: PASSPHRASE });
   await (await beginUndoLog(reverting.bench.catalogue, revert)).saveConflicts(1, [{ id: 'cart' }]);

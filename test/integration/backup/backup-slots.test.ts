@@ -4,7 +4,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Redis } from 'ioredis';
-import { KeyBatches } from '../../../main/backup/redis/restore/key-batches.ts';
+import { KeyCommandBatcher } from '../../../main/backup/redis/restore/key-batches.ts';
 import { commandHead } from '../../../main/redis/wire/command-writer.ts';
 import { ErrorReply } from '../../../main/redis/wire/resp.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
@@ -27,7 +27,7 @@ test('MOVED and ASK are followed', async () => {
   const redis = writingRedis(reading, servers.lifetime);
   const answered: string[] = [];
   const options = { redis, clock: systemClock, signal: new AbortController().signal };
-  const batches = await KeyBatches.create<string>(options, (reply, name, key) => {
+  const batches = await KeyCommandBatcher.create<string>(options, (reply, name, key) => {
     assert.ok(!(reply instanceof ErrorReply), String(reply));
     assert.equal(key().toString(), name);
     answered.push(name);

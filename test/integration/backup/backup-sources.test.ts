@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { dumpShard } from '../../../main/backup/redis/copy/dump-shard.ts';
 import { WorkerPool } from '../../../main/backup/workers/worker-pool.ts';
-import { FREE_PACE } from '../../../main/backup/workers/pace.ts';
+import { NO_RATE_LIMIT } from '../../../main/backup/workers/pace.ts';
 
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -12,7 +12,7 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 import { inEnglish } from '../../fixtures/view-words.ts';
 import { readFile } from 'node:fs/promises';
 import { backupBench } from '../backup-bench.ts';
-import { folderFiles } from '../../../main/backup/set/set-files.ts';
+import { backupFilesInFolder } from '../../../main/backup/set/set-files.ts';
 
 const servers = await testServers();
 const signal = new AbortController().signal;
@@ -34,13 +34,13 @@ test('a shard behind TLS and a password, and one whose password is wrong', async
   };
   const pool = new WorkerPool();
   servers.lifetime.add(() => pool.close());
-  const format = { files: folderFiles(setFolder), compression: 'zstd', pool, seal: null } as const;
+  const format = { files: backupFilesInFolder(setFolder), compression: 'zstd', pool, seal: null } as const;
   const dump = (password: string) =>
     dumpShard({
       socket: { ...socket, password },
       format,
       path: 'redis/a.rdb',
-      pace: FREE_PACE,
+      pace: NO_RATE_LIMIT,
       signal,
       onBytes: () => undefined,
     });

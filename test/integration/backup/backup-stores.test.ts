@@ -1,4 +1,4 @@
-// One suite for every kind of store: a folder, versitygw and MinIO must behave alike behind `ObjectStore` and `SetStore`. What only buckets
+// One suite for every kind of store: a folder, versitygw and MinIO must behave alike behind `ObjectStore` and `BackupSetStore`. What only buckets
 // have follows it, on both servers. A server that cannot be had is skipped by name.
 
 import {
@@ -10,8 +10,8 @@ import {
 import assert from 'node:assert/strict';
 import { randomBytes, createHash } from 'node:crypto';
 import { test, type TestContext } from 'node:test';
-import { manifestText } from '../../../main/backup/set/manifest.ts';
-import type { SetStore } from '../../../main/backup/stores/set-store.ts';
+import { serialiseManifest } from '../../../main/backup/set/manifest.ts';
+import type { BackupSetStore } from '../../../main/backup/stores/set-store.ts';
 import type { S3Store } from '../../../shared/model/profile.ts';
 import { s3Server, type S3Server } from '../../fixtures/backup/s3-server.ts';
 import {
@@ -57,8 +57,8 @@ const servers = await testServers();
 const smallSet = await writeSet(await folderStore(servers), SMALL);
 const largeSet = await writeSet(await folderStore(servers), LARGE);
 
-async function everyStore(context: TestContext, newStore: () => Promise<SetStore>): Promise<void> {
-  const check = (name: string, body: (store: SetStore) => Promise<void>) =>
+async function everyStore(context: TestContext, newStore: () => Promise<BackupSetStore>): Promise<void> {
+  const check = (name: string, body: (store: BackupSetStore) => Promise<void>) =>
     context.test(name, async () => body(await newStore()));
 
   await check('a named object is replaced in one step, listed, read in ranges and removed', async ({ objects }) => {
@@ -121,7 +121,7 @@ async function everyStore(context: TestContext, newStore: () => Promise<SetStore
     await store.put(SET, smallSet, work(), null);
     const verified = { atMs: 3, ok: true, by: 'tester', faults: [] };
     await store.recordVerification(SET, { verified });
-    const document = manifestText({ ...manifestOf(SET, SMALL), operator: 'another' });
+    const document = serialiseManifest({ ...manifestOf(SET, SMALL), operator: 'another' });
     await store.replaceManifest(SET, document);
     await store.discard(SET);
     await assert.rejects(store.removeUnfinished(SET), { code: 'bad_request' });
@@ -140,7 +140,7 @@ async function everyStore(context: TestContext, newStore: () => Promise<SetStore
   });
 
   await check('a source that differs from its manifest is not copied', async (store) => {
-    const document = manifestText(manifestOf(SET, { ...SMALL, 'mongo/shop2/طلبات': Buffer.alloc(999) }));
+    const document = serialiseManifest(manifestOf(SET, { ...SMALL, 'mongo/shop2/طلبات': Buffer.alloc(999) }));
     const source = { ...smallSet, manifestText: async () => document };
     await assert.rejects(store.put(SET, source, work(), null), { code: 'damaged' });
     assert.deepEqual((await listed(store)).sets, []);

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { before, test, type TestContext } from 'node:test';
 import { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
-import { UNFINISHED_FILE } from '../../../main/backup/set/set-folder.ts';
-import { readUnfinished } from '../../../main/backup/unfinished/journal.ts';
+import { BACKUP_RESUME_JOURNAL_FILE } from '../../../main/backup/set/set-folder.ts';
+import { readBackupJournal } from '../../../main/backup/unfinished/journal.ts';
 import type { BackupSet, UnfinishedSet } from '../../../shared/model/backup.ts';
 import { smallDisk } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -16,7 +16,7 @@ import { takeWay } from '../../fixtures/take-way.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, backupBench, inStore, type BackupBench, type BackupBenchOptions } from '../backup-bench.ts';
 import { consoleAfter, killWhen, startConsoleToKill } from '../killed-console.ts';
-import { timestampOf } from '../../../main/backup/mongo/oplog/find-entry.ts';
+import { toBsonTimestamp } from '../../../main/backup/mongo/oplog/find-entry.ts';
 
 const DISK_BYTES = 100_000_000;
 /** What is left of the disk while it is full for a backup: less than stays free for others. */
@@ -88,7 +88,7 @@ const unfinishedIn = async ({ catalogue }: BackupBench): Promise<readonly Unfini
 /** True if some collections of the one that is under way are finished. */
 async function isInTheMiddle(storeFolder: string): Promise<boolean> {
   const [partial] = (await readdir(storeFolder)).filter((name) => name.endsWith('.partial'));
-  const read = partial === undefined ? null : await readUnfinished(join(storeFolder, partial));
+  const read = partial === undefined ? null : await readBackupJournal(join(storeFolder, partial));
   return (read?.lines.filter(({ kind }) => kind === 'collection').length ?? 0) >= 2;
 }
 
@@ -141,7 +141,7 @@ test('a backup that found the disk full is finished at its own moment: what was 
   assert.match(left.stopped?.message ?? '', /too little space/);
   const folder = join(bench.storeFolder, left.name);
   const first = await stat(join(folder, 'mongo', 'shop', 'a.bson.zst'));
-  const journal = await readUnfinished(folder);
+  const journal = await readBackupJournal(folder);
   const begun = journal?.lines.find(({ kind }) => kind === 'moment');
   for (const name of COLLECTIONS) await client.db('shop').collection(name).insertOne({ index: 1e6, later: true });
   try {
@@ -176,7 +176,10 @@ test('a finished file that is not what was written is read again; the next backu
     bytes[bytes.length >> 1]! ^= 1;
     await writeFile(file, bytes);
   }
-  await writeFile(join(bench.storeFolder, left.name, `${UNFINISHED_FILE}.12345`), 'of a console killed while it wrote');
+  await writeFile(
+    join(bench.storeFolder, left.name, `${BACKUP_RESUME_JOURNAL_FILE}.12345`),
+    'of a console killed while it wrote',
+  );
   assertDone(await bench.run('backup.resume', { set: left.setId }));
   const set = await assertWhole(bench, left.setId);
   assert.equal(set.redis?.keys, await redis.dbsize());
@@ -188,7 +191,7 @@ test('a finished file that is not what was written is read again; the next backu
     return changes.some(({ where }) => where.endsWith(again.name));
   };
   assert.equal(await goes('redis'), false, 'it would lose MongoDB');
-  const journal = join(bench.storeFolder, again.name, UNFINISHED_FILE);
+  const journal = join(bench.storeFolder, again.name, BACKUP_RESUME_JOURNAL_FILE);
   const written = await readFile(journal, 'utf8');
   await writeFile(journal, written.replace('"profileId":"bench"', '"profileId":"other"'));
   assert.equal(await goes('all'), false, 'it is of another profile');
@@ -209,9 +212,9 @@ test('a backup whose snapshot the servers have dropped keeps what it has, and it
   await window(0);
   try {
     await client.db('shop').collection('a').insertOne({ index: 1e6, later: true });
-    const { lines } = (await readUnfinished(join(bench.storeFolder, left.name)))!;
+    const { lines } = (await readBackupJournal(join(bench.storeFolder, left.name)))!;
     const { clusterTime } = lines.find(({ kind }) => kind === 'moment')!.content as { clusterTime: string };
-    const read = { find: 'a', readConcern: { level: 'snapshot', atClusterTime: timestampOf(clusterTime) } };
+    const read = { find: 'a', readConcern: { level: 'snapshot', atClusterTime: toBsonTimestamp(clusterTime) } };
     await waitFor(async () => {
       await client.db('shop').collection('other').insertOne({});
       return client
@@ -248,7 +251,7 @@ test('an encrypted unfinished set shows counts and no names; a line put elsewher
   const { bench } = small;
   const left = await failInTheMiddle(small);
   assert.equal(left.stopped?.message, null);
-  const journal = join(bench.storeFolder, left.name, UNFINISHED_FILE);
+  const journal = join(bench.storeFolder, left.name, BACKUP_RESUME_JOURNAL_FILE);
   const written = await readFile(journal, 'utf8');
   assert.doesNotMatch(written, /shop|key:|tester|nearly|too little space/);
   const lines = written.split('\n');

@@ -7,7 +7,11 @@ import { chmod, mkdtemp, readdir, readFile, rm, stat, writeFile } from 'node:fs/
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { keyIdOf, parseRecoveryText, recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
+import {
+  computeBackupKeyId,
+  parseKeyRecoveryText,
+  formatKeyRecoveryText,
+} from '../../../main/backup/keys/recovery-text.ts';
 import type { BackupKeysHere, CreatedBackupKey } from '../../../shared/contract/backup-keys.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { commandRunner, type Result } from '../../fixtures/processes/command-runner.ts';
@@ -39,7 +43,7 @@ async function refused(says: RegExp, ...args: string[]): Promise<Result> {
 
 test('a key is made, shown once, listed by name, and known again by its text as people type it', async () => {
   const made = await json<CreatedBackupKey>('create', 'vault');
-  assert.equal(keyIdOf(parseRecoveryText(made.recoveryText)), made.keyId);
+  assert.equal(computeBackupKeyId(parseKeyRecoveryText(made.recoveryText)), made.keyId);
   assert.equal(made.isHere, false);
   const { keys, keystore } = await json<BackupKeysHere>('list');
   assert.deepEqual(
@@ -60,7 +64,7 @@ test('a key is made, shown once, listed by name, and known again by its text as 
 });
 
 test('a text that is wrong is said to be wrong, and how: a letter, another key, no terminal to ask on', async () => {
-  const text = recoveryTextOf(Buffer.alloc(32, 7));
+  const text = formatKeyRecoveryText(Buffer.alloc(32, 7));
   const other = await fileWith('other', text);
   const mistyped = await fileWith('mistyped', `${text.slice(0, -1)}${text.endsWith('0') ? '1' : '0'}`);
   const cases: readonly (readonly [RegExp, ...string[]])[] = [
@@ -84,7 +88,7 @@ test('the text in a file is its owner’s alone; where it cannot be written ther
   assert.equal(made.file, out);
   assert.ok(!('recoveryText' in made), 'it is in one place');
   assert.equal((await stat(out)).mode & 0o777, 0o600);
-  assert.equal(keyIdOf(parseRecoveryText(await readFile(out, 'utf8'))), made.keyId);
+  assert.equal(computeBackupKeyId(parseKeyRecoveryText(await readFile(out, 'utf8'))), made.keyId);
 
   await chmod(out, 0o400);
   const before = await readFile(out, 'utf8');

@@ -4,13 +4,13 @@ import assert from 'node:assert/strict';
 import { readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { runHousekeeping } from '../../../main/backup/continuous/housekeeping.ts';
-import { entriesOf } from '../../../main/backup/mongo/oplog/entries.ts';
+import { runSliceHousekeeping } from '../../../main/backup/continuous/housekeeping.ts';
+import { readOplogEntries } from '../../../main/backup/mongo/oplog/entries.ts';
 import { followOplog } from '../../../main/backup/mongo/oplog/follow-oplog.ts';
-import { openSlice } from '../../../main/backup/mongo/oplog/open-slice.ts';
-import { OPLOG_SLICES } from '../../../main/backup/mongo/oplog/oplog-slices.ts';
-import { readCoverage, readSlices } from '../../../main/backup/read-coverage.ts';
-import { withPool } from '../../../main/backup/workers/worker-pool.ts';
+import { openOplogSlice } from '../../../main/backup/mongo/oplog/open-slice.ts';
+import { OPLOG_SLICE_ADAPTER } from '../../../main/backup/mongo/oplog/oplog-slices.ts';
+import { readMongoPitrCoverage, readOplogSlices } from '../../../main/backup/read-coverage.ts';
+import { withWorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
@@ -57,15 +57,15 @@ function tidy({ catalogue: backups }: BackupBench, aheadMs: number, stores: read
   const clock = { ...systemClock, now: () => Date.now() + aheadMs };
   const [storeId = '', ...copyTo] = stores;
   const about = { profileId: 'bench', operator: 'tester', signal: new AbortController().signal, clock };
-  return withPool((pool) =>
-    runHousekeeping({
+  return withWorkerPool((pool) =>
+    runSliceHousekeeping({
       ...about,
       pool,
       backups,
       storeId,
       copyTo,
       side: 'mongo',
-      kind: OPLOG_SLICES,
+      kind: OPLOG_SLICE_ADAPTER,
       mayRemove: () => mayRemove,
     }),
   );
@@ -98,17 +98,17 @@ test('two consoles and a schedule save at once, their slices become one, and a r
   times.push(await write('shop', 9));
   await first.stop(); // saves what is pending
   assert.deepEqual([first.bases(), second.bases()], [1, 0]);
-  const before = await readCoverage(bench.catalogue, 'bench');
+  const before = await readMongoPitrCoverage(bench.catalogue, 'bench');
   assert.deepEqual([before.spans.length, before.gaps], [1, []]);
   const { slices, sets, to } = before.spans[0]!;
   const source = { oplog: bench.catalogue.oplog, profileId: 'bench', signal: new AbortController().signal };
-  const opened = await Promise.all(slices.map((slice) => openSlice(source, slice)));
-  const timesIn = () => Array.fromAsync(entriesOf(opened, to), ({ at }) => at);
+  const opened = await Promise.all(slices.map((slice) => openOplogSlice(source, slice)));
+  const timesIn = () => Array.fromAsync(readOplogEntries(opened, to), ({ at }) => at);
   const entries = await timesIn();
 
   await tidy(bench, 2 * DAY_MS, ['here']);
   await tidy(bench, 3 * DAY_MS, ['here'], false);
-  assert.ok((await readSlices(source.oplog, 'bench')).length > slices.length, 'a deposed console removes nothing');
+  assert.ok((await readOplogSlices(source.oplog, 'bench')).length > slices.length, 'a deposed console removes nothing');
   await tidy(bench, 3 * DAY_MS, ['here']);
   assert.ok((await readdir(join(bench.storeFolder, 'oplog'))).length <= 2, 'one, or two around midnight');
   assert.deepEqual(await timesIn(), entries);
@@ -116,7 +116,7 @@ test('two consoles and a schedule save at once, their slices become one, and a r
   const next = tail(bench);
   const last = await write('shop', 10);
   await next.saved().then(next.stop);
-  const after = await readCoverage(bench.catalogue, 'bench');
+  const after = await readMongoPitrCoverage(bench.catalogue, 'bench');
   assert.deepEqual([after.spans.length, next.bases(), after.spans[0]!.to >= last], [1, 0, true]);
   assertDone(
     await bench.run('backup.restore', { set: sets[0]!.id, what: 'mongo', databases: 'shop', until: times[5]! }),
@@ -129,11 +129,11 @@ test('a slice that is lost is saved again while the oplog has its writes', async
   const first = tail(bench);
   for (let n = 0; n < 4; n += 1) await write('lost', n).then(() => first.saved());
   await first.stop();
-  const { slices, to } = (await readCoverage(bench.catalogue, 'bench')).spans[0]!;
+  const { slices, to } = (await readMongoPitrCoverage(bench.catalogue, 'bench')).spans[0]!;
   await rm(join(bench.storeFolder, 'oplog', slices[1]!.id), { recursive: true });
   const second = tail(bench);
   await second.saved().then(second.stop);
-  const { spans } = await readCoverage(bench.catalogue, 'bench');
+  const { spans } = await readMongoPitrCoverage(bench.catalogue, 'bench');
   assert.deepEqual([spans.length, spans[0]!.to >= to, second.bases()], [1, true, 0]);
 });
 
@@ -152,10 +152,10 @@ test('encrypted slices are merged in a bucket with object lock, and a second sto
   const times = [];
   for (let n = 1; n <= 3; n += 1) times.push(await write('sealed', n).then((at) => own.saved().then(() => at)));
   await own.stop();
-  const [short] = await readSlices(bench.catalogue.oplog, 'bench');
+  const [short] = await readOplogSlices(bench.catalogue.oplog, 'bench');
   for (const days of [2, 3]) await tidy(bench, days * DAY_MS, ['offsite', 'second']);
   bench.catalogue.oplog.expire();
-  assert.ok((await readSlices(bench.catalogue.oplog, 'bench')).length <= 2);
+  assert.ok((await readOplogSlices(bench.catalogue.oplog, 'bench')).length <= 2);
   assert.deepEqual((await bench.catalogue.oplog.read()).stores['offsite']?.unfinished, []);
   assert.ok(
     (await server.versionsOf(`${locked.prefix ? `${locked.prefix}/` : ''}oplog/${short!.id}/`)) > 0,

@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Decimal128, Double, Long, ObjectId, Timestamp, type Db, type Document, type MongoClient } from 'mongodb';
-import { entryOf, type OplogEntry } from '../../../main/backup/mongo/oplog/entries.ts';
-import { replayOplog, type ReplayOptions } from '../../../main/backup/mongo/oplog/replay.ts';
+import { parseOplogEntry, type OplogEntry } from '../../../main/backup/mongo/oplog/entries.ts';
+import { replayOplog, type OplogReplayOptions } from '../../../main/backup/mongo/oplog/replay.ts';
 import { surveyOplog } from '../../../main/backup/mongo/oplog/survey.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { ownNames } from '../../../main/mongo/own-names.ts';
@@ -33,7 +33,7 @@ const remove = (db: Db, name: string, ids: readonly unknown[]) =>
   db.command({ delete: name, deletes: ids.map((_id) => ({ q: { _id }, limit: 1 })) });
 
 /** Replays what `write` does on the copy of the database. Resolves with the collections that were left out. */
-async function replayed(db: Db, write: () => Promise<unknown>, options: Partial<ReplayOptions> = {}) {
+async function replayed(db: Db, write: () => Promise<unknown>, options: Partial<OplogReplayOptions> = {}) {
   const before = await db.listCollections({}, { nameOnly: false }).toArray();
   const { operationTime } = await db.command({ ping: 1 });
   await write();
@@ -42,7 +42,7 @@ async function replayed(db: Db, write: () => Promise<unknown>, options: Partial<
   async function* entries(): AsyncGenerator<OplogEntry> {
     for (const bytes of written) {
       const lent = Buffer.from(bytes);
-      yield entryOf(lent);
+      yield parseOplogEntry(lent);
       lent.fill(0);
     }
   }
@@ -139,7 +139,7 @@ test('inserts do not create a collection again that was dropped during the repla
     await insert(db, 'orders', numbers(2000));
     await insert(db, 'orders', ['a', 'b', 'c', 'd']);
   };
-  const onPoint: ReplayOptions['onPoint'] = async (point) => {
+  const onPoint: OplogReplayOptions['onPoint'] = async (point) => {
     if (point?.operations) await copyOf(db).dropCollection('orders');
   };
   assert.deepEqual(await replayed(db, write, { onPoint }), ['orders']);

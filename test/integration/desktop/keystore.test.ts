@@ -7,8 +7,8 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { createProfileSecrets } from '../../../main/fleet/profiles/profile-secrets.ts';
-import { createKeyRing, keystoreEntryOf } from '../../../main/backup/keys/key-ring.ts';
-import { keyIdOf, recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
+import { createBackupKeyRing, backupKeystoreEntryName } from '../../../main/backup/keys/key-ring.ts';
+import { computeBackupKeyId, formatKeyRecoveryText } from '../../../main/backup/keys/recovery-text.ts';
 import type { SecretStore } from '../../../main/kit/host.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
@@ -88,17 +88,17 @@ test('without a keyring they can still be used, exported and removed', async () 
   const key = Buffer.alloc(32, 7);
   const folder = await exposedFolder({
     'shop/redisPassword': 'hush',
-    [keystoreEntryOf(keyIdOf(key))]: recoveryTextOf(key),
+    [backupKeystoreEntryName(computeBackupKeyId(key))]: formatKeyRecoveryText(key),
   });
   const keystore = await open(folder, { keyring: null });
   assert.deepEqual([keystore.available, keystore.publicKey], [false, { repaired: 0, left: 2 }]);
   const secrets: SecretStore = { ...keystore, get: async (name) => (await keystore.get(name)) ?? undefined };
   const profiles = createProfileSecrets({ ...createNodeHost('desktop'), secrets });
-  const ring = createKeyRing({ settingsFolder: base, secrets, clock: systemClock, report: assert.ifError });
+  const ring = createBackupKeyRing({ settingsFolder: base, secrets, clock: systemClock, report: assert.ifError });
   assert.deepEqual(await profiles.of({ id: 'shop', stores: [] }), { redisPassword: 'hush' });
-  assert.equal(await ring.export(keyIdOf(key)), recoveryTextOf(key));
+  assert.equal(await ring.export(computeBackupKeyId(key)), formatKeyRecoveryText(key));
   await profiles.remove('shop');
-  await ring.remove(keyIdOf(key));
+  await ring.remove(computeBackupKeyId(key));
   assert.deepEqual(await readdir(folder), []);
 });
 

@@ -7,7 +7,7 @@ import { readFile, readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { BSON, Long, type Collection, type Document } from 'mongodb';
-import { rawDocumentsOf } from '../../../main/backup/mongo/bson/raw-batches.ts';
+import { readRawCursorDocuments } from '../../../main/backup/mongo/bson/raw-batches.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
@@ -39,7 +39,7 @@ async function fill(name: string, documents: number): Promise<Collection> {
 
 /** Definitions as the server has them, to the byte: types of numbers, and the order of fields whatever their names. */
 async function specsOf(collection: Collection): Promise<string[]> {
-  const specs = await rawDocumentsOf(client, 'shop', { listIndexes: collection.collectionName });
+  const specs = await readRawCursorDocuments(client, 'shop', { listIndexes: collection.collectionName });
   return specs.map((spec) => spec.toString('latin1')).toSorted();
 }
 

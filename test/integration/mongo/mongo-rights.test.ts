@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { listCollections } from '../../../main/backup/mongo/collections/list-collections.ts';
 import { readRawBatches } from '../../../main/backup/mongo/bson/raw-batches.ts';
 import { namespaceToRead } from '../../../main/backup/mongo/copy/read-segments.ts';
-import { majorityTime } from '../../../main/backup/mongo/copy/moment.ts';
+import { awaitMajorityCommitTime } from '../../../main/backup/mongo/copy/moment.ts';
 import { say } from '../../../shared/text.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -93,7 +93,7 @@ test('read by name, a collection that was dropped and made anew is not taken for
   const client = bench.context.mongo!.client();
   const signal = new AbortController().signal;
   const [found] = await listCollections(client, 'blog');
-  const at = await majorityTime({ client, signal });
+  const at = await awaitMajorityCommitTime({ client, signal });
   const read = async (): Promise<number> => {
     let bytes = 0;
     const options = { client, ...namespaceToRead(found!), level: 'snapshot', at, batchSize: 10, signal } as const;

@@ -2,7 +2,7 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { shardSources } from '../../../main/backup/redis/copy/shard-sources.ts';
+import { chooseShardBackupSources } from '../../../main/backup/redis/copy/shard-sources.ts';
 import { restoreKeys } from '../../../main/backup/redis/restore/restore-keys.ts';
 import { SlotOwners } from '../../../main/backup/redis/restore/slot-owners.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
@@ -56,7 +56,7 @@ test('only the primary that the Sentinels lead to is copied, and written to', as
   await writingRedis(redis, lifetime).command(stray, ['REPLICAOF', 'NO', 'ONE']);
   const reading = await redis.read();
   assert.equal(reading.nodes[stray]!.role, 'primary');
-  const copied = shardSources(reading, 'primary').map(({ node }) => node.id);
+  const copied = chooseShardBackupSources(reading, 'primary').map(({ node }) => node.id);
   assert.deepEqual(copied, [summary.askedNode]);
   const owners = new SlotOwners(redis);
   await owners.refresh();

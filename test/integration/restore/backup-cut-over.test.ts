@@ -5,8 +5,8 @@ import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { ObjectId, type MongoClient } from 'mongodb';
-import { findRestored } from '../../../main/backup/mongo/in-place/find-restored.ts';
-import { readNames } from '../../../main/backup/mongo/in-place/put-in-place.ts';
+import { findRestoresOnServer } from '../../../main/backup/mongo/in-place/find-restored.ts';
+import { readCollectionsByName } from '../../../main/backup/mongo/in-place/put-in-place.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { backupCutOver } from '../../../main/runbooks/backup/cut-over/cut-over.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
@@ -46,15 +46,15 @@ const target = () => ({ storeFolder, mongo: { seeds: mongo.seeds, replicaSet: mo
 
 /** Restores beside and gives the id of what is there then. */
 async function restoreBeside(databases: string): Promise<string> {
-  const known = new Set((await findRestored(client)).map(({ id }) => id));
+  const known = new Set((await findRestoresOnServer(client)).map(({ id }) => id));
   assertDone(await bench.run('backup.restore', { set: set.id, databases, mode: 'beside' }));
-  const found = (await findRestored(client)).find(({ id }) => !known.has(id));
+  const found = (await findRestoresOnServer(client)).find(({ id }) => !known.has(id));
   assert.ok(found, 'what it left is found');
   return found.id;
 }
 
 async function leftOf(id: string) {
-  return (await findRestored(client)).find((each) => each.id === id);
+  return (await findRestoresOnServer(client)).find((each) => each.id === id);
 }
 
 /** Of what clients see: not what restores keep. */
@@ -150,11 +150,11 @@ test('what a restore in place keeps goes back and is released by the same runboo
   const now = await shown('shop');
   const restore = { set: set.id, databases: 'shop', mode: 'in-place', what: 'mongo' };
   assertDone(await bench.run('backup.restore', restore));
-  const [found] = await findRestored(client);
+  const [found] = await findRestoresOnServer(client);
   assertDone(await bench.run('backup.cut-back', { restored: found!.id }));
   assert.deepEqual(await shown('shop'), now);
   assertDone(await bench.run('backup.release', { restored: found!.id, what: 'restored', typed: found!.id }));
-  assert.deepEqual(await findRestored(client), []);
+  assert.deepEqual(await findRestoresOnServer(client), []);
 });
 
 test('what nobody recorded is known by its names alone: it goes back and is released', async () => {
@@ -167,7 +167,7 @@ test('what nobody recorded is known by its names alone: it goes back and is rele
   assertDone(await bench.run('backup.cut-back', { restored }));
   assert.equal((await older.collection('orders').findOne())?.['old'], true);
   assertDone(await bench.run('backup.release', { restored, what: 'all', typed: restored }));
-  assert.deepEqual([...(await readNames(client, 'older')).keys()], ['orders']);
+  assert.deepEqual([...(await readCollectionsByName(client, 'older')).keys()], ['orders']);
 });
 
 test('other indexes, other counts, and names that somebody took meanwhile hold it up', async () => {
@@ -226,10 +226,14 @@ test('where there was nothing of that name, there is nothing again on the way ba
   assert.equal(plan.changes[0]?.now.key, 'now.nothing');
   assertDone(await bench.run('backup.cut-over', { restored: id }));
   assertDone(await bench.run('backup.cut-back', { restored: id }));
-  assert.equal((await readNames(client, 'shop')).has('orders'), false, 'there was none, and there is none again');
+  assert.equal(
+    (await readCollectionsByName(client, 'shop')).has('orders'),
+    false,
+    'there was none, and there is none again',
+  );
   assertDone(await bench.run('backup.cut-over', { restored: id }));
   assertDone(await bench.run('backup.release', { restored: id, typed: id }));
-  assert.deepEqual(await findRestored(client), []);
+  assert.deepEqual(await findRestoresOnServer(client), []);
 });
 
 for (const way of ['resume', 'undo'] as const) {
@@ -252,7 +256,7 @@ for (const way of ['resume', 'undo'] as const) {
     assert.deepEqual([...new Set(states)], [way === 'resume' ? 'then' : 'now']);
     assertDone(await bench.run('backup.release', { restored: id, what: 'all', typed: id }));
     assert.deepEqual(
-      [...(await readNames(client, 'many')).keys()].filter((name) => name.startsWith('__')),
+      [...(await readCollectionsByName(client, 'many')).keys()].filter((name) => name.startsWith('__')),
       [],
     );
   });
@@ -271,7 +275,7 @@ test('kill -9 of a restore in place amid the renames, then undo: what clients wr
   const { bench: next, interrupted } = await consoleAfter(servers.lifetime, consoleTarget);
   await takeWay(next.engine, interrupted!, 'undo');
   assert.equal((await next.engine.settled(interrupted!)).run.status, 'cancelled');
-  const found = (await findRestored(client)).find(({ kept, side }) => kept.length + side.length > 0)!;
+  const found = (await findRestoresOnServer(client)).find(({ kept, side }) => kept.length + side.length > 0)!;
   const late = await Promise.all(
     [...MANY, ...[...found.side, ...found.kept].map(({ name }) => name)].map((name) =>
       many.collection(name).countDocuments({ late: true }),

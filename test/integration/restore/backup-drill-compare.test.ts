@@ -5,10 +5,10 @@ import { Readable } from 'node:stream';
 import { before, test } from 'node:test';
 import { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
-import { compareAccounts, compareDatabases } from '../../../main/backup/mongo/restore/compare-databases.ts';
-import { streamedValueDigest, valueDigest } from '../../../main/backup/redis/rdb/value-digest.ts';
-import { compareFamilies } from '../../../main/backup/redis/restore/compare-families.ts';
-import { FREE_PACE } from '../../../main/backup/workers/pace.ts';
+import { compareUsersAndRoles, compareDatabases } from '../../../main/backup/mongo/restore/compare-databases.ts';
+import { streamedValueDigest, redisValueDigest } from '../../../main/backup/redis/rdb/value-digest.ts';
+import { compareKeyFamilies } from '../../../main/backup/redis/restore/compare-families.ts';
+import { NO_RATE_LIMIT } from '../../../main/backup/workers/pace.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
@@ -45,7 +45,7 @@ test('every kind of difference is seen in MongoDB', async () => {
         set: open,
         collections,
         placeOf: ({ database, name }) => ({ database: placeOf(database), name }),
-        pace: FREE_PACE,
+        pace: NO_RATE_LIMIT,
         signal: new AbortController().signal,
         onDocuments: () => undefined,
       })
@@ -84,7 +84,7 @@ test('a value that comes in small parts has the digest of the whole, whatever it
       const dump = (await redis.dumpBuffer(key))!;
       const [type, value] = [dump[0]!, dump.subarray(1, -10)];
       const streamed = await streamedValueDigest({ type, rdbVersion: 12 }, partsOf(value), 64 * 1024 * 1024);
-      assert.deepEqual(streamed, valueDigest(type, value, 12), key.toString());
+      assert.deepEqual(streamed, redisValueDigest(type, value, 12), key.toString());
     }
   }
   const short = Buffer.concat([Buffer.of(3), Buffer.from('ab')]);
@@ -130,7 +130,7 @@ test('every kind of difference is seen in Redis, and none where only encodings d
     confirm: () => Promise.resolve(),
   });
   const compare = () =>
-    compareFamilies({
+    compareKeyFamilies({
       redis: access,
       set: open,
       inSet: open.manifest.redis!,
@@ -171,7 +171,8 @@ test('every kind of difference is seen in Redis, and none where only encodings d
 
 test('users are compared by all they are: another role or password is a difference', async () => {
   const { collections } = (await bench.catalogue.manifestOf(set.id)).mongo!;
-  const compare = () => compareAccounts({ client, collections, pace: FREE_PACE, signal: new AbortController().signal });
+  const compare = () =>
+    compareUsersAndRoles({ client, collections, pace: NO_RATE_LIMIT, signal: new AbortController().signal });
   const other = [{ kind: 'content', where: 'admin.system.users' }];
   const shop = client.db('shop');
   assert.deepEqual(await compare(), []);

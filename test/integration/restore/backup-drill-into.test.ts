@@ -5,8 +5,8 @@ import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
-import { manifestText, readDocument } from '../../../main/backup/set/manifest.ts';
-import { readVerification } from '../../../main/backup/set/verification.ts';
+import { serialiseManifest, readManifestJson } from '../../../main/backup/set/manifest.ts';
+import { readBackupVerification } from '../../../main/backup/set/verification.ts';
 import { createRunbookLibrary, type Runbook, type StepContext } from '../../../main/runbook/runbook.ts';
 import { backupDrill } from '../../../main/runbooks/backup/drill/drill.ts';
 import { backupRestore } from '../../../main/runbooks/backup/restore/restore.ts';
@@ -106,7 +106,7 @@ async function onSpare() {
 
 const EMPTY = { databases: [], keyspace: [], libraries: [], users: 0 };
 
-const verdict = async () => (await readVerification(join(source.store, set))).drill;
+const verdict = async () => (await readBackupVerification(join(source.store, set))).drill;
 
 test('servers that are the source, are not empty, or are protected are refused in the plan', async () => {
   await save({ ...SPARE, id: 'alias', name: 'Alias', redis: { seeds: [`localhost:${sourceNode.port}`] } });
@@ -183,9 +183,11 @@ test('it proves the backup under the leases of the named servers, and keeps what
 test('a backup that is not what it says is still found out', async () => {
   await Promise.all([redis.flushall(), mongo.db('theirs__restore_00000000').dropDatabase()]);
   const folder = join(source.store, set);
-  const manifest = (await readDocument(folder)) as { mongo: { collections: { name: string; contentHash: string }[] } };
+  const manifest = (await readManifestJson(folder)) as {
+    mongo: { collections: { name: string; contentHash: string }[] };
+  };
   manifest.mongo.collections.find(({ name }) => name === 'orders')!.contentHash = '0'.repeat(64);
-  await writeFile(join(folder, 'manifest.json'), manifestText(manifest));
+  await writeFile(join(folder, 'manifest.json'), serialiseManifest(manifest));
   assert.equal((await drill(async () => undefined)).error?.code, 'damaged');
   assert.equal((await verdict())?.ok, false);
   assert.deepEqual(await onSpare(), EMPTY);

@@ -10,7 +10,7 @@ import { before as beforeAll, test } from 'node:test';
 import { promisify } from 'node:util';
 import type { Document } from 'mongodb';
 import { readRecord } from '../../../main/lab/lab-folder.ts';
-import { readDocument, manifestText } from '../../../main/backup/set/manifest.ts';
+import { readManifestJson, serialiseManifest } from '../../../main/backup/set/manifest.ts';
 import { isAlive, type ProcessIdentity } from '../../../main/kit/process/process-identity.ts';
 import { firstState } from '../../../main/kit/within-time.ts';
 import type { IncidentState } from '../../../shared/model/alerting/incident.ts';
@@ -40,12 +40,12 @@ async function leftOf({ storeFolder }: BackupBench): Promise<readonly string[]> 
 
 /** A manifest, right by itself, of other documents than those in the files. */
 async function falsify(folder: string): Promise<void> {
-  const manifest = (await readDocument(folder)) as { mongo: { collections: Document[] } };
+  const manifest = (await readManifestJson(folder)) as { mongo: { collections: Document[] } };
   for (const name of ['orders', 'users', 'system.users']) {
     const collection = manifest.mongo.collections.find((each) => each['name'] === name)!;
     collection['contentHash'] = '0'.repeat(64);
   }
-  await writeFile(join(folder, 'manifest.json'), manifestText(manifest));
+  await writeFile(join(folder, 'manifest.json'), serialiseManifest(manifest));
 }
 
 function notesOf({ timeline }: Pick<IncidentState, 'timeline'>): readonly unknown[] {

@@ -7,19 +7,19 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { gunzipSync } from 'node:zlib';
 import { BSON, type Document, type MongoClient } from 'mongodb';
-import { dataFilesOf } from '../../../main/backup/mongo/collections/data-files.ts';
-import { hadDocuments } from '../../../main/backup/mongo/copy/count-documents.ts';
-import { type DumpedMongo, dumpMongo, type DumpMongoOptions } from '../../../main/backup/mongo/copy/dump-mongo.ts';
+import { collectionDataFiles } from '../../../main/backup/mongo/collections/data-files.ts';
+import { verifyDocumentCountAt } from '../../../main/backup/mongo/copy/count-documents.ts';
+import { type MongoDumpResult, dumpMongo, type DumpMongoOptions } from '../../../main/backup/mongo/copy/dump-mongo.ts';
 import { listCollections } from '../../../main/backup/mongo/collections/list-collections.ts';
-import { confirmedTime, timeText } from '../../../main/backup/mongo/copy/moment.ts';
+import { requireMajorityCommitTime, formatClusterTime } from '../../../main/backup/mongo/copy/moment.ts';
 import { DocumentSplitter } from '../../../main/backup/mongo/bson/split-documents.ts';
 import { WorkerPool } from '../../../main/backup/workers/worker-pool.ts';
-import { createPace } from '../../../main/backup/workers/pace.ts';
+import { createRateLimiter } from '../../../main/backup/workers/pace.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
-import { folderFiles } from '../../../main/backup/set/set-files.ts';
+import { backupFilesInFolder } from '../../../main/backup/set/set-files.ts';
 
 const servers = await testServers();
 const signal = new AbortController().signal;
@@ -44,7 +44,7 @@ async function fill(name: string, documents: number): Promise<void> {
     .insertMany(rows, { writeConcern: { w: 'majority' } });
 }
 
-interface Dump extends DumpedMongo {
+interface Dump extends MongoDumpResult {
   /** Documents of a collection, as the set holds them. */
   documents(name: string): Promise<readonly Document[]>;
 }
@@ -56,7 +56,7 @@ async function dump(options: Partial<DumpMongoOptions>): Promise<Dump> {
     const dumped = await dumpMongo({
       source: { client: () => client, renew: async () => undefined },
       databases: ['shop'],
-      format: { files: folderFiles(setFolder), compression: 'gzip', pool, seal: null },
+      format: { files: backupFilesInFolder(setFolder), compression: 'gzip', pool, seal: null },
       level: 'snapshot',
       rangeBytes: 3_000_000,
       clock: systemClock,
@@ -65,7 +65,7 @@ async function dump(options: Partial<DumpMongoOptions>): Promise<Dump> {
       ...options,
     });
     const documents = async (name: string): Promise<readonly Document[]> => {
-      const files = dataFilesOf(dumped.collections.find((each) => each.name === name)!);
+      const files = collectionDataFiles(dumped.collections.find((each) => each.name === name)!);
       return (await Promise.all(files.map(({ file }) => documentsIn(join(setFolder, file))))).flat();
     };
     return { ...dumped, documents };
@@ -102,7 +102,7 @@ function atFirstBatch(callback: () => Promise<unknown>): {
   };
 }
 
-const namesOf = ({ collections }: DumpedMongo): string[] => collections.map(({ name }) => name);
+const namesOf = ({ collections }: MongoDumpResult): string[] => collections.map(({ name }) => name);
 
 test('what is written while it is read is not in it; several cursors read one collection', async () => {
   const { onBatch, called } = atFirstBatch(async () => {
@@ -233,13 +233,13 @@ test('the member that is read is killed: another one goes on at the same moment'
 });
 
 test('a count that would take hours ends when the backup is cancelled, here and on the server', async () => {
-  const at = await confirmedTime({ client, signal });
+  const at = await requireMajorityCommitTime({ client, signal });
   const [found] = await listCollections(client, 'shop', ({ name }) => name === 'a');
   const slow = { ...found!, filter: { $where: 'sleep(1000) || true' } };
   const cancel = new AbortController();
   setTimeout(() => cancel.abort(new Error('cancelled')), 300);
   await assert.rejects(
-    hadDocuments({ client, found: slow, at: timeText(at), signal: cancel.signal }, DOCUMENTS),
+    verifyDocumentCountAt({ client, found: slow, at: formatClusterTime(at), signal: cancel.signal }, DOCUMENTS),
     /cancelled/,
   );
   const running = [{ $currentOp: {} }, { $match: { 'command.filter.$where': { $exists: true } } }];
@@ -249,6 +249,9 @@ test('a count that would take hours ends when the backup is cancelled, here and 
 test('a rate that is asked for is kept', async () => {
   const startMs = performance.now();
   let bytes = 0;
-  await dump({ pace: createPace({ bytesPerSecond: 20_000_000 }), onBatch: (batch) => void (bytes += batch.bytes) });
+  await dump({
+    pace: createRateLimiter({ bytesPerSecond: 20_000_000 }),
+    onBatch: (batch) => void (bytes += batch.bytes),
+  });
   assert.ok(bytes / ((performance.now() - startMs) / 1000) <= 20_000_000);
 });

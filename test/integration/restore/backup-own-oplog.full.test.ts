@@ -5,13 +5,13 @@ import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { BSON, type Document, Timestamp } from 'mongodb';
-import { compareIds, idOf } from '../../../main/backup/mongo/bson/id-order.ts';
+import { compareDocumentIds, requireDocumentId } from '../../../main/backup/mongo/bson/id-order.ts';
 import { dumpMongo } from '../../../main/backup/mongo/copy/dump-mongo.ts';
-import { listAll } from '../../../main/backup/mongo/copy/moment.ts';
-import { isReplayed } from '../../../main/backup/mongo/oplog/saved-writes.ts';
-import { applyWrites } from '../../../main/backup/mongo/restore/apply-writes.ts';
-import { openSet } from '../../../main/backup/set/open-set.ts';
-import { folderFiles } from '../../../main/backup/set/set-files.ts';
+import { listCollectionsToDump } from '../../../main/backup/mongo/copy/moment.ts';
+import { needsOplogReplay } from '../../../main/backup/mongo/oplog/saved-writes.ts';
+import { applyCapturedOplog } from '../../../main/backup/mongo/restore/apply-writes.ts';
+import { openBackupSet } from '../../../main/backup/set/open-set.ts';
+import { backupFilesInFolder } from '../../../main/backup/set/set-files.ts';
 import { WorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
@@ -123,11 +123,11 @@ test('the users of the manual take and restore one point in time, with a transac
   assert.deepEqual(await hashesOf(side), await hashesOf('shop'));
   assert.equal(restored.steps['prove']?.reading?.key, 'prove.done');
 
-  const opened = await openSet(folderFiles(join(store, manifest.id)), operator.context.backups.keys);
+  const opened = await openBackupSet(backupFilesInFolder(join(store, manifest.id)), operator.context.backups.keys);
   const faultsOfReplay = async (appliedUpTo: number | null): Promise<readonly string[]> => {
     const faults = new Set<string>();
-    const replayed = opened.manifest.mongo!.collections.filter(isReplayed);
-    await applyWrites({
+    const replayed = opened.manifest.mongo!.collections.filter(needsOplogReplay);
+    await applyCapturedOplog({
       client: admin,
       set: opened,
       targets: replayed.map((collection) => ({
@@ -158,11 +158,11 @@ test('a user who may not read the oplog is warned first, and the backup says why
 test('a copy whose oplog no longer reaches back to its start is finished, and says so', async () => {
   const pool = new WorkerPool();
   const clusterTime = new Timestamp({ t: 1, i: 1 });
-  const listed = await listAll({ client: admin, only: ['shop'] });
+  const listed = await listCollectionsToDump({ client: admin, only: ['shop'] });
   const found = { ...listed, clusterTime, asOf: null, accounts: [], unsettled: new Set<string>() };
   const dumped = await dumpMongo({
     source: { client: () => admin, renew: async () => undefined },
-    format: { files: folderFiles(await servers.newFolder('set')), compression: 'none', pool, seal: null },
+    format: { files: backupFilesInFolder(await servers.newFolder('set')), compression: 'none', pool, seal: null },
     level: 'snapshot',
     kept: { found, collections: new Map(), oplog: [] },
     clock: systemClock,
@@ -192,9 +192,9 @@ test('_ids are ordered as the index of the server orders them', async () => {
   const ids = admin.db('other').collection('ids');
   await ids.insertMany([...plain, {}, ...nested].map((_id) => ({ _id })) as Document[], { forceServerObjectId: true });
   const sorted = (await ids.find({}, { raw: true, hint: { _id: 1 } }).toArray()).map((each) =>
-    idOf(Buffer.from(each as never)),
+    requireDocumentId(Buffer.from(each as never)),
   );
   for (const [first, a] of sorted.entries())
     for (const [second, b] of sorted.entries())
-      assert.equal(Math.sign(compareIds(a, b)) + 0, Math.sign(first - second), `${first} ${second}`);
+      assert.equal(Math.sign(compareDocumentIds(a, b)) + 0, Math.sign(first - second), `${first} ${second}`);
 });

@@ -5,12 +5,12 @@ import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
 import { Double, Int32, Long, type Document, type MongoClient } from 'mongodb';
 import {
-  areInPlace,
+  isCutoverComplete,
   collectionIdentityOf,
-  cutBack,
-  cutOver,
-  type Placement,
-  readNames,
+  undoCollectionCutover,
+  swapInRestoredCollections,
+  type CutoverEntry,
+  readCollectionsByName,
 } from '../../../main/backup/mongo/in-place/put-in-place.ts';
 import { awaitMajority } from '../../../main/backup/mongo/in-place/restored-record.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -26,11 +26,11 @@ before(async () => {
 
 test('between the two renames of a collection: it is finished or taken back, and latecomers are kept', async () => {
   const db = client.db('swap');
-  const names = () => readNames(client, 'swap');
+  const names = () => readCollectionsByName(client, 'swap');
   const settled = { client, id: 'x', settle: async () => undefined };
   await db.collection('orders').insertOne({ old: true });
   await db.collection('__restore_x.orders').insertOne({ restored: true });
-  const placements: Placement[] = [
+  const placements: CutoverEntry[] = [
     {
       database: 'swap',
       name: 'orders',
@@ -39,19 +39,19 @@ test('between the two renames of a collection: it is finished or taken back, and
     },
   ];
   await db.renameCollection('orders', '__before_x.orders');
-  assert.equal((await cutBack({ ...settled, placements })).renamed, 1);
+  assert.equal((await undoCollectionCutover({ ...settled, placements })).renamed, 1);
   assert.equal((await db.collection('orders').findOne())?.['old'], true);
   await db.renameCollection('orders', '__before_x.orders');
   await db.collection('orders').insertOne({ late: true });
-  assert.equal((await cutOver({ ...settled, placements })).latecomers, 1);
+  assert.equal((await swapInRestoredCollections({ ...settled, placements })).latecomers, 1);
   assert.equal((await db.collection('orders').findOne())?.['restored'], true);
   assert.equal((await db.collection('__before_x.orders').findOne())?.['old'], true);
   assert.equal((await db.collection('__before_x_2.orders').findOne())?.['late'], true);
-  assert.equal((await cutOver({ ...settled, placements })).renamed, 0, 'it is gone over again');
+  assert.equal((await swapInRestoredCollections({ ...settled, placements })).renamed, 0, 'it is gone over again');
   await db.collection('orders').drop();
   await db.collection('orders').insertOne({ other: true });
   await assert.rejects(
-    cutOver({ ...settled, placements }),
+    swapInRestoredCollections({ ...settled, placements }),
     { code: 'conflict', message: /disappeared before it could be renamed/ },
     'another one is not taken for the restored one',
   );
@@ -61,7 +61,7 @@ test('between the two renames of a collection: it is finished or taken back, and
 
 test('views with numbers of every type and with collations: changed, taken back, and gone where there was none', async () => {
   const db = client.db('views');
-  const names = () => readNames(client, 'views');
+  const names = () => readCollectionsByName(client, 'views');
   const settled = { client, id: 'x', settle: async () => undefined };
   const pipeline = [{ $match: { a: new Double(1), b: Long.fromNumber(5), c: new Int32(2), d: new Double(1.5) } }];
   const make = (name: string, options: Document) => db.command({ create: name, viewOn: 'orders', ...options });
@@ -73,20 +73,20 @@ test('views with numbers of every type and with collations: changed, taken back,
   await make('typed', { pipeline: [{ $match: { a: 1 } }] });
   await make('collated', { pipeline: [{ $match: { b: Long.fromNumber(6) } }] });
   const was = new Map([...(await names())].map(([name, entry]) => [name, collectionIdentityOf(entry)]));
-  const placements: Placement[] = ['typed', 'collated', 'only'].map((name) => {
+  const placements: CutoverEntry[] = ['typed', 'collated', 'only'].map((name) => {
     return { database: 'views', name, restored: restored.get(name)!, was: was.get(name) ?? null };
   });
-  assert.equal((await cutOver({ ...settled, placements })).renamed, 3);
-  assert.equal(await areInPlace(client, placements), true);
-  assert.equal((await cutOver({ ...settled, placements })).renamed, 0, 'it is gone over again');
-  assert.equal((await cutBack({ ...settled, placements })).renamed, 3);
+  assert.equal((await swapInRestoredCollections({ ...settled, placements })).renamed, 3);
+  assert.equal(await isCutoverComplete(client, placements), true);
+  assert.equal((await swapInRestoredCollections({ ...settled, placements })).renamed, 0, 'it is gone over again');
+  assert.equal((await undoCollectionCutover({ ...settled, placements })).renamed, 3);
   const back = new Map([...(await names())].map(([name, entry]) => [name, collectionIdentityOf(entry)]));
   assert.deepEqual(back, was);
   const [placement] = placements;
   // The server adds the defaults to this collation.
   const definition = JSON.stringify({ viewOn: 'orders', pipeline: [], collation: { locale: 'fr' } });
   await assert.rejects(
-    cutOver({ ...settled, placements: [{ ...placement!, restored: { type: 'view', definition } }] }),
+    swapInRestoredCollections({ ...settled, placements: [{ ...placement!, restored: { type: 'view', definition } }] }),
     { code: 'conflict', message: /definition of the view .* differs/ },
     'what the server writes in another way is not gone over for ever',
   );
@@ -97,15 +97,15 @@ test('an election while a collection is put in place is waited for', async () =>
   const db = client.db('elected');
   await db.collection('orders').insertOne({ old: true });
   await db.collection('__restore_x.orders').insertOne({ restored: true });
-  const names = await readNames(client, 'elected');
+  const names = await readCollectionsByName(client, 'elected');
   const restored = collectionIdentityOf(names.get('__restore_x.orders')!);
-  const placements: Placement[] = [
+  const placements: CutoverEntry[] = [
     { database: 'elected', name: 'orders', restored, was: collectionIdentityOf(names.get('orders')!) },
   ];
   await client.db('admin').command({ replSetStepDown: 2, force: true });
   const hello = await client.db('admin').command({ hello: 1 }, { readPreference: 'secondaryPreferred' });
   assert.equal(hello['isWritablePrimary'], false);
-  await cutOver({ client, id: 'x', placements, settle: () => awaitMajority(client, 'x') });
+  await swapInRestoredCollections({ client, id: 'x', placements, settle: () => awaitMajority(client, 'x') });
   assert.equal((await db.collection('orders').findOne())?.['restored'], true);
   assert.equal((await db.collection('__before_x.orders').findOne())?.['old'], true);
   await db.dropDatabase();

@@ -5,9 +5,9 @@ import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { before, test } from 'node:test';
 import { Timestamp, type Document, type MongoClient } from 'mongodb';
-import { entriesOf } from '../../../main/backup/mongo/oplog/entries.ts';
+import { readOplogEntries } from '../../../main/backup/mongo/oplog/entries.ts';
 import { replayOplog } from '../../../main/backup/mongo/oplog/replay.ts';
-import type { ReplayPoint } from '../../../main/backup/mongo/oplog/replay-point.ts';
+import type { ReplayCheckpoint } from '../../../main/backup/mongo/oplog/replay-point.ts';
 import { surveyOplog } from '../../../main/backup/mongo/oplog/survey.ts';
 import { journalFile, runsFolder } from '../../../main/runbook/records/journal.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
@@ -104,8 +104,8 @@ async function replayInterrupted(
       .map(({ id }) => bench.catalogue.oplog.open(id)),
   );
   const after = (await bench.catalogue.manifestOf(base)).mongo!.clusterTime!;
-  const found = await surveyOplog(entriesOf(slices, upTo), after);
-  let from: ReplayPoint | null = null;
+  const found = await surveyOplog(readOplogEntries(slices, upTo), after);
+  let from: ReplayCheckpoint | null = null;
   const counts = { attempts: 0, anew: 0 };
   for (;;) {
     counts.attempts += 1;
@@ -123,7 +123,7 @@ async function replayInterrupted(
     try {
       const collections = await replayOplog({
         client,
-        entries: entriesOf(slices, upTo),
+        entries: readOplogEntries(slices, upTo),
         survey: found,
         after,
         collections: [{ ...OF_SET, database: of, options: OPTIONS[of] }],

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { before, test } from 'node:test';
 import { promisify } from 'node:util';
 import type { MongoClient } from 'mongodb';
-import { readFile as readSetFile } from '../../../main/backup/set/read-file.ts';
+import { readBackupFile as readSetFile } from '../../../main/backup/set/read-file.ts';
 import { filesToUnpack } from '../../../main/backup/unpack-set.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { getPriority } from 'node:os';
 import { test } from 'node:test';
 import { Redis, Cluster } from 'ioredis';
-import { readRedisCoverage } from '../../../main/backup/redis/stream/read-stream.ts';
+import { readRedisPitrCoverage } from '../../../main/backup/redis/stream/read-stream.ts';
 import { requireRestorable } from '../../../main/features/continuous/restorable.ts';
 import { firstState } from '../../../main/kit/within-time.ts';
 import { createRunbookLibrary, type Runbook } from '../../../main/runbook/runbook.ts';
@@ -60,7 +60,7 @@ test('a primary that goes back begins a branch, and the one that it left is rest
   const lostMs = await settledMs();
   await server.restart();
   await settledMs().then(stop);
-  const coverage = await readRedisCoverage(bench.catalogue, 'bench');
+  const coverage = await readRedisPitrCoverage(bench.catalogue, 'bench');
   const [left] = redisLane(coverage).abandoned!;
   assert.ok(left!.branch === 'main' && left!.fromMs < lostMs && lostMs <= left!.toMs);
   const plan = (branch: string) => bench.engine.plan('bench', 'backup.restore', { until: iso(lostMs), branch });
@@ -100,7 +100,7 @@ test('a cluster begins one branch, whether one shard goes back or all are replac
   await note(after).then(after.stop);
   const other = await follow(second);
   await note(other).then(other.stop);
-  assert.equal((await readRedisCoverage(other.bench.catalogue, 'bench')).forks.length, 2);
+  assert.equal((await readRedisPitrCoverage(other.bench.catalogue, 'bench')).forks.length, 2);
   for (const [until, values] of notes) {
     assertDone(await other.bench.run('backup.restore', { until, redisConflict: 'replace' }));
     assert.deepEqual(await Promise.all(keys.map(async (key) => Number(await other.client.get(key)))), values);

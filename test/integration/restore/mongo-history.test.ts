@@ -8,10 +8,10 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import type { MongoClient } from 'mongodb';
-import { OPLOG_SLICES } from '../../../main/backup/mongo/oplog/oplog-slices.ts';
-import { readCoverage } from '../../../main/backup/read-coverage.ts';
-import { GUIDE_FILE } from '../../../main/backup/recovery/restore-guide.ts';
-import { manifestText, parseDocument } from '../../../main/backup/set/manifest.ts';
+import { OPLOG_SLICE_ADAPTER } from '../../../main/backup/mongo/oplog/oplog-slices.ts';
+import { readMongoPitrCoverage } from '../../../main/backup/read-coverage.ts';
+import { RESTORE_GUIDE_FILE } from '../../../main/backup/recovery/restore-guide.ts';
+import { serialiseManifest, parseManifestJson } from '../../../main/backup/set/manifest.ts';
 import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { restoreBefore } from '../../../shared/timeline/marks.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
@@ -95,8 +95,8 @@ test('a server that comes back from a snapshot begins a branch, and the writes t
   await slice(own);
   const later = await write('back', 5);
   await slice(own);
-  await tidy(own, 'mongo', OPLOG_SLICES);
-  const { forks = [], spans } = await readCoverage(own.catalogue, 'bench');
+  await tidy(own, 'mongo', OPLOG_SLICE_ADAPTER);
+  const { forks = [], spans } = await readMongoPitrCoverage(own.catalogue, 'bench');
   assert.deepEqual(
     spans.map(({ branch }) => branch),
     ['main', forks[0]?.branch],
@@ -121,7 +121,7 @@ test('where two deployments were live under one connection, the plan asks for th
   await waitFor(async () => (await secondOf(client)) > Number.parseInt(until));
   await slice(here);
   await assert.rejects(here.engine.plan('bench', 'backup.restore', { until }), { details: { field: 'branch' } });
-  const { branch } = (await readCoverage(here.catalogue, 'bench')).forks![0]!;
+  const { branch } = (await readMongoPitrCoverage(here.catalogue, 'bench')).forks![0]!;
   assert.deepEqual(await restored(here, 'two', { until, branch }), [2, 3]);
   assert.deepEqual(await restored(here, 'two', { until, branch: 'main' }), [1]);
 });
@@ -142,16 +142,16 @@ test('a time after a cut-back comes from a backup that has the old collections, 
 
   // A backup that claims another number of documents.
   const path = join(own.storeFolder, third.id, 'manifest.json');
-  const manifest = parseDocument(await readFile(path, 'utf8')) as {
+  const manifest = parseManifestJson(await readFile(path, 'utf8')) as {
     mongo: { collections: { database: string; documents: number }[] };
   };
   manifest.mongo.collections.find(({ database }) => database === 'undone')!.documents += 1;
-  await writeFile(path, manifestText(manifest));
+  await writeFile(path, serialiseManifest(manifest));
   assert.match((await own.run('backup.prove-replay', { set: third.id })).run.error?.message ?? '', /undone\.orders/);
   assert.equal((await own.catalogue.verificationOf(third.id)).replayed?.mongo?.outcome, 'failed');
 
   await rm(join(own.storeFolder, first.id), { recursive: true });
-  const { gaps, spans } = await readCoverage(own.catalogue, 'bench');
+  const { gaps, spans } = await readMongoPitrCoverage(own.catalogue, 'bench');
   assert.deepEqual([spans[0]!.sets[0]!.id, gaps.map(({ reason }) => reason)], [second.id, ['swap']]);
 });
 
@@ -201,7 +201,7 @@ test('with nothing but the store, its own guide leads to the last saved write @f
     return (await promisify(execFile)(process.execPath, [MAIN, ...words], { env })).stdout;
   };
   const commandsIn = (text: string): string[] => [...text.matchAll(/\bmarsad (.+)/g)].map(([, line]) => line!);
-  const [add, list] = commandsIn(await readFile(join(lost.storeFolder, GUIDE_FILE), 'utf8'));
+  const [add, list] = commandsIn(await readFile(join(lost.storeFolder, RESTORE_GUIDE_FILE), 'utf8'));
   await follow(add!.replace(/<address[^>]*>/, one.set.uri).replace('<this folder>', `'${lost.storeFolder}'`));
   const [restore] = commandsIn(await follow(list!));
   await follow(`${restore} --yes`);

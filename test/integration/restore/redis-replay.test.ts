@@ -5,8 +5,12 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
-import { originOf, type RedisTime, type ShardHistory } from '../../../main/backup/redis/replay/history.ts';
-import { replayShards, type ReplayOptions } from '../../../main/backup/redis/replay/replay-shards.ts';
+import {
+  readRdbSourceServer,
+  type RedisPitrTarget,
+  type ShardHistory,
+} from '../../../main/backup/redis/replay/history.ts';
+import { replayShards, type ReplayShardsOptions } from '../../../main/backup/redis/replay/replay-shards.ts';
 import { readRdbFile } from '../../../main/backup/redis/restore/each-key.ts';
 import { systemClock as clock } from '../../../main/kit/system-clock.ts';
 import { encodeCommands } from '../../../main/redis/wire/resp.ts';
@@ -35,7 +39,7 @@ async function replayer(options: TestNodeOptions = {}) {
   const set = await bench.catalogue.open((await bench.take()).id);
   const base = set.manifest.redis!.shards[0]!;
   const scratch = createScratchTargets({ cacheFolder: join(dataFolder, 'cache'), clock });
-  const redisProgram = await scratch.programFor(await originOf({ set, base }));
+  const redisProgram = await scratch.programFor(await readRdbSourceServer({ set, base }));
   const onWaiting = () => undefined;
   const server = await scratch.open({ redis: true, mongo: false, allowsDebug: true, redisProgram, signal, onWaiting });
   servers.lifetime.add(server.close);
@@ -55,9 +59,9 @@ async function replayer(options: TestNodeOptions = {}) {
     },
   });
   /** The keys of each shard, as `database key=value@expiry`. */
-  return async (streams: readonly Stream[], time: RedisTime = { atMs: T }): Promise<string[][]> => {
+  return async (streams: readonly Stream[], time: RedisPitrTarget = { atMs: T }): Promise<string[][]> => {
     const folder = scratch.workFolder('test');
-    const withServer: ReplayOptions['withServer'] = (use, onFolder) => {
+    const withServer: ReplayShardsOptions['withServer'] = (use, onFolder) => {
       onFolder(folder);
       return use(server.redis!);
     };

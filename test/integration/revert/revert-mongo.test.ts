@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { zstdDecompressSync } from 'node:zlib';
 import { BSON, Decimal128, Long, Timestamp, type Document } from 'mongodb';
-import { liveDocuments } from '../../../main/backup/revert/mongo/live-documents.ts';
+import { createLiveDocumentAccess } from '../../../main/backup/revert/mongo/live-documents.ts';
 import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { previewOfRevert, readConflicts } from '../../../main/features/timeline/revert.ts';
 import { valueHistory } from '../../../main/features/timeline/value-history.ts';
@@ -186,7 +186,7 @@ test('a client that writes between the read and the write of a batch loses nothi
     conflicts: [],
   }));
   for (const tries of [0, 1, 9])
-    assert.ok(!(await liveDocuments(client, bench.context.signal).write(edits, tries)).includes('written'));
+    assert.ok(!(await createLiveDocumentAccess(client, bench.context.signal).write(edits, tries)).includes('written'));
   assert.deepEqual(await all('races'), written);
 });
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
-import { liveKeys } from '../../../main/backup/revert/redis/live-keys.ts';
+import { createLiveKeyAccess } from '../../../main/backup/revert/redis/live-keys.ts';
 import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { readConflicts } from '../../../main/features/timeline/revert.ts';
 import { valueHistory } from '../../../main/features/timeline/value-history.ts';
@@ -97,7 +97,7 @@ test('members are merged, and an expiry comes back unless it would take later wr
 
 test('a client that writes between the read and the write of a batch loses nothing', async () => {
   const { redis: access, clock, signal } = bench.context;
-  const live = await liveKeys(
+  const live = await createLiveKeyAccess(
     access!.forRun({ lifetime, connectionName: null, permit: () => undefined, confirm: async () => undefined }),
     clock,
     signal,

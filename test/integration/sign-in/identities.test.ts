@@ -7,7 +7,7 @@ import { createServer } from 'node:http';
 import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { openClient } from '../../../main/backup/stores/bucket/s3-client.ts';
+import { createS3Client } from '../../../main/backup/stores/bucket/s3-client.ts';
 import { awsIdentity } from '../../../main/connect/sign-in/aws.ts';
 import { settleBareLogin } from '../../../main/features/fleet/bare-login.ts';
 import { followPrompts, signInPrompts } from '../../../main/kit/sign-in-prompts.ts';
@@ -52,7 +52,7 @@ test("a mistyped AWS profile does not sign in with the container's role", async 
     endpoint: 'http://127.0.0.1:9',
     pathStyle: true,
   };
-  const ofBucket = await openClient({ target, place: 'sets', silenceMs: 1000 });
+  const ofBucket = await createS3Client({ target, place: 'sets', silenceMs: 1000 });
   await assert.rejects(ofBucket.config.credentials(), /shpo/);
 });
 

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { copyFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { STREAM_SLICES } from '../../../main/backup/redis/stream/stream-slices.ts';
+import { REDIS_SLICE_ADAPTER } from '../../../main/backup/redis/stream/stream-slices.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { SAME_EVENT_MS } from '../../../shared/timeline/activity.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
@@ -228,7 +228,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
 
   async function judge(): Promise<number> {
     await live.stop();
-    if (random() < 0.5) await tidy(live.bench, 'redis', STREAM_SLICES);
+    if (random() < 0.5) await tidy(live.bench, 'redis', REDIS_SLICE_ADAPTER);
     await waitFor(() => Date.now() > ttlsEndMs);
     const { client, port } = await start();
     const isRenamed = seed % 5 === 4;

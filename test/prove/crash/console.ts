@@ -2,7 +2,7 @@
 // earlier console left.
 
 import { basename, join } from 'node:path';
-import { keyIdOf, recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
+import { computeBackupKeyId, formatKeyRecoveryText } from '../../../main/backup/keys/recovery-text.ts';
 import type { AppOptions } from '../../../main/app.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
@@ -50,10 +50,10 @@ export async function openConsole(
         { kind: 'local', id: 'local', folder: store, keep: { days: 30 } },
         { kind: 'local', id: 'second', folder: secondStoreOf(store) },
       ],
-      backup: { encryption: 'key', keyId: keyIdOf(BACKUP_KEY) },
+      backup: { encryption: 'key', keyId: computeBackupKeyId(BACKUP_KEY) },
     },
     secrets: {
-      backupKey: [BACKUP_KEY, FORMER_KEY].map(recoveryTextOf).join(' '),
+      backupKey: [BACKUP_KEY, FORMER_KEY].map(formatKeyRecoveryText).join(' '),
       ...(login && { mongoPassword: login.password }),
     },
     library: await hurriedLibrary(lifetime, join(folder, 'runbooks')),

@@ -2,16 +2,20 @@
 // each with one document that tells it from the one that is in use.
 
 import type { MongoClient } from 'mongodb';
-import { findRestored } from '../../../main/backup/mongo/in-place/find-restored.ts';
+import { findRestoresOnServer } from '../../../main/backup/mongo/in-place/find-restored.ts';
 import {
   collectionIdentityOf,
-  cutBack,
-  cutOver,
-  type ExchangeOptions,
-  readNames,
+  undoCollectionCutover,
+  swapInRestoredCollections,
+  type CutoverOptions,
+  readCollectionsByName,
 } from '../../../main/backup/mongo/in-place/put-in-place.ts';
-import { stagingCollection, sideBySideDatabase } from '../../../main/backup/mongo/in-place/restore-names.ts';
-import { forgetRestored, awaitMajority, writeRestored } from '../../../main/backup/mongo/in-place/restored-record.ts';
+import { stagingCollectionName, sideBySideDatabase } from '../../../main/backup/mongo/in-place/restore-names.ts';
+import {
+  clearRestoredRecord,
+  awaitMajority,
+  writeRestoredRecord,
+} from '../../../main/backup/mongo/in-place/restored-record.ts';
 import { describeDatabase } from '../../integration/backup-mongo-data.ts';
 
 export const RESTORED_ID = 'crashed1';
@@ -33,35 +37,38 @@ export async function leaveBeside(client: MongoClient, database: string): Promis
 /** In place, with the old ones kept. */
 export async function leavePlaced(client: MongoClient, database: string): Promise<void> {
   if (await isThere(client)) return;
-  await makeIn(client, database, { database, nameOf: (name) => stagingCollection(RESTORED_ID, { database, name }) });
-  const names = await readNames(client, database);
+  await makeIn(client, database, {
+    database,
+    nameOf: (name) => stagingCollectionName(RESTORED_ID, { database, name }),
+  });
+  const names = await readCollectionsByName(client, database);
   const placements = NAMES.map((name) => ({
     database,
     name,
-    restored: collectionIdentityOf(names.get(stagingCollection(RESTORED_ID, { database, name }))!),
+    restored: collectionIdentityOf(names.get(stagingCollectionName(RESTORED_ID, { database, name }))!),
     was: collectionIdentityOf(names.get(name)!),
   }));
   await remember(client, placements);
-  await cutOver(exchange(client, placements));
+  await swapInRestoredCollections(exchange(client, placements));
 }
 
 /** As if there had never been such a restore. */
 export async function removeRestored(client: MongoClient, database: string): Promise<void> {
-  const found = (await findRestored(client)).find(({ id }) => id === RESTORED_ID);
+  const found = (await findRestoresOnServer(client)).find(({ id }) => id === RESTORED_ID);
   if (found?.kept.length) {
     const placements = found.collections.flatMap(({ restored, was, name, canGoBack }) =>
       canGoBack && was && restored.type !== 'timeseries' ? [{ database, name, restored, was }] : [],
     );
-    await cutBack(exchange(client, placements));
+    await undoCollectionCutover(exchange(client, placements));
   }
-  for (const [name] of await readNames(client, database))
+  for (const [name] of await readCollectionsByName(client, database))
     if (name.includes(`_${RESTORED_ID}.`)) await client.db(database).collection(name).drop();
   await client.db(sideBySideDatabase(RESTORED_ID, database)).dropDatabase();
-  await forgetRestored(client, RESTORED_ID);
+  await clearRestoredRecord(client, RESTORED_ID);
 }
 
 async function isThere(client: MongoClient): Promise<boolean> {
-  return (await findRestored(client)).some(({ id }) => id === RESTORED_ID);
+  return (await findRestoresOnServer(client)).some(({ id }) => id === RESTORED_ID);
 }
 
 interface Home {
@@ -89,11 +96,11 @@ async function makeIn(client: MongoClient, database: string, home: Home): Promis
 function remember(
   client: MongoClient,
   collections: readonly Pick<
-    Parameters<typeof writeRestored>[1]['collections'][number],
+    Parameters<typeof writeRestoredRecord>[1]['collections'][number],
     'database' | 'name' | 'restored' | 'was'
   >[],
 ): Promise<void> {
-  return writeRestored(client, {
+  return writeRestoredRecord(client, {
     id: RESTORED_ID,
     set: 'a set',
     momentMs: 0,
@@ -103,6 +110,6 @@ function remember(
   });
 }
 
-function exchange(client: MongoClient, placements: ExchangeOptions['placements']): ExchangeOptions {
+function exchange(client: MongoClient, placements: CutoverOptions['placements']): CutoverOptions {
   return { client, id: RESTORED_ID, placements, settle: () => awaitMajority(client, RESTORED_ID) };
 }

@@ -4,10 +4,10 @@
 import { createHash } from 'node:crypto';
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { readSetDocument } from '../../../main/backup/set/open-set.ts';
-import { sealedDocumentOf, withKey } from '../../../main/backup/set/sealed-manifest.ts';
+import { readStoredManifest } from '../../../main/backup/set/open-set.ts';
+import { requireEncryptedManifest, manifestWithRewrappedKey } from '../../../main/backup/set/sealed-manifest.ts';
 import { createBackupKeys } from '../../../main/backup/keys/backup-keys.ts';
-import { keyIdOf, recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
+import { computeBackupKeyId, formatKeyRecoveryText } from '../../../main/backup/keys/recovery-text.ts';
 import { MANIFEST_FILE } from '../../../main/backup/set/manifest.ts';
 import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
@@ -359,12 +359,15 @@ function unpackedBeside(store: string): string {
 /** The set opens by the key that came before. */
 async function giveFormerKey({ store, setId }: World): Promise<void> {
   const keys = createBackupKeys({
-    settings: { encryption: 'key', keyId: keyIdOf(FORMER_KEY) },
-    recoveryTexts: [FORMER_KEY, BACKUP_KEY].map(recoveryTextOf).join(' '),
+    settings: { encryption: 'key', keyId: computeBackupKeyId(FORMER_KEY) },
+    recoveryTexts: [FORMER_KEY, BACKUP_KEY].map(formatKeyRecoveryText).join(' '),
   });
   const setFolder = join(store, setId);
-  const sealed = sealedDocumentOf(await readSetDocument(setFolder));
-  await writeFile(join(setFolder, MANIFEST_FILE), withKey(sealed, await keys.rewrap(setId, sealed.key)));
+  const sealed = requireEncryptedManifest(await readStoredManifest(setFolder));
+  await writeFile(
+    join(setFolder, MANIFEST_FILE),
+    manifestWithRewrappedKey(sealed, await keys.rewrap(setId, sealed.key)),
+  );
 }
 
 /** Makes the data differ from the set in every way a restore must mend, and removes what the last restore kept. */

@@ -11,7 +11,7 @@ import { MongoClient, type Document } from 'mongodb';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import type { RedisClusterHandle } from '../../../main/lab/servers/redis-cluster.ts';
 import type { ServerHandle } from '../../../main/lab/servers/server-process.ts';
-import { describeUnfinished } from '../../../main/backup/unfinished/journal.ts';
+import { describeUnfinishedBackup } from '../../../main/backup/unfinished/journal.ts';
 import { isStagingCollection } from '../../../main/backup/mongo/in-place/restore-names.ts';
 import { readRestoredRecords } from '../../../main/backup/mongo/in-place/restored-record.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
@@ -184,7 +184,7 @@ async function findLeftovers(client: MongoClient, store: string): Promise<string
 /** A run that failed may leave what it had finished, and says so; anything else that is unfinished was forgotten. */
 async function abandonedIn(store: string): Promise<readonly string[]> {
   const partials = (await readdir(store)).filter((name) => name.endsWith('.partial'));
-  const told = await Promise.all(partials.map((name) => describeUnfinished(name, join(store, name))));
+  const told = await Promise.all(partials.map((name) => describeUnfinishedBackup(name, join(store, name))));
   return told.filter(({ stopped }) => stopped === null).map(({ name }) => name);
 }
 

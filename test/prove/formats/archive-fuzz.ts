@@ -1,11 +1,11 @@
 // Archives of mongodump that were made to hurt their reader: changed, cut, spliced. Each must end in a plain refusal, or give
 // exactly the documents that were written, at once, without the process growing.
 
-import { dumpedCollection } from '../../../main/backup/mongo/mongodump/dumped-collection.ts';
-import { eachDocument } from '../../../main/backup/mongo/mongodump/dump-stream.ts';
-import { isOplog } from '../../../main/backup/mongo/mongodump/find-dump.ts';
-import { readArchive } from '../../../main/backup/mongo/mongodump/read-archive.ts';
-import { checkDocument } from '../../../main/backup/mongo/bson/bson.ts';
+import { parseDumpedCollection } from '../../../main/backup/mongo/mongodump/dumped-collection.ts';
+import { eachDumpedDocument } from '../../../main/backup/mongo/mongodump/dump-stream.ts';
+import { isDumpOplogNamespace } from '../../../main/backup/mongo/mongodump/find-dump.ts';
+import { readMongodumpArchive } from '../../../main/backup/mongo/mongodump/read-archive.ts';
+import { validateBsonDocument } from '../../../main/backup/mongo/bson/bson.ts';
 import { ContentHash } from '../../../main/backup/mongo/bson/content-hash.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { archiveOf, type MadeCollection } from '../../fixtures/backup/mongodump-files.ts';
@@ -109,13 +109,13 @@ function blocksOf(file: Buffer): Buffer[] {
 /** The documents of all collections, in any order; what the prelude says is not covered by any checksum. */
 async function contentOf(file: Buffer, portion: number): Promise<string> {
   const hash = new ContentHash();
-  for await (const part of readArchive(inPortions(file, portion))) {
+  for await (const part of readMongodumpArchive(inPortions(file, portion))) {
     if (part.kind === 'prelude')
       for (const { database, collection, metadata, type } of part.prelude.announced)
-        if (!isOplog(database, collection)) dumpedCollection(database, collection, metadata, type);
+        if (!isDumpOplogNamespace(database, collection)) parseDumpedCollection(database, collection, metadata, type);
     if (part.kind !== 'documents') continue;
-    eachDocument(part.run, (document) => {
-      checkDocument(document, 0, document.length);
+    eachDumpedDocument(part.run, (document) => {
+      validateBsonDocument(document, 0, document.length);
       hash.add(document);
     });
   }

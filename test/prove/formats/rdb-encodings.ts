@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Redis } from 'ioredis';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../../../main/backup/redis/rdb/rdb-reader.ts';
-import { restorePayload } from '../../../main/backup/redis/rdb/restore-payload.ts';
+import { buildRestorePayload } from '../../../main/backup/redis/rdb/restore-payload.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
 import type { TestServers } from '../../fixtures/servers.ts';
@@ -66,7 +66,7 @@ export async function compareEncodings(servers: TestServers): Promise<EncodingsR
       const { stdout } = await run(checkRdb, [path]);
       if (stdout.includes('RDB looks OK') && Number(/(\d+) keys read/.exec(stdout)?.[1]) === keys) agreed += 1;
       const restore = async ({ key, type, value, expiresAtMs }: RdbEntry): Promise<void> => {
-        const payload = restorePayload(type, value, version);
+        const payload = buildRestorePayload(type, value, version);
         const until = expiresAtMs === null ? ['0'] : [String(expiresAtMs), 'ABSTTL'];
         await target.call('RESTORE', key, until[0]!, payload, ...until.slice(1));
         const [was, is] = await Promise.all([describe(source, key), describe(target, key)]);

@@ -6,8 +6,8 @@ import { cp, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { isDeepStrictEqual } from 'node:util';
 import type { Db } from 'mongodb';
-import { OPLOG_SLICES } from '../../../main/backup/mongo/oplog/oplog-slices.ts';
-import { BURST_DELETES } from '../../../main/backup/activity/recorder.ts';
+import { OPLOG_SLICE_ADAPTER } from '../../../main/backup/mongo/oplog/oplog-slices.ts';
+import { DELETE_BURST_THRESHOLD } from '../../../main/backup/activity/recorder.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { SAME_EVENT_MS } from '../../../shared/timeline/activity.ts';
@@ -159,7 +159,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
       assert.deepEqual(await contentsOf(live.shop), before);
     },
     async 'mistaken TTL undone'() {
-      const [invoices, length] = [live.shop.collection(`invoices${written}`), 3 * BURST_DELETES];
+      const [invoices, length] = [live.shop.collection(`invoices${written}`), 3 * DELETE_BURST_THRESHOLD];
       await invoices.insertMany(Array.from({ length }, () => ({ at: new Date(0) })));
       await undo(async () => {
         await invoices.createIndex({ at: 1 }, { expireAfterSeconds: 90 });
@@ -172,7 +172,7 @@ async function openScene(lifetime: Lifetime, random: () => number, seed: number)
   };
 
   async function judge(): Promise<number> {
-    await tidy(live.bench, 'mongo', OPLOG_SLICES);
+    await tidy(live.bench, 'mongo', OPLOG_SLICE_ADAPTER);
     const isRenamed = seed % 5 === 4;
     const profile = {
       id: isRenamed ? 'rescue' : 'bench',

@@ -1,8 +1,8 @@
 // A proof whose seeds each draw a few events, and then restore every time that was noted on the way.
 
-import { runHousekeeping } from '../../../main/backup/continuous/housekeeping.ts';
-import type { SliceKind } from '../../../main/backup/continuous/slice-kind.ts';
-import { withPool } from '../../../main/backup/workers/worker-pool.ts';
+import { runSliceHousekeeping } from '../../../main/backup/continuous/housekeeping.ts';
+import type { BackupSliceAdapter } from '../../../main/backup/continuous/slice-kind.ts';
+import { withWorkerPool } from '../../../main/backup/workers/worker-pool.ts';
 import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { restoreBefore } from '../../../shared/timeline/marks.ts';
@@ -60,12 +60,14 @@ export function proveDrawn(
 export async function tidy(
   { catalogue: backups, context }: BackupBench,
   side: 'mongo' | 'redis',
-  kind: SliceKind,
+  kind: BackupSliceAdapter,
 ): Promise<void> {
   for (const days of [2, 3]) {
     const clock = { ...context.clock, now: () => Date.now() + days * 86_400_000 };
     const about = { profileId: 'bench', operator: 'tester', storeId: 'here', copyTo: [], signal: context.signal };
-    await withPool((pool) => runHousekeeping({ ...about, side, pool, clock, backups, kind, mayRemove: () => true }));
+    await withWorkerPool((pool) =>
+      runSliceHousekeeping({ ...about, side, pool, clock, backups, kind, mayRemove: () => true }),
+    );
   }
 }
 

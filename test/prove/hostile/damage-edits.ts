@@ -3,13 +3,13 @@
 
 import { copyFile, cp, open, readFile, rm, truncate, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { MANIFEST_FILE, type SetFile, manifestText } from '../../../main/backup/set/manifest.ts';
+import { MANIFEST_FILE, type ManifestFileEntry, serialiseManifest } from '../../../main/backup/set/manifest.ts';
 import { oneOf } from '../proof.ts';
 
 /** A set as it was written. */
 export interface Unharmed {
   readonly folder: string;
-  readonly files: readonly SetFile[];
+  readonly files: readonly ManifestFileEntry[];
 }
 
 export interface EditContext {
@@ -137,20 +137,20 @@ export const EDITS: Readonly<Record<string, Edit>> = {
     const text = await readFile(path, 'utf8');
     const { sha256, path: file } = oneOf(random, unharmed.files);
     const { checksum: _old, ...document } = JSON.parse(text.replaceAll(sha256, 'f'.repeat(64))) as { checksum: string };
-    await writeFile(path, manifestText(document));
+    await writeFile(path, serialiseManifest(document));
     return 'sealed' in document ? MANIFEST : { file };
   },
 };
 
 const below = (random: () => number, limit: number): number => Math.floor(random() * limit);
 
-async function anyFile({ unharmed, random }: EditContext): Promise<{ file: SetFile; bytes: Buffer }> {
+async function anyFile({ unharmed, random }: EditContext): Promise<{ file: ManifestFileEntry; bytes: Buffer }> {
   const file = oneOf(random, unharmed.files);
   return { file, bytes: await readFile(join(unharmed.folder, file.path)) };
 }
 
 /** One that has chunks to mix up. */
-async function chunkedFile({ unharmed, random }: EditContext): Promise<{ file: SetFile; parts: Buffer[] }> {
+async function chunkedFile({ unharmed, random }: EditContext): Promise<{ file: ManifestFileEntry; parts: Buffer[] }> {
   const file = oneOf(
     random,
     unharmed.files.filter(({ chunks }) => chunks!.stored.length > 1),
@@ -158,22 +158,22 @@ async function chunkedFile({ unharmed, random }: EditContext): Promise<{ file: S
   return { file, parts: partsOf(file, await readFile(join(unharmed.folder, file.path))) };
 }
 
-function partsOf({ chunks }: SetFile, bytes: Buffer): Buffer[] {
+function partsOf({ chunks }: ManifestFileEntry, bytes: Buffer): Buffer[] {
   let from = 0;
   return chunks!.stored.map(([size]) => bytes.subarray(from, (from += size)));
 }
 
-function chunkAt({ chunks }: SetFile, at: number): number {
+function chunkAt({ chunks }: ManifestFileEntry, at: number): number {
   let end = 0;
   return chunks!.stored.findIndex(([size]) => (end += size) > at);
 }
 
 /** The file of the older set that holds the same collection or shard: both sets list theirs in one order. */
-function twinOf(file: SetFile, { unharmed, older }: EditContext): SetFile {
+function twinOf(file: ManifestFileEntry, { unharmed, older }: EditContext): ManifestFileEntry {
   return older.files[unharmed.files.indexOf(file)]!;
 }
 
-async function put({ folder }: EditContext, file: SetFile, bytes: Buffer, chunk: number): Promise<Named> {
+async function put({ folder }: EditContext, file: ManifestFileEntry, bytes: Buffer, chunk: number): Promise<Named> {
   await writeFile(join(folder, file.path), bytes);
   return { file: file.path, chunk };
 }

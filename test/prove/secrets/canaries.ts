@@ -2,7 +2,7 @@
 // so that a leak names what leaked.
 
 import { createHash } from 'node:crypto';
-import { recoveryTextOf } from '../../../main/backup/keys/recovery-text.ts';
+import { formatKeyRecoveryText } from '../../../main/backup/keys/recovery-text.ts';
 
 export interface Canary {
   readonly name: string;
@@ -37,7 +37,7 @@ export function makeCanaries(tag: string): Canaries {
 /** A key is made of chance: the key itself is its mark, as text and as bytes. */
 function keyCanaries(tag: string): Pick<Canaries, 'backup key' | 'backup key in hexadecimal'> {
   const key = createHash('sha256').update(tag).digest();
-  const text = recoveryTextOf(key);
+  const text = formatKeyRecoveryText(key);
   const hex = key.toString('hex');
   return {
     'backup key': { name: 'backup key', value: text, mark: text.slice(4, 40) },

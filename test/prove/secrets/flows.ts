@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { ExportedDocument, RunState } from '../../../shared/model/run.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Secrets } from '../../../shared/model/profile.ts';
-import { keyIdOf } from '../../../main/backup/keys/recovery-text.ts';
+import { computeBackupKeyId } from '../../../main/backup/keys/recovery-text.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import type { Canaries } from './canaries.ts';
 import type { SecretsWorld } from './world.ts';
@@ -82,7 +82,7 @@ export const FLOWS: Readonly<Record<string, Flow>> = {
     const backupKey = canaries['backup key'].value;
     const settings = [
       { encryption: 'passphrase' },
-      { encryption: 'key', keyId: keyIdOf(Buffer.from(canaries['backup key in hexadecimal'].value, 'hex')) },
+      { encryption: 'key', keyId: computeBackupKeyId(Buffer.from(canaries['backup key in hexadecimal'].value, 'hex')) },
     ] as const;
     await assert.rejects(client.call('backupKeys.import', { name: 'canary', recoveryText: backupKey }), {
       code: 'unsupported',

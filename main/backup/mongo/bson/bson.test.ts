@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { BSON, Decimal128, Double, Int32, Long, MaxKey, MinKey, ObjectId, Timestamp } from 'mongodb';
 import * as fc from 'fast-check';
 import { AppError } from '../../../../shared/errors.ts';
-import { checkDocument, eachField, hasFieldOfType } from './bson.ts';
+import { validateBsonDocument, eachBsonField, hasFieldOfType } from './bson.ts';
 import { ContentHash } from './content-hash.ts';
 import { DocumentSplitter } from './split-documents.ts';
 
@@ -31,7 +31,7 @@ const EVERYTHING = Buffer.from(
 );
 
 test('every type of value is known', () => {
-  checkDocument(EVERYTHING, 0, EVERYTHING.length);
+  validateBsonDocument(EVERYTHING, 0, EVERYTHING.length);
 });
 
 test('what the walk accepts, the driver reads; what it refuses is said to be damaged', () => {
@@ -40,7 +40,7 @@ test('what the walk accepts, the driver reads; what it refuses is said to be dam
       const harmed = Buffer.from(EVERYTHING);
       harmed[at] = value;
       try {
-        checkDocument(harmed, 0, harmed.length);
+        validateBsonDocument(harmed, 0, harmed.length);
       } catch (error) {
         assert.ok(error instanceof AppError && error.code === 'damaged');
         return;
@@ -60,7 +60,7 @@ test('documents nested without end are refused', () => {
   let nested: Record<string, unknown> = {};
   for (let depth = 0; depth < 400; depth += 1) nested = { a: nested };
   const bytes = Buffer.from(BSON.serialize(nested));
-  assert.throws(() => checkDocument(bytes, 0, bytes.length), { code: 'damaged' });
+  assert.throws(() => validateBsonDocument(bytes, 0, bytes.length), { code: 'damaged' });
 });
 
 test('a stream is cut into its documents wherever the chunks end', () => {
@@ -102,7 +102,7 @@ test('the content hash does not know order, and knows every change', () => {
 
 test('a type is found at the top of a document, behind fields of every other type, and not inside another document', () => {
   const behind = Buffer.concat([Buffer.from('before'), EVERYTHING]);
-  for (const [, { type }] of eachField(EVERYTHING)) assert.ok(hasFieldOfType(behind, 6, type), String(type));
+  for (const [, { type }] of eachBsonField(EVERYTHING)) assert.ok(hasFieldOfType(behind, 6, type), String(type));
   const nested = Buffer.from(BSON.serialize({ inner: { at: new Timestamp({ t: 0, i: 0 }) }, text: '\x11' }));
   assert.equal(hasFieldOfType(nested, 0, 0x11), false);
 });

@@ -9,7 +9,7 @@ const SMALLEST_DOCUMENT_BYTES = 5;
 const MAX_DEPTH = 250;
 
 /** The length that the document at `from` claims. Throws `damaged` if no document has it. */
-export function documentLength(bytes: Buffer, from: number): number {
+export function bsonDocumentLength(bytes: Buffer, from: number): number {
   const length = from + 4 <= bytes.length ? int32At(bytes, from) : 0;
   if (length < SMALLEST_DOCUMENT_BYTES || length > MAX_DOCUMENT_BYTES)
     throw damaged('damage.document-says-bytes-long', { length });
@@ -31,7 +31,7 @@ const int32At = (bytes: Buffer, at: number): number =>
   bytes[at]! | (bytes[at + 1]! << 8) | (bytes[at + 2]! << 16) | (bytes[at + 3]! << 24);
 
 /** Checks the document in `bytes[from, to)`. Throws `damaged`. */
-export function checkDocument(bytes: Buffer, from: number, to: number, depth = 0): void {
+export function validateBsonDocument(bytes: Buffer, from: number, to: number, depth = 0): void {
   if (depth > MAX_DEPTH) throw damaged('damage.document-nested-deeper-server-allows');
   if (to - from < SMALLEST_DOCUMENT_BYTES || int32At(bytes, from) !== to - from)
     throw damaged('damage.document-length-wrong');
@@ -92,7 +92,7 @@ function endInside(bytes: Buffer, type: number, at: number, last: number, depth:
       const end = at + lengthAt(bytes, at, last, 14);
       const scope = endOfString(bytes, at + 4, last);
       if (end > last || scope >= end) throw damaged('damage.code-value-length-wrong');
-      checkDocument(bytes, scope, end, depth + 1);
+      validateBsonDocument(bytes, scope, end, depth + 1);
       return end;
     }
     default:
@@ -116,7 +116,7 @@ function endOfString(bytes: Buffer, at: number, last: number): number {
 
 function endOfDocument(bytes: Buffer, at: number, last: number, depth: number): number {
   const end = at + lengthAt(bytes, at, last, SMALLEST_DOCUMENT_BYTES);
-  checkDocument(bytes, at, end, depth + 1);
+  validateBsonDocument(bytes, at, end, depth + 1);
   return end;
 }
 
@@ -135,25 +135,25 @@ export function hasFieldOfType(bytes: Buffer, from: number, wanted: number): boo
   return false;
 }
 
-export interface RawField {
+export interface RawBsonField {
   readonly type: number;
   /** Shares the document's memory. */
   readonly bytes: Buffer;
 }
 
-export type RawFields = ReadonlyMap<string, RawField>;
+export type RawBsonFields = ReadonlyMap<string, RawBsonField>;
 
 const DOCUMENT = 0x03;
 const ARRAY = 0x04;
 const TIMESTAMP = 0x11;
 
 /** Fields by name; of a name that stands twice, the last. Throws `damaged`. */
-export function fieldsOf(document: Buffer): RawFields {
-  return new Map(eachField(document));
+export function parseBsonFields(document: Buffer): RawBsonFields {
+  return new Map(eachBsonField(document));
 }
 
 /** Fields in their order, also those whose name stands twice. Throws `damaged`. */
-export function* eachField(document: Buffer): Generator<readonly [name: string, field: RawField]> {
+export function* eachBsonField(document: Buffer): Generator<readonly [name: string, field: RawBsonField]> {
   const last = document.length - 1;
   for (let at = 4; at < last;) {
     const type = document[at]!;
@@ -166,7 +166,7 @@ export function* eachField(document: Buffer): Generator<readonly [name: string, 
 }
 
 /** Steps through the fields of a document without making an object of each, and does not look into nested documents. */
-export class FieldCursor {
+export class BsonFieldCursor {
   readonly #document: Buffer;
   #at = 0;
   #valueAt = 0;
@@ -227,7 +227,7 @@ export class FieldCursor {
 const momentAt = (bytes: Buffer, at: number): string => `${int32At(bytes, at + 4) >>> 0}.${int32At(bytes, at) >>> 0}`;
 
 /** Makes a document of fields. */
-export function documentFrom(fields: Iterable<readonly [name: string, field: RawField]>): Buffer {
+export function buildBsonDocument(fields: Iterable<readonly [name: string, field: RawBsonField]>): Buffer {
   const parts: Buffer[] = [Buffer.alloc(4)];
   for (const [name, { type, bytes }] of fields) parts.push(Buffer.from([type]), Buffer.from(`${name}\0`), bytes);
   const document = Buffer.concat([...parts, Buffer.alloc(1)]);
@@ -236,34 +236,34 @@ export function documentFrom(fields: Iterable<readonly [name: string, field: Raw
 }
 
 /** Empty if there is no such string. */
-export function stringOf(fields: RawFields, name: string): string {
+export function bsonStringField(fields: RawBsonFields, name: string): string {
   const field = fields.get(name);
   return field?.type === 0x02 ? field.bytes.toString('utf8', 4, field.bytes.length - 1) : '';
 }
 
-export function documentOf(fields: RawFields, name: string): Buffer | undefined {
+export function bsonDocumentField(fields: RawBsonFields, name: string): Buffer | undefined {
   const field = fields.get(name);
   return field?.type === DOCUMENT ? field.bytes : undefined;
 }
 
 /** The documents of an array, none if there is no such array. */
-export function documentsOf(fields: RawFields, name: string): readonly Buffer[] {
+export function bsonDocumentArrayField(fields: RawBsonFields, name: string): readonly Buffer[] {
   const field = fields.get(name);
   if (field?.type !== ARRAY) return [];
-  return [...fieldsOf(field.bytes).values()].map(({ type, bytes }) => {
+  return [...parseBsonFields(field.bytes).values()].map(({ type, bytes }) => {
     if (type !== DOCUMENT) throw damaged('damage.holds-something-no-document', { name });
     return bytes;
   });
 }
 
 /** `seconds.increment`; null if there is no such time. */
-export function momentOf(fields: RawFields, name: string): string | null {
+export function bsonTimestampField(fields: RawBsonFields, name: string): string | null {
   const field = fields.get(name);
   return field?.type === TIMESTAMP ? momentAt(field.bytes, 0) : null;
 }
 
 /** A number of any type; 0 if there is none. */
-export function numberOf(fields: RawFields, name: string): number {
+export function bsonNumberField(fields: RawBsonFields, name: string): number {
   const field = fields.get(name);
   switch (field?.type) {
     case 0x01:
@@ -277,13 +277,13 @@ export function numberOf(fields: RawFields, name: string): number {
   }
 }
 
-export function isTrue(fields: RawFields, name: string): boolean {
+export function isBsonFieldTrue(fields: RawBsonFields, name: string): boolean {
   const field = fields.get(name);
   return field?.type === 0x08 && field.bytes[0] === 1;
 }
 
 /** Calls back with `array[from, to)` for each document. The array comes from a server, so its lengths are trusted. */
-export function eachDocument(array: Buffer, onDocument: (from: number, to: number) => void): void {
+export function eachBsonDocument(array: Buffer, onDocument: (from: number, to: number) => void): void {
   const last = array.length - 1;
   for (let at = 4; at < last;) {
     let from = at + 2; // behind the type and the first digit of the index
@@ -294,8 +294,8 @@ export function eachDocument(array: Buffer, onDocument: (from: number, to: numbe
   }
 }
 
-export function lastDocument(array: Buffer): Buffer | undefined {
+export function lastBsonDocument(array: Buffer): Buffer | undefined {
   let ends: readonly [number, number] | undefined;
-  eachDocument(array, (from, to) => (ends = [from, to]));
+  eachBsonDocument(array, (from, to) => (ends = [from, to]));
   return ends && array.subarray(...ends);
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { addHashes, ContentHash, hashKindOf, type HashKind } from './content-hash.ts';
+import { combineContentHashes, ContentHash, hashKindOf, type HashKind } from './content-hash.ts';
 import { addMurmur3 } from './murmur3.ts';
 
 test('MurmurHash3 gives the verification value of SMHasher', () => {
@@ -26,7 +26,7 @@ for (const kind of ['murmur3', 'sha256'] as const) {
   test(`${kind}: the text of a hash tells its kind, and two of them add up`, () => {
     const [a, b] = [Buffer.from('one document'), Buffer.from('and another, longer one')];
     assert.equal(hashKindOf(hashOf(kind, a)), kind);
-    assert.equal(addHashes(hashOf(kind, a), hashOf(kind, b)), hashOf(kind, b, a));
+    assert.equal(combineContentHashes(hashOf(kind, a), hashOf(kind, b)), hashOf(kind, b, a));
   });
 
   test(`${kind}: every bit of a document counts`, () => {

@@ -2,7 +2,7 @@
 // doubled document changes it. It finds accidents; against people, the bytes of a set have their SHA-256 and their seal.
 
 import { hash } from 'node:crypto';
-import { documentLength } from './bson.ts';
+import { bsonDocumentLength } from './bson.ts';
 import { addMurmur3 } from './murmur3.ts';
 
 /** How each document is hashed. Sets before format 3 have `sha256`, which took a quarter of the processor time of a backup. */
@@ -49,7 +49,7 @@ export class ContentHash {
 }
 
 /** The hash of the documents of both, which are of one kind. */
-export function addHashes(a: string, b: string): string {
+export function combineContentHashes(a: string, b: string): string {
   const kind = hashKindOf(a);
   const sum = new ContentHash(kind);
   for (const text of [a, b]) {
@@ -78,7 +78,7 @@ function uint32At(bytes: string, at: number): number {
 export function hashDocuments(bytes: Buffer, from: number, to: number, kind?: HashKind): Uint32Array {
   const content = new ContentHash(kind);
   for (let at = from; at < to;) {
-    const end = at + documentLength(bytes, at);
+    const end = at + bsonDocumentLength(bytes, at);
     content.add(bytes, at, end);
     at = end;
   }

@@ -4,7 +4,7 @@
 import { crc32 } from 'node:zlib';
 import { BSON, Decimal128 } from 'mongodb';
 import { damaged } from '../../set/errors.ts';
-import { documentFrom, eachField, FieldCursor, type RawField } from './bson.ts';
+import { buildBsonDocument, eachBsonField, BsonFieldCursor, type RawBsonField } from './bson.ts';
 
 const { BSONType: TYPE } = BSON;
 /** The driver has it as -1. */
@@ -32,40 +32,40 @@ const GROUPS: readonly (readonly number[])[] = [
 ];
 const RANKS = new Map(GROUPS.flatMap((types, rank) => types.map((type) => [type, rank])));
 
-export function findId(document: Buffer): RawField | undefined {
-  for (const field = new FieldCursor(document); field.next();)
+export function findDocumentId(document: Buffer): RawBsonField | undefined {
+  for (const field = new BsonFieldCursor(document); field.next();)
     if (field.isNamed('_id')) return { type: field.type, bytes: field.value };
   return undefined;
 }
 
-export function beginsWithId(document: Buffer): boolean {
-  const field = new FieldCursor(document);
+export function isIdFirstField(document: Buffer): boolean {
+  const field = new BsonFieldCursor(document);
   return field.next() && field.isNamed('_id');
 }
 
 /** Throws `damaged` if it has none. */
-export function idOf(document: Buffer): RawField {
-  const id = findId(document);
+export function requireDocumentId(document: Buffer): RawBsonField {
+  const id = findDocumentId(document);
   if (id === undefined) throw damaged('damage.document-without-id');
   return id;
 }
 
 /** The bound of a range at this _id. Null for MinKey and MaxKey: a server refuses a range that is empty by its bounds. */
-export function boundAt(id: RawField): string | null {
-  return id.type === MIN_KEY || isMaxKey(id) ? null : documentFrom([['_id', id]]).toString('base64');
+export function idToRangeBound(id: RawBsonField): string | null {
+  return id.type === MIN_KEY || isMaxKey(id) ? null : buildBsonDocument([['_id', id]]).toString('base64');
 }
 
-export const idOfBound = (bound: string): RawField => idOf(Buffer.from(bound, 'base64'));
+export const rangeBoundToId = (bound: string): RawBsonField => requireDocumentId(Buffer.from(bound, 'base64'));
 
-export const isMaxKey = ({ type }: RawField): boolean => type === TYPE.maxKey;
+export const isMaxKey = ({ type }: RawBsonField): boolean => type === TYPE.maxKey;
 
 /** True if a collation can change how other values compare with this one. */
-export function dependsOnCollation({ type }: RawField): boolean {
+export function dependsOnCollation({ type }: RawBsonField): boolean {
   return type === TYPE.string || type === TYPE.symbol || type === TYPE.object;
 }
 
 /** The same for all values that an index may take for the same, such as 1 and 1.0. `isCollated`: any two strings may be the same. */
-export function hashOfId(id: RawField, isCollated: boolean): number {
+export function hashDocumentId(id: RawBsonField, isCollated: boolean): number {
   switch (id.type) {
     case TYPE.double:
     case TYPE.int:
@@ -81,18 +81,18 @@ export function hashOfId(id: RawField, isCollated: boolean): number {
     case TYPE.date:
       return crc32(id.bytes);
     case TYPE.object:
-      return crc32(Array.from(eachField(id.bytes), ([, field]) => hashOfId(field, isCollated)).join());
+      return crc32(Array.from(eachBsonField(id.bytes), ([, field]) => hashDocumentId(field, isCollated)).join());
     default:
       return 0;
   }
 }
 
 /** Below 0 if `a` comes first, and 0 if an index takes them for the same. */
-export function compareIds(a: RawField, b: RawField): number {
+export function compareDocumentIds(a: RawBsonField, b: RawBsonField): number {
   return RANKS.get(a.type)! - RANKS.get(b.type)! || compareInGroup(a, b);
 }
 
-function compareInGroup(first: RawField, second: RawField): number {
+function compareInGroup(first: RawBsonField, second: RawBsonField): number {
   const [a, b] = [first.bytes, second.bytes];
   switch (first.type) {
     case TYPE.double:
@@ -126,8 +126,8 @@ function compareInGroup(first: RawField, second: RawField): number {
 
 /** Field by field: the kind of its value first, then its name, then the value. */
 function compareDocuments(a: Buffer, b: Buffer): number {
-  const others = eachField(b);
-  for (const [name, field] of eachField(a)) {
+  const others = eachBsonField(b);
+  for (const [name, field] of eachBsonField(a)) {
     const next = others.next();
     if (next.done === true) return 1;
     const [otherName, other] = next.value;
@@ -148,7 +148,7 @@ function compare(a: number | bigint, b: number | bigint): number {
 type Fraction = readonly [bigint, bigint];
 
 /** Exact across types. NaN comes before all numbers. */
-function compareNumbers(first: RawField, second: RawField): number {
+function compareNumbers(first: RawBsonField, second: RawBsonField): number {
   const [a, b] = [numberIn(first), numberIn(second)];
   if (Number.isNaN(a) || Number.isNaN(b)) return Number(Number.isNaN(b)) - Number(Number.isNaN(a));
   if (typeof a !== 'object' && typeof b !== 'object') return compare(a, b);
@@ -158,7 +158,7 @@ function compareNumbers(first: RawField, second: RawField): number {
   return compare(x[0] * y[1], y[0] * x[1]);
 }
 
-function numberIn({ type, bytes }: RawField): number | bigint | Fraction {
+function numberIn({ type, bytes }: RawBsonField): number | bigint | Fraction {
   if (type === TYPE.double) return bytes.readDoubleLE();
   if (type === TYPE.int) return bytes.readInt32LE();
   if (type === TYPE.long) return bytes.readBigInt64LE();

@@ -5,10 +5,10 @@ import type { MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
 import type { StorageNamespace } from '../collections/list-collections.ts';
-import { seriesName } from '../collections/names.ts';
-import { isOfServer } from '../server-errors.ts';
-import { documentFrom, eachField, hasFieldOfType, type RawField } from './bson.ts';
-import type { DocumentRun } from './split-documents.ts';
+import { timeSeriesName } from '../collections/names.ts';
+import { isServerWideErrorCode } from '../server-errors.ts';
+import { buildBsonDocument, eachBsonField, hasFieldOfType, type RawBsonField } from './bson.ts';
+import type { DocumentBatch } from './split-documents.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export interface RefusedDocument {
@@ -17,22 +17,22 @@ export interface RefusedDocument {
 }
 
 /** Returns the documents that the server refuses; the others are there. Throws if the server cannot work now. */
-export async function insertRaw(
+export async function insertRawDocuments(
   client: MongoClient,
   { database, name: collection, ...raw }: StorageNamespace,
-  { documents, parts }: DocumentRun,
+  { documents, parts }: DocumentBatch,
 ): Promise<readonly RefusedDocument[]> {
   const reply = await client.db(database).command({
     insert: collection,
     documents: rawSequence('documents', parts),
     ordered: false,
     // A time series has no validator of its user, and MongoDB 8.3 refuses every bucket that comes with this.
-    bypassDocumentValidation: !raw.rawData && seriesName(collection) === null,
+    bypassDocumentValidation: !raw.rawData && timeSeriesName(collection) === null,
     ...raw,
     writeConcern: { w: 'majority' },
   });
   const errors = (reply['writeErrors'] ?? []) as readonly { readonly index: number; readonly code: number }[];
-  const ofServer = errors.find(({ code }) => isOfServer(code));
+  const ofServer = errors.find(({ code }) => isServerWideErrorCode(code));
   if (ofServer)
     throw appError('unreachable', 'backup.took-no-documents-error', { database, collection, code: ofServer.code });
   if (reply['writeConcernError'])
@@ -58,7 +58,7 @@ const ARRAY = 0x04;
  */
 export function hasEmptyTimestamp(document: Buffer): boolean {
   if (!hasFieldOfType(document, 0, TIMESTAMP)) return false;
-  for (const [name, { type, bytes }] of eachField(document))
+  for (const [name, { type, bytes }] of eachBsonField(document))
     if (type === TIMESTAMP && name !== '_id' && bytes.readBigInt64LE(0) === 0n) return true;
   return false;
 }
@@ -89,11 +89,11 @@ export async function restoreEmptyTimestamps(
 ): Promise<void> {
   if (documents.length === 0) return;
   const updates = documents.map((document) => {
-    const [, id] = [...eachField(document)].find(([name]) => name === '_id')!;
+    const [, id] = [...eachBsonField(document)].find(([name]) => name === '_id')!;
     const replace = nested(ARRAY, [
       ['0', nested(DOCUMENT, [['$replaceWith', nested(DOCUMENT, [['$literal', whole(document)]])]])],
     ]);
-    return documentFrom([
+    return buildBsonDocument([
       ['q', nested(DOCUMENT, [['_id', nested(DOCUMENT, [['$eq', id]])]])],
       ['u', replace],
     ]);
@@ -122,10 +122,10 @@ export async function restoreEmptyTimestamps(
   }
 }
 
-function nested(type: number, fields: readonly (readonly [string, RawField])[]): RawField {
-  return { type, bytes: documentFrom(fields) };
+function nested(type: number, fields: readonly (readonly [string, RawBsonField])[]): RawBsonField {
+  return { type, bytes: buildBsonDocument(fields) };
 }
 
-function whole(document: Buffer): RawField {
+function whole(document: Buffer): RawBsonField {
   return { type: DOCUMENT, bytes: document };
 }

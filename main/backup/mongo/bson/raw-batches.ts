@@ -8,11 +8,11 @@ import { rawDocument } from '../../../mongo/values/documents.ts';
 import { keepsNoReply } from '../../../mongo/wire/bulk-connection.ts';
 import { freeChunk } from '../../set/compression.ts';
 import { damaged } from '../../set/errors.ts';
-import { eachDocument } from './bson.ts';
+import { eachBsonDocument } from './bson.ts';
 
-export type ReadLevel = 'snapshot' | 'majority' | 'local';
+export type DumpReadConcern = 'snapshot' | 'majority' | 'local';
 
-export interface RawBatch {
+export interface RawBsonBatch {
   /** A BSON array whose elements are the documents. */
   readonly array: Buffer;
   readonly isLast: boolean;
@@ -20,7 +20,7 @@ export interface RawBatch {
   free(): void;
 }
 
-export interface ReadRawOptions {
+export interface ReadRawBatchesOptions {
   readonly client: MongoClient;
   readonly database: string;
   /** An id finds the collection under any name, and never another one that took its name. */
@@ -29,7 +29,7 @@ export interface ReadRawOptions {
   readonly orByName?: string;
   /** Asks for the buckets of a time series without a view. */
   readonly rawData?: true;
-  readonly level: ReadLevel;
+  readonly level: DumpReadConcern;
   /** With `snapshot`, the time to read at. With `majority`, the earliest time. */
   readonly at?: Timestamp | null;
   readonly filter?: Document | undefined;
@@ -47,7 +47,13 @@ export function batchSizeOf(averageDocumentBytes: number, maxBytes = BATCH_BYTES
   return Math.max(10, Math.floor(Math.min(maxBytes, BATCH_BYTES) / Math.max(averageDocumentBytes, 50)));
 }
 
-export function readRawBatches({ level, at, filter, range, ...options }: ReadRawOptions): AsyncGenerator<RawBatch> {
+export function readRawBatches({
+  level,
+  at,
+  filter,
+  range,
+  ...options
+}: ReadRawBatchesOptions): AsyncGenerator<RawBsonBatch> {
   const time = at && (level === 'snapshot' ? { atClusterTime: at } : { afterClusterTime: at });
   const boundOf = (bound: string): Document => rawDocument(Buffer.from(bound, 'base64'));
   return rawBatchesOf(
@@ -65,7 +71,7 @@ export function readRawBatches({ level, at, filter, range, ...options }: ReadRaw
   );
 }
 
-interface CursorOptions extends Pick<ReadRawOptions, 'client' | 'database' | 'orByName'> {
+interface CursorOptions extends Pick<ReadRawBatchesOptions, 'client' | 'database' | 'orByName'> {
   readonly batchSize?: number;
   readonly signal?: AbortSignal;
 }
@@ -74,7 +80,7 @@ interface CursorOptions extends Pick<ReadRawOptions, 'client' | 'database' | 'or
 async function* rawBatchesOf(
   command: Document,
   { client, database, orByName, batchSize, signal }: CursorOptions,
-): AsyncGenerator<RawBatch> {
+): AsyncGenerator<RawBsonBatch> {
   const db = client.db(database);
   const session = client.startSession({ causalConsistency: false });
   let cursorId = 0n;
@@ -88,7 +94,7 @@ async function* rawBatchesOf(
   const size = batchSize === undefined ? {} : { batchSize };
   try {
     const first = { ...command, ...('find' in command ? size : { cursor: size }) };
-    let reply = await orAsked(first, orByName, ask);
+    let reply = await withCollectionNameFallback(first, orByName, ask);
     name = reply.name;
     const more = (id: bigint): Promise<Reply> => ask({ getMore: id, collection: name, ...size });
     for (;;) {
@@ -115,7 +121,7 @@ const UNKNOWN_FIELD_CODES: ReadonlySet<unknown> = new Set([9, 40_415]);
  * Asks again by name if the user may not ask by UUID, which takes the right useUUID. The server then checks that the name still belongs to
  * that collection, and tells the new name if it was renamed.
  */
-export async function orAsked<Answer>(
+export async function withCollectionNameFallback<Answer>(
   command: Document,
   orByName: string | undefined,
   ask: (command: Document) => Promise<Answer>,
@@ -137,18 +143,18 @@ export async function orAsked<Answer>(
 }
 
 /** The whole of a short answer, as `listCollections` and `listIndexes` give it. */
-export async function rawDocumentsOf(
+export async function readRawCursorDocuments(
   client: MongoClient,
   database: string,
   command: Document,
 ): Promise<readonly Buffer[]> {
   const documents: Buffer[] = [];
   for await (const { array } of rawBatchesOf(command, { client, database }))
-    eachDocument(array, (from, to) => documents.push(array.subarray(from, to)));
+    eachBsonDocument(array, (from, to) => documents.push(array.subarray(from, to)));
   return documents;
 }
 
-interface Reply extends Pick<RawBatch, 'array'> {
+interface Reply extends Pick<RawBsonBatch, 'array'> {
   readonly cursorId: bigint;
   /** The collection's name, as the server found it. */
   readonly name: string;

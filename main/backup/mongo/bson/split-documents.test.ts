@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BSON } from 'mongodb';
-import { documentRuns } from './split-documents.ts';
+import { splitDocumentBatches } from './split-documents.ts';
 
 const documents = Array.from({ length: 25_000 }, (_, index) =>
   Buffer.from(BSON.serialize({ _id: index, filler: 'x'.repeat((index * 7919) % 700) })),
@@ -21,7 +21,7 @@ for (const [portion, howMany] of [
     }
     const parts: Buffer[] = [];
     let count = 0;
-    for await (const run of documentRuns(portions(), new AbortController().signal)) {
+    for await (const run of splitDocumentBatches(portions(), new AbortController().signal)) {
       assert.ok(run.documents <= 10_000 && run.bytes < 3 * 1024 * 1024);
       assert.equal(
         run.parts.reduce((sum, part) => sum + part.length, 0),
@@ -41,7 +41,7 @@ test('a stream that ends inside a document is told, after the whole ones', async
   }
   await assert.rejects(
     async () => {
-      for await (const run of documentRuns(cut(), new AbortController().signal)) assert.ok(run);
+      for await (const run of splitDocumentBatches(cut(), new AbortController().signal)) assert.ok(run);
     },
     { code: 'damaged', message: /ends inside a document/ },
   );

@@ -1,7 +1,7 @@
 // Cuts a stream of BSON into its documents. Holds at most one document beside the chunk.
 
 import { damaged } from '../../set/errors.ts';
-import { documentLength } from './bson.ts';
+import { bsonDocumentLength } from './bson.ts';
 
 const LENGTH_BYTES = 4;
 
@@ -20,7 +20,7 @@ export class DocumentSplitter {
   push(chunk: Buffer, onDocument: (bytes: Buffer, from: number, to: number) => void): void {
     let from = this.#partsBytes === 0 ? 0 : this.#finishBegun(chunk, onDocument);
     while (chunk.length - from >= LENGTH_BYTES) {
-      const to = from + documentLength(chunk, from);
+      const to = from + bsonDocumentLength(chunk, from);
       if (to > chunk.length) break;
       onDocument(chunk, from, to);
       this.#offset += to - from;
@@ -52,7 +52,7 @@ export class DocumentSplitter {
   #missingBytes(chunk: Buffer): number {
     let [head] = this.#parts as [Buffer];
     if (this.#partsBytes < LENGTH_BYTES) head = Buffer.concat([...this.#parts, chunk.subarray(0, LENGTH_BYTES)]);
-    return head.length < LENGTH_BYTES ? Infinity : documentLength(head, 0) - this.#partsBytes;
+    return head.length < LENGTH_BYTES ? Infinity : bsonDocumentLength(head, 0) - this.#partsBytes;
   }
 
   #keep(part: Buffer): void {
@@ -64,7 +64,7 @@ export class DocumentSplitter {
 }
 
 /** Documents one after another, in a few pieces. */
-export interface DocumentRun {
+export interface DocumentBatch {
   readonly parts: readonly Buffer[];
   readonly documents: number;
   readonly bytes: number;
@@ -74,9 +74,12 @@ export interface DocumentRun {
 const RUN_BYTES = 2 * 1024 * 1024;
 const RUN_DOCUMENTS = 10_000;
 
-export async function* documentRuns(chunks: AsyncIterable<Buffer>, signal: AbortSignal): AsyncGenerator<DocumentRun> {
+export async function* splitDocumentBatches(
+  chunks: AsyncIterable<Buffer>,
+  signal: AbortSignal,
+): AsyncGenerator<DocumentBatch> {
   const splitter = new DocumentSplitter();
-  const ready: DocumentRun[] = [];
+  const ready: DocumentBatch[] = [];
   let parts: Buffer[] = [];
   let documents = 0;
   let bytes = 0;

@@ -2,32 +2,34 @@
 // in no text, error or record.
 
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
-import { type FoundCollection, listCollections } from './list-collections.ts';
-import { ACCOUNT_DATABASE, ROLES, USERS } from './names.ts';
+import { type ListedCollection, listCollections } from './list-collections.ts';
+import { ACCOUNT_DATABASE, ROLES_COLLECTION, USERS_COLLECTION } from './names.ts';
 
 /** `databases`: those of user databases. `all`: also those of `admin` and of outside directories. */
-export type AccountChoice = 'databases' | 'all' | 'none';
+export type UsersAndRolesScope = 'databases' | 'all' | 'none';
 
 /** Says which form the accounts are in; mongorestore needs it. */
 const VERSION = 'system.version';
 const UNAUTHORIZED = 13;
 
 /** What to read; empty if there are none. Null if this user may not read them. */
-export async function findAccounts(
+export async function findUsersAndRoles(
   client: MongoClient,
   databases: readonly string[],
-  choice: AccountChoice,
-): Promise<readonly FoundCollection[] | null> {
+  choice: UsersAndRolesScope,
+): Promise<readonly ListedCollection[] | null> {
   if (choice === 'none') return [];
   const ofUsers = choice === 'all' ? {} : { db: { $in: [...databases] } };
   const filters: Readonly<Record<string, Document>> = {
-    [USERS]: ofUsers,
-    [ROLES]: ofUsers,
+    [USERS_COLLECTION]: ofUsers,
+    [ROLES_COLLECTION]: ofUsers,
     [VERSION]: { _id: 'authSchema' },
   };
   try {
     const db = client.db(ACCOUNT_DATABASE);
-    const counts = await Promise.all([USERS, ROLES].map((name) => db.collection(name).countDocuments(ofUsers)));
+    const counts = await Promise.all(
+      [USERS_COLLECTION, ROLES_COLLECTION].map((name) => db.collection(name).countDocuments(ofUsers)),
+    );
     if (counts.every((count) => count === 0)) return [];
     const found = await listCollections(client, ACCOUNT_DATABASE, ({ name }) => Object.hasOwn(filters, String(name)));
     return found.map((collection) => ({ ...collection, filter: filters[collection.name]! }));
@@ -41,7 +43,7 @@ export async function findAccounts(
  * Lets the server adopt users and roles that were loaded into two collections of `admin`, as mongorestore does: it adds those it lacks and
  * keeps all it has. Returns how many of the loaded ones it has after that.
  */
-export async function mergeAccounts(
+export async function mergeUsersAndRoles(
   client: MongoClient,
   { users, roles }: { readonly users: string; readonly roles: string },
 ): Promise<number> {
@@ -54,7 +56,7 @@ export async function mergeAccounts(
     db: '',
     writeConcern: { w: 'majority' },
   });
-  const merged = await Promise.all([inBoth(client, users, USERS), inBoth(client, roles, ROLES)]);
+  const merged = await Promise.all([inBoth(client, users, USERS_COLLECTION), inBoth(client, roles, ROLES_COLLECTION)]);
   return merged.reduce((sum, count) => sum + count, 0);
 }
 

@@ -3,7 +3,7 @@
 
 import { type Document, Int32, type MongoClient } from 'mongodb';
 import { z } from 'zod';
-import { isMadeWithCollection, type CollectionMetadata } from './metadata.ts';
+import { isIdOrClusteredIndex, type CollectionMetadata } from './metadata.ts';
 import type { Namespace } from './names.ts';
 
 export const CollectionExpiry = z.object({
@@ -23,9 +23,9 @@ export type CollectionExpiry = z.output<typeof CollectionExpiry>;
 const FAR_SECONDS = 1_600_000_000;
 
 /** Null if its documents never expire. */
-export function expiryOf({ options, indexes }: CollectionMetadata): CollectionExpiry | null {
+export function collectionExpiryOf({ options, indexes }: CollectionMetadata): CollectionExpiry | null {
   const { expireAfterSeconds } = options;
-  const expiring = indexes.filter((spec) => spec['expireAfterSeconds'] !== undefined && !isMadeWithCollection(spec));
+  const expiring = indexes.filter((spec) => spec['expireAfterSeconds'] !== undefined && !isIdOrClusteredIndex(spec));
   if (expireAfterSeconds === undefined && expiring.length === 0) return null;
   return {
     seconds: expireAfterSeconds === undefined ? null : Number(expireAfterSeconds),
@@ -79,7 +79,7 @@ export function ttlRulesOf({ options, indexes }: CollectionMetadata): readonly T
 }
 
 /** How many documents of the collection at `at` are past the TTL of `metadata` at that time. It reads all of them. */
-export async function countExpired(
+export async function countExpiredDocuments(
   client: MongoClient,
   at: Namespace,
   metadata: CollectionMetadata,
@@ -96,7 +96,7 @@ function firstFieldOf(key: Document): string {
   return [...(key instanceof Map ? key.keys() : Object.keys(key))][0];
 }
 
-export async function startExpiry(
+export async function enableCollectionTtl(
   client: MongoClient,
   { database, name }: { readonly database: string; readonly name: string },
   { seconds, indexes }: CollectionExpiry,

@@ -18,7 +18,7 @@ interface Size {
 }
 
 /** After `collMod` has lowered a limit, a capped collection exceeds it until the next insert. It always keeps one document. */
-export function exceededCaps(
+export function exceededCappedLimits(
   { options }: Pick<CollectionMetadata, 'options'>,
   { documents, sizeBytes }: Size,
 ): readonly CollectionLimit[] {
@@ -32,12 +32,16 @@ export function exceededCaps(
 }
 
 /** An index with `prepareUnique` refuses new duplicates, and may hold old ones. */
-export async function limitsOf(client: MongoClient, at: Namespace, size: Size): Promise<readonly CollectionLimit[]> {
+export async function collectionLimitsToLift(
+  client: MongoClient,
+  at: Namespace,
+  size: Size,
+): Promise<readonly CollectionLimit[]> {
   const [found] = await listCollections(client, at.database, ({ name }) => name === at.name);
   if (!found) return [];
   const prepared = found.indexes.filter(({ prepareUnique }) => prepareUnique === true);
   return [
-    ...exceededCaps(found, size),
+    ...exceededCappedLimits(found, size),
     ...prepared.map(({ name }) => ({
       lift: { index: { name, prepareUnique: false } },
       reinstate: { index: { name, prepareUnique: true } },
@@ -45,7 +49,7 @@ export async function limitsOf(client: MongoClient, at: Namespace, size: Size): 
   ];
 }
 
-export async function changeLimits(
+export async function changeCollectionLimits(
   client: MongoClient,
   { database, name }: Namespace,
   limits: readonly CollectionLimit[],

@@ -6,11 +6,11 @@ import { isUnauthorized } from '../../../mongo/errors.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { type OwnNames, readOwnNames } from '../../../mongo/own-names.ts';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
-import { rawDocumentsOf } from '../bson/raw-batches.ts';
+import { readRawCursorDocuments } from '../bson/raw-batches.ts';
 import type { Namespace } from './names.ts';
-import { isBrokenOff } from '../server-errors.ts';
+import { isTransientMongoError } from '../server-errors.ts';
 
-export interface FoundCollection {
+export interface ListedCollection {
   readonly database: string;
   readonly name: string;
   readonly type: 'collection' | 'view' | 'timeseries';
@@ -40,13 +40,13 @@ export async function listUserDatabases(client: MongoClient): Promise<readonly s
   return names.filter((name) => !own.hasDatabase(name));
 }
 
-export interface Listable {
+export interface DatabasesByAccess {
   readonly allowed: readonly string[];
   /** User databases whose collections this user may not list, with what the server says. */
   readonly denied: ReadonlyMap<string, unknown>;
 }
 
-export async function findDenied(client: MongoClient): Promise<Listable> {
+export async function groupDatabasesByAccess(client: MongoClient): Promise<DatabasesByAccess> {
   const allowed: string[] = [];
   const denied = new Map<string, unknown>();
   for (const database of await listUserDatabases(client)) {
@@ -75,13 +75,13 @@ export async function listCollections(
   client: MongoClient,
   database: string,
   wanted?: (entry: Document) => boolean,
-): Promise<readonly FoundCollection[]> {
+): Promise<readonly ListedCollection[]> {
   const isWanted = wanted ?? userCollectionFilter(await readOwnNames(client));
-  const entries = (await rawDocumentsOf(client, database, { listCollections: 1 })).map(decodeDocument);
+  const entries = (await readRawCursorDocuments(client, database, { listCollections: 1 })).map(decodeDocument);
   const uuids = new Map(entries.map((entry) => [String(entry.name), uuidOf(entry)]));
   const found = await atOnce(entries.filter(isWanted), INDEX_LISTS_AT_ONCE, async (entry) => {
     const { name, type = 'collection', options = {} } = entry;
-    const storedUuid = uuidOf(entry) ?? uuids.get(storedName({ name, type })) ?? null;
+    const storedUuid = uuidOf(entry) ?? uuids.get(storageCollectionName({ name, type })) ?? null;
     const indexes =
       type === 'view' ? [] : await listFinishedIndexes(client, { database, name, type }).catch(unlessDropped);
     return indexes && { database, name, type, options, uuid: uuidOf(entry), storedUuid, indexes };
@@ -110,23 +110,23 @@ function uuidOf({ info }: Document): string | null {
 }
 
 export async function listIndexes(client: MongoClient, database: string, name: string): Promise<readonly Document[]> {
-  const specs = await rawDocumentsOf(client, database, { listIndexes: name });
-  return specs.map(decodeDocument).map(withoutNamespace);
+  const specs = await readRawCursorDocuments(client, database, { listIndexes: name });
+  return specs.map(decodeDocument).map(withoutIndexNamespace);
 }
 
 /** `listIndexes` also lists those that are being built. Such a build may be aborted; if it is committed, the oplog says so. */
 async function listFinishedIndexes(
   client: MongoClient,
-  at: Namespace & Pick<FoundCollection, 'type'>,
+  at: Namespace & Pick<ListedCollection, 'type'>,
 ): Promise<readonly Document[]> {
   const all = await listIndexes(client, at.database, at.name);
   if (all.every(({ name }) => name === '_id_')) return all;
 
-  const { database, name, ...raw } = await findStored(client, at, at.type);
+  const { database, name, ...raw } = await findStorageNamespace(client, at, at.type);
   const command = { listIndexes: name, includeBuildUUIDs: true, ...raw };
-  const listed = await rawDocumentsOf(client, database, command).catch((error: unknown) => {
+  const listed = await readRawCursorDocuments(client, database, command).catch((error: unknown) => {
     // Servers that only speak MongoDB's protocol lack the option, and a user need not be allowed to list the buckets of a series.
-    if (error instanceof MongoServerError && !isBrokenOff(error)) return null;
+    if (error instanceof MongoServerError && !isTransientMongoError(error)) return null;
     throw error;
   });
   if (listed === null) return all;
@@ -136,7 +136,7 @@ async function listFinishedIndexes(
 }
 
 /** Servers before MongoDB 4.4 put the namespace into every spec. */
-export function withoutNamespace({ ns: _namespace, ...spec }: Document): Document {
+export function withoutIndexNamespace({ ns: _namespace, ...spec }: Document): Document {
   return spec;
 }
 
@@ -162,18 +162,18 @@ export interface StorageNamespace extends Namespace {
 
 /** Only a time series without a view has a UUID of its own. */
 export function storageNamespaceOf(
-  found: Pick<FoundCollection, 'database' | 'name' | 'type' | 'uuid'>,
+  found: Pick<ListedCollection, 'database' | 'name' | 'type' | 'uuid'>,
 ): StorageNamespace {
   const { database, name, type, uuid } = found;
   if (type === 'timeseries' && uuid !== null) return { database, name, rawData: true };
-  return { database, name: storedName(found) };
+  return { database, name: storageCollectionName(found) };
 }
 
 /** The same for what a restore has created: the target decides which form a time series has. */
-export async function findStored(
+export async function findStorageNamespace(
   client: MongoClient,
   at: Namespace,
-  type: FoundCollection['type'],
+  type: ListedCollection['type'],
 ): Promise<StorageNamespace> {
   const { database, name } = at;
   const [entry] = type === 'timeseries' ? await client.db(database).listCollections({ name }).toArray() : [];
@@ -181,6 +181,6 @@ export async function findStored(
 }
 
 /** The collection that really holds the documents of a time series with a view. Files of a set are named after it in any case. */
-export function storedName({ name, type }: Pick<FoundCollection, 'name' | 'type'>): string {
+export function storageCollectionName({ name, type }: Pick<ListedCollection, 'name' | 'type'>): string {
   return type === 'timeseries' ? `system.buckets.${name}` : name;
 }

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BSON, Double, Int32, Long } from 'mongodb';
 import { dateOf, decodeDocument, toBase64 } from '../../../mongo/values/documents.ts';
-import { fromJsonText, metadataText, parseMetadata } from './metadata.ts';
+import { parseMetadataEjson, formatCollectionMetadata, parseCollectionMetadata } from './metadata.ts';
 
 const options = decodeDocument(
   Buffer.from(
@@ -28,8 +28,15 @@ const options = decodeDocument(
 
 test('a definition comes back to the byte', () => {
   const indexes = [{ v: new Int32(2), key: { _id: new Int32(1) }, name: '_id_' }];
-  const content = metadataText({ database: 'shop', name: 'seen', type: 'view', uuid: null, options, indexes });
-  const parsed = parseMetadata(content);
+  const content = formatCollectionMetadata({
+    database: 'shop',
+    name: 'seen',
+    type: 'view',
+    uuid: null,
+    options,
+    indexes,
+  });
+  const parsed = parseCollectionMetadata(content);
   assert.equal(toBase64(parsed.options), toBase64(options));
   assert.deepEqual(parsed.indexes.map(toBase64), indexes.map(toBase64));
   assert.match(
@@ -44,12 +51,12 @@ test('sets of older versions, and dumps, hold text alone: operators beside $rege
   // As versions wrote it that kept no BSON, for a view that hides a row.
   const older =
     '{"options":{"viewOn":"people","pipeline":[{"$match":{"mail":{"$regex":"@","$nin":["a@x"]},"n":{"$gt":{"$numberInt":"5"}}}}]},"indexes":[],"collectionName":"seen","type":"view"}';
-  const [{ $match }] = parseMetadata(older).options['pipeline'];
+  const [{ $match }] = parseCollectionMetadata(older).options['pipeline'];
   assert.deepEqual($match, { mail: { $regex: '@', $nin: ['a@x'] }, n: { $gt: new Int32(5) } });
 });
 
 test('a regular expression is a value where it is one', () => {
-  const parsed = fromJsonText(
+  const parsed = parseMetadataEjson(
     '{"a":{"$regularExpression":{"pattern":"x","options":"i"}},"b":{"$in":[{"$regex":"y","$options":""}]},"c":{"$regex":"z","$options":"i"}}',
   );
   assert.deepEqual(parsed, {

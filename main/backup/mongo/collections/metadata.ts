@@ -5,7 +5,7 @@
 import { BSON, type Document } from 'mongodb';
 import { fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
 import { canonicalJsonText, jsonText } from '../../../mongo/values/print.ts';
-import type { FoundCollection } from './list-collections.ts';
+import type { ListedCollection } from './list-collections.ts';
 
 export interface CollectionMetadata {
   readonly indexes: readonly Document[];
@@ -13,7 +13,13 @@ export interface CollectionMetadata {
 }
 
 /** Writes the metadata file as mongodump does, so that mongorestore can read it. `definition` holds the same as BSON. */
-export function metadataText({ name, type, options, uuid, indexes }: Omit<FoundCollection, 'storedUuid'>): string {
+export function formatCollectionMetadata({
+  name,
+  type,
+  options,
+  uuid,
+  indexes,
+}: Omit<ListedCollection, 'storedUuid'>): string {
   return canonicalJsonText({
     ...(Object.keys(options).length === 0 ? {} : { options }),
     indexes,
@@ -25,9 +31,9 @@ export function metadataText({ name, type, options, uuid, indexes }: Omit<FoundC
 }
 
 /** Older sets have no `definition`. */
-export function parseMetadata(content: string): CollectionMetadata {
+export function parseCollectionMetadata(content: string): CollectionMetadata {
   const { definition } = JSON.parse(content) as { readonly definition?: unknown };
-  const whole = typeof definition === 'string' ? fromBase64(definition) : fromJsonText(content);
+  const whole = typeof definition === 'string' ? fromBase64(definition) : parseMetadataEjson(content);
   const { indexes = [], options = {} } = whole as Partial<CollectionMetadata>;
   return { indexes, options };
 }
@@ -40,7 +46,7 @@ const HIDDEN = '\uE000$regex';
  * Reads extended JSON of a definition, where `$regex` is an operator with others beside it. Only when it stands alone in a list it is a
  * value: so the tools of MongoDB before 4.2 wrote regular expressions. Throws if it is no JSON.
  */
-export function fromJsonText(content: string): unknown {
+export function parseMetadataEjson(content: string): unknown {
   const hidden = JSON.stringify(hide(JSON.parse(content)));
   // oxlint-disable-next-line no-restricted-properties -- the files of mongodump hold canonical extended JSON
   return show(BSON.EJSON.parse(hidden, { relaxed: false }));
@@ -65,7 +71,7 @@ function renamed(value: object, from: string, to: string, inner: (value: unknown
 }
 
 /** True for the index that a collection has from the beginning. */
-export function isMadeWithCollection({ name, clustered }: Document): boolean {
+export function isIdOrClusteredIndex({ name, clustered }: Document): boolean {
   return name === '_id_' || clustered !== undefined;
 }
 
@@ -98,14 +104,17 @@ function comparable(definition: Document): string {
 /** Equal for two answers of `listIndexes` that mean the same. The index that comes with a collection follows from its options. */
 export function comparableIndexes(specs: readonly Document[]): string {
   return specs
-    .filter((spec) => !isMadeWithCollection(spec))
+    .filter((spec) => !isIdOrClusteredIndex(spec))
     .map(comparable)
     .sort()
     .join('\n');
 }
 
 /** How two collections differ, apart from their documents. */
-export function differencesOf(a: CollectionMetadata, b: CollectionMetadata): readonly ('indexes' | 'options')[] {
+export function diffCollectionMetadata(
+  a: CollectionMetadata,
+  b: CollectionMetadata,
+): readonly ('indexes' | 'options')[] {
   return [
     ...(comparableIndexes(a.indexes) === comparableIndexes(b.indexes) ? [] : ['indexes' as const]),
     ...(comparable(a.options) === comparable(b.options) ? [] : ['options' as const]),

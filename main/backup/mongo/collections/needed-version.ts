@@ -13,21 +13,24 @@ const COLLECTION_OPTIONS: Readonly<Record<string, string>> = {
   encryptedFields: '6.0',
 };
 
-export interface NewerFeature {
+export interface NewerMongoFeature {
   /** Null means the collection itself. */
   readonly index: string | null;
   readonly what: string;
   readonly since: string;
 }
 
-export function featuresNewerThan(version: string, { options, indexes }: CollectionMetadata): readonly NewerFeature[] {
+export function mongoFeaturesNewerThan(
+  version: string,
+  { options, indexes }: CollectionMetadata,
+): readonly NewerMongoFeature[] {
   const ofCollection = Object.entries(COLLECTION_OPTIONS).flatMap(([what, since]) =>
     isOn(options[what]) ? [{ index: null, what, since }] : [],
   );
-  return [...ofCollection, ...indexes.flatMap(ofIndex)].filter(({ since }) => isOlder(version, since));
+  return [...ofCollection, ...indexes.flatMap(ofIndex)].filter(({ since }) => isOlderVersion(version, since));
 }
 
-function ofIndex({ name, key, prepareUnique }: Document): readonly NewerFeature[] {
+function ofIndex({ name, key, prepareUnique }: Document): readonly NewerMongoFeature[] {
   const fields = entriesOf(key as Document).map(([field]) => field);
   const hasWildcard = fields.some((field) => field === '$**' || field.endsWith('.$**'));
   const features = [
@@ -42,14 +45,14 @@ function isOn(option: unknown): boolean {
   return typeof option === 'object' && option !== null && !('enabled' in option && option.enabled === false);
 }
 
-export function isOlder(version: string, than: string): boolean {
+export function isOlderVersion(version: string, than: string): boolean {
   return version.localeCompare(than, 'en', { numeric: true }) < 0;
 }
 
 /**
  * The version the server behaves like: a newer program may be set to an older one. Returns the program's version if this user may not ask.
  */
-export async function versionOf(client: MongoClient): Promise<string> {
+export async function readCompatibilityVersion(client: MongoClient): Promise<string> {
   const admin = client.db('admin');
   try {
     const { featureCompatibilityVersion } = await admin.command({ getParameter: 1, featureCompatibilityVersion: 1 });
@@ -62,6 +65,6 @@ export async function versionOf(client: MongoClient): Promise<string> {
 }
 
 /** A server reads what servers up to its own `major.minor` wrote. A dump may not tell its version. */
-export function canRead(here: string, inSet: string): boolean {
-  return !/^\d/.test(inSet) || !isOlder(here, inSet.split('.', 2).join('.'));
+export function canReadBackupVersion(here: string, inSet: string): boolean {
+  return !/^\d/.test(inSet) || !isOlderVersion(here, inSet.split('.', 2).join('.'));
 }

@@ -2,15 +2,15 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import type { Moment } from '../../../../shared/backups/moment.ts';
-import { orAsked } from '../bson/raw-batches.ts';
-import type { FoundCollection } from '../collections/list-collections.ts';
+import { withCollectionNameFallback } from '../bson/raw-batches.ts';
+import type { ListedCollection } from '../collections/list-collections.ts';
 import { namespaceToRead } from './read-segments.ts';
-import { isGone, isSnapshotRefused } from './snapshots.ts';
-import { timestampOf } from '../oplog/find-entry.ts';
+import { isCollectionDropped, isSnapshotRefused } from './snapshots.ts';
+import { toBsonTimestamp } from '../oplog/find-entry.ts';
 
-export interface CountOptions {
+export interface DocumentCountOptions {
   readonly client: MongoClient;
-  readonly found: FoundCollection;
+  readonly found: ListedCollection;
   readonly at: Moment;
   readonly signal: AbortSignal;
 }
@@ -21,7 +21,7 @@ export interface CountOptions {
  * not know `collectionUUID`.
  */
 export async function countDuringCopy(
-  { client, found, at, signal }: CountOptions,
+  { client, found, at, signal }: DocumentCountOptions,
   isByIndex: boolean,
 ): Promise<number | null> {
   const { collection, orByName = collection, rawData } = namespaceToRead(found);
@@ -32,7 +32,7 @@ export async function countDuringCopy(
     pipeline: [{ $match: found.filter ?? {} }, { $count: 'documents' }],
     hint: isByIndex ? { _id: 1 } : { $natural: 1 },
     cursor: {},
-    readConcern: { level: 'snapshot', atClusterTime: timestampOf(at) },
+    readConcern: { level: 'snapshot', atClusterTime: toBsonTimestamp(at) },
   };
   try {
     const { cursor } = await client.withSession({ causalConsistency: false }, (session) =>
@@ -48,8 +48,8 @@ export async function countDuringCopy(
  * True if the collection had as many documents at that time, by the server's own scan from end to end. Only `find` can find a collection by
  * its UUID, so the server is asked what follows the last document but one. Null if nobody can tell any more.
  */
-export async function hadDocuments(
-  { client, found, at, signal }: CountOptions,
+export async function verifyDocumentCountAt(
+  { client, found, at, signal }: DocumentCountOptions,
   documents: number,
 ): Promise<boolean | null> {
   const session = client.startSession({ causalConsistency: false });
@@ -64,13 +64,13 @@ export async function hadDocuments(
       skip: Math.max(0, documents - 1),
       limit: 2,
       singleBatch: true,
-      readConcern: { level: 'snapshot', atClusterTime: timestampOf(at) },
+      readConcern: { level: 'snapshot', atClusterTime: toBsonTimestamp(at) },
     };
     const ask = (asked: Document) => client.db(found.database).command(asked, { session, signal }); // it may take hours
-    const { cursor } = await orAsked(command, orByName, ask);
+    const { cursor } = await withCollectionNameFallback(command, orByName, ask);
     return cursor.firstBatch.length === Math.min(documents, 1);
   } catch (error) {
-    if (isSnapshotRefused(error) || isGone(error)) return null;
+    if (isSnapshotRefused(error) || isCollectionDropped(error)) return null;
     throw error;
   } finally {
     await session.endSession();

@@ -4,51 +4,57 @@ import { type Document, MongoServerError } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import type { SetFormat } from '../../set/file-writer.ts';
-import type { ServerCount } from '../../set/manifest.ts';
+import type { BackupWriteContext } from '../../set/file-writer.ts';
+import type { ServerDocumentCount } from '../../set/manifest.ts';
 import type { RateLimiter } from '../../workers/pace.ts';
 import { batchSizeOf } from '../bson/raw-batches.ts';
 import {
-  type FoundCollection,
+  type ListedCollection,
   storageStatsOf,
-  storedName,
+  storageCollectionName,
   storageNamespaceOf,
 } from '../collections/list-collections.ts';
-import { dataFile, namespaceOf, segmentFile } from '../collections/names.ts';
-import { repeatWhenBrokenOff } from '../server-errors.ts';
-import { countDuringCopy, type CountOptions, hadDocuments } from './count-documents.ts';
-import { coveredBy, splitById } from './id-ranges.ts';
-import { type ReadOptions, readRange, readWhole, type CollectionSegment, SEGMENT_MS } from './read-segments.ts';
-import type { DumpSource, SnapshotReading, Snapshots } from './snapshots.ts';
+import { collectionDataPath, namespaceOf, newCollectionSegmentPath } from '../collections/names.ts';
+import { retryOnTransientError } from '../server-errors.ts';
+import { countDuringCopy, type DocumentCountOptions, verifyDocumentCountAt } from './count-documents.ts';
+import { idRangeCoverage, splitIntoIdRanges } from './id-ranges.ts';
+import {
+  type SegmentReadOptions,
+  readIdRange,
+  readWholeCollection,
+  type CollectionSegment,
+  DUMP_SEGMENT_DURATION_MS,
+} from './read-segments.ts';
+import type { DumpSource, SnapshotReadConcern, MongoSnapshotReader } from './snapshots.ts';
 
 /** All documents of a collection. */
 export interface CopiedCollection {
   /** In the order of _id. None for a view. */
   readonly segments: readonly CollectionSegment[];
   /** Null if the server could not count it at one time. */
-  readonly counted: ServerCount | null;
+  readonly counted: ServerDocumentCount | null;
 }
 
 /** What an earlier run has done of a collection. */
-export interface KeptCollection {
+export interface CollectionResumeState {
   /** Present if it is read by ranges. */
   readonly bounds?: readonly string[];
   readonly segments: readonly CollectionSegment[];
   /** Present if it was finished. */
-  readonly counted?: ServerCount | null;
+  readonly counted?: ServerDocumentCount | null;
 }
 
-/** What a later run needs to continue. `key` is that of {@link keyOf}. */
-export type CollectionNote = { readonly key: string } & (
+/** What a later run needs to continue. `key` is that of {@link stableCollectionKey}. */
+export type CollectionCheckpoint = { readonly key: string } & (
   | { readonly kind: 'ranges'; readonly bounds: readonly string[] }
   | { readonly kind: 'segment'; readonly segment: CollectionSegment }
-  | { readonly kind: 'collection'; readonly counted: ServerCount | null; readonly documents: number }
+  | { readonly kind: 'collection'; readonly counted: ServerDocumentCount | null; readonly documents: number }
 );
 
-export interface CopyOptions {
+export interface DumpCollectionOptions {
   readonly source: DumpSource;
-  readonly snapshots: Snapshots;
-  readonly format: SetFormat;
+  readonly snapshots: MongoSnapshotReader;
+  readonly format: BackupWriteContext;
   readonly pace: RateLimiter;
   /** The limit of `pace`, if it has one. */
   readonly bytesPerSecond: number | null;
@@ -56,14 +62,14 @@ export interface CopyOptions {
   readonly isGentle: boolean;
   /** A collection of at least twice this size is read by several cursors. */
   readonly rangeBytes: number;
-  readonly kept: KeptCollection | undefined;
+  readonly kept: CollectionResumeState | undefined;
   /** False if the file that mongodump would name after it may belong to another collection. */
   readonly ownsName: boolean;
   readonly signal: AbortSignal;
   /** It begins, or begins again. `sizeBytes`: about how large it is. */
   readonly onBegin: (sizeBytes: number) => void;
-  readonly onBatch: ReadOptions['onBatch'];
-  readonly onNote: (note: CollectionNote) => Promise<void>;
+  readonly onBatch: SegmentReadOptions['onBatch'];
+  readonly onNote: (note: CollectionCheckpoint) => Promise<void>;
 }
 
 const RANGES_AT_ONCE = 2;
@@ -71,7 +77,7 @@ const RANGES_AT_ONCE = 2;
 const NOT_THERE_CODES: ReadonlySet<unknown> = new Set([26, 166]);
 
 /** It stays the same when the collection is renamed. */
-export function keyOf(found: FoundCollection): string {
+export function stableCollectionKey(found: ListedCollection): string {
   return found.storedUuid ?? namespaceOf(found);
 }
 
@@ -80,7 +86,7 @@ export function sumOfSegments(segments: readonly CollectionSegment[], figure: 'd
 }
 
 /** The time that all of them show exactly. Null if there is none. */
-export function commonTimeOf(segments: readonly CollectionSegment[]): string | null {
+export function commonClusterTime(segments: readonly CollectionSegment[]): string | null {
   const time = segments[0]?.clusterTime ?? null;
   return segments.every(({ readConcern, clusterTime }) => readConcern === 'snapshot' && clusterTime === time)
     ? time
@@ -88,9 +94,12 @@ export function commonTimeOf(segments: readonly CollectionSegment[]): string | n
 }
 
 /** Throws `CollectionGone`. */
-export async function dumpCollection(found: FoundCollection, options: CopyOptions): Promise<CopiedCollection> {
+export async function dumpCollection(
+  found: ListedCollection,
+  options: DumpCollectionOptions,
+): Promise<CopiedCollection> {
   const { kept, onNote, onBatch } = options;
-  const covered = coveredBy(kept?.segments ?? [], kept?.bounds ?? []);
+  const covered = idRangeCoverage(kept?.segments ?? [], kept?.bounds ?? []);
   const isView = found.type === 'view';
   if (kept?.counted !== undefined && (isView || covered.gaps.length === 0)) {
     onBatch(figuresOf(covered.segments));
@@ -98,7 +107,7 @@ export async function dumpCollection(found: FoundCollection, options: CopyOption
   }
   const copied = isView ? { segments: [], counted: null } : await copyDocuments(found, options);
   const documents = sumOfSegments(copied.segments, 'documents');
-  await onNote({ kind: 'collection', key: keyOf(found), counted: copied.counted, documents });
+  await onNote({ kind: 'collection', key: stableCollectionKey(found), counted: copied.counted, documents });
   return copied;
 }
 
@@ -106,29 +115,40 @@ function figuresOf(segments: readonly CollectionSegment[]) {
   return { documents: sumOfSegments(segments, 'documents'), bytes: sumOfSegments(segments, 'sizeBytes') };
 }
 
-async function copyDocuments(found: FoundCollection, options: CopyOptions): Promise<CopiedCollection> {
+async function copyDocuments(found: ListedCollection, options: DumpCollectionOptions): Promise<CopiedCollection> {
   const { kept, bytesPerSecond, rangeBytes, ownsName, onNote } = options;
-  const { size, avgObjSize } = await statsOf(found, options);
+  const { size, avgObjSize } = await readStatsForDump(found, options);
   const sizeBytes = Number(size ?? 0);
-  const key = keyOf(found);
+  const key = stableCollectionKey(found);
   const batchSize = batchSizeOf(Number(avgObjSize ?? 0), bytesPerSecond ?? Infinity);
   const onBegin = (): void => options.onBegin(sizeBytes);
 
   /** Null if it was given up, and `false` if the server counts other documents. */
   const inStorageOrder = (mayGiveUp: boolean) =>
     counting(found, options, hasIdIndex(found), async (onReading) => {
-      const path = ownsName ? dataFile(found.database, storedName(found)) : segmentFile(found.database);
-      const segment = await readWhole({ ...options, found, batchSize, onReading, path, sizeBytes, mayGiveUp, onBegin });
+      const path = ownsName
+        ? collectionDataPath(found.database, storageCollectionName(found))
+        : newCollectionSegmentPath(found.database);
+      const segment = await readWholeCollection({
+        ...options,
+        found,
+        batchSize,
+        onReading,
+        path,
+        sizeBytes,
+        mayGiveUp,
+        onBegin,
+      });
       return segment && [segment];
     });
 
   const byRanges = () =>
     counting(found, options, false, async (onReading) => {
       const { source, signal } = options;
-      const split = () => splitById(source.client(), found, sizeBytes / rangeBytes);
-      const bounds = kept?.bounds ?? (await repeatWhenBrokenOff(split, source, signal));
+      const split = () => splitIntoIdRanges(source.client(), found, sizeBytes / rangeBytes);
+      const bounds = kept?.bounds ?? (await retryOnTransientError(split, source, signal));
       if (kept?.bounds === undefined) await onNote({ kind: 'ranges', key, bounds });
-      const before = coveredBy(kept?.segments ?? [], bounds);
+      const before = idRangeCoverage(kept?.segments ?? [], bounds);
       const segments = [...before.segments];
       onBegin();
       options.onBatch(figuresOf(segments));
@@ -139,15 +159,16 @@ async function copyDocuments(found: FoundCollection, options: CopyOptions): Prom
       await atOnce(
         before.gaps,
         options.isGentle ? 1 : RANGES_AT_ONCE,
-        (gap, stopped) => readRange(gap, { ...options, found, batchSize, onReading, signal: stopped }, onSegment),
+        (gap, stopped) => readIdRange(gap, { ...options, found, batchSize, onReading, signal: stopped }, onSegment),
         signal,
       );
-      return coveredBy(segments, bounds).segments;
+      return idRangeCoverage(segments, bounds).segments;
     });
 
-  const maySplit = canBeSplit(found);
-  const isLarge = sizeBytes >= Math.min(2 * rangeBytes, ((bytesPerSecond ?? Infinity) * SEGMENT_MS) / 1000);
-  const isBegun = kept?.bounds !== undefined || coveredBy(kept?.segments ?? [], []).gaps.length === 0;
+  const maySplit = canSplitCollection(found);
+  const isLarge =
+    sizeBytes >= Math.min(2 * rangeBytes, ((bytesPerSecond ?? Infinity) * DUMP_SEGMENT_DURATION_MS) / 1000);
+  const isBegun = kept?.bounds !== undefined || idRangeCoverage(kept?.segments ?? [], []).gaps.length === 0;
   let whole = maySplit && (isLarge || isBegun) ? null : await inStorageOrder(maySplit);
   if (whole === null) {
     const inSegments = await byRanges();
@@ -161,21 +182,21 @@ async function copyDocuments(found: FoundCollection, options: CopyOptions): Prom
 }
 
 /** The order of a capped collection is part of it. */
-export function canBeSplit({ filter, options }: FoundCollection): boolean {
+export function canSplitCollection({ filter, options }: ListedCollection): boolean {
   return filter === undefined && options['capped'] === undefined;
 }
 
-function hasIdIndex({ type, options, filter }: FoundCollection): boolean {
+function hasIdIndex({ type, options, filter }: ListedCollection): boolean {
   return type === 'collection' && filter === undefined && options['clusteredIndex'] === undefined;
 }
 
 /** They only decide how it is read. Whether it can be read is found out by reading. */
-export function statsOf(
-  found: FoundCollection,
-  { source, signal }: Pick<CopyOptions, 'source' | 'signal'>,
+export function readStatsForDump(
+  found: ListedCollection,
+  { source, signal }: Pick<DumpCollectionOptions, 'source' | 'signal'>,
 ): Promise<Document> {
   const ask = () => storageStatsOf(source.client(), storageNamespaceOf(found));
-  return repeatWhenBrokenOff(ask, source, signal).catch((error: unknown) => {
+  return retryOnTransientError(ask, source, signal).catch((error: unknown) => {
     if (isUnauthorized(error) || (error instanceof MongoServerError && NOT_THERE_CODES.has(error.code))) return {};
     throw error;
   });
@@ -186,20 +207,20 @@ export function statsOf(
  * of several times cannot be compared here: a restore does that, after it has replayed the oplog.
  */
 async function counting(
-  found: FoundCollection,
-  { source, format, isGentle, signal }: CopyOptions,
+  found: ListedCollection,
+  { source, format, isGentle, signal }: DumpCollectionOptions,
   isByIndex: boolean,
-  copy: (onReading: (reading: SnapshotReading) => void) => Promise<readonly CollectionSegment[] | null>,
+  copy: (onReading: (reading: SnapshotReadConcern) => void) => Promise<readonly CollectionSegment[] | null>,
 ): Promise<CopiedCollection | false | null> {
   const over = new AbortController();
-  const ask = (at: string): CountOptions => ({
+  const ask = (at: string): DocumentCountOptions => ({
     client: source.client(),
     found,
     at,
     signal: AbortSignal.any([signal, over.signal]),
   });
-  let count: (CountOptions & { readonly documents: Promise<number | null> }) | undefined;
-  const onReading = ({ readConcern, clusterTime }: SnapshotReading): void => {
+  let count: (DocumentCountOptions & { readonly documents: Promise<number | null> }) | undefined;
+  const onReading = ({ readConcern, clusterTime }: SnapshotReadConcern): void => {
     if (readConcern !== 'snapshot' || isGentle || count) return;
     const asked = ask(clusterTime!);
     const current = { ...asked, documents: countDuringCopy(asked, isByIndex) };
@@ -213,12 +234,12 @@ async function counting(
     // A member that was given up may never answer.
     const last = count?.client === source.client() ? count : undefined;
     const meanwhile = (await last?.documents) ?? null;
-    const at = commonTimeOf(segments);
+    const at = commonClusterTime(segments);
     if (at === null)
       return { segments, counted: last && meanwhile !== null ? { clusterTime: last.at, documents: meanwhile } : null };
     const documents = sumOfSegments(segments, 'documents');
-    const scan = () => hadDocuments(ask(at), documents);
-    if ((last?.at === at && meanwhile === documents) || (await repeatWhenBrokenOff(scan, source, signal)) !== false)
+    const scan = () => verifyDocumentCountAt(ask(at), documents);
+    if ((last?.at === at && meanwhile === documents) || (await retryOnTransientError(scan, source, signal)) !== false)
       return { segments, counted: { clusterTime: at, documents } };
     for (const { file } of segments) if (file) await format.files.remove(file.path);
     return false;

@@ -7,23 +7,40 @@ import type { TimeSpan } from '../../../../shared/model/backup.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
-import type { MongoApart, MongoCollectionInSet, MongoInSet, MongoMissing, SetFile } from '../../set/manifest.ts';
-import { type AccountChoice, findAccounts } from '../collections/accounts.ts';
-import type { FoundCollection } from '../collections/list-collections.ts';
-import { isAccounts, MONGO_FOLDER, namespaceOf } from '../collections/names.ts';
+import type {
+  InconsistentCollection,
+  CollectionManifest,
+  MongoManifest,
+  UnreadableNamespace,
+  ManifestFileEntry,
+} from '../../set/manifest.ts';
+import { type UsersAndRolesScope, findUsersAndRoles } from '../collections/accounts.ts';
+import type { ListedCollection } from '../collections/list-collections.ts';
+import { isInAdminDatabase, MONGO_BACKUP_FOLDER, namespaceOf } from '../collections/names.ts';
 import { OPLOG_FOLDER } from '../oplog/dump-oplog.ts';
-import { type OplogPart, SavedWrites } from '../oplog/save-writes.ts';
-import { repeatWhenBrokenOff } from '../server-errors.ts';
-import { CollectionCopies, type CopiesOptions, missingFor } from './copies.ts';
-import { describeCollection, withFiles } from './describe-collection.ts';
-import { type CollectionNote, commonTimeOf, type KeptCollection, keyOf } from './dump-collection.ts';
-import { chooseEnd } from './end-of-copy.ts';
-import { chooseMoment, listAll, type SnapshotMoment, type MomentOptions, timeText } from './moment.ts';
-import { Snapshots } from './snapshots.ts';
-import { writeMetadata } from './write-documents.ts';
+import { type OplogPart, OplogCapture } from '../oplog/save-writes.ts';
+import { retryOnTransientError } from '../server-errors.ts';
+import { CollectionCopier, type CollectionCopierOptions, missingCollectionEntry } from './copies.ts';
+import { collectionManifestEntry, segmentFileEntries } from './describe-collection.ts';
+import {
+  type CollectionCheckpoint,
+  commonClusterTime,
+  type CollectionResumeState,
+  stableCollectionKey,
+} from './dump-collection.ts';
+import { chooseDumpEndTime } from './end-of-copy.ts';
+import {
+  chooseSnapshotTime,
+  listCollectionsToDump,
+  type CollectionsAtSnapshot,
+  type SnapshotTimeOptions,
+  formatClusterTime,
+} from './moment.ts';
+import { MongoSnapshotReader } from './snapshots.ts';
+import { writeCollectionMetadata } from './write-documents.ts';
 import { canReadOplog } from '../oplog/find-entry.ts';
 
-export interface DumpMongoOptions extends Omit<CopiesOptions, 'snapshots' | 'kept' | 'onNote'> {
+export interface DumpMongoOptions extends Omit<CollectionCopierOptions, 'snapshots' | 'kept' | 'onNote'> {
   /** Default: every user database. */
   readonly databases?: readonly string[];
   /** Databases that are left out. */
@@ -31,60 +48,60 @@ export interface DumpMongoOptions extends Omit<CopiesOptions, 'snapshots' | 'kep
   /** `snapshot` if the server keeps history (a replica set), else `local`. */
   readonly level: 'snapshot' | 'local';
   /** Default: none. */
-  readonly accounts?: AccountChoice;
+  readonly accounts?: UsersAndRolesScope;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   /** Without the oplog, a collection that is dropped or renamed makes everything be read again. */
   readonly onRestart?: (namespace: string) => void;
   /** What an earlier run has finished. */
-  readonly kept?: KeptDump;
+  readonly kept?: DumpResumeState;
   /** Notes what a later run needs to continue. Files that a note names are finished. */
-  readonly onNote?: (note: DumpNote) => Promise<void>;
+  readonly onNote?: (note: DumpCheckpoint) => Promise<void>;
   /** Used only where the oplog is saved, which joins what several processes read into one point in time. */
-  readonly copyElsewhere?: CopyElsewhere;
+  readonly copyElsewhere?: DelegateCollectionDump;
 }
 
 /** Has other processes read what they can of these collections, beginning at `start`. No document of theirs shows a write after `upTo`. */
-export type CopyElsewhere = (
-  all: readonly FoundCollection[],
+export type DelegateCollectionDump = (
+  all: readonly ListedCollection[],
   start: string,
   signal: AbortSignal,
-) => Promise<{ readonly collections: ReadonlyMap<string, KeptCollection>; readonly upTo: string }>;
+) => Promise<{ readonly collections: ReadonlyMap<string, CollectionResumeState>; readonly upTo: string }>;
 
 /** What there was at a moment. */
-export interface FoundMoment extends SnapshotMoment {
+export interface DumpStartCatalog extends CollectionsAtSnapshot {
   /** Null if this user may not read them. */
-  readonly accounts: readonly FoundCollection[] | null;
+  readonly accounts: readonly ListedCollection[] | null;
 }
 
-export interface KeptDump {
-  readonly found: FoundMoment;
-  /** By {@link keyOf}. */
-  readonly collections: ReadonlyMap<string, KeptCollection>;
+export interface DumpResumeState {
+  readonly found: DumpStartCatalog;
+  /** By {@link stableCollectionKey}. */
+  readonly collections: ReadonlyMap<string, CollectionResumeState>;
   readonly oplog: readonly OplogPart[];
 }
 
 /** After a `moment` the earlier notes are void. */
-export type DumpNote =
-  | CollectionNote
-  | { readonly kind: 'moment'; readonly found: FoundMoment }
+export type DumpCheckpoint =
+  | CollectionCheckpoint
+  | { readonly kind: 'moment'; readonly found: DumpStartCatalog }
   | { readonly kind: 'oplog'; readonly part: OplogPart };
 
-export interface DumpedMongo extends Pick<MongoInSet, 'oplog' | 'inconsistency'> {
+export interface MongoDumpResult extends Pick<MongoManifest, 'oplog' | 'inconsistency'> {
   readonly databases: readonly string[];
   /** The time of all collections except those in `apart`. Null if the server keeps no history. */
   readonly clusterTime: string | null;
   /** By the clock of this machine: between these two times everything was as it is in the set. Null if nobody can tell. */
   readonly asOf: TimeSpan | null;
-  readonly apart: readonly MongoApart[];
+  readonly apart: readonly InconsistentCollection[];
   /** Collections that could not be read. */
-  readonly missing: readonly MongoMissing[];
+  readonly missing: readonly UnreadableNamespace[];
   /** True for a replica set without a majority: after an election it may take back some of what was read. */
   readonly isUnconfirmed: boolean;
   /** Users and roles were wanted, but this user may not read them. */
   readonly lacksAccounts: boolean;
-  readonly collections: readonly MongoCollectionInSet[];
-  readonly files: readonly SetFile[];
+  readonly collections: readonly CollectionManifest[];
+  readonly files: readonly ManifestFileEntry[];
 }
 
 const MAX_ATTEMPTS = 3;
@@ -94,64 +111,72 @@ const METADATA_AT_ONCE = 4;
 
 class MomentLost extends Error {}
 
-export async function dumpMongo(options: DumpMongoOptions): Promise<DumpedMongo> {
+export async function dumpMongo(options: DumpMongoOptions): Promise<MongoDumpResult> {
   const { source, level, signal } = options;
   const hasOplog =
-    level === 'snapshot' && (await repeatWhenBrokenOff(() => canReadOplog(source.client()), source, signal));
+    level === 'snapshot' && (await retryOnTransientError(() => canReadOplog(source.client()), source, signal));
   for (let { kept } = options, attempt = 1; ; attempt += 1) {
     const first = kept?.found ?? (await findStart(options, hasOplog));
-    const start = first.clusterTime && timeText(first.clusterTime);
+    const start = first.clusterTime && formatClusterTime(first.clusterTime);
     const onChanged = (namespace: string): void => {
       if (!hasOplog && attempt < MAX_ATTEMPTS) throw new MomentLost(namespace);
     };
-    const snapshots = new Snapshots({ source, start, onChanged });
-    const onNote = (note: DumpNote): Promise<void> => options.onNote?.(note) ?? Promise.resolve();
-    const copies = new CollectionCopies({ ...options, snapshots, kept: kept?.collections ?? new Map(), onNote });
+    const snapshots = new MongoSnapshotReader({ source, start, onChanged });
+    const onNote = (note: DumpCheckpoint): Promise<void> => options.onNote?.(note) ?? Promise.resolve();
+    const copies = new CollectionCopier({ ...options, snapshots, kept: kept?.collections ?? new Map(), onNote });
     const oplog = hasOplog && start !== null ? await followOplog(options, start, kept?.oplog ?? [], onNote) : null;
     try {
       const dump = { options, first, start, snapshots, copies, oplog };
       const dumped = await describe(dump, await copyAll(dump));
       await oplog?.abandon();
-      await removeOthers(options, dumped.files);
+      await removeUnusedDumpFiles(options, dumped.files);
       return dumped;
     } catch (error) {
       await oplog?.abandon();
       if (!(error instanceof MomentLost)) throw error;
       kept = undefined;
       options.onRestart?.(error.message);
-      await removeOthers(options, []);
+      await removeUnusedDumpFiles(options, []);
     }
   }
 }
 
 /** Removes the files of MongoDB that are not among `used`. */
-export async function removeOthers(
+export async function removeUnusedDumpFiles(
   { format: { files } }: Pick<DumpMongoOptions, 'format'>,
-  used: readonly SetFile[],
+  used: readonly ManifestFileEntry[],
 ): Promise<void> {
   const paths = new Set(used.map(({ path }) => path));
-  const isOfMongo = (path: string): boolean => [MONGO_FOLDER, OPLOG_FOLDER].includes(path.split('/', 1)[0]!);
+  const isOfMongo = (path: string): boolean => [MONGO_BACKUP_FOLDER, OPLOG_FOLDER].includes(path.split('/', 1)[0]!);
   for (const path of (await files.sizes(paths)).keys())
     if (isOfMongo(path) && !paths.has(path)) await files.remove(path);
 }
 
 /** Asks for a moment and for the users and roles, through elections. */
-function look(options: DumpMongoOptions, ask: (asked: MomentOptions) => Promise<SnapshotMoment>): Promise<FoundMoment> {
+function look(
+  options: DumpMongoOptions,
+  ask: (asked: SnapshotTimeOptions) => Promise<CollectionsAtSnapshot>,
+): Promise<DumpStartCatalog> {
   const { source, databases: only, without, accounts = 'none', clock, signal } = options;
-  const once = async (): Promise<FoundMoment> => {
+  const once = async (): Promise<DumpStartCatalog> => {
     const client = source.client();
     const found = await ask({ client, primary: source.primary?.(), only, without, clock, signal });
-    return { ...found, accounts: await findAccounts(client, found.databases, accounts) };
+    return { ...found, accounts: await findUsersAndRoles(client, found.databases, accounts) };
   };
-  return repeatWhenBrokenOff(once, source, signal);
+  return retryOnTransientError(once, source, signal);
 }
 
-async function findStart(options: DumpMongoOptions, hasOplog: boolean): Promise<FoundMoment> {
+async function findStart(options: DumpMongoOptions, hasOplog: boolean): Promise<DumpStartCatalog> {
   const found = await look(options, async (asked) => {
     // With the oplog, what does not settle now is settled at the end.
-    if (options.level === 'snapshot') return chooseMoment(asked, hasOplog ? 2 : MAX_LISTINGS);
+    if (options.level === 'snapshot') return chooseSnapshotTime(asked, hasOplog ? 2 : MAX_LISTINGS);
     const fromMs = asked.clock.now();
-    return { ...(await listAll(asked)), clusterTime: null, asOf: { fromMs, toMs: fromMs }, unsettled: new Set() };
+    return {
+      ...(await listCollectionsToDump(asked)),
+      clusterTime: null,
+      asOf: { fromMs, toMs: fromMs },
+      unsettled: new Set(),
+    };
   });
   await options.onNote?.({ kind: 'moment', found });
   return found;
@@ -161,32 +186,35 @@ async function followOplog(
   { source, format, databases, without, signal }: DumpMongoOptions,
   start: string,
   kept: readonly OplogPart[],
-  onNote: (note: DumpNote) => Promise<void>,
-): Promise<SavedWrites> {
-  const own = await repeatWhenBrokenOff(() => readOwnNames(source.client()), source, signal);
+  onNote: (note: DumpCheckpoint) => Promise<void>,
+): Promise<OplogCapture> {
+  const own = await retryOnTransientError(() => readOwnNames(source.client()), source, signal);
   const isWanted = (database: string): boolean =>
     (databases?.includes(database) ?? !own.hasDatabase(database)) && !without?.has(database);
-  return new SavedWrites({ source, format, start, kept, isWanted, onPart: (part) => onNote({ kind: 'oplog', part }) });
+  return new OplogCapture({ source, format, start, kept, isWanted, onPart: (part) => onNote({ kind: 'oplog', part }) });
 }
 
 interface Dump {
   readonly options: DumpMongoOptions;
-  readonly first: FoundMoment;
+  readonly first: DumpStartCatalog;
   readonly start: string | null;
-  readonly snapshots: Snapshots;
-  readonly copies: CollectionCopies;
-  readonly oplog: SavedWrites | null;
+  readonly snapshots: MongoSnapshotReader;
+  readonly copies: CollectionCopier;
+  readonly oplog: OplogCapture | null;
 }
 
 interface Outcome {
   /** Tells the collections of the set. */
-  readonly moment: FoundMoment;
-  readonly apart: readonly MongoApart[];
+  readonly moment: DumpStartCatalog;
+  readonly apart: readonly InconsistentCollection[];
   /** Present if a restore needs it. */
-  readonly replayed?: SavedWrites;
+  readonly replayed?: OplogCapture;
 }
 
-const allOf = ({ accounts, collections }: FoundMoment): FoundCollection[] => [...(accounts ?? []), ...collections];
+const allOf = ({ accounts, collections }: DumpStartCatalog): ListedCollection[] => [
+  ...(accounts ?? []),
+  ...collections,
+];
 
 async function copyAll(dump: Dump): Promise<Outcome> {
   const { options, first, start, copies, oplog } = dump;
@@ -204,40 +232,43 @@ async function copyAll(dump: Dump): Promise<Outcome> {
   return (oplog && (await bringToEnd(dump, oplog))) ?? standApart(dump);
 }
 
-async function adoptFromElsewhere(dump: Dump, all: readonly FoundCollection[], signal: AbortSignal): Promise<void> {
+async function adoptFromElsewhere(dump: Dump, all: readonly ListedCollection[], signal: AbortSignal): Promise<void> {
   const { options, start, snapshots, copies } = dump;
   if (options.copyElsewhere === undefined) return;
-  const unread = all.filter((each) => !options.kept?.collections.has(keyOf(each)));
+  const unread = all.filter((each) => !options.kept?.collections.has(stableCollectionKey(each)));
   const { collections, upTo } = await options.copyElsewhere(unread, start!, signal);
   for (const [key, kept] of collections) await copies.adopt(key, kept);
   // They may have read a member that is ahead of ours.
   if (upTo !== start) await snapshots.advance(signal, upTo);
 }
 
-const byName = (found: FoundCollection): FoundCollection => ({ ...found, storedUuid: null });
+const byName = (found: ListedCollection): ListedCollection => ({ ...found, storedUuid: null });
 
 /** True if all was read at the start, or without a snapshot while nobody wrote to it. */
-async function isOfStart({ options, first, start, snapshots, copies }: Dump, oplog: SavedWrites): Promise<boolean> {
+async function isOfStart({ options, first, start, snapshots, copies }: Dump, oplog: OplogCapture): Promise<boolean> {
   const all = allOf(first).filter((each) => copies.refusalOf(each) === undefined);
-  const isAtStart = (each: FoundCollection) => copies.of(each)?.segments.every((one) => one.clusterTime === start);
+  const isAtStart = (each: ListedCollection) => copies.of(each)?.segments.every((one) => one.clusterTime === start);
   if (first.unsettled.size > 0 || !all.every(isAtStart)) return false;
   const inexact = all.filter((each) => copies.of(each)!.segments.some((one) => one.readConcern !== 'snapshot'));
   if (inexact.length === 0) return true;
   await oplog.saveUpTo(await snapshots.advance(options.signal, oplog.position), options.signal);
-  return !oplog.isOutrun && inexact.every((each) => !isAccounts(each) && !oplog.written.has(keyOf(each)));
+  return (
+    !oplog.isOutrun &&
+    inexact.every((each) => !isInAdminDatabase(each) && !oplog.written.has(stableCollectionKey(each)))
+  );
 }
 
 /** Null if the oplog was outrun. */
-async function bringToEnd({ options, start, snapshots, copies }: Dump, oplog: SavedWrites): Promise<Outcome | null> {
+async function bringToEnd({ options, start, snapshots, copies }: Dump, oplog: OplogCapture): Promise<Outcome | null> {
   const { signal } = options;
   for (let round = 1; !oplog.isOutrun; round += 1) {
-    const moment = await look(options, (asked) => chooseEnd(oplog, snapshots, asked));
+    const moment = await look(options, (asked) => chooseDumpEndTime(oplog, snapshots, asked));
     if (oplog.isOutrun) break;
-    snapshots.moveTo(timeText(moment.clusterTime!));
+    snapshots.moveTo(formatClusterTime(moment.clusterTime!));
     // New collections are copied once, because they load faster than they replay. Those that come even later are in the oplog alone.
-    const isNew = (each: FoundCollection): boolean => !copies.of(each) && copies.refusalOf(each) === undefined;
+    const isNew = (each: ListedCollection): boolean => !copies.of(each) && copies.refusalOf(each) === undefined;
     const fresh = moment.collections.filter((each) => each.type !== 'view' && isNew(each));
-    const toCopy = fresh.filter((each) => round === 1 || !oplog.created.has(keyOf(each)));
+    const toCopy = fresh.filter((each) => round === 1 || !oplog.created.has(stableCollectionKey(each)));
     if (toCopy.length > 0) {
       if (round === MAX_ENDS)
         throw appError('conflict', 'backup.other-documents-than-can-read', { namespaceOf: namespaceOf(toCopy[0]!) });
@@ -248,8 +279,8 @@ async function bringToEnd({ options, start, snapshots, copies }: Dump, oplog: Sa
     // No write to users and roles is saved, so they are read again.
     await copies.copyAgain(moment.accounts ?? [], signal);
     await oplog.finishPart();
-    const apart = [...moment.unsettled].map((namespace): MongoApart => ({ namespace, reason: 'changed' }));
-    const isReplayed = moment.collections.some((each) => oplog.written.has(keyOf(each)));
+    const apart = [...moment.unsettled].map((namespace): InconsistentCollection => ({ namespace, reason: 'changed' }));
+    const isReplayed = moment.collections.some((each) => oplog.written.has(stableCollectionKey(each)));
     return { moment, apart, ...(isReplayed && { replayed: oplog }) };
   }
   return null;
@@ -257,14 +288,14 @@ async function bringToEnd({ options, start, snapshots, copies }: Dump, oplog: Sa
 
 /** Without the oplog the set has the collections of the start, and names those that are not of that time. */
 async function standApart({ options, first, start, copies }: Dump): Promise<Outcome> {
-  const isLost = (each: FoundCollection): boolean => !copies.of(each) && copies.refusalOf(each) === undefined;
+  const isLost = (each: ListedCollection): boolean => !copies.of(each) && copies.refusalOf(each) === undefined;
   const lost = new Set(first.collections.filter(isLost));
   const collections = first.collections.map((each) => (lost.has(each) ? byName(each) : each));
   await copies.copy([...lost].map(byName), { ownsName: false, signal: options.signal });
-  const reasons = new Map<string, MongoApart['reason']>();
+  const reasons = new Map<string, InconsistentCollection['reason']>();
   for (const each of allOf(first)) {
     const segments = copies.of(each)?.segments ?? [];
-    if (segments.length > 0 && commonTimeOf(segments) !== start)
+    if (segments.length > 0 && commonClusterTime(segments) !== start)
       reasons.set(namespaceOf(each), each.options['capped'] === undefined ? 'history' : 'capped');
   }
   for (const namespace of [...first.unsettled, ...[...lost].map(namespaceOf)]) reasons.set(namespace, 'changed');
@@ -272,16 +303,21 @@ async function standApart({ options, first, start, copies }: Dump): Promise<Outc
   return { moment: { ...first, collections }, apart };
 }
 
-async function describe({ options, copies, oplog, start }: Dump, outcome: Outcome): Promise<DumpedMongo> {
+async function describe({ options, copies, oplog, start }: Dump, outcome: Outcome): Promise<MongoDumpResult> {
   const { format, level, clock, signal } = options;
   const { moment, apart, replayed } = outcome;
   const all = allOf(moment);
-  const describeOne = async (found: FoundCollection) => {
+  const describeOne = async (found: ListedCollection) => {
     const copied = found.type === 'view' ? { segments: [], counted: null } : copies.of(found);
     if (copied === undefined) return [];
     signal.throwIfAborted();
-    const metadata = await writeMetadata(format, found);
-    const collection = describeCollection(found, copied, metadata, replayed?.written.has(keyOf(found)) ?? false);
+    const metadata = await writeCollectionMetadata(format, found);
+    const collection = collectionManifestEntry(
+      found,
+      copied,
+      metadata,
+      replayed?.written.has(stableCollectionKey(found)) ?? false,
+    );
     return [{ collection, files: [...copied.segments.flatMap(({ file }) => file ?? []), metadata] }];
   };
   const written = (await atOnce(all, METADATA_AT_ONCE, describeOne, signal))
@@ -292,16 +328,16 @@ async function describe({ options, copies, oplog, start }: Dump, outcome: Outcom
   const hasCause = level === 'local' || (apart.length > 0 && (oplog?.isOutrun ?? true));
   return {
     databases: moment.databases,
-    clusterTime: moment.clusterTime && timeText(moment.clusterTime),
+    clusterTime: moment.clusterTime && formatClusterTime(moment.clusterTime),
     asOf: moment.asOf && { fromMs: moment.asOf.fromMs, toMs: isOneTime ? moment.asOf.toMs : clock.now() },
     isUnconfirmed: start === null && level === 'snapshot',
     lacksAccounts: moment.accounts === null,
     apart,
     ...(hasCause && { inconsistency: cause }),
-    ...(replayed && { oplog: { after: start!, parts: withFiles(replayed.parts) } }),
+    ...(replayed && { oplog: { after: start!, parts: segmentFileEntries(replayed.parts) } }),
     missing: all.flatMap((each) => {
       const refusal = copies.refusalOf(each);
-      return refusal === undefined ? [] : [missingFor(namespaceOf(each), refusal)];
+      return refusal === undefined ? [] : [missingCollectionEntry(namespaceOf(each), refusal)];
     }),
     collections: written.map(({ collection }) => collection),
     files: [...written.flatMap(({ files }) => files), ...(replayed?.parts ?? []).flatMap(({ file }) => file ?? [])],

@@ -6,39 +6,45 @@ import { compareMoments } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
 import {
-  type FoundCollection,
+  type ListedCollection,
   listCollections,
   listUserDatabases,
   userCollectionFilter,
 } from '../collections/list-collections.ts';
 import { namespaceOf, parseNamespace } from '../collections/names.ts';
-import type { SavedWrites } from '../oplog/save-writes.ts';
-import { askMoment, listAll, type SnapshotMoment, type MomentOptions, timeText } from './moment.ts';
-import type { Snapshots } from './snapshots.ts';
+import type { OplogCapture } from '../oplog/save-writes.ts';
+import {
+  readSnapshotTime,
+  listCollectionsToDump,
+  type CollectionsAtSnapshot,
+  type SnapshotTimeOptions,
+  formatClusterTime,
+} from './moment.ts';
+import type { MongoSnapshotReader } from './snapshots.ts';
 
-type Listed = Pick<SnapshotMoment, 'databases' | 'collections'>;
+type Listed = Pick<CollectionsAtSnapshot, 'databases' | 'collections'>;
 
 /** A round takes milliseconds, so only a client that changes definitions without a pause outlasts them. */
 const MAX_ROUNDS = 100;
 
 /** Saves the oplog up to the time that it returns. Throws `blocked` if no majority confirms the member's writes. */
-export async function chooseEnd(
-  oplog: SavedWrites,
-  snapshots: Snapshots,
-  options: MomentOptions,
-): Promise<SnapshotMoment> {
+export async function chooseDumpEndTime(
+  oplog: OplogCapture,
+  snapshots: MongoSnapshotReader,
+  options: SnapshotTimeOptions,
+): Promise<CollectionsAtSnapshot> {
   const { signal } = options;
   await oplog.saveUpTo(await snapshots.advance(signal, oplog.position), signal);
-  let listed = await listAll(options);
+  let listed = await listCollectionsToDump(options);
   for (let round = 1; ; round += 1) {
-    const { clusterTime, asOf } = await askMoment(options);
-    const isUsable = clusterTime !== null && compareMoments(timeText(clusterTime), oplog.position) >= 0;
+    const { clusterTime, asOf } = await readSnapshotTime(options);
+    const isUsable = clusterTime !== null && compareMoments(formatClusterTime(clusterTime), oplog.position) >= 0;
     if (!isUsable) {
       if (round === MAX_ROUNDS) throw appError('blocked', 'backup.majority-set-does-not-confirm');
       await snapshots.advance(signal, oplog.position);
       continue;
     }
-    const unsettled = await oplog.saveUpTo(timeText(clusterTime), signal);
+    const unsettled = await oplog.saveUpTo(formatClusterTime(clusterTime), signal);
     if (unsettled.size === 0 || round >= MAX_ROUNDS) return { ...listed, clusterTime, asOf, unsettled };
     listed = await listAgain(listed, unsettled, options);
   }
@@ -47,13 +53,13 @@ export async function chooseEnd(
 async function listAgain(
   before: Listed,
   changed: ReadonlySet<string>,
-  { client, only, without }: MomentOptions,
+  { client, only, without }: SnapshotTimeOptions,
 ): Promise<Listed> {
   const databases = (only ?? (await listUserDatabases(client))).filter((name) => !without?.has(name));
   const touched = new Set([...changed].map((namespace) => parseNamespace(namespace).database));
   const known = Map.groupBy(before.collections, ({ database }) => database);
   const isOfUser = userCollectionFilter(await readOwnNames(client));
-  const collections: (readonly FoundCollection[])[] = [];
+  const collections: (readonly ListedCollection[])[] = [];
   for (const database of databases) {
     const mine = known.get(database) ?? [];
     // Views cost nothing to list, and the oplog has them as documents.

@@ -1,16 +1,20 @@
 // Divides a large collection into ranges of _id for several cursors, and finds what of them is still to be read.
 
 import { MongoServerError, type MongoClient } from 'mongodb';
-import { boundAt, idOf } from '../bson/id-order.ts';
+import { idToRangeBound, requireDocumentId } from '../bson/id-order.ts';
 import type { IdRange } from '../bson/raw-batches.ts';
-import { storageNamespaceOf, type FoundCollection } from '../collections/list-collections.ts';
+import { storageNamespaceOf, type ListedCollection } from '../collections/list-collections.ts';
 import type { CollectionSegment } from './read-segments.ts';
 
 const SAMPLES_PER_RANGE = 16;
 const MAX_RANGES = 256;
 
 /** The bounds between about `wanted` ranges of equal size. Any bounds are right, so there are none if the server gives no sample. */
-export async function splitById(client: MongoClient, found: FoundCollection, wanted: number): Promise<string[]> {
+export async function splitIntoIdRanges(
+  client: MongoClient,
+  found: ListedCollection,
+  wanted: number,
+): Promise<string[]> {
   const count = Math.min(Math.floor(wanted), MAX_RANGES);
   if (count < 2) return [];
   const pipeline = [
@@ -33,17 +37,17 @@ export async function splitById(client: MongoClient, found: FoundCollection, wan
   const step = Math.ceil(sampled.length / count);
   return sampled
     .filter((_, index) => index > 0 && index % step === 0)
-    .flatMap((each) => boundAt(idOf(Buffer.from(each as unknown as Uint8Array))) ?? []);
+    .flatMap((each) => idToRangeBound(requireDocumentId(Buffer.from(each as unknown as Uint8Array))) ?? []);
 }
 
-export interface CoveredIds {
+export interface IdRangeCoverage {
   /** In the order of _id. */
   readonly segments: readonly CollectionSegment[];
   readonly gaps: readonly IdRange[];
 }
 
 /** Follows the segments of each range from its beginning, for as long as one begins where the last one ended. */
-export function coveredBy(all: readonly CollectionSegment[], bounds: readonly string[]): CoveredIds {
+export function idRangeCoverage(all: readonly CollectionSegment[], bounds: readonly string[]): IdRangeCoverage {
   const whole = all.findLast(({ from, to }) => from === null && to === null);
   if (whole) return { segments: [whole], gaps: [] };
   const byStart = new Map(all.map((segment) => [segment.from, segment]));

@@ -5,23 +5,23 @@ import { type MongoClient, MongoError, type Timestamp } from 'mongodb';
 import { toBase64 } from '../../../mongo/values/documents.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { TimeSpan } from '../../../../shared/model/backup.ts';
-import { type FoundCollection, listCollections, listUserDatabases } from '../collections/list-collections.ts';
+import { type ListedCollection, listCollections, listUserDatabases } from '../collections/list-collections.ts';
 import { namespaceOf } from '../collections/names.ts';
 import { pauseBeforeNextTry } from '../server-errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export interface SnapshotMoment {
+export interface CollectionsAtSnapshot {
   /** A majority has confirmed it, so no election takes it back. Null if no majority confirms anything now. */
   readonly clusterTime: Timestamp | null;
   /** By the clock of this machine. Null if nobody can tell what the member lacks. */
   readonly asOf: TimeSpan | null;
   readonly databases: readonly string[];
-  readonly collections: readonly FoundCollection[];
+  readonly collections: readonly ListedCollection[];
   /** Namespaces that kept changing while they were listed: nobody can tell what they were at the moment. */
   readonly unsettled: ReadonlySet<string>;
 }
 
-export interface MomentOptions {
+export interface SnapshotTimeOptions {
   readonly client: MongoClient;
   /** Follows the primary. Default: `client` is the only one to ask. */
   readonly primary?: MongoClient | undefined;
@@ -38,11 +38,14 @@ const MAJORITY_WAIT_MS = 10_000;
 const CATCH_UP_MS = 3000;
 const PRIMARY_ANSWERS_MS = 3000;
 
-export async function chooseMoment(options: MomentOptions, maxListings: number): Promise<SnapshotMoment> {
-  let before = await listAll(options);
+export async function chooseSnapshotTime(
+  options: SnapshotTimeOptions,
+  maxListings: number,
+): Promise<CollectionsAtSnapshot> {
+  let before = await listCollectionsToDump(options);
   for (let listing = 1; ; listing += 1) {
-    const { clusterTime, asOf } = await askMoment(options);
-    const after = await listAll(options);
+    const { clusterTime, asOf } = await readSnapshotTime(options);
+    const after = await listCollectionsToDump(options);
     // Without a common moment each collection is read when its turn comes.
     if (clusterTime === null) return { ...after, clusterTime, asOf, unsettled: new Set() };
     const unsettled = changedBetween(before.collections, after.collections);
@@ -52,23 +55,25 @@ export async function chooseMoment(options: MomentOptions, maxListings: number):
 }
 
 /** `seconds.increment`, as manifests say it. */
-export function timeText(time: Timestamp): string {
+export function formatClusterTime(time: Timestamp): string {
   return `${time.getHighBitsUnsigned()}.${time.getLowBitsUnsigned()}`;
 }
 
-export async function listAll({
+export async function listCollectionsToDump({
   client,
   only,
   without,
-}: Pick<MomentOptions, 'client' | 'only' | 'without'>): Promise<Pick<SnapshotMoment, 'databases' | 'collections'>> {
+}: Pick<SnapshotTimeOptions, 'client' | 'only' | 'without'>): Promise<
+  Pick<CollectionsAtSnapshot, 'databases' | 'collections'>
+> {
   const databases = (only ?? (await listUserDatabases(client))).filter((name) => !without?.has(name));
-  const collections: FoundCollection[] = [];
+  const collections: ListedCollection[] = [];
   for (const database of databases) collections.push(...(await listCollections(client, database)));
   return { databases, collections };
 }
 
 /** Namespaces that are in only one of the lists, or differ. */
-function changedBetween(before: readonly FoundCollection[], after: readonly FoundCollection[]): ReadonlySet<string> {
+function changedBetween(before: readonly ListedCollection[], after: readonly ListedCollection[]): ReadonlySet<string> {
   const changed = new Map(before.map((each) => [namespaceOf(each), toBase64(each)]));
   for (const each of after) {
     const namespace = namespaceOf(each);
@@ -82,12 +87,14 @@ function changedBetween(before: readonly FoundCollection[], after: readonly Foun
  * The member's clock says nothing about this machine's clock. So this machine's clock marks the time before and after: first the primary
  * tells its last write, then the member gets time to have it.
  */
-export async function askMoment(options: MomentOptions): Promise<Pick<SnapshotMoment, 'clusterTime' | 'asOf'>> {
+export async function readSnapshotTime(
+  options: SnapshotTimeOptions,
+): Promise<Pick<CollectionsAtSnapshot, 'clusterTime' | 'asOf'>> {
   const { client, primary = client, clock } = options;
   const fromMs = clock.now();
   const newest = await lastWriteOf(primary).catch(unlessOfDriver);
   const behindMs = newest?.isOfPrimary === true ? await behindOf(newest, options) : null;
-  const clusterTime = await majorityTime(options);
+  const clusterTime = await awaitMajorityCommitTime(options);
   return { clusterTime, asOf: behindMs === null ? null : { fromMs: fromMs - behindMs, toMs: clock.now() } };
 }
 
@@ -105,7 +112,7 @@ async function lastWriteOf(client: MongoClient): Promise<LastWrite> {
 }
 
 /** 0 once the member has `newest`. Otherwise how much later `newest` was written than what it has, both by clocks of primaries. */
-async function behindOf(newest: LastWrite, { client, signal }: MomentOptions): Promise<number> {
+async function behindOf(newest: LastWrite, { client, signal }: SnapshotTimeOptions): Promise<number> {
   const deadlineMs = performance.now() + CATCH_UP_MS;
   for (let tries = 1; ; tries += 1) {
     const own = await lastWriteOf(client);
@@ -121,11 +128,11 @@ function unlessOfDriver(error: unknown): null {
   throw error;
 }
 
-type Asked = Pick<MomentOptions, 'client' | 'signal'>;
+type Asked = Pick<SnapshotTimeOptions, 'client' | 'signal'>;
 
 /** The member's last write, once a majority has it. Throws `blocked` if that does not happen. */
-export async function confirmedTime(options: Asked): Promise<Timestamp> {
-  const time = await majorityTime(options);
+export async function requireMajorityCommitTime(options: Asked): Promise<Timestamp> {
+  const time = await awaitMajorityCommitTime(options);
   if (time !== null) return time;
   throw appError('blocked', 'backup.majority-set-does-not-confirm');
 }
@@ -135,13 +142,16 @@ const SHORT_WAIT_MS = 3000;
 /** True if a majority acknowledges writes now. A server without a replica set needs none. */
 export async function hasMajority(client: MongoClient, signal: AbortSignal): Promise<boolean> {
   const { setName } = await client.db('admin').command({ hello: 1 });
-  return setName === undefined || (await majorityTime({ client, signal }, SHORT_WAIT_MS)) !== null;
+  return setName === undefined || (await awaitMajorityCommitTime({ client, signal }, SHORT_WAIT_MS)) !== null;
 }
 
 /**
  * The same, but null if no majority has it in time: a primary that is alone, or has only an arbiter, accepts writes that nobody confirms.
  */
-export async function majorityTime({ client, signal }: Asked, waitMs = MAJORITY_WAIT_MS): Promise<Timestamp | null> {
+export async function awaitMajorityCommitTime(
+  { client, signal }: Asked,
+  waitMs = MAJORITY_WAIT_MS,
+): Promise<Timestamp | null> {
   let wanted: Timestamp | undefined;
   const deadlineMs = performance.now() + waitMs;
   for (let tries = 1; ; tries += 1) {

@@ -4,9 +4,14 @@
 import { type MongoClient, MongoServerError } from 'mongodb';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { ReadLevel } from '../bson/raw-batches.ts';
-import { isBrokenOff, LONGEST_LOSS_MS, pauseBeforeNextTry, repeatWhenBrokenOff } from '../server-errors.ts';
-import { majorityTime, timeText } from './moment.ts';
+import type { DumpReadConcern } from '../bson/raw-batches.ts';
+import {
+  isTransientMongoError,
+  MEMBER_RECONNECT_TIMEOUT_MS,
+  pauseBeforeNextTry,
+  retryOnTransientError,
+} from '../server-errors.ts';
+import { awaitMajorityCommitTime, formatClusterTime } from './moment.ts';
 
 /** The member that is read. It may change. */
 export interface DumpSource {
@@ -18,12 +23,12 @@ export interface DumpSource {
 }
 
 /** `snapshot` shows exactly `clusterTime`. `majority` shows all writes up to it, and perhaps later ones. `local` promises no time. */
-export interface SnapshotReading {
-  readonly readConcern: ReadLevel;
+export interface SnapshotReadConcern {
+  readonly readConcern: DumpReadConcern;
   readonly clusterTime: Moment | null;
 }
 
-export interface SnapshotsOptions {
+export interface MongoSnapshotReaderOptions {
   readonly source: DumpSource;
   /** Null for a standalone server, and for a replica set without a majority. */
   readonly start: Moment | null;
@@ -31,17 +36,17 @@ export interface SnapshotsOptions {
   readonly onChanged: (namespace: string) => void;
 }
 
-export interface ReadTask<Result> {
+export interface SnapshotReadTask<Result> {
   readonly namespace: string;
   /** It cannot continue in the middle, so it gets one snapshot only. */
   readonly isAllOrNothing: boolean;
   readonly signal: AbortSignal;
   /** Called again after every failure that passes. It calls `onProgress` whenever it has kept something. */
-  read(reading: SnapshotReading, onProgress: () => void): Promise<Result>;
+  read(reading: SnapshotReadConcern, onProgress: () => void): Promise<Result>;
 }
 
 /** The collection was dropped, or another one took its place. */
-export class CollectionGone extends Error {}
+export class CollectionDroppedError extends Error {}
 
 const SNAPSHOT_TOO_OLD = 239;
 /** History is gone, the collection was changed since, or this server or kind of collection has no snapshots. */
@@ -55,15 +60,15 @@ export function isSnapshotRefused(error: unknown): error is MongoServerError {
   return error instanceof MongoServerError && NO_SNAPSHOT_CODES.has(error.code);
 }
 
-export function isGone(error: unknown): boolean {
+export function isCollectionDropped(error: unknown): boolean {
   return error instanceof MongoServerError && GONE_CODES.has(error.code);
 }
 
-export class Snapshots {
-  readonly #options: SnapshotsOptions;
+export class MongoSnapshotReader {
+  readonly #options: MongoSnapshotReaderOptions;
   #time: Moment | null;
 
-  constructor(options: SnapshotsOptions) {
+  constructor(options: MongoSnapshotReaderOptions) {
     this.#options = options;
     this.#time = options.start;
   }
@@ -76,10 +81,14 @@ export class Snapshots {
   /** Goes on to the member's last write, once a majority has it and it is not before `earliest`. Throws `blocked` if that takes too long. */
   async advance(signal: AbortSignal, earliest: Moment = '0.0'): Promise<Moment> {
     const { source } = this.#options;
-    const deadlineMs = performance.now() + LONGEST_LOSS_MS;
+    const deadlineMs = performance.now() + MEMBER_RECONNECT_TIMEOUT_MS;
     do {
-      const found = await repeatWhenBrokenOff(() => majorityTime({ client: source.client(), signal }), source, signal);
-      const time = found && timeText(found);
+      const found = await retryOnTransientError(
+        () => awaitMajorityCommitTime({ client: source.client(), signal }),
+        source,
+        signal,
+      );
+      const time = found && formatClusterTime(found);
       if (time !== null && [earliest, this.#time!].every((each) => compareMoments(time, each) >= 0))
         return (this.#time = time);
       await pauseBeforeNextTry(signal);
@@ -88,8 +97,8 @@ export class Snapshots {
     throw appError('blocked', 'backup.majority-set-does-not-confirm');
   }
 
-  /** Reads through elections and lost snapshots. Throws {@link CollectionGone}. */
-  async read<Result>({ namespace, isAllOrNothing, signal, read }: ReadTask<Result>): Promise<Result> {
+  /** Reads through elections and lost snapshots. Throws {@link CollectionDroppedError}. */
+  async read<Result>({ namespace, isAllOrNothing, signal, read }: SnapshotReadTask<Result>): Promise<Result> {
     const { source, start, onChanged } = this.#options;
     let refusals = 0;
     let lostAtMs: number | undefined;
@@ -103,17 +112,19 @@ export class Snapshots {
       } catch (error) {
         signal.throwIfAborted();
         const isRefused = readConcern === 'snapshot' && isSnapshotRefused(error);
-        const isChanged = isGone(error) || (isRefused && !isAllOrNothing && error.code !== SNAPSHOT_TOO_OLD);
+        const isChanged =
+          isCollectionDropped(error) || (isRefused && !isAllOrNothing && error.code !== SNAPSHOT_TOO_OLD);
         if (isChanged && start !== null && this.#time === start) onChanged(namespace);
-        if (isGone(error)) throw new CollectionGone(namespace, { cause: error });
+        if (isCollectionDropped(error)) throw new CollectionDroppedError(namespace, { cause: error });
         if (isRefused) {
           refusals = isAllOrNothing ? MAX_REFUSALS : refusals + 1;
           if (!isAllOrNothing && this.#time === clusterTime) await this.advance(signal);
           continue;
         }
         // An attempt that ran for long had a member that answered.
-        if (lostAtMs === undefined || performance.now() - begunMs > LONGEST_LOSS_MS) lostAtMs = performance.now();
-        if (!isBrokenOff(error) || performance.now() - lostAtMs > LONGEST_LOSS_MS) throw error;
+        if (lostAtMs === undefined || performance.now() - begunMs > MEMBER_RECONNECT_TIMEOUT_MS)
+          lostAtMs = performance.now();
+        if (!isTransientMongoError(error) || performance.now() - lostAtMs > MEMBER_RECONNECT_TIMEOUT_MS) throw error;
         await pauseBeforeNextTry(signal);
         await source.renew();
       }

@@ -4,12 +4,12 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { BSON } from 'mongodb';
-import { CHUNK_BYTES } from '../../set/compression.ts';
+import { BACKUP_CHUNK_BYTES } from '../../set/compression.ts';
 import { WorkerPool } from '../../workers/worker-pool.ts';
 import { ContentHash } from '../bson/content-hash.ts';
 import { DocumentsDigest } from '../restore/load-collection.ts';
-import { DocumentsFile } from './write-documents.ts';
-import { folderFiles } from '../../set/set-files.ts';
+import { BsonFileWriter } from './write-documents.ts';
+import { backupFilesInFolder } from '../../set/set-files.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-documents-'));
 const pool = new WorkerPool();
@@ -19,7 +19,17 @@ after(async () => {
 });
 
 /** Small ones, ones that end where a chunk ends, one across chunks, and one larger than a chunk. */
-const SIZES = [30, CHUNK_BYTES - 1_000, 970, 500, CHUNK_BYTES - 200, 3 * CHUNK_BYTES, 64, 1_000_000, 1_000_000];
+const SIZES = [
+  30,
+  BACKUP_CHUNK_BYTES - 1_000,
+  970,
+  500,
+  BACKUP_CHUNK_BYTES - 200,
+  3 * BACKUP_CHUNK_BYTES,
+  64,
+  1_000_000,
+  1_000_000,
+];
 const documents = SIZES.map((size, index) => {
   const empty = BSON.calculateObjectSize({ _id: index, filler: '' });
   return Buffer.from(BSON.serialize({ _id: index, filler: 'x'.repeat(size - Math.min(empty, size)) }));
@@ -32,8 +42,8 @@ const expected = new ContentHash();
 for (const document of documents) expected.add(document);
 
 test('every document counts once, wherever chunks end', async () => {
-  const file = await DocumentsFile.create(
-    { files: folderFiles(folder), compression: 'zstd', pool, seal: null },
+  const file = await BsonFileWriter.create(
+    { files: backupFilesInFolder(folder), compression: 'zstd', pool, seal: null },
     'a.bson',
   );
   let told = 0;

@@ -1,34 +1,45 @@
 // The files of a collection in a set. Documents are copied once, into the memory in which the workers hash and pack them.
 
-import { writeText, FileWriter, type SetFormat } from '../../set/file-writer.ts';
-import type { SetFile } from '../../set/manifest.ts';
-import { eachDocument } from '../bson/bson.ts';
+import { writeBackupTextFile, BackupFileWriter, type BackupWriteContext } from '../../set/file-writer.ts';
+import type { ManifestFileEntry } from '../../set/manifest.ts';
+import { eachBsonDocument } from '../bson/bson.ts';
 import { ContentHash } from '../bson/content-hash.ts';
-import type { FoundCollection } from '../collections/list-collections.ts';
-import { metadataText } from '../collections/metadata.ts';
-import { metadataFile } from '../collections/names.ts';
+import type { ListedCollection } from '../collections/list-collections.ts';
+import { formatCollectionMetadata } from '../collections/metadata.ts';
+import { collectionMetadataPath } from '../collections/names.ts';
 
 /** What a set says about the documents of a view. */
-export const NO_DOCUMENTS = { documents: 0, sizeBytes: 0, contentHash: new ContentHash().toString() } as const;
+export const EMPTY_COLLECTION_TOTALS = {
+  documents: 0,
+  sizeBytes: 0,
+  contentHash: new ContentHash().toString(),
+} as const;
 
-export function writeMetadata(format: SetFormat, found: Omit<FoundCollection, 'storedUuid'>): Promise<SetFile> {
-  return writeText(format, metadataFile(found.database, found.name), metadataText(found));
+export function writeCollectionMetadata(
+  format: BackupWriteContext,
+  found: Omit<ListedCollection, 'storedUuid'>,
+): Promise<ManifestFileEntry> {
+  return writeBackupTextFile(
+    format,
+    collectionMetadataPath(found.database, found.name),
+    formatCollectionMetadata(found),
+  );
 }
 
-export class DocumentsFile {
-  readonly #file: FileWriter;
+export class BsonFileWriter {
+  readonly #file: BackupFileWriter;
   readonly #hash: ContentHash;
   #documents = 0;
 
-  private constructor(file: FileWriter, hash: ContentHash) {
+  private constructor(file: BackupFileWriter, hash: ContentHash) {
     this.#file = file;
     this.#hash = hash;
   }
 
-  /** As {@link FileWriter.create}. */
-  static async create(format: SetFormat, name: string): Promise<DocumentsFile> {
+  /** As {@link BackupFileWriter.create}. */
+  static async create(format: BackupWriteContext, name: string): Promise<BsonFileWriter> {
     const hash = new ContentHash();
-    return new DocumentsFile(await FileWriter.create(format, name, (lanes) => hash.merge(lanes)), hash);
+    return new BsonFileWriter(await BackupFileWriter.create(format, name, (lanes) => hash.merge(lanes)), hash);
   }
 
   get documents(): number {
@@ -38,7 +49,7 @@ export class DocumentsFile {
   /** Adds the documents of a BSON array in their order. Call it again only when it has resolved. */
   write(array: Buffer): Promise<{ readonly documents: number; readonly bytes: number }> {
     const ends: number[] = [];
-    eachDocument(array, (from, to) => ends.push(from, to));
+    eachBsonDocument(array, (from, to) => ends.push(from, to));
     return this.writeEach(array, ends);
   }
 
@@ -58,7 +69,7 @@ export class DocumentsFile {
 
   /** After this the file is on the disk. */
   async finish() {
-    const file: SetFile = await this.#file.finish();
+    const file: ManifestFileEntry = await this.#file.finish();
     const { plainBytes: sizeBytes } = this.#file;
     return { file, documents: this.#documents, sizeBytes, contentHash: this.#hash.toString() };
   }

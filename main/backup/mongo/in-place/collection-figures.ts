@@ -1,16 +1,16 @@
 // Figures of two collections that people compare: documents, bytes, options, indexes.
 
 import { type MongoClient, MongoServerError, ObjectId } from 'mongodb';
-import { listCollections, storageStatsOf, type FoundCollection } from '../collections/list-collections.ts';
+import { listCollections, storageStatsOf, type ListedCollection } from '../collections/list-collections.ts';
 import type { Namespace } from '../collections/names.ts';
 
-export interface CollectionFigures {
+export interface CollectionTotals {
   readonly documents: number;
   readonly sizeBytes: number;
 }
 
 /** The server's own counters; zero if the collection is gone. */
-export async function figuresOf(client: MongoClient, place: Namespace): Promise<CollectionFigures> {
+export async function readCollectionTotals(client: MongoClient, place: Namespace): Promise<CollectionTotals> {
   try {
     const { count = 0, size = 0 } = await storageStatsOf(client, place);
     return { documents: Number(count), sizeBytes: Number(size) };
@@ -21,13 +21,13 @@ export async function figuresOf(client: MongoClient, place: Namespace): Promise<
 }
 
 /** Counting stops here. */
-export const MAX_NEWER = 10_000;
+export const MAX_NEW_DOCUMENTS_COUNTED = 10_000;
 const NEWER_LIMIT_MS = 2000;
 /** An _id from later than this was not made by a clock. */
 const CLOCKS_APART_MS = 86_400_000;
 
-/** Counts documents made between two moments, as far as their _id tells, up to {@link MAX_NEWER}. Null if that cannot be told. */
-export async function countCreatedSince(
+/** Counts documents made between two moments, as far as their _id tells, up to {@link MAX_NEW_DOCUMENTS_COUNTED}. Null if that cannot be told. */
+export async function countDocumentsCreatedSince(
   client: MongoClient,
   { database, name }: Namespace,
   fromMs: number,
@@ -38,7 +38,7 @@ export async function countCreatedSince(
   const limits = { maxTimeMS: NEWER_LIMIT_MS };
   try {
     if ((await collection.countDocuments(after(nowMs + CLOCKS_APART_MS), { limit: 1, ...limits })) > 0) return null;
-    return await collection.countDocuments(after(fromMs), { limit: MAX_NEWER, ...limits });
+    return await collection.countDocuments(after(fromMs), { limit: MAX_NEW_DOCUMENTS_COUNTED, ...limits });
   } catch (error) {
     if (error instanceof MongoServerError) return null;
     throw error;
@@ -46,11 +46,11 @@ export async function countCreatedSince(
 }
 
 /** Options and indexes by `database.collection`, without collections that are not there. */
-export async function shapesOf(
+export async function readCollectionDefinitions(
   client: MongoClient,
   places: readonly Namespace[],
-): Promise<ReadonlyMap<string, FoundCollection>> {
-  const shapes = new Map<string, FoundCollection>();
+): Promise<ReadonlyMap<string, ListedCollection>> {
+  const shapes = new Map<string, ListedCollection>();
   for (const [database, mine] of Map.groupBy(places, (place) => place.database)) {
     const wanted = new Set(mine.map(({ name }) => name));
     for (const found of await listCollections(client, database, ({ name }) => wanted.has(String(name))))

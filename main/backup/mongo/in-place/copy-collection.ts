@@ -2,22 +2,22 @@
 
 import type { MongoClient } from 'mongodb';
 import { damaged } from '../../set/errors.ts';
-import { FREE_PACE } from '../../workers/pace.ts';
-import { withPool } from '../../workers/worker-pool.ts';
-import { eachDocument } from '../bson/bson.ts';
-import { insertRaw } from '../bson/insert-raw.ts';
+import { NO_RATE_LIMIT } from '../../workers/pace.ts';
+import { withWorkerPool } from '../../workers/worker-pool.ts';
+import { eachBsonDocument } from '../bson/bson.ts';
+import { insertRawDocuments } from '../bson/insert-raw.ts';
 import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
-import { type CollectionExpiry, startExpiry, withExpiry } from '../collections/expiry.ts';
+import { type CollectionExpiry, enableCollectionTtl, withExpiry } from '../collections/expiry.ts';
 import {
   listCollections,
-  findStored,
+  findStorageNamespace,
   storageNamespaceOf,
-  type FoundCollection,
+  type ListedCollection,
 } from '../collections/list-collections.ts';
-import { buildIndexes, type IndexFaults } from '../restore/build-indexes.ts';
-import { createCollection, differenceOf, readContent } from '../restore/load-collection.ts';
+import { buildIndexes, type IndexBuildFailures } from '../restore/build-indexes.ts';
+import { createCollection, compareCollectionDigests, readCollectionDigest } from '../restore/load-collection.ts';
 import { namespaceOf, type Namespace } from '../collections/names.ts';
-import { readNames } from './put-in-place.ts';
+import { readCollectionsByName } from './put-in-place.ts';
 
 export interface CopyCollectionOptions {
   readonly client: MongoClient;
@@ -34,36 +34,38 @@ export async function copyCollection({
   to,
   expiry,
   signal,
-}: CopyCollectionOptions): Promise<IndexFaults> {
+}: CopyCollectionOptions): Promise<IndexBuildFailures> {
   const [found] = await listCollections(client, from.database, ({ name }) => name === from.name);
   if (!found) throw damaged('damage.collection-gone', { database: from.database, name: from.name });
-  if (!(await readNames(client, to.database, to.name)).has(to.name)) await createCollection(client, to, found);
-  const target = await findStored(client, to, found.type);
+  if (!(await readCollectionsByName(client, to.database, to.name)).has(to.name))
+    await createCollection(client, to, found);
+  const target = await findStorageNamespace(client, to, found.type);
   const { name: collection, ...place } = storageNamespaceOf(found);
   const batches = readRawBatches({ client, ...place, collection, level: 'local', batchSize: batchSizeOf(0), signal });
   for await (const { array } of batches) {
     const parts: Buffer[] = [];
-    eachDocument(array, (start, end) => parts.push(array.subarray(start, end)));
-    if (parts.length > 0) await insertRaw(client, target, { parts, documents: parts.length, bytes: array.length });
+    eachBsonDocument(array, (start, end) => parts.push(array.subarray(start, end)));
+    if (parts.length > 0)
+      await insertRawDocuments(client, target, { parts, documents: parts.length, bytes: array.length });
   }
   await requireSame(client, found.type, from, to, signal);
   const faults = await buildIndexes(client, to, withExpiry(found, expiry), signal);
-  if (expiry) await startExpiry(client, to, { ...expiry, indexes: {} });
+  if (expiry) await enableCollectionTtl(client, to, { ...expiry, indexes: {} });
   return faults;
 }
 
 async function requireSame(
   client: MongoClient,
-  type: FoundCollection['type'],
+  type: ListedCollection['type'],
   from: Namespace,
   to: Namespace,
   signal: AbortSignal,
 ) {
   const collection = { type, documents: 0, sizeBytes: 0 };
-  await withPool(async (pool) => {
-    const options = { client, collection, pool, signal, pace: FREE_PACE, onDocuments: () => undefined };
-    const copy = await readContent({ ...options, at: to });
-    if (differenceOf(await readContent({ ...options, at: from }), copy) === null) return;
+  await withWorkerPool(async (pool) => {
+    const options = { client, collection, pool, signal, pace: NO_RATE_LIMIT, onDocuments: () => undefined };
+    const copy = await readCollectionDigest({ ...options, at: to });
+    if (compareCollectionDigests(await readCollectionDigest({ ...options, at: from }), copy) === null) return;
     throw damaged('damage.not-what-restored-clients-may', { namespace: namespaceOf(to) });
   });
 }

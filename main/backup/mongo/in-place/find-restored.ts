@@ -6,25 +6,25 @@ import type { RestoreLeft } from '../../../../shared/model/backup.ts';
 import { idOfSideBySideDatabase, parseWorkingName } from '../../../mongo/own-names.ts';
 import { listDatabases } from '../collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../collections/names.ts';
-import { figuresOf } from './collection-figures.ts';
+import { readCollectionTotals } from './collection-figures.ts';
 import {
   collectionIdentityOf,
-  hasIdentity,
+  hasCollectionIdentity,
   type CollectionEntry,
   type CollectionsByName,
-  type Placement,
-  readNames,
+  type CutoverEntry,
+  readCollectionsByName,
 } from './put-in-place.ts';
-import { beforeCollection, sideBySideNamespace, stagingCollection } from './restore-names.ts';
+import { preRestoreCollectionName, sideBySideNamespace, stagingCollectionName } from './restore-names.ts';
 import { readRestoredRecords, type RestoredCollection, type RestoredRecord } from './restored-record.ts';
 
 /** A collection with a working name. The id tells it from another one that may get the name later. */
-export interface LeftCollection extends Namespace {
+export interface LeftoverCollection extends Namespace {
   readonly uuid: string | null;
 }
 
 /** A restored collection and where it is now. `gone`: it has none of the names that a restore gives. */
-export interface LocatedCollection extends RestoredCollection {
+export interface RestoredCollectionLocation extends RestoredCollection {
   readonly state: 'beside' | 'waiting' | 'placed' | 'gone';
   /** Its name now. */
   readonly at: Namespace;
@@ -36,24 +36,24 @@ export interface LocatedCollection extends RestoredCollection {
   readonly canGoBack: boolean;
 }
 
-export interface FoundRestore {
+export interface RestoreOnServer {
   readonly id: string;
   /** Null for a restore of an older version, or one that did not finish. */
   readonly record: RestoredRecord | null;
-  readonly collections: readonly LocatedCollection[];
+  readonly collections: readonly RestoredCollectionLocation[];
   /** All with the id of this restore, recorded or not. */
   readonly sideDatabases: readonly string[];
-  readonly side: readonly LeftCollection[];
-  readonly kept: readonly LeftCollection[];
+  readonly side: readonly LeftoverCollection[];
+  readonly kept: readonly LeftoverCollection[];
 }
 
 type AllNames = ReadonlyMap<string, CollectionsByName>;
 
 /** Newest first, and those without a record last. */
-export async function findRestored(client: MongoClient): Promise<readonly FoundRestore[]> {
+export async function findRestoresOnServer(client: MongoClient): Promise<readonly RestoreOnServer[]> {
   const records = await readRestoredRecords(client);
   const databases = await listDatabases(client);
-  const read = databases.map(async (name) => [name, await readNames(client, name)] as const);
+  const read = databases.map(async (name) => [name, await readCollectionsByName(client, name)] as const);
   const all: AllNames = new Map(await Promise.all(read));
   /** Every collection that has a working name. */
   const working = [...all].flatMap(([database, names]) =>
@@ -91,24 +91,26 @@ function fromNames(kept: readonly Namespace[], all: AllNames): readonly Restored
   });
 }
 
-function locate(id: string, collection: RestoredCollection, all: AllNames): LocatedCollection {
+function locate(id: string, collection: RestoredCollection, all: AllNames): RestoredCollectionLocation {
   const { database, name, restored, was } = collection;
   const find = (place: Namespace): CollectionEntry | undefined => all.get(place.database)?.get(place.name);
   const at = { database, name };
   const live = find(at);
   const found = { ...collection, at, uuid: null, live: live ?? null, canGoBack: false };
   // A record is written once everything is there, so the name alone tells whose collection it is.
-  const waiting = { database, name: stagingCollection(id, at) };
+  const waiting = { database, name: stagingCollectionName(id, at) };
   const beside = sideBySideNamespace(id, { ...at, type: restored.type });
   for (const place of [beside, waiting]) {
     const entry = find(place);
     const state = place === beside ? 'beside' : 'waiting';
     if (entry?.type === restored.type) return { ...found, state, at: place, uuid: entry.uuid };
   }
-  if (was !== undefined && restored.type !== 'timeseries' && hasIdentity(live, restored)) {
+  if (was !== undefined && restored.type !== 'timeseries' && hasCollectionIdentity(live, restored)) {
     const isSame = was?.type === 'view' && restored.type === 'view' && was.definition === restored.definition;
     const canGoBack =
-      was?.type === 'collection' ? hasIdentity(find({ database, name: beforeCollection(id, at) }), was) : !isSame;
+      was?.type === 'collection'
+        ? hasCollectionIdentity(find({ database, name: preRestoreCollectionName(id, at) }), was)
+        : !isSame;
     return { ...found, state: 'placed', uuid: live?.uuid ?? null, live: null, canGoBack };
   }
   // A view that went back has no side name. Only its definition is left.
@@ -116,25 +118,28 @@ function locate(id: string, collection: RestoredCollection, all: AllNames): Loca
 }
 
 /** Collections that can go back to what was there before: that is still kept, or there was nothing. */
-export function cutBackPlacements(found: FoundRestore): readonly Placement[] {
+export function cutoverEntriesToUndo(found: RestoreOnServer): readonly CutoverEntry[] {
   return found.collections.flatMap(({ database, name, restored, was, canGoBack }) =>
     canGoBack && was !== undefined && restored.type !== 'timeseries' ? [{ database, name, restored, was }] : [],
   );
 }
 
 /** MongoDB renames neither time series nor its own collections. */
-export function isRenamable({ restored, name }: Pick<LocatedCollection, 'restored' | 'name'>): boolean {
+export function canRenameCollection({
+  restored,
+  name,
+}: Pick<RestoredCollectionLocation, 'restored' | 'name'>): boolean {
   return restored.type !== 'timeseries' && name !== 'system.js';
 }
 
 /** Newest first, with the figures that screens and the command line show. */
-export async function readRestoresLeft(client: MongoClient): Promise<readonly RestoreLeft[]> {
+export async function readRestoreLeftovers(client: MongoClient): Promise<readonly RestoreLeft[]> {
   const left: RestoreLeft[] = [];
-  for (const found of await findRestored(client)) left.push(await withFigures(client, found));
+  for (const found of await findRestoresOnServer(client)) left.push(await withFigures(client, found));
   return left;
 }
 
-async function withFigures(client: MongoClient, found: FoundRestore): Promise<RestoreLeft> {
+async function withFigures(client: MongoClient, found: RestoreOnServer): Promise<RestoreLeft> {
   const { id, record, collections, side, kept, sideDatabases } = found;
   const beside = await sumOf(client, side);
   for (const database of sideDatabases) {
@@ -150,26 +155,26 @@ async function withFigures(client: MongoClient, found: FoundRestore): Promise<Re
     beside,
     kept: await sumOf(client, kept),
     toCutOver: record === null ? [] : collections.filter(canBeCutOver).map(namespaceOf),
-    canCutBack: cutBackPlacements(found).length > 0,
+    canCutBack: cutoverEntriesToUndo(found).length > 0,
   };
 }
 
-function databasesOf({ collections, side, kept, sideDatabases }: FoundRestore): readonly string[] {
+function databasesOf({ collections, side, kept, sideDatabases }: RestoreOnServer): readonly string[] {
   const known = [...collections, ...side, ...kept].map(({ database }) => database);
   return [...new Set(known.length > 0 ? known : sideDatabases)].sort();
 }
 
 /** What cannot be renamed can be copied to its place if the name is free. */
-function canBeCutOver(each: LocatedCollection): boolean {
+function canBeCutOver(each: RestoredCollectionLocation): boolean {
   return each.state === 'beside'
-    ? isRenamable(each) || each.live === null
-    : each.state === 'waiting' && isRenamable(each);
+    ? canRenameCollection(each) || each.live === null
+    : each.state === 'waiting' && canRenameCollection(each);
 }
 
 async function sumOf(client: MongoClient, places: readonly Namespace[]) {
   const sum = { collections: places.length, documents: 0, sizeBytes: 0 };
   for (const place of places) {
-    const { documents, sizeBytes } = await figuresOf(client, place);
+    const { documents, sizeBytes } = await readCollectionTotals(client, place);
     sum.documents += documents;
     sum.sizeBytes += sizeBytes;
   }

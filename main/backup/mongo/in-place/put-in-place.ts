@@ -3,11 +3,11 @@
 
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
 import { decodeDocument, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
-import { rawDocumentsOf } from '../bson/raw-batches.ts';
-import { fromJsonText, withoutIcuVersion } from '../collections/metadata.ts';
+import { readRawCursorDocuments } from '../bson/raw-batches.ts';
+import { parseMetadataEjson, withoutIcuVersion } from '../collections/metadata.ts';
 import { namespaceOf, type Namespace } from '../collections/names.ts';
-import { isElection, LONGEST_LOSS_MS, pauseBeforeNextTry } from '../server-errors.ts';
-import { beforeCollection, stagingCollection } from './restore-names.ts';
+import { isElectionError, MEMBER_RECONNECT_TIMEOUT_MS, pauseBeforeNextTry } from '../server-errors.ts';
+import { preRestoreCollectionName, stagingCollectionName } from './restore-names.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 const NAMESPACE_NOT_FOUND = 26;
@@ -27,9 +27,13 @@ export interface CollectionEntry {
 export type CollectionsByName = ReadonlyMap<string, CollectionEntry>;
 
 /** What there is in a database, or under one name. The definition of a view is compared exactly. */
-export async function readNames(client: MongoClient, database: string, name?: string): Promise<CollectionsByName> {
+export async function readCollectionsByName(
+  client: MongoClient,
+  database: string,
+  name?: string,
+): Promise<CollectionsByName> {
   const filter = name === undefined ? {} : { name };
-  const entries = await rawDocumentsOf(client, database, { listCollections: 1, filter });
+  const entries = await readRawCursorDocuments(client, database, { listCollections: 1, filter });
   return new Map(
     entries.map(decodeDocument).map(({ name, type, options, info }) => [
       String(name),
@@ -48,7 +52,7 @@ export type CollectionIdentity =
   | { readonly type: 'view'; readonly definition: string };
 
 /** One name, with what was restored for it and what had it before. */
-export interface Placement extends Namespace {
+export interface CutoverEntry extends Namespace {
   readonly restored: CollectionIdentity;
   /** Null: nothing. */
   readonly was: CollectionIdentity | null;
@@ -73,36 +77,36 @@ export interface CutOverResult {
   readonly latecomers: number;
 }
 
-export interface ExchangeOptions {
+export interface CutoverOptions {
   readonly client: MongoClient;
   readonly id: string;
-  readonly placements: readonly Placement[];
+  readonly placements: readonly CutoverEntry[];
   /** Writes something that a majority acknowledges. That makes the renames before it safe, too. */
   readonly settle: () => Promise<void>;
 }
 
 /** Puts the old ones aside and the restored ones in their place. Waits for elections. */
-export function cutOver(options: ExchangeOptions): Promise<CutOverResult> {
+export function swapInRestoredCollections(options: CutoverOptions): Promise<CutOverResult> {
   const changes = options.placements.map(({ restored, was, ...place }) => ({ ...place, comes: restored, goes: was }));
-  return exchange(changes, [stagingCollection, beforeCollection], options);
+  return exchange(changes, [stagingCollectionName, preRestoreCollectionName], options);
 }
 
 /** The way back: puts the restored ones aside and the old ones in their place. */
-export function cutBack(options: ExchangeOptions): Promise<CutOverResult> {
+export function undoCollectionCutover(options: CutoverOptions): Promise<CutOverResult> {
   const changes = options.placements.map(({ restored, was, ...place }) => ({ ...place, comes: was, goes: restored }));
-  return exchange(changes, [beforeCollection, stagingCollection], options);
+  return exchange(changes, [preRestoreCollectionName, stagingCollectionName], options);
 }
 
 /** True if every restored one has its name now. */
-export async function areInPlace(client: MongoClient, placements: readonly Placement[]): Promise<boolean> {
+export async function isCutoverComplete(client: MongoClient, placements: readonly CutoverEntry[]): Promise<boolean> {
   for (const [database, mine] of Map.groupBy(placements, (each) => each.database)) {
-    const names = await readNames(client, database);
-    if (!mine.every(({ name, restored }) => hasIdentity(names.get(name), restored))) return false;
+    const names = await readCollectionsByName(client, database);
+    if (!mine.every(({ name, restored }) => hasCollectionIdentity(names.get(name), restored))) return false;
   }
   return true;
 }
 
-export function hasIdentity(entry: CollectionEntry | undefined, bearer: CollectionIdentity): boolean {
+export function hasCollectionIdentity(entry: CollectionEntry | undefined, bearer: CollectionIdentity): boolean {
   if (entry?.type !== bearer.type) return false;
   if (bearer.type === 'view') return viewDefinition(entry.options) === viewDefinition(parse(bearer));
   return bearer.uuid === null || entry.uuid === bearer.uuid;
@@ -125,8 +129,8 @@ interface Change extends Wanted {
  */
 async function exchange(
   wanted: readonly Wanted[],
-  [waiting, aside]: readonly (typeof stagingCollection)[],
-  { client, id, settle }: ExchangeOptions,
+  [waiting, aside]: readonly (typeof stagingCollectionName)[],
+  { client, id, settle }: CutoverOptions,
 ): Promise<CutOverResult> {
   const changes = inOrderOfUse(wanted).map((each): Change => ({
     ...each,
@@ -135,11 +139,11 @@ async function exchange(
   }));
   const watch = new GapWatch();
   let renamed = 0;
-  await throughElections(async () => {
+  await retryAfterElection(async () => {
     for (let isQuiet = false; !isQuiet;) {
       const before = renamed;
       for (const [database, mine] of Map.groupBy(changes, (each) => each.database)) {
-        const names = await readNames(client, database);
+        const names = await readCollectionsByName(client, database);
         for (const change of mine) renamed += await exchangeOne(client, change, names, watch);
       }
       await settle();
@@ -172,7 +176,7 @@ async function exchangeOne(
   const { database, name, comes, from } = change;
   const namespace = `${database}.${name}`;
   for (let attempt = 0, names = known; attempt <= MAX_LATECOMERS; attempt += 1) {
-    if (attempt > 0) names = await readNames(client, database);
+    if (attempt > 0) names = await readCollectionsByName(client, database);
     if (isDone(change, names)) return attempt;
     if (comes?.type === 'collection') requireWaiting(change, names);
     try {
@@ -183,7 +187,8 @@ async function exchangeOne(
       } else {
         if (there) {
           // Only a view may be dropped, and a client may have made a collection since the names were read.
-          if (there.type === 'view' && (await readNames(client, database, name)).get(name)?.type !== 'view') continue;
+          if (there.type === 'view' && (await readCollectionsByName(client, database, name)).get(name)?.type !== 'view')
+            continue;
           watch.begin(namespace);
           await putAside(client, change, names, watch);
         }
@@ -206,20 +211,22 @@ async function exchangeOne(
 function isDone({ name, comes, goes, from }: Change, names: CollectionsByName): boolean {
   const there = names.get(name);
   // If nothing is to come, the name is free for whatever clients made.
-  if (comes === null) return there === undefined || (goes !== null && !hasIdentity(there, goes));
-  return hasIdentity(there, comes) && !(comes.type === 'collection' && comes.uuid === null && names.has(from));
+  if (comes === null) return there === undefined || (goes !== null && !hasCollectionIdentity(there, goes));
+  return (
+    hasCollectionIdentity(there, comes) && !(comes.type === 'collection' && comes.uuid === null && names.has(from))
+  );
 }
 
 /** Somebody may have dropped or replaced the waiting collection: then another one must not be taken for it. */
 function requireWaiting({ database, name, comes, from }: Change, names: CollectionsByName): void {
   const waiting = names.get(from);
-  if (waiting !== undefined && comes !== null && hasIdentity(waiting, comes)) return;
+  if (waiting !== undefined && comes !== null && hasCollectionIdentity(waiting, comes)) return;
   throw appError('conflict', 'backup.gone-before-could-become', { database, from, name });
 }
 
 /** If the server stored another definition than it got, repeating would never end. */
 async function requireKept(client: MongoClient, { database, name }: Change, view: CollectionIdentity): Promise<void> {
-  if (hasIdentity((await readNames(client, database, name)).get(name), view)) return;
+  if (hasCollectionIdentity((await readCollectionsByName(client, database, name)).get(name), view)) return;
   throw appError('conflict', 'backup.view-another-definition-than-given', { database, name });
 }
 
@@ -230,7 +237,7 @@ async function putAside(client: MongoClient, change: Change, names: CollectionsB
   if (there.type === 'view') return void (await client.db(database).command({ drop: name, ...AT_ONCE }));
   let number = 1;
   while (names.has(aside(number))) number += 1;
-  if (goes === null || !hasIdentity(there, goes)) watch.latecomers += 1;
+  if (goes === null || !hasCollectionIdentity(there, goes)) watch.latecomers += 1;
   await rename(client, database, name, aside(number));
 }
 
@@ -254,7 +261,9 @@ async function changeView(
 /** Older versions noted extended JSON. */
 function parse(view: CollectionIdentity): Document {
   if (view.type !== 'view') return {};
-  return view.definition.startsWith('{') ? (fromJsonText(view.definition) as Document) : fromBase64(view.definition);
+  return view.definition.startsWith('{')
+    ? (parseMetadataEjson(view.definition) as Document)
+    : fromBase64(view.definition);
 }
 
 async function rename(client: MongoClient, database: string, from: string, to: string): Promise<void> {
@@ -263,7 +272,7 @@ async function rename(client: MongoClient, database: string, from: string, to: s
 }
 
 /** An election must not leave a collection without its name. So the names are read again, and what is missing is done. */
-export async function throughElections<Result>(work: () => Promise<Result>, signal?: AbortSignal): Promise<Result> {
+export async function retryAfterElection<Result>(work: () => Promise<Result>, signal?: AbortSignal): Promise<Result> {
   for (let deadlineMs: number | undefined; ;) {
     const begunMs = performance.now();
     try {
@@ -271,8 +280,9 @@ export async function throughElections<Result>(work: () => Promise<Result>, sign
     } catch (error) {
       const now = performance.now();
       // Work that took so long had a primary meanwhile.
-      if (deadlineMs === undefined || now - begunMs > LONGEST_LOSS_MS) deadlineMs = now + LONGEST_LOSS_MS;
-      if (!isElection(error) || now > deadlineMs) throw error;
+      if (deadlineMs === undefined || now - begunMs > MEMBER_RECONNECT_TIMEOUT_MS)
+        deadlineMs = now + MEMBER_RECONNECT_TIMEOUT_MS;
+      if (!isElectionError(error) || now > deadlineMs) throw error;
       await pauseBeforeNextTry(signal);
     }
   }

@@ -10,7 +10,7 @@ const SIDE = '__restore_';
 const BEFORE = '__before_';
 
 /** Short, and the same if another process continues the run. */
-export function shortIdOf(runId: string): string {
+export function shortRestoreId(runId: string): string {
   return runId
     .replaceAll(/[^A-Za-z0-9]/g, '')
     .slice(-8)
@@ -23,14 +23,14 @@ export interface TypedNamespace extends Namespace {
 }
 
 /** `number`, from 2 on: tells apart what clients made under the same name during a rename. */
-export function stagingCollection(id: string, collection: TypedNamespace, number = 1): string {
+export function stagingCollectionName(id: string, collection: TypedNamespace, number = 1): string {
   // A server refuses every name with `.system.` in it.
   if (collection.name === 'system.js') return `${SIDE}${numbered(id, 0)}.js`;
   return fittingName({ ...collection, name: `${SIDE}${numbered(id, number)}.${collection.name}` });
 }
 
 /** The name under which the old collection is kept. */
-export function beforeCollection(id: string, collection: Namespace, number = 1): string {
+export function preRestoreCollectionName(id: string, collection: Namespace, number = 1): string {
   return fittingName({ database: collection.database, name: `${BEFORE}${numbered(id, number)}.${collection.name}` });
 }
 
@@ -41,7 +41,7 @@ export function sideBySideNamespace(id: string, collection: TypedNamespace): Nam
 }
 
 /** A name under which a definition is tried for a moment. No restored collection waits under it. */
-export function scratchCollection(id: string): string {
+export function scratchCollectionName(id: string): string {
   return `${SIDE}${numbered(id, 2)}.scratch`;
 }
 

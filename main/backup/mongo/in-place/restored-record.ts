@@ -50,7 +50,7 @@ function stored(client: MongoClient): Collection<Stored> {
   return client.db(OWN_DATABASE).collection<Stored>(RESTORES, { writeConcern: { w: 'majority' } });
 }
 
-export async function writeRestored(client: MongoClient, record: RestoredRecord): Promise<void> {
+export async function writeRestoredRecord(client: MongoClient, record: RestoredRecord): Promise<void> {
   await stored(client).updateOne({ _id: record.id }, { $set: { record } }, { upsert: true });
 }
 
@@ -60,12 +60,12 @@ export async function awaitMajority(client: MongoClient, id: string): Promise<vo
 }
 
 /** From now on, names with this id belong to the console. */
-export async function noteRestore(client: MongoClient, id: string): Promise<void> {
+export async function registerRestoreId(client: MongoClient, id: string): Promise<void> {
   await stored(client).updateOne({ _id: id }, { $setOnInsert: { settled: 0 } }, { upsert: true });
 }
 
 /** Keeps the id: a replay of the oplog may meet these collections long after they are gone. */
-export async function forgetRestored(client: MongoClient, id: string): Promise<void> {
+export async function clearRestoredRecord(client: MongoClient, id: string): Promise<void> {
   await stored(client).updateOne({ _id: id }, { $unset: { record: 1 } });
 }
 

@@ -1,18 +1,34 @@
 // Turns a dump of mongodump into files of a set. Reads every byte of the dump once, checks it, and packs it like any set. Nothing counts
 // before the whole dump was read.
 
-import type { DumpReading } from '../../dumps/decompress.ts';
+import type { DumpReadOptions } from '../../dumps/decompress.ts';
 import { damaged } from '../../set/errors.ts';
-import type { SetFormat } from '../../set/file-writer.ts';
-import type { DumpInSet, MongoCollectionInSet, SetFile } from '../../set/manifest.ts';
-import { inDumpFile, readDumpFile, runsOf } from './dump-stream.ts';
-import { collectionsIn, type Dump, type DumpArchive, type DumpFolder, isOplog } from './find-dump.ts';
-import { type ArchivedCollection, type ArchivePrelude, nameOf, readArchive } from './read-archive.ts';
-import { collectionWriter, oplogWriter, type SetWriter, type WrittenDump } from './set-writers.ts';
+import type { BackupWriteContext } from '../../set/file-writer.ts';
+import type { MongodumpManifest, CollectionManifest, ManifestFileEntry } from '../../set/manifest.ts';
+import { withDumpPathInErrors, readDumpFile, splitDumpedDocuments } from './dump-stream.ts';
+import {
+  collectionsInArchive,
+  type MongodumpSource,
+  type DumpArchive,
+  type DumpFolder,
+  isDumpOplogNamespace,
+} from './find-dump.ts';
+import {
+  type ArchivedCollection,
+  type MongodumpArchivePrelude,
+  archivedNamespace,
+  readMongodumpArchive,
+} from './read-archive.ts';
+import {
+  createCollectionImportWriter,
+  createOplogImportWriter,
+  type DumpImportWriter,
+  type DumpImportWriterResult,
+} from './set-writers.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export interface AdoptOptions {
-  readonly format: SetFormat;
+export interface ImportMongodumpOptions {
+  readonly format: BackupWriteContext;
   readonly signal: AbortSignal;
   /** Waits before bytes of the dump are used. */
   readonly pace: (bytes: number) => Promise<void>;
@@ -20,10 +36,10 @@ export interface AdoptOptions {
   readonly onRead: (bytes: number, namespace: string) => void;
 }
 
-export interface AdoptedDump {
-  readonly collections: readonly MongoCollectionInSet[];
-  readonly files: readonly SetFile[];
-  readonly oplog: DumpInSet['oplog'];
+export interface ImportedMongodump {
+  readonly collections: readonly CollectionManifest[];
+  readonly files: readonly ManifestFileEntry[];
+  readonly oplog: MongodumpManifest['oplog'];
 }
 
 /** Each holds at least one chunk in memory. By default mongodump writes four at once. */
@@ -31,11 +47,14 @@ const MAX_OPEN = 32;
 const OPLOG = 'oplog';
 
 /** Throws `damaged` with file and place. The caller removes what was written until then. */
-export async function adoptDump(dump: Dump, options: AdoptOptions): Promise<AdoptedDump> {
+export async function importMongodump(
+  dump: MongodumpSource,
+  options: ImportMongodumpOptions,
+): Promise<ImportedMongodump> {
   const written =
     dump.kind === 'folder'
       ? await adoptFolder(dump, options)
-      : await inDumpFile(dump.path, () => adoptArchive(dump, options));
+      : await withDumpPathInErrors(dump.path, () => adoptArchive(dump, options));
   const collections = written.flatMap(({ collection }) => collection ?? []);
   return {
     collections: collections.sort((a, b) => (a.metadataFile < b.metadataFile ? -1 : 1)),
@@ -44,14 +63,17 @@ export async function adoptDump(dump: Dump, options: AdoptOptions): Promise<Adop
   };
 }
 
-async function adoptFolder(dump: DumpFolder, options: AdoptOptions): Promise<readonly WrittenDump[]> {
+async function adoptFolder(
+  dump: DumpFolder,
+  options: ImportMongodumpOptions,
+): Promise<readonly DumpImportWriterResult[]> {
   const { collections, files, oplogFile } = dump;
-  const written: WrittenDump[] = [];
+  const written: DumpImportWriterResult[] = [];
   for (const [index, collection] of collections.entries()) {
     const path = files[index] ?? null;
     const onRead = reading(options, () => `${collection.database}.${collection.name}`);
     const runs = path === null ? null : { path, onRead };
-    written.push(await fill(await collectionWriter(options.format, collection), runs));
+    written.push(await fill(await createCollectionImportWriter(options.format, collection), runs));
   }
   if (oplogFile !== null) {
     // mongodump packs it like the others, but without the ending.
@@ -60,16 +82,19 @@ async function adoptFolder(dump: DumpFolder, options: AdoptOptions): Promise<rea
       ...(dump.isPacked && { mayBeCompressed: true }),
       onRead: reading(options, () => OPLOG),
     };
-    written.push(await fill(await oplogWriter(options.format), runs));
+    written.push(await fill(await createOplogImportWriter(options.format), runs));
   }
   return written;
 }
 
-async function fill(writer: SetWriter, file: (DumpReading & { path: string }) | null): Promise<WrittenDump> {
+async function fill(
+  writer: DumpImportWriter,
+  file: (DumpReadOptions & { path: string }) | null,
+): Promise<DumpImportWriterResult> {
   try {
     if (file !== null) {
-      await inDumpFile(file.path, async () => {
-        for await (const run of runsOf(readDumpFile(file.path, file))) {
+      await withDumpPathInErrors(file.path, async () => {
+        for await (const run of splitDumpedDocuments(readDumpFile(file.path, file))) {
           if (run.documents === null) throw damaged('damage.document-without-length', { offset: run.offset });
           await writer.write(run);
         }
@@ -83,13 +108,16 @@ async function fill(writer: SetWriter, file: (DumpReading & { path: string }) | 
 }
 
 /** Collections are interleaved, so each has its writer from its first block to its end. */
-async function adoptArchive({ path }: DumpArchive, options: AdoptOptions): Promise<readonly WrittenDump[]> {
-  const written: WrittenDump[] = [];
-  const open = new Map<ArchivedCollection, SetWriter>();
+async function adoptArchive(
+  { path }: DumpArchive,
+  options: ImportMongodumpOptions,
+): Promise<readonly DumpImportWriterResult[]> {
+  const written: DumpImportWriterResult[] = [];
+  const open = new Map<ArchivedCollection, DumpImportWriter>();
   /** Collections that still have to be written. */
   let waiting: Map<ArchivedCollection, Waiting> = new Map();
   let namespace = '';
-  const writerOf = async (of: ArchivedCollection): Promise<SetWriter | undefined> => {
+  const writerOf = async (of: ArchivedCollection): Promise<DumpImportWriter | undefined> => {
     const next = waiting.get(of);
     if (!next) return open.get(of);
     if (open.size >= MAX_OPEN) {
@@ -102,13 +130,13 @@ async function adoptArchive({ path }: DumpArchive, options: AdoptOptions): Promi
   };
   const onRead = reading(options, () => namespace);
   try {
-    for await (const part of readArchive(readDumpFile(path, { mayBeCompressed: true, onRead }))) {
+    for await (const part of readMongodumpArchive(readDumpFile(path, { mayBeCompressed: true, onRead }))) {
       if (part.kind === 'prelude') {
         waiting = writersFor(part.prelude, options.format);
         continue;
       }
       const { of } = part;
-      namespace = nameOf(of);
+      namespace = archivedNamespace(of);
       const writer = await writerOf(of);
       if (part.kind === 'documents') await writer?.write(part.run);
       else if (writer) {
@@ -118,7 +146,8 @@ async function adoptArchive({ path }: DumpArchive, options: AdoptOptions): Promi
     }
     // Views may have no block. With --viewsAsCollections they have documents, which end with a block.
     const late = [...waiting].filter(([, { isView }]) => !isView).map(([of]) => of);
-    for (const of of [...open.keys(), ...late]) throw damaged('damage.archive-ends-before-part', { name: nameOf(of) });
+    for (const of of [...open.keys(), ...late])
+      throw damaged('damage.archive-ends-before-part', { name: archivedNamespace(of) });
     for (const of of [...waiting.keys()]) written.push(await (await writerOf(of))!.finish());
     return written;
   } finally {
@@ -128,22 +157,26 @@ async function adoptArchive({ path }: DumpArchive, options: AdoptOptions): Promi
 
 interface Waiting {
   readonly isView: boolean;
-  readonly create: () => Promise<SetWriter>;
+  readonly create: () => Promise<DumpImportWriter>;
 }
 
-function writersFor(prelude: ArchivePrelude, format: SetFormat): Map<ArchivedCollection, Waiting> {
-  const collections = collectionsIn(prelude);
+function writersFor(prelude: MongodumpArchivePrelude, format: BackupWriteContext): Map<ArchivedCollection, Waiting> {
+  const collections = collectionsInArchive(prelude);
   return new Map(
     prelude.announced.flatMap((of, index): [ArchivedCollection, Waiting][] => {
       const collection = collections[index] ?? null;
       if (collection !== null)
-        return [[of, { isView: collection.type === 'view', create: () => collectionWriter(format, collection) }]];
-      return isOplog(of.database, of.collection) ? [[of, { isView: false, create: () => oplogWriter(format) }]] : [];
+        return [
+          [of, { isView: collection.type === 'view', create: () => createCollectionImportWriter(format, collection) }],
+        ];
+      return isDumpOplogNamespace(of.database, of.collection)
+        ? [[of, { isView: false, create: () => createOplogImportWriter(format) }]]
+        : [];
     }),
   );
 }
 
-function reading({ pace, signal, onRead }: AdoptOptions, namespaceOf: () => string) {
+function reading({ pace, signal, onRead }: ImportMongodumpOptions, namespaceOf: () => string) {
   return async (bytes: number): Promise<void> => {
     signal.throwIfAborted();
     await pace(bytes);

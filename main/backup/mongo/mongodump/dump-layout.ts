@@ -3,10 +3,10 @@
 import { readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { appError } from '../../../kit/app-error.ts';
-import { COMPRESSED_NAME } from '../../dumps/decompress.ts';
-import { requireOnlyFiles } from '../../set/files.ts';
+import { COMPRESSED_SUFFIX_PATTERN } from '../../dumps/decompress.ts';
+import { listRegularFilesOrThrow } from '../../set/files.ts';
 
-export interface FoundFile {
+export interface MongodumpFile {
   readonly path: string;
   readonly database: string;
   /** The file's name without endings. */
@@ -14,31 +14,31 @@ export interface FoundFile {
 }
 
 export interface DumpLayout {
-  readonly data: FoundFile[];
-  readonly metadata: FoundFile[];
+  readonly data: MongodumpFile[];
+  readonly metadata: MongodumpFile[];
   readonly leftOut: string[];
   prelude?: string;
   oplogFile?: string;
 }
 
 function partsOf(name: string): { readonly stem?: string | undefined; readonly kind?: string | undefined } {
-  const [, stem, kind] = /^(.*)\.(bson|metadata\.json)$/s.exec(name.replace(COMPRESSED_NAME, '')) ?? [];
+  const [, stem, kind] = /^(.*)\.(bson|metadata\.json)$/s.exec(name.replace(COMPRESSED_SUFFIX_PATTERN, '')) ?? [];
   return { stem, kind };
 }
 
-export const isBsonName = (path: string): boolean => partsOf(basename(path)).kind === 'bson';
+export const isBsonFileName = (path: string): boolean => partsOf(basename(path)).kind === 'bson';
 
 /** With its metadata, where that lies beside it. As for mongorestore, its folder names the database. */
-export async function layoutOfFile(path: string, database: string | undefined): Promise<DumpLayout> {
+export async function dumpLayoutOfFile(path: string, database: string | undefined): Promise<DumpLayout> {
   const own = partsOf(basename(path)).stem!.replace(/^system\.buckets\./, '');
   const beside = (await readdir(dirname(path))).filter(
-    (name) => name.replace(COMPRESSED_NAME, '') === `${own}.metadata.json`,
+    (name) => name.replace(COMPRESSED_SUFFIX_PATTERN, '') === `${own}.metadata.json`,
   );
   return layoutOf(dirname(path), [basename(path), ...beside], database);
 }
 
-export async function layoutOfFolder(path: string, database: string | undefined): Promise<DumpLayout> {
-  return layoutOf(path, await requireOnlyFiles(path), database);
+export async function dumpLayoutOfFolder(path: string, database: string | undefined): Promise<DumpLayout> {
+  return layoutOf(path, await listRegularFilesOrThrow(path), database);
 }
 
 function layoutOf(path: string, names: readonly string[], database: string | undefined): DumpLayout {
@@ -54,7 +54,7 @@ function layoutOf(path: string, names: readonly string[], database: string | und
   const layout: DumpLayout = { data: [], metadata: [], leftOut: [] };
   for (const { name, path: file, stem = '', kind } of files) {
     const folder = dirname(file);
-    if (basename(name).replace(COMPRESSED_NAME, '') === 'prelude.json') layout.prelude ??= file;
+    if (basename(name).replace(COMPRESSED_SUFFIX_PATTERN, '') === 'prelude.json') layout.prelude ??= file;
     else if (folder === root && stem === 'oplog' && kind === 'bson' && database === undefined) layout.oplogFile = file;
     else if (kind === undefined || !folders.has(folder)) layout.leftOut.push(name);
     else

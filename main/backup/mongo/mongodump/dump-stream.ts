@@ -2,19 +2,20 @@
 
 import { stat } from 'node:fs/promises';
 import { AppError } from '../../../../shared/errors.ts';
-import { COMPRESSED_NAME, decompressed, type DumpReading } from '../../dumps/decompress.ts';
-import { damaged, damagedBy, storeError } from '../../set/errors.ts';
-import { documentLength } from '../bson/bson.ts';
+import { COMPRESSED_SUFFIX_PATTERN, readDecompressed, type DumpReadOptions } from '../../dumps/decompress.ts';
+import { damaged, backupCorruptionError, toBackupStoreError } from '../../set/errors.ts';
+import { bsonDocumentLength } from '../bson/bson.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 
 /** Throws `damaged` if the file does not decompress to its very end. By default its name says whether it may be compressed. */
-export async function* readDumpFile(path: string, reading: DumpReading = {}): AsyncGenerator<Buffer> {
+export async function* readDumpFile(path: string, reading: DumpReadOptions = {}): AsyncGenerator<Buffer> {
   try {
     // mongodump writes a header even for an empty collection, so this is no empty one.
-    if (COMPRESSED_NAME.test(path) && (await stat(path)).size === 0) throw damaged('damage.archive-ends-before-whole');
-    yield* decompressed(path, { mayBeCompressed: COMPRESSED_NAME.test(path), ...reading });
+    if (COMPRESSED_SUFFIX_PATTERN.test(path) && (await stat(path)).size === 0)
+      throw damaged('damage.archive-ends-before-whole');
+    yield* readDecompressed(path, { mayBeCompressed: COMPRESSED_SUFFIX_PATTERN.test(path), ...reading });
   } catch (error) {
-    throw error instanceof AppError ? error : storeError(error, path);
+    throw error instanceof AppError ? error : toBackupStoreError(error, path);
   }
 }
 
@@ -32,7 +33,10 @@ export interface DumpedDocuments {
  * Cuts a stream of BSON into runs of whole documents, and the terminators that archives have between them. Holds at most one document
  * beside what the stream gives. `offset`: where the stream begins in its file. Throws `damaged` with the place.
  */
-export async function* runsOf(stream: AsyncIterable<Buffer>, offset = 0): AsyncGenerator<DumpedDocuments> {
+export async function* splitDumpedDocuments(
+  stream: AsyncIterable<Buffer>,
+  offset = 0,
+): AsyncGenerator<DumpedDocuments> {
   let parts: Buffer[] = [];
   let heldBytes = 0;
   let neededBytes = LENGTH_BYTES;
@@ -67,7 +71,7 @@ function wholeIn(bytes: Buffer, offset: number): { runs: DumpedDocuments[]; byte
       at += LENGTH_BYTES;
       from = at;
     } else {
-      const length = withOffsetInErrors(offset + at, () => documentLength(bytes, at));
+      const length = withOffsetInErrors(offset + at, () => bsonDocumentLength(bytes, at));
       if (at + length > bytes.length) {
         neededBytes = length;
         break;
@@ -80,7 +84,7 @@ function wholeIn(bytes: Buffer, offset: number): { runs: DumpedDocuments[]; byte
 }
 
 /** Calls `take` with each document of a run and its place there. If `take` finds damage, the error gets that place. */
-export function eachDocument(
+export function eachDumpedDocument(
   { documents, offset }: DumpedDocuments,
   take: (document: Buffer, from: number) => void,
 ): void {
@@ -99,12 +103,12 @@ export function withOffsetInErrors<Result>(offset: number, read: () => Result): 
     return read();
   } catch (error) {
     const hasNone = error instanceof AppError && error.code === 'damaged' && error.details?.['offset'] === undefined;
-    throw hasNone ? damagedBy(errorWording(error), offset) : error;
+    throw hasNone ? backupCorruptionError(errorWording(error), offset) : error;
   }
 }
 
 /** Adds the file to the error, and what can be done about a dump. */
-export async function inDumpFile<Result>(path: string, read: () => Promise<Result>): Promise<Result> {
+export async function withDumpPathInErrors<Result>(path: string, read: () => Promise<Result>): Promise<Result> {
   try {
     return await read();
   } catch (error) {

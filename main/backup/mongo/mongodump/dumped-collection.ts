@@ -4,16 +4,16 @@
 import { type Document, Int32 } from 'mongodb';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { damaged } from '../../set/errors.ts';
-import type { FoundCollection } from '../collections/list-collections.ts';
-import { fromJsonText } from '../collections/metadata.ts';
-import { ACCOUNT_DATABASE, ROLES, USERS } from '../collections/names.ts';
+import type { ListedCollection } from '../collections/list-collections.ts';
+import { parseMetadataEjson } from '../collections/metadata.ts';
+import { ACCOUNT_DATABASE, ROLES_COLLECTION, USERS_COLLECTION } from '../collections/names.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export type DumpedCollection = Omit<FoundCollection, 'storedUuid' | 'filter'>;
+export type DumpedCollection = Omit<ListedCollection, 'storedUuid' | 'filter'>;
 
 const LONGEST_DATABASE_BYTES = 63;
 const LONGEST_NAMESPACE_BYTES = 255;
-const ACCOUNT_COLLECTIONS: ReadonlySet<string> = new Set([USERS, ROLES, 'system.version']);
+const ACCOUNT_COLLECTIONS: ReadonlySet<string> = new Set([USERS_COLLECTION, ROLES_COLLECTION, 'system.version']);
 /** Stands before the names of users and roles in a dump of one database. */
 const OF_ADMIN = '$admin.';
 const BY_ID = { v: new Int32(2), key: { _id: new Int32(1) }, name: '_id_' } as const;
@@ -30,7 +30,7 @@ interface Metadata {
  * `metadata`: the text of its `.metadata.json`, or empty. Null for a collection that no set holds, such as one of the server's own. Throws
  * `damaged`, `unsupported`.
  */
-export function dumpedCollection(
+export function parseDumpedCollection(
   databaseInDump: string,
   nameInDump: string,
   metadata: string,
@@ -52,7 +52,7 @@ export function dumpedCollection(
 }
 
 /** Null if the metadata names none. Throws `damaged`. */
-export function nameInMetadata(metadata: string): string | null {
+export function collectionNameInMetadata(metadata: string): string | null {
   return parseMetadata(metadata).name;
 }
 
@@ -90,7 +90,7 @@ function parseMetadata(text: string): Metadata {
   if (text === '') return { options: {}, indexes: [], uuid: null, name: null, type: '' };
   let raw: unknown;
   try {
-    raw = fromJsonText(text);
+    raw = parseMetadataEjson(text);
   } catch {
     throw damaged('damage.metadata-no-json-collection');
   }

@@ -4,15 +4,26 @@
 import { stat } from 'node:fs/promises';
 import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
 import { RESTORES } from '../../../mongo/own-names.ts';
-import { COMPRESSED_NAME, isCompressed } from '../../dumps/decompress.ts';
-import { damaged, storeError } from '../../set/errors.ts';
-import { SmallText } from '../../set/read-file.ts';
-import { escapeCollection, namespaceOf } from '../collections/names.ts';
-import { isBsonName, layoutOfFile, layoutOfFolder, type DumpLayout, type FoundFile } from './dump-layout.ts';
-import { inDumpFile, readDumpFile } from './dump-stream.ts';
-import { dumpedCollection, type DumpedCollection, nameInMetadata } from './dumped-collection.ts';
-import { isOwnInDump, restoresIn } from './own-in-dump.ts';
-import { type ArchivePrelude, ARCHIVE_MAGIC, BUCKETS, readArchive } from './read-archive.ts';
+import { COMPRESSED_SUFFIX_PATTERN, isCompressed } from '../../dumps/decompress.ts';
+import { damaged, toBackupStoreError } from '../../set/errors.ts';
+import { BoundedTextBuffer } from '../../set/read-file.ts';
+import { escapeCollectionName, namespaceOf } from '../collections/names.ts';
+import {
+  isBsonFileName,
+  dumpLayoutOfFile,
+  dumpLayoutOfFolder,
+  type DumpLayout,
+  type MongodumpFile,
+} from './dump-layout.ts';
+import { withDumpPathInErrors, readDumpFile } from './dump-stream.ts';
+import { parseDumpedCollection, type DumpedCollection, collectionNameInMetadata } from './dumped-collection.ts';
+import { isMarsadCollectionInDump, readRestoreIdsInDump } from './own-in-dump.ts';
+import {
+  type MongodumpArchivePrelude,
+  MONGODUMP_ARCHIVE_MAGIC,
+  TIME_SERIES_BUCKETS_PREFIX,
+  readMongodumpArchive,
+} from './read-archive.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 
 export interface DumpContent {
@@ -42,20 +53,20 @@ export interface DumpArchive extends DumpContent {
   readonly hasOplog: boolean;
 }
 
-export type Dump = DumpFolder | DumpArchive;
+export type MongodumpSource = DumpFolder | DumpArchive;
 
 const OPLOG = 'oplog';
 
 /** Throws `not_found`; `bad_request` if it is no dump; `damaged`, `unsupported`, `limited` for what is in it. */
-export async function findDump(path: string, database?: string): Promise<Dump> {
+export async function inspectMongodump(path: string, database?: string): Promise<MongodumpSource> {
   const found = await stat(path).catch((error: unknown) => {
-    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw storeError(error, path);
+    if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw toBackupStoreError(error, path);
     throw appError('not_found', 'backup.nothing-at', { path });
   });
   const layoutOf = found.isDirectory()
-    ? layoutOfFolder
-    : isBsonName(path) && !(await isArchive(path))
-      ? layoutOfFile
+    ? dumpLayoutOfFolder
+    : isBsonFileName(path) && !(await isMongodumpArchive(path))
+      ? dumpLayoutOfFile
       : null;
   if (layoutOf === null && database !== undefined) throw appError('bad_request', 'backup.dump-names-databases');
   const dump = layoutOf ? await readFolder(path, await layoutOf(path, database)) : await readPrelude(path);
@@ -64,33 +75,37 @@ export async function findDump(path: string, database?: string): Promise<Dump> {
 }
 
 /** Whatever it is called: `--archive=dump.bson` is common. */
-export async function isArchive(path: string): Promise<boolean> {
+export async function isMongodumpArchive(path: string): Promise<boolean> {
   const parts = readDumpFile(path, { mayBeCompressed: true });
   const first = await parts.next().catch(() => null);
   await parts.return(undefined);
-  return first?.done === false && first.value.subarray(0, ARCHIVE_MAGIC.length).equals(ARCHIVE_MAGIC);
+  return (
+    first?.done === false && first.value.subarray(0, MONGODUMP_ARCHIVE_MAGIC.length).equals(MONGODUMP_ARCHIVE_MAGIC)
+  );
 }
 
 /** Null for those that a set does not hold. */
-export function collectionsIn({ announced }: ArchivePrelude): readonly (DumpedCollection | null)[] {
+export function collectionsInArchive({ announced }: MongodumpArchivePrelude): readonly (DumpedCollection | null)[] {
   return announced.map(({ database, collection, metadata, type }) => {
-    const found = isOplog(database, collection) ? null : dumpedCollection(database, collection, metadata, type);
-    return found === null || isOwnInDump(found, null) ? null : found;
+    const found = isDumpOplogNamespace(database, collection)
+      ? null
+      : parseDumpedCollection(database, collection, metadata, type);
+    return found === null || isMarsadCollectionInDump(found, null) ? null : found;
   });
 }
 
-export function isOplog(database: string, collection: string): boolean {
+export function isDumpOplogNamespace(database: string, collection: string): boolean {
   return database === '' && collection === OPLOG;
 }
 
 async function readPrelude(path: string): Promise<DumpArchive> {
   const packed = await isCompressed(path);
-  return inDumpFile(path, async () => {
-    for await (const part of readArchive(readDumpFile(path, { mayBeCompressed: true }))) {
+  return withDumpPathInErrors(path, async () => {
+    for await (const part of readMongodumpArchive(readDumpFile(path, { mayBeCompressed: true }))) {
       if (part.kind !== 'prelude') break;
       const { serverVersion, toolVersion, announced } = part.prelude;
-      const taken = collectionsIn(part.prelude);
-      const hasOplog = announced.some(({ database, collection }) => isOplog(database, collection));
+      const taken = collectionsInArchive(part.prelude);
+      const hasOplog = announced.some(({ database, collection }) => isDumpOplogNamespace(database, collection));
       return {
         kind: 'archive',
         path,
@@ -98,7 +113,9 @@ async function readPrelude(path: string): Promise<DumpArchive> {
         toolVersion,
         collections: taken.filter((each) => each !== null),
         leftOut: announced
-          .filter(({ database, collection }, index) => taken[index] === null && !isOplog(database, collection))
+          .filter(
+            ({ database, collection }, index) => taken[index] === null && !isDumpOplogNamespace(database, collection),
+          )
           .map(({ database, collection }) => `${database}.${collection}`),
         hasOplog,
         isPacked: packed,
@@ -121,27 +138,27 @@ async function readFolder(path: string, layout: DumpLayout): Promise<DumpFolder>
     files: paired.taken.map(({ file }) => file),
     leftOut: [...leftOut, ...paired.leftOut],
     oplogFile,
-    isPacked: files.some((each) => COMPRESSED_NAME.test(each)),
+    isPacked: files.some((each) => COMPRESSED_SUFFIX_PATTERN.test(each)),
     ...(await figuresOf([...files, ...(oplogFile === null ? [] : [oplogFile])])),
   };
 }
 
 /** The names of files tell which documents and metadata belong together. If a name was cut, the metadata has the whole one. */
 async function pair(
-  data: readonly FoundFile[],
-  metadata: readonly FoundFile[],
+  data: readonly MongodumpFile[],
+  metadata: readonly MongodumpFile[],
 ): Promise<{ taken: { collection: DumpedCollection; file: string | null }[]; leftOut: string[] }> {
   const taken: { collection: DumpedCollection; file: string | null }[] = [];
   const leftOut: string[] = [];
-  const keyOf = ({ database, stem }: Pick<FoundFile, 'database' | 'stem'>): string => `${database}/${stem}`;
-  const unpaired = new Map<string, FoundFile>();
+  const keyOf = ({ database, stem }: Pick<MongodumpFile, 'database' | 'stem'>): string => `${database}/${stem}`;
+  const unpaired = new Map<string, MongodumpFile>();
   for (const file of data) {
     if (unpaired.has(keyOf(file))) throw damaged('damage.there-twice-packed-and-not', { key: keyOf(file) });
     unpaired.set(keyOf(file), file);
   }
-  const restores = await restoresIn(unpaired.get(keyOf({ database: OWN_DATABASE, stem: RESTORES }))?.path);
-  const take = (collection: DumpedCollection | null, name: string, file: FoundFile | undefined): void => {
-    if (collection === null || isOwnInDump(collection, restores)) return void leftOut.push(name);
+  const restores = await readRestoreIdsInDump(unpaired.get(keyOf({ database: OWN_DATABASE, stem: RESTORES }))?.path);
+  const take = (collection: DumpedCollection | null, name: string, file: MongodumpFile | undefined): void => {
+    if (collection === null || isMarsadCollectionInDump(collection, restores)) return void leftOut.push(name);
     const isTwice = taken.some((each) => namespaceOf(each.collection) === namespaceOf(collection));
     if (isTwice) {
       throw appError('conflict', 'backup.folder-twice', { name });
@@ -150,13 +167,13 @@ async function pair(
     taken.push({ collection, file: file?.path ?? null });
   };
   for (const file of metadata) {
-    await inDumpFile(file.path, async () => {
+    await withDumpPathInErrors(file.path, async () => {
       const text = await readSmall(file.path);
-      const name = nameInMetadata(text) ?? unescaped(file.stem);
-      if (escapeCollection(name) !== file.stem && unescaped(file.stem) !== name)
+      const name = collectionNameInMetadata(text) ?? unescaped(file.stem);
+      if (escapeCollectionName(name) !== file.stem && unescaped(file.stem) !== name)
         throw damaged('damage.metadata-another-collection', { name });
-      const collection = dumpedCollection(file.database, name, text);
-      const stems = [file.stem, escapeCollection(BUCKETS + name)]; // of a time series before and since 8.3
+      const collection = parseDumpedCollection(file.database, name, text);
+      const stems = [file.stem, escapeCollectionName(TIME_SERIES_BUCKETS_PREFIX + name)]; // of a time series before and since 8.3
       const key = stems.map((stem) => keyOf({ ...file, stem })).find((each) => unpaired.has(each)) ?? '';
       take(collection, `${file.database}.${name}`, unpaired.get(key));
       unpaired.delete(key);
@@ -164,9 +181,10 @@ async function pair(
   }
   for (const file of unpaired.values()) {
     const name = unescaped(file.stem);
-    if (name.startsWith(BUCKETS) || isCut(file.stem)) throw damaged('damage.metadata-missing', { key: keyOf(file) });
-    await inDumpFile(file.path, async () =>
-      take(dumpedCollection(file.database, name, ''), `${file.database}.${name}`, file),
+    if (name.startsWith(TIME_SERIES_BUCKETS_PREFIX) || isCut(file.stem))
+      throw damaged('damage.metadata-missing', { key: keyOf(file) });
+    await withDumpPathInErrors(file.path, async () =>
+      take(parseDumpedCollection(file.database, name, ''), `${file.database}.${name}`, file),
     );
   }
   return { taken, leftOut };
@@ -197,7 +215,7 @@ async function versionsIn(prelude: string | undefined): Promise<{ serverVersion:
 }
 
 function readSmall(path: string): Promise<string> {
-  return SmallText.of(readDumpFile(path), errorPart('damage.metadata'));
+  return BoundedTextBuffer.of(readDumpFile(path), errorPart('damage.metadata'));
 }
 
 /** A file was made before its last byte was written, unless it is a copy that kept the later time. */

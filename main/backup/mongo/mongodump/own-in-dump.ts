@@ -2,21 +2,21 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { idOfSideBySideDatabase, parseWorkingName } from '../../../mongo/own-names.ts';
-import { checkDocument, fieldsOf, stringOf } from '../bson/bson.ts';
-import { eachDocument, readDumpFile, runsOf } from './dump-stream.ts';
+import { validateBsonDocument, parseBsonFields, bsonStringField } from '../bson/bson.ts';
+import { eachDumpedDocument, readDumpFile, splitDumpedDocuments } from './dump-stream.ts';
 
 /** The ids of restores. Null: the dump has no record, or it is an archive, where the record may come behind all other documents. */
-export type RestoresInDump = ReadonlySet<string> | null;
+export type RestoreIdsInDump = ReadonlySet<string> | null;
 
 /** A record that is damaged counts as none: that must not keep the data from being imported. */
-export async function restoresIn(path: string | undefined): Promise<RestoresInDump> {
+export async function readRestoreIdsInDump(path: string | undefined): Promise<RestoreIdsInDump> {
   if (path === undefined) return null;
   const ids = new Set<string>();
   try {
-    for await (const run of runsOf(readDumpFile(path))) {
-      eachDocument(run, (document) => {
-        checkDocument(document, 0, document.length);
-        ids.add(stringOf(fieldsOf(document), '_id'));
+    for await (const run of splitDumpedDocuments(readDumpFile(path))) {
+      eachDumpedDocument(run, (document) => {
+        validateBsonDocument(document, 0, document.length);
+        ids.add(bsonStringField(parseBsonFields(document), '_id'));
       });
     }
   } catch (error) {
@@ -27,9 +27,9 @@ export async function restoresIn(path: string | undefined): Promise<RestoresInDu
 }
 
 /** Without a record, a collection with a working name is still left out: restored, it would replace what an undo needs. */
-export function isOwnInDump(
+export function isMarsadCollectionInDump(
   { database, name }: { readonly database: string; readonly name: string },
-  restores: RestoresInDump,
+  restores: RestoreIdsInDump,
 ): boolean {
   const ofCollection = parseWorkingName(name)?.id;
   if (restores === null) return ofCollection !== undefined;

@@ -13,7 +13,7 @@ import {
   checksumOf,
   type MadeCollection,
 } from '../../../../test/fixtures/backup/mongodump-files.ts';
-import { readArchive } from './read-archive.ts';
+import { readMongodumpArchive } from './read-archive.ts';
 
 const many = (count: number, note = ''): object[] =>
   Array.from({ length: count }, (_, index) => ({ _id: index, note }));
@@ -33,7 +33,7 @@ async function* inParts(bytes: Buffer, partBytes: number): AsyncGenerator<Buffer
 
 async function readAll(bytes: Buffer, partBytes = 64 * 1024): Promise<ReadonlyMap<string, number>> {
   const counts = new Map<string, number>();
-  for await (const part of readArchive(inParts(bytes, partBytes))) {
+  for await (const part of readMongodumpArchive(inParts(bytes, partBytes))) {
     if (part.kind !== 'documents') continue;
     const name = part.of.collection;
     let count = counts.get(name) ?? 0;

@@ -5,15 +5,21 @@
 import { crc64Loop } from '../../redis/rdb/crc64-loop.ts';
 import { Crc64 } from '../../redis/rdb/crc64.ts';
 import { damaged } from '../../set/errors.ts';
-import { checkDocument, fieldsOf, isTrue, type RawFields, stringOf } from '../bson/bson.ts';
-import { eachDocument, type DumpedDocuments, runsOf, withOffsetInErrors } from './dump-stream.ts';
+import {
+  validateBsonDocument,
+  parseBsonFields,
+  isBsonFieldTrue,
+  type RawBsonFields,
+  bsonStringField,
+} from '../bson/bson.ts';
+import { eachDumpedDocument, type DumpedDocuments, splitDumpedDocuments, withOffsetInErrors } from './dump-stream.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export const ARCHIVE_MAGIC = Buffer.from('6de29981', 'hex');
+export const MONGODUMP_ARCHIVE_MAGIC = Buffer.from('6de29981', 'hex');
 const FORMAT_VERSION = '0.1';
 /** Enough for some hundred thousand collections. */
 const LARGEST_PRELUDE_BYTES = 64 * 1024 * 1024;
-export const BUCKETS = 'system.buckets.';
+export const TIME_SERIES_BUCKETS_PREFIX = 'system.buckets.';
 
 const INT64 = 0x12;
 
@@ -26,14 +32,14 @@ export interface ArchivedCollection {
   readonly metadata: string;
 }
 
-export interface ArchivePrelude {
+export interface MongodumpArchivePrelude {
   readonly serverVersion: string;
   readonly toolVersion: string;
   readonly announced: readonly ArchivedCollection[];
 }
 
-export type ArchivePart =
-  | { readonly kind: 'prelude'; readonly prelude: ArchivePrelude }
+export type MongodumpArchivePart =
+  | { readonly kind: 'prelude'; readonly prelude: MongodumpArchivePrelude }
   | { readonly kind: 'documents'; readonly of: ArchivedCollection; readonly run: DumpedDocuments }
   /** All its documents came, and they are the ones that were written. */
   | { readonly kind: 'end'; readonly of: ArchivedCollection };
@@ -45,9 +51,10 @@ interface Collection {
 }
 
 /** The prelude comes first. Throws `damaged` with the place, `unsupported` for another version of the format. */
-export async function* readArchive(stream: AsyncIterable<Buffer>): AsyncGenerator<ArchivePart> {
+export async function* readMongodumpArchive(stream: AsyncIterable<Buffer>): AsyncGenerator<MongodumpArchivePart> {
   const reading = new Reading();
-  for await (const run of runsOf(afterMagic(stream), ARCHIVE_MAGIC.length)) yield* reading.take(run);
+  for await (const run of splitDumpedDocuments(afterMagic(stream), MONGODUMP_ARCHIVE_MAGIC.length))
+    yield* reading.take(run);
   reading.end();
 }
 
@@ -57,9 +64,9 @@ async function* afterMagic(stream: AsyncIterable<Buffer>): AsyncGenerator<Buffer
     if (head === null) yield part;
     else {
       head = Buffer.concat([head, part]);
-      if (head.length < ARCHIVE_MAGIC.length) continue;
+      if (head.length < MONGODUMP_ARCHIVE_MAGIC.length) continue;
       requireMagic(head);
-      yield head.subarray(ARCHIVE_MAGIC.length);
+      yield head.subarray(MONGODUMP_ARCHIVE_MAGIC.length);
       head = null;
     }
   }
@@ -67,7 +74,7 @@ async function* afterMagic(stream: AsyncIterable<Buffer>): AsyncGenerator<Buffer
 }
 
 function requireMagic(head: Buffer): void {
-  if (!head.subarray(0, ARCHIVE_MAGIC.length).equals(ARCHIVE_MAGIC))
+  if (!head.subarray(0, MONGODUMP_ARCHIVE_MAGIC.length).equals(MONGODUMP_ARCHIVE_MAGIC))
     throw damaged('damage.this-no-archive-mongodump', { offset: 0 });
 }
 
@@ -83,7 +90,7 @@ class Reading {
   /** The collection of this block; null behind the header that closes a collection. */
   #current: Collection | null = null;
 
-  *take(run: DumpedDocuments): Generator<ArchivePart> {
+  *take(run: DumpedDocuments): Generator<MongodumpArchivePart> {
     const { documents, offset } = run;
     if (documents === null) return yield* this.#endBlock(offset);
     const isBegin = this.#place === 'beginning' || this.#place === 'between';
@@ -101,10 +108,11 @@ class Reading {
   end(): void {
     if (this.#place !== 'between') throw damaged('damage.archive-ends-before-whole');
     for (const { of, isClosed } of this.#collections.values())
-      if (!isClosed && of.type !== 'view') throw damaged('damage.archive-ends-before-part', { name: nameOf(of) });
+      if (!isClosed && of.type !== 'view')
+        throw damaged('damage.archive-ends-before-part', { name: archivedNamespace(of) });
   }
 
-  *#endBlock(offset: number): Generator<ArchivePart> {
+  *#endBlock(offset: number): Generator<MongodumpArchivePart> {
     if (this.#place === 'beginning' || this.#place === 'between')
       throw damaged('damage.block-has-no-header', { offset });
     if (this.#place === 'prelude') yield { kind: 'prelude', prelude: this.#prelude };
@@ -112,68 +120,69 @@ class Reading {
     this.#current = null;
   }
 
-  *#begin(header: Buffer, offset: number): Generator<ArchivePart> {
+  *#begin(header: Buffer, offset: number): Generator<MongodumpArchivePart> {
     const fields = withOffsetInErrors(offset, () => checkedFields(header));
     if (this.#place === 'beginning') {
       this.#place = 'prelude';
-      const version = stringOf(fields, 'version');
+      const version = bsonStringField(fields, 'version');
       if (version !== FORMAT_VERSION)
         throw appError('unsupported', 'backup.archive-written-format-read', { version, formatVersion: FORMAT_VERSION });
-      this.#prelude.serverVersion = stringOf(fields, 'server_version');
-      this.#prelude.toolVersion = stringOf(fields, 'tool_version');
+      this.#prelude.serverVersion = bsonStringField(fields, 'server_version');
+      this.#prelude.toolVersion = bsonStringField(fields, 'tool_version');
       return;
     }
     this.#place = 'block';
     const collection = withOffsetInErrors(offset, () => this.#find(fields));
-    if (!isTrue(fields, 'EOF')) {
+    if (!isBsonFieldTrue(fields, 'EOF')) {
       this.#current = collection;
       return;
     }
     collection.isClosed = true;
     if (collection.checksum.digest() !== checksumIn(fields))
-      throw damaged('damage.documents-not-those-were-written', { offset, name: nameOf(collection.of) });
+      throw damaged('damage.documents-not-those-were-written', { offset, name: archivedNamespace(collection.of) });
     yield { kind: 'end', of: collection.of };
   }
 
-  #find(fields: RawFields): Collection {
-    const database = stringOf(fields, 'db');
-    const name = stringOf(fields, 'collection');
+  #find(fields: RawBsonFields): Collection {
+    const database = bsonStringField(fields, 'db');
+    const name = bsonStringField(fields, 'collection');
     const collection = this.#collections.get(keyOf(database, name));
     if (!collection || checksumIn(fields) === null || fields.get('EOF')?.type !== 0x08)
       throw damaged('damage.block-header-none-collection-announced');
-    if (collection.isClosed) throw damaged('damage.goes-on-behind-end', { name: nameOf(collection.of) });
+    if (collection.isClosed) throw damaged('damage.goes-on-behind-end', { name: archivedNamespace(collection.of) });
     return collection;
   }
 
   #announce(run: DumpedDocuments): void {
     this.#preludeBytes += run.documents?.length ?? 0;
     if (this.#preludeBytes > LARGEST_PRELUDE_BYTES) throw appError('limited', 'backup.prelude-archive-larger-than-64');
-    eachDocument(run, (document) => {
+    eachDumpedDocument(run, (document) => {
       const fields = checkedFields(document);
       const of = {
-        database: stringOf(fields, 'db'),
-        collection: stringOf(fields, 'collection'),
-        type: stringOf(fields, 'type'),
-        metadata: stringOf(fields, 'metadata'),
+        database: bsonStringField(fields, 'db'),
+        collection: bsonStringField(fields, 'collection'),
+        type: bsonStringField(fields, 'type'),
+        metadata: bsonStringField(fields, 'metadata'),
       };
       this.#prelude.announced.push(of);
       const collection = { of, checksum: new ArchiveChecksum(), isClosed: false };
       // Servers before 8.3 keep the documents of a time series under another name.
-      const names = of.type === 'timeseries' ? [of.collection, BUCKETS + of.collection] : [of.collection];
+      const names =
+        of.type === 'timeseries' ? [of.collection, TIME_SERIES_BUCKETS_PREFIX + of.collection] : [of.collection];
       for (const key of names.map((name) => keyOf(of.database, name))) {
-        if (this.#collections.has(key)) throw damaged('damage.announced-twice', { name: nameOf(of) });
+        if (this.#collections.has(key)) throw damaged('damage.announced-twice', { name: archivedNamespace(of) });
         this.#collections.set(key, collection);
       }
     });
   }
 }
 
-function checkedFields(document: Buffer): RawFields {
-  checkDocument(document, 0, document.length);
-  return fieldsOf(document);
+function checkedFields(document: Buffer): RawBsonFields {
+  validateBsonDocument(document, 0, document.length);
+  return parseBsonFields(document);
 }
 
-function checksumIn(fields: RawFields): bigint | null {
+function checksumIn(fields: RawBsonFields): bigint | null {
   const field = fields.get('CRC');
   return field?.type === INT64 ? field.bytes.readBigUInt64LE(0) : null;
 }
@@ -182,7 +191,7 @@ function keyOf(database: string, collection: string): string {
   return `${database}\0${collection}`;
 }
 
-export function nameOf({ database, collection }: ArchivedCollection): string {
+export function archivedNamespace({ database, collection }: ArchivedCollection): string {
   return database === '' ? collection : `${database}.${collection}`;
 }
 

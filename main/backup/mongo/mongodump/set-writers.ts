@@ -2,41 +2,47 @@
 
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import { damaged } from '../../set/errors.ts';
-import type { SetFormat } from '../../set/file-writer.ts';
-import type { DumpInSet, MongoCollectionInSet, SetFile } from '../../set/manifest.ts';
-import { checkDocument, fieldsOf, momentOf } from '../bson/bson.ts';
-import { storedName } from '../collections/list-collections.ts';
-import { dataFile, MONGO_FOLDER } from '../collections/names.ts';
-import { DocumentsFile, NO_DOCUMENTS, writeMetadata } from '../copy/write-documents.ts';
-import { eachDocument, type DumpedDocuments } from './dump-stream.ts';
+import type { BackupWriteContext } from '../../set/file-writer.ts';
+import type { MongodumpManifest, CollectionManifest, ManifestFileEntry } from '../../set/manifest.ts';
+import { validateBsonDocument, parseBsonFields, bsonTimestampField } from '../bson/bson.ts';
+import { storageCollectionName } from '../collections/list-collections.ts';
+import { collectionDataPath, MONGO_BACKUP_FOLDER } from '../collections/names.ts';
+import { BsonFileWriter, EMPTY_COLLECTION_TOTALS, writeCollectionMetadata } from '../copy/write-documents.ts';
+import { eachDumpedDocument, type DumpedDocuments } from './dump-stream.ts';
 import type { DumpedCollection } from './dumped-collection.ts';
 
 /** `oplog` null: the dump has one without entries. */
-export interface WrittenDump {
-  readonly collection?: MongoCollectionInSet;
-  readonly oplog?: DumpInSet['oplog'];
-  readonly files: readonly SetFile[];
+export interface DumpImportWriterResult {
+  readonly collection?: CollectionManifest;
+  readonly oplog?: MongodumpManifest['oplog'];
+  readonly files: readonly ManifestFileEntry[];
 }
 
-export interface SetWriter {
+export interface DumpImportWriter {
   /** Throws `damaged` with the place of the document. */
   write(run: DumpedDocuments): Promise<void>;
-  finish(): Promise<WrittenDump>;
+  finish(): Promise<DumpImportWriterResult>;
   /** Removes a file that is not finished. */
   abandon(): Promise<void>;
 }
 
-export async function collectionWriter(format: SetFormat, collection: DumpedCollection): Promise<SetWriter> {
+export async function createCollectionImportWriter(
+  format: BackupWriteContext,
+  collection: DumpedCollection,
+): Promise<DumpImportWriter> {
   const { database, name, type, indexes } = collection;
-  const file = type === 'view' ? null : await DocumentsFile.create(format, dataFile(database, storedName(collection)));
+  const file =
+    type === 'view'
+      ? null
+      : await BsonFileWriter.create(format, collectionDataPath(database, storageCollectionName(collection)));
   return {
     async write(run) {
       if (file === null) throw damaged('damage.view-and-has-documents', { offset: run.offset, database, name });
       await writeRun(file, run);
     },
     async finish() {
-      const { file: data = null, ...content } = (await file?.finish()) ?? { ...NO_DOCUMENTS, file: null };
-      const metadata = await writeMetadata(format, collection);
+      const { file: data = null, ...content } = (await file?.finish()) ?? { ...EMPTY_COLLECTION_TOTALS, file: null };
+      const metadata = await writeCollectionMetadata(format, collection);
       const read = { indexes: indexes.length, readConcern: 'local', clusterTime: null } as const;
       const places = { dataFile: data?.path ?? null, metadataFile: metadata.path };
       return {
@@ -49,11 +55,11 @@ export async function collectionWriter(format: SetFormat, collection: DumpedColl
 }
 
 /** The writes that the server got while the dump went on. They must be in order. */
-export async function oplogWriter(format: SetFormat): Promise<SetWriter> {
-  const file = await DocumentsFile.create(format, `${MONGO_FOLDER}/oplog.bson`);
+export async function createOplogImportWriter(format: BackupWriteContext): Promise<DumpImportWriter> {
+  const file = await BsonFileWriter.create(format, `${MONGO_BACKUP_FOLDER}/oplog.bson`);
   let [from, upTo] = [null, null] as [Moment | null, Moment | null];
   const onEntry = (entry: Buffer): void => {
-    const at = momentOf(fieldsOf(entry), 'ts');
+    const at = bsonTimestampField(parseBsonFields(entry), 'ts');
     if (at === null) throw damaged('damage.entry-oplog-has-no-time');
     if (upTo !== null && compareMoments(at, upTo) < 0) throw damaged('damage.entries-oplog-not-in-order');
     from ??= at;
@@ -73,13 +79,13 @@ export async function oplogWriter(format: SetFormat): Promise<SetWriter> {
 }
 
 async function writeRun(
-  file: DocumentsFile,
+  file: BsonFileWriter,
   run: DumpedDocuments,
   onDocument?: (document: Buffer) => void,
 ): Promise<void> {
   const ends: number[] = [];
-  eachDocument(run, (document, from) => {
-    checkDocument(document, 0, document.length);
+  eachDumpedDocument(run, (document, from) => {
+    validateBsonDocument(document, 0, document.length);
     onDocument?.(document);
     ends.push(from, from + document.length);
   });

@@ -4,24 +4,24 @@
 import { BSON, type MongoClient } from 'mongodb';
 import type { Moment } from '../../../../shared/backups/moment.ts';
 import {
-  documentOf,
-  documentsOf,
-  fieldsOf,
-  isTrue,
-  lastDocument,
-  momentOf,
-  type RawField,
-  type RawFields,
-  stringOf,
+  bsonDocumentField,
+  bsonDocumentArrayField,
+  parseBsonFields,
+  isBsonFieldTrue,
+  lastBsonDocument,
+  bsonTimestampField,
+  type RawBsonField,
+  type RawBsonFields,
+  bsonStringField,
 } from '../bson/bson.ts';
 import { readRawBatches } from '../bson/raw-batches.ts';
 import { OplogGap } from './dump-oplog.ts';
-import { OPLOG, timestampOf } from './find-entry.ts';
+import { OPLOG_NAMESPACE, toBsonTimestamp } from './find-entry.ts';
 
 export interface CommittedWrite {
-  readonly operation: RawFields;
+  readonly operation: RawBsonFields;
   /** The time from which a snapshot shows it. */
-  readonly time: RawField;
+  readonly time: RawBsonField;
 }
 
 interface Oplog {
@@ -30,8 +30,8 @@ interface Oplog {
 }
 
 /** Throws `OplogGap` if the oplog has lost the beginning of the transaction. */
-export async function* committedBy(entry: RawFields, oplog: Oplog): AsyncGenerator<CommittedWrite> {
-  const command = commandIn(entry);
+export async function* writesCommittedByEntry(entry: RawBsonFields, oplog: Oplog): AsyncGenerator<CommittedWrite> {
+  const command = oplogCommandFields(entry);
   if (isUndecided(command) || command?.has('abortTransaction')) return;
   const isPrepared = command?.has('commitTransaction') === true;
   const time = (isPrepared ? command.get('commitTimestamp') : entry.get('ts'))!;
@@ -41,46 +41,55 @@ export async function* committedBy(entry: RawFields, oplog: Oplog): AsyncGenerat
   if (!isPrepared) for (const operation of operationsIn(entry)) yield { operation, time };
 }
 
-export function commandIn(operation: RawFields): RawFields | undefined {
-  const o = stringOf(operation, 'op') === 'c' ? documentOf(operation, 'o') : undefined;
-  return o && fieldsOf(o);
+export function oplogCommandFields(operation: RawBsonFields): RawBsonFields | undefined {
+  const o = bsonStringField(operation, 'op') === 'c' ? bsonDocumentField(operation, 'o') : undefined;
+  return o && parseBsonFields(o);
 }
 
-function isUndecided(command: RawFields | undefined): boolean {
-  return command?.has('applyOps') === true && (isTrue(command, 'partialTxn') || isTrue(command, 'prepare'));
+function isUndecided(command: RawBsonFields | undefined): boolean {
+  return (
+    command?.has('applyOps') === true && (isBsonFieldTrue(command, 'partialTxn') || isBsonFieldTrue(command, 'prepare'))
+  );
 }
 
-function* operationsIn(operation: RawFields): Generator<RawFields> {
-  const command = commandIn(operation);
+function* operationsIn(operation: RawBsonFields): Generator<RawBsonFields> {
+  const command = oplogCommandFields(operation);
   if (!command?.has('applyOps')) return yield operation;
-  for (const inner of documentsOf(command, 'applyOps')) yield* operationsIn(fieldsOf(inner));
+  for (const inner of bsonDocumentArrayField(command, 'applyOps')) yield* operationsIn(parseBsonFields(inner));
 }
 
 /** Their times, the first one first. */
-async function earlierParts(last: RawFields, oplog: Oplog): Promise<readonly Moment[]> {
+async function earlierParts(last: RawBsonFields, oplog: Oplog): Promise<readonly Moment[]> {
   const times: Moment[] = [];
   for (let entry = last; ;) {
-    const previous = documentOf(entry, 'prevOpTime');
-    const at = previous && momentOf(fieldsOf(previous), 'ts');
+    const previous = bsonDocumentField(entry, 'prevOpTime');
+    const at = previous && bsonTimestampField(parseBsonFields(previous), 'ts');
     if (!at || at === '0.0') return times.reverse();
     entry = await entryAt(at, oplog);
     // The entries of a retryable write are linked in the same way, and each counts by itself.
-    if (!isUndecided(commandIn(entry))) return times.reverse();
+    if (!isUndecided(oplogCommandFields(entry))) return times.reverse();
     times.push(at);
   }
 }
 
-async function entryAt(at: Moment, { client, signal }: Oplog): Promise<RawFields> {
-  const filter = { ts: timestampOf(at) };
-  for await (const { array } of readRawBatches({ client, ...OPLOG, level: 'local', filter, batchSize: 2, signal })) {
-    const entry = lastDocument(array);
-    if (entry) return fieldsOf(entry);
+async function entryAt(at: Moment, { client, signal }: Oplog): Promise<RawBsonFields> {
+  const filter = { ts: toBsonTimestamp(at) };
+  for await (const { array } of readRawBatches({
+    client,
+    ...OPLOG_NAMESPACE,
+    level: 'local',
+    filter,
+    batchSize: 2,
+    signal,
+  })) {
+    const entry = lastBsonDocument(array);
+    if (entry) return parseBsonFields(entry);
   }
   throw new OplogGap('outrun');
 }
 
 /** In hex. Null if the operation names no collection by it. */
-export function uuidOf(operation: RawFields): string | null {
+export function oplogCollectionUuid(operation: RawBsonFields): string | null {
   const ui = operation.get('ui');
   return ui?.type === BSON.BSONType.binData ? ui.bytes.toString('hex', 5) : null;
 }

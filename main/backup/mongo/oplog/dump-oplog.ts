@@ -3,33 +3,39 @@
 import { MongoServerError } from 'mongodb';
 import type { GapReason } from '../../../../shared/model/coverage.ts';
 import { compareMoments } from '../../../../shared/backups/moment.ts';
-import { MongoActivity } from '../../activity/mongo-activity.ts';
+import { MongoWriteActivityRecorder } from '../../activity/mongo-activity.ts';
 import { damaged } from '../../set/errors.ts';
-import type { SetFormat } from '../../set/file-writer.ts';
-import type { OplogInSet, SetFile } from '../../set/manifest.ts';
-import { eachDocument, fieldsOf, lastDocument, momentOf, numberOf } from '../bson/bson.ts';
+import type { BackupWriteContext } from '../../set/file-writer.ts';
+import type { OplogSliceManifest, ManifestFileEntry } from '../../set/manifest.ts';
+import {
+  eachBsonDocument,
+  parseBsonFields,
+  lastBsonDocument,
+  bsonTimestampField,
+  bsonNumberField,
+} from '../bson/bson.ts';
 import { readRawBatches } from '../bson/raw-batches.ts';
 import type { DumpSource } from '../copy/snapshots.ts';
-import { repeatWhenBrokenOff } from '../server-errors.ts';
-import { DocumentsFile } from '../copy/write-documents.ts';
-import { OPLOG, type OpTime, timestampOf } from './find-entry.ts';
+import { retryOnTransientError } from '../server-errors.ts';
+import { BsonFileWriter } from '../copy/write-documents.ts';
+import { OPLOG_NAMESPACE, type OpTime, toBsonTimestamp } from './find-entry.ts';
 
 export const OPLOG_FOLDER = 'oplog';
 
 export interface DumpOplogOptions {
   readonly source: DumpSource;
-  readonly format: SetFormat;
+  readonly format: BackupWriteContext;
   /** The last entry of the slice before it; the new slice begins with it. */
   readonly from: OpTime;
   readonly upTo: OpTime;
   readonly signal: AbortSignal;
   readonly onBytes: (bytes: number) => void;
   /** Kept from slice to slice, it sees where a burst of deletes began. */
-  readonly activity?: MongoActivity;
+  readonly activity?: MongoWriteActivityRecorder;
 }
 
-export type DumpedOplog = Pick<OplogInSet, 'entries' | 'sizeBytes' | 'contentHash' | 'activity' | 'swaps'> & {
-  readonly file: SetFile;
+export type DumpedOplog = Pick<OplogSliceManifest, 'entries' | 'sizeBytes' | 'contentHash' | 'activity' | 'swaps'> & {
+  readonly file: ManifestFileEntry;
 };
 
 /** The oplog does not have the entry that the slice must begin with. */
@@ -47,20 +53,20 @@ const CAPPED_POSITION_LOST = 136;
 const BATCH_ENTRIES = 5000;
 
 export function dumpOplog(options: DumpOplogOptions): Promise<DumpedOplog> {
-  return repeatWhenBrokenOff(() => dumpOnce(options), options.source, options.signal);
+  return retryOnTransientError(() => dumpOnce(options), options.source, options.signal);
 }
 
 async function dumpOnce(options: DumpOplogOptions): Promise<DumpedOplog> {
-  const { source, format, from, upTo, signal, onBytes, activity = new MongoActivity() } = options;
-  const file = await DocumentsFile.create(format, `${OPLOG_FOLDER}/oplog.bson`);
+  const { source, format, from, upTo, signal, onBytes, activity = new MongoWriteActivityRecorder() } = options;
+  const file = await BsonFileWriter.create(format, `${OPLOG_FOLDER}/oplog.bson`);
   let last: OpTime | undefined;
   let seen = 0;
   try {
     const batches = readRawBatches({
       client: source.client(),
-      ...OPLOG,
+      ...OPLOG_NAMESPACE,
       level: 'majority',
-      filter: { ts: { $gte: timestampOf(from.at), $lte: timestampOf(upTo.at) } },
+      filter: { ts: { $gte: toBsonTimestamp(from.at), $lte: toBsonTimestamp(upTo.at) } },
       batchSize: BATCH_ENTRIES,
       signal,
     });
@@ -69,7 +75,7 @@ async function dumpOnce(options: DumpOplogOptions): Promise<DumpedOplog> {
       if (last === undefined && first) requireSame(first, from);
       last = end ?? last;
       // The first entry belongs to the slice before.
-      eachDocument(array, (start, stop) => seen++ > 0 && activity.entry(array.subarray(start, stop)));
+      eachBsonDocument(array, (start, stop) => seen++ > 0 && activity.entry(array.subarray(start, stop)));
       onBytes((await file.write(array)).bytes);
     }
     if (last === undefined) throw new OplogGap('rollback');
@@ -92,13 +98,13 @@ function requireSame(found: OpTime, wanted: OpTime): void {
 
 /** First and last entry of a BSON array; nothing if it is empty. */
 function endsOf(array: Buffer): readonly [] | readonly [OpTime, OpTime] {
-  const last = lastDocument(array);
+  const last = lastBsonDocument(array);
   if (!last) return [];
   const first = array.indexOf(0, 5) + 1; // behind the type and the index of the first element
   return [opTimeOf(array.subarray(first, first + array.readInt32LE(first))), opTimeOf(last)];
 }
 
 function opTimeOf(entry: Buffer): OpTime {
-  const fields = fieldsOf(entry);
-  return { at: momentOf(fields, 'ts') ?? '0.0', term: numberOf(fields, 't') };
+  const fields = parseBsonFields(entry);
+  return { at: bsonTimestampField(fields, 'ts') ?? '0.0', term: bsonNumberField(fields, 't') };
 }

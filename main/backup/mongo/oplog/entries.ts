@@ -3,10 +3,17 @@
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import { freeChunk } from '../../set/compression.ts';
 import { damaged } from '../../set/errors.ts';
-import { readFile } from '../../set/read-file.ts';
-import { documentOf, FieldCursor, fieldsOf, isTrue, numberOf, type RawFields } from '../bson/bson.ts';
+import { readBackupFile } from '../../set/read-file.ts';
+import {
+  bsonDocumentField,
+  BsonFieldCursor,
+  parseBsonFields,
+  isBsonFieldTrue,
+  bsonNumberField,
+  type RawBsonFields,
+} from '../bson/bson.ts';
 import { DocumentSplitter } from '../bson/split-documents.ts';
-import type { OpenSlice } from './open-slice.ts';
+import type { OpenOplogSlice } from './open-slice.ts';
 
 /** One operation, by itself or inside `applyOps`. */
 export interface OplogOperation {
@@ -20,7 +27,7 @@ export interface OplogOperation {
 
 export interface OplogEntry extends OplogOperation {
   readonly at: Moment;
-  readonly fields: RawFields;
+  readonly fields: RawBsonFields;
   readonly bytes: Buffer;
 }
 
@@ -28,8 +35,8 @@ export interface OplogEntry extends OplogOperation {
  * Each slice begins with the last entry of the one before it. A set alone, made of a dump with its oplog, works too. `isLent`: the bytes of an
  * entry last only until the next one is asked for, which frees their memory long before the garbage collector would.
  */
-export async function* entriesOf(
-  slices: readonly OpenSlice[],
+export async function* readOplogEntries(
+  slices: readonly OpenOplogSlice[],
   upTo: Moment,
   { isLent = false } = {},
 ): AsyncGenerator<OplogEntry> {
@@ -40,12 +47,12 @@ export async function* entriesOf(
     const { oplog, mongo } = slice.manifest;
     if (oplog && compareMoments(oplog.upTo, last) <= 0) continue; // it was in a merged one
     try {
-      for await (const chunk of readFile(slice, (oplog ?? mongo!.dump!.oplog!).file)) {
+      for await (const chunk of readBackupFile(slice, (oplog ?? mongo!.dump!.oplog!).file)) {
         const documents: Buffer[] = [];
         splitter.push(chunk, (bytes, from, to) => documents.push(bytes.subarray(from, to)));
         for (const document of documents) {
           // One at a time: the parsed entries of a chunk take many times its size.
-          const entry = entryOf(document);
+          const entry = parseOplogEntry(document);
           if (compareMoments(entry.at, upTo) > 0) return;
           if (compareMoments(entry.at, last) <= 0) continue;
           last = entry.at;
@@ -62,7 +69,7 @@ export async function* entriesOf(
   }
 }
 
-export function entryOf(bytes: Buffer): OplogEntry {
+export function parseOplogEntry(bytes: Buffer): OplogEntry {
   return new ReadEntry(bytes);
 }
 
@@ -76,11 +83,11 @@ class ReadEntry implements OplogEntry {
   readonly namespace: string = '';
   readonly o = EMPTY_DOCUMENT;
   readonly o2: Buffer | undefined;
-  #fields: RawFields | undefined;
+  #fields: RawBsonFields | undefined;
 
   constructor(bytes: Buffer) {
     this.bytes = bytes;
-    for (const field = new FieldCursor(bytes); field.next();) {
+    for (const field = new BsonFieldCursor(bytes); field.next();) {
       if (field.isNamed('op')) this.op = field.text;
       else if (field.isNamed('ns')) this.namespace = field.text;
       else if (field.isNamed('o')) this.o = field.document ?? EMPTY_DOCUMENT;
@@ -89,33 +96,33 @@ class ReadEntry implements OplogEntry {
     }
   }
 
-  get fields(): RawFields {
-    return (this.#fields ??= fieldsOf(this.bytes));
+  get fields(): RawBsonFields {
+    return (this.#fields ??= parseBsonFields(this.bytes));
   }
 }
 
 /** The name of a command is the first field of its document. */
-export function commandOf({ o }: OplogOperation): string {
-  const field = new FieldCursor(o);
+export function oplogCommandName({ o }: OplogOperation): string {
+  const field = new BsonFieldCursor(o);
   return field.next() ? field.name : '';
 }
 
 /** Operations inside `applyOps`; none for another command. */
-export function innerOperations({ o }: OplogOperation): readonly OplogOperation[] {
-  const command = new FieldCursor(o);
+export function operationsInApplyOps({ o }: OplogOperation): readonly OplogOperation[] {
+  const command = new BsonFieldCursor(o);
   if (!command.next() || !command.isNamed('applyOps')) return [];
   const operations: OplogOperation[] = [];
-  for (const item = new FieldCursor(command.value); item.next();) {
+  for (const item = new BsonFieldCursor(command.value); item.next();) {
     const { document } = item;
     if (document === undefined) throw damaged('damage.holds-something-no-document', { name: 'applyOps' });
-    operations.push(entryOf(document));
+    operations.push(parseOplogEntry(document));
   }
   return operations;
 }
 
 /** Most transactions: `applyOps` without a mark of further entries. */
 function isInOneEntry({ o }: OplogEntry): boolean {
-  const field = new FieldCursor(o);
+  const field = new BsonFieldCursor(o);
   return field.next() && field.isNamed('applyOps') && !field.next();
 }
 
@@ -132,12 +139,17 @@ export interface PartOfTransaction {
 }
 
 export function partOfTransaction(entry: OplogEntry): PartOfTransaction | null {
-  if (entry.op !== 'c' || isInOneEntry(entry) || !OF_TRANSACTIONS.has(commandOf(entry))) return null;
+  if (entry.op !== 'c' || isInOneEntry(entry) || !OF_TRANSACTIONS.has(oplogCommandName(entry))) return null;
   const { fields, o } = entry;
-  const session = documentOf(fields, 'lsid');
+  const session = bsonDocumentField(fields, 'lsid');
   if (session === undefined || !fields.has('txnNumber')) return null;
-  const own = fieldsOf(o);
-  const isPrepared = isTrue(own, 'prepare');
-  const id = `${session.toString('hex')} ${numberOf(fields, 'txnNumber')}`;
-  return { id, isOpen: isPrepared || isTrue(own, 'partialTxn'), isPrepared, count: numberOf(own, 'count') };
+  const own = parseBsonFields(o);
+  const isPrepared = isBsonFieldTrue(own, 'prepare');
+  const id = `${session.toString('hex')} ${bsonNumberField(fields, 'txnNumber')}`;
+  return {
+    id,
+    isOpen: isPrepared || isBsonFieldTrue(own, 'partialTxn'),
+    isPrepared,
+    count: bsonNumberField(own, 'count'),
+  };
 }

@@ -3,10 +3,10 @@
 import { type Document, type MongoClient, MongoServerError, Timestamp } from 'mongodb';
 import type { Moment } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { timeText } from '../copy/moment.ts';
-import { isBrokenOff } from '../server-errors.ts';
+import { formatClusterTime } from '../copy/moment.ts';
+import { isTransientMongoError } from '../server-errors.ts';
 
-export const OPLOG = { database: 'local', collection: 'oplog.rs' } as const;
+export const OPLOG_NAMESPACE = { database: 'local', collection: 'oplog.rs' } as const;
 
 /** An entry of the oplog: its time, and the term of the primary that wrote it. */
 export interface OpTime {
@@ -22,22 +22,26 @@ interface Entry {
   readonly prevOpTime?: { readonly ts: Timestamp };
 }
 
-export function timestampOf(moment: Moment): Timestamp {
+export function toBsonTimestamp(moment: Moment): Timestamp {
   const [seconds, increment] = moment.split('.').map(Number);
   return new Timestamp({ t: seconds!, i: increment! });
 }
 
 /** Null if the oplog does not have it. */
-export async function findEntry(client: MongoClient, at: Moment): Promise<OpTime | null> {
-  const entry = await find(client, { ts: timestampOf(at) });
+export async function findOplogEntry(client: MongoClient, at: Moment): Promise<OpTime | null> {
+  const entry = await find(client, { ts: toBsonTimestamp(at) });
   return entry && opTimeOf(entry);
 }
 
 /** The newest entry up to `at` that was written in `term` or before it. */
-export async function lastEntryUpTo(client: MongoClient, at: Moment, term: number | undefined): Promise<OpTime | null> {
+export async function lastOplogEntryUpTo(
+  client: MongoClient,
+  at: Moment,
+  term: number | undefined,
+): Promise<OpTime | null> {
   const entry = await find(
     client,
-    { ts: { $lte: timestampOf(at) }, ...(term !== undefined && { t: { $lte: term } }) },
+    { ts: { $lte: toBsonTimestamp(at) }, ...(term !== undefined && { t: { $lte: term } }) },
     'newest',
   );
   return entry && opTimeOf(entry);
@@ -48,13 +52,13 @@ export function canReadOplog(client: MongoClient): Promise<boolean> {
   return find(client, {}).then(
     (entry) => entry !== null,
     (error: unknown) => {
-      if (error instanceof MongoServerError && !isBrokenOff(error)) return false;
+      if (error instanceof MongoServerError && !isTransientMongoError(error)) return false;
       throw error;
     },
   );
 }
 
-export async function oldestEntry(client: MongoClient): Promise<OpTime> {
+export async function oldestOplogEntry(client: MongoClient): Promise<OpTime> {
   const entry = await find(client, {});
   if (entry) return opTimeOf(entry);
   throw appError('unsupported', 'backup.mongodb-no-oplog');
@@ -64,8 +68,8 @@ export async function oldestEntry(client: MongoClient): Promise<OpTime> {
  * The last entry up to `at` with no open transaction behind it. The entries of a large transaction follow one another, and a secondary may
  * have only the first of them. Null if the oplog does not reach back that far.
  */
-export async function boundaryAt(client: MongoClient, at: Moment): Promise<OpTime | null> {
-  let entry = await find(client, { ts: timestampOf(at) });
+export async function findTransactionBoundary(client: MongoClient, at: Moment): Promise<OpTime | null> {
+  let entry = await find(client, { ts: toBsonTimestamp(at) });
   while (entry?.op === 'c' && entry.o?.['partialTxn'] === true) {
     const before: Timestamp | undefined = entry.prevOpTime?.ts;
     const isFirst = before === undefined || before.isZero();
@@ -75,8 +79,8 @@ export async function boundaryAt(client: MongoClient, at: Moment): Promise<OpTim
 }
 
 async function find(client: MongoClient, filter: Document, end: 'oldest' | 'newest' = 'oldest'): Promise<Entry | null> {
-  const { cursor } = await client.db(OPLOG.database).command({
-    find: OPLOG.collection,
+  const { cursor } = await client.db(OPLOG_NAMESPACE.database).command({
+    find: OPLOG_NAMESPACE.collection,
     filter,
     // What users wrote is not read: some of it a driver cannot decode.
     projection: { ts: 1, t: 1, op: 1, 'o.partialTxn': 1, 'prevOpTime.ts': 1 },
@@ -88,5 +92,5 @@ async function find(client: MongoClient, filter: Document, end: 'oldest' | 'newe
 }
 
 function opTimeOf({ ts, t }: Entry): OpTime {
-  return { at: timeText(ts), term: Number(t) };
+  return { at: formatClusterTime(ts), term: Number(t) };
 }

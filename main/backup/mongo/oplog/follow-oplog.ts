@@ -7,16 +7,16 @@ import type { Slice } from '../../../../shared/model/coverage.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import type { MongoAccess } from '../../../mongo/mongo-access.ts';
-import { MongoActivity } from '../../activity/mongo-activity.ts';
-import type { Follower, FollowerContext } from '../../continuous/follower.ts';
-import { writeSlice } from '../../continuous/write-slice.ts';
-import { basesOf, readSlices } from '../../read-coverage.ts';
-import { sizeOf, sliceHeader } from '../../set/manifest-figures.ts';
-import { withPool, type WorkerPool } from '../../workers/worker-pool.ts';
+import { MongoWriteActivityRecorder } from '../../activity/mongo-activity.ts';
+import type { ContinuousBackupFollower, BackupFollowerContext } from '../../continuous/follower.ts';
+import { writeBackupSlice } from '../../continuous/write-slice.ts';
+import { pitrBaseBackups, readOplogSlices } from '../../read-coverage.ts';
+import { backupSizeBytes, buildOplogSliceHeader } from '../../set/manifest-figures.ts';
+import { withWorkerPool, type WorkerPool } from '../../workers/worker-pool.ts';
 import { dumpOplog, OplogGap } from './dump-oplog.ts';
-import { findRange, type SliceRange } from './slice-range.ts';
+import { findNextOplogSliceRange, type OplogSliceRange } from './slice-range.ts';
 import { endOf } from '../../../../shared/backups/branches.ts';
-import type { SavedHistory } from './lineage.ts';
+import type { SavedOplogHistory } from './lineage.ts';
 import { coverageOf } from '../../../../shared/backups/coverage.ts';
 
 /** The store is listed this often, to notice a backup or slice that has gone from it. */
@@ -25,7 +25,7 @@ const LISTING_LASTS_MS = 5 * 60_000;
 const LAST_SLICE_MS = 10_000;
 const NEEDS_BASE = ['backup.oplog-outrun', 'backup.oplog-rolled-back', 'backup.no-slice-yet'];
 
-export const followOplog: Follower<MongoAccess> = async (following) => {
+export const followOplog: ContinuousBackupFollower<MongoAccess> = async (following) => {
   const { access, signal } = following;
   const hardStop = new AbortController();
   let timer: NodeJS.Timeout | undefined;
@@ -33,7 +33,7 @@ export const followOplog: Follower<MongoAccess> = async (following) => {
   signal.addEventListener('abort', onAbort, { once: true });
   try {
     await access.ready;
-    await withPool((pool) => follow(following, pool, hardStop.signal));
+    await withWorkerPool((pool) => follow(following, pool, hardStop.signal));
   } catch (error) {
     if (error instanceof OplogGap) throw appError('conflict', 'backup.oplog-changed-while-read-does');
     throw toMongoError(error, errorPart('server.primary'));
@@ -43,14 +43,20 @@ export const followOplog: Follower<MongoAccess> = async (following) => {
   }
 };
 
-async function follow(following: FollowerContext<MongoAccess>, pool: WorkerPool, hardStop: AbortSignal): Promise<void> {
+async function follow(
+  following: BackupFollowerContext<MongoAccess>,
+  pool: WorkerPool,
+  hardStop: AbortSignal,
+): Promise<void> {
   const { access, clock, signal, sliceEveryMs } = following;
   let saved = await readSaved(following);
   let listedMs = clock.now();
-  const work = { pool, signal: hardStop, activity: new MongoActivity() };
+  const work = { pool, signal: hardStop, activity: new MongoWriteActivityRecorder() };
   for (;;) {
     const [isLast, askedMs] = [signal.aborted, clock.now()];
-    const range = saved.isCutOff ? null : await findRange(access.client(), saved, hardStop).catch(unlessBaseIsNeeded);
+    const range = saved.isCutOff
+      ? null
+      : await findNextOplogSliceRange(access.client(), saved, hardStop).catch(unlessBaseIsNeeded);
     if (range === null) {
       if (isLast) return;
       await following.takeBase();
@@ -74,21 +80,21 @@ function unlessBaseIsNeeded(error: unknown): null {
   throw error;
 }
 
-interface Followed extends SavedHistory {
+interface Followed extends SavedOplogHistory {
   /** No backup leads to the end of the newest slice, because they lack the collections that were swapped in. */
   readonly isCutOff: boolean;
 }
 
 /** Goes on only from slices that lead back to a full backup. Where one in the middle is gone, the oplog may still fill the gap. */
-async function readSaved({ backups, profile, storeId }: FollowerContext<MongoAccess>): Promise<Followed> {
+async function readSaved({ backups, profile, storeId }: BackupFollowerContext<MongoAccess>): Promise<Followed> {
   // A store that cannot be read must not be taken for an empty one.
   for (const catalogue of [backups, backups.oplog]) {
     const store = await catalogue.find(storeId);
     store.expire();
     await store.read();
   }
-  const sets = basesOf(await backups.list(), profile.id);
-  const { spans } = coverageOf(sets, await readSlices(backups.oplog, profile.id, storeId));
+  const sets = pitrBaseBackups(await backups.list(), profile.id);
+  const { spans } = coverageOf(sets, await readOplogSlices(backups.oplog, profile.id, storeId));
   const slices = [...new Set(spans.flatMap((span) => span.slices))];
   const end = slices.map(({ upTo }) => upTo).reduce(later, '0.0');
   const isCutOff = slices.length > 0 && spans.every(({ to }) => compareMoments(to, end) < 0);
@@ -98,16 +104,16 @@ async function readSaved({ backups, profile, storeId }: FollowerContext<MongoAcc
 }
 
 async function save(
-  { access, backups, profile, storeId, operator, clock }: FollowerContext<MongoAccess>,
-  { from, upTo, lineage, previous, gap }: SliceRange,
-  { pool, signal, activity }: { pool: WorkerPool; signal: AbortSignal; activity: MongoActivity },
+  { access, backups, profile, storeId, operator, clock }: BackupFollowerContext<MongoAccess>,
+  { from, upTo, lineage, previous, gap }: OplogSliceRange,
+  { pool, signal, activity }: { pool: WorkerPool; signal: AbortSignal; activity: MongoWriteActivityRecorder },
 ): Promise<Slice> {
   const admin = access.client().db('admin');
   const [hello, build] = await Promise.all([admin.command({ hello: 1 }), admin.command({ buildInfo: 1 })]);
   const server = { version: `${build['version']}`, replicaSet: `${hello['setName']}`, readFrom: `${hello['me']}` };
   const source = { client: () => access.client(), renew: () => Promise.resolve() };
   const target = { catalogue: backups.oplog, storeId, profileId: profile.id, operator, clock, pool, signal };
-  const manifest = await writeSlice(target, async (format) => {
+  const manifest = await writeBackupSlice(target, async (format) => {
     const { file, ...content } = await dumpOplog({
       source,
       format,
@@ -127,5 +133,9 @@ async function save(
     };
     return { oplog: { ...server, ...range, ...content, file: file.path }, files: [file] };
   });
-  return { id: manifest.id, sizeBytes: sizeOf(manifest), ...sliceHeader(manifest.id, manifest.oplog!, manifest.files) };
+  return {
+    id: manifest.id,
+    sizeBytes: backupSizeBytes(manifest),
+    ...buildOplogSliceHeader(manifest.id, manifest.oplog!, manifest.files),
+  };
 }

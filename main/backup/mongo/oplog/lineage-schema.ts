@@ -12,13 +12,13 @@ const Place = z.strictObject({
   entry: z.strictObject({ term: z.number().int(), hash: z.string() }).nullable(),
 });
 
-export const LineageInSlice: z.ZodType<Lineage> = Place;
+export const OplogLineageSchema: z.ZodType<Lineage> = Place;
 
-export const LineageInSet: z.ZodType<SetLineage> = Place.extend({
+export const BackupLineageSchema: z.ZodType<SetLineage> = Place.extend({
   fork: z.strictObject({ parent: z.string(), shared: Moment.nullable(), lost: Moment }).optional(),
   omits: z.array(z.string()).optional(),
 });
 
-export const SwapsInSlice: z.ZodType<readonly CollectionSwap[]> = z.array(
+export const CollectionSwapsSchema: z.ZodType<readonly CollectionSwap[]> = z.array(
   z.strictObject({ restore: z.string(), before: Moment, last: Moment }),
 );

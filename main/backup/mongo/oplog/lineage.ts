@@ -7,28 +7,28 @@ import { FIRST_BRANCH, tipsOf, type BranchTip } from '../../../../shared/backups
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import type { BaseSet, Fork, Lineage, SetLineage, Slice } from '../../../../shared/model/coverage.ts';
 import { parseWorkingName } from '../../../mongo/own-names.ts';
-import { fieldsOf, numberOf, type RawFields } from '../bson/bson.ts';
-import { rawDocumentsOf } from '../bson/raw-batches.ts';
-import { timeText } from '../copy/moment.ts';
-import { isBrokenOff } from '../server-errors.ts';
-import { canReadOplog, lastEntryUpTo, oldestEntry, OPLOG, timestampOf } from './find-entry.ts';
+import { parseBsonFields, bsonNumberField, type RawBsonFields } from '../bson/bson.ts';
+import { readRawCursorDocuments } from '../bson/raw-batches.ts';
+import { formatClusterTime } from '../copy/moment.ts';
+import { isTransientMongoError } from '../server-errors.ts';
+import { canReadOplog, lastOplogEntryUpTo, oldestOplogEntry, OPLOG_NAMESPACE, toBsonTimestamp } from './find-entry.ts';
 
-export interface SavedHistory {
+export interface SavedOplogHistory {
   readonly sets: readonly BaseSet[];
   readonly slices: readonly Slice[];
 }
 
-export interface BranchPosition extends Pick<Lineage, 'deployment' | 'branch'> {
+export interface OplogBranchPosition extends Pick<Lineage, 'deployment' | 'branch'> {
   /** The server is on none of the saved branches, and `branch` is new. */
   readonly fork?: Fork;
 }
 
 /** `upTo`: the member's last write, if it is a secondary, which may lack later ones only because it lags. */
-export async function locate(
+export async function locateOplogBranch(
   client: MongoClient,
-  { sets, slices }: SavedHistory,
+  { sets, slices }: SavedOplogHistory,
   upTo?: Moment,
-): Promise<BranchPosition> {
+): Promise<OplogBranchPosition> {
   const deployment = await deploymentOf(client);
   const tips = tipsOf(sets, slices, upTo);
   for (const tip of tips) if (await hasEntry(client, tip)) return { deployment, branch: tip.branch };
@@ -36,8 +36,9 @@ export async function locate(
   if (tip === undefined) return { deployment, branch: FIRST_BRANCH };
   const isOther = deployment !== null && tip.deployment !== null && deployment !== tip.deployment;
   // Nothing is left to compare. All that follows is later than the tip, and begins at a backup of its own.
-  if (!isOther && compareMoments((await oldestEntry(client)).at, tip.at) > 0) return { deployment, branch: tip.branch };
-  const shared = isOther ? null : await lastEntryUpTo(client, tip.at, tip.term);
+  if (!isOther && compareMoments((await oldestOplogEntry(client)).at, tip.at) > 0)
+    return { deployment, branch: tip.branch };
+  const shared = isOther ? null : await lastOplogEntryUpTo(client, tip.at, tip.term);
   // Every console that notices this fork gives it the same name.
   const branch = createHash('sha256').update(`${tip.branch} ${tip.at} ${deployment}`).digest('hex').slice(0, 6);
   const fork = { parent: tip.branch, shared: shared === null || shared.at === tip.at ? null : shared.at, lost: tip.at };
@@ -45,20 +46,25 @@ export async function locate(
 }
 
 async function hasEntry(client: MongoClient, { at, term, hash }: BranchTip): Promise<boolean> {
-  const entry = await entryAt(client, at);
+  const entry = await readOplogFingerprintAt(client, at);
   return entry !== null && (term ?? entry.term) === entry.term && (hash ?? entry.hash) === entry.hash;
 }
 
 /** Null if the oplog does not have it. */
-export async function entryAt(client: MongoClient, at: Moment): Promise<Lineage['entry']> {
-  const command = { find: OPLOG.collection, filter: { ts: timestampOf(at) }, limit: 1, singleBatch: true };
-  const [bytes] = await rawDocumentsOf(client, OPLOG.database, command);
-  const fields = bytes && fieldsOf(bytes);
-  return fields ? { term: numberOf(fields, 't'), hash: hashOfEntry(fields) } : null;
+export async function readOplogFingerprintAt(client: MongoClient, at: Moment): Promise<Lineage['entry']> {
+  const command = {
+    find: OPLOG_NAMESPACE.collection,
+    filter: { ts: toBsonTimestamp(at) },
+    limit: 1,
+    singleBatch: true,
+  };
+  const [bytes] = await readRawCursorDocuments(client, OPLOG_NAMESPACE.database, command);
+  const fields = bytes && parseBsonFields(bytes);
+  return fields ? { term: bsonNumberField(fields, 't'), hash: hashOplogEntry(fields) } : null;
 }
 
 /** Of the fields that every member has alike. */
-export function hashOfEntry(fields: RawFields): string {
+export function hashOplogEntry(fields: RawBsonFields): string {
   const hash = createHash('sha256');
   for (const name of ['ts', 't', 'wall', 'op', 'ns', 'ui', 'o', 'o2']) hash.update(fields.get(name)?.bytes ?? '');
   return hash.digest('hex').slice(0, 32);
@@ -69,20 +75,20 @@ async function deploymentOf(client: MongoClient): Promise<string | null> {
     const { config } = await client.db('admin').command({ replSetGetConfig: 1 });
     return config.settings?.replicaSetId?.toString() ?? null;
   } catch (error) {
-    if (error instanceof MongoServerError && !isBrokenOff(error)) return null;
+    if (error instanceof MongoServerError && !isTransientMongoError(error)) return null;
     throw error;
   }
 }
 
 /** Of a backup that was just read from this member. Undefined if the oplog cannot be read. */
-export async function lineageOfSet(
+export async function readBackupLineage(
   client: MongoClient,
-  saved: SavedHistory,
+  saved: SavedOplogHistory,
   { moment, databases }: { readonly moment: Moment; readonly databases: readonly string[] },
 ): Promise<SetLineage | undefined> {
   if (!(await canReadOplog(client))) return undefined;
   const hello = await client.db('admin').command({ hello: 1 });
-  const upTo = hello['isWritablePrimary'] === true ? undefined : timeText(hello['lastWrite'].opTime.ts);
+  const upTo = hello['isWritablePrimary'] === true ? undefined : formatClusterTime(hello['lastWrite'].opTime.ts);
   const omits = new Set<string>();
   for (const database of databases) {
     const filter = { name: /^__(restore|before)_/ };
@@ -90,6 +96,10 @@ export async function lineageOfSet(
       omits.add(parseWorkingName(name)?.id ?? '');
   }
   omits.delete('');
-  const entry = await entryAt(client, moment);
-  return { ...(await locate(client, saved, upTo)), entry, ...(omits.size > 0 && { omits: [...omits].sort() }) };
+  const entry = await readOplogFingerprintAt(client, moment);
+  return {
+    ...(await locateOplogBranch(client, saved, upTo)),
+    entry,
+    ...(omits.size > 0 && { omits: [...omits].sort() }),
+  };
 }

@@ -1,12 +1,15 @@
 // Finds the collections and views that were created after a backup, so that a restore to a point in time can be asked for them by name.
 
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
-import { fieldsOf, stringOf } from '../bson/bson.ts';
+import { parseBsonFields, bsonStringField } from '../bson/bson.ts';
 import { parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
-import { commandOf, innerOperations, type OplogEntry, type OplogOperation } from './entries.ts';
+import { oplogCommandName, operationsInApplyOps, type OplogEntry, type OplogOperation } from './entries.ts';
 
 /** Namespaces that were given after `after` and are still in use at the last entry. */
-export async function newNames(entries: AsyncIterable<OplogEntry>, after: Moment): Promise<ReadonlySet<string>> {
+export async function namespacesCreatedAfter(
+  entries: AsyncIterable<OplogEntry>,
+  after: Moment,
+): Promise<ReadonlySet<string>> {
   const names = new Set<string>();
   for await (const entry of entries) if (compareMoments(entry.at, after) > 0) follow(names, entry);
   return names;
@@ -17,9 +20,9 @@ function follow(names: Set<string>, operation: OplogOperation): void {
   const isView = namespace.endsWith('.system.views') && parseNamespace(namespace).name === 'system.views';
   if (op !== 'c' && !isView) return;
   const { database } = parseNamespace(namespace);
-  const field = (name: string): string => stringOf(fieldsOf(o), name);
+  const field = (name: string): string => bsonStringField(parseBsonFields(o), name);
   const named = (stored: string): string => namespaceOf(parseUserNamespace(stored));
-  switch (isView ? op : commandOf(operation)) {
+  switch (isView ? op : oplogCommandName(operation)) {
     case 'i':
       return void names.add(field('_id'));
     case 'd':
@@ -36,6 +39,6 @@ function follow(names: Set<string>, operation: OplogOperation): void {
       for (const name of names) if (name.startsWith(`${database}.`)) names.delete(name);
       return;
     case 'applyOps':
-      for (const inner of innerOperations(operation)) follow(names, inner);
+      for (const inner of operationsInApplyOps(operation)) follow(names, inner);
   }
 }

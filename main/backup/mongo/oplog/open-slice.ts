@@ -1,41 +1,41 @@
 // Opens a slice of the oplog for a restore, which may outlast it: housekeeping removes slices once a merged one has their writes.
 
 import type { Slice } from '../../../../shared/model/coverage.ts';
-import type { SetCatalogue } from '../../catalogue.ts';
-import { readSlices } from '../../read-coverage.ts';
-import type { OpenSet } from '../../set/open-set.ts';
+import type { BackupSetCatalogue } from '../../catalogue.ts';
+import { readOplogSlices } from '../../read-coverage.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
 import { chainsOf, mergedOver } from '../../../../shared/backups/branches.ts';
 
 /** Runs of earlier versions did not note what a slice holds. */
-export type PlannedSlice = Pick<Slice, 'id' | 'link'> &
+export type PlannedOplogSlice = Pick<Slice, 'id' | 'link'> &
   Partial<Pick<Slice, 'after' | 'upTo'> & { readonly branch: string }>;
 
-export interface OpenSlice extends OpenSet {
+export interface OpenOplogSlice extends OpenedBackup {
   /** Opens the merged slice that has its writes. Null unless this one is gone. */
-  readonly replacement?: () => Promise<OpenSlice | null>;
+  readonly replacement?: () => Promise<OpenOplogSlice | null>;
 }
 
-export interface SliceSource {
-  readonly oplog: SetCatalogue;
+export interface OplogSliceSource {
+  readonly oplog: BackupSetCatalogue;
   readonly profileId: string;
   readonly signal: AbortSignal;
 }
 
 /** Opens the merged slice that has its writes if it is gone itself. */
-export async function openSlice(source: SliceSource, planned: PlannedSlice): Promise<OpenSlice> {
+export async function openOplogSlice(source: OplogSliceSource, planned: PlannedOplogSlice): Promise<OpenOplogSlice> {
   const { oplog, profileId, signal } = source;
   const { id, after, upTo, branch } = planned;
-  const replacement = async (): Promise<OpenSlice | null> => {
+  const replacement = async (): Promise<OpenOplogSlice | null> => {
     if (after === undefined || upTo === undefined) return null;
     oplog.expire();
-    const slices = await readSlices(oplog, profileId);
+    const slices = await readOplogSlices(oplog, profileId);
     if (slices.some((slice) => slice.id === id)) return null;
     const chains = chainsOf(slices).filter((chain) => (branch ?? chain.branch) === chain.branch);
     const [merged] = mergedOver(
       chains.flatMap((chain) => chain.slices),
       { after, upTo },
     );
-    return merged ? openSlice(source, { ...merged, ...(branch !== undefined && { branch }) }) : null;
+    return merged ? openOplogSlice(source, { ...merged, ...(branch !== undefined && { branch }) }) : null;
   };
   try {
     return { ...(await oplog.open(id, { signal })), replacement };

@@ -3,18 +3,23 @@
 
 import { BSON, type Document } from 'mongodb';
 import { encodeDocument } from '../../../mongo/values/documents.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { documentFrom, fieldsOf, type RawField } from '../bson/bson.ts';
-import { storedName } from '../collections/list-collections.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { buildBsonDocument, parseBsonFields, type RawBsonField } from '../bson/bson.ts';
+import { storageCollectionName } from '../collections/list-collections.ts';
 import { namespaceOf } from '../collections/names.ts';
-import { capsDuringReplay } from '../restore/apply-writes.ts';
-import { readMetadata } from '../restore/load-collection.ts';
-import { isReplayed, type ReplayedCollection, type SavedWrite, savedWrites } from './saved-writes.ts';
-import { timestampOf } from './find-entry.ts';
+import { cappedLimitsDuringReplay } from '../restore/apply-writes.ts';
+import { readCollectionMetadata } from '../restore/load-collection.ts';
+import {
+  needsOplogReplay,
+  type ReplayedCollection,
+  type CapturedOplogWrite,
+  readCapturedOplogWrites,
+} from './saved-writes.ts';
+import { toBsonTimestamp } from './find-entry.ts';
 
 const PIECE_BYTES = 1024 * 1024;
 
-export async function* oplogForTools(set: OpenSet): AsyncGenerator<Buffer> {
+export async function* oplogForMongorestore(set: OpenedBackup): AsyncGenerator<Buffer> {
   let [entries, bytes] = [[] as Buffer[], 0];
   for await (const entry of entriesOf(set)) {
     entries.push(entry);
@@ -25,20 +30,20 @@ export async function* oplogForTools(set: OpenSet): AsyncGenerator<Buffer> {
   yield Buffer.concat(entries);
 }
 
-async function* entriesOf(set: OpenSet): AsyncGenerator<Buffer> {
+async function* entriesOf(set: OpenedBackup): AsyncGenerator<Buffer> {
   const { collections, oplog, clusterTime } = set.manifest.mongo!;
   if (oplog === undefined) return;
-  const replayed = collections.filter(isReplayed);
+  const replayed = collections.filter(needsOplogReplay);
   const [lifts, reinstatements]: [Buffer[], Buffer[]] = [[], []];
   for (const each of replayed) {
     const collMod = (at: string, change: Document): Buffer =>
       encodeDocument({
-        ts: timestampOf(at),
+        ts: toBsonTimestamp(at),
         op: 'c',
         ns: `${each.database}.$cmd`,
         o: { collMod: each.name, ...change },
       });
-    for (const { lift, reinstate } of capsDuringReplay(set, each, await readMetadata(set, each))) {
+    for (const { lift, reinstate } of cappedLimitsDuringReplay(set, each, await readCollectionMetadata(set, each))) {
       lifts.push(collMod(oplog.after, lift));
       reinstatements.push(collMod(clusterTime!, reinstate));
     }
@@ -48,7 +53,7 @@ async function* entriesOf(set: OpenSet): AsyncGenerator<Buffer> {
     replayed.filter(({ replay }) => !replay.isExact),
   );
   yield* lifts;
-  for await (const write of savedWrites(set, replayed)) {
+  for await (const write of readCapturedOplogWrites(set, replayed)) {
     const { op, number, collection, isInFiles } = write;
     if (isInFiles || (op === 'u' && deleted.size > 0 && number < (deleted.get(keyOf(write)) ?? 0))) continue;
     // The files may hold the document already, and its place in a capped collection must be that of this insert.
@@ -58,26 +63,29 @@ async function* entriesOf(set: OpenSet): AsyncGenerator<Buffer> {
   yield* reinstatements;
 }
 
-const keyOf = ({ collection, id }: SavedWrite): string =>
+const keyOf = ({ collection, id }: CapturedOplogWrite): string =>
   `${collection.replay.uuid} ${id.type} ${id.bytes.toString('base64')}`;
 
 /** Files that are not exact may lack a document that is updated and then deleted. Newer servers refuse such an update. */
-async function lastDeletes(set: OpenSet, inexact: readonly ReplayedCollection[]): Promise<ReadonlyMap<string, number>> {
+async function lastDeletes(
+  set: OpenedBackup,
+  inexact: readonly ReplayedCollection[],
+): Promise<ReadonlyMap<string, number>> {
   const updated = new Set<string>();
   const deleted = new Map<string, number>();
-  for await (const write of savedWrites(set, inexact)) {
+  for await (const write of readCapturedOplogWrites(set, inexact)) {
     if (write.op === 'u') updated.add(keyOf(write));
     if (write.op === 'd' && updated.delete(keyOf(write))) deleted.set(keyOf(write), write.number);
   }
   return deleted;
 }
 
-function entryOf({ collection, at, op, id, o }: SavedWrite): Buffer {
-  const ns = namespaceOf({ database: collection.database, name: storedName(collection) });
-  const nested = (bytes: Buffer): RawField => ({ type: BSON.BSONType.object, bytes });
-  const byId = nested(documentFrom([['_id', id]]));
-  return documentFrom([
-    ...fieldsOf(encodeDocument({ ts: timestampOf(at), op, ns })),
+function entryOf({ collection, at, op, id, o }: CapturedOplogWrite): Buffer {
+  const ns = namespaceOf({ database: collection.database, name: storageCollectionName(collection) });
+  const nested = (bytes: Buffer): RawBsonField => ({ type: BSON.BSONType.object, bytes });
+  const byId = nested(buildBsonDocument([['_id', id]]));
+  return buildBsonDocument([
+    ...parseBsonFields(encodeDocument({ ts: toBsonTimestamp(at), op, ns })),
     ['o', op === 'd' ? byId : nested(o)],
     ...(op === 'u' ? [['o2', byId] as const] : []),
   ]);

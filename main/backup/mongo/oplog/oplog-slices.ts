@@ -6,22 +6,22 @@ import { compareMoments, msOfMoment } from '../../../../shared/backups/moment.ts
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { Slice } from '../../../../shared/model/coverage.ts';
 import { mergeActivity } from '../../../../shared/timeline/activity.ts';
-import type { SliceKind } from '../../continuous/slice-kind.ts';
-import { writeSlice, type SliceTarget } from '../../continuous/write-slice.ts';
-import { basesOf, slicesOf } from '../../read-coverage.ts';
+import type { BackupSliceAdapter } from '../../continuous/slice-kind.ts';
+import { writeBackupSlice, type BackupSliceTarget } from '../../continuous/write-slice.ts';
+import { pitrBaseBackups, oplogSlicesOf } from '../../read-coverage.ts';
 import { damaged } from '../../set/errors.ts';
-import { sliceHeader } from '../../set/manifest-figures.ts';
-import type { OplogInSet } from '../../set/manifest.ts';
-import { readFile } from '../../set/read-file.ts';
+import { buildOplogSliceHeader } from '../../set/manifest-figures.ts';
+import type { OplogSliceManifest } from '../../set/manifest.ts';
+import { readBackupFile } from '../../set/read-file.ts';
 import { DocumentSplitter } from '../bson/split-documents.ts';
-import { DocumentsFile } from '../copy/write-documents.ts';
+import { BsonFileWriter } from '../copy/write-documents.ts';
 import { OPLOG_FOLDER } from './dump-oplog.ts';
-import type { OpenSet } from '../../set/open-set.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
 import { ContentHash, hashKindOf } from '../bson/content-hash.ts';
-import { entriesOf } from './entries.ts';
+import { readOplogEntries } from './entries.ts';
 import { endOf, mergedOver } from '../../../../shared/backups/branches.ts';
 
-export const OPLOG_SLICES: SliceKind = {
+export const OPLOG_SLICE_ADAPTER: BackupSliceAdapter = {
   catalogueIn: ({ oplog }) => oplog,
   chainsOf: (sets, slices) =>
     chainsIn(sets, slices).map((chain) =>
@@ -40,20 +40,24 @@ export const OPLOG_SLICES: SliceKind = {
 
 function chainsIn(sets: readonly BackupSet[], slices: readonly BackupSet[]): readonly (readonly Slice[])[] {
   const profileId = slices[0]?.profileId ?? '';
-  const { spans } = coverageOf(basesOf(sets, profileId), slicesOf(slices, profileId));
+  const { spans } = coverageOf(pitrBaseBackups(sets, profileId), oplogSlicesOf(slices, profileId));
   return [...new Set(spans.map((span) => span.slices))].filter((chain) => chain.length > 0);
 }
 
 /** A part's manifest has the hash of its entries, so only the merged slice is read. */
-async function provenIn(merged: OpenSet, parts: AsyncIterable<OpenSet>, signal: AbortSignal): Promise<string[]> {
-  const all: (OplogInSet & { readonly id: string; readonly found: ContentHash })[] = [];
+async function provenIn(
+  merged: OpenedBackup,
+  parts: AsyncIterable<OpenedBackup>,
+  signal: AbortSignal,
+): Promise<string[]> {
+  const all: (OplogSliceManifest & { readonly id: string; readonly found: ContentHash })[] = [];
   for await (const {
     manifest: { id, oplog },
   } of parts)
     all.push({ ...oplog!, id, found: new ContentHash(hashKindOf(oplog!.contentHash)) });
   const waiting = all.toSorted((a, b) => compareMoments(b.after, a.after));
   let open: typeof all = [];
-  for await (const { at, bytes } of entriesOf([merged], merged.manifest.oplog!.upTo)) {
+  for await (const { at, bytes } of readOplogEntries([merged], merged.manifest.oplog!.upTo)) {
     signal.throwIfAborted();
     while (waiting.length > 0 && compareMoments(waiting.at(-1)!.after, at) <= 0) open.push(waiting.pop()!);
     open = open.filter(({ upTo }) => compareMoments(at, upTo) <= 0);
@@ -62,17 +66,17 @@ async function provenIn(merged: OpenSet, parts: AsyncIterable<OpenSet>, signal: 
   return all.filter(({ found, contentHash }) => found.toString() === contentHash).map(({ id }) => id);
 }
 
-async function merge(target: SliceTarget, ids: readonly string[]): Promise<void> {
+async function merge(target: BackupSliceTarget, ids: readonly string[]): Promise<void> {
   const { catalogue, storeId, signal } = target;
-  await writeSlice(target, async (format) => {
-    const out = await DocumentsFile.create(format, `${OPLOG_FOLDER}/oplog.bson`);
+  await writeBackupSlice(target, async (format) => {
+    const out = await BsonFileWriter.create(format, `${OPLOG_FOLDER}/oplog.bson`);
     try {
-      let all: OplogInSet | undefined;
+      let all: OplogSliceManifest | undefined;
       for (const id of ids) {
         const slice = await catalogue.open(id, { storeId, signal });
         const part = slice.manifest.oplog!;
-        await append(out, readFile(slice, part.file), all !== undefined, signal);
-        const endsAs = endOf({ id, ...sliceHeader(id, part, slice.manifest.files) });
+        await append(out, readBackupFile(slice, part.file), all !== undefined, signal);
+        const endsAs = endOf({ id, ...buildOplogSliceHeader(id, part, slice.manifest.files) });
         const { after, previous, gap } = all ?? part;
         const activity = mergeActivity([all?.activity, part.activity]);
         const swaps = [...(all?.swaps ?? []), ...(part.swaps ?? [])];
@@ -90,7 +94,7 @@ async function merge(target: SliceTarget, ids: readonly string[]): Promise<void>
 }
 
 /** `skipsFirst`: a slice begins with the last entry of the one before it. */
-async function append(out: DocumentsFile, chunks: AsyncIterable<Buffer>, skipsFirst: boolean, signal: AbortSignal) {
+async function append(out: BsonFileWriter, chunks: AsyncIterable<Buffer>, skipsFirst: boolean, signal: AbortSignal) {
   const splitter = new DocumentSplitter();
   let toSkip = Number(skipsFirst);
   for await (const chunk of chunks) {

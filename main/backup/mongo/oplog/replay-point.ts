@@ -5,18 +5,18 @@
 // those are written there is no point, and an interrupted replay begins anew.
 
 import type { Moment } from '../../../../shared/backups/moment.ts';
-import type { ModelledCollection } from './catalogue-model.ts';
+import type { ReplayCollectionState } from './catalogue-model.ts';
 
-export interface ReplayPoint {
+export interface ReplayCheckpoint {
   /** All entries up to this one are applied. */
   readonly at: Moment;
   readonly operations: number;
-  readonly collections: readonly ModelledCollection[];
+  readonly collections: readonly ReplayCollectionState[];
 }
 
 /** `collections` null: they are as at the last point. Null as a whole: from here on, an interrupted replay can only begin anew. */
-export type NewPoint =
-  | (Omit<ReplayPoint, 'collections'> & { readonly collections: ReplayPoint['collections'] | null })
+export type ReplayCheckpointUpdate =
+  | (Omit<ReplayCheckpoint, 'collections'> & { readonly collections: ReplayCheckpoint['collections'] | null })
   | null;
 
 /** The server refuses an entry that an interrupted attempt may have applied before. Only beginning anew is left. */
@@ -27,7 +27,7 @@ export class ReplayNotResumable extends Error {
 }
 
 /** True if applying a write twice leads to the same documents. */
-export function isRepeatable({ type, options }: ModelledCollection): boolean {
+export function isReplayIdempotent({ type, options }: ReplayCollectionState): boolean {
   return type !== 'timeseries' && options['capped'] === undefined;
 }
 
@@ -37,17 +37,17 @@ const OPERATIONS_BETWEEN_POINTS = { least: 2000, most: 32_000 } as const;
 const COLLECTIONS_TO_NOTE = 20_000;
 const OPERATIONS_FOR_ONE = 10;
 
-export interface ReplayPointsOptions {
+export interface ReplayCheckpointerOptions {
   /** Where this attempt begins; null for the beginning. */
-  readonly from: ReplayPoint | null;
-  readonly collections: () => readonly ModelledCollection[];
-  readonly onPoint: (point: NewPoint) => Promise<void>;
+  readonly from: ReplayCheckpoint | null;
+  readonly collections: () => readonly ReplayCollectionState[];
+  readonly onPoint: (point: ReplayCheckpointUpdate) => Promise<void>;
   /** Sends everything that was taken so far. */
   readonly flush: () => Promise<void>;
 }
 
-export class ReplayPoints {
-  readonly #options: ReplayPointsOptions;
+export class ReplayCheckpointer {
+  readonly #options: ReplayCheckpointerOptions;
   #point: Moment | null;
   /** The last entry that was taken. */
   #at: Moment;
@@ -58,7 +58,7 @@ export class ReplayPoints {
   #isWanted = false;
   #isRepeated: boolean;
 
-  constructor(options: ReplayPointsOptions) {
+  constructor(options: ReplayCheckpointerOptions) {
     const { from } = options;
     this.#options = options;
     this.#point = from?.at ?? null;

@@ -8,34 +8,52 @@ import { compareMoments, type Moment } from '../../../../shared/backups/moment.t
 import type { OwnNames } from '../../../mongo/own-names.ts';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../bson/insert-raw.ts';
-import { findStored, storedName } from '../collections/list-collections.ts';
-import { parseUserNamespace, namespaceOf, parseNamespace, seriesName, type Namespace } from '../collections/names.ts';
+import { findStorageNamespace, storageCollectionName } from '../collections/list-collections.ts';
+import {
+  parseUserNamespace,
+  namespaceOf,
+  parseNamespace,
+  timeSeriesName,
+  type Namespace,
+} from '../collections/names.ts';
 import type { TypedNamespace } from '../in-place/restore-names.ts';
 import { createCollection, dropCollection } from '../restore/load-collection.ts';
-import { isRefusal, reasonOf } from '../server-errors.ts';
+import { isPerItemMongoError, mongoErrorReason } from '../server-errors.ts';
 import {
-  createdCollection,
+  collectionFromCreateOp,
   withChangedIndex,
-  withIndex,
-  withoutIndex,
-  type ModelledCollection,
-  type Scratch,
+  collectionWithIndex,
+  collectionWithoutIndex,
+  type ReplayCollectionState,
+  type ScratchCollectionContext,
 } from './catalogue-model.ts';
-import { commandOf, innerOperations, partOfTransaction, type OplogEntry, type OplogOperation } from './entries.ts';
-import type { WriteTarget } from './apply/lanes.ts';
-import { OperationBatch } from './apply/operation-batch.ts';
-import { ReplayNotResumable, isRepeatable, ReplayPoints, type NewPoint, type ReplayPoint } from './replay-point.ts';
-import { databaseOf, type OplogSurvey } from './survey.ts';
+import {
+  oplogCommandName,
+  operationsInApplyOps,
+  partOfTransaction,
+  type OplogEntry,
+  type OplogOperation,
+} from './entries.ts';
+import type { OplogWriteTarget } from './apply/lanes.ts';
+import { OplogApplyBatch } from './apply/operation-batch.ts';
+import {
+  ReplayNotResumable,
+  isReplayIdempotent,
+  ReplayCheckpointer,
+  type ReplayCheckpointUpdate,
+  type ReplayCheckpoint,
+} from './replay-point.ts';
+import { databaseOfNamespace, type OplogSurvey } from './survey.ts';
 import { errorPart, type ErrorKey, appError } from '../../../kit/app-error.ts';
 
-export interface ReplayOptions {
+export interface OplogReplayOptions {
   readonly client: MongoClient;
   readonly entries: AsyncIterable<OplogEntry>;
   readonly survey: OplogSurvey;
   /** The set holds everything up to this moment. */
   readonly after: Moment;
   /** As the set has them. */
-  readonly collections: readonly ModelledCollection[];
+  readonly collections: readonly ReplayCollectionState[];
   /** Collections that were read at another moment. What an entry changes may already be gone from them. */
   readonly apart: ReadonlySet<string>;
   readonly isWanted: (database: string) => boolean;
@@ -47,9 +65,9 @@ export interface ReplayOptions {
   /** A free name in the database that a collection is made in. */
   readonly scratchName: string;
   /** Where an interrupted attempt stopped. Its collections count, not those of the set. */
-  readonly from: ReplayPoint | null;
+  readonly from: ReplayCheckpoint | null;
   /** The replay waits until the point is noted. */
-  readonly onPoint: (point: NewPoint) => Promise<void>;
+  readonly onPoint: (point: ReplayCheckpointUpdate) => Promise<void>;
   readonly signal: AbortSignal;
   readonly onOperations: (count: number) => void;
 }
@@ -61,7 +79,7 @@ const WITHOUT_EFFECT = /^(startIndexBuild|commitTransaction|abortTransaction|dbC
 const MUST_STAND_ALONE = new Set(['drop', 'dropDatabase', 'renameCollection']);
 
 /** Some of what it returns may be left out. Throws `unsupported` for an unknown entry, and `ReplayNotResumable`. */
-export async function replayOplog(options: ReplayOptions): Promise<readonly ModelledCollection[]> {
+export async function replayOplog(options: OplogReplayOptions): Promise<readonly ReplayCollectionState[]> {
   const replaying = new Replaying(options);
   try {
     await replaying.begin();
@@ -76,24 +94,24 @@ export async function replayOplog(options: ReplayOptions): Promise<readonly Mode
 }
 
 class Replaying {
-  readonly #options: ReplayOptions;
-  readonly #collections: Map<string, ModelledCollection>;
-  readonly #targets = new WeakMap<ModelledCollection, WriteTarget>();
-  readonly #batch: OperationBatch;
-  readonly #points: ReplayPoints;
+  readonly #options: OplogReplayOptions;
+  readonly #collections: Map<string, ReplayCollectionState>;
+  readonly #targets = new WeakMap<ReplayCollectionState, OplogWriteTarget>();
+  readonly #batch: OplogApplyBatch;
+  readonly #points: ReplayCheckpointer;
 
-  constructor(options: ReplayOptions) {
+  constructor(options: OplogReplayOptions) {
     const { client, from, apart, onOperations, onPoint } = options;
     this.#options = options;
     const collections = from?.collections ?? options.collections;
     this.#collections = new Map(collections.map((each) => [namespaceOf(each), each]));
-    this.#batch = new OperationBatch({
+    this.#batch = new OplogApplyBatch({
       client,
       mayLack: (name) => apart.has(name) || this.#points.isRepeated,
       onRefused: (to, error) => this.#leaveOut(to, error),
       onOperations,
     });
-    this.#points = new ReplayPoints({
+    this.#points = new ReplayCheckpointer({
       from,
       collections: () => [...this.#collections.values()],
       onPoint,
@@ -126,7 +144,7 @@ class Replaying {
   }
 
   /** Removes side collections of restores that were running then: they belong to nobody. */
-  async end(): Promise<readonly ModelledCollection[]> {
+  async end(): Promise<readonly ReplayCollectionState[]> {
     await this.#batch.flush();
     for (const collection of [...this.#collections.values()]) {
       const isAsked = this.#options.only?.asked.has(namespaceOf(collection)) ?? true;
@@ -155,7 +173,7 @@ class Replaying {
       return this.#leaveOut(named, unsupported('backup.cannot-replayed.write', { namespace }));
     }
     if (collection.leftOut !== undefined) return;
-    if (!isRepeatable(collection)) await this.#points.lose();
+    if (!isReplayIdempotent(collection)) await this.#points.lose();
     this.#points.count();
     const { op, o, o2 } = operation;
     const to = this.#targets.get(collection) ?? (await this.#findTarget(collection));
@@ -169,8 +187,8 @@ class Replaying {
     );
   }
 
-  async #findTarget(collection: ModelledCollection): Promise<WriteTarget> {
-    const place = await findStored(this.#options.client, this.#options.placeOf(collection), collection.type);
+  async #findTarget(collection: ReplayCollectionState): Promise<OplogWriteTarget> {
+    const place = await findStorageNamespace(this.#options.client, this.#options.placeOf(collection), collection.type);
     const target = { collection, place };
     this.#targets.set(collection, target);
     return target;
@@ -181,13 +199,13 @@ class Replaying {
    * is not about this collection alone.
    */
   async #leaveOut(place: Namespace, error: unknown): Promise<void> {
-    if (!isRefusal(error)) throw error;
+    if (!isPerItemMongoError(error)) throw error;
     // An interrupted attempt may be the reason.
     if (this.#points.isRepeated) throw new ReplayNotResumable(error);
     // An earlier point would still count on it.
     await this.#points.lose();
     const { database, name } = place;
-    const known: ModelledCollection = this.#find(place) ?? {
+    const known: ReplayCollectionState = this.#find(place) ?? {
       database,
       name,
       type: 'collection',
@@ -195,23 +213,23 @@ class Replaying {
       indexes: [],
     };
     if (known.type !== 'view') await this.#dropThere(known);
-    this.#put({ ...known, leftOut: reasonOf(error) });
+    this.#put({ ...known, leftOut: mongoErrorReason(error) });
   }
 
   async #command(operation: OplogOperation, isInside: boolean): Promise<void> {
-    const command = commandOf(operation);
+    const command = oplogCommandName(operation);
     if (command === 'applyOps') {
-      for (const inner of innerOperations(operation)) await this.#apply(inner, true);
+      for (const inner of operationsInApplyOps(operation)) await this.#apply(inner, true);
       return;
     }
-    const database = databaseOf(operation.namespace);
+    const database = databaseOfNamespace(operation.namespace);
     if (!this.#isWanted(database) || WITHOUT_EFFECT.test(command)) return;
     if (MUST_STAND_ALONE.has(command)) await this.#points.alone(isInside);
     else await this.#batch.flush();
     this.#points.collectionsChanged();
     const o = decodeCopy(operation.o);
     const named = String(o[command]);
-    const place = { database, name: seriesName(named) ?? named };
+    const place = { database, name: timeSeriesName(named) ?? named };
     const isOfOne = command !== 'renameCollection' && command !== 'dropDatabase';
     if (isOfOne && !this.#isNeeded(place)) return;
     try {
@@ -229,7 +247,7 @@ class Replaying {
     const known = this.#find(place);
     switch (command) {
       case 'create':
-        return this.#create(createdCollection(database, o));
+        return this.#create(collectionFromCreateOp(database, o));
       case 'drop':
         return known && this.#drop(known);
       case 'dropDatabase':
@@ -247,15 +265,15 @@ class Replaying {
         return (
           known &&
           this.#put(
-            (o['indexes'] as Document[]).reduce<ModelledCollection>(
-              (rest, { name }) => withoutIndex(rest, name),
+            (o['indexes'] as Document[]).reduce<ReplayCollectionState>(
+              (rest, { name }) => collectionWithoutIndex(rest, name),
               known,
             ),
           )
         );
       case 'dropIndexes':
       case 'deleteIndexes':
-        return known && this.#put(withoutIndex(known, String(o['index'])));
+        return known && this.#put(collectionWithoutIndex(known, String(o['index'])));
       case 'collMod':
         return this.#modify(known, o);
       default:
@@ -263,7 +281,7 @@ class Replaying {
     }
   }
 
-  async #create(collection: ModelledCollection): Promise<void> {
+  async #create(collection: ReplayCollectionState): Promise<void> {
     if (collection.name === 'system.views' || this.#find(collection)) return;
     // Everything that an interrupted attempt put into it comes again.
     if (this.#points.isRepeated) await this.#dropThere(collection);
@@ -271,13 +289,13 @@ class Replaying {
     this.#put(collection);
   }
 
-  async #drop(collection: ModelledCollection): Promise<void> {
+  async #drop(collection: ReplayCollectionState): Promise<void> {
     this.#collections.delete(namespaceOf(collection));
     const isThere = collection.type !== 'view' && collection.leftOut === undefined; // views are made at the end
     if (isThere) await this.#dropThere(collection);
   }
 
-  #dropThere(collection: ModelledCollection): Promise<void> {
+  #dropThere(collection: ReplayCollectionState): Promise<void> {
     return dropCollection(this.#options.client, this.#options.placeOf(collection));
   }
 
@@ -295,10 +313,10 @@ class Replaying {
     this.#put({ ...renamed, ...target });
   }
 
-  async #renameThere(moved: ModelledCollection, target: Namespace): Promise<void> {
+  async #renameThere(moved: ReplayCollectionState, target: Namespace): Promise<void> {
     const [now, then] = [this.#options.placeOf(moved), this.#options.placeOf({ ...moved, ...target })];
     const stored = ({ database, name }: Namespace): string =>
-      namespaceOf({ database, name: storedName({ name, type: moved.type }) });
+      namespaceOf({ database, name: storageCollectionName({ name, type: moved.type }) });
     const renaming = { renameCollection: stored(now), to: stored(then), dropTarget: true };
     if (moved.type === 'timeseries') {
       // So ends `$out` into a time series, from MongoDB 7. Only buckets can be renamed: they take the place of those of the other series.
@@ -314,7 +332,10 @@ class Replaying {
     return !(await found.hasNext());
   }
 
-  async #modify(known: ModelledCollection | undefined, { collMod: _name, index, ...options }: Document): Promise<void> {
+  async #modify(
+    known: ReplayCollectionState | undefined,
+    { collMod: _name, index, ...options }: Document,
+  ): Promise<void> {
     if (!known) return;
     if (index) this.#put(await withChangedIndex(known, index as Document, this.#scratchFor(known)));
     const { expireAfterSeconds, ...others } = options;
@@ -348,21 +369,21 @@ class Replaying {
     return this.#options.client.db(database).command({ ...command, writeConcern: { w: 'majority' } });
   }
 
-  async #addIndexes(known: ModelledCollection | undefined, specs: readonly Document[]): Promise<void> {
+  async #addIndexes(known: ReplayCollectionState | undefined, specs: readonly Document[]): Promise<void> {
     if (!known) return;
-    for (const spec of specs) this.#put(await withIndex(this.#find(known)!, spec, this.#scratchFor(known)));
+    for (const spec of specs) this.#put(await collectionWithIndex(this.#find(known)!, spec, this.#scratchFor(known)));
   }
 
-  #scratchFor(collection: ModelledCollection): Scratch {
+  #scratchFor(collection: ReplayCollectionState): ScratchCollectionContext {
     const { client, signal, scratchName: name } = this.#options;
     return { client, signal, at: { database: this.#options.placeOf(collection).database, name } };
   }
 
-  #put(collection: ModelledCollection): void {
+  #put(collection: ReplayCollectionState): void {
     this.#collections.set(namespaceOf(collection), collection);
   }
 
-  #find(place: Namespace): ModelledCollection | undefined {
+  #find(place: Namespace): ReplayCollectionState | undefined {
     return this.#collections.get(namespaceOf(place));
   }
 

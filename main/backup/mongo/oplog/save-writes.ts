@@ -5,24 +5,36 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { MongoServerError } from 'mongodb';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { SetFormat } from '../../set/file-writer.ts';
-import type { SetFile } from '../../set/manifest.ts';
-import { documentFrom, eachDocument, fieldsOf, momentOf, type RawFields, stringOf } from '../bson/bson.ts';
+import type { BackupWriteContext } from '../../set/file-writer.ts';
+import type { ManifestFileEntry } from '../../set/manifest.ts';
+import {
+  buildBsonDocument,
+  eachBsonDocument,
+  parseBsonFields,
+  bsonTimestampField,
+  type RawBsonFields,
+  bsonStringField,
+} from '../bson/bson.ts';
 import { readRawBatches } from '../bson/raw-batches.ts';
 import { parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
 import type { DumpSource } from '../copy/snapshots.ts';
-import { DocumentsFile, NO_DOCUMENTS } from '../copy/write-documents.ts';
-import { isBrokenOff, LONGEST_LOSS_MS, pauseBeforeNextTry } from '../server-errors.ts';
-import { commandIn, type CommittedWrite, committedBy, uuidOf } from './committed-writes.ts';
+import { BsonFileWriter, EMPTY_COLLECTION_TOTALS } from '../copy/write-documents.ts';
+import { isTransientMongoError, MEMBER_RECONNECT_TIMEOUT_MS, pauseBeforeNextTry } from '../server-errors.ts';
+import {
+  oplogCommandFields,
+  type CommittedWrite,
+  writesCommittedByEntry,
+  oplogCollectionUuid,
+} from './committed-writes.ts';
 import { OPLOG_FOLDER, OplogGap } from './dump-oplog.ts';
-import { OPLOG, timestampOf } from './find-entry.ts';
+import { OPLOG_NAMESPACE, toBsonTimestamp } from './find-entry.ts';
 
 /** The writes between two entries of the oplog. */
 export interface OplogPart {
   readonly after: Moment;
   readonly upTo: Moment;
   /** Null if there were none. */
-  readonly file: SetFile | null;
+  readonly file: ManifestFileEntry | null;
   readonly documents: number;
   readonly sizeBytes: number;
   readonly contentHash: string;
@@ -31,9 +43,9 @@ export interface OplogPart {
   readonly written: readonly string[];
 }
 
-export interface SaveWritesOptions {
+export interface OplogCaptureOptions {
   readonly source: DumpSource;
-  readonly format: SetFormat;
+  readonly format: BackupWriteContext;
   /** The time of the entry at which the copy began. */
   readonly start: Moment;
   /** What an earlier run saved, without a gap from `start` on. */
@@ -50,13 +62,13 @@ const CAPPED_POSITION_LOST = 136;
 const WRITES: ReadonlySet<string> = new Set(['i', 'u', 'd']);
 const SAVED_FIELDS = ['op', 'ns', 'ui', 'o', 'o2'];
 
-export class SavedWrites {
+export class OplogCapture {
   readonly parts: OplogPart[];
   /** UUIDs of the collections of which the saved oplog holds every write. */
   readonly created: Set<string>;
   /** UUIDs of the collections to which it holds a write. */
   readonly written: Set<string>;
-  readonly #options: SaveWritesOptions;
+  readonly #options: OplogCaptureOptions;
   #position: Moment;
   #isOutrun = false;
   #part = newPart();
@@ -64,7 +76,7 @@ export class SavedWrites {
   /** Operations of the entry after `#position` that were taken before a reading broke off. */
   #taken = 0;
 
-  constructor(options: SaveWritesOptions) {
+  constructor(options: OplogCaptureOptions) {
     const { kept, start } = options;
     this.#options = options;
     this.parts = [...kept];
@@ -107,9 +119,10 @@ export class SavedWrites {
 
   /** `time` is that of an entry which a majority has. Returns the namespaces whose definitions changed since the last call. */
   async saveUpTo(time: Moment, signal: AbortSignal): Promise<ReadonlySet<string>> {
-    let [reached, deadlineMs] = [this.#position, performance.now() + LONGEST_LOSS_MS];
+    let [reached, deadlineMs] = [this.#position, performance.now() + MEMBER_RECONNECT_TIMEOUT_MS];
     for (let tries = 0; !this.#isOutrun && compareMoments(this.#position, time) < 0; tries += 1) {
-      if (reached !== this.#position) [reached, deadlineMs] = [this.#position, performance.now() + LONGEST_LOSS_MS];
+      if (reached !== this.#position)
+        [reached, deadlineMs] = [this.#position, performance.now() + MEMBER_RECONNECT_TIMEOUT_MS];
       if (performance.now() > deadlineMs) throw appError('blocked', 'backup.majority-set-does-not-confirm');
       if (tries > 0) await pauseBeforeNextTry(signal, tries);
       await this.#read(time, signal);
@@ -123,7 +136,7 @@ export class SavedWrites {
   async finishPart(): Promise<void> {
     const { file, created, written } = this.#part;
     const after = this.parts.at(-1)?.upTo ?? this.#options.start;
-    const content = (await file?.finish()) ?? { file: null, ...NO_DOCUMENTS };
+    const content = (await file?.finish()) ?? { file: null, ...EMPTY_COLLECTION_TOTALS };
     this.#part = newPart();
     if (after === this.#position) return;
     const part = { after, upTo: this.#position, ...content, created, written };
@@ -148,7 +161,7 @@ export class SavedWrites {
           error instanceof OplogGap || (error instanceof MongoServerError && error.code === CAPPED_POSITION_LOST);
         if (this.#isOutrun) return;
         if (lostAtMs === undefined || before !== this.#position) lostAtMs = performance.now();
-        if (!isBrokenOff(error) || performance.now() - lostAtMs > LONGEST_LOSS_MS) throw error;
+        if (!isTransientMongoError(error) || performance.now() - lostAtMs > MEMBER_RECONNECT_TIMEOUT_MS) throw error;
         await pauseBeforeNextTry(signal);
         await this.#options.source.renew();
       }
@@ -157,19 +170,28 @@ export class SavedWrites {
 
   async #readOnce(upTo: Moment | null, signal: AbortSignal): Promise<void> {
     const client = this.#options.source.client();
-    const filter = { ts: { $gte: timestampOf(this.#position), ...(upTo !== null && { $lte: timestampOf(upTo) }) } };
-    const batches = readRawBatches({ client, ...OPLOG, level: 'majority', filter, batchSize: BATCH_ENTRIES, signal });
+    const filter = {
+      ts: { $gte: toBsonTimestamp(this.#position), ...(upTo !== null && { $lte: toBsonTimestamp(upTo) }) },
+    };
+    const batches = readRawBatches({
+      client,
+      ...OPLOG_NAMESPACE,
+      level: 'majority',
+      filter,
+      batchSize: BATCH_ENTRIES,
+      signal,
+    });
     let isJoined = false;
     for await (const { array, free } of batches) {
       const entries: Buffer[] = [];
-      eachDocument(array, (from, to) => entries.push(array.subarray(from, to)));
+      eachBsonDocument(array, (from, to) => entries.push(array.subarray(from, to)));
       for (const bytes of entries) {
-        const entry = fieldsOf(bytes);
-        const at = momentOf(entry, 'ts')!;
+        const entry = parseBsonFields(bytes);
+        const at = bsonTimestampField(entry, 'ts')!;
         // The first entry is the last one that was read before. That proves that none is missing.
         if (!isJoined && at !== this.#position) throw new OplogGap('outrun');
         let index = 0;
-        for await (const committed of isJoined ? committedBy(entry, { client, signal }) : []) {
+        for await (const committed of isJoined ? writesCommittedByEntry(entry, { client, signal }) : []) {
           if ((index += 1) <= this.#taken) continue;
           await this.#take(committed);
           this.#taken = index;
@@ -184,10 +206,10 @@ export class SavedWrites {
 
   async #take({ operation, time }: CommittedWrite): Promise<void> {
     const { format, isWanted } = this.#options;
-    const { database, name } = parseNamespace(stringOf(operation, 'ns'));
-    const [command, uuid] = [commandIn(operation), uuidOf(operation)];
+    const { database, name } = parseNamespace(bsonStringField(operation, 'ns'));
+    const [command, uuid] = [oplogCommandFields(operation), oplogCollectionUuid(operation)];
     if (command) return this.#takeCommand(database, command, uuid);
-    if (!WRITES.has(stringOf(operation, 'op')) || !isWanted(database)) return;
+    if (!WRITES.has(bsonStringField(operation, 'op')) || !isWanted(database)) return;
     if (name === 'system.views') this.#changed.add(namespaceOf({ database, name }));
     if (uuid === null || (name.startsWith('system.') && !/^system\.(js$|buckets\.)/.test(name))) return;
     const part = this.#part;
@@ -196,26 +218,26 @@ export class SavedWrites {
     const fields = SAVED_FIELDS.filter((each) => operation.has(each)).map(
       (each) => [each, operation.get(each)!] as const,
     );
-    const write = documentFrom([['ts', time], ...fields]);
-    part.file ??= await DocumentsFile.create(format, `${OPLOG_FOLDER}/${this.#position}.bson`);
+    const write = buildBsonDocument([['ts', time], ...fields]);
+    part.file ??= await BsonFileWriter.create(format, `${OPLOG_FOLDER}/${this.#position}.bson`);
     await part.file.writeEach(write, [0, write.length]);
   }
 
-  #takeCommand(database: string, command: RawFields, uuid: string | null): void {
+  #takeCommand(database: string, command: RawBsonFields, uuid: string | null): void {
     const { isWanted } = this.#options;
     const [name = ''] = command.keys();
     if (name === 'create' && uuid !== null && isWanted(database)) {
       this.created.add(uuid);
       this.#part.created.push(uuid);
     }
-    const subject = stringOf(command, name);
-    const stored = name === 'renameCollection' ? [subject, stringOf(command, 'to')] : [`${database}.${subject}`];
+    const subject = bsonStringField(command, name);
+    const stored = name === 'renameCollection' ? [subject, bsonStringField(command, 'to')] : [`${database}.${subject}`];
     for (const place of stored.map(parseUserNamespace))
       if (isWanted(place.database)) this.#changed.add(namespaceOf(place));
   }
 }
 
 function newPart() {
-  const file = undefined as DocumentsFile | undefined;
+  const file = undefined as BsonFileWriter | undefined;
   return { file, created: [] as string[], written: [] as string[], begunMs: performance.now() };
 }

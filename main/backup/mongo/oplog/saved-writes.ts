@@ -1,28 +1,34 @@
 // Reads the writes that a set saved during its copy, and tells for each whether the files of its collection hold it already.
 
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
-import type { CollectionReplay, MongoCollectionInSet } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { readFile } from '../../set/read-file.ts';
-import { documentOf, fieldsOf, momentOf, type RawField, stringOf } from '../bson/bson.ts';
-import { compareIds, idOf, idOfBound } from '../bson/id-order.ts';
+import type { CollectionReplay, CollectionManifest } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { readBackupFile } from '../../set/read-file.ts';
+import {
+  bsonDocumentField,
+  parseBsonFields,
+  bsonTimestampField,
+  type RawBsonField,
+  bsonStringField,
+} from '../bson/bson.ts';
+import { compareDocumentIds, requireDocumentId, rangeBoundToId } from '../bson/id-order.ts';
 import { DocumentSplitter } from '../bson/split-documents.ts';
 import { damaged } from '../../set/errors.ts';
-import { uuidOf } from './committed-writes.ts';
+import { oplogCollectionUuid } from './committed-writes.ts';
 
-export type ReplayedCollection = MongoCollectionInSet & { readonly replay: CollectionReplay };
+export type ReplayedCollection = CollectionManifest & { readonly replay: CollectionReplay };
 
-export const isReplayed = (collection: MongoCollectionInSet): collection is ReplayedCollection =>
+export const needsOplogReplay = (collection: CollectionManifest): collection is ReplayedCollection =>
   collection.replay !== undefined;
 
-export interface SavedWrite {
+export interface CapturedOplogWrite {
   readonly collection: ReplayedCollection;
   /** Its place among all writes of the set, from 1. */
   readonly number: number;
   readonly at: Moment;
   /** `i`, `u` or `d`. */
   readonly op: string;
-  readonly id: RawField;
+  readonly id: RawBsonField;
   /** The document, or the change to it. */
   readonly o: Buffer;
   /** It was made before the document was read. */
@@ -30,27 +36,31 @@ export interface SavedWrite {
 }
 
 /** The writes to these collections, in their order. Throws `damaged`. */
-export async function* savedWrites(
-  set: OpenSet,
+export async function* readCapturedOplogWrites(
+  set: OpenedBackup,
   collections: readonly ReplayedCollection[],
-): AsyncGenerator<SavedWrite> {
+): AsyncGenerator<CapturedOplogWrite> {
   const byUuid = new Map(
     collections.map((each) => [each.replay.uuid, { collection: each, readAt: timesOf(each.replay) }]),
   );
   let number = 0;
   for (const { file } of byUuid.size === 0 ? [] : (set.manifest.mongo?.oplog?.parts ?? [])) {
     const splitter = new DocumentSplitter();
-    for await (const chunk of readFile(set, file)) {
+    for await (const chunk of readBackupFile(set, file)) {
       const entries: Buffer[] = [];
       splitter.push(chunk, (bytes, from, to) => entries.push(bytes.subarray(from, to)));
       for (const entry of entries) {
         number += 1;
-        const fields = fieldsOf(entry);
-        const known = byUuid.get(uuidOf(fields) ?? '');
+        const fields = parseBsonFields(entry);
+        const known = byUuid.get(oplogCollectionUuid(fields) ?? '');
         if (known === undefined) continue;
-        const [at, op, o] = [momentOf(fields, 'ts'), stringOf(fields, 'op'), documentOf(fields, 'o')];
+        const [at, op, o] = [
+          bsonTimestampField(fields, 'ts'),
+          bsonStringField(fields, 'op'),
+          bsonDocumentField(fields, 'o'),
+        ];
         if (at === null || o === undefined) throw damaged('damage.other-entries');
-        const id = idOf(op === 'u' ? (documentOf(fields, 'o2') ?? o) : o);
+        const id = requireDocumentId(op === 'u' ? (bsonDocumentField(fields, 'o2') ?? o) : o);
         const isInFiles = compareMoments(at, known.readAt(id)) <= 0;
         yield { collection: known.collection, number, at, op, id, o, isInFiles };
       }
@@ -60,14 +70,14 @@ export async function* savedWrites(
 }
 
 /** Finds the time at which an _id was read. */
-function timesOf({ ranges }: CollectionReplay): (id: RawField) => Moment {
-  const starts = ranges.map(({ from }) => (from === null ? null : idOfBound(from)));
+function timesOf({ ranges }: CollectionReplay): (id: RawBsonField) => Moment {
+  const starts = ranges.map(({ from }) => (from === null ? null : rangeBoundToId(from)));
   return (id) => {
     let [low, high] = [0, ranges.length - 1];
     while (low < high) {
       const middle = Math.ceil((low + high) / 2);
       const start = starts[middle];
-      if (!start || compareIds(start, id) <= 0) low = middle;
+      if (!start || compareDocumentIds(start, id) <= 0) low = middle;
       else high = middle - 1;
     }
     return ranges[low]!.clusterTime;

@@ -7,11 +7,11 @@ import { compareMoments } from '../../../../shared/backups/moment.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import type { BaseSet, GapReason, Lineage, Slice } from '../../../../shared/model/coverage.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { confirmedTime, timeText } from '../copy/moment.ts';
-import { boundaryAt, findEntry, type OpTime } from './find-entry.ts';
-import { entryAt, locate, type SavedHistory } from './lineage.ts';
+import { requireMajorityCommitTime, formatClusterTime } from '../copy/moment.ts';
+import { findTransactionBoundary, findOplogEntry, type OpTime } from './find-entry.ts';
+import { readOplogFingerprintAt, locateOplogBranch, type SavedOplogHistory } from './lineage.ts';
 
-export interface SliceRange {
+export interface OplogSliceRange {
   readonly from: OpTime;
   readonly upTo: OpTime;
   readonly lineage: Lineage;
@@ -23,18 +23,25 @@ export interface SliceRange {
 }
 
 /** Throws `blocked` if there is no set to begin at, or if this member does not have all that was saved. */
-export async function findRange(client: MongoClient, saved: SavedHistory, signal: AbortSignal): Promise<SliceRange> {
-  const upTo = await boundaryAt(client, timeText(await confirmedTime({ client, signal })));
+export async function findNextOplogSliceRange(
+  client: MongoClient,
+  saved: SavedOplogHistory,
+  signal: AbortSignal,
+): Promise<OplogSliceRange> {
+  const upTo = await findTransactionBoundary(
+    client,
+    formatClusterTime(await requireMajorityCommitTime({ client, signal })),
+  );
   if (upTo === null) throw behind('backup.oplog-too-fast');
-  const { fork, ...located } = await locate(client, saved);
+  const { fork, ...located } = await locateOplogBranch(client, saved);
   if (fork && compareMoments(upTo.at, fork.lost) < 0) throw behind('backup.member-behind-slices');
   if (fork) throw appError('blocked', 'backup.oplog-rolled-back');
 
   const chains = chainsOf(saved.slices);
   const tail = chains.find(({ branch }) => branch === located.branch)?.slices.at(-1);
   if (tail && compareMoments(upTo.at, tail.upTo) < 0) throw behind('backup.member-behind-slices');
-  const end = { upTo, lineage: { ...located, entry: await entryAt(client, upTo.at) } };
-  if (tail && (await findEntry(client, tail.upTo))?.term === tail.term)
+  const end = { upTo, lineage: { ...located, entry: await readOplogFingerprintAt(client, upTo.at) } };
+  if (tail && (await findOplogEntry(client, tail.upTo))?.term === tail.term)
     return { from: { at: tail.upTo, term: tail.term }, ...end, previous: tail, set: null, gap: null };
 
   const gap = tail ? 'outrun' : chains.length > 0 ? 'rollback' : null;
@@ -42,7 +49,7 @@ export async function findRange(client: MongoClient, saved: SavedHistory, signal
     .filter((set) => branchOfSet(set, chains) === located.branch && compareMoments(set.moment, tail?.upTo ?? '0.0') > 0)
     .sort((a, b) => compareMoments(a.moment, b.moment));
   for (const set of sets) {
-    const from = await boundaryAt(client, set.moment);
+    const from = await findTransactionBoundary(client, set.moment);
     if (from && compareMoments(from.at, upTo.at) <= 0) return { from, ...end, previous: null, set, gap };
   }
   throw appError('blocked', gap === null ? 'backup.no-slice-yet' : 'backup.oplog-outrun');

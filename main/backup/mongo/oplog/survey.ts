@@ -6,8 +6,14 @@ import { compareMoments, type Moment } from '../../../../shared/backups/moment.t
 import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
 import { RESTORES } from '../../../mongo/own-names.ts';
 import { isAccountNamespace, parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
-import { fieldsOf, stringOf } from '../bson/bson.ts';
-import { commandOf, innerOperations, partOfTransaction, type OplogEntry, type OplogOperation } from './entries.ts';
+import { parseBsonFields, bsonStringField } from '../bson/bson.ts';
+import {
+  oplogCommandName,
+  operationsInApplyOps,
+  partOfTransaction,
+  type OplogEntry,
+  type OplogOperation,
+} from './entries.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 /** Both as `database.collection`. */
@@ -39,15 +45,16 @@ export async function surveyOplog(entries: AsyncIterable<OplogEntry>, after: Mom
   let operations = 0;
   let accountChanges = 0;
   for await (const entry of entries) {
-    const command = entry.op === 'c' ? commandOf(entry) : '';
-    const inner = command === 'applyOps' ? innerOperations(entry) : [];
+    const command = entry.op === 'c' ? oplogCommandName(entry) : '';
+    const inner = command === 'applyOps' ? operationsInApplyOps(entry) : [];
     for (const operation of inner.length > 0 ? inner : [entry]) {
       const { namespace } = operation;
-      if (operation.op === 'c' && commandOf(operation) === 'renameCollection') renames.push(renameOf(operation));
-      databases.add(databaseOf(namespace));
+      if (operation.op === 'c' && oplogCommandName(operation) === 'renameCollection') renames.push(renameOf(operation));
+      databases.add(databaseOfNamespace(namespace));
       if (isAccountNamespace(namespace) && compareMoments(entry.at, after) > 0) accountChanges += 1;
     }
-    if (entry.namespace === `${OWN_DATABASE}.${RESTORES}`) restores.add(stringOf(fieldsOf(entry.o2 ?? entry.o), '_id'));
+    if (entry.namespace === `${OWN_DATABASE}.${RESTORES}`)
+      restores.add(bsonStringField(parseBsonFields(entry.o2 ?? entry.o), '_id'));
     operations += Math.max(inner.length, 1);
     const part = partOfTransaction(entry);
     if (part === null) continue;
@@ -68,13 +75,13 @@ export async function surveyOplog(entries: AsyncIterable<OplogEntry>, after: Mom
 }
 
 function renameOf({ o }: OplogOperation): CollectionRename {
-  const fields = fieldsOf(o);
-  const named = (field: string): string => namespaceOf(parseUserNamespace(stringOf(fields, field)));
+  const fields = parseBsonFields(o);
+  const named = (field: string): string => namespaceOf(parseUserNamespace(bsonStringField(fields, field)));
   return { from: named('renameCollection'), to: named('to') };
 }
 
 /** All names that must be followed to get these collections, with the earlier ones. */
-export function namesThroughRenames(
+export function namespacesAcrossRenames(
   wanted: readonly string[],
   renames: readonly CollectionRename[],
 ): ReadonlySet<string> {
@@ -87,7 +94,7 @@ export function namesThroughRenames(
 }
 
 /** Works for commands, too: `shop.$cmd`. */
-export function databaseOf(namespace: string): string {
+export function databaseOfNamespace(namespace: string): string {
   return parseNamespace(namespace).database;
 }
 

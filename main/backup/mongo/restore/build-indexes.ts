@@ -3,18 +3,18 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { listIndexes, type StorageNamespace, withoutNamespace } from '../collections/list-collections.ts';
+import { listIndexes, type StorageNamespace, withoutIndexNamespace } from '../collections/list-collections.ts';
 import {
   withoutIcuVersion,
   comparableIndexes,
-  isMadeWithCollection,
+  isIdOrClusteredIndex,
   type CollectionMetadata,
 } from '../collections/metadata.ts';
 import type { Namespace } from '../collections/names.ts';
-import { isRefusal } from '../server-errors.ts';
+import { isPerItemMongoError } from '../server-errors.ts';
 
 /** Names of indexes. */
-export interface IndexFaults {
+export interface IndexBuildFailures {
   readonly refused: readonly string[];
   /** They exist, but the server lists them otherwise than the source did. */
   readonly different: readonly string[];
@@ -25,14 +25,14 @@ export async function buildIndexes(
   at: Namespace,
   { indexes, options }: CollectionMetadata,
   signal: AbortSignal,
-): Promise<IndexFaults> {
-  const specs = indexes.filter((spec) => !isMadeWithCollection(spec)).map(withoutNamespace);
-  await dropDefaultIndex(client, at, { indexes, options });
+): Promise<IndexBuildFailures> {
+  const specs = indexes.filter((spec) => !isIdOrClusteredIndex(spec)).map(withoutIndexNamespace);
+  await dropDefaultTimeSeriesIndex(client, at, { indexes, options });
   if (specs.length === 0) return { refused: [], different: [] };
   const builder = await indexBuilder(client, at, options, signal);
   // Together they take one scan of the collection.
-  const areAccepted = await isAccepted(builder.create(specs));
-  for (const spec of areAccepted ? [] : specs) await isAccepted(builder.create([spec]));
+  const areAccepted = await isAcceptedByServer(builder.create(specs));
+  for (const spec of areAccepted ? [] : specs) await isAcceptedByServer(builder.create([spec]));
   const built = new Map((await listIndexes(client, at.database, at.name)).map((spec) => [spec['name'], spec]));
   const differs = (spec: Document): boolean =>
     built.has(spec['name']) && comparableIndexes([built.get(spec['name'])!]) !== comparableIndexes([spec]);
@@ -43,11 +43,11 @@ export async function buildIndexes(
 }
 
 /** False if the server refuses it. Throws if the server cannot work now. */
-export function isAccepted(work: Promise<unknown>): Promise<boolean> {
+export function isAcceptedByServer(work: Promise<unknown>): Promise<boolean> {
   return work.then(
     () => true,
     (error: unknown) => {
-      if (!isRefusal(error)) throw error;
+      if (!isPerItemMongoError(error)) throw error;
       return false;
     },
   );
@@ -95,7 +95,7 @@ export async function indexBuilder(
  * From MongoDB 6.3 a new time series gets an index by itself, which the saved one may lack, or have under another name. The role `restore`
  * may drop no index, and one index more is no reason to give up the series.
  */
-export async function dropDefaultIndex(
+export async function dropDefaultTimeSeriesIndex(
   client: MongoClient,
   at: Namespace,
   { indexes, options }: CollectionMetadata,

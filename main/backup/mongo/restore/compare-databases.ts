@@ -2,15 +2,15 @@
 // with validators, views.
 
 import type { MongoClient } from 'mongodb';
-import type { MongoCollectionInSet } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
+import type { CollectionManifest } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
 import type { RateLimiter } from '../../workers/pace.ts';
-import { withPool, WorkerPool } from '../../workers/worker-pool.ts';
-import { expiryOf, startExpiry } from '../collections/expiry.ts';
-import { type FoundCollection, listCollections } from '../collections/list-collections.ts';
-import { type CollectionMetadata, differencesOf } from '../collections/metadata.ts';
+import { withWorkerPool, WorkerPool } from '../../workers/worker-pool.ts';
+import { collectionExpiryOf, enableCollectionTtl } from '../collections/expiry.ts';
+import { type ListedCollection, listCollections } from '../collections/list-collections.ts';
+import { type CollectionMetadata, diffCollectionMetadata } from '../collections/metadata.ts';
 import { accountCollections, namespaceOf, type Namespace } from '../collections/names.ts';
-import { differenceOf, readContent, readMetadata } from './load-collection.ts';
+import { compareCollectionDigests, readCollectionDigest, readCollectionMetadata } from './load-collection.ts';
 
 export interface MongoDifference {
   readonly kind: 'missing' | 'documents' | 'content' | 'indexes' | 'options';
@@ -20,10 +20,10 @@ export interface MongoDifference {
 
 export interface CompareDatabasesOptions {
   readonly client: MongoClient;
-  readonly set: OpenSet;
-  readonly collections: readonly MongoCollectionInSet[];
+  readonly set: OpenedBackup;
+  readonly collections: readonly CollectionManifest[];
   /** Where a collection of the set was restored to. */
-  readonly placeOf: (collection: MongoCollectionInSet) => Namespace;
+  readonly placeOf: (collection: CollectionManifest) => Namespace;
   /** Namespaces in which the restore found a fault. It alone can compare the documents of a collection that the set's oplog changes. */
   readonly incomplete: ReadonlySet<string>;
   readonly pace: RateLimiter;
@@ -34,7 +34,7 @@ export interface CompareDatabasesOptions {
 /** Empty if everything is as in the set. */
 export function compareDatabases(options: CompareDatabasesOptions): Promise<readonly MongoDifference[]> {
   const { client, collections, placeOf } = options;
-  return withPool(async (pool) => {
+  return withWorkerPool(async (pool) => {
     const differences: MongoDifference[] = [];
     for (const [database, mine] of Map.groupBy(collections, (each) => placeOf(each).database)) {
       const found = new Map((await listCollections(client, database)).map((each) => [each.name, each]));
@@ -50,25 +50,31 @@ export function compareDatabases(options: CompareDatabasesOptions): Promise<read
 }
 
 async function compareOne(
-  collection: MongoCollectionInSet,
-  found: FoundCollection,
+  collection: CollectionManifest,
+  found: ListedCollection,
   pool: WorkerPool,
   options: CompareDatabasesOptions,
 ) {
   const at = options.placeOf(collection);
-  const metadata = await readMetadata(options.set, collection);
+  const metadata = await readCollectionMetadata(options.set, collection);
   const content = collection.replay
     ? options.incomplete.has(namespaceOf(collection)) && 'content'
-    : collection.type !== 'view' && differenceOf(await readContent({ ...options, collection, at, pool }), collection);
+    : collection.type !== 'view' &&
+      compareCollectionDigests(await readCollectionDigest({ ...options, collection, at, pool }), collection);
   const now = await expiringAgain(options.client, at, found, metadata);
-  return [...(content ? [content] : []), ...differencesOf(now, metadata)];
+  return [...(content ? [content] : []), ...diffCollectionMetadata(now, metadata)];
 }
 
 /** Documents beside do not expire. They expire again for the comparison, as after a cut-over, so that this is compared, too. */
-async function expiringAgain(client: MongoClient, at: Namespace, found: FoundCollection, metadata: CollectionMetadata) {
-  const expiry = expiryOf(metadata);
+async function expiringAgain(
+  client: MongoClient,
+  at: Namespace,
+  found: ListedCollection,
+  metadata: CollectionMetadata,
+) {
+  const expiry = collectionExpiryOf(metadata);
   if (expiry === null) return found;
-  await startExpiry(client, at, expiry);
+  await enableCollectionTtl(client, at, expiry);
   const [now] = await listCollections(client, at.database, ({ name }) => name === at.name);
   return now ?? found;
 }
@@ -77,15 +83,15 @@ async function expiringAgain(client: MongoClient, at: Namespace, found: FoundCol
  * Compares the users and roles that an empty server got: every field, with restrictions and hashes of passwords. `collections`: all of the
  * set.
  */
-export function compareAccounts(
+export function compareUsersAndRoles(
   options: Pick<CompareDatabasesOptions, 'client' | 'collections' | 'pace' | 'signal'>,
 ): Promise<readonly MongoDifference[]> {
   const { users, roles } = accountCollections(options.collections);
-  return withPool(async (pool) => {
+  return withWorkerPool(async (pool) => {
     const differences: MongoDifference[] = [];
     for (const collection of [users, roles].filter((each) => each !== null)) {
       const reading = { ...options, collection, at: collection, pool, onDocuments: () => undefined };
-      const kind = differenceOf(await readContent(reading), collection);
+      const kind = compareCollectionDigests(await readCollectionDigest(reading), collection);
       if (kind) differences.push({ kind, where: namespaceOf(collection) });
     }
     return differences;

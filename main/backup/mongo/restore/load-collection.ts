@@ -3,25 +3,25 @@
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { CHUNK_BYTES, freeChunk } from '../../set/compression.ts';
+import { BACKUP_CHUNK_BYTES, freeChunk } from '../../set/compression.ts';
 import { damaged } from '../../set/errors.ts';
-import type { MongoCollectionInSet } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { readFile, readText } from '../../set/read-file.ts';
+import type { CollectionManifest } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { readBackupFile, readBackupTextFile } from '../../set/read-file.ts';
 import type { RateLimiter } from '../../workers/pace.ts';
-import type { Digest } from '../../workers/tasks.ts';
+import type { DocumentHashResult } from '../../workers/tasks.ts';
 import type { WorkerPool } from '../../workers/worker-pool.ts';
-import { eachDocument } from '../bson/bson.ts';
-import { addHashes, ContentHash, hashKindOf, type HashKind } from '../bson/content-hash.ts';
-import { insertRaw } from '../bson/insert-raw.ts';
+import { eachBsonDocument } from '../bson/bson.ts';
+import { combineContentHashes, ContentHash, hashKindOf, type HashKind } from '../bson/content-hash.ts';
+import { insertRawDocuments } from '../bson/insert-raw.ts';
 import { batchSizeOf, readRawBatches } from '../bson/raw-batches.ts';
-import { type DocumentRun, documentRuns } from '../bson/split-documents.ts';
-import { dataFilesOf } from '../collections/data-files.ts';
-import { changeLimits, exceededCaps } from '../collections/limits.ts';
-import { findStored, type StorageNamespace } from '../collections/list-collections.ts';
-import { withoutIcuVersion, parseMetadata, type CollectionMetadata } from '../collections/metadata.ts';
+import { type DocumentBatch, splitDocumentBatches } from '../bson/split-documents.ts';
+import { collectionDataFiles } from '../collections/data-files.ts';
+import { changeCollectionLimits, exceededCappedLimits } from '../collections/limits.ts';
+import { findStorageNamespace, type StorageNamespace } from '../collections/list-collections.ts';
+import { withoutIcuVersion, parseCollectionMetadata, type CollectionMetadata } from '../collections/metadata.ts';
 import type { Namespace } from '../collections/names.ts';
-import { isRefusal, type RefusedPart } from '../server-errors.ts';
+import { isPerItemMongoError, type RejectedDocumentsSummary } from '../server-errors.ts';
 
 const BATCHES_AT_ONCE = 2;
 const NAMESPACE_NOT_FOUND = 26;
@@ -29,10 +29,13 @@ const NAMESPACE_NOT_FOUND = 26;
 const DUPLICATE_KEY = 11_000;
 
 /** Where a collection of a set goes. */
-export type LoadDestination = Namespace;
+export type RestoreTargetNamespace = Namespace;
 
-export async function readMetadata(set: OpenSet, { metadataFile }: MongoCollectionInSet): Promise<CollectionMetadata> {
-  return parseMetadata(await readText(set, metadataFile));
+export async function readCollectionMetadata(
+  set: OpenedBackup,
+  { metadataFile }: CollectionManifest,
+): Promise<CollectionMetadata> {
+  return parseCollectionMetadata(await readBackupTextFile(set, metadataFile));
 }
 
 /**
@@ -41,7 +44,7 @@ export async function readMetadata(set: OpenSet, { metadataFile }: MongoCollecti
  */
 export async function createCollection(
   client: MongoClient,
-  to: LoadDestination,
+  to: RestoreTargetNamespace,
   { options }: CollectionMetadata,
 ): Promise<void> {
   const { autoIndexId: _obsolete, uuid: _uuid, expireAfterSeconds: _later, ...rest } = withoutIcuVersion(options);
@@ -69,11 +72,11 @@ export async function dropCollection(client: MongoClient, { database, name }: Na
   }
 }
 
-export interface LoadOptions {
+export interface RestoreDocumentsOptions {
   readonly client: MongoClient;
-  readonly set: OpenSet;
-  readonly collection: MongoCollectionInSet;
-  readonly to: LoadDestination;
+  readonly set: OpenedBackup;
+  readonly collection: CollectionManifest;
+  readonly to: RestoreTargetNamespace;
   readonly signal: AbortSignal;
   readonly onDocuments: (documents: number, bytes: number) => void;
 }
@@ -82,32 +85,38 @@ export interface LoadOptions {
  * Inserts every document that the server accepts, and returns what it refused, or null. A capped collection gets one batch after another,
  * because order is part of it.
  */
-export async function loadDocuments(options: LoadOptions, metadata: CollectionMetadata): Promise<RefusedPart | null> {
+export async function restoreDocuments(
+  options: RestoreDocumentsOptions,
+  metadata: CollectionMetadata,
+): Promise<RejectedDocumentsSummary | null> {
   const { client, collection, to } = options;
-  const limits = exceededCaps(metadata, collection);
-  await changeLimits(client, to, limits, 'lift');
+  const limits = exceededCappedLimits(metadata, collection);
+  await changeCollectionLimits(client, to, limits, 'lift');
   const refused = await insertDocuments(options, metadata);
-  await changeLimits(client, to, limits, 'reinstate');
+  await changeCollectionLimits(client, to, limits, 'reinstate');
   return refused;
 }
 
-export async function* readDocuments(set: OpenSet, collection: MongoCollectionInSet): AsyncGenerator<Buffer> {
-  for (const { file } of dataFilesOf(collection)) yield* readFile(set, file);
+export async function* readBackupDocuments(set: OpenedBackup, collection: CollectionManifest): AsyncGenerator<Buffer> {
+  for (const { file } of collectionDataFiles(collection)) yield* readBackupFile(set, file);
 }
 
-async function insertDocuments(options: LoadOptions, metadata: CollectionMetadata): Promise<RefusedPart | null> {
+async function insertDocuments(
+  options: RestoreDocumentsOptions,
+  metadata: CollectionMetadata,
+): Promise<RejectedDocumentsSummary | null> {
   const { client, set, collection, to, signal, onDocuments } = options;
   if (collection.type === 'view') return null;
   const hash = new ContentHash(hashKindOf(collection.contentHash));
   let [refused, reason] = [0, ''];
-  const target = await findStored(client, to, collection.type);
+  const target = await findStorageNamespace(client, to, collection.type);
   const most = metadata.options['capped'] === undefined ? BATCHES_AT_ONCE : 1;
   const inFlight = new Set<Promise<void>>();
   let failure: unknown;
-  const send = async (run: DocumentRun): Promise<void> => {
+  const send = async (run: DocumentBatch): Promise<void> => {
     while (inFlight.size >= most) await Promise.race(inFlight);
     if (failure !== undefined) throw failure;
-    const job: Promise<void> = insertRaw(client, target, run)
+    const job: Promise<void> = insertRawDocuments(client, target, run)
       .then((found) => {
         for (const { document, code } of found) {
           hash.add(document);
@@ -125,7 +134,7 @@ async function insertDocuments(options: LoadOptions, metadata: CollectionMetadat
   // A chunk is freed when the batches have passed it and the server has answered for them.
   let before: readonly Buffer[] = [];
   try {
-    for await (const run of documentRuns(readDocuments(set, collection), signal)) {
+    for await (const run of splitDocumentBatches(readBackupDocuments(set, collection), signal)) {
       const passed = before.filter(({ buffer }) => run.parts.every((part) => part.buffer !== buffer));
       if (passed.length > 0) void Promise.all(inFlight).then(() => passed.forEach(freeChunk));
       before = run.parts;
@@ -139,10 +148,10 @@ async function insertDocuments(options: LoadOptions, metadata: CollectionMetadat
   return refused === 0 ? null : { documents: refused, reason, contentHash: hash.toString() };
 }
 
-export interface CompareOptions {
+export interface CompareDocumentsOptions {
   readonly client: MongoClient;
-  readonly collection: MongoCollectionInSet;
-  readonly at: LoadDestination;
+  readonly collection: CollectionManifest;
+  readonly at: RestoreTargetNamespace;
   readonly pool: WorkerPool;
   readonly pace: RateLimiter;
   readonly signal: AbortSignal;
@@ -153,12 +162,20 @@ export interface CompareOptions {
  * Reads the collection back and compares it with the manifest, counting what was refused. The server's own count must agree as well:
  * what our reading missed when the set was taken, it would miss here, too. Throws `damaged` if anything differs.
  */
-export async function compareDocuments(options: CompareOptions, refused: RefusedPart | null = null): Promise<void> {
+export async function compareDocuments(
+  options: CompareDocumentsOptions,
+  refused: RejectedDocumentsSummary | null = null,
+): Promise<void> {
   const { client, collection, at, signal } = options;
   if (collection.type === 'view') return;
-  const found = await readContent(options);
-  const counted = await countStored(client, await findStored(client, at, collection.type), found.documents, signal);
-  const contentHash = refused ? addHashes(found.contentHash, refused.contentHash) : found.contentHash;
+  const found = await readCollectionDigest(options);
+  const counted = await countStoredDocuments(
+    client,
+    await findStorageNamespace(client, at, collection.type),
+    found.documents,
+    signal,
+  );
+  const contentHash = refused ? combineContentHashes(found.contentHash, refused.contentHash) : found.contentHash;
   const where = `${collection.database}.${collection.name}`;
   const written = collection.documents - (refused?.documents ?? 0);
   for (const documents of [found.documents, counted])
@@ -169,7 +186,12 @@ export async function compareDocuments(options: CompareOptions, refused: Refused
 }
 
 /** The server's tally if that is as expected. A crash of the server can spoil it, so otherwise a scan decides. */
-export async function countStored(client: MongoClient, at: StorageNamespace, expected: number, signal: AbortSignal) {
+export async function countStoredDocuments(
+  client: MongoClient,
+  at: StorageNamespace,
+  expected: number,
+  signal: AbortSignal,
+) {
   const { database, name, ...raw } = at;
   const db = client.db(database);
   const tally = await db.command({ count: name, ...raw }, { signal }).catch(() => null);
@@ -178,7 +200,7 @@ export async function countStored(client: MongoClient, at: StorageNamespace, exp
 }
 
 /** A server takes any bucket, but MongoDB 6.0 cannot unpack all that 8.0 packs: every query of the series would fail. */
-async function requireReadable({ client, at, signal }: CompareOptions, where: string): Promise<void> {
+async function requireReadable({ client, at, signal }: CompareDocumentsOptions, where: string): Promise<void> {
   try {
     await client
       .db(at.database)
@@ -186,32 +208,32 @@ async function requireReadable({ client, at, signal }: CompareOptions, where: st
       .countDocuments({}, { hint: { $natural: 1 }, signal });
   } catch (error) {
     if (isUnauthorized(error)) return; // a role may reach the buckets alone
-    if (!isRefusal(error)) throw error;
+    if (!isPerItemMongoError(error)) throw error;
     throw appError('unsupported', 'backup.series-not-readable', { where }, { cause: error });
   }
 }
 
-export interface ReadContentOptions extends Omit<CompareOptions, 'collection'> {
+export interface CollectionDigestOptions extends Omit<CompareDocumentsOptions, 'collection'> {
   /** `contentHash`: what the result will be compared with, if that is known. */
-  readonly collection: Pick<MongoCollectionInSet, 'type' | 'documents' | 'sizeBytes'> & Partial<CollectionContent>;
+  readonly collection: Pick<CollectionManifest, 'type' | 'documents' | 'sizeBytes'> & Partial<CollectionDigest>;
 }
 
-export type CollectionContent = Pick<MongoCollectionInSet, 'documents' | 'contentHash'>;
+export type CollectionDigest = Pick<CollectionManifest, 'documents' | 'contentHash'>;
 
 /** How two of them differ; null if they do not. */
-export function differenceOf(a: CollectionContent, b: CollectionContent): 'documents' | 'content' | null {
+export function compareCollectionDigests(a: CollectionDigest, b: CollectionDigest): 'documents' | 'content' | null {
   if (a.documents !== b.documents) return 'documents';
   return a.contentHash === b.contentHash ? null : 'content';
 }
 
 /** Counts and hashes the documents of a restored collection. */
-export async function readContent(options: ReadContentOptions): Promise<CollectionContent> {
+export async function readCollectionDigest(options: CollectionDigestOptions): Promise<CollectionDigest> {
   const { client, collection, at, pool, pace, signal, onDocuments } = options;
   const digest = new DocumentsDigest(
     pool,
     collection.contentHash === undefined ? 'murmur3' : hashKindOf(collection.contentHash),
   );
-  const { name, ...place } = await findStored(client, at, collection.type);
+  const { name, ...place } = await findStorageNamespace(client, at, collection.type);
   const batchSize = batchSizeOf(collection.sizeBytes / Math.max(collection.documents, 1));
   const batches = readRawBatches({ client, ...place, collection: name, level: 'local', batchSize, signal });
   for await (const { array, free } of batches) {
@@ -228,7 +250,7 @@ export class DocumentsDigest {
   readonly #pool: WorkerPool;
   readonly #kind: HashKind;
   readonly #hash: ContentHash;
-  readonly #digesting: Promise<Digest>[] = [];
+  readonly #digesting: Promise<DocumentHashResult>[] = [];
   #slab: Buffer<ArrayBuffer>;
   #bytes = 0;
   #documents = 0;
@@ -243,14 +265,14 @@ export class DocumentsDigest {
   /** Adds the documents of a BSON array. Call it again only when it has resolved. */
   async add(array: Buffer): Promise<{ readonly documents: number; readonly bytes: number }> {
     const ends: number[] = [];
-    eachDocument(array, (from, to) => ends.push(from, to));
+    eachBsonDocument(array, (from, to) => ends.push(from, to));
     let total = 0;
     for (let index = 0; index < ends.length; index += 2) {
       const [from, to] = [ends[index]!, ends[index + 1]!];
       total += to - from;
-      if (to - from > CHUNK_BYTES) this.#hash.add(array.subarray(from, to));
+      if (to - from > BACKUP_CHUNK_BYTES) this.#hash.add(array.subarray(from, to));
       else {
-        if (this.#bytes + to - from > CHUNK_BYTES) await this.#send();
+        if (this.#bytes + to - from > BACKUP_CHUNK_BYTES) await this.#send();
         array.copy(this.#slab, this.#bytes, from, to);
         this.#bytes += to - from;
       }
@@ -259,7 +281,7 @@ export class DocumentsDigest {
     return { documents: ends.length / 2, bytes: total };
   }
 
-  async end(): Promise<CollectionContent> {
+  async end(): Promise<CollectionDigest> {
     await this.#send();
     while (this.#digesting.length > 0) await this.#mergeNext();
     this.#pool.slabs.give(this.#slab);

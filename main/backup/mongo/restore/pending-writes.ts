@@ -5,28 +5,28 @@ import { BSON, type MongoClient, MongoServerError } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
 import { encodeDocument, rawDocument, rawValue } from '../../../mongo/values/documents.ts';
 import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
-import { documentFrom, fieldsOf, type RawField } from '../bson/bson.ts';
-import { findId } from '../bson/id-order.ts';
-import { insertRaw } from '../bson/insert-raw.ts';
+import { buildBsonDocument, parseBsonFields, type RawBsonField } from '../bson/bson.ts';
+import { findDocumentId } from '../bson/id-order.ts';
+import { insertRawDocuments } from '../bson/insert-raw.ts';
 import type { StorageNamespace } from '../collections/list-collections.ts';
-import { seriesName } from '../collections/names.ts';
-import type { SavedWrite } from '../oplog/saved-writes.ts';
-import { isElection, isOfServer, isRefusal } from '../server-errors.ts';
+import { timeSeriesName } from '../collections/names.ts';
+import type { CapturedOplogWrite } from '../oplog/saved-writes.ts';
+import { isElectionError, isServerWideErrorCode, isPerItemMongoError } from '../server-errors.ts';
 
 interface PendingDocument {
-  readonly id: RawField;
+  readonly id: RawBsonField;
   readonly inserted: Buffer | undefined;
   readonly changes: Buffer[];
 }
 
 interface Update {
-  readonly id: RawField;
+  readonly id: RawBsonField;
   readonly change: Buffer;
 }
 
-export class PendingWrites {
+export class PendingOplogWrites {
   readonly #isExact: boolean;
-  readonly #deleted = new Map<string, RawField>();
+  readonly #deleted = new Map<string, RawBsonField>();
   readonly #written = new Map<string, PendingDocument>();
 
   /** `isExact` false: the collection may hold these writes and later ones already. */
@@ -34,7 +34,7 @@ export class PendingWrites {
     this.#isExact = isExact;
   }
 
-  add({ op, id, o }: Pick<SavedWrite, 'op' | 'id' | 'o'>): void {
+  add({ op, id, o }: Pick<CapturedOplogWrite, 'op' | 'id' | 'o'>): void {
     const key = `${id.type} ${id.bytes.toString('latin1')}`;
     const pending = this.#written.get(key);
     // A copy, or the whole chunk of the file would stay in memory.
@@ -52,12 +52,13 @@ export class PendingWrites {
   /** Resolves once a majority has them. Returns how many did not have their effect. */
   async send(client: MongoClient, to: StorageNamespace): Promise<number> {
     const written = [...this.#written.values()];
-    const deletes = [...this.#deleted.values()].map((id) => documentFrom([['q', byId(id)], ...ONE_DOCUMENT]));
+    const deletes = [...this.#deleted.values()].map((id) => buildBsonDocument([['q', byId(id)], ...ONE_DOCUMENT]));
     const parts = written.flatMap(({ inserted }) => inserted ?? []);
     const updates = written.flatMap(({ id, changes }) => changes.map((change) => ({ id, change })));
     const bytes = parts.reduce((sum, part) => sum + part.length, 0);
     const deleted = await run(client, to, 'delete', deletes);
-    const refused = parts.length === 0 ? [] : await insertRaw(client, to, { documents: parts.length, bytes, parts });
+    const refused =
+      parts.length === 0 ? [] : await insertRawDocuments(client, to, { documents: parts.length, bytes, parts });
     const updated = await run(client, to, 'update', updates.map(updateOf), (at, code) =>
       updateOddDocument(client, to, updates[at]!, code),
     );
@@ -66,25 +67,25 @@ export class PendingWrites {
   }
 }
 
-const ONE_DOCUMENT = fieldsOf(encodeDocument({ limit: 1 }));
+const ONE_DOCUMENT = parseBsonFields(encodeDocument({ limit: 1 }));
 const DOLLAR_PREFIXED_FIELD_NAME = 52;
 const DUPLICATE_FIELD_NAME = 7_693_400;
 
-const nested = (name: string, value: RawField): RawField => ({
+const nested = (name: string, value: RawBsonField): RawBsonField => ({
   type: BSON.BSONType.object,
-  bytes: documentFrom([[name, value]]),
+  bytes: buildBsonDocument([[name, value]]),
 });
 
-const byId = (id: RawField): RawField => nested('_id', nested('$eq', id));
+const byId = (id: RawBsonField): RawBsonField => nested('_id', nested('$eq', id));
 
 /** The server itself applies the change, with the stage that it has for updates of an oplog. */
 function updateOf({ id, change }: Update): Buffer {
   const o = { type: BSON.BSONType.object, bytes: change };
-  const stage = findId(change)
+  const stage = findDocumentId(change)
     ? nested('$replaceWith', nested('$literal', o))
     : nested('$_internalApplyOplogUpdate', nested('oplogUpdate', o));
-  const pipeline = documentFrom([['0', stage]]);
-  return documentFrom([
+  const pipeline = buildBsonDocument([['0', stage]]);
+  return buildBsonDocument([
     ['q', byId(id)],
     ['u', { type: BSON.BSONType.array, bytes: pipeline }],
   ]);
@@ -93,7 +94,7 @@ function updateOf({ id, change }: Update): Buffer {
 /** MongoDB 8.3 refuses a pipeline on a document with a top-level `$`-prefixed field or a duplicate field name. True if it was updated. */
 async function updateOddDocument(client: MongoClient, to: StorageNamespace, { id, change }: Update, code: number) {
   if (code !== DOLLAR_PREFIXED_FIELD_NAME && code !== DUPLICATE_FIELD_NAME) return false;
-  const diff = findId(change) ? undefined : fieldsOf(change).get('diff');
+  const diff = findDocumentId(change) ? undefined : parseBsonFields(change).get('diff');
   if (code === DOLLAR_PREFIXED_FIELD_NAME && diff !== undefined) {
     const oneLevelDown = [
       { $replaceWith: { _id: '$_id', inner: '$$ROOT' } },
@@ -110,7 +111,7 @@ async function updateOddDocument(client: MongoClient, to: StorageNamespace, { id
     await client.db('admin').command({ applyOps: [operation], ...options });
     return true;
   } catch (error) {
-    if (isRefusal(error)) return false;
+    if (isPerItemMongoError(error)) return false;
     throw error;
   }
 }
@@ -128,12 +129,12 @@ async function run(
     const reply = await client.db(database).command({
       [command]: name,
       [`${command}s`]: rawSequence(`${command}s`, rest),
-      ...(command === 'update' && { bypassDocumentValidation: !raw.rawData && seriesName(name) === null }),
+      ...(command === 'update' && { bypassDocumentValidation: !raw.rawData && timeSeriesName(name) === null }),
       ...raw,
       writeConcern: { w: 'majority' },
     });
     const [error] = (reply['writeErrors'] ?? []) as readonly { readonly index: number; readonly code: number }[];
-    if (error && (isOfServer(error.code) || isElection(new MongoServerError(error))))
+    if (error && (isServerWideErrorCode(error.code) || isElectionError(new MongoServerError(error))))
       throw appError('unreachable', 'backup.took-no-documents-error', { database, collection: name, code: error.code });
     if (reply['writeConcernError'])
       throw appError('unreachable', 'backup.majority-did-not-take-documents', { database, collection: name });

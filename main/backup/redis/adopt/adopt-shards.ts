@@ -5,30 +5,30 @@ import type { Clock } from '../../../../shared/clock.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { damaged } from '../../set/errors.ts';
-import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
-import type { RedisShardInSet } from '../../set/manifest.ts';
-import { chunkOpener, readPieces, readStoredChunks } from '../../set/read-file.ts';
-import { FREE_PACE } from '../../workers/pace.ts';
-import type { DumpedRedis } from '../copy/dump-redis.ts';
-import { type CopiedShard, dumpShard, figuresOfCopy } from '../copy/dump-shard.ts';
-import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import { BackupFileWriter, type BackupWriteContext } from '../../set/file-writer.ts';
+import type { RedisShardManifest } from '../../set/manifest.ts';
+import { createChunkDecoder, readUnverifiedChunks, readStoredChunks } from '../../set/read-file.ts';
+import { NO_RATE_LIMIT } from '../../workers/pace.ts';
+import type { RedisDumpResult } from '../copy/dump-redis.ts';
+import { type ShardDumpResult, dumpShard, shardManifestFields } from '../copy/dump-shard.ts';
+import { RDB_MODULE_TYPE } from '../rdb/rdb-grammar.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
-import { valueDigest } from '../rdb/value-digest.ts';
-import type { FoundShard } from './find-shards.ts';
+import { redisValueDigest } from '../rdb/value-digest.ts';
+import type { ShardImportFiles } from './find-shards.ts';
 import { loadAof } from './load-aof.ts';
-import { decompressed } from '../../dumps/decompress.ts';
-import { withPathInErrors, type PartContent, readPart } from './read-part.ts';
-import { type KeySurvey, type SurveyedShard, surveyKeys } from './survey-keys.ts';
+import { readDecompressed } from '../../dumps/decompress.ts';
+import { withPathInErrors, type RdbOrAofSummary, scanRdbOrAofFile } from './read-part.ts';
+import { type ImportedKeysAnalysis, type ShardKeyIterator, analyseImportedKeys } from './survey-keys.ts';
 
-export interface DatedShard extends FoundShard {
+export interface ShardToImport extends ShardImportFiles {
   /** When its data was current. */
   readonly takenMs: number;
 }
 
-export interface AdoptShardsOptions {
+export interface ImportRedisShardsOptions {
   /** Called once, when the files have passed their checks. */
-  readonly openFormat: () => Promise<SetFormat>;
+  readonly openFormat: () => Promise<BackupWriteContext>;
   /** Runs `use` on an empty standalone server of this machine that allows DEBUG. */
   readonly withServer: <Result>(use: (redis: RedisAccess) => Promise<Result>) => Promise<Result>;
   readonly clock: Clock;
@@ -37,17 +37,20 @@ export interface AdoptShardsOptions {
   readonly onBytes: (bytes: number, path: string) => Promise<void>;
 }
 
-export interface AdoptedShards extends DumpedRedis {
-  readonly survey: KeySurvey;
+export interface ImportedRedisShards extends RedisDumpResult {
+  readonly survey: ImportedKeysAnalysis;
   /** Files whose RDB has no checksum. */
   readonly unsealed: readonly string[];
 }
 
-export async function adoptShards(shards: readonly DatedShard[], options: AdoptShardsOptions): Promise<AdoptedShards> {
-  const contents: (readonly PartContent[])[] = [];
+export async function importRedisShards(
+  shards: readonly ShardToImport[],
+  options: ImportRedisShardsOptions,
+): Promise<ImportedRedisShards> {
+  const contents: (readonly RdbOrAofSummary[])[] = [];
   for (const shard of shards) contents.push(await checkShard(shard, options));
   const format = await options.openFormat();
-  const copies: CopiedShard[] = [];
+  const copies: ShardDumpResult[] = [];
   for (const [index, shard] of shards.entries()) {
     const parts = contents[index]!;
     const name = `redis/shard-${index + 1}.rdb`;
@@ -57,7 +60,7 @@ export async function adoptShards(shards: readonly DatedShard[], options: AdoptS
   }
   await format.files.flush();
   const written = copies.map((copy, index) => surveyed(shards[index]!.path, copy, format, options.signal));
-  const survey = await surveyKeys(written, options.clock.now());
+  const survey = await analyseImportedKeys(written, options.clock.now());
   const versions = copies.map(({ rdb }) => rdb.about['valkey-ver'] ?? rdb.about['redis-ver'] ?? '');
   return {
     redis: {
@@ -73,10 +76,10 @@ export async function adoptShards(shards: readonly DatedShard[], options: AdoptS
   };
 }
 
-async function checkShard({ parts }: FoundShard, { signal, onBytes }: AdoptShardsOptions) {
-  const contents: PartContent[] = [];
+async function checkShard({ parts }: ShardImportFiles, { signal, onBytes }: ImportRedisShardsOptions) {
+  const contents: RdbOrAofSummary[] = [];
   for (const { path } of parts) {
-    const content = await readPart(path, signal, (bytes) => onBytes(bytes.length, path));
+    const content = await scanRdbOrAofFile(path, signal, (bytes) => onBytes(bytes.length, path));
     // The increments of an AOF may be empty, but an empty file by itself is what a failed copy leaves.
     const isEmpty = content.plainBytes === 0 && (parts.length === 1 || /\.rdb(\.gz)?$/i.test(path));
     if (isEmpty || (content.rdb !== null && contents.length > 0))
@@ -92,26 +95,26 @@ async function checkValues(path: string, signal: AbortSignal): Promise<void> {
   const reader: RdbReader = new RdbReader({
     onRest: () => undefined,
     onKey(entry) {
-      if ('value' in entry && entry.type !== MODULE_TYPE) valueDigest(entry.type, entry.value, reader.version);
+      if ('value' in entry && entry.type !== RDB_MODULE_TYPE) redisValueDigest(entry.type, entry.value, reader.version);
     },
   });
-  for await (const bytes of decompressed(path, { signal })) reader.push(bytes);
+  for await (const bytes of readDecompressed(path, { signal })) reader.push(bytes);
   reader.end();
 }
 
 async function copyRdb(
-  { parts }: FoundShard,
+  { parts }: ShardImportFiles,
   checked: RdbSummary,
-  format: SetFormat,
+  format: BackupWriteContext,
   name: string,
-  { signal, onBytes }: AdoptShardsOptions,
-): Promise<CopiedShard> {
+  { signal, onBytes }: ImportRedisShardsOptions,
+): Promise<ShardDumpResult> {
   const { path } = parts[0]!;
-  const file = await FileWriter.create(format, name);
+  const file = await BackupFileWriter.create(format, name);
   try {
     const rdb = await withPathInErrors(path, async () => {
       const reader = new RdbReader({ totalBytes: checked.bytes });
-      for await (const bytes of decompressed(path, { signal })) {
+      for await (const bytes of readDecompressed(path, { signal })) {
         const own = bytes.subarray(0, checked.bytes - file.plainBytes);
         reader.push(own);
         await file.write(own);
@@ -126,24 +129,37 @@ async function copyRdb(
   }
 }
 
-function convertAof(shard: FoundShard, format: SetFormat, path: string, options: AdoptShardsOptions) {
+function convertAof(
+  shard: ShardImportFiles,
+  format: BackupWriteContext,
+  path: string,
+  options: ImportRedisShardsOptions,
+) {
   const { clock, signal } = options;
-  return options.withServer(async (redis): Promise<CopiedShard> => {
+  return options.withServer(async (redis): Promise<ShardDumpResult> => {
     const [node] = Object.keys((await redis.read()).nodes) as [string];
     await loadAof(shard, { redis, node, clock, signal, onBytes: (bytes) => options.onBytes(bytes, shard.path) });
     const socket = redis.socketOptions(node);
-    const copy = await dumpShard({ socket, format, path, signal, pace: FREE_PACE, onBytes: () => undefined });
+    const copy = await dumpShard({ socket, format, path, signal, pace: NO_RATE_LIMIT, onBytes: () => undefined });
     return { ...copy, replicationId: null, replicationOffset: null };
   });
 }
 
-function surveyed(path: string, { file }: CopiedShard, { files, seal }: SetFormat, signal: AbortSignal): SurveyedShard {
+function surveyed(
+  path: string,
+  { file }: ShardDumpResult,
+  { files, seal }: BackupWriteContext,
+  signal: AbortSignal,
+): ShardKeyIterator {
   return {
     path,
     async eachKey(onKey) {
       const reader = new RdbReader({ onKey });
-      const open = chunkOpener(file, file.chunks!, seal);
-      for await (const stored of readStoredChunks(readPieces(files, file.path, file.chunks!, 0), file.chunks!)) {
+      const open = createChunkDecoder(file, file.chunks!, seal);
+      for await (const stored of readStoredChunks(
+        readUnverifiedChunks(files, file.path, file.chunks!, 0),
+        file.chunks!,
+      )) {
         const chunk = await open(stored);
         signal.throwIfAborted();
         if ('fault' in chunk) throw damaged('damage.in-file', { path: file.path, fault: chunk.fault });
@@ -154,13 +170,13 @@ function surveyed(path: string, { file }: CopiedShard, { files, seal }: SetForma
   };
 }
 
-function inSet({ path, takenMs }: DatedShard, copy: CopiedShard, index: number): RedisShardInSet {
+function inSet({ path, takenMs }: ShardToImport, copy: ShardDumpResult, index: number): RedisShardManifest {
   return {
     primary: `shard-${index + 1}`,
     ranges: [],
     readFrom: { nodeId: '', role: 'primary', host: '', port: 0 },
     adoptedFrom: path,
-    ...figuresOfCopy(copy),
+    ...shardManifestFields(copy),
     startedMs: takenMs,
     finishedMs: takenMs,
   };

@@ -8,7 +8,7 @@ const MAX_NAME_BYTES = 64;
 /** More than any server has. */
 const MAX_NAMES = 2000;
 
-export class AofCommands {
+export class AofCommandScanner {
   /** In upper case. */
   readonly names = new Set<string>();
   count = 0;

@@ -6,21 +6,21 @@ import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readPlain } from '../../../kit/files/plain-file.ts';
 
-export interface SourceFile {
+export interface RedisImportFile {
   readonly path: string;
   readonly sizeBytes: number;
   readonly modifiedMs: number;
 }
 
-export interface FoundShard {
+export interface ShardImportFiles {
   /** The file, or the manifest of a multi-part AOF. */
   readonly path: string;
   /** In the order in which a server loads them. */
-  readonly parts: readonly SourceFile[];
+  readonly parts: readonly RedisImportFile[];
 }
 
-export interface FoundShards {
-  readonly shards: readonly FoundShard[];
+export interface RedisImportSources {
+  readonly shards: readonly ShardImportFiles[];
   /** Other files in the folders that were searched. */
   readonly unused: readonly string[];
 }
@@ -37,13 +37,13 @@ const MAX_DEPTH = 3;
 const SAME_TIME_MS = 60_000;
 
 /** `typed`: a file or a folder, or several with commas between them. Throws `not_found`, `bad_request`, `denied`, `damaged`. */
-export async function findShards(typed: string): Promise<FoundShards> {
+export async function findRedisImportSources(typed: string): Promise<RedisImportSources> {
   const isOnePath = await stat(typed).then(Boolean, () => false);
   const paths = isOnePath ? [typed] : typed.split(',').flatMap((path) => path.trim() || []);
-  const shards = new Map<string, FoundShard>();
+  const shards = new Map<string, ShardImportFiles>();
   const unused: string[] = [];
   for (const path of paths.map((each) => resolve(each))) {
-    const isFolder = (await stat(path).catch(failOn(path))).isDirectory();
+    const isFolder = (await stat(path).catch(importFileErrorHandler(path))).isDirectory();
     const found = isFolder ? await inFolder(path, 0, unused) : [await namedFile(path)];
     if (found.length === 0) throw appError('not_found', 'backup.no-redis-files', { path });
     for (const shard of found) shards.set(await realpath(shard.path), shard);
@@ -52,10 +52,11 @@ export async function findShards(typed: string): Promise<FoundShards> {
   return { shards: [...shards.values()], unused };
 }
 
-export const modifiedMsOf = ({ parts }: FoundShard): number => Math.max(...parts.map(({ modifiedMs }) => modifiedMs));
+export const shardFilesModifiedMs = ({ parts }: ShardImportFiles): number =>
+  Math.max(...parts.map(({ modifiedMs }) => modifiedMs));
 
 /** Maps an error of the file system about a file of the user. */
-export const failOn =
+export const importFileErrorHandler =
   (path: string) =>
   (error: unknown): never => {
     if (error instanceof AppError) throw error;
@@ -64,7 +65,7 @@ export const failOn =
     throw appError('denied', 'backup.redis-file-unreadable', { path, code }, { cause: error });
   };
 
-async function namedFile(path: string): Promise<FoundShard> {
+async function namedFile(path: string): Promise<ShardImportFiles> {
   if (MANIFEST.test(path)) return multiPart(path);
   if (PART.test(path)) {
     const hasRest =
@@ -74,11 +75,11 @@ async function namedFile(path: string): Promise<FoundShard> {
   return { path, parts: [await sourceFile(path)] };
 }
 
-async function inFolder(folder: string, depth: number, unused: string[]): Promise<readonly FoundShard[]> {
-  const [files, below] = [[], []] as [string[], FoundShard[]];
+async function inFolder(folder: string, depth: number, unused: string[]): Promise<readonly ShardImportFiles[]> {
+  const [files, below] = [[], []] as [string[], ShardImportFiles[]];
   for (const name of await namesIn(folder)) {
     const path = join(folder, name);
-    const isFolder = (await stat(path).catch(failOn(path))).isDirectory();
+    const isFolder = (await stat(path).catch(importFileErrorHandler(path))).isDirectory();
     if (isFolder && depth < MAX_DEPTH) below.push(...(await inFolder(path, depth + 1, unused)));
     else if (isFolder || TEMPORARY.test(name)) unused.push(path);
     else files.push(path);
@@ -94,19 +95,23 @@ async function inFolder(folder: string, depth: number, unused: string[]): Promis
 }
 
 /** The folder of a server may hold its data twice. The server would load the AOF, unless that was switched off, as a newer RDB suggests. */
-function withoutSecondCopy(folder: string, shards: readonly FoundShard[], unused: string[]): readonly FoundShard[] {
+function withoutSecondCopy(
+  folder: string,
+  shards: readonly ShardImportFiles[],
+  unused: string[],
+): readonly ShardImportFiles[] {
   const rdb = shards.find(({ path }) => RDB.test(path) && dirname(path) === folder);
   const aof = shards.find(({ path }) => !RDB.test(path) && [dirname(path), dirname(dirname(path))].includes(folder));
   if (shards.length !== 2 || !rdb || !aof) return shards;
-  if (modifiedMsOf(rdb) > modifiedMsOf(aof) + SAME_TIME_MS)
+  if (shardFilesModifiedMs(rdb) > shardFilesModifiedMs(aof) + SAME_TIME_MS)
     throw appError('bad_request', 'backup.rdb-or-aof', { rdb: rdb.path, aof: aof.path });
   unused.unshift(rdb.path);
   return [aof];
 }
 
 /** A line is `file <name> seq <number> type <b|i|h>`, with its pairs in any order. Files of type `h` are history, and are not loaded. */
-async function multiPart(path: string): Promise<FoundShard> {
-  const text = (await readPlain(path, { mayBeLink: true }).catch(failOn(path))).toString('utf8');
+async function multiPart(path: string): Promise<ShardImportFiles> {
+  const text = (await readPlain(path, { mayBeLink: true }).catch(importFileErrorHandler(path))).toString('utf8');
   const names: Record<string, string[]> = { b: [], i: [], h: [] };
   for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
     if (/^\s*(#|$)/.test(line)) continue;
@@ -141,11 +146,11 @@ function unquoted(word: string): string {
 }
 
 async function namesIn(folder: string): Promise<readonly string[]> {
-  const names = await readdir(folder).catch(failOn(folder));
+  const names = await readdir(folder).catch(importFileErrorHandler(folder));
   return names.filter((name) => !name.startsWith('.') && name !== 'lost+found').sort();
 }
 
-async function sourceFile(path: string): Promise<SourceFile> {
-  const { size, mtimeMs } = await stat(path).catch(failOn(path));
+async function sourceFile(path: string): Promise<RedisImportFile> {
+  const { size, mtimeMs } = await stat(path).catch(importFileErrorHandler(path));
   return { path, sizeBytes: size, modifiedMs: Math.floor(mtimeMs) };
 }

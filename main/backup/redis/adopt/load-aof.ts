@@ -12,11 +12,11 @@ import { parseCommandInfo } from '../../../redis/guard.ts';
 import { fieldsBeginning, numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { encodeCommand, ErrorReply } from '../../../redis/wire/resp.ts';
-import { storeError } from '../../set/errors.ts';
-import { isOfValkey } from '../rdb/rdb-grammar.ts';
-import { formOf } from '../restore/target.ts';
-import type { FoundShard } from './find-shards.ts';
-import { type PartContent, readPart } from './read-part.ts';
+import { toBackupStoreError } from '../../set/errors.ts';
+import { isValkeyRdbVersion } from '../rdb/rdb-grammar.ts';
+import { rdbFormatFromInfo } from '../restore/target.ts';
+import type { ShardImportFiles } from './find-shards.ts';
+import { type RdbOrAofSummary, scanRdbOrAofFile } from './read-part.ts';
 
 export interface LoadAofOptions {
   /** An empty standalone server on this machine that allows DEBUG. */
@@ -49,7 +49,7 @@ const SILENCE_MS = 10 * 60_000;
 const LONGEST_LOAD_MS = 24 * 3_600_000;
 
 /** Resolves once the server holds the data. Throws `unsupported`, `damaged`, `limited`. */
-export async function loadAof(shard: FoundShard, options: LoadAofOptions): Promise<void> {
+export async function loadAof(shard: ShardImportFiles, options: LoadAofOptions): Promise<void> {
   const contents = await joinParts(shard, await aofPathOf(options.redis, options.node), options);
   const names = new Set(contents.flatMap(({ commands }) => [...commands.names]));
   await loadStagedAof({ path: shard.path, rdbVersion: contents[0]!.rdb?.version ?? 0, names }, options);
@@ -76,12 +76,13 @@ type LoadOptions = Omit<LoadAofOptions, 'onBytes'>;
 export async function loadStagedAof({ path, rdbVersion: version, names }: AofContent, options: LoadOptions) {
   const { redis, node } = options;
   const copy = await aofPathOf(redis, node);
-  const form = formOf(parseInfo(String(await redis.command(node, ['INFO', 'server']))))!;
+  const form = rdbFormatFromInfo(parseInfo(String(await redis.command(node, ['INFO', 'server']))))!;
   const values = { path, server: form.name };
-  const isOtherKind = version > LAST_COMMON_VERSION && isOfValkey(version) !== isOfValkey(form.rdbVersion);
+  const isOtherKind =
+    version > LAST_COMMON_VERSION && isValkeyRdbVersion(version) !== isValkeyRdbVersion(form.rdbVersion);
   if (version > form.rdbVersion || isOtherKind)
     throw appError('unsupported', 'backup.aof-needs-other-server', { ...values, what: `RDB ${version}` });
-  await requireDataCommands([...names], values, options);
+  await requireOnlyDataCommands([...names], values, options);
   await redis.command(node, ['CONFIG', 'SET', 'aof-load-truncated', 'no']);
   await redis.command(node, ['DEBUG', 'SET-ACTIVE-EXPIRE', '0']); // `redisTimes=shift` can bring expired keys back
   await redis.command(node, ['CONFIG', 'RESETSTAT']);
@@ -102,19 +103,19 @@ export async function loadStagedAof({ path, rdbVersion: version, names }: AofCon
 }
 
 /** Every version loads a single file, and the parts of an AOF are valid one after the other. */
-async function joinParts({ parts }: FoundShard, copy: string, { signal, onBytes }: LoadAofOptions) {
+async function joinParts({ parts }: ShardImportFiles, copy: string, { signal, onBytes }: LoadAofOptions) {
   const failInCopy = (error: unknown): never => {
-    throw storeError(error, copy);
+    throw toBackupStoreError(error, copy);
   };
   const file = await open(copy, 'wx', 0o600).catch(failInCopy);
   try {
-    const contents: PartContent[] = [];
+    const contents: RdbOrAofSummary[] = [];
     for (const { path } of parts) {
       const write = async (bytes: Buffer): Promise<void> => {
         await file.writeFile(bytes).catch(failInCopy);
         await onBytes(bytes.length);
       };
-      contents.push(await readPart(path, signal, write));
+      contents.push(await scanRdbOrAofFile(path, signal, write));
       await file.writeFile(SELECT_FIRST).catch(failInCopy);
     }
     return contents;
@@ -124,7 +125,7 @@ async function joinParts({ parts }: FoundShard, copy: string, { signal, onBytes 
 }
 
 /** A server runs whatever an AOF says, without any access control. So the file may change keys, but not reach a disk or another host. */
-export async function requireDataCommands(
+export async function requireOnlyDataCommands(
   names: readonly string[],
   values: { readonly path: string | Wording; readonly server: string },
   { redis, node }: LoadOptions,

@@ -3,16 +3,16 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { decompressed } from '../../dumps/decompress.ts';
-import { reasonOf } from '../../set/errors.ts';
+import { readDecompressed } from '../../dumps/decompress.ts';
+import { readFailureReason } from '../../set/errors.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
-import { AofCommands } from './aof-commands.ts';
-import { failOn } from './find-shards.ts';
+import { AofCommandScanner } from './aof-commands.ts';
+import { importFileErrorHandler } from './find-shards.ts';
 
-export interface PartContent {
+export interface RdbOrAofSummary {
   readonly rdb: RdbSummary | null;
-  readonly commands: Pick<AofCommands, 'count' | 'names'>;
+  readonly commands: Pick<AofCommandScanner, 'count' | 'names'>;
   /** Unpacked. */
   readonly plainBytes: number;
 }
@@ -28,24 +28,29 @@ export async function withPathInErrors<Result>(path: string, read: () => Promise
   } catch (error) {
     const code = String((error as NodeJS.ErrnoException).code);
     if (code === 'damaged')
-      throw appError('damaged', 'backup.redis-file-damaged', { path, what: reasonOf(error) }, { cause: error });
+      throw appError(
+        'damaged',
+        'backup.redis-file-damaged',
+        { path, what: readFailureReason(error) },
+        { cause: error },
+      );
     if (error instanceof AppError || !code.startsWith('E')) throw error;
-    return failOn(path)(error);
+    return importFileErrorHandler(path)(error);
   }
 }
 
 /** Checks all of a file. `onBytes` gets its plain bytes in order. Throws `damaged`, `unsupported`, `bad_request`. */
-export function readPart(
+export function scanRdbOrAofFile(
   path: string,
   signal: AbortSignal,
   onBytes: (bytes: Buffer) => Promise<void>,
-): Promise<PartContent> {
+): Promise<RdbOrAofSummary> {
   return withPathInErrors(path, async () => {
-    const commands = new AofCommands();
+    const commands = new AofCommandScanner();
     const rest = new BehindRdb(commands);
     let reader: RdbReader | null = null;
     let plainBytes = 0;
-    for await (const bytes of decompressed(path, { signal })) {
+    for await (const bytes of readDecompressed(path, { signal })) {
       if (plainBytes === 0 && isRdb(path, bytes)) reader = new RdbReader({ onRest: (more) => rest.push(more) });
       plainBytes += bytes.length;
       (reader ?? commands).push(bytes);
@@ -60,11 +65,11 @@ export function readPart(
 
 /** What follows an RDB is commands, unless it is the mark of a transfer and nothing else. */
 class BehindRdb {
-  readonly #commands: AofCommands;
+  readonly #commands: AofCommandScanner;
   /** Null once there is more than a mark. */
   #held: Buffer | null = Buffer.alloc(0);
 
-  constructor(commands: AofCommands) {
+  constructor(commands: AofCommandScanner) {
     this.#commands = commands;
   }
 
@@ -81,10 +86,10 @@ class BehindRdb {
 }
 
 /** What the server wrote about itself at the start of an RDB; empty for a file of commands. */
-export function readAbout(path: string, signal: AbortSignal): Promise<RdbSummary['about']> {
+export function readRdbAuxFields(path: string, signal: AbortSignal): Promise<RdbSummary['about']> {
   return withPathInErrors(path, async () => {
     const reader = new RdbReader({ onRest: () => undefined });
-    for await (const bytes of decompressed(path, { signal })) {
+    for await (const bytes of readDecompressed(path, { signal })) {
       if (isRdb(path, bytes)) reader.push(bytes);
       break;
     }

@@ -3,15 +3,15 @@
 import { SLOT_COUNT, slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { LargeRdbEntry, RdbEntry } from '../rdb/rdb-reader.ts';
-import { fingerprintOf, nameOfKey } from '../restore/keys.ts';
+import { redisKeyFingerprint, printableKeyName } from '../restore/keys.ts';
 
-export interface SurveyedShard {
+export interface ShardKeyIterator {
   readonly path: string;
   /** Reads its keys once more each time. */
   eachKey(onKey: (entry: RdbEntry | LargeRdbEntry) => void): Promise<void>;
 }
 
-export interface KeySurvey {
+export interface ImportedKeysAnalysis {
   readonly expired: number;
   /** No two files have keys of the same slot, as in a cluster. */
   readonly isDisjoint: boolean;
@@ -26,7 +26,10 @@ const MAX_SUSPECTS = 1000;
 const GAP = { usedSlots: 400, slots: 1000 } as const;
 
 /** Throws `conflict` if a key is in two files: a restore could keep only one of its values. */
-export async function surveyKeys(shards: readonly SurveyedShard[], nowMs: number): Promise<KeySurvey> {
+export async function analyseImportedKeys(
+  shards: readonly ShardKeyIterator[],
+  nowMs: number,
+): Promise<ImportedKeysAnalysis> {
   const keysInSlot = new Float64Array(SLOT_COUNT);
   const lastShard = new Int32Array(SLOT_COUNT).fill(-1);
   const shared = new Set<number>();
@@ -58,12 +61,16 @@ function passesOver(slots: ReadonlySet<number>, keysInSlot: Float64Array): reado
 }
 
 /** Equal fingerprints only raise a suspicion. A second reading compares the names. */
-async function requireDistinct(shards: readonly SurveyedShard[], slots: ReadonlySet<number>, keysInSlot: Float64Array) {
+async function requireDistinct(
+  shards: readonly ShardKeyIterator[],
+  slots: ReadonlySet<number>,
+  keysInSlot: Float64Array,
+) {
   const prints = new Float64Array([...slots].reduce((sum, slot) => sum + keysInSlot[slot]!, 0));
   let count = 0;
   for (const shard of shards)
     await shard.eachKey((entry) => {
-      if (slots.has(slotOfKey(entry.key))) prints[count++] = fingerprintOf(entry);
+      if (slots.has(slotOfKey(entry.key))) prints[count++] = redisKeyFingerprint(entry);
     });
   prints.sort();
   const suspects = new Set<number>();
@@ -73,11 +80,15 @@ async function requireDistinct(shards: readonly SurveyedShard[], slots: Readonly
   const holders = new Map<string, string>();
   for (const { path, eachKey } of shards)
     await eachKey((entry) => {
-      if (!suspects.has(fingerprintOf(entry))) return;
+      if (!suspects.has(redisKeyFingerprint(entry))) return;
       const name = `${entry.database} ${entry.key.toString('latin1')}`;
       const first = holders.get(name);
       if (first !== undefined)
-        throw appError('conflict', 'backup.key-in-two-files', { key: nameOfKey(entry.key), first, second: path });
+        throw appError('conflict', 'backup.key-in-two-files', {
+          key: printableKeyName(entry.key),
+          first,
+          second: path,
+        });
       holders.set(name, path);
     });
 }

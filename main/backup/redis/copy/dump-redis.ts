@@ -4,49 +4,49 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
-import type { SetFormat } from '../../set/file-writer.ts';
-import { RedisShardInSet, type RedisInSet, type SetFile } from '../../set/manifest.ts';
+import type { BackupWriteContext } from '../../set/file-writer.ts';
+import { RedisShardManifest, type RedisManifest, type ManifestFileEntry } from '../../set/manifest.ts';
 import type { RateLimiter } from '../../workers/pace.ts';
 import { scanShard } from '../scan/scan-shard.ts';
-import { dumpShard, figuresOfCopy } from './dump-shard.ts';
-import { readServerSettings, writeServerSettings } from './server-settings.ts';
-import { readSlotLayout, requireSameLayout, type ShardSource } from './shard-sources.ts';
+import { dumpShard, shardManifestFields } from './dump-shard.ts';
+import { readRedisConfigAndAcl, backUpRedisConfigAndAcl } from './server-settings.ts';
+import { readSlotLayout, requireSameSlotLayout, type ShardBackupSource } from './shard-sources.ts';
 import { untilReplicaInSync } from './trusted-sources.ts';
 
 /** `psync`: as a replica gets it, each shard of one point in time. `scan`: key by key, for servers that refuse that. */
-export const REDIS_METHODS = ['psync', 'scan'] as const;
-export type RedisMethod = (typeof REDIS_METHODS)[number];
+export const REDIS_BACKUP_METHODS = ['psync', 'scan'] as const;
+export type RedisBackupMethod = (typeof REDIS_BACKUP_METHODS)[number];
 
 /** A scan has no point in time to keep, and each shard takes about 20 MB of memory. */
 const SCANS_AT_ONCE = 4;
 
 export interface DumpRedisOptions {
-  readonly method: RedisMethod;
+  readonly method: RedisBackupMethod;
   readonly redis: RedisAccess;
   readonly reading: RedisReading;
-  readonly sources: readonly ShardSource[];
-  readonly format: SetFormat;
+  readonly sources: readonly ShardBackupSource[];
+  readonly format: BackupWriteContext;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly pace: RateLimiter;
   /** A shard begins to arrive. `bytes` null: its server does not know the length. */
-  readonly onBegin: (source: ShardSource, bytes: number | null) => void;
-  readonly onBytes: (source: ShardSource, bytes: number) => void;
-  readonly onEnd: (source: ShardSource) => void;
+  readonly onBegin: (source: ShardBackupSource, bytes: number | null) => void;
+  readonly onBytes: (source: ShardBackupSource, bytes: number) => void;
+  readonly onEnd: (source: ShardBackupSource) => void;
 }
 
-export interface DumpedRedis {
-  readonly redis: RedisInSet;
-  readonly files: readonly SetFile[];
+export interface RedisDumpResult {
+  readonly redis: RedisManifest;
+  readonly files: readonly ManifestFileEntry[];
 }
 
-export async function dumpRedis(options: DumpRedisOptions): Promise<DumpedRedis> {
+export async function dumpRedis(options: DumpRedisOptions): Promise<RedisDumpResult> {
   const { redis, reading, sources, signal } = options;
   const isScan = options.method === 'scan';
   const layout = isScan ? null : await readSlotLayout(redis, reading);
-  const dump = (source: ShardSource, stopped: AbortSignal) => dumpSource(source, { ...options, signal: stopped });
+  const dump = (source: ShardBackupSource, stopped: AbortSignal) => dumpSource(source, { ...options, signal: stopped });
   const done = await atOnce(sources, isScan ? SCANS_AT_ONCE : sources.length, dump, signal);
-  if (layout !== null) await requireSameLayout(redis, layout);
+  if (layout !== null) await requireSameSlotLayout(redis, layout);
   return {
     redis: {
       version: reading.summary.version,
@@ -65,7 +65,7 @@ export async function dumpRedis(options: DumpRedisOptions): Promise<DumpedRedis>
   };
 }
 
-async function dumpSource(source: ShardSource, options: DumpRedisOptions) {
+async function dumpSource(source: ShardBackupSource, options: DumpRedisOptions) {
   const { redis, format, clock, signal, pace, onBegin, onBytes, onEnd } = options;
   const { shard, node, file: path } = source;
   const startedMs = clock.now();
@@ -80,7 +80,7 @@ async function dumpSource(source: ShardSource, options: DumpRedisOptions) {
   const ranges = options.reading.summary.mode === 'cluster' ? shard.primary.ranges : null;
   const isScan = options.method === 'scan';
   const nodes = [shard.primary, ...shard.replicas].map(({ id }) => id);
-  const readSettings = () => readServerSettings(redis, node.id, format.seal !== null);
+  const readSettings = () => readRedisConfigAndAcl(redis, node.id, format.seal !== null);
   // A node whose slots migrate during a scan may have left by its end.
   const early = isScan ? await readSettings() : null;
   const copy = await (isScan
@@ -88,13 +88,13 @@ async function dumpSource(source: ShardSource, options: DumpRedisOptions) {
     : dumpShard({ ...work, socket }));
   if (isScan) begunMs = clock.now(); // its keys are of any time until now
   const settings = early ?? (await readSettings());
-  const settingsFile = await writeServerSettings(format, path.replace(/\.rdb$/, '.metadata.json'), settings);
+  const settingsFile = await backUpRedisConfigAndAcl(format, path.replace(/\.rdb$/, '.metadata.json'), settings);
   onEnd(source);
-  const inSet: RedisShardInSet = {
+  const inSet: RedisShardManifest = {
     primary: shard.primary.id,
     ranges: shard.primary.ranges.map(({ from, to }) => ({ from, to })),
     readFrom: { nodeId: node.id, role: node.role, host: node.host, port: node.port },
-    ...figuresOfCopy(copy),
+    ...shardManifestFields(copy),
     settingsFile: settingsFile.path,
     startedMs,
     begunMs,

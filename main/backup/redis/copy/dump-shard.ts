@@ -2,20 +2,23 @@
 
 import type { RedisSocketOptions } from '../../../redis/redis-access.ts';
 import { damaged } from '../../set/errors.ts';
-import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
-import type { RedisShardInSet, SetFile } from '../../set/manifest.ts';
+import { BackupFileWriter, type BackupWriteContext } from '../../set/file-writer.ts';
+import type { RedisShardManifest, ManifestFileEntry } from '../../set/manifest.ts';
 import type { RateLimiter } from '../../workers/pace.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
 import { withReplicationStream } from './replication-stream.ts';
 
-export interface CopiedShard extends Pick<RedisShardInSet, 'replicationId' | 'replicationOffset' | 'functionsDenied'> {
-  readonly file: SetFile;
+export interface ShardDumpResult extends Pick<
+  RedisShardManifest,
+  'replicationId' | 'replicationOffset' | 'functionsDenied'
+> {
+  readonly file: ManifestFileEntry;
   readonly rdb: RdbSummary;
 }
 
 /** What the manifest says of a shard's file, however that was made. */
-export function figuresOfCopy({ file, rdb, ...rest }: CopiedShard) {
+export function shardManifestFields({ file, rdb, ...rest }: ShardDumpResult) {
   const memoryBytes = Number(rdb.about['used-mem']);
   return {
     file: file.path,
@@ -35,7 +38,7 @@ export function figuresOfCopy({ file, rdb, ...rest }: CopiedShard) {
 
 export interface DumpShardOptions {
   readonly socket: RedisSocketOptions;
-  readonly format: SetFormat;
+  readonly format: BackupWriteContext;
   /** Its name in the set, without the ending for its packing. */
   readonly path: string;
   readonly signal: AbortSignal;
@@ -49,11 +52,11 @@ export interface DumpShardOptions {
 const TOLD_BYTES = 1024 * 1024;
 
 /** Copies the RDB of one shard as the server sends it, and checks its structure and checksum on the way. */
-export function dumpShard(options: DumpShardOptions): Promise<CopiedShard> {
+export function dumpShard(options: DumpShardOptions): Promise<ShardDumpResult> {
   const { socket, format, path, pace, signal, onSize, onBytes } = options;
   return withReplicationStream(socket, signal, async ({ totalBytes, replicationId, offset, chunks }) => {
     onSize?.(totalBytes);
-    const file = await FileWriter.create(format, path);
+    const file = await BackupFileWriter.create(format, path);
     try {
       const reader = new RdbReader(totalBytes === null ? {} : { totalBytes });
       let untold = 0;

@@ -44,7 +44,7 @@ export async function withReplicationStream<Result>(
 ): Promise<Result> {
   const where = formatAddress(options);
   const incoming = await connectAsReplica(options, signal).catch((error: unknown) => {
-    throw mapError(error, where);
+    throw toReplicationError(error, where);
   });
   const { socket } = incoming;
   socket.setTimeout(SILENCE_MS, () => socket.destroy(appError('timeout', 'backup.does-not-answer', { where })));
@@ -58,7 +58,7 @@ export async function withReplicationStream<Result>(
     });
     return await use(await handshake(feed, socket, options));
   } catch (error) {
-    throw mapError(error, where);
+    throw toReplicationError(error, where);
   } finally {
     signal.removeEventListener('abort', abort);
     socket.destroy();
@@ -135,7 +135,7 @@ export function replicationRefusedError(reply: string, where: string): AppError 
   );
 }
 
-export function mapError(error: unknown, where: string): unknown {
+export function toReplicationError(error: unknown, where: string): unknown {
   if (error instanceof AppError) return error;
   const { code } = error as NodeJS.ErrnoException;
   if (typeof code !== 'string' || (!code.startsWith('E') && !code.includes('TLS') && !code.includes('CERT')))
@@ -143,7 +143,7 @@ export function mapError(error: unknown, where: string): unknown {
   return appError('unreachable', 'backup.connection-failed', { where, code }, { cause: error });
 }
 
-export interface IncomingStream {
+export interface ReplicationSocket {
   readonly socket: Socket;
   /** Each portion is valid until the next one is asked for. Null once the other side has closed. */
   next(): Promise<Buffer | null>;
@@ -151,18 +151,18 @@ export interface IncomingStream {
 
 const RECEIVED_BYTES = 256 * 1024;
 
-export function connectAsReplica(options: RedisSocketOptions, signal: AbortSignal): Promise<IncomingStream> {
+export function connectAsReplica(options: RedisSocketOptions, signal: AbortSignal): Promise<ReplicationSocket> {
   return options.tls === null ? connectPlain(options, signal) : connectSealed(options, signal);
 }
 
-async function connectSealed(options: RedisSocketOptions, signal: AbortSignal): Promise<IncomingStream> {
+async function connectSealed(options: RedisSocketOptions, signal: AbortSignal): Promise<ReplicationSocket> {
   const socket = await openSocket(options, { signal });
   const portions = socket[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
   return { socket, next: async () => (await portions.next()).value ?? null };
 }
 
 /** Receives into one piece of memory: a new one for each portion would keep the garbage collector busy. */
-async function connectPlain(options: RedisSocketOptions, signal: AbortSignal): Promise<IncomingStream> {
+async function connectPlain(options: RedisSocketOptions, signal: AbortSignal): Promise<ReplicationSocket> {
   let received: Buffer | null = null;
   let end: { readonly error: Error | null } | null = null;
   let waiting: (() => void) | null = null;
@@ -207,7 +207,7 @@ const NEEDED = ['PSYNC', 'REPLCONF'];
  * Throws `unsupported` if the server says that it lacks a command. Managed services take away the commands a replica needs. A server that
  * does not say is asked for its data in any case.
  */
-export async function requireCopyable(redis: RedisAccess, { id, host, port }: RedisNode): Promise<void> {
+export async function requirePsyncSupport(redis: RedisAccess, { id, host, port }: RedisNode): Promise<void> {
   const reply = await redis.command(id, ['COMMAND', 'INFO', ...NEEDED]).catch(() => null);
   if (!Array.isArray(reply) || reply.length !== NEEDED.length) return;
   const missing = NEEDED.find((_, index) => reply[index] === null);

@@ -7,14 +7,14 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { RedisSettingsInSet } from '../../../../shared/model/backup.ts';
 import type { RedisAccess, RedisReply } from '../../../redis/redis-access.ts';
 import { isSecretSetting } from '../../../redis/typed/reply-text.ts';
-import type { SetCatalogue } from '../../catalogue.ts';
+import type { BackupSetCatalogue } from '../../catalogue.ts';
 import { damaged } from '../../set/errors.ts';
-import { writeText, type SetFormat } from '../../set/file-writer.ts';
-import type { RedisShardInSet, SetFile } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { readText } from '../../set/read-file.ts';
+import { writeBackupTextFile, type BackupWriteContext } from '../../set/file-writer.ts';
+import type { RedisShardManifest, ManifestFileEntry } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { readBackupTextFile } from '../../set/read-file.ts';
 
-const ServerSettings = z.strictObject({
+const RedisConfigAndAcl = z.strictObject({
   /** The lines of ACL LIST. Null if the profile's user may not read them. */
   users: z.array(z.string()).nullable(),
   /** By name, as in CONFIG GET. Null if the profile's user may not read it. */
@@ -22,17 +22,17 @@ const ServerSettings = z.strictObject({
   /** Settings that the server has and this record leaves out; `passwords` stands for those of users. */
   leftOut: z.array(z.string()),
 });
-export type ServerSettings = z.infer<typeof ServerSettings>;
+export type RedisConfigAndAcl = z.infer<typeof RedisConfigAndAcl>;
 
 /** The SHA-256 of a weak password soon gives away the password. */
 const PASSWORD_HASH = / #[0-9a-f]{64}\b/g;
 
 /** `withHashes`: includes hashes of passwords; only for encrypted sets. */
-export async function readServerSettings(
+export async function readRedisConfigAndAcl(
   redis: RedisAccess,
   nodeId: string,
   withHashes: boolean,
-): Promise<ServerSettings> {
+): Promise<RedisConfigAndAcl> {
   const [rules, pairs] = await Promise.all([
     ifAllowed(redis.command(nodeId, ['ACL', 'LIST'])),
     ifAllowed(redis.command(nodeId, ['CONFIG', 'GET', '*'])),
@@ -62,17 +62,21 @@ async function ifAllowed(reply: Promise<RedisReply>): Promise<readonly RedisRepl
   }
 }
 
-export function writeServerSettings(format: SetFormat, path: string, settings: ServerSettings): Promise<SetFile> {
-  return writeText(format, path, `${JSON.stringify(settings, null, 1)}\n`);
+export function backUpRedisConfigAndAcl(
+  format: BackupWriteContext,
+  path: string,
+  settings: RedisConfigAndAcl,
+): Promise<ManifestFileEntry> {
+  return writeBackupTextFile(format, path, `${JSON.stringify(settings, null, 1)}\n`);
 }
 
 /** Null for sets that were taken before settings were kept. Throws `damaged`. */
-export async function readSettingsOf(
-  set: OpenSet,
-  { settingsFile }: Pick<RedisShardInSet, 'settingsFile'>,
-): Promise<ServerSettings | null> {
+export async function readBackedUpShardSettings(
+  set: OpenedBackup,
+  { settingsFile }: Pick<RedisShardManifest, 'settingsFile'>,
+): Promise<RedisConfigAndAcl | null> {
   if (settingsFile === undefined) return null;
-  const parsed = ServerSettings.safeParse(jsonOf(await readText(set, settingsFile)));
+  const parsed = RedisConfigAndAcl.safeParse(jsonOf(await readBackupTextFile(set, settingsFile)));
   if (!parsed.success) throw damaged('damage.holds-no-settings-server', { file: settingsFile });
   return parsed.data;
 }
@@ -86,13 +90,16 @@ function jsonOf(content: string): unknown {
 }
 
 /** For each shard. */
-export async function readRedisSettings(backups: SetCatalogue, setId: string): Promise<readonly RedisSettingsInSet[]> {
+export async function readBackedUpRedisSettings(
+  backups: BackupSetCatalogue,
+  setId: string,
+): Promise<readonly RedisSettingsInSet[]> {
   const set = await backups.open(setId);
   return Promise.all(
     (set.manifest.redis?.shards ?? []).map(async (shard) => ({
       node: shard.adoptedFrom ?? formatAddress(shard.readFrom),
       ranges: shard.ranges,
-      settings: await readSettingsOf(set, shard),
+      settings: await readBackedUpShardSettings(set, shard),
     })),
   );
 }

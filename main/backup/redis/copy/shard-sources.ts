@@ -9,10 +9,10 @@ import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 /** `auto`: a replica that is in step, which spares the primary the fork; otherwise the primary. */
-export const REDIS_SOURCES = ['auto', 'primary', 'replica'] as const;
-export type RedisSource = (typeof REDIS_SOURCES)[number];
+export const REDIS_BACKUP_SOURCE_ROLES = ['auto', 'primary', 'replica'] as const;
+export type RedisBackupSourceRole = (typeof REDIS_BACKUP_SOURCE_ROLES)[number];
 
-export interface ShardSource {
+export interface ShardBackupSource {
   readonly shard: Shard;
   readonly node: RedisNode;
   /** Inside the set: `redis/<first slot>-<start of the primary's id>.rdb`. */
@@ -27,7 +27,10 @@ function isUsable(node: RedisNode): boolean {
 }
 
 /** Throws `blocked` if a shard has no node to copy from, or if slots have no owner. */
-export function shardSources(reading: RedisReading, from: RedisSource): readonly ShardSource[] {
+export function chooseShardBackupSources(
+  reading: RedisReading,
+  from: RedisBackupSourceRole,
+): readonly ShardBackupSource[] {
   const isCluster = reading.summary.mode === 'cluster';
   const shards = shardsInUse(reading);
   const covered = shards.reduce((sum, { primary }) => sum + countSlots(primary.ranges), 0);
@@ -37,7 +40,7 @@ export function shardSources(reading: RedisReading, from: RedisSource): readonly
   return shards.map((shard) => ({ shard, node: sourceOf(shard, from, isCluster), file: fileOf(shard.primary) }));
 }
 
-function sourceOf(shard: Shard, from: RedisSource, isCluster: boolean): RedisNode {
+function sourceOf(shard: Shard, from: RedisBackupSourceRole, isCluster: boolean): RedisNode {
   const { primary, replicas } = shard;
   const inStep = replicas.find((node) => isUsable(node) && node.replicationLink === 'up');
   if (from === 'auto') {
@@ -82,7 +85,7 @@ export async function readSlotLayout(redis: RedisAccess, { summary, nodes }: Red
 }
 
 /** Throws `conflict` if slots moved since then. */
-export async function requireSameLayout(redis: RedisAccess, before: SlotLayout): Promise<void> {
+export async function requireSameSlotLayout(redis: RedisAccess, before: SlotLayout): Promise<void> {
   const now = await readSlotLayout(redis, await redis.read()).catch((error: unknown) => {
     if (error instanceof AppError && error.code === 'blocked') return null;
     throw error;

@@ -7,7 +7,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { InfoText, keyspaceOf, numberOf } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import type { RedisSource, ShardSource } from './shard-sources.ts';
+import type { RedisBackupSourceRole, ShardBackupSource } from './shard-sources.ts';
 
 interface Asking {
   readonly redis: RedisAccess;
@@ -21,11 +21,11 @@ const LOOK_AGAIN_MS = 20;
 const LEAST_BYTES_PER_KEY = 7;
 
 /** Takes the primary in place of a replica that differs from it. Throws `blocked` if only a replica will do, or if it stays behind. */
-export function trustedSources(
-  sources: readonly ShardSource[],
-  from: RedisSource,
+export function verifyShardBackupSources(
+  sources: readonly ShardBackupSource[],
+  from: RedisBackupSourceRole,
   asking: Asking,
-): Promise<readonly ShardSource[]> {
+): Promise<readonly ShardBackupSource[]> {
   return Promise.all(
     sources.map(async (source) => {
       const {
@@ -41,7 +41,7 @@ export function trustedSources(
 }
 
 /** False where one of the two does not tell. */
-async function differs(source: ShardSource, asking: Asking): Promise<boolean> {
+async function differs(source: ShardBackupSource, asking: Asking): Promise<boolean> {
   const before = await infoOf(source.shard.primary.id, asking);
   const replica = await caughtUp(source, before, asking);
   const after = await infoOf(source.shard.primary.id, asking);
@@ -63,7 +63,7 @@ async function differs(source: ShardSource, asking: Asking): Promise<boolean> {
  * A set promises every write that was acknowledged before it began. A replica whose link is up may still lack some: after a full sync, all
  * of the last second. Throws `blocked` if it stays behind.
  */
-export async function untilReplicaInSync(source: ShardSource, asking: Asking): Promise<void> {
+export async function untilReplicaInSync(source: ShardBackupSource, asking: Asking): Promise<void> {
   const {
     node,
     shard: { primary },
@@ -73,7 +73,7 @@ export async function untilReplicaInSync(source: ShardSource, asking: Asking): P
 }
 
 /** The replica's INFO once it has reached the offset in `primary`. It does not wait where one of the two tells no offset. */
-async function caughtUp({ shard, node }: ShardSource, primary: InfoText, asking: Asking): Promise<InfoText> {
+async function caughtUp({ shard, node }: ShardBackupSource, primary: InfoText, asking: Asking): Promise<InfoText> {
   const { clock, signal } = asking;
   const wanted = numberOf(primary, 'master_repl_offset') ?? 0;
   for (const untilMs = clock.now() + CATCH_UP_MS; clock.now() <= untilMs; await clock.sleep(LOOK_AGAIN_MS, signal)) {

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { AppError } from '../../../../shared/errors.ts';
 import { testServers } from '../../../../test/fixtures/servers.ts';
-import { payloadVersion } from './older-form.ts';
+import { restorePayloadVersion } from './older-form.ts';
 import { type RdbEntry, RdbReader } from './rdb-reader.ts';
-import { restorePayload } from './restore-payload.ts';
-import { valueDigest } from './value-digest.ts';
+import { buildRestorePayload } from './restore-payload.ts';
+import { redisValueDigest } from './value-digest.ts';
 
 const servers = await testServers();
 
@@ -50,12 +50,12 @@ test('every form of a hash with a template is restored as the hash that it is', 
   assert.deepEqual(read(bytes, 1), entries);
   assert.equal(entries.length, FORMS.length);
   for (const { key, type, value } of entries) {
-    await client.restore(key, 0, restorePayload(type, value, payloadVersion(type, 15)));
+    await client.restore(key, 0, buildRestorePayload(type, value, restorePayloadVersion(type, 15)));
     assert.deepEqual(await client.hgetall(key), { age: '42', name: 'Ada' });
   }
   // As DUMP gives them after a restore.
   for (const [type, value] of FORMS.filter(([form]) => form % 2 === 1))
-    assert.deepEqual(valueDigest(type, Buffer.from(value), 15), valueDigest(4, entries[0]!.value, 15));
+    assert.deepEqual(redisValueDigest(type, Buffer.from(value), 15), redisValueDigest(4, entries[0]!.value, 15));
 });
 
 test('a hash that does not match its template is damage, and an unknown type is not', () => {

@@ -4,17 +4,17 @@
 
 import { appError } from '../../../kit/app-error.ts';
 import { damaged } from '../../set/errors.ts';
-import { ValueWriter } from './older-form.ts';
+import { RdbValueWriter } from './older-form.ts';
 import type { RdbCursor } from './rdb-cursor.ts';
-import { type RdbValuePart, TEMPLATE } from './rdb-grammar.ts';
-import { listpackElements, templateFields, templateValues } from './value-elements.ts';
+import { type RdbValuePart, RDB_HASH_TEMPLATE_TYPE } from './rdb-grammar.ts';
+import { listpackElements, readHashTemplateFields, readHashTemplateValues } from './value-elements.ts';
 
 /** For all templates of a file, which stay in memory while it is read. */
 const MAX_TEMPLATE_BYTES = 64 * 1024 * 1024;
 /** What a name takes in memory beside its bytes. */
 const FIELD_OVERHEAD_BYTES = 100;
 
-export class HashTemplates {
+export class RdbHashTemplates {
   readonly #fields = new Map<number, readonly Buffer[]>();
   #bytes = 0;
 
@@ -37,10 +37,10 @@ export class HashTemplates {
 
   /** The parts of the value at the cursor, which depend on the number of its fields. Moves the cursor. */
   partsOf(cursor: RdbCursor, type: number): readonly RdbValuePart[] {
-    if (type === TEMPLATE.listpackById) return ['string'];
+    if (type === RDB_HASH_TEMPLATE_TYPE.listpackById) return ['string'];
     const from = cursor.at;
     const { length } = this.#fieldsAt(cursor, type);
-    const values = type === TEMPLATE.listpack ? 1 : length;
+    const values = type === RDB_HASH_TEMPLATE_TYPE.listpack ? 1 : length;
     return [cursor.at - from, ...Array.from({ length: values }, (): RdbValuePart => 'string')];
   }
 
@@ -48,16 +48,17 @@ export class HashTemplates {
   plainHash(cursor: RdbCursor, type: number): Buffer {
     const from = cursor.at;
     const fields = this.#fieldsAt(cursor, type);
-    if (type === TEMPLATE.listpackById) cursor.at = from;
-    const values = templateValues(cursor, type, fields.length);
-    const writer = new ValueWriter(cursor.at - from);
+    if (type === RDB_HASH_TEMPLATE_TYPE.listpackById) cursor.at = from;
+    const values = readHashTemplateValues(cursor, type, fields.length);
+    const writer = new RdbValueWriter(cursor.at - from);
     for (const [index, field] of fields.entries()) writer.count().string(field).string(values[index]!);
     return writer.finish();
   }
 
   #fieldsAt(cursor: RdbCursor, type: number): readonly Buffer[] {
-    if (type === TEMPLATE.listpack || type === TEMPLATE.array) return templateFields(cursor);
-    const id = type === TEMPLATE.arrayById ? cursor.length() : idInListpack(cursor.string());
+    if (type === RDB_HASH_TEMPLATE_TYPE.listpack || type === RDB_HASH_TEMPLATE_TYPE.array)
+      return readHashTemplateFields(cursor);
+    const id = type === RDB_HASH_TEMPLATE_TYPE.arrayById ? cursor.length() : idInListpack(cursor.string());
     const fields = this.#fields.get(id);
     if (fields === undefined) throw damaged('damage.hash-template');
     return fields;

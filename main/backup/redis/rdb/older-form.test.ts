@@ -5,8 +5,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import * as fc from 'fast-check';
 import { AppError } from '../../../../shared/errors.ts';
-import { hasOlderForm, isRead, olderForm, payloadVersion } from './older-form.ts';
-import { valueDigest } from './value-digest.ts';
+import { canDowngradeRdbType, canServerReadRdbType, downgradeRdbValue, restorePayloadVersion } from './older-form.ts';
+import { redisValueDigest } from './value-digest.ts';
 
 const FIELDS = Buffer.concat([
   Buffer.of(2, 1, 0x61, 1, 0x31),
@@ -17,23 +17,23 @@ const FIELDS = Buffer.concat([
 
 test('fields that expire go from Valkey to Redis and back', () => {
   const valkey = { type: 22, rdbVersion: 80, value: FIELDS };
-  const redis = olderForm(valkey, { rdbVersion: 12 })!;
+  const redis = downgradeRdbValue(valkey, { rdbVersion: 12 })!;
   assert.deepEqual([redis.type, redis.rdbVersion], [24, 12]);
-  const back = olderForm(redis, { rdbVersion: 80 })!;
+  const back = downgradeRdbValue(redis, { rdbVersion: 80 })!;
   assert.deepEqual([back.type, back.rdbVersion], [22, 80]);
   const digests = [valkey, redis, back].map(({ type, rdbVersion, value }) =>
-    valueDigest(type, value, rdbVersion).toString('hex'),
+    redisValueDigest(type, value, rdbVersion).toString('hex'),
   );
   assert.equal(new Set(digests).size, 1);
-  assert.equal(olderForm(valkey, { rdbVersion: 11 }), null, 'Redis 7.2 has no such fields');
+  assert.equal(downgradeRdbValue(valkey, { rdbVersion: 11 }), null, 'Redis 7.2 has no such fields');
 });
 
 test('a payload carries no higher a version than its type needs', () => {
-  assert.equal(payloadVersion(0, 12), 6);
-  assert.equal(payloadVersion(0, 80), 6);
-  assert.ok(isRead(16, 80, { rdbVersion: 10 }));
-  assert.ok(!isRead(20, 12, { rdbVersion: 10 }) && hasOlderForm(20, { rdbVersion: 10 }));
-  assert.ok(!isRead(24, 12, { rdbVersion: 80 }), 'the number means something else in Valkey');
+  assert.equal(restorePayloadVersion(0, 12), 6);
+  assert.equal(restorePayloadVersion(0, 80), 6);
+  assert.ok(canServerReadRdbType(16, 80, { rdbVersion: 10 }));
+  assert.ok(!canServerReadRdbType(20, 12, { rdbVersion: 10 }) && canDowngradeRdbType(20, { rdbVersion: 10 }));
+  assert.ok(!canServerReadRdbType(24, 12, { rdbVersion: 80 }), 'the number means something else in Valkey');
 });
 
 test('whatever a value holds, it is rewritten or refused', () => {
@@ -44,8 +44,8 @@ test('whatever a value holds, it is rewritten or refused', () => {
       // Half of them as one string, which is how packed values stand there.
       const written = value[0]! % 2 ? Buffer.concat([Buffer.of(value.length & 63), value]) : Buffer.from(value);
       for (const work of [
-        () => olderForm({ type, rdbVersion: from, value: written }, { rdbVersion: to }),
-        () => valueDigest(type, written, from),
+        () => downgradeRdbValue({ type, rdbVersion: from, value: written }, { rdbVersion: to }),
+        () => redisValueDigest(type, written, from),
       ]) {
         try {
           work();

@@ -2,11 +2,18 @@
 // and Redis have their own forms for fields that expire. The content stays the same.
 
 import { damaged } from '../../set/errors.ts';
-import { NEED_MORE, RdbCursor } from './rdb-cursor.ts';
-import { ARRAY_TYPE, hasTemplate, isOfValkey, isStream, STREAM, TEMPLATE } from './rdb-grammar.ts';
-import { type RdbCollection, collectionOf, type RdbElements, MORE } from './value-elements.ts';
+import { RDB_NEED_MORE_BYTES_ERROR, RdbCursor } from './rdb-cursor.ts';
+import {
+  RDB_ARRAY_TYPE,
+  isHashTemplateType,
+  isValkeyRdbVersion,
+  isRdbStreamType,
+  RDB_STREAM_TYPE,
+  RDB_HASH_TEMPLATE_TYPE,
+} from './rdb-grammar.ts';
+import { type RdbCollection, readRdbCollection, type RdbElements, NEED_MORE_BYTES } from './value-elements.ts';
 
-export interface WrittenValue {
+export interface EncodedRdbValue {
   readonly type: number;
   /** The payload's version. It is no higher than the type needs, or an older server would refuse a value that it knows. */
   readonly rdbVersion: number;
@@ -14,7 +21,7 @@ export interface WrittenValue {
 }
 
 /** What a server can read: an RDB version of Redis up to 15, or of Valkey from 80 on. */
-export interface ReadingServer {
+export interface SupportedRdbVersion {
   readonly rdbVersion: number;
 }
 
@@ -45,36 +52,38 @@ const VALKEY = 80;
 /** The last type that both Redis and Valkey read. */
 const LAST_COMMON_TYPE = 21;
 
-export function payloadVersion(type: number, rdbVersion: number): number {
-  return isOfValkey(rdbVersion) && type > LAST_COMMON_TYPE ? VALKEY : (SINCE[type] ?? OLDEST);
+export function restorePayloadVersion(type: number, rdbVersion: number): number {
+  return isValkeyRdbVersion(rdbVersion) && type > LAST_COMMON_TYPE ? VALKEY : (SINCE[type] ?? OLDEST);
 }
 
-export function isRead(type: number, rdbVersion: number, by: ReadingServer): boolean {
-  if (type === TEMPLATE.listpackById || type === TEMPLATE.arrayById) return false; // only inside their file
-  if (type > LAST_COMMON_TYPE && isOfValkey(rdbVersion) !== isOfValkey(by.rdbVersion)) return false;
-  return payloadVersion(type, rdbVersion) <= by.rdbVersion;
+export function canServerReadRdbType(type: number, rdbVersion: number, by: SupportedRdbVersion): boolean {
+  if (type === RDB_HASH_TEMPLATE_TYPE.listpackById || type === RDB_HASH_TEMPLATE_TYPE.arrayById) return false; // only inside their file
+  if (type > LAST_COMMON_TYPE && isValkeyRdbVersion(rdbVersion) !== isValkeyRdbVersion(by.rdbVersion)) return false;
+  return restorePayloadVersion(type, rdbVersion) <= by.rdbVersion;
 }
 
-/** True if {@link olderForm} may have one. Fields that expire have one only for servers that know such fields. */
-export function hasOlderForm(type: number, by: ReadingServer): boolean {
-  if (type === ARRAY_TYPE || hasTemplate(type)) return false;
-  if (type > LAST_COMMON_TYPE && !isStream(type)) return by.rdbVersion >= 12;
+/** True if {@link downgradeRdbValue} may have one. Fields that expire have one only for servers that know such fields. */
+export function canDowngradeRdbType(type: number, by: SupportedRdbVersion): boolean {
+  if (type === RDB_ARRAY_TYPE || isHashTemplateType(type)) return false;
+  if (type > LAST_COMMON_TYPE && !isRdbStreamType(type)) return by.rdbVersion >= 12;
   return type >= 16;
 }
 
 /** Null if that server has nothing of the kind. Throws `damaged`. */
-export function olderForm(written: WrittenValue, by: ReadingServer): WrittenValue | null {
-  if (!hasOlderForm(written.type, by)) return null;
+export function downgradeRdbValue(written: EncodedRdbValue, by: SupportedRdbVersion): EncodedRdbValue | null {
+  if (!canDowngradeRdbType(written.type, by)) return null;
   try {
     return rewritten(written, by);
   } catch (error) {
-    throw error === NEED_MORE ? damaged('damage.value-ends-too-early') : error;
+    throw error === RDB_NEED_MORE_BYTES_ERROR ? damaged('damage.value-ends-too-early') : error;
   }
 }
 
-function rewritten({ type, rdbVersion, value }: WrittenValue, by: ReadingServer): WrittenValue | null {
-  if (isStream(type)) {
-    const to = Object.values(STREAM).findLast((form) => form < type && isRead(form, rdbVersion, by)) ?? STREAM.first;
+function rewritten({ type, rdbVersion, value }: EncodedRdbValue, by: SupportedRdbVersion): EncodedRdbValue | null {
+  if (isRdbStreamType(type)) {
+    const to =
+      Object.values(RDB_STREAM_TYPE).findLast((form) => form < type && canServerReadRdbType(form, rdbVersion, by)) ??
+      RDB_STREAM_TYPE.first;
     const older = olderStream(value, type, to);
     return older && { type: to, rdbVersion: SINCE[to]!, value: older };
   }
@@ -83,18 +92,18 @@ function rewritten({ type, rdbVersion, value }: WrittenValue, by: ReadingServer)
 }
 
 /** Begins a new reading each time. */
-function open({ type, rdbVersion, value }: WrittenValue): RdbCollection {
+function open({ type, rdbVersion, value }: EncodedRdbValue): RdbCollection {
   const cursor = new RdbCursor();
   cursor.bytes = value;
-  const read = collectionOf(type, rdbVersion, cursor).next();
+  const read = readRdbCollection(type, rdbVersion, cursor).next();
   if (read.done !== true) throw damaged('damage.value-ends-too-early');
   return read.value;
 }
 
 /** Element after element, which every server can read. */
-function plainForm(written: WrittenValue): Pick<WrittenValue, 'type' | 'value'> {
+function plainForm(written: EncodedRdbValue): Pick<EncodedRdbValue, 'type' | 'value'> {
   const collection = open(written);
-  const writer = new ValueWriter(written.value.length);
+  const writer = new RdbValueWriter(written.value.length);
   if (collection.kind === 'list') {
     for (const element of whole(collection.elements)) writer.count().string(element);
     return { type: 1, value: writer.finish() };
@@ -108,9 +117,9 @@ function plainForm(written: WrittenValue): Pick<WrittenValue, 'type' | 'value'> 
 }
 
 /** Valkey writes the time behind each field, -1 for none. Redis counts from the earliest time, beginning with 1; 0 means none. */
-function hashWithTimes(written: WrittenValue, by: ReadingServer): Pick<WrittenValue, 'type' | 'value'> {
-  const writer = new ValueWriter(written.value.length);
-  if (isOfValkey(by.rdbVersion)) {
+function hashWithTimes(written: EncodedRdbValue, by: SupportedRdbVersion): Pick<EncodedRdbValue, 'type' | 'value'> {
+  const writer = new RdbValueWriter(written.value.length);
+  if (isValkeyRdbVersion(by.rdbVersion)) {
     for (const [field, value, moment] of fieldsOf(written))
       writer
         .count()
@@ -131,7 +140,7 @@ function hashWithTimes(written: WrittenValue, by: ReadingServer): Pick<WrittenVa
   return { type: 24, value: Buffer.concat([time(earliest), writer.finish()]) };
 }
 
-function* fieldsOf(written: WrittenValue): Generator<readonly [Buffer, Buffer, bigint | null]> {
+function* fieldsOf(written: EncodedRdbValue): Generator<readonly [Buffer, Buffer, bigint | null]> {
   const collection = open(written);
   if (collection.kind !== 'hash') return;
   for (const [field, value, moment] of whole(collection.elements))
@@ -158,7 +167,7 @@ function olderStream(value: Buffer, from: number, to: number): Buffer | null {
   const times = (read: () => void): void => {
     for (let left = keep(() => cursor.length()); left > 0; left -= 1) read();
   };
-  const later = (count: number): void => (to >= STREAM.counters ? keep(() => numbers(count)) : numbers(count));
+  const later = (count: number): void => (to >= RDB_STREAM_TYPE.counters ? keep(() => numbers(count)) : numbers(count));
   times(() => keep(() => [cursor.skipString(), cursor.skipString()]));
   keep(() => numbers(3));
   later(5);
@@ -169,21 +178,21 @@ function olderStream(value: Buffer, from: number, to: number): Buffer | null {
     times(() => keep(() => [cursor.skip(24), numbers(1)]));
     times(() => {
       keep(() => [cursor.skipString(), cursor.skip(8)]);
-      if (to >= STREAM.activeTimes) keep(() => cursor.skip(8));
-      else if (from >= STREAM.activeTimes) cursor.skip(8);
+      if (to >= RDB_STREAM_TYPE.activeTimes) keep(() => cursor.skip(8));
+      else if (from >= RDB_STREAM_TYPE.activeTimes) cursor.skip(8);
       times(() => keep(() => cursor.skip(16)));
     });
-    const given = from >= STREAM.givenBack ? cursor.length() : 0;
+    const given = from >= RDB_STREAM_TYPE.givenBack ? cursor.length() : 0;
     cursor.skip(given * 16);
     givenBack += given;
   });
-  if (to >= STREAM.producers) kept.push(value.subarray(cursor.at));
+  if (to >= RDB_STREAM_TYPE.producers) kept.push(value.subarray(cursor.at));
   return givenBack > 0 ? null : Buffer.concat(kept);
 }
 
 function* whole<Element>(elements: RdbElements<Element>): Generator<Element> {
   for (const element of elements) {
-    if (element === MORE) throw damaged('damage.value-ends-too-early');
+    if (element === NEED_MORE_BYTES) throw damaged('damage.value-ends-too-early');
     yield element as Element;
   }
 }
@@ -191,7 +200,7 @@ function* whole<Element>(elements: RdbElements<Element>): Generator<Element> {
 const COUNT_BYTES = 9;
 
 /** Writes into one piece of memory that grows, because elements are many and small. Their count stands before them. */
-export class ValueWriter {
+export class RdbValueWriter {
   #bytes: Buffer;
   #at = COUNT_BYTES;
   #count = 0;

@@ -1,11 +1,11 @@
 // Reads the basic parts of an RDB from a window of its bytes. If the window ends too early it throws NEED_MORE, and `needed` says how far
 // the window must reach. The record is then read again from its start.
 
-import { damaged, type DamageKey } from '../../set/errors.ts';
+import { damaged, type CorruptionErrorKey } from '../../set/errors.ts';
 import { LZF_MAX_GROWTH, unpackLzf } from './lzf.ts';
 
 /** Only for control flow, a few times per megabyte. It never leaves this folder. */
-export const NEED_MORE = new Error('more bytes are needed');
+export const RDB_NEED_MORE_BYTES_ERROR = new Error('more bytes are needed');
 
 /** The default limit of a server for strings. */
 const MAX_UNPACKED_BYTES = 512 * 1024 * 1024;
@@ -17,7 +17,7 @@ export class RdbCursor {
   /** Where the window begins in the file, for messages. */
   base = 0;
 
-  fail(key: DamageKey, values?: Readonly<Record<string, number>>): Error {
+  fail(key: CorruptionErrorKey, values?: Readonly<Record<string, number>>): Error {
     return damaged(key, { ...values, offset: this.base + this.at });
   }
 
@@ -27,7 +27,7 @@ export class RdbCursor {
     const to = from + count;
     if (to > this.bytes.length) {
       this.needed = to;
-      throw NEED_MORE;
+      throw RDB_NEED_MORE_BYTES_ERROR;
     }
     this.at = to;
     return from;
@@ -36,7 +36,7 @@ export class RdbCursor {
   byte(): number {
     if (this.at >= this.bytes.length) {
       this.needed = this.at + 1;
-      throw NEED_MORE;
+      throw RDB_NEED_MORE_BYTES_ERROR;
     }
     const value = this.bytes[this.at]!;
     this.at += 1;

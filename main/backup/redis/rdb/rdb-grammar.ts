@@ -2,13 +2,13 @@
 // own, and types from 22 on mean something else.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { NEED_MORE, type RdbCursor } from './rdb-cursor.ts';
+import { RDB_NEED_MORE_BYTES_ERROR, type RdbCursor } from './rdb-cursor.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 /** `version`: of the RDB. */
-export const isOfValkey = (version: number): boolean => version >= 80;
+export const isValkeyRdbVersion = (version: number): boolean => version >= 80;
 
-export const OPCODE = {
+export const RDB_OPCODE = {
   hashTemplate: 0xf2, // Redis only, from 8.10
   slotImport: 0xf3, // Valkey only
   keyMetadata: 0xf3, // Redis only, from 8.6
@@ -35,22 +35,23 @@ type Single = 'string' | 'number' | 'container' | 'text-score' | 'array-element'
 type Repeated = 'array' | readonly RdbValuePart[];
 
 /** The number of the module's data type comes first. */
-export const MODULE_TYPE = 7;
-export const ARRAY_TYPE = 28;
-export const HASH_TYPE = 4;
+export const RDB_MODULE_TYPE = 7;
+export const RDB_ARRAY_TYPE = 28;
+export const RDB_HASH_TYPE = 4;
 
 /** The forms of a hash with a template: how its values are kept, and whether it names its fields itself. See hash-templates.ts. */
-export const TEMPLATE = { listpack: 29, listpackById: 30, array: 31, arrayById: 32 } as const;
-export const TEMPLATE_VERSION = 15;
-export const hasTemplate = (type: number): boolean => type >= TEMPLATE.listpack && type <= TEMPLATE.arrayById;
+export const RDB_HASH_TEMPLATE_TYPE = { listpack: 29, listpackById: 30, array: 31, arrayById: 32 } as const;
+export const HASH_TEMPLATE_RDB_VERSION = 15;
+export const isHashTemplateType = (type: number): boolean =>
+  type >= RDB_HASH_TEMPLATE_TYPE.listpack && type <= RDB_HASH_TEMPLATE_TYPE.arrayById;
 
 /** The forms of a stream, each named after what it added to the one before. */
-export const STREAM = { first: 15, counters: 19, activeTimes: 21, producers: 26, givenBack: 27 } as const;
-const STREAM_TYPES: readonly number[] = Object.values(STREAM);
-export const isStream = (type: number): boolean => STREAM_TYPES.includes(type);
+export const RDB_STREAM_TYPE = { first: 15, counters: 19, activeTimes: 21, producers: 26, givenBack: 27 } as const;
+const STREAM_TYPES: readonly number[] = Object.values(RDB_STREAM_TYPE);
+export const isRdbStreamType = (type: number): boolean => STREAM_TYPES.includes(type);
 
 /** What modules attach to a key of any type: for each a class, and its items. */
-export const KEY_METADATA: readonly RdbValuePart[] = [[4, 'module']];
+export const RDB_KEY_METADATA_PARTS: readonly RdbValuePart[] = [[4, 'module']];
 
 const STREAM_ID_BYTES = 16;
 const MILLISECONDS_BYTES = 8;
@@ -63,7 +64,7 @@ const VALUES: Readonly<Record<number, readonly RdbValuePart[]>> = {
   3: [['string', 'text-score']], // sorted set
   4: [['string', 'string']], // hash
   5: [['string', SCORE_BYTES]], // sorted set
-  [MODULE_TYPE]: ['number', 'module'],
+  [RDB_MODULE_TYPE]: ['number', 'module'],
   9: ['string'], // hash as zipmap
   10: ['string'], // list as ziplist
   11: ['string'], // set as intset
@@ -78,7 +79,7 @@ const VALUES: Readonly<Record<number, readonly RdbValuePart[]>> = {
   23: ['string'],
   24: [MILLISECONDS_BYTES, ['number', 'string', 'string']], // hash with times
   25: [MILLISECONDS_BYTES, 'string'], // hash with times, as listpack
-  [ARRAY_TYPE]: ['array'],
+  [RDB_ARRAY_TYPE]: ['array'],
   ...Object.fromEntries(STREAM_TYPES.map((type) => [type, stream(type)])),
 };
 
@@ -89,36 +90,38 @@ const VALKEY_VALUES: Readonly<Record<number, readonly RdbValuePart[]>> = {
 
 /** Undefined if there is no such type. */
 function partsOfValue(type: number, version: number): readonly RdbValuePart[] | undefined {
-  return isOfValkey(version) && type > 21 ? VALKEY_VALUES[type] : VALUES[type];
+  return isValkeyRdbVersion(version) && type > 21 ? VALKEY_VALUES[type] : VALUES[type];
 }
 
 function stream(type: number): readonly RdbValuePart[] {
   const numbers = (count: number): RdbValuePart[] => Array.from({ length: count }, () => 'number');
   return [
     ['string', 'string'], // node id, listpack
-    ...numbers(type === STREAM.first ? 3 : 8), // length, last id; and first id, greatest deleted id, entries added
+    ...numbers(type === RDB_STREAM_TYPE.first ? 3 : 8), // length, last id; and first id, greatest deleted id, entries added
     [
       'string', // a group
-      ...numbers(type === STREAM.first ? 2 : 3),
+      ...numbers(type === RDB_STREAM_TYPE.first ? 2 : 3),
       [STREAM_ID_BYTES + MILLISECONDS_BYTES, 'number'], // what is pending
-      ['string', type >= STREAM.activeTimes ? 2 * MILLISECONDS_BYTES : MILLISECONDS_BYTES, [STREAM_ID_BYTES]], // its readers
-      ...(type >= STREAM.givenBack ? [[STREAM_ID_BYTES]] : []), // pending, but with no reader (XNACK)
+      ['string', type >= RDB_STREAM_TYPE.activeTimes ? 2 * MILLISECONDS_BYTES : MILLISECONDS_BYTES, [STREAM_ID_BYTES]], // its readers
+      ...(type >= RDB_STREAM_TYPE.givenBack ? [[STREAM_ID_BYTES]] : []), // pending, but with no reader (XNACK)
     ],
     // Against duplicates: for how long and how many, the last messages of each producer, and two counters.
-    ...(type >= STREAM.producers ? [...numbers(2), ['string', ['string', ...numbers(2)]] as const, ...numbers(2)] : []),
+    ...(type >= RDB_STREAM_TYPE.producers
+      ? [...numbers(2), ['string', ['string', ...numbers(2)]] as const, ...numbers(2)]
+      : []),
   ];
 }
 
 /** `position`: where ARINSERT wrote last; null if it never did. */
-export function arrayHead(cursor: RdbCursor): { readonly count: number; readonly position: bigint | null } {
+export function readRdbArrayHeader(cursor: RdbCursor): { readonly count: number; readonly position: bigint | null } {
   return { count: cursor.length(), position: cursor.length() === 0 ? null : cursor.number64() };
 }
 
 const ELEMENT_KINDS = ['string', 'integer', 'float', 'string'] as const;
-export const ARRAY_NUMBER_BYTES = 8;
+export const RDB_ARRAY_NUMBER_BYTES = 8;
 
 /** It stands between the index of an array's element and its value. */
-export function arrayElementKind(cursor: RdbCursor): (typeof ELEMENT_KINDS)[number] {
+export function readRdbArrayElementKind(cursor: RdbCursor): (typeof ELEMENT_KINDS)[number] {
   const kind = ELEMENT_KINDS[cursor.length()];
   if (kind === undefined) throw cursor.fail('damage.element-array-has-unknown-form');
   return kind;
@@ -128,7 +131,7 @@ const ARRAY_ELEMENT: readonly RdbValuePart[] = ['array-element'];
 const isRepeated = (part: RdbValuePart): part is Repeated => typeof part === 'object' || part === 'array';
 const innerOf = (part: Repeated): readonly RdbValuePart[] => (part === 'array' ? ARRAY_ELEMENT : part);
 const countOf = (cursor: RdbCursor, part: Repeated): number =>
-  part === 'array' ? arrayHead(cursor).count : cursor.length();
+  part === 'array' ? readRdbArrayHeader(cursor).count : cursor.length();
 
 /** Release candidates of Redis 4 wrote it. Only the module knows where it ends. */
 const OLD_MODULE_TYPE = 6;
@@ -137,23 +140,24 @@ const OLD_MODULE_TYPE = 6;
  * Finds where a value ends. Its bytes stay as they are, because RESTORE takes them unchanged. The whole value must be in the window. Throws
  * NEED_MORE, `damaged`, `unsupported`.
  */
-export function skipParts(cursor: RdbCursor, parts: readonly RdbValuePart[]): void {
+export function skipRdbValueParts(cursor: RdbCursor, parts: readonly RdbValuePart[]): void {
   for (const part of parts) {
     if (part === 'string') cursor.skipString();
     else if (isRepeated(part))
-      for (let left = countOf(cursor, part); left > 0; left -= 1) skipParts(cursor, innerOf(part));
+      for (let left = countOf(cursor, part); left > 0; left -= 1) skipRdbValueParts(cursor, innerOf(part));
     else if (part === 'module') {
       for (let bytes = moduleItemBytes(cursor); bytes !== null; bytes = moduleItemBytes(cursor)) cursor.skip(bytes);
     } else cursor.skip(bytesOf(cursor, part));
   }
 }
 
-export function partsOf(cursor: RdbCursor, type: number, version: number): readonly RdbValuePart[] {
+export function rdbValuePartsOf(cursor: RdbCursor, type: number, version: number): readonly RdbValuePart[] {
   const parts = partsOfValue(type, version);
   if (parts !== undefined) return parts;
   if (type === OLD_MODULE_TYPE) throw moduleRefused(cursor.number64());
   // Of this version only descriptions are known, so a type that they lack need not be damage.
-  if (version === TEMPLATE_VERSION) throw appError('unsupported', 'backup.rdb-type-unknown', { type, version });
+  if (version === HASH_TEMPLATE_RDB_VERSION)
+    throw appError('unsupported', 'backup.rdb-type-unknown', { type, version });
   throw cursor.fail('damage.there-no-value-type', { type });
 }
 
@@ -193,7 +197,7 @@ function bytesOf(cursor: RdbCursor, part: Single): number {
     }
     case 'array-element':
       cursor.skipNumber();
-      return arrayElementKind(cursor) === 'string' ? cursor.stringBytes() : ARRAY_NUMBER_BYTES;
+      return readRdbArrayElementKind(cursor) === 'string' ? cursor.stringBytes() : RDB_ARRAY_NUMBER_BYTES;
     case 'text-score': {
       const length = cursor.byte();
       return length < 253 ? length : 0; // above: infinite, or no number
@@ -204,7 +208,7 @@ function bytesOf(cursor: RdbCursor, part: Single): number {
 }
 
 /** Skips a value that is too large to be held, part by part, in whatever portions its bytes arrive. */
-export class LargeValue {
+export class LargeRdbValueSkipper {
   readonly #open: { readonly parts: readonly RdbValuePart[]; next: number; left: number }[];
   #bytesLeft = 0;
 
@@ -220,7 +224,7 @@ export class LargeValue {
       const here = Math.min(this.#bytesLeft, cursor.bytes.length - cursor.at);
       if (here === 0) {
         cursor.needed = cursor.at + 1;
-        throw NEED_MORE;
+        throw RDB_NEED_MORE_BYTES_ERROR;
       }
       cursor.skip(here);
       this.#bytesLeft -= here;
@@ -252,7 +256,7 @@ export class LargeValue {
 }
 
 /** Many modules always write something: when it was written (before the keys or behind them), and a count of zero. */
-export function isEmptyAux(items: Uint8Array): boolean {
+export function isEmptyModuleAux(items: Uint8Array): boolean {
   return (
     items.length % 2 === 1 &&
     items.every((byte, index) => (index < 2 ? true : index % 2 === 0 ? byte <= 2 : byte === 0))
@@ -260,7 +264,7 @@ export function isEmptyAux(items: Uint8Array): boolean {
 }
 
 /** The id holds the module's name, six bits a letter. */
-export function moduleName(id: bigint): string {
+export function decodeRedisModuleName(id: bigint): string {
   const letters = 'ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-_';
   let name = '';
   for (let rest = id >> 10n; name.length < 9; rest >>= 6n) name = letters[Number(rest & 63n)]! + name;
@@ -268,6 +272,6 @@ export function moduleName(id: bigint): string {
 }
 
 function moduleRefused(id: bigint): AppError {
-  const name = moduleName(id);
+  const name = decodeRedisModuleName(id);
   return appError('unsupported', 'backup.data-holds-values-redis-module', { name }, { details: { module: name } });
 }

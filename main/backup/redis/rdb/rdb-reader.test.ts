@@ -9,9 +9,9 @@ import { Redis } from 'ioredis';
 import { AppError } from '../../../../shared/errors.ts';
 import { testServers } from '../../../../test/fixtures/servers.ts';
 import { Crc64 } from './crc64.ts';
-import { moduleName } from './rdb-grammar.ts';
+import { decodeRedisModuleName } from './rdb-grammar.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from './rdb-reader.ts';
-import { restorePayload } from './restore-payload.ts';
+import { buildRestorePayload } from './restore-payload.ts';
 
 const servers = await testServers();
 let rdb: Buffer;
@@ -85,7 +85,7 @@ test('the payload of every key is the one DUMP gives', async () => {
   const { entries, reader } = read(rdb);
   for (const { key, type, value, database } of entries) {
     await client.select(database);
-    const payload = restorePayload(type, value, reader.version);
+    const payload = buildRestorePayload(type, value, reader.version);
     const dumped = (await client.dumpBuffer(key))!;
     assert.equal(payload.length, dumped.length, key.toString());
     if (type !== 2 && type !== 4) assert.deepEqual(payload, dumped, key.toString());
@@ -201,7 +201,7 @@ test('a key to which a module attached something is read without it, and that is
 });
 
 test('what only a module can tell the end of is refused by the module’s name', () => {
-  assert.equal(moduleName(MODULE_ID.readBigUInt64BE(1)), 'ReJSON-RL');
+  assert.equal(decodeRedisModuleName(MODULE_ID.readBigUInt64BE(1)), 'ReJSON-RL');
   const error = refusal(Buffer.concat([Buffer.from('REDIS0010'), Buffer.from([6, 1, 107]), MODULE_ID]));
   assert.equal(error?.code, 'unsupported');
   assert.match(error.message, /ReJSON-RL/);

@@ -3,24 +3,24 @@
 
 import { damaged } from '../../set/errors.ts';
 import { Crc64 } from './crc64.ts';
-import { HashTemplates } from './hash-templates.ts';
-import { NEED_MORE, RdbCursor } from './rdb-cursor.ts';
+import { RdbHashTemplates } from './hash-templates.ts';
+import { RDB_NEED_MORE_BYTES_ERROR, RdbCursor } from './rdb-cursor.ts';
 import {
-  HASH_TYPE,
-  hasTemplate,
-  isEmptyAux,
-  isOfValkey,
-  KEY_METADATA,
-  LargeValue,
-  MODULE_TYPE,
-  moduleName,
-  OPCODE,
+  RDB_HASH_TYPE,
+  isHashTemplateType,
+  isEmptyModuleAux,
+  isValkeyRdbVersion,
+  RDB_KEY_METADATA_PARTS,
+  LargeRdbValueSkipper,
+  RDB_MODULE_TYPE,
+  decodeRedisModuleName,
+  RDB_OPCODE,
   type RdbValuePart,
-  partsOf,
-  skipParts,
-  TEMPLATE_VERSION,
+  rdbValuePartsOf,
+  skipRdbValueParts,
+  HASH_TEMPLATE_RDB_VERSION,
 } from './rdb-grammar.ts';
-import { type RdbSummary, RdbTally } from './rdb-summary.ts';
+import { type RdbSummary, RdbSummaryBuilder } from './rdb-summary.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 interface RdbKey {
@@ -87,8 +87,8 @@ interface OpenValue {
 export class RdbReader {
   readonly #cursor = new RdbCursor();
   readonly #checksum = new Crc64();
-  readonly #templates = new HashTemplates();
-  readonly #summary = new RdbTally();
+  readonly #templates = new RdbHashTemplates();
+  readonly #summary = new RdbSummaryBuilder();
   readonly #options: RdbReaderOptions;
   #state: State = 'header';
   #waiting: Buffer[] = [];
@@ -99,7 +99,7 @@ export class RdbReader {
   #isLast = false;
   /** The value that is being read, once its beginning is known. */
   #open: OpenValue | null = null;
-  #large: LargeValue | null = null;
+  #large: LargeRdbValueSkipper | null = null;
 
   constructor(options: RdbReaderOptions = {}) {
     this.#options = options;
@@ -172,8 +172,8 @@ export class RdbReader {
       start = cursor.at;
       this.#neededBytes = 1;
     } catch (error) {
-      if (error !== NEED_MORE) throw error;
-      const largeBytes = hasTemplate(this.#open?.type ?? 0) ? LARGE_TEMPLATE_VALUE_BYTES : LARGE_VALUE_BYTES;
+      if (error !== RDB_NEED_MORE_BYTES_ERROR) throw error;
+      const largeBytes = isHashTemplateType(this.#open?.type ?? 0) ? LARGE_TEMPLATE_VALUE_BYTES : LARGE_VALUE_BYTES;
       if (this.#open !== null && this.#large === null && cursor.needed - start > largeBytes)
         start = this.#beginLargeValue(cursor, this.#open, start);
       this.#waitFor(cursor.needed - start, cursor.bytes.length - start);
@@ -237,34 +237,36 @@ export class RdbReader {
   #readRecord(cursor: RdbCursor): void {
     const opcode = cursor.byte();
     switch (opcode) {
-      case OPCODE.end:
+      case RDB_OPCODE.end:
         this.#state = 'checksum';
         return;
-      case OPCODE.selectDatabase:
+      case RDB_OPCODE.selectDatabase:
         this.#database = cursor.length();
         return;
-      case OPCODE.resize:
+      case RDB_OPCODE.resize:
         cursor.skipNumber();
         return cursor.skipNumber();
-      case OPCODE.slotInfo:
+      case RDB_OPCODE.slotInfo:
         cursor.skipNumber();
         cursor.skipNumber();
         return cursor.skipNumber();
-      case OPCODE.aux:
+      case RDB_OPCODE.aux:
         return this.#summary.addAbout(cursor.string().toString('utf8'), cursor.string().toString('utf8'));
-      case OPCODE.function:
+      case RDB_OPCODE.function:
         if (this.#options.onFunctions) this.#options.onFunctions(cursor.string());
         else cursor.skipString();
         this.#summary.functions += 1;
         return;
-      case OPCODE.oldFunction:
+      case RDB_OPCODE.oldFunction:
         throw appError('unsupported', 'backup.rdb-holds-functions-release-candidate');
-      case OPCODE.moduleAux:
+      case RDB_OPCODE.moduleAux:
         return this.#readModuleAux(cursor);
-      case OPCODE.hashTemplate:
-        return this.version === TEMPLATE_VERSION ? this.#templates.define(cursor) : this.#readKey(cursor, opcode);
-      case OPCODE.slotImport:
-        if (isOfValkey(this.#summary.version)) throw appError('conflict', 'backup.slots-were-their-way-shard');
+      case RDB_OPCODE.hashTemplate:
+        return this.version === HASH_TEMPLATE_RDB_VERSION
+          ? this.#templates.define(cursor)
+          : this.#readKey(cursor, opcode);
+      case RDB_OPCODE.slotImport:
+        if (isValkeyRdbVersion(this.#summary.version)) throw appError('conflict', 'backup.slots-were-their-way-shard');
         return this.#readKey(cursor, opcode);
       default:
         this.#readKey(cursor, opcode);
@@ -272,12 +274,12 @@ export class RdbReader {
   }
 
   #readModuleAux(cursor: RdbCursor): void {
-    const name = moduleName(cursor.number64());
+    const name = decodeRedisModuleName(cursor.number64());
     const parts: readonly RdbValuePart[] = ['module'];
     this.#open = { key: null, type: null, module: name, parts, expiresAtMs: null, from: cursor.base + cursor.at };
     const from = cursor.at;
-    skipParts(cursor, parts);
-    if (isEmptyAux(cursor.bytes.subarray(from, cursor.at))) this.#open = null;
+    skipRdbValueParts(cursor, parts);
+    if (isEmptyModuleAux(cursor.bytes.subarray(from, cursor.at))) this.#open = null;
     else this.#count(cursor, this.#open);
   }
 
@@ -285,11 +287,11 @@ export class RdbReader {
     let expiresAtMs: number | null = null;
     let type = first;
     for (; ; type = cursor.byte()) {
-      if (type === OPCODE.expiresMs) expiresAtMs = Number(cursor.bytes.readBigInt64LE(cursor.skip(8)));
-      else if (type === OPCODE.expiresSeconds) expiresAtMs = cursor.bytes.readInt32LE(cursor.skip(4)) * 1000;
-      else if (type === OPCODE.idle) cursor.skipNumber();
-      else if (type === OPCODE.frequency) cursor.skip(1);
-      else if (type === OPCODE.keyMetadata && this.version >= METADATA_VERSION) this.#skipMetadata(cursor);
+      if (type === RDB_OPCODE.expiresMs) expiresAtMs = Number(cursor.bytes.readBigInt64LE(cursor.skip(8)));
+      else if (type === RDB_OPCODE.expiresSeconds) expiresAtMs = cursor.bytes.readInt32LE(cursor.skip(4)) * 1000;
+      else if (type === RDB_OPCODE.idle) cursor.skipNumber();
+      else if (type === RDB_OPCODE.frequency) cursor.skip(1);
+      else if (type === RDB_OPCODE.keyMetadata && this.version >= METADATA_VERSION) this.#skipMetadata(cursor);
       else break;
     }
     const { onKey } = this.#options;
@@ -297,12 +299,12 @@ export class RdbReader {
     if (onKey) key = cursor.borrowedString();
     else cursor.skipString();
     const from = cursor.at;
-    const isTemplate = hasTemplate(type) && this.version === TEMPLATE_VERSION;
-    const parts = isTemplate ? this.#templates.partsOf(cursor, type) : partsOf(cursor, type, this.version);
-    const module = type === MODULE_TYPE ? moduleName(cursor.number64()) : null;
+    const isTemplate = isHashTemplateType(type) && this.version === HASH_TEMPLATE_RDB_VERSION;
+    const parts = isTemplate ? this.#templates.partsOf(cursor, type) : rdbValuePartsOf(cursor, type, this.version);
+    const module = type === RDB_MODULE_TYPE ? decodeRedisModuleName(cursor.number64()) : null;
     cursor.at = from;
     this.#open = { key, type, module, parts, expiresAtMs, from: cursor.base + from };
-    skipParts(cursor, parts);
+    skipRdbValueParts(cursor, parts);
     const database = this.#database;
     if (!isTemplate) {
       this.#count(cursor, this.#open);
@@ -311,13 +313,13 @@ export class RdbReader {
     cursor.at = from;
     const value = this.#templates.plainHash(cursor, type);
     this.#open = null;
-    this.#summary.addKey(HASH_TYPE, value.length, database, expiresAtMs !== null);
-    onKey?.({ database, key: key!, type: HASH_TYPE, value, expiresAtMs });
+    this.#summary.addKey(RDB_HASH_TYPE, value.length, database, expiresAtMs !== null);
+    onKey?.({ database, key: key!, type: RDB_HASH_TYPE, value, expiresAtMs });
   }
 
   /** The key is restored without it, and the restore says so, as of all that modules keep beside their keys. */
   #skipMetadata(cursor: RdbCursor): void {
-    skipParts(cursor, KEY_METADATA);
+    skipRdbValueParts(cursor, RDB_KEY_METADATA_PARTS);
     this.#summary.addOfModule('keymeta', false);
   }
 
@@ -325,7 +327,7 @@ export class RdbReader {
   #beginLargeValue(cursor: RdbCursor, open: OpenValue, start: number): number {
     this.#open = { ...open, key: open.key && Buffer.from(open.key) };
     cursor.at = open.from - cursor.base;
-    this.#large = new LargeValue(open.parts);
+    this.#large = new LargeRdbValueSkipper(open.parts);
     this.#state = 'large-value';
     try {
       for (;;) {
@@ -333,7 +335,7 @@ export class RdbReader {
         this.#readOne(cursor);
       }
     } catch (error) {
-      if (error !== NEED_MORE) throw error;
+      if (error !== RDB_NEED_MORE_BYTES_ERROR) throw error;
     }
     return start;
   }

@@ -29,7 +29,7 @@ export interface RdbSummary {
 /** Servers write a handful of each, but a malicious file could name one in every byte. */
 const MAX_NAMES = 64;
 
-export class RdbTally {
+export class RdbSummaryBuilder {
   version = 0;
   keys = 0;
   keysWithTtl = 0;

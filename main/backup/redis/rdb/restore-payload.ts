@@ -8,9 +8,9 @@ const TYPE_BYTES = 1;
 const VERSION_BYTES = 2;
 const CRC_BYTES = 8;
 /** What surrounds the value in a payload. */
-export const PAYLOAD_BYTES = TYPE_BYTES + VERSION_BYTES + CRC_BYTES;
+export const DUMP_PAYLOAD_OVERHEAD_BYTES = TYPE_BYTES + VERSION_BYTES + CRC_BYTES;
 
-export interface RestoreOptions {
+export interface RestoreCommandOptions {
   readonly key: Buffer;
   readonly type: number;
   readonly rdbVersion: number;
@@ -19,8 +19,8 @@ export interface RestoreOptions {
   readonly replaces: boolean;
 }
 
-export function restorePayload(type: number, value: Uint8Array, rdbVersion: number): Buffer {
-  const payload = Buffer.allocUnsafe(value.length + PAYLOAD_BYTES);
+export function buildRestorePayload(type: number, value: Uint8Array, rdbVersion: number): Buffer {
+  const payload = Buffer.allocUnsafe(value.length + DUMP_PAYLOAD_OVERHEAD_BYTES);
   writePayload(payload, 0, type, value, rdbVersion);
   return payload;
 }
@@ -30,35 +30,37 @@ const REPLACE = Buffer.from('$7\r\nREPLACE\r\n');
 const ABSTTL = Buffer.from('$6\r\nABSTTL\r\n');
 
 /** What stands before the key in `RESTORE key ms payload [REPLACE] [ABSTTL]`. */
-export function restoreHead({ expiresAtMs, replaces }: RestoreOptions): Buffer {
+export function restoreCommandPrefix({ expiresAtMs, replaces }: RestoreCommandOptions): Buffer {
   return HEADS[Number(replaces) + Number(expiresAtMs !== null)]!;
 }
 
 /** Writes what follows the key. */
-export function writeRestoreArguments(out: CommandWriter, options: RestoreOptions, value: Uint8Array): void {
+export function writeRestoreArguments(out: CommandWriter, options: RestoreCommandOptions, value: Uint8Array): void {
   const { type, rdbVersion, expiresAtMs, replaces } = options;
   // The last moment that a server takes, 2^63 - 1, becomes a number beyond it.
-  if (expiresAtMs !== null && !Number.isSafeInteger(expiresAtMs)) out.argument(Buffer.from(expiryText(expiresAtMs)));
+  if (expiresAtMs !== null && !Number.isSafeInteger(expiresAtMs))
+    out.argument(Buffer.from(formatExpiryArgument(expiresAtMs)));
   else out.numberArgument(expiresAtMs ?? 0);
-  const from = out.blankArgument(value.length + PAYLOAD_BYTES);
+  const from = out.blankArgument(value.length + DUMP_PAYLOAD_OVERHEAD_BYTES);
   writePayload(out.bytes, from, type, value, rdbVersion);
   if (replaces) out.raw(REPLACE);
   if (expiresAtMs !== null) out.raw(ABSTTL);
 }
 
 const LAST_MOMENT = 2n ** 63n - 1n;
-export const expiryText = (atMs: number): string => String(BigInt(atMs) < LAST_MOMENT ? BigInt(atMs) : LAST_MOMENT);
+export const formatExpiryArgument = (atMs: number): string =>
+  String(BigInt(atMs) < LAST_MOMENT ? BigInt(atMs) : LAST_MOMENT);
 
 /** The whole command, for a value that arrives in portions. */
 export async function* restoreCommandParts(
-  options: RestoreOptions,
+  options: RestoreCommandOptions,
   valueBytes: number,
   value: AsyncIterable<Buffer>,
 ): AsyncGenerator<Buffer> {
   const { key, type, rdbVersion } = options;
   const checksum = new Crc64();
   const opening = Buffer.concat([
-    restoreHead(options),
+    restoreCommandPrefix(options),
     Buffer.from(`$${key.length}\r\n`),
     key,
     Buffer.from(middleOf(options, valueBytes)),
@@ -76,12 +78,12 @@ export async function* restoreCommandParts(
   yield Buffer.concat([version, checksum.digest(), Buffer.from(tailOf(options))]);
 }
 
-function middleOf({ expiresAtMs }: RestoreOptions, valueBytes: number): string {
-  const ms = expiryText(expiresAtMs ?? 0);
-  return `\r\n$${ms.length}\r\n${ms}\r\n$${valueBytes + PAYLOAD_BYTES}\r\n`;
+function middleOf({ expiresAtMs }: RestoreCommandOptions, valueBytes: number): string {
+  const ms = formatExpiryArgument(expiresAtMs ?? 0);
+  return `\r\n$${ms.length}\r\n${ms}\r\n$${valueBytes + DUMP_PAYLOAD_OVERHEAD_BYTES}\r\n`;
 }
 
-function tailOf({ expiresAtMs, replaces }: RestoreOptions): string {
+function tailOf({ expiresAtMs, replaces }: RestoreCommandOptions): string {
   return `\r\n${replaces ? '$7\r\nREPLACE\r\n' : ''}${expiresAtMs === null ? '' : '$6\r\nABSTTL\r\n'}`;
 }
 

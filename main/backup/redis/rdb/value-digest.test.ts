@@ -1,13 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { valueDigest } from './value-digest.ts';
+import { redisValueDigest } from './value-digest.ts';
 
 const string = (text: string | Buffer): Buffer => Buffer.concat([Buffer.of(text.length), Buffer.from(text)]);
 /** Head, elements, end; the counts in the head are not looked at. */
 const listpack = (...elements: Buffer[]): Buffer => Buffer.concat([Buffer.alloc(6), ...elements, Buffer.of(0xff)]);
 const small = (text: string): Buffer =>
   Buffer.concat([Buffer.of(0x80 | text.length), Buffer.from(text), Buffer.of(text.length + 1)]);
-const hex = (type: number, ...parts: Buffer[]): string => valueDigest(type, Buffer.concat(parts), 12).toString('hex');
+const hex = (type: number, ...parts: Buffer[]): string =>
+  redisValueDigest(type, Buffer.concat(parts), 12).toString('hex');
 
 test('a hash is the same as a table in any order and as a listpack, and differs where a value does', () => {
   const table = hex(4, Buffer.of(2), ...['a', '1', 'b', '2'].map(string));
@@ -66,5 +67,5 @@ test('what ends too early, or is no value, is refused', () => {
     [11, string(Buffer.of(4, 0, 0, 0, 9, 0, 0, 0))],
     [99, Buffer.of(1)],
   ] as const)
-    assert.throws(() => valueDigest(type, value, 12), { code: 'damaged' });
+    assert.throws(() => redisValueDigest(type, value, 12), { code: 'damaged' });
 });

@@ -6,18 +6,26 @@ import { ContentHash } from '../../mongo/bson/content-hash.ts';
 import { damaged } from '../../set/errors.ts';
 import { LzfStream } from './lzf.ts';
 import { RdbCursor } from './rdb-cursor.ts';
-import { ARRAY_TYPE, isStream } from './rdb-grammar.ts';
-import { array, collectionOf, type RdbElements, MORE, needBytes, type RdbReading, stream } from './value-elements.ts';
+import { RDB_ARRAY_TYPE, isRdbStreamType } from './rdb-grammar.ts';
+import {
+  readRdbArrayElements,
+  readRdbCollection,
+  type RdbElements,
+  NEED_MORE_BYTES,
+  readWhenBytesAvailable,
+  type RdbParseGenerator,
+  readRdbStreamElements,
+} from './value-elements.ts';
 
-export interface ValueForm {
+export interface RdbValueEncoding {
   readonly type: number;
   readonly rdbVersion: number;
-  /** Of a stream, see {@link stream}. */
+  /** Of a stream, see {@link readRdbStreamElements}. */
   readonly isOutline?: boolean;
 }
 
 /** `value`: as in an RDB or a reply of DUMP. Throws `damaged`. */
-export function valueDigest(type: number, value: Buffer, rdbVersion: number, isOutline = false): Buffer {
+export function redisValueDigest(type: number, value: Buffer, rdbVersion: number, isOutline = false): Buffer {
   const cursor = new RdbCursor();
   cursor.bytes = value;
   const read = digestOf(type, rdbVersion, cursor, isOutline).next();
@@ -29,7 +37,7 @@ export function valueDigest(type: number, value: Buffer, rdbVersion: number, isO
  * The same for a value that arrives in parts, in bounded memory. Null if a single element is longer than `mostHeldBytes`. Throws `damaged`.
  */
 export async function streamedValueDigest(
-  { type, rdbVersion, isOutline = false }: ValueForm,
+  { type, rdbVersion, isOutline = false }: RdbValueEncoding,
   parts: AsyncIterable<Buffer>,
   mostHeldBytes: number,
 ): Promise<Buffer | null> {
@@ -66,17 +74,17 @@ function goesOn(): Error {
   return damaged('damage.value-goes-on-behind-end');
 }
 
-function* digestOf(type: number, rdbVersion: number, cursor: RdbCursor, isOutline: boolean): RdbReading<Buffer> {
+function* digestOf(type: number, rdbVersion: number, cursor: RdbCursor, isOutline: boolean): RdbParseGenerator<Buffer> {
   if (type === 0) return yield* stringDigest(cursor);
-  if (type === ARRAY_TYPE) return yield* inOrder('array', array(cursor));
-  if (isStream(type)) return yield* inOrder('stream', stream(cursor, type, isOutline));
-  const { kind, elements } = yield* collectionOf(type, rdbVersion, cursor);
+  if (type === RDB_ARRAY_TYPE) return yield* inOrder('array', readRdbArrayElements(cursor));
+  if (isRdbStreamType(type)) return yield* inOrder('stream', readRdbStreamElements(cursor, type, isOutline));
+  const { kind, elements } = yield* readRdbCollection(type, rdbVersion, cursor);
   return yield* kind === 'list' ? inOrder(kind, elements) : anyOrder(kind, elements);
 }
 
 /** A string is hashed as it arrives, however long it is. */
-function* stringDigest(cursor: RdbCursor): RdbReading<Buffer> {
-  const head = yield* needBytes(cursor, () => cursor.stringHead());
+function* stringDigest(cursor: RdbCursor): RdbParseGenerator<Buffer> {
+  const head = yield* readWhenBytesAvailable(cursor, () => cursor.stringHead());
   const whole = createHash('sha256').update('string');
   if ('text' in head) {
     add(whole, head.text);
@@ -100,7 +108,7 @@ function* stringDigest(cursor: RdbCursor): RdbReading<Buffer> {
       left -= here;
     } else {
       cursor.needed = cursor.at + 1;
-      yield MORE;
+      yield NEED_MORE_BYTES;
     }
   }
   packed?.end();
@@ -108,26 +116,26 @@ function* stringDigest(cursor: RdbCursor): RdbReading<Buffer> {
   return whole.digest();
 }
 
-function* inOrder(kind: string, elements: RdbElements): RdbReading<Buffer> {
+function* inOrder(kind: string, elements: RdbElements): RdbParseGenerator<Buffer> {
   const whole = createHash('sha256').update(kind);
   for (const element of elements) {
-    if (element === MORE) yield MORE;
+    if (element === NEED_MORE_BYTES) yield NEED_MORE_BYTES;
     else add(whole, element);
   }
   return whole.digest();
 }
 
-function* anyOrder(kind: string, elements: RdbElements<readonly Buffer[]>): RdbReading<Buffer> {
+function* anyOrder(kind: string, elements: RdbElements<readonly Buffer[]>): RdbParseGenerator<Buffer> {
   const whole = new ContentHash('sha256');
   for (const parts of elements) {
-    if (parts === MORE) yield MORE;
-    else whole.add(joined(parts));
+    if (parts === NEED_MORE_BYTES) yield NEED_MORE_BYTES;
+    else whole.add(concatLengthPrefixed(parts));
   }
   return createHash('sha256').update(kind).update(whole.toString()).digest();
 }
 
 /** Puts its length before each part, so that no two lists of parts give the same bytes. */
-export function joined(parts: readonly Buffer[]): Buffer {
+export function concatLengthPrefixed(parts: readonly Buffer[]): Buffer {
   return Buffer.concat(parts.flatMap((part) => [lengthOf(part), part]));
 }
 

@@ -1,48 +1,57 @@
 // Reads the elements of a Redis value one by one. A reader that needs more bytes says so, and continues where it was.
 
 import { damaged } from '../../set/errors.ts';
-import { NEED_MORE, type RdbCursor } from './rdb-cursor.ts';
-import { ARRAY_NUMBER_BYTES, arrayElementKind, arrayHead, isOfValkey, STREAM, TEMPLATE } from './rdb-grammar.ts';
+import { RDB_NEED_MORE_BYTES_ERROR, type RdbCursor } from './rdb-cursor.ts';
+import {
+  RDB_ARRAY_NUMBER_BYTES,
+  readRdbArrayElementKind,
+  readRdbArrayHeader,
+  isValkeyRdbVersion,
+  RDB_STREAM_TYPE,
+  RDB_HASH_TEMPLATE_TYPE,
+} from './rdb-grammar.ts';
 
 const TIME_BYTES = 8;
 const STREAM_ID_BYTES = 16;
 
 /** A reader yields this when it needs more bytes. */
-export const MORE = Symbol('more bytes are needed');
-type More = typeof MORE;
-export type RdbReading<Result> = Generator<More, Result>;
+export const NEED_MORE_BYTES = Symbol('more bytes are needed');
+type More = typeof NEED_MORE_BYTES;
+export type RdbParseGenerator<Result> = Generator<More, Result>;
 export type RdbElements<Element = Buffer> = Iterable<Element | More>;
 
 /** Repeats `read` until there are enough bytes. */
-export function* needBytes<Result>(cursor: RdbCursor, read: () => Result): RdbReading<Result> {
+export function* readWhenBytesAvailable<Result>(cursor: RdbCursor, read: () => Result): RdbParseGenerator<Result> {
   for (;;) {
     const { at } = cursor;
     try {
       return read();
     } catch (error) {
-      if (error !== NEED_MORE) throw error;
+      if (error !== RDB_NEED_MORE_BYTES_ERROR) throw error;
       cursor.at = at;
     }
-    yield MORE;
+    yield NEED_MORE_BYTES;
   }
 }
 
-export const lengthAt = (cursor: RdbCursor): RdbReading<number> => needBytes(cursor, () => cursor.length());
-const stringAt = (cursor: RdbCursor): RdbReading<Buffer> => needBytes(cursor, () => cursor.string());
+export const readRdbLength = (cursor: RdbCursor): RdbParseGenerator<number> =>
+  readWhenBytesAvailable(cursor, () => cursor.length());
+const stringAt = (cursor: RdbCursor): RdbParseGenerator<Buffer> =>
+  readWhenBytesAvailable(cursor, () => cursor.string());
 
-export function* strings(cursor: RdbCursor, count: number): Generator<Buffer | More> {
+export function* readRdbStrings(cursor: RdbCursor, count: number): Generator<Buffer | More> {
   for (let index = 0; index < count; index += 1) yield yield* stringAt(cursor);
 }
 
 function* singles(elements: RdbElements): Generator<readonly Buffer[] | More> {
-  for (const element of elements) yield element === MORE ? MORE : [element];
+  for (const element of elements) yield element === NEED_MORE_BYTES ? NEED_MORE_BYTES : [element];
 }
 
-export function* groups(elements: RdbElements, size: number): Generator<readonly Buffer[] | More> {
+export function* groupRdbElements(elements: RdbElements, size: number): Generator<readonly Buffer[] | More> {
   let group: Buffer[] = [];
   for (const element of elements) {
-    if (element === MORE) {
-      yield MORE;
+    if (element === NEED_MORE_BYTES) {
+      yield NEED_MORE_BYTES;
       continue;
     }
     group.push(element);
@@ -59,12 +68,12 @@ function momentOf(text: Buffer): bigint {
   return BigInt(digits);
 }
 
-export function* quicklist(
+export function* readQuicklist(
   cursor: RdbCursor,
   nodeAt: (cursor: RdbCursor) => Iterable<Buffer>,
 ): Generator<Buffer | More> {
-  for (let nodes = yield* lengthAt(cursor); nodes > 0; nodes -= 1)
-    yield* yield* needBytes(cursor, () => nodeAt(cursor));
+  for (let nodes = yield* readRdbLength(cursor); nodes > 0; nodes -= 1)
+    yield* yield* readWhenBytesAvailable(cursor, () => nodeAt(cursor));
 }
 
 const ziplistNode = (cursor: RdbCursor): Iterable<Buffer> => ziplistElements(cursor.string());
@@ -77,8 +86,8 @@ function quicklistNode(cursor: RdbCursor): Iterable<Buffer> {
 }
 
 function* scored(cursor: RdbCursor, wordsText: boolean): Generator<readonly Buffer[] | More> {
-  for (let left = yield* lengthAt(cursor); left > 0; left -= 1) {
-    yield yield* needBytes(cursor, () => {
+  for (let left = yield* readRdbLength(cursor); left > 0; left -= 1) {
+    yield yield* readWhenBytesAvailable(cursor, () => {
       const member = cursor.string();
       return [member, scoreBytes(wordsText ? textScore(cursor) : doubleAt(cursor))];
     });
@@ -98,8 +107,8 @@ function textScore(cursor: RdbCursor): number {
 }
 
 function* withScores(elements: Iterable<Buffer>): Generator<readonly Buffer[] | More> {
-  for (const group of groups(elements, 2)) {
-    if (group === MORE) continue;
+  for (const group of groupRdbElements(elements, 2)) {
+    if (group === NEED_MORE_BYTES) continue;
     const [member, score] = group;
     const word = score?.toString('latin1') ?? '';
     yield [member!, scoreBytes(word.endsWith('inf') ? (word.startsWith('-') ? -Infinity : Infinity) : Number(word))];
@@ -118,9 +127,9 @@ function* hashWithTtls(cursor: RdbCursor, countsFromEarliest: boolean): Generato
     const from = cursor.skip(TIME_BYTES);
     return cursor.bytes.readBigUInt64LE(from);
   };
-  const earliest = countsFromEarliest ? yield* needBytes(cursor, timeAt) : 1n;
-  for (let left = yield* lengthAt(cursor); left > 0; left -= 1) {
-    yield yield* needBytes(cursor, () => {
+  const earliest = countsFromEarliest ? yield* readWhenBytesAvailable(cursor, timeAt) : 1n;
+  for (let left = yield* readRdbLength(cursor); left > 0; left -= 1) {
+    yield yield* readWhenBytesAvailable(cursor, () => {
       const raw = cursor.number64();
       const [field, value] = [cursor.string(), cursor.string()];
       return withTtl(field, value, raw === 0n ? 0n : raw + earliest - 1n);
@@ -129,9 +138,9 @@ function* hashWithTtls(cursor: RdbCursor, countsFromEarliest: boolean): Generato
 }
 
 /** Valkey's form: the time stands behind each field, -1 if it does not expire. */
-export function* hashWithTimes(cursor: RdbCursor): Generator<readonly Buffer[] | More> {
-  for (let left = yield* lengthAt(cursor); left > 0; left -= 1) {
-    yield yield* needBytes(cursor, () => {
+export function* readHashWithFieldTtls(cursor: RdbCursor): Generator<readonly Buffer[] | More> {
+  for (let left = yield* readRdbLength(cursor); left > 0; left -= 1) {
+    yield yield* readWhenBytesAvailable(cursor, () => {
       const [field, value] = [cursor.string(), cursor.string()];
       const from = cursor.skip(TIME_BYTES);
       const expiresAtMs = cursor.bytes.readBigInt64LE(from);
@@ -149,69 +158,73 @@ function withTtl(field: Buffer, value: Buffer, expiresAtMs: bigint): readonly Bu
  * Entries, last id, and groups with their pending entries. Leaves out when consumers were last seen, and what newer formats add.
  * `isOutline`: also what a replica may hold otherwise: the packed entries, idle consumers, and when and how often entries were delivered.
  */
-export function* stream(cursor: RdbCursor, type: number, isOutline = false): Generator<Buffer | More> {
-  const number = (): RdbReading<Buffer> => needBytes(cursor, () => Buffer.from(String(cursor.number64())));
-  const skipNumber = (): RdbReading<void> => needBytes(cursor, () => cursor.skipNumber());
-  const raw = (bytes: number): RdbReading<Buffer> =>
-    needBytes(cursor, () => {
+export function* readRdbStreamElements(cursor: RdbCursor, type: number, isOutline = false): Generator<Buffer | More> {
+  const number = (): RdbParseGenerator<Buffer> =>
+    readWhenBytesAvailable(cursor, () => Buffer.from(String(cursor.number64())));
+  const skipNumber = (): RdbParseGenerator<void> => readWhenBytesAvailable(cursor, () => cursor.skipNumber());
+  const raw = (bytes: number): RdbParseGenerator<Buffer> =>
+    readWhenBytesAvailable(cursor, () => {
       const from = cursor.skip(bytes);
       return Buffer.from(cursor.bytes.subarray(from, cursor.at));
     });
-  for (const part of strings(cursor, 2 * (yield* lengthAt(cursor)))) if (part === MORE || !isOutline) yield part; // nodes: id, listpack
+  for (const part of readRdbStrings(cursor, 2 * (yield* readRdbLength(cursor))))
+    if (part === NEED_MORE_BYTES || !isOutline) yield part; // nodes: id, listpack
   yield yield* number(); // length
   yield yield* number(); // last id
   yield yield* number();
-  if (type >= STREAM.counters) for (let index = 0; index < 5; index += 1) yield* skipNumber(); // first id, greatest deleted id, entries added
-  for (let left = yield* lengthAt(cursor); left > 0; left -= 1) {
+  if (type >= RDB_STREAM_TYPE.counters) for (let index = 0; index < 5; index += 1) yield* skipNumber(); // first id, greatest deleted id, entries added
+  for (let left = yield* readRdbLength(cursor); left > 0; left -= 1) {
     yield yield* stringAt(cursor);
     yield yield* number(); // last id handed out
     yield yield* number();
-    if (type >= STREAM.counters) yield* skipNumber(); // entries read
-    for (let pending = yield* lengthAt(cursor); pending > 0; pending -= 1) {
+    if (type >= RDB_STREAM_TYPE.counters) yield* skipNumber(); // entries read
+    for (let pending = yield* readRdbLength(cursor); pending > 0; pending -= 1) {
       const [idAndTime, deliveries] = [yield* raw(STREAM_ID_BYTES + TIME_BYTES), yield* number()];
       yield* isOutline ? [idAndTime.subarray(0, STREAM_ID_BYTES)] : [idAndTime, deliveries];
     }
-    for (let consumers = yield* lengthAt(cursor); consumers > 0; consumers -= 1) {
+    for (let consumers = yield* readRdbLength(cursor); consumers > 0; consumers -= 1) {
       const name = yield* stringAt(cursor);
-      yield* needBytes(cursor, () => cursor.skip(type >= STREAM.activeTimes ? 2 * TIME_BYTES : TIME_BYTES));
-      let pending = yield* lengthAt(cursor);
+      yield* readWhenBytesAvailable(cursor, () =>
+        cursor.skip(type >= RDB_STREAM_TYPE.activeTimes ? 2 * TIME_BYTES : TIME_BYTES),
+      );
+      let pending = yield* readRdbLength(cursor);
       if (!isOutline || pending > 0) yield name;
       for (; pending > 0; pending -= 1) yield yield* raw(STREAM_ID_BYTES);
     }
-    if (type >= STREAM.givenBack)
-      for (let given = yield* lengthAt(cursor); given > 0; given -= 1) yield yield* raw(STREAM_ID_BYTES);
+    if (type >= RDB_STREAM_TYPE.givenBack)
+      for (let given = yield* readRdbLength(cursor); given > 0; given -= 1) yield yield* raw(STREAM_ID_BYTES);
   }
-  if (type >= STREAM.producers) yield* skipProducers(cursor);
+  if (type >= RDB_STREAM_TYPE.producers) yield* skipProducers(cursor);
 }
 
 /** A server forgets their last messages as time goes by, so they are no part of the content. */
-function* skipProducers(cursor: RdbCursor): RdbReading<void> {
+function* skipProducers(cursor: RdbCursor): RdbParseGenerator<void> {
   const twoNumbers = (): unknown => [cursor.skipNumber(), cursor.skipNumber()];
-  yield* needBytes(cursor, twoNumbers);
-  for (let producers = yield* lengthAt(cursor); producers > 0; producers -= 1) {
+  yield* readWhenBytesAvailable(cursor, twoNumbers);
+  for (let producers = yield* readRdbLength(cursor); producers > 0; producers -= 1) {
     yield* stringAt(cursor);
-    for (let left = yield* lengthAt(cursor); left > 0; left -= 1)
-      yield* needBytes(cursor, () => [cursor.skipString(), twoNumbers()]);
+    for (let left = yield* readRdbLength(cursor); left > 0; left -= 1)
+      yield* readWhenBytesAvailable(cursor, () => [cursor.skipString(), twoNumbers()]);
   }
-  yield* needBytes(cursor, twoNumbers);
+  yield* readWhenBytesAvailable(cursor, twoNumbers);
 }
 
 /** The position of the last insert, then index and value of each element. */
-export function* array(cursor: RdbCursor): Generator<Buffer | More> {
-  const { count, position } = yield* needBytes(cursor, () => arrayHead(cursor));
+export function* readRdbArrayElements(cursor: RdbCursor): Generator<Buffer | More> {
+  const { count, position } = yield* readWhenBytesAvailable(cursor, () => readRdbArrayHeader(cursor));
   yield Buffer.from(String(position));
   for (let left = count; left > 0; left -= 1) {
-    yield* yield* needBytes(cursor, () => {
-      const [index, kind] = [cursor.number64(), arrayElementKind(cursor)];
+    yield* yield* readWhenBytesAvailable(cursor, () => {
+      const [index, kind] = [cursor.number64(), readRdbArrayElementKind(cursor)];
       const value =
-        kind === 'string' ? cursor.string() : cursor.bytes.subarray(cursor.skip(ARRAY_NUMBER_BYTES), cursor.at);
+        kind === 'string' ? cursor.string() : cursor.bytes.subarray(cursor.skip(RDB_ARRAY_NUMBER_BYTES), cursor.at);
       return [Buffer.from(`${index} ${kind}`), value];
     });
   }
 }
 
 /** The field names that a hash with a template carries itself: in a listpack (form 0), or counted (form 1). */
-export function templateFields(cursor: RdbCursor): readonly Buffer[] {
+export function readHashTemplateFields(cursor: RdbCursor): readonly Buffer[] {
   const form = cursor.length();
   if (form > 1) throw cursor.fail('damage.hash-template');
   const fields = form === 0 ? [...listpackElements(cursor.string())] : stringsAt(cursor, cursor.length());
@@ -220,8 +233,9 @@ export function templateFields(cursor: RdbCursor): readonly Buffer[] {
 }
 
 /** One value for each field. A listpack of them begins with the id of the template. */
-export function templateValues(cursor: RdbCursor, type: number, fields: number): readonly Buffer[] {
-  if (type === TEMPLATE.array || type === TEMPLATE.arrayById) return stringsAt(cursor, fields);
+export function readHashTemplateValues(cursor: RdbCursor, type: number, fields: number): readonly Buffer[] {
+  if (type === RDB_HASH_TEMPLATE_TYPE.array || type === RDB_HASH_TEMPLATE_TYPE.arrayById)
+    return stringsAt(cursor, fields);
   const values = [...listpackElements(cursor.string())].slice(1);
   if (values.length !== fields) throw cursor.fail('damage.hash-template');
   return values;
@@ -239,19 +253,23 @@ export type RdbCollection =
   | { readonly kind: 'set' | 'sorted set' | 'hash'; readonly elements: RdbElements<readonly Buffer[]> };
 
 /** Reads a list, set, sorted set or hash in any of its encodings. Throws `damaged` if there is no such type. */
-export function* collectionOf(type: number, rdbVersion: number, cursor: RdbCursor): RdbReading<RdbCollection> {
-  if (isOfValkey(rdbVersion) && type === 22) return { kind: 'hash', elements: hashWithTimes(cursor) };
+export function* readRdbCollection(
+  type: number,
+  rdbVersion: number,
+  cursor: RdbCursor,
+): RdbParseGenerator<RdbCollection> {
+  if (isValkeyRdbVersion(rdbVersion) && type === 22) return { kind: 'hash', elements: readHashWithFieldTtls(cursor) };
   switch (type) {
     case 1:
-      return { kind: 'list', elements: strings(cursor, yield* lengthAt(cursor)) };
+      return { kind: 'list', elements: readRdbStrings(cursor, yield* readRdbLength(cursor)) };
     case 10:
       return { kind: 'list', elements: ziplistElements(yield* stringAt(cursor)) };
     case 14:
-      return { kind: 'list', elements: quicklist(cursor, ziplistNode) };
+      return { kind: 'list', elements: readQuicklist(cursor, ziplistNode) };
     case 18:
-      return { kind: 'list', elements: quicklist(cursor, quicklistNode) };
+      return { kind: 'list', elements: readQuicklist(cursor, quicklistNode) };
     case 2:
-      return { kind: 'set', elements: singles(strings(cursor, yield* lengthAt(cursor))) };
+      return { kind: 'set', elements: singles(readRdbStrings(cursor, yield* readRdbLength(cursor))) };
     case 11:
       return { kind: 'set', elements: singles(intsetElements(yield* stringAt(cursor))) };
     case 20:
@@ -264,22 +282,25 @@ export function* collectionOf(type: number, rdbVersion: number, cursor: RdbCurso
     case 17:
       return { kind: 'sorted set', elements: withScores(listpackElements(yield* stringAt(cursor))) };
     case 4:
-      return { kind: 'hash', elements: groups(strings(cursor, 2 * (yield* lengthAt(cursor))), 2) };
+      return {
+        kind: 'hash',
+        elements: groupRdbElements(readRdbStrings(cursor, 2 * (yield* readRdbLength(cursor))), 2),
+      };
     case 13:
-      return { kind: 'hash', elements: groups(ziplistElements(yield* stringAt(cursor)), 2) };
+      return { kind: 'hash', elements: groupRdbElements(ziplistElements(yield* stringAt(cursor)), 2) };
     case 16:
-      return { kind: 'hash', elements: groups(listpackElements(yield* stringAt(cursor)), 2) };
+      return { kind: 'hash', elements: groupRdbElements(listpackElements(yield* stringAt(cursor)), 2) };
     case 22:
     case 24:
       return { kind: 'hash', elements: hashWithTtls(cursor, type === 24) };
     case 23:
     case 25:
-      if (type === 25) yield* needBytes(cursor, () => cursor.skip(TIME_BYTES));
-      return { kind: 'hash', elements: groups(listpackElements(yield* stringAt(cursor)), 3) };
-    case TEMPLATE.listpack:
-    case TEMPLATE.array: {
-      const fields = yield* needBytes(cursor, () => templateFields(cursor));
-      const values = yield* needBytes(cursor, () => templateValues(cursor, type, fields.length));
+      if (type === 25) yield* readWhenBytesAvailable(cursor, () => cursor.skip(TIME_BYTES));
+      return { kind: 'hash', elements: groupRdbElements(listpackElements(yield* stringAt(cursor)), 3) };
+    case RDB_HASH_TEMPLATE_TYPE.listpack:
+    case RDB_HASH_TEMPLATE_TYPE.array: {
+      const fields = yield* readWhenBytesAvailable(cursor, () => readHashTemplateFields(cursor));
+      const values = yield* readWhenBytesAvailable(cursor, () => readHashTemplateValues(cursor, type, fields.length));
       return { kind: 'hash', elements: fields.map((field, index) => [field, values[index]!]) };
     }
     default:

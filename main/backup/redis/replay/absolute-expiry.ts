@@ -4,7 +4,7 @@
 type Word = Buffer | string;
 
 /** Commands that may hold a relative TTL. */
-export const WITH_TTL: ReadonlySet<string> = new Set([
+export const RELATIVE_TTL_COMMANDS: ReadonlySet<string> = new Set([
   'EXPIRE',
   'PEXPIRE',
   'SETEX',
@@ -39,6 +39,6 @@ const FAR_MS = String(2 ** 45);
  * Redis' HPERSIST passes over a field whose time is up by today's clock, also while an AOF loads. HPEXPIREAT does not, so this command
  * before it makes the field one that has not expired.
  */
-export function beforeHpersist([, key, ...fields]: readonly Buffer[]): readonly Word[] {
+export function hpersistWorkaroundCommand([, key, ...fields]: readonly Buffer[]): readonly Word[] {
   return ['HPEXPIREAT', key!, FAR_MS, ...fields];
 }

@@ -7,7 +7,7 @@ const NOTHING = Buffer.alloc(0);
 /** `$0`, and two line ends. */
 const LEAST_WORD_BYTES = 6;
 /** A renamed command may have a long random name. */
-export const MAX_NAME_BYTES = 256;
+export const MAX_COMMAND_NAME_BYTES = 256;
 /** More than any server has. */
 const MAX_NAMES = 2000;
 const NAME_BUCKETS = 1024;
@@ -21,7 +21,7 @@ interface KnownName {
   readonly next: KnownName | null;
 }
 
-export class CommandCursor {
+export class ReplicationCommandCursor {
   /** Of the current command, in upper case. */
   name = '';
   /** The stream calls it by another name. */
@@ -127,7 +127,7 @@ export class CommandCursor {
       while (same < length && known.bytes[same] === bytes[from + same]) same += 1;
       if (same === length) return known;
     }
-    if (length > MAX_NAME_BYTES || (this.#nameCount += 1) > MAX_NAMES) throw this.#malformed();
+    if (length > MAX_COMMAND_NAME_BYTES || (this.#nameCount += 1) > MAX_NAMES) throw this.#malformed();
     const own = Buffer.from(bytes.subarray(from, from + length));
     return (this.#names[bucket] = { bytes: own, name: own.toString('latin1').toUpperCase(), stops: true, next: first });
   }

@@ -1,16 +1,16 @@
 // What a replay is made of: for each shard a base, and the commands that arrived after it.
 
-import type { RedisShardInSet } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { readFile } from '../../set/read-file.ts';
-import type { StreamFrame } from '../stream/frames.ts';
+import type { RedisShardManifest } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { readBackupFile } from '../../set/read-file.ts';
+import type { ReplicationFrame } from '../stream/frames.ts';
 import type { SlotRange } from '../../../../shared/slots.ts';
-import { isOlder } from '../../mongo/collections/needed-version.ts';
+import { isOlderVersion } from '../../mongo/collections/needed-version.ts';
 
 export interface ShardHistory {
-  readonly set: OpenSet;
+  readonly set: OpenedBackup;
   /** Null: the shard was added later, and begins empty. */
-  readonly base: RedisShardInSet | null;
+  readonly base: RedisShardManifest | null;
   /** Its slots at the point in time. */
   readonly ranges: readonly SlotRange[];
   /** About the size of what is replayed. */
@@ -18,13 +18,13 @@ export interface ShardHistory {
   /** Of the primaries that wrote it. After an upgrade, or with a base from a replica, they differ from the base's. */
   readonly releases?: readonly string[];
   /** From the base on, in order. They go on past the point in time as far as they are saved. */
-  arrivals(): AsyncIterable<StreamFrame>;
+  arrivals(): AsyncIterable<ReplicationFrame>;
 }
 
-export interface RedisTime {
+export interface RedisPitrTarget {
   /** What arrived before this millisecond is replayed. */
   readonly atMs: number;
-  /** Each shard goes on to just before its own next FLUSHALL or FLUSHDB, if one arrives within `FLUSH_WITHIN_MS`.
+  /** Each shard goes on to just before its own next FLUSHALL or FLUSHDB, if one arrives within `CLUSTER_FLUSH_WINDOW_MS`.
    * With `flushdb`, the result holds only the databases that were emptied there. */
   readonly stop?: 'flush' | 'flushdb';
   /** Only this store's copies are read. Default: those of any store. */
@@ -38,17 +38,17 @@ export interface RedisTime {
 }
 
 /** A client sends a flush to one primary after the other. */
-export const FLUSH_WITHIN_MS = 10_000;
+export const CLUSTER_FLUSH_WINDOW_MS = 10_000;
 /** The two halves of a key's migration arrive no further apart, unless a replica lags by more. */
-export const MIGRATION_WITHIN_MS = 5000;
+export const KEY_MIGRATION_WINDOW_MS = 5000;
 
 /** Up to when the stream is read. */
-export function readsUntilMs({ atMs, stop }: RedisTime): number {
-  return atMs + MIGRATION_WITHIN_MS + (stop ? FLUSH_WITHIN_MS : 0);
+export function replayReadEndMs({ atMs, stop }: RedisPitrTarget): number {
+  return atMs + KEY_MIGRATION_WINDOW_MS + (stop ? CLUSTER_FLUSH_WINDOW_MS : 0);
 }
 
 /** `server` and `version` are the newest that wrote the base or the stream. */
-export interface BaseOrigin {
+export interface RdbSourceServer {
   readonly server: 'Redis' | 'Valkey';
   readonly version: string;
   /** One of them is older than Redis 7. */
@@ -61,13 +61,13 @@ const HEAD_BYTES = 512;
 const [INT8, INT16] = [0xc0, 0xc1];
 
 /** From the fields at the head of the RDB. */
-export async function originOf({
+export async function readRdbSourceServer({
   set,
   base,
   releases = [],
-}: Pick<ShardHistory, 'set' | 'base' | 'releases'>): Promise<BaseOrigin> {
+}: Pick<ShardHistory, 'set' | 'base' | 'releases'>): Promise<RdbSourceServer> {
   let head = Buffer.alloc(0);
-  for await (const bytes of readFile(set, (base ?? set.manifest.redis!.shards[0]!).file)) {
+  for await (const bytes of readBackupFile(set, (base ?? set.manifest.redis!.shards[0]!).file)) {
     head = Buffer.from(bytes.subarray(0, HEAD_BYTES));
     break;
   }
@@ -81,8 +81,8 @@ export async function originOf({
   };
   const ofValkey = field('valkey-ver');
   const ofBase = ofValkey ? `Valkey ${ofValkey}` : `Redis ${field('redis-ver') ?? set.manifest.redis!.version}`;
-  const all = [ofBase, ...releases].map((name) => name.split(' ') as [BaseOrigin['server'], string]);
-  const [server, version] = all.reduce((a, b) => (isOlder(a[1], b[1]) ? b : a));
+  const all = [ofBase, ...releases].map((name) => name.split(' ') as [RdbSourceServer['server'], string]);
+  const [server, version] = all.reduce((a, b) => (isOlderVersion(a[1], b[1]) ? b : a));
   return {
     server,
     version,

@@ -1,7 +1,7 @@
 // Settles keys that were migrating at the point in time. MIGRATE appears as RESTORE-ASKING in the stream of the target and as DEL in that
 // of the source. The two arrive apart, so a cut between them would leave the key on neither shard, or on both.
 
-import { fingerprintOf } from '../restore/keys.ts';
+import { redisKeyFingerprint } from '../restore/keys.ts';
 
 /** A range of bytes in a shard's AOF. */
 export interface AofRange {
@@ -21,7 +21,7 @@ export class KeyMigrations {
   readonly #deleted: number[] = [];
 
   addDeleted(database: number, key: Buffer, at: number): void {
-    this.#deleted.push(fingerprintOf({ database, key }), at);
+    this.#deleted.push(redisKeyFingerprint({ database, key }), at);
   }
 
   /** On which sides of `cut` each of the keys was deleted. */
@@ -39,7 +39,7 @@ export class KeyMigrations {
 type Sides = number;
 const [BEFORE, AFTER] = [1, 2];
 
-export interface MigrationSettlement {
+export interface KeyMigrationFixes {
   /** It has left its source, and its RESTORE-ASKING lies after the cut. */
   readonly arriving: readonly Received[];
   /** Its target has it already, perhaps with newer writes, and its DEL lies after the cut. */
@@ -47,14 +47,14 @@ export interface MigrationSettlement {
 }
 
 /** For each shard, what to add to its replay. */
-export function settleMigrations(
+export function reconcileKeyMigrations(
   shards: readonly { readonly migrations: KeyMigrations; readonly cut: number }[],
-): MigrationSettlement[] {
-  const prints = new Set(shards.flatMap(({ migrations }) => migrations.received.map(fingerprintOf)));
+): KeyMigrationFixes[] {
+  const prints = new Set(shards.flatMap(({ migrations }) => migrations.received.map(redisKeyFingerprint)));
   const deletions = shards.map(({ migrations, cut }) => migrations.deletions(prints, cut));
   const settlements = shards.map(() => ({ arriving: [] as Received[], leaving: [] as Received[] }));
   for (const [target, { migrations, cut }] of shards.entries()) {
-    for (const [print, all] of Map.groupBy(migrations.received, fingerprintOf)) {
+    for (const [print, all] of Map.groupBy(migrations.received, redisKeyFingerprint)) {
       const first = all[0]!;
       const sources = (sides: Sides): number[] =>
         deletions.flatMap((deleted, source) => (source !== target && deleted.get(print) === sides ? [source] : []));

@@ -8,23 +8,23 @@ import { AppError } from '../../../../shared/errors.ts';
 import { appError, errorPart, errorWording } from '../../../kit/app-error.ts';
 import { removePath, renamePath } from '../../../kit/platform/files.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import type { SetFormat } from '../../set/file-writer.ts';
-import { Manifest, MANIFEST_FILE, type RedisShardInSet, type SetFile } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { folderFiles } from '../../set/set-files.ts';
-import { FREE_PACE } from '../../workers/pace.ts';
-import { withPool } from '../../workers/worker-pool.ts';
+import type { BackupWriteContext } from '../../set/file-writer.ts';
+import { Manifest, MANIFEST_FILE, type RedisShardManifest, type ManifestFileEntry } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { backupFilesInFolder } from '../../set/set-files.ts';
+import { NO_RATE_LIMIT } from '../../workers/pace.ts';
+import { withWorkerPool } from '../../workers/worker-pool.ts';
 import { aofPathOf, loadStagedAof } from '../adopt/load-aof.ts';
-import { dumpShard, figuresOfCopy } from '../copy/dump-shard.ts';
-import type { RedisTime, ShardHistory } from './history.ts';
-import { settleMigrations } from './migrations.ts';
+import { dumpShard, shardManifestFields } from '../copy/dump-shard.ts';
+import type { RedisPitrTarget, ShardHistory } from './history.ts';
+import { reconcileKeyMigrations } from './migrations.ts';
 import { finishAof, type ShardAof, writeAof } from './write-aof.ts';
 import { readInDatabase, databasesInUse } from '../restore/keys.ts';
-import { POSTPONED_MS, sendShard } from './send-shard.ts';
+import { REPLAY_EXPIRY_OFFSET_MS, replayShardOverNetwork } from './send-shard.ts';
 import { scanShard } from '../scan/scan-shard.ts';
 
-export interface ReplayOptions {
-  readonly time: RedisTime;
+export interface ReplayShardsOptions {
+  readonly time: RedisPitrTarget;
   /** Of the result. It is emptied first. */
   readonly folder: string;
   /**
@@ -43,27 +43,27 @@ export interface ReplayOptions {
 }
 
 /** The result is encrypted like the first shard's base. Throws `damaged`, `unsupported`, `limited`. */
-export function replayShards(histories: readonly ShardHistory[], options: ReplayOptions): Promise<OpenSet> {
+export function replayShards(histories: readonly ShardHistory[], options: ReplayShardsOptions): Promise<OpenedBackup> {
   const { time, folder, clock, signal } = options;
   const { manifest: first, seal } = histories[0]!.set;
-  const files = folderFiles(folder);
-  return withPool(async (pool) => {
-    const format: SetFormat = { files, compression: 'none', pool, seal };
-    const shards: RedisShardInSet[] = [];
-    const written: SetFile[] = [];
+  const files = backupFilesInFolder(folder);
+  return withWorkerPool(async (pool) => {
+    const format: BackupWriteContext = { files, compression: 'none', pool, seal };
+    const shards: RedisShardManifest[] = [];
+    const written: ManifestFileEntry[] = [];
     const commands = await loadEach(histories, options, async (redis, node, index) => {
       const path = `redis/shard-${index + 1}.rdb`;
       const socket = redis.socketOptions(node);
-      const from = { socket, format, path, signal, pace: FREE_PACE, onBytes: () => undefined };
+      const from = { socket, format, path, signal, pace: NO_RATE_LIMIT, onBytes: () => undefined };
       const copy = await (options.isSpare
-        ? scanShard({ ...from, clock, ranges: null, earlierMs: POSTPONED_MS, redis, nodes: [node] })
+        ? scanShard({ ...from, clock, ranges: null, earlierMs: REPLAY_EXPIRY_OFFSET_MS, redis, nodes: [node] })
         : dumpShard(from));
       const readFrom = { nodeId: '', role: 'primary', host: '', port: 0 } as const;
       shards.push({
         primary: `shard-${index + 1}`,
         ranges: [...histories[index]!.ranges],
         readFrom,
-        ...figuresOfCopy(copy),
+        ...shardManifestFields(copy),
         startedMs: time.atMs,
         finishedMs: time.atMs,
       });
@@ -91,8 +91,11 @@ export function replayShards(histories: readonly ShardHistory[], options: Replay
 }
 
 /** What `replayShards` has finished in the folder from that base, or null. */
-export async function openReplayed(folder: string, { manifest: base, seal }: OpenSet): Promise<OpenSet | null> {
-  const files = folderFiles(folder);
+export async function openReplayedBackup(
+  folder: string,
+  { manifest: base, seal }: OpenedBackup,
+): Promise<OpenedBackup | null> {
+  const files = backupFilesInFolder(folder);
   const text = await files.manifestText().catch((error: unknown) => {
     if (error instanceof AppError && error.code === 'not_found') return null;
     throw error;
@@ -104,7 +107,7 @@ export async function openReplayed(folder: string, { manifest: base, seal }: Ope
 /** Has the scratch server hold one shard after the other. Resolves with the number of commands that were replayed. */
 async function loadEach(
   histories: readonly ShardHistory[],
-  { time, folder, withServer, isSpare = false, clock, signal, onShards }: ReplayOptions,
+  { time, folder, withServer, isSpare = false, clock, signal, onShards }: ReplayShardsOptions,
   onLoaded: (redis: RedisAccess, node: string, index: number) => Promise<void>,
 ): Promise<number> {
   await removePath(folder);
@@ -120,13 +123,18 @@ async function loadEach(
   };
   const load = async (redis: RedisAccess): Promise<void> => {
     await writing;
-    const settlements = settleMigrations(aofs);
+    const settlements = reconcileKeyMigrations(aofs);
     const [node] = Object.keys((await redis.read()).nodes) as [string];
     const flushed = new Set(aofs.flatMap((aof) => [...aof.flushed]));
     if (time.stop === 'flushdb' && flushed.size === 0) throw appError('bad_request', 'backup.no-flushdb-there');
     for (const [index, aof] of aofs.entries()) {
       await finishAof(aof, settlements[index]!);
-      await (isSpare ? sendShard : loadShard)(histories[index]!, aof, index, { redis, node, clock, signal });
+      await (isSpare ? replayShardOverNetwork : loadShard)(histories[index]!, aof, index, {
+        redis,
+        node,
+        clock,
+        signal,
+      });
       if (time.stop === 'flushdb') await keepOnly(flushed, redis, node);
       await onLoaded(redis, node, index);
       onShards?.(index + 1, aofs.length);
@@ -144,7 +152,7 @@ async function loadEach(
   return aofs.reduce((sum, { commands }) => sum + commands, 0);
 }
 
-const loadShard: typeof sendShard = async ({ base }, { path, names }, index, receiver) => {
+const loadShard: typeof replayShardOverNetwork = async ({ base }, { path, names }, index, receiver) => {
   const { redis, node } = receiver;
   // Redis expires the fields of hashes by today's clock even while it loads. Versions without this switch do not.
   await redis.pipeline(node, [['DEBUG', 'SET-ALLOW-ACCESS-EXPIRED', '1']]);

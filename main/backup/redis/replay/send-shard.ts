@@ -7,18 +7,18 @@ import { streamPlain } from '../../../kit/files/plain-file.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
-import { requireDataCommands } from '../adopt/load-aof.ts';
-import { EXPIRING_FIELDS } from '../restore/compare-keys.ts';
-import { librariesOf, loadLibraries } from '../restore/functions.ts';
+import { requireOnlyDataCommands } from '../adopt/load-aof.ts';
+import { HASH_FIELD_TTL_RDB_TYPES } from '../restore/compare-keys.ts';
+import { readFunctionLibraries, loadFunctionLibraries } from '../restore/functions.ts';
 import { restoreKeys } from '../restore/restore-keys.ts';
-import { targetForm } from '../restore/target.ts';
-import { CommandCursor } from './command-cursor.ts';
+import { readTargetRdbFormat } from '../restore/target.ts';
+import { ReplicationCommandCursor } from './command-cursor.ts';
 import type { ShardHistory } from './history.ts';
 import type { ShardAof } from './write-aof.ts';
 import { AppError } from '../../../../shared/errors.ts';
 
 /** About 127 years, in whole seconds. */
-export const POSTPONED_MS = 4e12;
+export const REPLAY_EXPIRY_OFFSET_MS = 4e12;
 const LAST_MS = 2n ** 63n - 1n;
 
 /** Commands whose third word is the time, with its unit. */
@@ -46,36 +46,36 @@ interface Receiver {
 }
 
 /** The times of hash fields lie inside the values, where they cannot be postponed. Throws `limited`. */
-export function requireSendable({ base }: ShardHistory): void {
-  if ([...EXPIRING_FIELDS].some((type) => base?.keysByType?.[type])) throw cannotPostpone('HPEXPIREAT');
+export function requireNoHashFieldTtls({ base }: ShardHistory): void {
+  if ([...HASH_FIELD_TTL_RDB_TYPES].some((type) => base?.keysByType?.[type])) throw cannotPostpone('HPEXPIREAT');
 }
 
 function cannotPostpone(command: string): Error {
   return appError('limited', 'backup.spare-cannot-postpone', { command }, { retryable: false });
 }
 
-export async function emptyServer(redis: RedisAccess, node: string): Promise<void> {
+export async function flushRedisServer(redis: RedisAccess, node: string): Promise<void> {
   await redis.command(node, ['FLUSHALL', 'SYNC'], { timeoutMs: 10 * 60_000 });
   await redis.pipeline(node, [['FUNCTION', 'FLUSH']]); // unknown before Redis 7
 }
 
 /** Replaces the server's data. `aof` holds no base. Throws `limited`, `unsupported`. */
-export async function sendShard(
+export async function replayShardOverNetwork(
   { set, base }: ShardHistory,
   aof: ShardAof,
   index: number,
   receiver: Receiver,
 ): Promise<void> {
   const { redis, node, clock, signal } = receiver;
-  const form = await targetForm(redis);
+  const form = await readTargetRdbFormat(redis);
   const names = [...aof.names];
   const values = { path: errorPart('backup.stream-of', { shard: index + 1 }), server: form?.name ?? 'Redis' };
-  await requireDataCommands(names, values, receiver).catch((error: unknown) => {
+  await requireOnlyDataCommands(names, values, receiver).catch((error: unknown) => {
     const command = error instanceof AppError && error.text?.values?.['what'];
     throw command ? appError('limited', 'backup.spare-lacks-command', { command }, { retryable: false }) : error;
   });
   await requireKnownTimes(names, receiver);
-  await emptyServer(redis, node);
+  await flushRedisServer(redis, node);
   const before = await lossesOf(names, receiver);
   const refused = (): Error => appError('limited', 'backup.spare-lost-data', {}, { retryable: false });
   if (base !== null) {
@@ -83,13 +83,14 @@ export async function sendShard(
     const all = {
       filter: null,
       database: null,
-      shiftsToMs: base.startedMs + POSTPONED_MS,
+      shiftsToMs: base.startedMs + REPLAY_EXPIRY_OFFSET_MS,
       conflict: 'replace',
     } as const;
     const unwatched = { onKeys: () => undefined, onAgain: () => undefined };
     const { left } = await restoreKeys({ redis, set, inSet, clock, signal, form, ...all, ...unwatched });
     if (left.length > 0) throw refused();
-    if (base.functions > 0) await loadLibraries(redis, await librariesOf(set, inSet), { replaces: true, signal });
+    if (base.functions > 0)
+      await loadFunctionLibraries(redis, await readFunctionLibraries(set, inSet), { replaces: true, signal });
   }
   await sendCommands(aof.path, receiver);
   if ((await lossesOf(names, receiver)) !== before) throw refused();
@@ -119,7 +120,7 @@ async function lossesOf(names: readonly string[], { redis, node }: Receiver): Pr
 
 async function sendCommands(path: string, { redis, node, signal }: Receiver): Promise<void> {
   await redis.command(node, ['CLIENT', 'REPLY', 'ON']); // throws where it is refused
-  const cursor = new CommandCursor(new Set([...LEFT_OUT, ...Object.keys({ ...TIME_UNITS, ...OPTIONS_AT })]));
+  const cursor = new ReplicationCommandCursor(new Set([...LEFT_OUT, ...Object.keys({ ...TIME_UNITS, ...OPTIONS_AT })]));
   const pipe = await redis.openPipe(node);
   try {
     for await (const portion of streamPlain(path, { signal })) {
@@ -139,11 +140,11 @@ async function sendCommands(path: string, { redis, node, signal }: Receiver): Pr
 
 function postponed(name: string, words: readonly Buffer[]): readonly Buffer[] {
   const later = (index: number, unit: bigint): readonly Buffer[] => {
-    const ms = BigInt(String(words[index])) * unit + BigInt(POSTPONED_MS);
+    const ms = BigInt(String(words[index])) * unit + BigInt(REPLAY_EXPIRY_OFFSET_MS);
     return words.with(index, Buffer.from(String((ms < LAST_MS ? ms : LAST_MS) / unit)));
   };
   if (name.startsWith('RESTORE')) {
-    if (EXPIRING_FIELDS.has(words[3]![0]!)) throw cannotPostpone('HPEXPIREAT');
+    if (HASH_FIELD_TTL_RDB_TYPES.has(words[3]![0]!)) throw cannotPostpone('HPEXPIREAT');
     if (String(words[2]) === '0') return words;
   }
   if (name in TIME_UNITS) return later(2, TIME_UNITS[name]!);

@@ -4,21 +4,21 @@
 import { type FileHandle, open } from 'node:fs/promises';
 import { truncatePlain } from '../../../kit/files/plain-file.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
-import { storeError } from '../../set/errors.ts';
-import { readFile } from '../../set/read-file.ts';
-import type { StreamFrame } from '../stream/frames.ts';
-import { beforeHpersist, WITH_TTL, withAbsoluteExpiry } from './absolute-expiry.ts';
-import { CommandCursor } from './command-cursor.ts';
+import { toBackupStoreError } from '../../set/errors.ts';
+import { readBackupFile } from '../../set/read-file.ts';
+import type { ReplicationFrame } from '../stream/frames.ts';
+import { hpersistWorkaroundCommand, RELATIVE_TTL_COMMANDS, withAbsoluteExpiry } from './absolute-expiry.ts';
+import { ReplicationCommandCursor } from './command-cursor.ts';
 import {
-  type BaseOrigin,
-  FLUSH_WITHIN_MS,
-  MIGRATION_WITHIN_MS,
-  originOf,
-  readsUntilMs,
-  type RedisTime,
+  type RdbSourceServer,
+  CLUSTER_FLUSH_WINDOW_MS,
+  KEY_MIGRATION_WINDOW_MS,
+  readRdbSourceServer,
+  replayReadEndMs,
+  type RedisPitrTarget,
   type ShardHistory,
 } from './history.ts';
-import { KeyMigrations, type MigrationSettlement } from './migrations.ts';
+import { KeyMigrations, type KeyMigrationFixes } from './migrations.ts';
 import { SAME_EVENT_MS } from '../../../../shared/timeline/activity.ts';
 
 export interface ShardAof {
@@ -33,7 +33,7 @@ export interface ShardAof {
 }
 
 interface WriteOptions {
-  readonly time: RedisTime;
+  readonly time: RedisPitrTarget;
   /** Keys can migrate. */
   readonly hasOtherShards: boolean;
   /** The file holds only the commands. */
@@ -50,10 +50,12 @@ const WRITE_BYTES = 1024 * 1024;
 /** Throws `damaged`, and `limited` on a full disk. */
 export async function writeAof(history: ShardHistory, path: string, options: WriteOptions): Promise<ShardAof> {
   const { time, hasOtherShards, signal } = options;
-  const origin = await originOf(history);
+  const origin = await readRdbSourceServer(history);
   return withFile(path, 'wx', async (file) => {
     let baseBytes = 0;
-    for await (const bytes of history.base && !options.withoutBase ? readFile(history.set, history.base.file) : []) {
+    for await (const bytes of history.base && !options.withoutBase
+      ? readBackupFile(history.set, history.base.file)
+      : []) {
       signal.throwIfAborted();
       await file.writeFile(bytes);
       baseBytes += bytes.length;
@@ -62,7 +64,7 @@ export async function writeAof(history: ShardHistory, path: string, options: Wri
     // The disk takes one portion while the next is read.
     let writing = Promise.resolve();
     for await (const arrival of history.arrivals()) {
-      if (arrival.atMs > readsUntilMs(time)) break;
+      if (arrival.atMs > replayReadEndMs(time)) break;
       stream.push(arrival);
       if (stream.isCut && !hasOtherShards && time.stop !== 'flushdb') break;
       if (stream.heldBytes < WRITE_BYTES) continue;
@@ -85,7 +87,7 @@ async function append(file: FileHandle, parts: readonly Buffer[]): Promise<void>
 }
 
 /** Cuts the file at the point in time, and adds what settles its migrating keys. */
-export async function finishAof({ path, cut }: ShardAof, { arriving, leaving }: MigrationSettlement): Promise<void> {
+export async function finishAof({ path, cut }: ShardAof, { arriving, leaving }: KeyMigrationFixes): Promise<void> {
   const select = (database: number): Buffer => encodeCommand(['SELECT', String(database)]);
   const added = leaving.flatMap(({ database, key }) => [select(database), encodeCommand(['DEL', key])]);
   await withFile(path, 'r', async (file) => {
@@ -103,7 +105,7 @@ async function withFile<Result>(path: string, flags: string, use: (file: FileHan
     await using file = await open(path, flags, 0o600);
     return await use(file);
   } catch (error) {
-    throw error instanceof Error && 'syscall' in error ? storeError(error, path) : error;
+    throw error instanceof Error && 'syscall' in error ? toBackupStoreError(error, path) : error;
   }
 }
 
@@ -129,18 +131,18 @@ class StreamCutter {
   readonly #hasRelativeTtl: boolean;
   readonly #isRedis: boolean;
   readonly #options: WriteOptions;
-  readonly #cursor: CommandCursor;
+  readonly #cursor: ReplicationCommandCursor;
   readonly #names = new Set(['SELECT', 'DEL']);
   readonly #migrations = new KeyMigrations();
 
-  constructor(baseBytes: number, { server, hasRelativeTtl, database }: BaseOrigin, options: WriteOptions) {
+  constructor(baseBytes: number, { server, hasRelativeTtl, database }: RdbSourceServer, options: WriteOptions) {
     this.#size = baseBytes;
     this.#database = database;
     this.#hasRelativeTtl = hasRelativeTtl;
     this.#isRedis = server === 'Redis';
     this.#options = options;
-    this.#cursor = new CommandCursor(
-      new Set([...NO_WRITES, ...WATCHED, 'HPERSIST', ...(this.#hasRelativeTtl ? WITH_TTL : [])]),
+    this.#cursor = new ReplicationCommandCursor(
+      new Set([...NO_WRITES, ...WATCHED, 'HPERSIST', ...(this.#hasRelativeTtl ? RELATIVE_TTL_COMMANDS : [])]),
     );
     this.#hold(encodeCommand(['SELECT', String(database)]));
   }
@@ -149,12 +151,12 @@ class StreamCutter {
     return (this.#options.time.stop ? this.#atFlush : this.#atTime) !== null;
   }
 
-  push({ atMs, bytes: arrived, renamed }: StreamFrame): void {
+  push({ atMs, bytes: arrived, renamed }: ReplicationFrame): void {
     const { time, hasOtherShards } = this.#options;
     const cursor = this.#cursor;
     if (atMs >= time.atMs) this.#atTime ??= this.#cutAt(this.#size);
-    const awaitsFlush = time.stop !== undefined && this.#atTime !== null && atMs <= time.atMs + FLUSH_WITHIN_MS;
-    const isNear = hasOtherShards && atMs >= time.atMs - MIGRATION_WITHIN_MS;
+    const awaitsFlush = time.stop !== undefined && this.#atTime !== null && atMs <= time.atMs + CLUSTER_FLUSH_WINDOW_MS;
+    const isNear = hasOtherShards && atMs >= time.atMs - KEY_MIGRATION_WINDOW_MS;
     // Commands that stay as they are go out in one piece, which begins here.
     let kept = 0;
     if (renamed) cursor.rename(renamed);
@@ -168,13 +170,13 @@ class StreamCutter {
         this.#leftOut += 1;
       } else {
         if (!this.isCut) this.#names.add(name);
-        if (this.#hasRelativeTtl && WITH_TTL.has(name)) {
+        if (this.#hasRelativeTtl && RELATIVE_TTL_COMMANDS.has(name)) {
           const words = withAbsoluteExpiry(name, cursor.words(), atMs);
           instead = words && encodeCommand(words);
         }
         if (name === 'HPERSIST' && this.#isRedis) {
           const words = cursor.words();
-          instead = Buffer.concat([encodeCommand(beforeHpersist(words)), encodeCommand(words)]);
+          instead = Buffer.concat([encodeCommand(hpersistWorkaroundCommand(words)), encodeCommand(words)]);
         }
         if (cursor.isRenamed) instead ??= encodeCommand(cursor.words());
         if (name === 'MULTI') this.#transaction = this.#cutAt(at);

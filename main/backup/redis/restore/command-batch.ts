@@ -15,7 +15,7 @@ export interface KeyCommand<Note> {
   readonly note: Note;
 }
 
-export class CommandBatch<Note> {
+export class KeyCommandBatch<Note> {
   readonly #out = new CommandWriter();
   /** For each command: where its key begins and ends, and where it ends itself. */
   readonly #places: number[] = [];

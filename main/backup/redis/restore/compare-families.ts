@@ -5,19 +5,19 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { RedisAccess, RedisBufferReply } from '../../../redis/redis-access.ts';
 import { ContentHash } from '../../mongo/bson/content-hash.ts';
-import type { RedisInSet } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { readRange } from '../../set/read-file.ts';
-import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import type { RedisManifest } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { readBackupFileRange } from '../../set/read-file.ts';
+import { RDB_MODULE_TYPE } from '../rdb/rdb-grammar.ts';
 import type { LargeRdbEntry, RdbEntry } from '../rdb/rdb-reader.ts';
-import { joined, valueDigest } from '../rdb/value-digest.ts';
-import { expiryQuestion } from './compare-keys.ts';
-import { digestOfDump, digestOfLargeValue, readLargeDigest } from './dump-digest.ts';
+import { concatLengthPrefixed, redisValueDigest } from '../rdb/value-digest.ts';
+import { chooseKeyExpiryQuery } from './compare-keys.ts';
+import { digestOfDump, digestOfLargeValue, readLargeValueDigest } from './dump-digest.ts';
 import { readRdbFile } from './each-key.ts';
-import { readInDatabase, familyOf, hasExpired, largestFirst, nameOfKey } from './keys.ts';
+import { readInDatabase, getOrCreateKeyFamily, hasExpired, sortFamiliesByKeyCount, printableKeyName } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 
-export interface FamilyContent {
+export interface KeyFamilyComparison {
   readonly family: string;
   readonly keys: number;
   /** Over the keys of the set. */
@@ -27,10 +27,10 @@ export interface FamilyContent {
   readonly example: string | null;
 }
 
-export interface CompareFamiliesOptions {
+export interface CompareKeyFamiliesOptions {
   readonly redis: RedisAccess;
-  readonly set: OpenSet;
-  readonly inSet: RedisInSet;
+  readonly set: OpenedBackup;
+  readonly inSet: RedisManifest;
   readonly clock: Clock;
   readonly signal: AbortSignal;
   readonly onKeys: (keys: number) => void;
@@ -57,17 +57,17 @@ interface Found {
 }
 
 /** Ignores keys that have expired. */
-export async function compareFamilies(options: CompareFamiliesOptions): Promise<readonly FamilyContent[]> {
+export async function compareKeyFamilies(options: CompareKeyFamiliesOptions): Promise<readonly KeyFamilyComparison[]> {
   const { redis, set, inSet, clock, signal, onKeys } = options;
   const owners = new SlotOwners(redis);
   await owners.refresh();
-  const question = await expiryQuestion(redis, clock);
+  const question = await chooseKeyExpiryQuery(redis, clock);
   const families = new Map<string, Family>();
   let batch: Expected[] = [];
   let [bytes, keys] = [0, 0];
   const compare = (expected: Expected, found: Found, askedMs: number): void => {
     const isInTime = question.isAt(found.expiry, expected.expiresAtMs, askedMs);
-    const family = familyOf(families, expected.key, MAX_FAMILIES, (name) => new Family(name));
+    const family = getOrCreateKeyFamily(families, expected.key, MAX_FAMILIES, (name) => new Family(name));
     family.add(expected, { ...found, isInTime }, clock);
     keys += 1;
   };
@@ -96,7 +96,7 @@ export async function compareFamilies(options: CompareFamiliesOptions): Promise<
           continue;
         }
         const { type, value } = entry;
-        batch.push(expectedOf(entry, type === MODULE_TYPE ? null : valueDigest(type, value, version)));
+        batch.push(expectedOf(entry, type === RDB_MODULE_TYPE ? null : redisValueDigest(type, value, version)));
         bytes += value.length;
         if (batch.length < BATCH_KEYS && bytes < BATCH_BYTES) continue;
         signal.throwIfAborted();
@@ -107,21 +107,21 @@ export async function compareFamilies(options: CompareFamiliesOptions): Promise<
       signal.throwIfAborted();
       const { key, database, type } = entry;
       const nodeId = owners.of(key);
-      const digest = await digestOfLargeValue({ type, rdbVersion }, readRange(set, file, entry));
+      const digest = await digestOfLargeValue({ type, rdbVersion }, readBackupFileRange(set, file, entry));
       const askedMs = clock.now();
       const [expiry] = await readInDatabase(redis, nodeId, database, [[question.command, key]]);
       if (expiry instanceof Error) throw expiry;
-      const found = await readLargeDigest(redis, { node: nodeId, database, key }, signal);
+      const found = await readLargeValueDigest(redis, { node: nodeId, database, key }, signal);
       compare(expectedOf(entry, digest), { ...found, expiry: Number(expiry) }, askedMs);
       onKeys(keys);
     }
   }
   await flush();
-  return largestFirst([...families.values()].map((family) => family.content()));
+  return sortFamiliesByKeyCount([...families.values()].map((family) => family.content()));
 }
 
 function expectedOf({ key, database, expiresAtMs, type }: LargeRdbEntry | RdbEntry, digest: Buffer | null): Expected {
-  return { key: Buffer.from(key), database, expiresAtMs, digest, isOfModule: type === MODULE_TYPE };
+  return { key: Buffer.from(key), database, expiresAtMs, digest, isOfModule: type === RDB_MODULE_TYPE };
 }
 
 function foundOf(expiry: RedisBufferReply | Error | undefined, dump: RedisBufferReply | Error | undefined): Found {
@@ -145,14 +145,16 @@ class Family {
     const { key, database, expiresAtMs, digest, isOfModule } = expected;
     if (!found.isThere && (isOfModule || hasExpired(expected, clock))) return;
     this.#keys += 1;
-    this.#hash.add(joined([Buffer.from(String(database)), key, digest ?? NO_DIGEST, Buffer.from(String(expiresAtMs))]));
+    this.#hash.add(
+      concatLengthPrefixed([Buffer.from(String(database)), key, digest ?? NO_DIGEST, Buffer.from(String(expiresAtMs))]),
+    );
     const isSame = digest === null || found.digest === null || found.digest.equals(digest);
     if (found.isThere && found.isInTime && isSame) return;
     this.#different += 1;
-    this.#example ??= nameOfKey(key);
+    this.#example ??= printableKeyName(key);
   }
 
-  content(): FamilyContent {
+  content(): KeyFamilyComparison {
     const hash = createHash('sha256').update(this.#hash.toString()).digest('hex');
     return { family: this.#name, keys: this.#keys, hash, different: this.#different, example: this.#example };
   }

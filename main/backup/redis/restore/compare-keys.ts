@@ -4,14 +4,14 @@ import type { Clock } from '../../../../shared/clock.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { commandHead } from '../../../redis/wire/command-writer.ts';
 import { ErrorReply, type PlainReply } from '../../../redis/wire/resp.ts';
-import { readRange } from '../../set/read-file.ts';
-import type { WrittenValue } from '../rdb/older-form.ts';
-import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
-import { valueDigest } from '../rdb/value-digest.ts';
-import { digestOfDump, digestOfLargeValue, readLargeDigest, DUMP_TAIL_BYTES } from './dump-digest.ts';
-import { type ChosenKey, eachKey, type KeysOptions } from './each-key.ts';
-import { KeyBatches } from './key-batches.ts';
-import { hasExpired, messageOf, nameOfKey } from './keys.ts';
+import { readBackupFileRange } from '../../set/read-file.ts';
+import type { EncodedRdbValue } from '../rdb/older-form.ts';
+import { RDB_MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import { redisValueDigest } from '../rdb/value-digest.ts';
+import { digestOfDump, digestOfLargeValue, readLargeValueDigest, DUMP_PAYLOAD_FOOTER_BYTES } from './dump-digest.ts';
+import { type KeyToRestore, eachKeyToRestore, type KeyRestoreContext } from './each-key.ts';
+import { KeyCommandBatcher } from './key-batches.ts';
+import { hasExpired, shortRedisErrorMessage, printableKeyName } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -19,18 +19,18 @@ const EXISTS = commandHead('EXISTS', 2);
 const DUMP = commandHead('DUMP', 2);
 
 /** Counts keys of the set that exist now. */
-export async function countExisting(
-  options: KeysOptions,
+export async function countExistingKeys(
+  options: KeyRestoreContext,
 ): Promise<{ readonly existing: number; readonly example: string | null }> {
   let existing = 0;
   let example: string | null = null;
-  const batches = await KeyBatches.create<null>(options, (reply, _note, key) => {
+  const batches = await KeyCommandBatcher.create<null>(options, (reply, _note, key) => {
     if (answerOf(reply) !== 1) return;
     existing += 1;
-    example ??= nameOfKey(key());
+    example ??= printableKeyName(key());
   });
   try {
-    await eachKey(options, (chosen) => {
+    await eachKeyToRestore(options, (chosen) => {
       if (hasExpired(chosen, options.clock)) return undefined;
       return batches.add({ key: chosen.key, database: chosen.database, head: EXISTS, note: null });
     });
@@ -41,13 +41,13 @@ export async function countExisting(
   }
 }
 
-export interface ComparedKeys {
+export interface RestoredKeysComparison {
   readonly compared: number;
   readonly missing: number;
   /** One of those that are missing. */
   readonly missingExample: string | null;
   readonly otherTtl: number;
-  /** Values whose content was compared: the first {@link FIRST_VALUES}, then one in {@link SAMPLE_EVERY}. */
+  /** Values whose content was compared: the first {@link COMPARE_FIRST_N_VALUES}, then one in {@link COMPARE_EVERY_NTH_VALUE}. */
   readonly sampled: number;
   readonly otherValue: number;
   readonly example: string | null;
@@ -62,28 +62,28 @@ export interface KeyDifference {
 }
 
 const MOST_DIFFERENCES = 100_000;
-export const SAMPLE_EVERY = 20;
+export const COMPARE_EVERY_NTH_VALUE = 20;
 const CLOCKS_APART_MS = 60_000;
 const LARGEST_SAMPLE_BYTES = 64 * 1024;
 /** Besides the sample, the first values are all compared, so a small restore is compared in full. Replies take memory on the server. */
-export const FIRST_VALUES = 1000;
+export const COMPARE_FIRST_N_VALUES = 1000;
 const FIRST_VALUES_BYTES = 8 * 1024 * 1024;
 /** Hashes whose fields expire change by themselves. */
-export const EXPIRING_FIELDS: ReadonlySet<number> = new Set([22, 23, 24, 25]);
+export const HASH_FIELD_TTL_RDB_TYPES: ReadonlySet<number> = new Set([22, 23, 24, 25]);
 
 /** What a reply is compared with: an expiry, or a value. A key that never expires, as most do, needs no object: only its database. */
 type Expected =
   | number
-  | ({ readonly database: number } & ({ readonly expiresAtMs: number; readonly askedMs: number } | WrittenValue));
+  | ({ readonly database: number } & ({ readonly expiresAtMs: number; readonly askedMs: number } | EncodedRdbValue));
 
 /** Checks for every key that it exists and expires at the same time, and for a sample that it has the same value. */
-export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
+export async function compareRestoredKeys(options: KeyRestoreContext): Promise<RestoredKeysComparison> {
   const { clock } = options;
   let [seen, compared, missing, otherTtl, sampled, otherValue] = [0, 0, 0, 0, 0, 0];
   let example: string | null = null;
   let missingExample: string | null = null;
   let firstBytes = 0;
-  let smallestLarge: ChosenKey | undefined;
+  let smallestLarge: KeyToRestore | undefined;
   const differences: KeyDifference[] = [];
   const differs = (kind: KeyDifference['kind'], key: Buffer, database: number): void => {
     if (differences.length < MOST_DIFFERENCES) differences.push({ kind, key: Buffer.from(key), database });
@@ -93,11 +93,11 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
     if (isSame !== false) return;
     otherValue += 1;
     differs('otherValue', key, database);
-    example ??= nameOfKey(key);
+    example ??= printableKeyName(key);
   };
-  const question = await expiryQuestion(options.redis, clock);
+  const question = await chooseKeyExpiryQuery(options.redis, clock);
   const head = commandHead(question.command, 2);
-  const batches = await KeyBatches.create<Expected>(options, (reply, note, key) => {
+  const batches = await KeyCommandBatcher.create<Expected>(options, (reply, note, key) => {
     const expected = typeof note === 'number' ? null : note;
     const database = typeof note === 'number' ? note : note.database;
     const answer = answerOf(reply);
@@ -112,17 +112,17 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
       if (expiresAtMs !== null && expiresAtMs <= clock.now() + CLOCKS_APART_MS) return;
       missing += 1;
       differs('missing', key(), database);
-      missingExample ??= nameOfKey(key());
+      missingExample ??= printableKeyName(key());
       example ??= missingExample;
     } else if (!question.isAt(Number(answer), expiresAtMs, expected?.askedMs ?? 0)) {
       otherTtl += 1;
       differs('otherTtl', key(), database);
-      example ??= nameOfKey(key());
+      example ??= printableKeyName(key());
     }
     compared += 1;
   });
   try {
-    await eachKey(options, (chosen) => {
+    await eachKeyToRestore(options, (chosen) => {
       if (hasExpired(chosen, clock)) return undefined;
       const { key, database, type, rdbVersion, expiresAtMs, value } = chosen;
       const note = expiresAtMs === null ? database : { database, expiresAtMs, askedMs: clock.now() };
@@ -132,9 +132,9 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
         if (smallestLarge === undefined || sizeOf(chosen) < sizeOf(smallestLarge)) smallestLarge = chosen;
         return waiting;
       }
-      const isFirst = seen <= FIRST_VALUES && firstBytes + value.length <= FIRST_VALUES_BYTES;
+      const isFirst = seen <= COMPARE_FIRST_N_VALUES && firstBytes + value.length <= FIRST_VALUES_BYTES;
       if (isFirst) firstBytes += value.length;
-      else if (seen % SAMPLE_EVERY !== 1 || value.length > LARGEST_SAMPLE_BYTES) return waiting;
+      else if (seen % COMPARE_EVERY_NTH_VALUE !== 1 || value.length > LARGEST_SAMPLE_BYTES) return waiting;
       const also = batches.add({
         key,
         database,
@@ -153,40 +153,43 @@ export async function compareKeys(options: KeysOptions): Promise<ComparedKeys> {
   }
 }
 
-const sizeOf = ({ from, to }: ChosenKey): number => to - from;
+const sizeOf = ({ from, to }: KeyToRestore): number => to - from;
 
 /** Compares content, because a server may encode or order a value differently. Null if a difference would mean nothing. */
-function isSameValue({ type, rdbVersion, value }: WrittenValue, dump: Buffer): boolean | null {
-  if (dump[0] === type && dump.subarray(1, -DUMP_TAIL_BYTES).equals(value)) return true;
-  if (type === MODULE_TYPE) return null;
-  return verdictOf(type, valueDigest(type, value, rdbVersion), digestOfDump(dump));
+function isSameValue({ type, rdbVersion, value }: EncodedRdbValue, dump: Buffer): boolean | null {
+  if (dump[0] === type && dump.subarray(1, -DUMP_PAYLOAD_FOOTER_BYTES).equals(value)) return true;
+  if (type === RDB_MODULE_TYPE) return null;
+  return verdictOf(type, redisValueDigest(type, value, rdbVersion), digestOfDump(dump));
 }
 
-async function isSameLargeValue({ redis, set, signal }: KeysOptions, chosen: ChosenKey): Promise<boolean | null> {
+async function isSameLargeValue(
+  { redis, set, signal }: KeyRestoreContext,
+  chosen: KeyToRestore,
+): Promise<boolean | null> {
   const { file, key, database, type } = chosen;
-  const expected = await digestOfLargeValue(chosen, readRange(set, file, chosen));
+  const expected = await digestOfLargeValue(chosen, readBackupFileRange(set, file, chosen));
   if (expected === null) return null;
   const owners = new SlotOwners(redis);
   await owners.refresh();
-  const { digest } = await readLargeDigest(redis, { node: owners.of(key), database, key }, signal);
+  const { digest } = await readLargeValueDigest(redis, { node: owners.of(key), database, key }, signal);
   return digest && verdictOf(type, expected, digest);
 }
 
 function verdictOf(type: number, expected: Buffer, found: Buffer | null): boolean | null {
   if (found?.equals(expected)) return true;
-  return EXPIRING_FIELDS.has(type) ? null : false;
+  return HASH_FIELD_TTL_RDB_TYPES.has(type) ? null : false;
 }
 
 function answerOf(reply: PlainReply): Exclude<PlainReply, ErrorReply> {
   if (!(reply instanceof ErrorReply)) return reply;
-  throw appError('bad_request', 'backup.redis-answered', { messageOf: messageOf(reply) });
+  throw appError('bad_request', 'backup.redis-answered', { messageOf: shortRedisErrorMessage(reply) });
 }
 
 /**
  * Asks servers of any version when keys expire. PEXPIRETIME came with Redis 7. If a server may be older, PTTL and the server's clock give
  * the same answer, as exactly as one can know when the server looked.
  */
-export interface ExpiryQuestion {
+export interface KeyExpiryQuery {
   readonly command: 'PEXPIRETIME' | 'PTTL';
   /** True if the answer means this expiry (null: never). `askedMs`: by our clock, before the question was sent. */
   isAt(answer: number, expiresAtMs: number | null, askedMs: number): boolean;
@@ -198,7 +201,7 @@ const NEVER_EXPIRES = -1;
 /** A server's clock counts milliseconds. */
 const TICK_MS = 2;
 
-export async function expiryQuestion(redis: RedisAccess, clock: Clock): Promise<ExpiryQuestion> {
+export async function chooseKeyExpiryQuery(redis: RedisAccess, clock: Clock): Promise<KeyExpiryQuery> {
   const { nodes } = await redis.read();
   const primaries = Object.values(nodes).filter(({ role, presence }) => role === 'primary' && presence === 'live');
   if (primaries.every(({ version }) => Number.parseInt(version, 10) >= 7))

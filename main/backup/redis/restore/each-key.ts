@@ -4,26 +4,26 @@ import type { Clock } from '../../../../shared/clock.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { freeChunk } from '../../set/compression.ts';
-import { RedisShardInSet, type RedisInSet } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { readFile } from '../../set/read-file.ts';
-import { spareWorkers } from '../../workers/spare-workers.ts';
+import { RedisShardManifest, type RedisManifest } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { readBackupFile } from '../../set/read-file.ts';
+import { idleWorkerThreads } from '../../workers/spare-workers.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
-import { PAYLOAD_BYTES } from '../rdb/restore-payload.ts';
-import type { TargetLimits } from './target.ts';
+import { DUMP_PAYLOAD_OVERHEAD_BYTES } from '../rdb/restore-payload.ts';
+import type { RestoreTargetLimits } from './target.ts';
 import type { KeyPattern } from '../../../redis/keys/key-pattern.ts';
 
-export interface KeysOptions {
+export interface KeyRestoreContext {
   readonly redis: RedisAccess;
-  readonly set: OpenSet;
-  readonly inSet: RedisInSet;
+  readonly set: OpenedBackup;
+  readonly inSet: RedisManifest;
   /** Null for all keys. */
   readonly filter: KeyPattern | null;
   /** Null for all databases. */
   readonly database: number | null;
   /** Passes over keys that the target cannot take. Absent: there are none. */
-  readonly limits?: TargetLimits;
+  readonly limits?: RestoreTargetLimits;
   /** Moves the expiry of keys by the time since their shard was copied; null keeps it. */
   readonly shiftsToMs: number | null;
   readonly clock: Clock;
@@ -35,7 +35,7 @@ export interface KeysOptions {
 /** `large`: the target does not take it in one piece. `database`: the target does not have its database. */
 export type UnrestorableReason = 'large' | 'database';
 
-export interface ChosenKey {
+export interface KeyToRestore {
   readonly file: string;
   readonly rdbVersion: number;
   readonly database: number;
@@ -64,9 +64,9 @@ const MIN_SLICE_BYTES = 1024;
 const MAX_SLICE_BYTES = 4 * 1024 * 1024;
 
 /** If `onKey` returns a promise, waits for it. */
-export async function eachKey(
-  options: KeysOptions,
-  onKey: (key: ChosenKey) => Promise<void> | undefined,
+export async function eachKeyToRestore(
+  options: KeyRestoreContext,
+  onKey: (key: KeyToRestore) => Promise<void> | undefined,
   onUnfit?: (why: UnrestorableReason, key: Buffer, database: number) => void,
 ): Promise<void> {
   const { set, inSet, filter, database, limits, shiftsToMs, signal, onKeys } = options;
@@ -75,7 +75,7 @@ export async function eachKey(
     reportAtMs = performance.now() + REPORT_EVERY_MS;
     onKeys(keys);
   };
-  const readShard = async ({ file, startedMs }: RedisShardInSet, stopped: AbortSignal): Promise<void> => {
+  const readShard = async ({ file, startedMs }: RedisShardManifest, stopped: AbortSignal): Promise<void> => {
     const shiftMs = shiftsToMs === null ? 0 : Math.max(0, shiftsToMs - startedMs);
     await readRdbFile(set, file, async (entries, rdbVersion) => {
       for (const entry of entries) {
@@ -89,7 +89,7 @@ export async function eachKey(
         const expiresAtMs = entry.expiresAtMs === null ? null : entry.expiresAtMs + shiftMs;
         const { key, type } = entry;
         const isHeld = 'value' in entry;
-        const chosen: ChosenKey = {
+        const chosen: KeyToRestore = {
           file,
           rdbVersion,
           database: entry.database,
@@ -108,21 +108,26 @@ export async function eachKey(
       if (performance.now() >= reportAtMs) report();
     });
   };
-  if (inSet.shards.reduce((sum, shard) => sum + shard.keys, 0) > MANY_KEYS) await spareWorkers.endAll();
+  if (inSet.shards.reduce((sum, shard) => sum + shard.keys, 0) > MANY_KEYS) await idleWorkerThreads.endAll();
   await atOnce(inSet.shards, FILES_AT_ONCE, readShard, signal);
   report();
 }
 
-function whyUnfit(entry: RdbEntry | LargeRdbEntry, { pieceBytes, databases }: TargetLimits): UnrestorableReason | null {
+function whyUnfit(
+  entry: RdbEntry | LargeRdbEntry,
+  { pieceBytes, databases }: RestoreTargetLimits,
+): UnrestorableReason | null {
   if (entry.database >= databases) return 'database';
   const bytes = 'value' in entry ? entry.value.length : entry.to - entry.from;
-  return bytes + PAYLOAD_BYTES > pieceBytes ? 'large' : null;
+  return bytes + DUMP_PAYLOAD_OVERHEAD_BYTES > pieceBytes ? 'large' : null;
 }
 
 /** Chosen keys that the target cannot take. */
-export async function countUnrestorable(options: KeysOptions): Promise<Readonly<Record<UnrestorableReason, number>>> {
+export async function countUnrestorableKeys(
+  options: KeyRestoreContext,
+): Promise<Readonly<Record<UnrestorableReason, number>>> {
   const found = { large: 0, database: 0 };
-  await eachKey(
+  await eachKeyToRestore(
     options,
     () => undefined,
     (why) => void (found[why] += 1),
@@ -132,7 +137,7 @@ export async function countUnrestorable(options: KeysOptions): Promise<Readonly<
 
 /** Walks the keys of an RDB. Entries are only valid until `onKeys` resolves. */
 export async function readRdbFile(
-  set: OpenSet,
+  set: OpenedBackup,
   path: string,
   onKeys: (entries: readonly (RdbEntry | LargeRdbEntry)[], rdbVersion: number) => Promise<void>,
 ): Promise<RdbSummary> {
@@ -141,7 +146,7 @@ export async function readRdbFile(
   const isInChunks = set.manifest.files.some((file) => file.path === path && file.chunks !== undefined);
   let sliceBytes = MIN_SLICE_BYTES;
   const reader = new RdbReader({ onKey: (entry) => entries.push(entry) });
-  for await (const plain of readFile(set, path)) {
+  for await (const plain of readBackupFile(set, path)) {
     for (let at = 0; at < plain.length;) {
       reader.push(plain.subarray(at, (at += sliceBytes)));
       const fitting = (sliceBytes * SLICE_KEYS) / Math.max(entries.length, SLICE_KEYS / 2);

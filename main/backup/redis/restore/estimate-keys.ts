@@ -1,12 +1,12 @@
 // Foresees what a restore will meet: how many of its keys exist already, by family. Only reads, over the connections that pass the guard.
 // If there are very many keys it asks for every n-th only, so that a look stays quick, but it counts all keys of the set.
 
-import { type ChosenKey, eachKey, type KeysOptions } from './each-key.ts';
-import { readInDatabase, familyOf, hasExpired, largestFirst } from './keys.ts';
+import { type KeyToRestore, eachKeyToRestore, type KeyRestoreContext } from './each-key.ts';
+import { readInDatabase, getOrCreateKeyFamily, hasExpired, sortFamiliesByKeyCount } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export interface KeyEstimate {
+export interface KeyConflictEstimate {
   /** What stands before the first colon. */
   readonly family: string;
   /** Chosen keys of the set. `over`: those that have expired, which a restore leaves out. */
@@ -18,19 +18,22 @@ export interface KeyEstimate {
 }
 
 /** If a set has more keys, only some of them are asked for. */
-export const ASKED_OF_ALL = 500_000;
+export const KEY_SAMPLING_THRESHOLD = 500_000;
 const MAX_FAMILIES = 100;
 const BATCH_KEYS = 1000;
 
 /** Largest first. */
-export async function estimateKeys(options: KeysOptions, everyNth: number): Promise<readonly KeyEstimate[]> {
+export async function estimateKeyConflicts(
+  options: KeyRestoreContext,
+  everyNth: number,
+): Promise<readonly KeyConflictEstimate[]> {
   const owners = new SlotOwners(options.redis);
   await owners.refresh();
-  const families = new Map<string, Writable<KeyEstimate>>();
+  const families = new Map<string, Writable<KeyConflictEstimate>>();
   const batches = new Map<string, Batch>();
   let seen = 0;
-  await eachKey(options, (chosen) => {
-    const family = familyOf(families, chosen.key, MAX_FAMILIES, newFamily);
+  await eachKeyToRestore(options, (chosen) => {
+    const family = getOrCreateKeyFamily(families, chosen.key, MAX_FAMILIES, newFamily);
     family.keys += 1;
     if (hasExpired(chosen, options.clock)) {
       family.over += 1;
@@ -45,7 +48,7 @@ export async function estimateKeys(options: KeysOptions, everyNth: number): Prom
     return ask(options, batch);
   });
   for (const batch of batches.values()) await ask(options, batch);
-  return largestFirst([...families.values()]);
+  return sortFamiliesByKeyCount([...families.values()]);
 }
 
 type Writable<Type> = { -readonly [Key in keyof Type]: Type[Key] };
@@ -54,10 +57,10 @@ interface Batch {
   readonly name: string;
   readonly node: string;
   readonly database: number;
-  readonly keys: (readonly [Buffer, Writable<KeyEstimate>])[];
+  readonly keys: (readonly [Buffer, Writable<KeyConflictEstimate>])[];
 }
 
-function batchOf(batches: Map<string, Batch>, node: string, { database }: ChosenKey): Batch {
+function batchOf(batches: Map<string, Batch>, node: string, { database }: KeyToRestore): Batch {
   const name = `${node}/${database}`;
   const batch = batches.get(name) ?? { name, node, database, keys: [] };
   batches.set(name, batch);
@@ -65,7 +68,7 @@ function batchOf(batches: Map<string, Batch>, node: string, { database }: Chosen
 }
 
 /** If a slot moved meanwhile the answer is an error. Its keys count as not asked. */
-async function ask({ redis, signal }: KeysOptions, { node, database, keys }: Batch): Promise<void> {
+async function ask({ redis, signal }: KeyRestoreContext, { node, database, keys }: Batch): Promise<void> {
   signal.throwIfAborted();
   const commands = keys.map(([key]) => ['EXISTS', key]);
   const replies = await readInDatabase(redis, node, database, commands);

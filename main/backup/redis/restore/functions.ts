@@ -2,9 +2,9 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisAccess, RedisReply } from '../../../redis/redis-access.ts';
-import type { RedisInSet } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { readFile } from '../../set/read-file.ts';
+import type { RedisManifest } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { readBackupFile } from '../../set/read-file.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -14,7 +14,10 @@ export interface FunctionLibrary {
 }
 
 /** Ordered by name. Throws `conflict` if shards hold different libraries of one name. */
-export async function librariesOf(set: OpenSet, { shards }: RedisInSet): Promise<readonly FunctionLibrary[]> {
+export async function readFunctionLibraries(
+  set: OpenedBackup,
+  { shards }: RedisManifest,
+): Promise<readonly FunctionLibrary[]> {
   const libraries = new Map<string, FunctionLibrary>();
   for (const { file, functions } of shards) {
     if (functions === 0) continue;
@@ -34,7 +37,7 @@ export async function librariesOf(set: OpenSet, { shards }: RedisInSet): Promise
 }
 
 /** Functions stand before the keys, so the rest of the file is not read. */
-async function librariesIn(set: OpenSet, file: string): Promise<FunctionLibrary[]> {
+async function librariesIn(set: OpenedBackup, file: string): Promise<FunctionLibrary[]> {
   const libraries: FunctionLibrary[] = [];
   const reader = new RdbReader({
     onFunctions: (bytes) => {
@@ -44,14 +47,14 @@ async function librariesIn(set: OpenSet, file: string): Promise<FunctionLibrary[
       libraries.push({ name: name.replaceAll(/^["']|["']$/g, ''), code });
     },
   });
-  for await (const portion of readFile(set, file)) {
+  for await (const portion of readBackupFile(set, file)) {
     reader.push(portion);
     if (reader.keys > 0) break;
   }
   return libraries;
 }
 
-export interface LoadedLibraries {
+export interface LoadedFunctionLibraries {
   readonly loaded: number;
   /** Libraries that already existed with other code, and stayed as they were. */
   readonly left: readonly string[];
@@ -59,11 +62,11 @@ export interface LoadedLibraries {
 }
 
 /** Loads missing libraries on each primary, and with `replaces` also those with other code. Then checks what is there. */
-export async function loadLibraries(
+export async function loadFunctionLibraries(
   redis: RedisAccess,
   libraries: readonly FunctionLibrary[],
   { replaces, signal }: { readonly replaces: boolean; readonly signal: AbortSignal },
-): Promise<LoadedLibraries> {
+): Promise<LoadedFunctionLibraries> {
   const { nodes } = await redis.read();
   const primaries = Object.values(nodes).filter(({ role, presence }) => role === 'primary' && presence === 'live');
   const loaded = new Set<string>();

@@ -6,7 +6,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { selectError } from '../../../redis/errors.ts';
 import type { CommandPipe, RedisAccess } from '../../../redis/redis-access.ts';
 import { ErrorReply, encodeCommand, type PlainReply } from '../../../redis/wire/resp.ts';
-import { CommandBatch, type KeyCommand } from './command-batch.ts';
+import { KeyCommandBatch, type KeyCommand } from './command-batch.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
 
@@ -14,14 +14,14 @@ import { appError } from '../../../kit/app-error.ts';
  * Gets errors that are answers (BUSYKEY, …), but never those about slots. `key` may be called during the call only. `again`: the command was
  * sent before, and its answer was lost. It may have been executed then.
  */
-export type OnReply<Note> = (reply: PlainReply, note: Note, key: () => Buffer, again: boolean) => void;
+export type KeyReplyHandler<Note> = (reply: PlainReply, note: Note, key: () => Buffer, again: boolean) => void;
 
 /** A command with too many bytes to be held. They are read again each time it is sent. */
 export interface LargeKeyCommand<Note> extends Pick<KeyCommand<Note>, 'key' | 'database' | 'note'> {
   readonly parts: () => AsyncIterable<Buffer>;
 }
 
-export interface KeyBatchesOptions {
+export interface KeyCommandBatcherOptions {
   readonly redis: RedisAccess;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -40,7 +40,7 @@ const select = (database: number): Buffer => encodeCommand(['SELECT', String(dat
 
 /** Commands of one batch that go to one node. `indexes` null: all of them. */
 interface Sending<Note> {
-  readonly batch: CommandBatch<Note>;
+  readonly batch: KeyCommandBatch<Note>;
   readonly database: number;
   readonly indexes: readonly number[] | null;
 }
@@ -55,29 +55,32 @@ interface Unanswered {
   readonly error: AppError;
 }
 
-export class KeyBatches<Note> {
-  readonly #options: KeyBatchesOptions;
+export class KeyCommandBatcher<Note> {
+  readonly #options: KeyCommandBatcherOptions;
   readonly #owners: SlotOwners;
-  readonly #onReply: OnReply<Note>;
+  readonly #onReply: KeyReplyHandler<Note>;
   /** By node and database. */
-  readonly #open = new Map<string, Map<number, CommandBatch<Note>>>();
-  readonly #spare: CommandBatch<Note>[] = [];
+  readonly #open = new Map<string, Map<number, KeyCommandBatch<Note>>>();
+  readonly #spare: KeyCommandBatch<Note>[] = [];
   readonly #inFlight = new Map<string, Set<Promise<void>>>();
   readonly #pipes = new Map<string, Promise<CommandPipe>>();
   readonly #selectable = new WeakMap<CommandPipe, Set<number>>();
   #lostConnections = 0;
   #failure: unknown;
 
-  private constructor(options: KeyBatchesOptions, owners: SlotOwners, onReply: OnReply<Note>) {
+  private constructor(options: KeyCommandBatcherOptions, owners: SlotOwners, onReply: KeyReplyHandler<Note>) {
     this.#options = options;
     this.#owners = owners;
     this.#onReply = onReply;
   }
 
-  static async create<Note>(options: KeyBatchesOptions, onReply: OnReply<Note>): Promise<KeyBatches<Note>> {
+  static async create<Note>(
+    options: KeyCommandBatcherOptions,
+    onReply: KeyReplyHandler<Note>,
+  ): Promise<KeyCommandBatcher<Note>> {
     const owners = new SlotOwners(options.redis);
     await owners.refresh();
-    return new KeyBatches(options, owners, onReply);
+    return new KeyCommandBatcher(options, owners, onReply);
   }
 
   /** Connections that broke so far. If a replica replaced such a node, what the node had answered may be lost. */
@@ -92,7 +95,7 @@ export class KeyBatches<Note> {
     let open = this.#open.get(owner);
     if (!open) this.#open.set(owner, (open = new Map()));
     let batch = open.get(database);
-    if (!batch) open.set(database, (batch = this.#spare.pop() ?? new CommandBatch()));
+    if (!batch) open.set(database, (batch = this.#spare.pop() ?? new KeyCommandBatch()));
     batch.add(command);
     if (batch.count < BATCH_COMMANDS && batch.sizeBytes < BATCH_BYTES) return undefined;
     open.delete(database);

@@ -8,14 +8,14 @@ export function hasExpired({ expiresAtMs }: { readonly expiresAtMs: number | nul
   return expiresAtMs !== null && expiresAtMs <= clock.now();
 }
 
-export function nameOfKey(key: Buffer): string {
+export function printableKeyName(key: Buffer): string {
   const name = key.toString('utf8');
   if (!Buffer.from(name).equals(key)) return `0x${key.toString('hex').slice(0, 160)}`;
   return JSON.stringify(name.length > 80 ? `${name.slice(0, 80)}…` : name);
 }
 
 /** 53 bits of two multiplicative hashes. */
-export function fingerprintOf({ database, key }: { readonly database: number; readonly key: Buffer }): number {
+export function redisKeyFingerprint({ database, key }: { readonly database: number; readonly key: Buffer }): number {
   let [low, high] = [0x811c9dc5 ^ database, 0x9e3779b9 + database];
   for (const byte of key) {
     low = Math.imul(low ^ byte, 0x01000193);
@@ -26,10 +26,10 @@ export function fingerprintOf({ database, key }: { readonly database: number; re
 }
 
 /** Stands for all families past the limit. */
-export const REST = '…';
+export const OTHER_KEY_FAMILIES_LABEL = '…';
 
 /** The family of a key is what stands before its first colon. Past `most` families the others count as one. */
-export function familyOf<Family>(
+export function getOrCreateKeyFamily<Family>(
   families: Map<string, Family>,
   key: Buffer,
   most: number,
@@ -37,13 +37,13 @@ export function familyOf<Family>(
 ): Family {
   const end = key.indexOf(':');
   const name = end < 0 ? '*' : `${key.toString('utf8', 0, end)}:*`;
-  const place = families.has(name) || families.size < most ? name : REST;
+  const place = families.has(name) || families.size < most ? name : OTHER_KEY_FAMILIES_LABEL;
   const family = families.get(place) ?? create(place);
   families.set(place, family);
   return family;
 }
 
-export function largestFirst<Family extends { readonly keys: number; readonly family: string }>(
+export function sortFamiliesByKeyCount<Family extends { readonly keys: number; readonly family: string }>(
   families: readonly Family[],
 ): readonly Family[] {
   return families.toSorted((a, b) => b.keys - a.keys || (a.family < b.family ? -1 : 1));
@@ -70,6 +70,6 @@ export async function readInDatabase(
 }
 
 /** Redis's message without the command, which some errors repeat. */
-export function messageOf({ message }: { readonly message: string }): string {
+export function shortRedisErrorMessage({ message }: { readonly message: string }): string {
   return message.split(', with args')[0]!.slice(0, 200);
 }

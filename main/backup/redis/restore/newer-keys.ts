@@ -1,10 +1,10 @@
 // Finds the keys of the servers that a set does not hold, and counts what else a restore would change.
 
-import { MODULE_TYPE } from '../rdb/rdb-grammar.ts';
-import { valueDigest } from '../rdb/value-digest.ts';
+import { RDB_MODULE_TYPE } from '../rdb/rdb-grammar.ts';
+import { redisValueDigest } from '../rdb/value-digest.ts';
 import { digestOfDump } from './dump-digest.ts';
-import { eachKey, type KeysOptions } from './each-key.ts';
-import { readInDatabase, fingerprintOf, hasExpired, databasesInUse } from './keys.ts';
+import { eachKeyToRestore, type KeyRestoreContext } from './each-key.ts';
+import { readInDatabase, redisKeyFingerprint, hasExpired, databasesInUse } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { primariesOf } from './target.ts';
 
@@ -17,14 +17,15 @@ type OnPage = (node: string, database: number, keys: readonly Buffer[]) => Promi
  * Walks the chosen keys of the servers that did not exist at the time of the set, and resolves with their number. Holds 8 bytes
  * for each key of the set. Where two fingerprints are equal the key counts as one of the set, so none of the set is ever given.
  */
-export async function eachNewerKey(options: KeysOptions, onPage?: OnPage): Promise<number> {
+export async function eachKeyNotInBackup(options: KeyRestoreContext, onPage?: OnPage): Promise<number> {
   const { redis, inSet, filter, signal } = options;
   // A key whose TTL has run out since may have been renewed. It existed then, so it is not newer.
   const thenMs = options.shiftsToMs ?? Math.min(...inSet.shards.map(({ startedMs }) => startedMs));
   const all = new Float64Array(inSet.shards.reduce((sum, { keys }) => sum + keys, 0));
   let [known, newer] = [0, 0];
-  const note = (key: Buffer, database: number): undefined => void (all[known++] = fingerprintOf({ database, key }));
-  await eachKey(
+  const note = (key: Buffer, database: number): undefined =>
+    void (all[known++] = redisKeyFingerprint({ database, key }));
+  await eachKeyToRestore(
     options,
     ({ expiresAtMs, key, database }) => ((expiresAtMs ?? Infinity) <= thenMs ? undefined : note(key, database)),
     (_why, key, database) => note(key, database),
@@ -39,7 +40,9 @@ export async function eachNewerKey(options: KeysOptions, onPage?: OnPage): Promi
         const [reply] = await readInDatabase(redis, node, database, [['SCAN', cursor, 'COUNT', String(PAGE_KEYS)]]);
         if (reply instanceof Error) throw reply;
         const [next, page] = reply as [Buffer, Buffer[]];
-        const keys = page.filter((key) => (filter?.(key) ?? true) && !has(prints, fingerprintOf({ database, key })));
+        const keys = page.filter(
+          (key) => (filter?.(key) ?? true) && !has(prints, redisKeyFingerprint({ database, key })),
+        );
         if (keys.length > 0) await onPage?.(node, database, keys);
         newer += keys.length;
         cursor = next.toString();
@@ -50,8 +53,8 @@ export async function eachNewerKey(options: KeysOptions, onPage?: OnPage): Promi
 }
 
 /** Resolves with their number. */
-export function removeNewerKeys(options: KeysOptions): Promise<number> {
-  return eachNewerKey(options, async (node, database, keys) => {
+export function removeKeysNotInBackup(options: KeyRestoreContext): Promise<number> {
+  return eachKeyNotInBackup(options, async (node, database, keys) => {
     const replies = await readInDatabase(
       options.redis,
       node,
@@ -73,7 +76,7 @@ function has(sorted: Float64Array, wanted: number): boolean {
   return sorted[low] === wanted;
 }
 
-export interface KeyChanges {
+export interface RestoreKeyChangeCounts {
   /** They are in the set, and missing now. */
   readonly created: number;
   /** Their value is another now. Values of modules and those too large to hold are not looked into, and count here. */
@@ -91,7 +94,7 @@ interface Asked {
 }
 
 /** Only reads. */
-export async function countChanges(options: KeysOptions): Promise<KeyChanges> {
+export async function countRestoreKeyChanges(options: KeyRestoreContext): Promise<RestoreKeyChangeCounts> {
   const { redis, clock } = options;
   const counts = { created: 0, changed: 0, same: 0, expired: 0 };
   const owners = new SlotOwners(redis);
@@ -113,16 +116,16 @@ export async function countChanges(options: KeysOptions): Promise<KeyChanges> {
       counts[isSame ? 'same' : reply ? 'changed' : 'created'] += 1;
     }
   };
-  await eachKey(options, (chosen) => {
+  await eachKeyToRestore(options, (chosen) => {
     if (hasExpired(chosen, clock)) return void (counts.expired += 1);
     const { key, database, type, value, rdbVersion } = chosen;
     const node = owners.of(key);
     const name = `${node}/${database}`;
     const batch = batches.get(name) ?? { node, database, keys: [] };
     batches.set(name, batch);
-    const digest = value === null || type === MODULE_TYPE ? null : valueDigest(type, value, rdbVersion);
+    const digest = value === null || type === RDB_MODULE_TYPE ? null : redisValueDigest(type, value, rdbVersion);
     return batch.keys.push({ key: Buffer.from(key), digest }) < DUMPS_AT_ONCE ? undefined : ask(name);
   });
   for (const name of batches.keys()) await ask(name);
-  return { ...counts, removed: await eachNewerKey(options) };
+  return { ...counts, removed: await eachKeyNotInBackup(options) };
 }

@@ -1,15 +1,15 @@
 // Removes the keys of a set by their names, and no other key.
 
 import type { RedisCommand } from '../../../redis/redis-access.ts';
-import { readRdbFile, type KeysOptions } from './each-key.ts';
+import { readRdbFile, type KeyRestoreContext } from './each-key.ts';
 import { readInDatabase, hasExpired } from './keys.ts';
-import { limitsOf } from './target.ts';
+import { readRestoreTargetLimits } from './target.ts';
 import { SlotOwners } from './slot-owners.ts';
 
-type RemoveKeysOptions = Pick<KeysOptions, 'redis' | 'set' | 'inSet' | 'clock' | 'signal'>;
+type RemoveKeysOptions = Pick<KeyRestoreContext, 'redis' | 'set' | 'inSet' | 'clock' | 'signal'>;
 
 export async function removeKeys({ redis, set, inSet, clock, signal }: RemoveKeysOptions): Promise<void> {
-  const { databases } = await limitsOf(redis);
+  const { databases } = await readRestoreTargetLimits(redis);
   const owners = new SlotOwners(redis);
   await owners.refresh();
   for (const { file } of inSet.shards) {

@@ -4,18 +4,23 @@
 import { AppError } from '../../../../shared/errors.ts';
 import type { CommandWriter } from '../../../redis/wire/command-writer.ts';
 import { ErrorReply } from '../../../redis/wire/resp.ts';
-import { readRange } from '../../set/read-file.ts';
-import { isRead, olderForm, payloadVersion, type WrittenValue } from '../rdb/older-form.ts';
+import { readBackupFileRange } from '../../set/read-file.ts';
+import {
+  canServerReadRdbType,
+  downgradeRdbValue,
+  restorePayloadVersion,
+  type EncodedRdbValue,
+} from '../rdb/older-form.ts';
 import { RdbCursor } from '../rdb/rdb-cursor.ts';
-import { MODULE_TYPE, moduleName } from '../rdb/rdb-grammar.ts';
-import { restoreCommandParts, restoreHead, writeRestoreArguments } from '../rdb/restore-payload.ts';
-import { type ChosenKey, eachKey, type KeysOptions, type UnrestorableReason } from './each-key.ts';
-import { KeyBatches } from './key-batches.ts';
-import { hasExpired, messageOf, nameOfKey, REST } from './keys.ts';
-import type { TargetForm } from './target.ts';
+import { RDB_MODULE_TYPE, decodeRedisModuleName } from '../rdb/rdb-grammar.ts';
+import { restoreCommandParts, restoreCommandPrefix, writeRestoreArguments } from '../rdb/restore-payload.ts';
+import { type KeyToRestore, eachKeyToRestore, type KeyRestoreContext, type UnrestorableReason } from './each-key.ts';
+import { KeyCommandBatcher } from './key-batches.ts';
+import { hasExpired, shortRedisErrorMessage, printableKeyName, OTHER_KEY_FAMILIES_LABEL } from './keys.ts';
+import type { TargetRdbFormat } from './target.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export type KeyConflict = 'replace' | 'skip' | 'fail';
+export type KeyConflictPolicy = 'replace' | 'skip' | 'fail';
 
 export interface RestoredKeys {
   readonly restored: number;
@@ -24,10 +29,10 @@ export interface RestoredKeys {
   /** They had expired before the restore. */
   readonly expired: number;
   /** What the target did not take. Everything else is restored. */
-  readonly left: readonly LeftKeys[];
+  readonly left: readonly UnrestoredKeys[];
 }
 
-export interface LeftKeys {
+export interface UnrestoredKeys {
   /**
    * `module`: `detail` names its data type. `form`: the target is older, or of another kind. `refused`: `detail` says why in the target's
    * words. `large`, `database`: see `UnrestorableReason`.
@@ -38,10 +43,10 @@ export interface LeftKeys {
   readonly example: string;
 }
 
-export interface RestoreKeysOptions extends KeysOptions {
+export interface RestoreKeysOptions extends KeyRestoreContext {
   /** How the target reads values; null if that is not known. */
-  readonly form: TargetForm | null;
-  readonly conflict: KeyConflict;
+  readonly form: TargetRdbFormat | null;
+  readonly conflict: KeyConflictPolicy;
   /** A node went away, so all keys are sent once more. */
   readonly onAgain: () => void;
 }
@@ -74,32 +79,32 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
   const { clock, conflict, set, signal, form } = options;
   const replaces = conflict === 'replace';
   const left = new KeysLeft();
-  const large: ChosenKey[] = [];
+  const large: KeyToRestore[] = [];
   // The note of a command is the data type of the module that wrote its value.
-  const batches = await KeyBatches.create<string | null>(options, (reply, module, key, again) => {
+  const batches = await KeyCommandBatcher.create<string | null>(options, (reply, module, key, again) => {
     if (!(reply instanceof ErrorReply)) restored += 1;
     else if (reply.word === 'BUSYKEY' && conflict === 'skip') skipped += 1;
     else if (reply.word === 'BUSYKEY' && again) restored += 1;
     else if (STOPPING.has(reply.word)) throw explain(reply, key());
-    else if (module === null) left.add('refused', messageOf(reply), key(), explain(reply, key()));
+    else if (module === null) left.add('refused', shortRedisErrorMessage(reply), key(), explain(reply, key()));
     else
       left.add(
         'module',
         module,
         key(),
-        appError('unsupported', 'backup.key-needs-module', { module, example: nameOfKey(key()) }),
+        appError('unsupported', 'backup.key-needs-module', { module, example: printableKeyName(key()) }),
       );
   });
-  const send = (chosen: ChosenKey, value: Buffer): Promise<void> | undefined => {
+  const send = (chosen: KeyToRestore, value: Buffer): Promise<void> | undefined => {
     const { key, database, type, rdbVersion, expiresAtMs } = chosen;
     const written = writtenFor(form, { type, rdbVersion, value });
     if (written === null) return void left.add('form', form!.name, key, noForm(form!, key));
     const command = { key, type: written.type, rdbVersion: written.rdbVersion, expiresAtMs, replaces };
     const rest = (out: CommandWriter): void => writeRestoreArguments(out, command, written.value);
-    return batches.add({ key, database, head: restoreHead(command), rest, note: moduleOf(type, value) });
+    return batches.add({ key, database, head: restoreCommandPrefix(command), rest, note: moduleOf(type, value) });
   };
   try {
-    const take = (chosen: ChosenKey): Promise<void> | undefined => {
+    const take = (chosen: KeyToRestore): Promise<void> | undefined => {
       if (hasExpired(chosen, clock)) {
         expired += 1;
         return undefined;
@@ -108,25 +113,29 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
       large.push(chosen);
       return undefined;
     };
-    await eachKey(options, take, (why, key, database) =>
+    await eachKeyToRestore(options, take, (why, key, database) =>
       left.add(why, why === 'database' ? String(database) : '', key, notFitting(key)),
     );
     await batches.finish();
     for (const chosen of large) {
       const { file, key, database, type, expiresAtMs, rdbVersion, from, to } = chosen;
-      if (form !== null && !isRead(type, rdbVersion, form)) {
+      if (form !== null && !canServerReadRdbType(type, rdbVersion, form)) {
         if (to - from > MAX_REWRITTEN_BYTES) left.add('form', form.name, key, noForm(form, key));
-        else await send(chosen, await bytesOf(readRange(set, file, { from, to })));
+        else await send(chosen, await bytesOf(readBackupFileRange(set, file, { from, to })));
         await batches.finish();
         continue;
       }
-      const command = { key, type, rdbVersion: payloadVersion(type, rdbVersion), expiresAtMs, replaces };
-      const module = moduleOf(type, await bytesOf(readRange(set, file, { from, to: from + MODULE_ID_BYTES })));
+      const command = { key, type, rdbVersion: restorePayloadVersion(type, rdbVersion), expiresAtMs, replaces };
+      const module = moduleOf(
+        type,
+        await bytesOf(readBackupFileRange(set, file, { from, to: from + MODULE_ID_BYTES })),
+      );
       await batches.sendLarge({
         key,
         database,
         note: module,
-        parts: () => restoreCommandParts(command, to - from, abortable(readRange(set, file, { from, to }), signal)),
+        parts: () =>
+          restoreCommandParts(command, to - from, abortable(readBackupFileRange(set, file, { from, to }), signal)),
       });
     }
     if (restored + skipped === 0) left.throwFirst();
@@ -137,12 +146,12 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
 }
 
 /** Null if the target has no form for it. What cannot be read is sent as it is: the server decides. */
-function writtenFor(form: TargetForm | null, written: WrittenValue): WrittenValue | null {
+function writtenFor(form: TargetRdbFormat | null, written: EncodedRdbValue): EncodedRdbValue | null {
   const { type, rdbVersion, value } = written;
-  const asItIs = { type, value, rdbVersion: payloadVersion(type, rdbVersion) };
-  if (form === null || isRead(type, rdbVersion, form)) return asItIs;
+  const asItIs = { type, value, rdbVersion: restorePayloadVersion(type, rdbVersion) };
+  if (form === null || canServerReadRdbType(type, rdbVersion, form)) return asItIs;
   try {
-    return olderForm(written, form);
+    return downgradeRdbValue(written, form);
   } catch (error) {
     if (error instanceof AppError) return asItIs;
     throw error;
@@ -151,26 +160,26 @@ function writtenFor(form: TargetForm | null, written: WrittenValue): WrittenValu
 
 /** The data type of the module that wrote it. */
 function moduleOf(type: number, value: Buffer): string | null {
-  if (type !== MODULE_TYPE) return null;
+  if (type !== RDB_MODULE_TYPE) return null;
   const cursor = new RdbCursor();
   cursor.bytes = value;
-  return moduleName(cursor.number64());
+  return decodeRedisModuleName(cursor.number64());
 }
 
 /** Sums up by reason what the target did not take. */
 class KeysLeft {
-  readonly #reasons = new Map<string, { -readonly [Key in keyof LeftKeys]: LeftKeys[Key] }>();
+  readonly #reasons = new Map<string, { -readonly [Key in keyof UnrestoredKeys]: UnrestoredKeys[Key] }>();
   #first: AppError | null = null;
 
-  add(why: LeftKeys['why'], detail: string, key: Buffer, error: AppError): void {
+  add(why: UnrestoredKeys['why'], detail: string, key: Buffer, error: AppError): void {
     this.#first ??= error;
-    const name = this.#reasons.size < MAX_REASONS ? `${why} ${detail}` : REST;
+    const name = this.#reasons.size < MAX_REASONS ? `${why} ${detail}` : OTHER_KEY_FAMILIES_LABEL;
     const known = this.#reasons.get(name);
     if (known) known.keys += 1;
-    else this.#reasons.set(name, { why, detail, keys: 1, example: nameOfKey(key) });
+    else this.#reasons.set(name, { why, detail, keys: 1, example: printableKeyName(key) });
   }
 
-  reasons(): readonly LeftKeys[] {
+  reasons(): readonly UnrestoredKeys[] {
     return [...this.#reasons.values()];
   }
 
@@ -193,7 +202,7 @@ async function* abortable(bytes: AsyncIterable<Buffer>, signal: AbortSignal): As
 }
 
 function explain({ word, message }: ErrorReply, key: Buffer): AppError {
-  const of = `key ${nameOfKey(key)}`;
+  const of = `key ${printableKeyName(key)}`;
   switch (word) {
     case 'BUSYKEY':
       return appError('conflict', 'backup.came-into-being-while-restore', { of });
@@ -204,14 +213,17 @@ function explain({ word, message }: ErrorReply, key: Buffer): AppError {
     case 'NOPERM':
       return appError('denied', 'backup.redis-does-not-let-user', { of });
     default:
-      return appError('bad_request', 'backup.redis-did-not-take', { of, messageOf: messageOf({ message }) });
+      return appError('bad_request', 'backup.redis-did-not-take', {
+        of,
+        messageOf: shortRedisErrorMessage({ message }),
+      });
   }
 }
 
 function notFitting(key: Buffer): AppError {
-  return appError('unsupported', 'backup.target-cannot-take-key', { key: nameOfKey(key) });
+  return appError('unsupported', 'backup.target-cannot-take-key', { key: printableKeyName(key) });
 }
 
-function noForm({ name }: TargetForm, key: Buffer): AppError {
-  return appError('unsupported', 'backup.no-such-values-key-holds', { name, nameOfKey: nameOfKey(key) });
+function noForm({ name }: TargetRdbFormat, key: Buffer): AppError {
+  return appError('unsupported', 'backup.no-such-values-key-holds', { name, nameOfKey: printableKeyName(key) });
 }

@@ -5,15 +5,15 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { countSlots, type SlotRange } from '../../../../shared/slots.ts';
 import { numberOf, parseInfo, keyspaceOf } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import type { Manifest, RedisShardInSet } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { readFile } from '../../set/read-file.ts';
+import type { Manifest, RedisShardManifest } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { readBackupFile } from '../../set/read-file.ts';
 import { type LargeRdbEntry, type RdbEntry, RdbReader } from '../rdb/rdb-reader.ts';
 import { readInDatabase } from './keys.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { primariesOf } from './target.ts';
 
-export interface RoomOnNode {
+export interface RestoreMemoryEstimate {
   readonly node: string;
   readonly needBytes: number;
   readonly freeBytes: number;
@@ -27,16 +27,16 @@ const MEMORY_PER_BYTE = 2.5;
 const ASKED_PER_SHARD = 500;
 const ASK_TIMEOUT_MS = 10_000;
 
-export interface RoomOptions {
+export interface RestoreMemoryOptions {
   readonly redis: RedisAccess;
   readonly manifest: Manifest;
   /** Null if the set is not on this machine; then all of it counts as new. */
-  readonly set: OpenSet | null;
+  readonly set: OpenedBackup | null;
   isChosen(entry: RdbEntry | LargeRdbEntry): boolean;
 }
 
 /** Primaries that have a limit. Empty if none has one, or none tells. */
-export async function roomForKeys(options: RoomOptions): Promise<readonly RoomOnNode[]> {
+export async function estimateRestoreMemory(options: RestoreMemoryOptions): Promise<readonly RestoreMemoryEstimate[]> {
   const { redis, manifest, set } = options;
   const nodes = await primariesOf(redis);
   const infos = await Promise.all(
@@ -71,7 +71,7 @@ export async function roomForKeys(options: RoomOptions): Promise<readonly RoomOn
   });
 }
 
-function memoryOf({ files }: Manifest, { file: path, memoryBytes }: RedisShardInSet): number {
+function memoryOf({ files }: Manifest, { file: path, memoryBytes }: RedisShardManifest): number {
   if (memoryBytes !== undefined) return memoryBytes;
   const file = files.find((each) => each.path === path);
   return (file?.chunks?.plainBytes ?? file?.sizeBytes ?? 0) * MEMORY_PER_BYTE;
@@ -86,7 +86,7 @@ function sharedPart(from: readonly SlotRange[], to: readonly SlotRange[]): numbe
 }
 
 /** The part of a shard's keys that is chosen and new. A key that is replaced or stays takes no more memory. */
-async function newShare({ redis, isChosen }: RoomOptions, set: OpenSet, file: string): Promise<number> {
+async function newShare({ redis, isChosen }: RestoreMemoryOptions, set: OpenedBackup, file: string): Promise<number> {
   const keys: Pick<RdbEntry, 'key' | 'database'>[] = [];
   let seen = 0;
   const reader = new RdbReader({
@@ -96,7 +96,7 @@ async function newShare({ redis, isChosen }: RoomOptions, set: OpenSet, file: st
       if (isChosen(entry)) keys.push({ key: Buffer.from(entry.key), database: entry.database });
     },
   });
-  for await (const portion of readFile(set, file)) {
+  for await (const portion of readBackupFile(set, file)) {
     reader.push(portion);
     if (seen === ASKED_PER_SHARD) break;
   }

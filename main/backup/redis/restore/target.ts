@@ -6,8 +6,8 @@ import { shardsInUse, type RedisNode } from '../../../../shared/model/redis.ts';
 import { databaseCount } from '../../../redis/keys/databases.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { isOlder } from '../../mongo/collections/needed-version.ts';
-import type { ReadingServer } from '../rdb/older-form.ts';
+import { isOlderVersion } from '../../mongo/collections/needed-version.ts';
+import type { SupportedRdbVersion } from '../rdb/older-form.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 /** The nodes that take keys. */
@@ -16,7 +16,7 @@ export async function primariesOf(redis: RedisAccess): Promise<readonly RedisNod
   return shards.flatMap(({ primary }) => (primary.presence === 'live' ? [primary] : []));
 }
 
-export interface TargetForm extends ReadingServer {
+export interface TargetRdbFormat extends SupportedRdbVersion {
   /** For example `Redis 7.0.15` or `Valkey 9.1.2`; the oldest of them. */
   readonly name: string;
 }
@@ -28,11 +28,11 @@ const RDB_VERSIONS = {
 } as const;
 
 /** The form that the oldest primary reads: a set may come from a newer version, or from Valkey. Null if no primary tells its version. */
-export async function targetForm(redis: RedisAccess): Promise<TargetForm | null> {
+export async function readTargetRdbFormat(redis: RedisAccess): Promise<TargetRdbFormat | null> {
   const forms = await Promise.all(
     (await primariesOf(redis)).map(async ({ id }) => {
       const info = await redis.command(id, ['INFO', 'server']).catch(() => '');
-      return formOf(parseInfo(String(info)));
+      return rdbFormatFromInfo(parseInfo(String(info)));
     }),
   );
   const known = forms.filter((form) => form !== null);
@@ -40,19 +40,19 @@ export async function targetForm(redis: RedisAccess): Promise<TargetForm | null>
 }
 
 /** From a reply to INFO. Null if it tells no version. */
-export function formOf(info: Pick<ReadonlyMap<string, string>, 'get'>): TargetForm | null {
+export function rdbFormatFromInfo(info: Pick<ReadonlyMap<string, string>, 'get'>): TargetRdbFormat | null {
   const ofValkey = info.get('valkey_version');
   const version = ofValkey ?? info.get('redis_version');
   if (version === undefined || !/^\d/.test(version)) return null;
   const server = ofValkey === undefined ? 'Redis' : 'Valkey';
-  const isRead = ([since]: [string, number]): boolean => !isOlder(version, since);
+  const isRead = ([since]: [string, number]): boolean => !isOlderVersion(version, since);
   const read = Object.entries(RDB_VERSIONS[server])
     .filter(isRead)
     .map(([, rdbVersion]) => rdbVersion);
   return { rdbVersion: Math.max(7, ...read), name: `${server} ${version}` };
 }
 
-export interface TargetLimits {
+export interface RestoreTargetLimits {
   /** The smallest of the nodes: a value comes in one piece. */
   readonly pieceBytes: number;
   /** How many numbered databases every node has; Infinity if the user may not ask. */
@@ -63,7 +63,7 @@ export interface TargetLimits {
 const PIECE_BYTES = 512 * 1024 * 1024;
 
 /** A user who may not ask gets what is usual. */
-export async function limitsOf(redis: RedisAccess): Promise<TargetLimits> {
+export async function readRestoreTargetLimits(redis: RedisAccess): Promise<RestoreTargetLimits> {
   const primaries = await primariesOf(redis);
   const isCluster = (await redis.read()).summary.mode === 'cluster';
   const counts = await Promise.all(primaries.map(({ id }) => databaseCount(redis, id, isCluster)));
@@ -84,7 +84,7 @@ const RESTORING = [
 ] as const;
 
 /** The commands of a restore that a primary denies this user. One that refuses ACL DRYRUN does not tell, nor does Redis 6. */
-export async function deniedCommands(redis: RedisAccess): Promise<readonly string[]> {
+export async function deniedRestoreCommands(redis: RedisAccess): Promise<readonly string[]> {
   const ofNodes = (await primariesOf(redis)).map(async ({ id }) => {
     const [user] = await redis.pipeline(id, [['ACL', 'WHOAMI']]);
     if (!Buffer.isBuffer(user)) return [];
@@ -97,7 +97,7 @@ export async function deniedCommands(redis: RedisAccess): Promise<readonly strin
   return [...new Set((await Promise.all(ofNodes)).flat().map(([name]) => name))];
 }
 
-export interface Persistence {
+export interface NodePersistenceMode {
   readonly node: RedisNode;
   /** `unknown`: the user may not ask. */
   readonly keeps: 'file' | 'snapshots' | 'nothing' | 'unknown';
@@ -105,7 +105,7 @@ export interface Persistence {
   readonly isFailing: boolean;
 }
 
-export async function persistenceOf(redis: RedisAccess): Promise<readonly Persistence[]> {
+export async function readPersistenceModes(redis: RedisAccess): Promise<readonly NodePersistenceMode[]> {
   return Promise.all(
     (await primariesOf(redis)).map(async (node) => {
       const info = parseInfo(String(await redis.command(node.id, ['INFO', 'persistence'])));
@@ -122,7 +122,7 @@ export async function persistenceOf(redis: RedisAccess): Promise<readonly Persis
 const LOOK_EVERY_MS = 250;
 
 /** Makes a node write a snapshot, and waits until it is on disk. */
-export async function writeSnapshot(
+export async function saveRdbSnapshot(
   redis: RedisAccess,
   { id, ...address }: RedisNode,
   { clock, signal }: { readonly clock: Clock; readonly signal: AbortSignal },

@@ -13,7 +13,7 @@ import type { KeyCopier } from './key-copier.ts';
 /** By the nodes' own word. A slot has two owners, or none, for the moment in which it is handed over. */
 type HoldersOf = (slot: number) => { readonly owners: readonly string[]; readonly importers: readonly string[] };
 
-export interface FollowOptions {
+export interface CopyKeysBySlotOptions {
   readonly redis: RedisAccess;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -28,12 +28,12 @@ const MAX_SLOT_KEYS = 500_000;
 const PATIENCE_MS = 60_000;
 const RETRY_MS = 50;
 
-export const slotsMoved = (): AppError => appError('conflict', 'backup.slots-moved-between-shards-while');
+export const slotsMovedError = (): AppError => appError('conflict', 'backup.slots-moved-between-shards-while');
 
-export const slotsIn = (ranges: readonly SlotRange[]): number[] =>
+export const expandSlotRanges = (ranges: readonly SlotRange[]): number[] =>
   ranges.flatMap(({ from, to }) => Array.from({ length: to - from + 1 }, (_, index) => from + index));
 
-export async function readHolders(redis: RedisAccess): Promise<HoldersOf> {
+export async function readSlotHolders(redis: RedisAccess): Promise<HoldersOf> {
   const primaries = Object.values((await redis.read()).nodes).filter(({ role }) => role === 'primary');
   const lines = await Promise.all(
     // A primary that does not answer moves no slots. What the others know of it holds.
@@ -52,27 +52,27 @@ export async function readHolders(redis: RedisAccess): Promise<HoldersOf> {
   });
 }
 
-export async function followSlots(
+export async function copyKeysBySlot(
   ranges: readonly SlotRange[],
   database: number,
-  options: FollowOptions,
+  options: CopyKeysBySlotOptions,
 ): Promise<void> {
   const { redis, clock, signal } = options;
-  const unlisted = new Set(slotsIn(ranges));
+  const unlisted = new Set(expandSlotRanges(ranges));
   /** The names that are listed and not copied yet, each with its slot. */
   let uncopied = new Map<Buffer, number>();
-  const copierOf: FollowOptions['copierOf'] = (nodeId, isAsking) => {
+  const copierOf: CopyKeysBySlotOptions['copierOf'] = (nodeId, isAsking) => {
     const copier = options.copierOf(nodeId, isAsking);
     copier.connection.select(database);
     return copier;
   };
   for (let untilMs = clock.now() + PATIENCE_MS; unlisted.size + uncopied.size > 0;) {
     const leftBefore = [unlisted.size, uncopied.size];
-    let holdersOf = await readHolders(redis);
+    let holdersOf = await readSlotHolders(redis);
     if (uncopied.size === 0) {
       const before = holdersOf;
       const listed = await listKeys([...unlisted].slice(0, SLOTS_AT_ONCE), before, copierOf);
-      holdersOf = await readHolders(redis);
+      holdersOf = await readSlotHolders(redis);
       for (const [slot, names] of listed) {
         if (!isSame(before(slot), holdersOf(slot))) continue;
         unlisted.delete(slot);
@@ -81,7 +81,7 @@ export async function followSlots(
     }
     uncopied = await copyKeys(uncopied, database, holdersOf, copierOf);
     if (!isSame(leftBefore, [unlisted.size, uncopied.size])) untilMs = clock.now() + PATIENCE_MS;
-    else if (clock.now() > untilMs) throw slotsMoved();
+    else if (clock.now() > untilMs) throw slotsMovedError();
     else await clock.sleep(RETRY_MS, signal);
   }
 }
@@ -90,7 +90,7 @@ export async function followSlots(
 async function listKeys(
   slots: readonly number[],
   holdersOf: HoldersOf,
-  copierOf: FollowOptions['copierOf'],
+  copierOf: CopyKeysBySlotOptions['copierOf'],
 ): Promise<ReadonlyMap<number, ReadonlySet<string>>> {
   async function* ask(some: readonly number[], command: string, ...more: string[]) {
     for (const role of ['owners', 'importers'] as const) {
@@ -108,12 +108,12 @@ async function listKeys(
   const listed = new Map<number, Set<string>>();
   let total = 0;
   for (const [slot, count] of counts) {
-    if (count >= MAX_SLOT_KEYS) throw slotsMoved();
+    if (count >= MAX_SLOT_KEYS) throw slotsMovedError();
     if (total < NAMES_AT_ONCE) listed.set(slot, new Set());
     total += count;
   }
   for await (const [slot, names] of ask([...listed.keys()], 'GETKEYSINSLOT', String(MAX_SLOT_KEYS))) {
-    if (!(names instanceof KeyNames) || names.length >= MAX_SLOT_KEYS) throw slotsMoved();
+    if (!(names instanceof KeyNames) || names.length >= MAX_SLOT_KEYS) throw slotsMovedError();
     for (let index = 0; index < names.length; index += 1) listed.get(slot)!.add(names.at(index).toString('latin1'));
   }
   return listed;
@@ -124,7 +124,7 @@ async function copyKeys(
   keys: ReadonlyMap<Buffer, number>,
   database: number,
   holdersOf: HoldersOf,
-  copierOf: FollowOptions['copierOf'],
+  copierOf: CopyKeysBySlotOptions['copierOf'],
 ): Promise<Map<Buffer, number>> {
   const holders = new Map([...new Set(keys.values())].map((slot) => [slot, holdersOf(slot)]));
   const left = new Map<Buffer, number>();

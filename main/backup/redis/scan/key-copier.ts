@@ -7,7 +7,7 @@ import { ErrorReply } from '../../../redis/wire/resp.ts';
 import type { DumpShardOptions } from '../copy/dump-shard.ts';
 import { LARGE_VALUE_BYTES } from '../rdb/rdb-reader.ts';
 import type { DumpedKey, RdbWriter } from './rdb-writer.ts';
-import { bulkOf, type ScanConnection } from './scan-connection.ts';
+import { bulkStringBytes, type ScanConnection } from './scan-connection.ts';
 
 type CopierOptions = Pick<DumpShardOptions, 'pace' | 'signal' | 'onBytes'> & { readonly clock: Clock };
 
@@ -128,7 +128,7 @@ export class KeyCopier {
       const [before, after] = [Number(own[0]), Number(own.at(-1))];
       const isSteady = before === after || (after >= 0 && before > after && before - after <= toleranceMs);
       const expiresAtMs = after === NO_EXPIRY || after === NO_KEY ? null : sinceMs + after;
-      return { key, expiresAtMs, dump: after === NO_KEY ? null : bulkOf(own[1]), isSteady };
+      return { key, expiresAtMs, dump: after === NO_KEY ? null : bulkStringBytes(own[1]), isSteady };
     });
   }
 

@@ -2,13 +2,13 @@
 
 import { appError } from '../../../kit/app-error.ts';
 import type { LongReply } from '../../../redis/wire/stream-reply.ts';
-import type { FileWriter } from '../../set/file-writer.ts';
+import type { BackupFileWriter } from '../../set/file-writer.ts';
 import { Crc64 } from '../rdb/crc64.ts';
 import { RdbCursor } from '../rdb/rdb-cursor.ts';
-import { isOfValkey, KEY_METADATA, OPCODE, skipParts } from '../rdb/rdb-grammar.ts';
+import { isValkeyRdbVersion, RDB_KEY_METADATA_PARTS, RDB_OPCODE, skipRdbValueParts } from '../rdb/rdb-grammar.ts';
 import { RdbReader } from '../rdb/rdb-reader.ts';
 import type { RdbSummary } from '../rdb/rdb-summary.ts';
-import { DUMP_TAIL_BYTES } from '../restore/dump-digest.ts';
+import { DUMP_PAYLOAD_FOOTER_BYTES } from '../restore/dump-digest.ts';
 
 export interface ScannedKey {
   readonly key: Buffer;
@@ -22,7 +22,7 @@ export interface DumpedKey extends ScannedKey {
 const LAST_MOMENT = 2n ** 63n - 1n;
 
 export class RdbWriter {
-  readonly #file: FileWriter;
+  readonly #file: BackupFileWriter;
   readonly #checksum = new Crc64();
   /** Reads what is written, so that no file is finished which cannot be restored. */
   readonly #reader = new RdbReader();
@@ -32,7 +32,7 @@ export class RdbWriter {
   #database: number | null = null;
 
   /** The file gets the version of the first DUMP. `usualVersion` counts where none is held before the first bytes are written. */
-  constructor(file: FileWriter, usualVersion: number, earlierMs = 0) {
+  constructor(file: BackupFileWriter, usualVersion: number, earlierMs = 0) {
     this.#earlierMs = earlierMs;
     this.#file = file;
     this.#usualVersion = usualVersion;
@@ -40,22 +40,22 @@ export class RdbWriter {
 
   /** `dump`: the reply to FUNCTION DUMP, which consists of whole records. Call it before any key is added. */
   addFunctions(dump: Buffer): Promise<void> {
-    return this.#write([dump.subarray(0, -DUMP_TAIL_BYTES)], dump);
+    return this.#write([dump.subarray(0, -DUMP_PAYLOAD_FOOTER_BYTES)], dump);
   }
 
   async addKeys(database: number, keys: readonly DumpedKey[]): Promise<void> {
     if (keys.length === 0) return;
     const parts = this.#select(database);
     for (const each of keys) {
-      if (each.dump.length <= DUMP_TAIL_BYTES) throw appError('internal', 'backup.redis-answered-dump-none');
-      parts.push(...recordOf(each, each.dump.subarray(0, -DUMP_TAIL_BYTES), this.#earlierMs));
+      if (each.dump.length <= DUMP_PAYLOAD_FOOTER_BYTES) throw appError('internal', 'backup.redis-answered-dump-none');
+      parts.push(...recordOf(each, each.dump.subarray(0, -DUMP_PAYLOAD_FOOTER_BYTES), this.#earlierMs));
     }
     await this.#write(parts, keys[0]!.dump);
   }
 
   /** Writes a value as it arrives. */
   async addLargeKey(database: number, key: ScannedKey, { bytes, parts }: LongReply): Promise<void> {
-    const valueBytes = bytes - DUMP_TAIL_BYTES;
+    const valueBytes = bytes - DUMP_PAYLOAD_FOOTER_BYTES;
     let at = 0;
     for await (const part of parts) {
       const value = part.subarray(0, Math.max(0, valueBytes - at));
@@ -65,7 +65,7 @@ export class RdbWriter {
   }
 
   async end(): Promise<RdbSummary> {
-    await this.#write([Buffer.of(OPCODE.end)]);
+    await this.#write([Buffer.of(RDB_OPCODE.end)]);
     await this.#write([this.#checksum.digest()]);
     return this.#reader.end();
   }
@@ -73,7 +73,7 @@ export class RdbWriter {
   #select(database: number): Buffer[] {
     if (database === this.#database) return [];
     this.#database = database;
-    return [Buffer.of(OPCODE.selectDatabase), lengthOf(database)];
+    return [Buffer.of(RDB_OPCODE.selectDatabase), lengthOf(database)];
   }
 
   async #write(parts: readonly Buffer[], dump?: Buffer): Promise<void> {
@@ -85,8 +85,8 @@ export class RdbWriter {
   }
 
   #header(dump: Buffer | undefined): Buffer {
-    const version = dump?.readUInt16LE(dump.length - DUMP_TAIL_BYTES) ?? this.#usualVersion;
-    return Buffer.from(`${isOfValkey(version) ? 'VALKEY' : 'REDIS0'}${String(version).padStart(3, '0')}`);
+    const version = dump?.readUInt16LE(dump.length - DUMP_PAYLOAD_FOOTER_BYTES) ?? this.#usualVersion;
+    return Buffer.from(`${isValkeyRdbVersion(version) ? 'VALKEY' : 'REDIS0'}${String(version).padStart(3, '0')}`);
   }
 }
 
@@ -94,11 +94,11 @@ export class RdbWriter {
 function recordOf({ key, expiresAtMs }: ScannedKey, value: Buffer, earlierMs: number): Buffer[] {
   const cursor = new RdbCursor();
   cursor.bytes = value;
-  while (cursor.byte() === OPCODE.keyMetadata) skipParts(cursor, KEY_METADATA);
+  while (cursor.byte() === RDB_OPCODE.keyMetadata) skipRdbValueParts(cursor, RDB_KEY_METADATA_PARTS);
   const record = [value.subarray(0, cursor.at), lengthOf(key.length), key, value.subarray(cursor.at)];
   if (expiresAtMs === null) return record;
   const expiry = Buffer.allocUnsafe(9);
-  expiry[0] = OPCODE.expiresMs;
+  expiry[0] = RDB_OPCODE.expiresMs;
   expiry.writeBigInt64LE(BigInt(expiresAtMs) < LAST_MOMENT ? BigInt(expiresAtMs - earlierMs) : LAST_MOMENT, 1);
   return [expiry, ...record];
 }

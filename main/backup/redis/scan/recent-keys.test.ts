@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { testServers } from '../../../../test/fixtures/servers.ts';
 import { waitFor } from '../../../../test/fixtures/wait-for.ts';
-import { RecentKeys } from './recent-keys.ts';
+import { ScanDeduplicator } from './recent-keys.ts';
 
 const servers = await testServers();
 
@@ -18,13 +18,13 @@ test('keys that SCAN repeats after a table has shrunk pass once', async () => {
   await client.del(names.filter((name) => !kept.some((key) => key.toString() === name)));
   const nextPage = async () => (await client.scanBuffer(cursor.toString(), 'COUNT', 500))[1];
   await waitFor(async () => (await nextPage()).length === kept.length);
-  const recent = new RecentKeys();
+  const recent = new ScanDeduplicator();
   const passed = [...first, ...(await nextPage())].filter((key) => recent.add(key));
   assert.deepEqual(passed, first);
 });
 
 test('a database that was nearly emptied is no longer covered once names were forgotten', () => {
-  const recent = new RecentKeys();
+  const recent = new ScanDeduplicator();
   assert.ok(recent.covers(200_000) && recent.covers(3));
   for (let index = 0; index < 100_000; index += 1) recent.add(Buffer.from(String(index)));
   assert.ok(recent.covers(100_000));

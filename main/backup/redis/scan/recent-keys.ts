@@ -10,7 +10,7 @@ const HASH_BYTES = 32;
 /** While a database keeps this share of its keys, one bucket spans far fewer names than the window holds. */
 const MIN_SURVIVING_SHARE = 1 / 500;
 
-export class RecentKeys {
+export class ScanDeduplicator {
   #current = new Set<string>();
   #previous = new Set<string>();
   #hasForgotten = false;

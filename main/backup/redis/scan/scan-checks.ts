@@ -4,14 +4,14 @@ import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { toRedisError } from '../../../redis/errors.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { formOf } from '../restore/target.ts';
+import { rdbFormatFromInfo } from '../restore/target.ts';
 
 const REFUSAL = /unknown command|^NOPERM.*' command/i;
 /** Redis 7.2 brought this version of the RDB, and CLIENT NO-TOUCH. */
 const NO_TOUCH_RDB_VERSION = 11;
 
 /** Throws `denied` or `unsupported` if the node says that it refuses one of the commands. Any other answer is left to the run. */
-export async function requireScannable(redis: RedisAccess, node: RedisNode): Promise<void> {
+export async function requireScanAndDumpSupport(redis: RedisAccess, node: RedisNode): Promise<void> {
   const probes = [['SCAN', '0', 'COUNT', '1'], ['DBSIZE'], ['DUMP', 'marsad:no-such-key']];
   const replies = await redis.pipeline(node.id, probes).catch(() => []);
   const refusal = replies.find((reply) => reply instanceof Error && REFUSAL.test(reply.message));
@@ -19,9 +19,9 @@ export async function requireScannable(redis: RedisAccess, node: RedisNode): Pro
 }
 
 /** True if the node evicts by use, and cannot be told that DUMP is no use of a key. A replica evicts nothing by itself. */
-export async function disturbsEviction(redis: RedisAccess, { id, role }: RedisNode): Promise<boolean> {
+export async function wouldDumpAffectEviction(redis: RedisAccess, { id, role }: RedisNode): Promise<boolean> {
   if (role !== 'primary') return false;
   const info = parseInfo(String(await redis.command(id, ['INFO'])));
   const evictsByUse = /-l[rf]u$/.test(info.get('maxmemory_policy') ?? '') && info.get('maxmemory') !== '0';
-  return evictsByUse && (formOf(info)?.rdbVersion ?? 0) < NO_TOUCH_RDB_VERSION;
+  return evictsByUse && (rdbFormatFromInfo(info)?.rdbVersion ?? 0) < NO_TOUCH_RDB_VERSION;
 }

@@ -99,7 +99,7 @@ export class ScanConnection {
     const modes = [NO_TOUCH, ...(isCluster ? [['READONLY']] : [])];
     const [info, ...answers] = await this.#pipe.exchange(encodeCommands([['INFO'], ...modes]), modes.length + 1);
     this.#modes = modes.filter((_, index) => !(answers[index] instanceof ErrorReply));
-    const runId = parseInfo(String(bulkOf(this.accepted(info)))).get('run_id') ?? '';
+    const runId = parseInfo(String(bulkStringBytes(this.accepted(info)))).get('run_id') ?? '';
     this.#runId ??= runId;
     if (runId !== this.#runId)
       throw appError('conflict', 'backup.scan-server-changed', { where: formatAddress(socket) });
@@ -113,6 +113,6 @@ export class ScanConnection {
 }
 
 /** The bytes of a bulk string; null for any other reply. */
-export function bulkOf(reply: KeyReply | undefined): Buffer | null {
+export function bulkStringBytes(reply: KeyReply | undefined): Buffer | null {
   return reply instanceof KeyNames ? reply.bytes.subarray(reply.starts[0], reply.ends[0]) : null;
 }

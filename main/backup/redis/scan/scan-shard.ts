@@ -9,14 +9,14 @@ import { appError } from '../../../kit/app-error.ts';
 import { KeyNames } from '../../../redis/keys/key-names.ts';
 import { keyspacesOf, numberOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { FileWriter } from '../../set/file-writer.ts';
-import type { CopiedShard, DumpShardOptions } from '../copy/dump-shard.ts';
-import { formOf } from '../restore/target.ts';
-import { followSlots, readHolders, slotsIn, slotsMoved } from './follow-slots.ts';
+import { BackupFileWriter } from '../../set/file-writer.ts';
+import type { ShardDumpResult, DumpShardOptions } from '../copy/dump-shard.ts';
+import { rdbFormatFromInfo } from '../restore/target.ts';
+import { copyKeysBySlot, readSlotHolders, expandSlotRanges, slotsMovedError } from './follow-slots.ts';
 import { KeyCopier } from './key-copier.ts';
 import { RdbWriter } from './rdb-writer.ts';
-import { RecentKeys } from './recent-keys.ts';
-import { bulkOf, ScanConnection, type ScanConnectionOptions } from './scan-connection.ts';
+import { ScanDeduplicator } from './recent-keys.ts';
+import { bulkStringBytes, ScanConnection, type ScanConnectionOptions } from './scan-connection.ts';
 
 export interface ScanShardOptions extends DumpShardOptions, Pick<ScanConnectionOptions, 'clock'> {
   /** Every key of the copy expires this much earlier than on the server. */
@@ -33,7 +33,7 @@ const LAYOUT_CHECK_MS = 5000;
 /** Of Redis 6.2, for a server that tells no version. */
 const OLDEST_RDB_VERSION = 9;
 
-export async function scanShard(options: ScanShardOptions): Promise<CopiedShard> {
+export async function scanShard(options: ScanShardOptions): Promise<ShardDumpResult> {
   const { redis, socket, format, path, ranges, clock, signal } = options;
   const lifetime = new Lifetime('scan');
   const close = (): void => void lifetime.dispose();
@@ -41,15 +41,19 @@ export async function scanShard(options: ScanShardOptions): Promise<CopiedShard>
   try {
     const common = { isCluster: ranges !== null, lifetime, clock, signal };
     const connection = new ScanConnection({ ...common, socket });
-    const info = parseInfo(String(bulkOf(connection.accepted((await connection.ask([['INFO']]))[0]))));
+    const info = parseInfo(String(bulkStringBytes(connection.accepted((await connection.ask([['INFO']]))[0]))));
     options.onSize?.(null);
     const libraries = numberOf(info, 'number_of_libraries');
-    const functions = libraries === 0 ? null : bulkOf((await connection.ask([['FUNCTION', 'DUMP']]))[0]);
+    const functions = libraries === 0 ? null : bulkStringBytes((await connection.ask([['FUNCTION', 'DUMP']]))[0]);
 
-    const writeRdb = async (addKeys: (writer: RdbWriter) => Promise<void>): Promise<CopiedShard> => {
-      const file = await FileWriter.create(format, path);
+    const writeRdb = async (addKeys: (writer: RdbWriter) => Promise<void>): Promise<ShardDumpResult> => {
+      const file = await BackupFileWriter.create(format, path);
       try {
-        const writer = new RdbWriter(file, formOf(info)?.rdbVersion ?? OLDEST_RDB_VERSION, options.earlierMs);
+        const writer = new RdbWriter(
+          file,
+          rdbFormatFromInfo(info)?.rdbVersion ?? OLDEST_RDB_VERSION,
+          options.earlierMs,
+        );
         if (functions !== null) await writer.addFunctions(functions);
         await addKeys(writer);
         return {
@@ -71,7 +75,8 @@ export async function scanShard(options: ScanShardOptions): Promise<CopiedShard>
     } catch (error) {
       // A node that gives its slots away may also look emptied, or be shut down.
       if (ranges === null || signal.aborted || !(error instanceof AppError)) throw error;
-      if (error.text?.key !== slotsMoved().text?.key && !(await haveMoved(options).catch(() => false))) throw error;
+      if (error.text?.key !== slotsMovedError().text?.key && !(await haveMoved(options).catch(() => false)))
+        throw error;
     }
     return await writeRdb(async (writer) => {
       const copiers = new Map<string, KeyCopier>();
@@ -89,7 +94,7 @@ export async function scanShard(options: ScanShardOptions): Promise<CopiedShard>
         return copiers.get(name)!;
       };
       for (const database of await databasesOf(redis, info))
-        await followSlots(ranges, database, { ...options, copierOf });
+        await copyKeysBySlot(ranges, database, { ...options, copierOf });
     });
   } finally {
     signal.removeEventListener('abort', close);
@@ -110,7 +115,7 @@ async function databasesOf(redis: RedisAccess, own: RedisInfo): Promise<Readonly
 
 async function haveMoved({ redis, ranges, nodes }: ScanShardOptions): Promise<boolean> {
   if (ranges === null) return false;
-  const holders = slotsIn(ranges).map(await readHolders(redis));
+  const holders = expandSlotRanges(ranges).map(await readSlotHolders(redis));
   return holders.some(
     ({ owners, importers }) => importers.length > 0 || owners.length === 0 || owners.some((id) => !nodes.includes(id)),
   );
@@ -124,12 +129,12 @@ async function scanNode(copier: KeyCopier, info: RedisInfo, options: ScanShardOp
   let checkAtMs = 0;
   for (const { database } of keyspacesOf(info)) {
     connection.select(database);
-    const recent = new RecentKeys();
+    const recent = new ScanDeduplicator();
     let cursor = '0';
     do {
       if (clock.now() >= checkAtMs) {
         // A node that is slow to answer does not end the scan: the check at the end decides.
-        if (await haveMoved(options).catch(() => false)) throw slotsMoved();
+        if (await haveMoved(options).catch(() => false)) throw slotsMovedError();
         checkAtMs = clock.now() + LAYOUT_CHECK_MS;
       }
       const [reply, size] = await connection.ask([['SCAN', cursor, 'COUNT', PAGE_KEYS], ['DBSIZE']]);
@@ -142,10 +147,10 @@ async function scanNode(copier: KeyCopier, info: RedisInfo, options: ScanShardOp
       const names = Array.from({ length: page.length - 1 }, (_, index) => page.at(index + 1));
       // A node may keep keys of slots that it has lost. No client sees them.
       const own = names.filter((key) => (ranges === null || hasSlot(ranges, slotOfKey(key))) && recent.add(key));
-      if ((await copier.copy(database, own)).size > 0) throw slotsMoved();
+      if ((await copier.copy(database, own)).size > 0) throw slotsMovedError();
     } while (cursor !== '0');
   }
-  if ((await haveMoved(options)) || (await migrationsOf(options)) !== migrations) throw slotsMoved();
+  if ((await haveMoved(options)) || (await migrationsOf(options)) !== migrations) throw slotsMovedError();
 }
 
 /** A slot that left and came back between two checks shows only in this count. Empty where the shard does not tell it. */

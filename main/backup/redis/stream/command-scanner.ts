@@ -2,8 +2,8 @@
 // it allocates nothing.
 
 import { appError } from '../../../kit/app-error.ts';
-import type { RedisActivity } from '../../activity/redis-activity.ts';
-import { MAX_NAME_BYTES } from '../replay/command-cursor.ts';
+import type { RedisWriteActivityRecorder } from '../../activity/redis-activity.ts';
+import { MAX_COMMAND_NAME_BYTES } from '../replay/command-cursor.ts';
 
 const [ARRAY, BULK, LINE_FEED, ZERO, NINE] = [0x2a, 0x24, 0x0a, 0x30, 0x39];
 const PING = Buffer.from('ping').readUInt32BE();
@@ -11,7 +11,7 @@ const PING = Buffer.from('ping').readUInt32BE();
 const [CLUSTER, TRIMSLOTS] = ['clus', 'trim'].map((start) => Buffer.from(start).readUInt32BE());
 const LOWER_CASE = 0x20202020;
 
-export class CommandScanner {
+export class ReplicationCommandScanner {
   /** The offset of the last byte it was given. */
   offset: number;
   /** The offset at which the last whole command ends. */
@@ -20,8 +20,8 @@ export class CommandScanner {
   writes = 0;
   /** The first and last command of atomic slot migrations, since somebody emptied the list. */
   readonly migrations: { readonly atMs: number; readonly offset: number }[] = [];
-  readonly #activity: RedisActivity;
-  readonly #name = Buffer.alloc(MAX_NAME_BYTES);
+  readonly #activity: RedisWriteActivityRecorder;
+  readonly #name = Buffer.alloc(MAX_COMMAND_NAME_BYTES);
   #nameBytes = 0;
   #subcommandBytes = 0;
   #parts = 0;
@@ -32,7 +32,7 @@ export class CommandScanner {
   #number = -1;
 
   /** `offset` must be the end of a command. */
-  constructor(offset: number, activity: RedisActivity) {
+  constructor(offset: number, activity: RedisWriteActivityRecorder) {
     this.offset = offset;
     this.commandEnd = offset;
     this.#activity = activity;

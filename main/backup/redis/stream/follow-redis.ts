@@ -9,16 +9,16 @@ import type { StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { notArmedError } from '../../../connect/server-error.ts';
 import { unlessAborted } from '../../../kit/within-time.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import type { Follower, FollowerContext } from '../../continuous/follower.ts';
-import { writeSlice, type SliceContent } from '../../continuous/write-slice.ts';
-import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
-import type { SetFile } from '../../set/manifest.ts';
+import type { ContinuousBackupFollower, BackupFollowerContext } from '../../continuous/follower.ts';
+import { writeBackupSlice, type BackupSliceContent } from '../../continuous/write-slice.ts';
+import { BackupFileWriter, type BackupWriteContext } from '../../set/file-writer.ts';
+import type { ManifestFileEntry } from '../../set/manifest.ts';
 import { WorkerPool } from '../../workers/worker-pool.ts';
-import { FollowedShards, type UnsavedSlice } from './followed-shards.ts';
+import { ShardFollowerPool, type UnsavedReplicationSlice } from './followed-shards.ts';
 import { readRedisSlices } from './read-stream.ts';
 import { RenamedCommands } from './renamed-commands.ts';
 import { mergeActivity, type ActivityMark } from '../../../../shared/timeline/activity.ts';
-import { readTails, type SavedTails } from './saved-tails.ts';
+import { readReplicationTails, type SavedReplicationTails } from './saved-tails.ts';
 
 /** A slice is closed early at this size. */
 const SLICE_BYTES = 16 * 1024 * 1024;
@@ -33,13 +33,13 @@ const CHECK_BASE_EVERY_MS = 60_000;
 /** For the last slice, after it was told to stop. */
 const LAST_SLICE_MS = 10_000;
 
-export const followRedis: Follower<RedisAccess> = async (following) => {
+export const followRedisReplication: ContinuousBackupFollower<RedisAccess> = async (following) => {
   const { access, backups, profile, storeId, signal } = following;
   await backups.store(storeId); // makes the folder of a store that was never used
   backups.stream.expire();
   await (await backups.stream.find(storeId)).read(); // throws where a list would be empty, and the streams would begin anew
   const slices = await readRedisSlices(backups.stream, profile.id, storeId);
-  const saved = await readTails(backups.stream, slices, { storeId });
+  const saved = await readReplicationTails(backups.stream, slices, { storeId });
   if (signal.aborted) return;
   const lifetime = new Lifetime('redis stream');
   const permit = (): never => {
@@ -54,8 +54,8 @@ export const followRedis: Follower<RedisAccess> = async (following) => {
 };
 
 class Capture {
-  readonly #following: FollowerContext<RedisAccess>;
-  readonly #shards: FollowedShards;
+  readonly #following: BackupFollowerContext<RedisAccess>;
+  readonly #shards: ShardFollowerPool;
   readonly #renamed: RenamedCommands;
   readonly #pool = new WorkerPool();
   readonly #stop = new AbortController();
@@ -72,7 +72,7 @@ class Capture {
   /** Counts the breaks in the streams: those so far, those in the store, and those that a full backup is known to bridge. */
   readonly #breaks = { all: 1, saved: 0, based: 0 };
 
-  constructor(following: FollowerContext<RedisAccess>, redis: RedisAccess, saved: SavedTails) {
+  constructor(following: BackupFollowerContext<RedisAccess>, redis: RedisAccess, saved: SavedReplicationTails) {
     this.#following = following;
     this.#renamed = new RenamedCommands(redis);
     this.#signal = AbortSignal.any([following.signal, this.#stop.signal]);
@@ -87,7 +87,7 @@ class Capture {
       onBreak: () => void (this.#breaks.all += 1),
       onDetached: () => void this.#events.emit('detached'),
     };
-    this.#shards = new FollowedShards(options, saved);
+    this.#shards = new ShardFollowerPool(options, saved);
   }
 
   async run(): Promise<void> {
@@ -193,7 +193,7 @@ class Capture {
     // It stays attached while the store fails, for as long as memory lasts. Beginning again would need the backlog, and lose the writes' times.
     for (let tries = 1; ; tries += 1) {
       try {
-        await writeSlice(target, (format) => writePieces(format, slice, renamed));
+        await writeBackupSlice(target, (format) => writePieces(format, slice, renamed));
         break;
       } catch (error) {
         if (this.#signal.aborted) throw error;
@@ -250,18 +250,18 @@ class Capture {
 }
 
 async function writePieces(
-  format: SetFormat,
-  { pieces: unsaved, names, ...header }: UnsavedSlice,
+  format: BackupWriteContext,
+  { pieces: unsaved, names, ...header }: UnsavedReplicationSlice,
   renamedCommands: Readonly<Record<string, string>>,
-): Promise<SliceContent> {
-  const files: SetFile[] = [];
+): Promise<BackupSliceContent> {
+  const files: ManifestFileEntry[] = [];
   const pieces: StreamPiece[] = [];
   for (const [index, { piece, frames }] of unsaved.entries()) {
     if (piece.from === piece.to) {
       pieces.push({ ...piece, file: null });
       continue;
     }
-    const writer = await FileWriter.create({ ...format, fileBytes: frames.sizeBytes }, `redis/${index}.stream`);
+    const writer = await BackupFileWriter.create({ ...format, fileBytes: frames.sizeBytes }, `redis/${index}.stream`);
     try {
       for (const block of frames.blocks()) await writer.write(block);
       files.push(await writer.finish());

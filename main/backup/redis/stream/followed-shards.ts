@@ -11,30 +11,35 @@ import { SLOT_COUNT } from '../../../../shared/slots.ts';
 import { mergeActivity, type Activity } from '../../../../shared/timeline/activity.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
-import { RedisActivity } from '../../activity/redis-activity.ts';
-import { isWorthFollowing, matchShards, shardsToMatch, type ShardSigns } from './match-shards.ts';
+import { RedisWriteActivityRecorder } from '../../activity/redis-activity.ts';
+import {
+  shouldFollowShard,
+  matchStreamsToShards,
+  shardsEligibleToFollow,
+  type ShardIdentityHints,
+} from './match-shards.ts';
 import { ShardFollower, type ShardFollowerContext } from './shard-follower.ts';
-import { ShardRecord, type UnsavedPiece, type StreamLineage } from './shard-record.ts';
-import type { SavedTails } from './saved-tails.ts';
+import { ShardReplicationBuffer, type UnsavedStreamPiece, type ReplicationLineage } from './shard-record.ts';
+import type { SavedReplicationTails } from './saved-tails.ts';
 
-export interface UnsavedSlice {
+export interface UnsavedReplicationSlice {
   readonly version: string;
   readonly upToMs: number;
-  readonly pieces: readonly UnsavedPiece[];
+  readonly pieces: readonly UnsavedStreamPiece[];
   readonly activity: Activity;
   /** Of the commands in it, for each shard. */
-  readonly names: ReturnType<RedisActivity['takeNames']>;
+  readonly names: ReturnType<RedisWriteActivityRecorder['takeNames']>;
 }
 
 interface Stream {
-  readonly record: ShardRecord;
-  readonly activity: RedisActivity;
+  readonly record: ShardReplicationBuffer;
+  readonly activity: RedisWriteActivityRecorder;
   /** Null for one that was found in the store, until its shard is. */
   follower: ShardFollower | null;
   readonly stop: AbortController;
 }
 
-export interface ShardsOptions extends Omit<ShardFollowerContext, 'probeEveryMs' | 'onFork'> {
+export interface ShardFollowerPoolOptions extends Omit<ShardFollowerContext, 'probeEveryMs' | 'onFork'> {
   readonly deployment: string;
   readonly signal: AbortSignal;
   /** Takes a follower's run. What that throws ends all of them. */
@@ -49,11 +54,11 @@ const PATIENCE_MS = 60_000;
 /** Enough for the other replicas to join a new primary. */
 const REFUSAL_MS = 5000;
 
-export class FollowedShards {
-  readonly #options: ShardsOptions;
+export class ShardFollowerPool {
+  readonly #options: ShardFollowerPoolOptions;
   readonly #clock: Clock;
   readonly #startedMs: number;
-  readonly #lineage: StreamLineage;
+  readonly #lineage: ReplicationLineage;
   #streams: Stream[];
   #ended: Stream[] = [];
   #version = '';
@@ -61,7 +66,7 @@ export class FollowedShards {
   #readMs: number;
   #newGap: StreamBreak | null;
 
-  constructor(options: ShardsOptions, { savedMs, branch, tails }: SavedTails) {
+  constructor(options: ShardFollowerPoolOptions, { savedMs, branch, tails }: SavedReplicationTails) {
     this.#options = options;
     this.#clock = options.clock;
     this.#startedMs = Math.floor(options.clock.now());
@@ -70,7 +75,8 @@ export class FollowedShards {
     this.#newGap = savedMs === null ? null : 'new-shard';
     this.#streams = tails.map((tail) =>
       newStream(
-        (activity) => new ShardRecord(activity, this.#lineage, tail.run.toMs, tail.last.slots.at(-1)!.ranges, tail),
+        (activity) =>
+          new ShardReplicationBuffer(activity, this.#lineage, tail.run.toMs, tail.last.slots.at(-1)!.ranges, tail),
       ),
     );
   }
@@ -96,9 +102,13 @@ export class FollowedShards {
   update(reading: RedisReading, readMs: number): void {
     const { mode, version, slotsAssigned } = reading.summary;
     const isCluster = mode === 'cluster';
-    const shards = shardsToMatch(reading);
+    const shards = shardsEligibleToFollow(reading);
     if (shards.length === 0) return;
-    const matched = matchShards(new Map(this.#streams.map((stream) => [stream, signsOf(stream)])), shards, isCluster);
+    const matched = matchStreamsToShards(
+      new Map(this.#streams.map((stream) => [stream, signsOf(stream)])),
+      shards,
+      isCluster,
+    );
     const kept = new Set(matched.values());
     if (kept.size === 0 && this.#streams[0]) this.#fork(this.#streams[0].record, null); // servers of another shape
     for (const stream of this.#streams.filter((each) => !kept.has(each))) {
@@ -109,7 +119,7 @@ export class FollowedShards {
     }
     this.#streams = [...kept];
     for (const shard of shards) {
-      const stream = matched.get(shard) ?? (isWorthFollowing(shard, reading) ? this.#add(shard) : undefined);
+      const stream = matched.get(shard) ?? (shouldFollowShard(shard, reading) ? this.#add(shard) : undefined);
       if (stream) (stream.follower ??= this.#follow(stream, shard)).update(shard, readMs);
     }
     for (const follower of this.followers) if (isIdleNewcomer(follower)) follower.record.confirmedMs = this.#readMs;
@@ -131,7 +141,7 @@ export class FollowedShards {
     }
   }
 
-  take(): UnsavedSlice {
+  take(): UnsavedReplicationSlice {
     const streams = [...this.#ended.splice(0), ...this.#streams];
     return {
       version: this.#version,
@@ -147,7 +157,7 @@ export class FollowedShards {
   }
 
   /** All shards go on in the new branch. Those that went back together begin only one. */
-  #fork(cause: ShardRecord, sharedMs: number | null): void {
+  #fork(cause: ShardReplicationBuffer, sharedMs: number | null): void {
     for (const { record } of [...this.#ended, ...this.#streams]) record.closePiece();
     const parent = branchOfPiece(this.#lineage);
     if (cause.savedBranch !== parent) return;
@@ -160,7 +170,9 @@ export class FollowedShards {
   }
 
   #add({ primary }: Shard): Stream {
-    const stream = newStream((activity) => new ShardRecord(activity, this.#lineage, this.#readMs, primary.ranges));
+    const stream = newStream(
+      (activity) => new ShardReplicationBuffer(activity, this.#lineage, this.#readMs, primary.ranges),
+    );
     this.#streams.push(stream);
     return stream;
   }
@@ -174,12 +186,12 @@ export class FollowedShards {
   }
 }
 
-function newStream(recordOf: (activity: RedisActivity) => ShardRecord): Stream {
-  const activity = new RedisActivity();
+function newStream(recordOf: (activity: RedisWriteActivityRecorder) => ShardReplicationBuffer): Stream {
+  const activity = new RedisWriteActivityRecorder();
   return { record: recordOf(activity), activity, follower: null, stop: new AbortController() };
 }
 
-function signsOf({ record, follower }: Stream): ShardSigns {
+function signsOf({ record, follower }: Stream): ShardIdentityHints {
   const nodes = follower ? [follower.shard.primary, ...follower.shard.replicas] : [];
   return { replicationId: record.position?.replicationId, nodeIds: nodes.map(({ id }) => id), ranges: record.ranges };
 }

@@ -4,7 +4,7 @@
 const FRAME_HEAD_BYTES = 10;
 
 /** Bytes of a stream that arrived together. They begin and end anywhere, also inside a command: its time is that of its last byte. */
-export interface StreamFrame {
+export interface ReplicationFrame {
   readonly atMs: number;
   readonly bytes: Buffer;
   /** The real names of commands that the server's `rename-command` has changed. */
@@ -12,12 +12,12 @@ export interface StreamFrame {
 }
 
 /** Takes a file in portions of any size. A frame that lies in two portions is returned in two parts. */
-export class FrameReader {
+export class ReplicationFrameReader {
   readonly #head = Buffer.alloc(FRAME_HEAD_BYTES);
   #headBytes = 0;
   #left = 0;
 
-  *push(portion: Buffer): Generator<StreamFrame> {
+  *push(portion: Buffer): Generator<ReplicationFrame> {
     for (let at = 0; at < portion.length;) {
       if (this.#left === 0) {
         const copied = portion.copy(this.#head, this.#headBytes, at, at + FRAME_HEAD_BYTES - this.#headBytes);
@@ -37,7 +37,7 @@ export class FrameReader {
 const BLOCK_BYTES = 256 * 1024;
 
 /** Gathers frames in memory. */
-export class FrameBuffer {
+export class ReplicationFrameBuffer {
   readonly #blocks: Buffer<ArrayBuffer>[] = [];
   /** Of the last block. */
   #used = BLOCK_BYTES;

@@ -6,14 +6,14 @@ import type { SlotRange } from '../../../../shared/slots.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 
 /** What is known of a followed stream's shard. */
-export interface ShardSigns {
+export interface ShardIdentityHints {
   readonly replicationId: string | undefined;
   readonly nodeIds: readonly string[];
   readonly ranges: readonly SlotRange[];
 }
 
 /** Those that hold keys or can be given some. A primary that failed over is still listed as one, without slots. */
-export function shardsToMatch(reading: RedisReading): readonly Shard[] {
+export function shardsEligibleToFollow(reading: RedisReading): readonly Shard[] {
   if (reading.summary.mode !== 'cluster') return shardsInUse(reading).slice(0, 1);
   return shardsOf(reading.nodes).filter(
     ({ primary: { ranges, presence, flags } }) =>
@@ -22,14 +22,14 @@ export function shardsToMatch(reading: RedisReading): readonly Shard[] {
 }
 
 /** Keys on a node without slots are leftovers, unless it imports a slot. */
-export function isWorthFollowing({ primary }: Shard, { summary, figures }: RedisReading): boolean {
+export function shouldFollowShard({ primary }: Shard, { summary, figures }: RedisReading): boolean {
   if (summary.mode !== 'cluster' || primary.ranges.length > 0 || primary.open.length > 0) return true;
   return primary.presence === 'live' && redisFigure(figures[primary.id], 'keys') === 0;
 }
 
 /** Each stream is given at most one shard. */
-export function matchShards<Stream>(
-  streams: ReadonlyMap<Stream, ShardSigns>,
+export function matchStreamsToShards<Stream>(
+  streams: ReadonlyMap<Stream, ShardIdentityHints>,
   shards: readonly Shard[],
   isCluster: boolean,
 ): ReadonlyMap<Shard, Stream> {
@@ -49,7 +49,7 @@ export function matchShards<Stream>(
   return matched;
 }
 
-function weightOf({ replicationId, nodeIds, ranges }: ShardSigns, { primary }: Shard): number {
+function weightOf({ replicationId, nodeIds, ranges }: ShardIdentityHints, { primary }: Shard): number {
   const isMember = nodeIds.includes(primary.id);
   const sharesSlots = ranges.some((a) => primary.ranges.some((b) => a.from <= b.to && b.from <= a.to));
   if (isMember && sharesSlots) return 4;

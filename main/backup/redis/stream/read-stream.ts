@@ -9,27 +9,27 @@ import type {
   ShardReplay,
   StreamPiece,
 } from '../../../../shared/model/redis-coverage.ts';
-import type { BackupCatalogue, SetCatalogue, SetReading } from '../../catalogue.ts';
+import type { BackupCatalogue, BackupSetCatalogue, BackupReadOptions } from '../../catalogue.ts';
 import { damaged } from '../../set/errors.ts';
-import { readFile } from '../../set/read-file.ts';
-import { FrameReader, type StreamFrame } from './frames.ts';
+import { readBackupFile } from '../../set/read-file.ts';
+import { ReplicationFrameReader, type ReplicationFrame } from './frames.ts';
 import { isSameStream } from '../../../../shared/backups/stream-runs.ts';
 
 /** Only of this profile, because others may use the same store. Oldest first. `storeId`: only slices in that store. */
 export async function readRedisSlices(
-  stream: SetCatalogue,
+  stream: BackupSetCatalogue,
   profileId: string,
   storeId?: string,
 ): Promise<readonly RedisSlice[]> {
-  return (await listIn(stream, storeId))
+  return (await listBackupsInStore(stream, storeId))
     .flatMap(({ id, sizeBytes, stream: header, profileId: of }) =>
       header && of === profileId ? [{ id, sizeBytes, ...header }] : [],
     )
     .toReversed();
 }
 
-export async function listIn(
-  catalogue: SetCatalogue,
+export async function listBackupsInStore(
+  catalogue: BackupSetCatalogue,
   storeId: string | null | undefined,
 ): Promise<readonly BackupSet[]> {
   const all = await catalogue.list();
@@ -37,13 +37,13 @@ export async function listIn(
 }
 
 /** `storeId`: what can be restored from that store alone. */
-export async function readRedisCoverage(
+export async function readRedisPitrCoverage(
   backups: BackupCatalogue,
   profileId: string,
   storeId?: string,
 ): Promise<RedisCoverage> {
   const [sets, slices] = await Promise.all([
-    listIn(backups, storeId),
+    listBackupsInStore(backups, storeId),
     readRedisSlices(backups.stream, profileId, storeId),
   ]);
   return redisCoverageOf(redisBasesOf(sets, profileId), slices);
@@ -54,10 +54,10 @@ export async function readRedisCoverage(
  * back. It may end inside a command. Throws `damaged`, `not_found`, and `denied` without the key.
  */
 export async function* readShardStream(
-  stream: SetCatalogue,
+  stream: BackupSetCatalogue,
   shard: Pick<ShardReplay, 'offset' | 'pieces'>,
-  reading: SetReading = {},
-): AsyncGenerator<StreamFrame> {
+  reading: BackupReadOptions = {},
+): AsyncGenerator<ReplicationFrame> {
   const chunks = readChunks(stream, shard, reading);
   try {
     for (let chunk = await chunks.next(); !chunk.done;) {
@@ -73,10 +73,10 @@ export async function* readShardStream(
 }
 
 async function* readChunks(
-  stream: SetCatalogue,
+  stream: BackupSetCatalogue,
   { offset, pieces }: Pick<ShardReplay, 'offset' | 'pieces'>,
-  reading: SetReading,
-): AsyncGenerator<readonly StreamFrame[]> {
+  reading: BackupReadOptions,
+): AsyncGenerator<readonly ReplicationFrame[]> {
   const { signal, storeId } = reading;
   let reached = offset;
   let latestMs = 0;
@@ -87,11 +87,11 @@ async function* readChunks(
     try {
       const set = await stream.open(sliceId, reading);
       const { renamedCommands: renamed } = set.manifest;
-      const frames = new FrameReader();
+      const frames = new ReplicationFrameReader();
       let at = from;
-      for await (const portion of readFile(set, file)) {
+      for await (const portion of readBackupFile(set, file)) {
         signal?.throwIfAborted();
-        const arrivals: StreamFrame[] = [];
+        const arrivals: ReplicationFrame[] = [];
         for (const { atMs, bytes } of frames.push(portion)) {
           const wanted = bytes.subarray(Math.max(0, reached - at), Math.max(0, to - at));
           at += bytes.length;
@@ -114,13 +114,13 @@ async function* readChunks(
 
 /** The merged piece that has the bytes of one whose slice is gone. It is read no further than `rest` goes: a failover may have cut that. */
 async function replacementOf(
-  stream: SetCatalogue,
-  storeId: SetReading['storeId'],
+  stream: BackupSetCatalogue,
+  storeId: BackupReadOptions['storeId'],
   gone: SavedPiece,
   rest: readonly SavedPiece[],
 ): Promise<SavedPiece | undefined> {
   stream.expire();
-  const slices = await listIn(stream, storeId);
+  const slices = await listBackupsInStore(stream, storeId);
   if (slices.some(({ id }) => id === gone.sliceId)) return undefined;
   const isOwn = (piece: StreamPiece): boolean => isSameStream(piece, gone);
   const end = rest.filter(isOwn).reduce((last, { to }) => Math.max(last, to), gone.to);

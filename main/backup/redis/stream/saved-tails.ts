@@ -5,7 +5,7 @@ import { runsOf, type StreamRun } from '../../../../shared/backups/stream-runs.t
 import { AppError } from '../../../../shared/errors.ts';
 import type { RedisSlice, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { atOnce } from '../../../kit/at-once.ts';
-import type { SetCatalogue, SetReading } from '../../catalogue.ts';
+import type { BackupSetCatalogue, BackupReadOptions } from '../../catalogue.ts';
 import { isBucketFailure } from '../../set/errors.ts';
 import { readShardStream } from './read-stream.ts';
 
@@ -16,7 +16,7 @@ const MOST_PIECES = 8;
 const SHARDS_AT_ONCE = 4;
 
 /** The end of a stream. */
-export class LastBytes {
+export class StreamTailBuffer {
   readonly #bytes = Buffer.alloc(COMPARED_BYTES);
   #length = 0;
 
@@ -33,27 +33,27 @@ export class LastBytes {
   }
 }
 
-export interface StreamTail {
+export interface ReplicationTail {
   readonly run: StreamRun;
   /** The piece that leads furthest. */
   readonly last: StreamPiece;
   /** They end at its `resumeAt`. */
-  readonly bytes: LastBytes;
+  readonly bytes: StreamTailBuffer;
 }
 
-export interface SavedTails {
+export interface SavedReplicationTails {
   /** Every shard is saved up to then. Null if nothing is. */
   readonly savedMs: number | null;
   /** Of the branch that was followed last. */
   readonly branch: StreamPiece['branch'];
-  readonly tails: readonly StreamTail[];
+  readonly tails: readonly ReplicationTail[];
 }
 
-export async function readTails(
-  stream: SetCatalogue,
+export async function readReplicationTails(
+  stream: BackupSetCatalogue,
   slices: readonly RedisSlice[],
-  reading: SetReading,
-): Promise<SavedTails> {
+  reading: BackupReadOptions,
+): Promise<SavedReplicationTails> {
   const savedMs = slices.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
   const runs = runsOf(slices).toSorted((a, b) => b.toMs - a.toMs);
   const parents = new Set(runs.map(({ pieces }) => pieces[0]!.branch?.parent));
@@ -69,23 +69,23 @@ export async function readTails(
 }
 
 async function readLastBytes(
-  stream: SetCatalogue,
+  stream: BackupSetCatalogue,
   run: StreamRun,
   end: number,
-  reading: SetReading,
-): Promise<LastBytes> {
+  reading: BackupReadOptions,
+): Promise<StreamTailBuffer> {
   const pieces = run.pieces
     .map((piece) => ({ ...piece, to: Math.min(piece.to, end) }))
     .filter(({ from, to }) => from < to && to > end - COMPARED_BYTES)
     .slice(-MOST_PIECES);
   const offset = Math.max(end - COMPARED_BYTES, pieces[0]?.from ?? end);
-  const last = new LastBytes();
+  const last = new StreamTailBuffer();
   try {
     for await (const { bytes } of readShardStream(stream, { offset, pieces }, reading)) last.push(bytes);
     return last;
   } catch (error) {
     if (!(error instanceof AppError) || isBucketFailure(error)) throw error;
     // A damaged slice or a lost key must not end the saving. The daily check and the next proof report them.
-    return new LastBytes();
+    return new StreamTailBuffer();
   }
 }

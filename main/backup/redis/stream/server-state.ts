@@ -2,9 +2,9 @@
 
 import type { StreamBreak, StreamPosition } from '../../../../shared/model/redis-coverage.ts';
 import { InfoText, keyspaceOf, numberOf } from '../../../redis/reading/parse-info.ts';
-import { formOf } from '../restore/target.ts';
+import { rdbFormatFromInfo } from '../restore/target.ts';
 
-export interface ServerState extends StreamPosition {
+export interface ReplicationSourceState extends StreamPosition {
   readonly isPrimary: boolean;
   /** It has loaded its data and, if it is a replica, has a link to its primary. */
   readonly isReady: boolean;
@@ -26,7 +26,7 @@ export interface ServerState extends StreamPosition {
   readonly isEmpty: boolean;
 }
 
-export function serverStateOf(reply: string): ServerState {
+export function parseReplicationSourceState(reply: string): ReplicationSourceState {
   const info = new InfoText(reply);
   const figure = (field: string): number => numberOf(info, field) ?? 0;
   const isPrimary = info.get('role') === 'master';
@@ -42,7 +42,7 @@ export function serverStateOf(reply: string): ServerState {
     oldest: figure('repl_backlog_active') === 1 ? figure('repl_backlog_first_byte_offset') - 1 : null,
     upMs: figure('uptime_in_seconds') * 1000,
     runId: info.get('run_id') ?? '',
-    release: formOf(info)?.name ?? '',
+    release: rdbFormatFromInfo(info)?.name ?? '',
     isFromFile: numberOf(info, 'total_net_repl_input_bytes') === 0,
     isEmpty: figure('cluster_enabled') === 1 && keyspaceOf(info).keys === 0,
   };
@@ -53,7 +53,7 @@ export function serverStateOf(reply: string): ServerState {
  * stream was last known to be complete. `runId`: of the primary then.
  */
 export function resumeOffsetOrBreak(
-  server: ServerState,
+  server: ReplicationSourceState,
   position: StreamPosition,
   absentMs: number,
   runId?: string,
@@ -70,6 +70,10 @@ export function resumeOffsetOrBreak(
 }
 
 /** True if a primary left the stream before `settledOffset`, as a replica does that is promoted long after it lost its link. */
-export function hasGoneBack({ fork }: ServerState, { replicationId }: StreamPosition, settledOffset: number): boolean {
+export function hasReplicationRolledBack(
+  { fork }: ReplicationSourceState,
+  { replicationId }: StreamPosition,
+  settledOffset: number,
+): boolean {
   return fork?.replicationId === replicationId && fork.offset < settledOffset;
 }

@@ -10,10 +10,15 @@ import type { RedisNode, Shard } from '../../../../shared/model/redis.ts';
 import type { StreamBreak } from '../../../../shared/model/redis-coverage.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { requireRoomForBacklog } from '../copy/backlog-room.ts';
-import { hasGoneBack, serverStateOf, resumeOffsetOrBreak, type ServerState } from './server-state.ts';
-import type { ShardRecord } from './shard-record.ts';
-import { openStreamLink, type StreamLink } from './stream-link.ts';
+import { requireMemoryForBacklog } from '../copy/backlog-room.ts';
+import {
+  hasReplicationRolledBack,
+  parseReplicationSourceState,
+  resumeOffsetOrBreak,
+  type ReplicationSourceState,
+} from './server-state.ts';
+import type { ShardReplicationBuffer } from './shard-record.ts';
+import { openPsyncConnection, type PsyncConnection } from './stream-link.ts';
 
 export interface ShardFollowerContext {
   readonly redis: RedisAccess;
@@ -25,18 +30,18 @@ export interface ShardFollowerContext {
   /** The stream has begun anew, so a full backup may be needed. */
   onBreak(): void;
   /** The primary does not continue what the record has. See `RedisBranch` for `sharedMs`. */
-  onFork(record: ShardRecord, sharedMs: number | null): void;
+  onFork(record: ShardReplicationBuffer, sharedMs: number | null): void;
   /** A connection was lost, perhaps to a failover. */
   onDetached(): void;
 }
 
 interface Source {
   readonly node: RedisNode;
-  readonly state: ServerState;
+  readonly state: ReplicationSourceState;
 }
 
 interface Attached extends Source {
-  readonly link: StreamLink;
+  readonly link: PsyncConnection;
   heardMs: number;
 }
 
@@ -57,7 +62,7 @@ const FAILOVER_MS = 10_000;
 const FORMER_MS = 30_000;
 
 export class ShardFollower {
-  readonly record: ShardRecord;
+  readonly record: ShardReplicationBuffer;
   /** Why it is not attached, if a server said so. */
   trouble: unknown = null;
   #shard: Shard;
@@ -78,7 +83,12 @@ export class ShardFollower {
   #wake = new AbortController();
   #failure: { readonly error: unknown } | null = null;
 
-  constructor(record: ShardRecord, shard: Shard, around: ShardFollowerContext, firstGap: StreamBreak | null) {
+  constructor(
+    record: ShardReplicationBuffer,
+    shard: Shard,
+    around: ShardFollowerContext,
+    firstGap: StreamBreak | null,
+  ) {
     this.record = record;
     this.#shard = shard;
     this.#around = around;
@@ -133,8 +143,8 @@ export class ShardFollower {
     attached?.link.acknowledge(attached.state.isPrimary ? 0 : this.record.position!.offset);
   }
 
-  async #stateOf({ id }: RedisNode, signal: AbortSignal): Promise<ServerState> {
-    return serverStateOf(
+  async #stateOf({ id }: RedisNode, signal: AbortSignal): Promise<ReplicationSourceState> {
+    return parseReplicationSourceState(
       String(await this.#around.redis.command(id, ['INFO'], { signal, timeoutMs: INFO_TIMEOUT_MS })),
     );
   }
@@ -216,7 +226,7 @@ export class ShardFollower {
     const hasDiverged = primary.state.replicationId === this.#divergedId;
     const wayAtPrimary =
       position &&
-      (hasDiverged || hasGoneBack(primary.state, position, record.settledOffset)
+      (hasDiverged || hasReplicationRolledBack(primary.state, position, record.settledOffset)
         ? 'restarted'
         : resumeOffsetOrBreak(primary.state, position, absentMs, record.runId));
     const isLost = wayAtPrimary === 'restarted';
@@ -264,7 +274,7 @@ export class ShardFollower {
     let state = await this.#stateOf(node, signal);
     if (!state.isReady || state.countsReplicas) return;
     // A primary that never had a replica has no backlog. A request that it cannot continue makes it create one.
-    if (state.oldest === null) await requireRoomForBacklog(redis, node);
+    if (state.oldest === null) await requireMemoryForBacklog(redis, node);
     const newest = async (): Promise<number> => (state = await this.#stateOf(node, signal)).offset;
     const link = await this.#open({ node, state }, newest, signal);
     if (link === null) return;
@@ -281,9 +291,9 @@ export class ShardFollower {
     offsetOf: () => number | Promise<number>,
     signal: AbortSignal,
     expected?: Buffer,
-  ): Promise<StreamLink | null> {
+  ): Promise<PsyncConnection | null> {
     const { redis, clock } = this.#around;
-    const link = await openStreamLink(redis.socketOptions(node.id), replicationId, offsetOf, signal, expected);
+    const link = await openPsyncConnection(redis.socketOptions(node.id), replicationId, offsetOf, signal, expected);
     if (link === 'differs') {
       if (this.isAttached) this.#shunnedMs.set(node.id, clock.now() + SHUNNED_MS);
       else this.#divergedId = replicationId;

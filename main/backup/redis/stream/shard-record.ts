@@ -5,14 +5,14 @@
 
 import type { Period, StreamBreak, StreamPiece, StreamPosition } from '../../../../shared/model/redis-coverage.ts';
 import { formatRanges, type SlotRange } from '../../../../shared/slots.ts';
-import type { RedisActivity } from '../../activity/redis-activity.ts';
-import { CommandScanner } from './command-scanner.ts';
-import { FrameBuffer } from './frames.ts';
-import { LastBytes, type StreamTail } from './saved-tails.ts';
+import type { RedisWriteActivityRecorder } from '../../activity/redis-activity.ts';
+import { ReplicationCommandScanner } from './command-scanner.ts';
+import { ReplicationFrameBuffer } from './frames.ts';
+import { StreamTailBuffer, type ReplicationTail } from './saved-tails.ts';
 import { branchOfPiece } from '../../../../shared/backups/stream-runs.ts';
 
 /** An answer of the primary. */
-export interface OffsetProbe extends StreamPosition {
+export interface ReplicationOffsetProbe extends StreamPosition {
   readonly askedMs: number;
   readonly answeredMs: number;
   readonly runId: string;
@@ -21,13 +21,13 @@ export interface OffsetProbe extends StreamPosition {
   readonly isEmpty: boolean;
 }
 
-export interface UnsavedPiece {
+export interface UnsavedStreamPiece {
   readonly piece: Omit<StreamPiece, 'file'>;
-  readonly frames: FrameBuffer;
+  readonly frames: ReplicationFrameBuffer;
 }
 
 /** What all shards of a connection have in common. */
-export interface StreamLineage {
+export interface ReplicationLineage {
   readonly deployment: string;
   branch: StreamPiece['branch'];
 }
@@ -49,7 +49,7 @@ const MOST_ENDS = 1000;
 const UNKNOWN = { writes: -1, isEmpty: false };
 
 interface OpenPiece extends Pick<StreamPiece, 'from' | 'fromMs' | 'gap'> {
-  readonly frames: FrameBuffer;
+  readonly frames: ReplicationFrameBuffer;
   readonly blind: Period[];
   /** The scanner's count when it began. */
   readonly writes: number;
@@ -57,17 +57,17 @@ interface OpenPiece extends Pick<StreamPiece, 'from' | 'fromMs' | 'gap'> {
   emptyAt: number | null;
 }
 
-export class ShardRecord {
+export class ShardReplicationBuffer {
   /** Every write that was acknowledged before this time was received. */
   confirmedMs: number;
-  readonly #activity: RedisActivity;
+  readonly #activity: RedisWriteActivityRecorder;
   #history: Pick<StreamPiece, 'replicationId' | 'fork'> | null = null;
-  #scanner: CommandScanner;
+  #scanner: ReplicationCommandScanner;
   #open: OpenPiece;
-  #closed: UnsavedPiece[] = [];
+  #closed: UnsavedStreamPiece[] = [];
   #slots: StreamPiece['slots'][number][];
   /** Those that the stream has not reached yet, all of one replication id. */
-  #probes: OffsetProbe[] = [];
+  #probes: ReplicationOffsetProbe[] = [];
   /** The scanner's count and the shard's state at the last probe that was reached. */
   #confirmed = { ...UNKNOWN, writes: 0 };
   /** Writes since then may be missing or late, whatever was confirmed. */
@@ -75,28 +75,28 @@ export class ShardRecord {
   #stampMs = 0;
   /** Of its pieces, oldest first. */
   #ends: End[];
-  readonly #lineage: StreamLineage;
-  #lastBytes: LastBytes;
+  readonly #lineage: ReplicationLineage;
+  #lastBytes: StreamTailBuffer;
   #source: StreamPiece['source'];
   #savedBranch: string | null;
   /** It was found in the store, and no server has shown yet that it continues it. */
   #isUnchecked: boolean;
 
   constructor(
-    activity: RedisActivity,
-    lineage: StreamLineage,
+    activity: RedisWriteActivityRecorder,
+    lineage: ReplicationLineage,
     sinceMs: number,
     ranges: readonly SlotRange[],
-    tail?: StreamTail,
+    tail?: ReplicationTail,
   ) {
     this.#activity = activity;
     this.#lineage = lineage;
     this.confirmedMs = sinceMs;
     this.#slots = [{ fromMs: sinceMs, ranges }];
-    this.#scanner = new CommandScanner(tail?.last.resumeAt ?? 0, activity);
+    this.#scanner = new ReplicationCommandScanner(tail?.last.resumeAt ?? 0, activity);
     if (tail) this.#history = { replicationId: tail.last.replicationId, fork: tail.last.fork };
     this.#ends = tail?.run.pieces.map(({ to: offset, toMs: atMs }) => ({ offset, atMs })) ?? [];
-    this.#lastBytes = tail?.bytes ?? new LastBytes();
+    this.#lastBytes = tail?.bytes ?? new StreamTailBuffer();
     this.#source = tail?.last.source;
     this.#savedBranch = tail?.run.branch ?? null;
     this.#isUnchecked = tail !== undefined;
@@ -192,7 +192,7 @@ export class ShardRecord {
     }
   }
 
-  probed(probe: OffsetProbe): void {
+  probed(probe: ReplicationOffsetProbe): void {
     if (this.#probes[0]?.replicationId !== probe.replicationId) this.#probes = [];
     this.#probes.push(probe);
     this.#confirm();
@@ -216,7 +216,7 @@ export class ShardRecord {
   }
 
   /** What is new since it was last taken. */
-  take(): readonly UnsavedPiece[] {
+  take(): readonly UnsavedStreamPiece[] {
     this.closePiece();
     return this.#closed.splice(0);
   }
@@ -226,8 +226,8 @@ export class ShardRecord {
     this.#history = history;
     this.#source = undefined;
     if (offset !== null) {
-      this.#scanner = new CommandScanner(offset, this.#activity);
-      this.#lastBytes = new LastBytes();
+      this.#scanner = new ReplicationCommandScanner(offset, this.#activity);
+      this.#lastBytes = new StreamTailBuffer();
     }
     this.#probes = this.#probes.filter(({ offset: at }) => at >= this.#scanner.offset);
     this.#confirmed = UNKNOWN;
@@ -238,7 +238,7 @@ export class ShardRecord {
     return this.#isUnchecked && this.#source !== undefined && this.#source.deployment !== this.#lineage.deployment;
   }
 
-  #nextProbe(): OffsetProbe | undefined {
+  #nextProbe(): ReplicationOffsetProbe | undefined {
     this.#confirm();
     const [probe] = this.#probes;
     return probe?.replicationId === this.#history?.replicationId ? probe : undefined;
@@ -264,7 +264,7 @@ export class ShardRecord {
 
   #newPiece(gap: StreamBreak | null): OpenPiece {
     const { offset: from, writes } = this.#scanner;
-    const frames = new FrameBuffer();
+    const frames = new ReplicationFrameBuffer();
     return { from, fromMs: this.confirmedMs, gap, frames, blind: [], writes, lagMs: 0, emptyAt: null };
   }
 

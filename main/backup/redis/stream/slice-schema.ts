@@ -2,13 +2,13 @@
 
 import { z } from 'zod';
 import { STREAM_BREAKS, type RedisPositions, type RedisSliceHeader } from '../../../../shared/model/redis-coverage.ts';
-import { ActivityInSet } from '../../activity/activity-schema.ts';
+import { WriteActivitySchema } from '../../activity/activity-schema.ts';
 
 const Count = z.number().int().nonnegative();
 const Position = z.strictObject({ replicationId: z.string(), offset: Count });
 const Ranges = z.array(z.strictObject({ from: Count, to: Count }));
 
-export const BranchInSlice = z.strictObject({
+export const ReplicationBranchSchema = z.strictObject({
   name: z.string(),
   parent: z.string(),
   atMs: Count,
@@ -32,16 +32,19 @@ const Piece = z
     migrations: z.array(z.strictObject({ atMs: Count, offset: Count })).optional(),
     gap: z.enum(STREAM_BREAKS).nullable(),
     isLast: z.boolean(),
-    branch: BranchInSlice.optional(),
+    branch: ReplicationBranchSchema.optional(),
     source: z.strictObject({ deployment: z.string(), runId: z.string(), release: z.string() }).optional(),
   })
   .refine(({ from, to, file }) => (file === null ? from === to : from < to));
 
-export const StreamInSet: z.ZodType<RedisSliceHeader> = z.strictObject({
+export const RedisSliceHeaderSchema: z.ZodType<RedisSliceHeader> = z.strictObject({
   version: z.string(),
   upToMs: Count,
   pieces: z.array(Piece).min(1),
-  activity: ActivityInSet,
+  activity: WriteActivitySchema,
 });
 
-export const PositionsInSet: z.ZodType<RedisPositions> = z.strictObject({ atMs: Count, shards: z.array(Position) });
+export const ReplicationOffsetsSchema: z.ZodType<RedisPositions> = z.strictObject({
+  atMs: Count,
+  shards: z.array(Position),
+});

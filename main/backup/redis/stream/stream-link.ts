@@ -7,9 +7,14 @@ import { appError } from '../../../kit/app-error.ts';
 import type { RedisSocketOptions } from '../../../redis/redis-access.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
 import { SocketFeed } from '../../../redis/wire/stream-reply.ts';
-import { connectAsReplica, replicaHandshake, mapError, replicationRefusedError } from '../copy/replication-stream.ts';
+import {
+  connectAsReplica,
+  replicaHandshake,
+  toReplicationError,
+  replicationRefusedError,
+} from '../copy/replication-stream.ts';
 
-export interface StreamLink {
+export interface PsyncConnection {
   /** Each portion is valid until the next one is asked for. Rejects once the connection is closed. */
   next(): Promise<Buffer>;
   acknowledge(offset: number): void;
@@ -23,13 +28,13 @@ const HANDSHAKE_MS = 5000;
  * no longer `replicationId`: it was then promoted since it was last asked, and what was found out about it no longer holds. `expected`: the
  * bytes before that offset. They are asked for too, and the answer is `differs` if the server sends others.
  */
-export async function openStreamLink(
+export async function openPsyncConnection(
   options: RedisSocketOptions,
   replicationId: string,
   offsetOf: () => number | Promise<number>,
   signal: AbortSignal,
   expected: Buffer = Buffer.alloc(0),
-): Promise<StreamLink | 'differs' | null> {
+): Promise<PsyncConnection | 'differs' | null> {
   const where = formatAddress(options);
   let socket: Socket | undefined;
   const close = (): void => {
@@ -88,6 +93,8 @@ export async function openStreamLink(
   } catch (error) {
     close();
     const isWithheld = error instanceof AppError && error.code === 'unsupported';
-    throw isWithheld ? appError('unsupported', 'backup.stream-withheld', { server: where }) : mapError(error, where);
+    throw isWithheld
+      ? appError('unsupported', 'backup.stream-withheld', { server: where })
+      : toReplicationError(error, where);
   }
 }

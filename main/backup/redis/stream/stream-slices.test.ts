@@ -9,14 +9,14 @@ import type { Profile } from '../../../../shared/model/profile.ts';
 import type { ShardReplay, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { createBackupCatalogue } from '../../catalogue.ts';
-import { runHousekeeping } from '../../continuous/housekeeping.ts';
-import { writeSlice } from '../../continuous/write-slice.ts';
-import { FileWriter } from '../../set/file-writer.ts';
+import { runSliceHousekeeping } from '../../continuous/housekeeping.ts';
+import { writeBackupSlice } from '../../continuous/write-slice.ts';
+import { BackupFileWriter } from '../../set/file-writer.ts';
 import { WorkerPool } from '../../workers/worker-pool.ts';
-import { FrameBuffer } from './frames.ts';
+import { ReplicationFrameBuffer } from './frames.ts';
 import { readRedisSlices, readShardStream } from './read-stream.ts';
-import { StreamInSet } from './slice-schema.ts';
-import { STREAM_SLICES } from './stream-slices.ts';
+import { RedisSliceHeaderSchema } from './slice-schema.ts';
+import { REDIS_SLICE_ADAPTER } from './stream-slices.ts';
 
 const MIDNIGHT_MS = 1_800_057_600_000;
 const [OLD, NEW] = ['a'.repeat(40), 'b'.repeat(40)];
@@ -33,18 +33,18 @@ test('merging keeps the bytes, their times and the coverage, also for a restore 
   const target = { storeId: 'here', profileId: 'shop', operator: 'tester', clock, pool, signal: context.signal };
 
   const save = (step: number, from: number, text: string, more: Partial<StreamPiece> = {}) =>
-    writeSlice({ ...target, catalogue: backups.stream }, async (format) => {
+    writeBackupSlice({ ...target, catalogue: backups.stream }, async (format) => {
       const [fromMs, toMs, to] = [MIDNIGHT_MS + step * 200_000, MIDNIGHT_MS + (step + 1) * 200_000, from + text.length];
-      const frames = new FrameBuffer();
+      const frames = new ReplicationFrameBuffer();
       frames.add(toMs, Buffer.from(text));
       const frame = Buffer.concat([...frames.blocks()]);
-      const out = text === '' ? null : await FileWriter.create(format, 'redis/0.stream');
+      const out = text === '' ? null : await BackupFileWriter.create(format, 'redis/0.stream');
       const files = out ? [await out.write(frame).then(() => out.finish())] : [];
       const plain = { replicationId: OLD, fork: null, lagMs: 1, blind: [], emptyAt: null, gap: null, isLast: false };
       const place = { fromMs, toMs, from, to, resumeAt: to, slots: [{ fromMs, ranges: [] }] };
       const pieces = [{ ...plain, ...place, file: files[0]?.path ?? null, ...more }];
       const activity = { stepMs: 1000, counts: [], marks: [] };
-      return { files, stream: StreamInSet.parse({ version: '7.0.0', upToMs: toMs, pieces, activity }) };
+      return { files, stream: RedisSliceHeaderSchema.parse({ version: '7.0.0', upToMs: toMs, pieces, activity }) };
     });
   await save(0, 0, 'one ');
   await save(1, 4, '');
@@ -76,13 +76,13 @@ test('merging keeps the bytes, their times and the coverage, also for a restore 
     await (await backups.stream.find()).remove(id);
     return slice;
   };
-  const chores = { ...target, side: 'redis', kind: STREAM_SLICES, copyTo: [], mayRemove: () => true } as const;
-  await runHousekeeping({ ...chores, backups: { ...backups, stream: { ...backups.stream, open } } });
+  const chores = { ...target, side: 'redis', kind: REDIS_SLICE_ADAPTER, copyTo: [], mayRemove: () => true } as const;
+  await runSliceHousekeeping({ ...chores, backups: { ...backups, stream: { ...backups.stream, open } } });
   await assert.rejects(backups.stream.open(old), { code: 'not_found' });
 
   for (const minutes of [14, 20, 70, 80]) {
     nowMs = MIDNIGHT_MS + minutes * 60_000;
-    await runHousekeeping({ ...chores, backups });
+    await runSliceHousekeeping({ ...chores, backups });
     const after = await coverage();
     assert.deepEqual(after.spans, before.spans);
     for (const { reaches } of [before, after]) assert.deepEqual(await read(reaches[0]!.shards[0]!), expected);

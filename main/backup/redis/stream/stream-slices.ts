@@ -5,17 +5,17 @@ import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { RedisSliceHeader, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
 import { mergeActivity } from '../../../../shared/timeline/activity.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
-import type { ReplacedSlice, SliceKind } from '../../continuous/slice-kind.ts';
-import { writeSlice, type SliceTarget } from '../../continuous/write-slice.ts';
-import { FileWriter, type SetFormat } from '../../set/file-writer.ts';
-import type { Manifest, SetFile } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { readFile } from '../../set/read-file.ts';
-import { StreamInSet } from './slice-schema.ts';
-import { FrameReader } from './frames.ts';
+import type { ReplacedBackupSlice, BackupSliceAdapter } from '../../continuous/slice-kind.ts';
+import { writeBackupSlice, type BackupSliceTarget } from '../../continuous/write-slice.ts';
+import { BackupFileWriter, type BackupWriteContext } from '../../set/file-writer.ts';
+import type { Manifest, ManifestFileEntry } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { readBackupFile } from '../../set/read-file.ts';
+import { RedisSliceHeaderSchema } from './slice-schema.ts';
+import { ReplicationFrameReader } from './frames.ts';
 import { isSameStream } from '../../../../shared/backups/stream-runs.ts';
 
-export const STREAM_SLICES: SliceKind = {
+export const REDIS_SLICE_ADAPTER: BackupSliceAdapter = {
   catalogueIn: ({ stream }) => stream,
   // Pieces name their own place in the stream, so a gap between two slices does not keep them from being merged.
   chainsOf(_sets, slices) {
@@ -35,13 +35,13 @@ interface Listed extends RedisSliceHeader {
 }
 
 /** Every console sorts them out alike: of two slices with the same content, the one with the lower id is used. */
-function sortOut(slices: readonly BackupSet[]): { used: readonly Listed[]; replaced: readonly ReplacedSlice[] } {
+function sortOut(slices: readonly BackupSet[]): { used: readonly Listed[]; replaced: readonly ReplacedBackupSlice[] } {
   const all = slices.flatMap(({ id, sizeBytes, stream }): Listed[] => {
     if (!stream?.pieces.length) return [];
     const fromMs = Math.min(...stream.pieces.map((piece) => piece.fromMs));
     return [{ ...stream, id, sizeBytes, fromMs, toMs: Math.max(...stream.pieces.map((piece) => piece.toMs)) }];
   });
-  const [used, replaced]: [Listed[], ReplacedSlice[]] = [[], []];
+  const [used, replaced]: [Listed[], ReplacedBackupSlice[]] = [[], []];
   let open: Listed[] = [];
   for (const slice of all.sort((a, b) => a.fromMs - b.fromMs || b.toMs - a.toMs || (a.id < b.id ? -1 : 1))) {
     open = open.filter(({ toMs }) => toMs >= slice.fromMs);
@@ -66,7 +66,11 @@ function holds(long: StreamPiece, part: StreamPiece): boolean {
 }
 
 /** Two servers that were cloned with their memory write different bytes under the same replication id and offsets. */
-async function provenIn(merged: OpenSet, parts: AsyncIterable<OpenSet>, signal: AbortSignal): Promise<string[]> {
+async function provenIn(
+  merged: OpenedBackup,
+  parts: AsyncIterable<OpenedBackup>,
+  signal: AbortSignal,
+): Promise<string[]> {
   const ids: string[] = [];
   const ranges: (ByteRange & { readonly id: string; readonly piece: StreamPiece; readonly expected: string })[] = [];
   for await (const part of parts) {
@@ -89,10 +93,10 @@ interface ByteRange extends Pick<StreamPiece, 'from' | 'to'> {
   readonly hash: Hash;
 }
 
-async function hashRanges(set: OpenSet, piece: StreamPiece, ranges: readonly ByteRange[], signal: AbortSignal) {
-  const frames = new FrameReader();
+async function hashRanges(set: OpenedBackup, piece: StreamPiece, ranges: readonly ByteRange[], signal: AbortSignal) {
+  const frames = new ReplicationFrameReader();
   let at = piece.from;
-  for await (const portion of readFile(set, piece.file!)) {
+  for await (const portion of readBackupFile(set, piece.file!)) {
     signal.throwIfAborted();
     for (const { bytes } of frames.push(portion)) {
       for (const { from, to, hash } of ranges)
@@ -104,12 +108,12 @@ async function hashRanges(set: OpenSet, piece: StreamPiece, ranges: readonly Byt
 
 interface Joined {
   piece: StreamPiece;
-  readonly parts: { readonly set: OpenSet; readonly file: string }[];
+  readonly parts: { readonly set: OpenedBackup; readonly file: string }[];
   /** The piece with which a shard became empty stays by itself: a replay may begin at its end. */
   readonly isClosed: boolean;
 }
 
-async function merge(target: SliceTarget, ids: readonly string[]): Promise<void> {
+async function merge(target: BackupSliceTarget, ids: readonly string[]): Promise<void> {
   const { catalogue, storeId, signal } = target;
   const headers: RedisSliceHeader[] = [];
   const all: Joined[] = [];
@@ -130,11 +134,11 @@ async function merge(target: SliceTarget, ids: readonly string[]): Promise<void>
       if (piece.file !== null) joined.parts.push({ set, file: piece.file });
     }
   }
-  await writeSlice(target, async (format) => {
-    const files: (SetFile | null)[] = [];
+  await writeBackupSlice(target, async (format) => {
+    const files: (ManifestFileEntry | null)[] = [];
     for (const [index, { parts }] of all.entries())
       files.push(parts.length === 0 ? null : await concatenate(format, `redis/${index}.stream`, parts, signal));
-    const stream = StreamInSet.parse({
+    const stream = RedisSliceHeaderSchema.parse({
       version: headers.at(-1)!.version,
       upToMs: headers.reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0),
       pieces: all.map(({ piece }, index) => ({ ...piece, file: files[index]?.path ?? null })),
@@ -173,11 +177,11 @@ function join(before: StreamPiece, next: StreamPiece): StreamPiece {
   };
 }
 
-async function concatenate(format: SetFormat, name: string, parts: Joined['parts'], signal: AbortSignal) {
-  const out = await FileWriter.create(format, name);
+async function concatenate(format: BackupWriteContext, name: string, parts: Joined['parts'], signal: AbortSignal) {
+  const out = await BackupFileWriter.create(format, name);
   try {
     for (const { set, file } of parts) {
-      for await (const bytes of readFile(set, file)) {
+      for await (const bytes of readBackupFile(set, file)) {
         signal.throwIfAborted();
         await out.write(bytes);
       }

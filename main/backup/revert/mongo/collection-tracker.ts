@@ -3,24 +3,24 @@
 
 import type { Document } from 'mongodb';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
-import { fieldsOf, stringOf } from '../../mongo/bson/bson.ts';
-import { parseUserNamespace, namespaceOf, parseNamespace, seriesName } from '../../mongo/collections/names.ts';
+import { parseBsonFields, bsonStringField } from '../../mongo/bson/bson.ts';
+import { parseUserNamespace, namespaceOf, parseNamespace, timeSeriesName } from '../../mongo/collections/names.ts';
 import {
-  createdCollection,
-  withSpec,
-  withoutIndex,
-  type ModelledCollection,
+  collectionFromCreateOp,
+  withIndexSpec,
+  collectionWithoutIndex,
+  type ReplayCollectionState,
 } from '../../mongo/oplog/catalogue-model.ts';
-import { commandOf } from '../../mongo/oplog/entries.ts';
-import { readMetadata } from '../../mongo/restore/load-collection.ts';
-import { MongoCollectionInSet } from '../../set/manifest.ts';
-import type { OpenSet } from '../../set/open-set.ts';
+import { oplogCommandName } from '../../mongo/oplog/entries.ts';
+import { readCollectionMetadata } from '../../mongo/restore/load-collection.ts';
+import { CollectionManifest } from '../../set/manifest.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
 import type { CommittedOperation } from './oplog-reader.ts';
 
 export interface TrackedCollection {
   /** The same in every reading of one oplog. */
   readonly number: number;
-  readonly inBackup: MongoCollectionInSet | undefined;
+  readonly inBackup: CollectionManifest | undefined;
   /** Its last name. */
   namespace: string;
   /** The commands that defined or dropped it, and for a view the writes to `system.views`. */
@@ -46,7 +46,7 @@ export class CollectionTracker {
   readonly #byName = new Map<string, TrackedCollection>();
   readonly #views = new Set<TrackedCollection>();
 
-  constructor(inBackup: readonly MongoCollectionInSet[]) {
+  constructor(inBackup: readonly CollectionManifest[]) {
     for (const each of inBackup) {
       const collection = this.#named(namespaceOf(each), each);
       if (each.type === 'view') this.#views.add(collection);
@@ -59,7 +59,7 @@ export class CollectionTracker {
     if (op === 'c') this.#command(operation);
     else if (!namespace.endsWith(`.${VIEWS}`)) return this.#named(namespace);
     else {
-      const view = this.#named(stringOf(fieldsOf(o2 ?? o), '_id'));
+      const view = this.#named(bsonStringField(parseBsonFields(o2 ?? o), '_id'));
       if (op === 'd') this.#drop(view, operation);
       else {
         this.#views.add(view);
@@ -70,10 +70,10 @@ export class CollectionTracker {
   }
 
   #command(operation: CommittedOperation): void {
-    const command = commandOf(operation);
+    const command = oplogCommandName(operation);
     if (!DEFINING.has(command)) return;
-    const fields = fieldsOf(operation.o);
-    const [prefix, name] = [`${parseNamespace(operation.namespace).database}.`, stringOf(fields, command)];
+    const fields = parseBsonFields(operation.o);
+    const [prefix, name] = [`${parseNamespace(operation.namespace).database}.`, bsonStringField(fields, command)];
     if (name === VIEWS) {
       for (const view of this.#views)
         if (command === 'drop' && view.namespace.startsWith(prefix)) this.#drop(view, operation);
@@ -84,7 +84,7 @@ export class CollectionTracker {
     collection.definitions.push(kept(operation, collection));
     if (command !== 'renameCollection') return;
     this.#byName.delete(collection.namespace);
-    collection.namespace = namespaceOf(parseUserNamespace(stringOf(fields, 'to')));
+    collection.namespace = namespaceOf(parseUserNamespace(bsonStringField(fields, 'to')));
     const replaced = this.#byName.get(collection.namespace);
     if (replaced) replaced.replacedBy = kept(operation, replaced);
     this.#byName.set(collection.namespace, collection);
@@ -95,7 +95,7 @@ export class CollectionTracker {
     collection.drops.push(kept(operation, collection));
   }
 
-  #named(stored: string, inBackup?: MongoCollectionInSet): TrackedCollection {
+  #named(stored: string, inBackup?: CollectionManifest): TrackedCollection {
     const namespace = this.#byName.has(stored) ? stored : namespaceOf(parseUserNamespace(stored));
     if (!this.#byName.has(namespace)) {
       this.all.push({ number: this.all.length, inBackup, namespace, definitions: [], drops: [] });
@@ -111,31 +111,33 @@ function kept(operation: CommittedOperation, { namespace }: TrackedCollection): 
 }
 
 /** Its options and indexes just before that position. Null if neither the backup nor the oplog defines it. */
-export async function definitionAt(
-  set: OpenSet,
+export async function collectionDefinitionAt(
+  set: OpenedBackup,
   collection: TrackedCollection,
   position: number,
-): Promise<ModelledCollection | null> {
+): Promise<ReplayCollectionState | null> {
   const { inBackup, definitions, namespace } = collection;
   const place = parseNamespace(namespace);
-  let known: ModelledCollection | null = inBackup
-    ? { ...place, type: inBackup.type, ...(await readMetadata(set, inBackup)) }
+  let known: ReplayCollectionState | null = inBackup
+    ? { ...place, type: inBackup.type, ...(await readCollectionMetadata(set, inBackup)) }
     : null;
   for (const operation of definitions.filter((each) => each.position < position)) {
-    const [command, o] = [commandOf(operation), decodeDocument(operation.o)];
+    const [command, o] = [oplogCommandName(operation), decodeDocument(operation.o)];
     const { [command]: _name, ...rest } = o;
     if (operation.op !== 'c')
-      known = seriesName(String(o['viewOn'])) === null ? { ...place, type: 'view', options: rest, indexes: [] } : known;
-    else if (command === 'create') known = { ...createdCollection(place.database, o), ...place };
+      known =
+        timeSeriesName(String(o['viewOn'])) === null ? { ...place, type: 'view', options: rest, indexes: [] } : known;
+    else if (command === 'create') known = { ...collectionFromCreateOp(place.database, o), ...place };
     else if (known) known = redefined(known, command, rest);
   }
   return known;
 }
 
-function redefined(known: ModelledCollection, command: string, o: Document): ModelledCollection {
-  if (command === 'createIndexes') return withSpec(known, o);
-  if (command === 'commitIndexBuild') return (o['indexes'] as Document[]).reduce<ModelledCollection>(withSpec, known);
-  if (command === 'dropIndexes') return withoutIndex(known, String(o['index']));
+function redefined(known: ReplayCollectionState, command: string, o: Document): ReplayCollectionState {
+  if (command === 'createIndexes') return withIndexSpec(known, o);
+  if (command === 'commitIndexBuild')
+    return (o['indexes'] as Document[]).reduce<ReplayCollectionState>(withIndexSpec, known);
+  if (command === 'dropIndexes') return collectionWithoutIndex(known, String(o['index']));
   if (command !== 'collMod') return known;
   const { index, ...changed } = o;
   const options = { ...known.options, ...changed };

@@ -6,20 +6,20 @@ import type { SkippedDefinition } from '../../../../shared/model/revert.ts';
 import { appError } from '../../../kit/app-error.ts';
 import {
   comparableIndexes,
-  differencesOf,
-  isMadeWithCollection,
+  diffCollectionMetadata,
+  isIdOrClusteredIndex,
   withoutIcuVersion,
   type CollectionMetadata,
 } from '../../mongo/collections/metadata.ts';
 import { namespaceOf, type Namespace } from '../../mongo/collections/names.ts';
-import type { ModelledCollection } from '../../mongo/oplog/catalogue-model.ts';
-import { buildIndexes, isAccepted } from '../../mongo/restore/build-indexes.ts';
-import { LONGEST_LOSS_MS } from '../../mongo/server-errors.ts';
-import { liveDefinition } from './live-documents.ts';
-import { requireMergeable } from './mongo-mistake.ts';
+import type { ReplayCollectionState } from '../../mongo/oplog/catalogue-model.ts';
+import { buildIndexes, isAcceptedByServer } from '../../mongo/restore/build-indexes.ts';
+import { MEMBER_RECONNECT_TIMEOUT_MS } from '../../mongo/server-errors.ts';
+import { readLiveCollectionDefinition } from './live-documents.ts';
+import { requireRevertibleCollection } from './mongo-mistake.ts';
 
-export interface DefinitionPlan {
-  readonly collection: ModelledCollection;
+export interface CollectionRecreatePlan {
+  readonly collection: ReplayCollectionState;
   /** The options to create it with. Null if it exists. */
   readonly create: Document | null;
   readonly indexes: readonly Document[];
@@ -34,15 +34,18 @@ const VALIDATION = ['validator', 'validationLevel', 'validationAction'];
 const MODIFIABLE = new Set([...VALIDATION, 'changeStreamPreAndPostImages']);
 
 /** Only reads. */
-export async function planDefinition(
+export async function planCollectionRecreate(
   client: MongoClient,
-  collection: ModelledCollection,
+  collection: ReplayCollectionState,
   signal: AbortSignal,
-): Promise<DefinitionPlan> {
+): Promise<CollectionRecreatePlan> {
   const namespace = namespaceOf(collection);
-  const [live, mayModify] = await Promise.all([liveDefinition(client, collection), mayCollMod(client, collection)]);
+  const [live, mayModify] = await Promise.all([
+    readLiveCollectionDefinition(client, collection),
+    mayCollMod(client, collection),
+  ]);
   const options = Object.entries(withoutIcuVersion(collection.options));
-  const specs = collection.indexes.filter((spec) => !isMadeWithCollection(spec));
+  const specs = collection.indexes.filter((spec) => !isIdOrClusteredIndex(spec));
   if (live === undefined) {
     const { first = [], last = [] } = Object.groupBy(options, ([name]) =>
       mayModify && VALIDATION.includes(name) ? 'last' : 'first',
@@ -55,7 +58,7 @@ export async function planDefinition(
       skipped: [],
     };
   }
-  requireMergeable(live);
+  requireRevertibleCollection(live);
   if (live.type !== collection.type) throw appError('unsupported', 'revert.replaced', { namespace });
 
   const documents = client.db(live.database).collection(live.name);
@@ -73,7 +76,7 @@ export async function planDefinition(
       indexes: [],
       options: of === undefined ? {} : { [name]: of },
     });
-    if (differencesOf(only(value), only(live.options[name])).length === 0) continue;
+    if (diffCollectionMetadata(only(value), only(live.options[name])).length === 0) continue;
     if (VALIDATION.includes(name) && skipped.some((each) => each.name === 'validator')) continue;
     const reason = await whyNotOption(name, value);
     if (reason) skipped.push({ namespace, name, reason });
@@ -132,9 +135,9 @@ async function mayCollMod(client: MongoClient, { database, name }: Namespace): P
 }
 
 /** Before the documents come back, so that a unique index decides for the newer one. Returns what the server refused. */
-export async function createDefinition(
+export async function beginCollectionRecreate(
   client: MongoClient,
-  { collection, create, indexes }: DefinitionPlan,
+  { collection, create, indexes }: CollectionRecreatePlan,
   signal: AbortSignal,
 ): Promise<readonly SkippedDefinition[]> {
   const refused = create === null ? [] : await runDefinition(client, collection, 'create', create);
@@ -143,9 +146,9 @@ export async function createDefinition(
 }
 
 /** After the documents are back. */
-export async function finishDefinition(
+export async function finishCollectionRecreate(
   client: MongoClient,
-  { collection, modify }: DefinitionPlan,
+  { collection, modify }: CollectionRecreatePlan,
 ): Promise<readonly SkippedDefinition[]> {
   return Object.keys(modify).length === 0 ? [] : runDefinition(client, collection, 'collMod', modify);
 }
@@ -158,8 +161,12 @@ async function runDefinition(
 ): Promise<readonly SkippedDefinition[]> {
   const running = client
     .db(at.database)
-    .command({ [command]: at.name, ...options, writeConcern: { w: 'majority', wtimeout: LONGEST_LOSS_MS } });
-  return (await isAccepted(running)) ? [] : Object.keys(options).map((name) => refusal(at, name));
+    .command({
+      [command]: at.name,
+      ...options,
+      writeConcern: { w: 'majority', wtimeout: MEMBER_RECONNECT_TIMEOUT_MS },
+    });
+  return (await isAcceptedByServer(running)) ? [] : Object.keys(options).map((name) => refusal(at, name));
 }
 
 const refusal = (at: Namespace, name: string): SkippedDefinition => ({

@@ -2,44 +2,50 @@
 
 import { isSameElement, rawValue } from '../../../mongo/values/documents.ts';
 import { shellText } from '../../../mongo/values/print.ts';
-import { documentFrom, eachField, FieldCursor, type RawField, type RawFields } from '../../mongo/bson/bson.ts';
-import type { MergeStep, ValueModel } from '../merge.ts';
-import { ROOT_PATH, namesIn, pathsOverlap, pathOf, type FieldPath } from '../paths.ts';
+import {
+  buildBsonDocument,
+  eachBsonField,
+  BsonFieldCursor,
+  type RawBsonField,
+  type RawBsonFields,
+} from '../../mongo/bson/bson.ts';
+import type { RevertMergeStep, RevertMergeStrategy } from '../merge.ts';
+import { ROOT_FIELD_PATH, splitFieldPath, pathsOverlap, toFieldPath, type FieldPath } from '../paths.ts';
 
-type Field = RawField | undefined;
+type Field = RawBsonField | undefined;
 
 const DOCUMENT = 0x03;
 
 /** An `_id` as the index keeps it: its type, then its bytes. */
-export function packId({ type, bytes }: RawField): Buffer {
+export function packDocumentId({ type, bytes }: RawBsonField): Buffer {
   const packed = Buffer.allocUnsafe(bytes.length + 1);
   packed[0] = type;
   packed.set(bytes, 1);
   return packed;
 }
 
-export const unpackId = (id: Buffer): RawField => ({ type: id[0]!, bytes: id.subarray(1) });
+export const unpackDocumentId = (id: Buffer): RawBsonField => ({ type: id[0]!, bytes: id.subarray(1) });
 
 const asField = (document: Buffer | null): Field => (document ? { type: DOCUMENT, bytes: document } : undefined);
 const isSame = (a: Field, b: Field): boolean => (a && b ? isSameElement(a, b) : a === b);
 
 /** Null for any other value, and for a document that could not be put together again from its names. */
-function childrenOf(field: Field): RawFields | null {
+function childrenOf(field: Field): RawBsonFields | null {
   if (field?.type !== DOCUMENT) return null;
-  const children = new Map<string, RawField>();
-  for (const [name, child] of eachField(field.bytes)) {
+  const children = new Map<string, RawBsonField>();
+  for (const [name, child] of eachBsonField(field.bytes)) {
     if (children.has(name) || name.includes('\uFFFD')) return null;
     children.set(name, child);
   }
   return children;
 }
 
-export function fieldAt(document: Buffer | null, path: FieldPath): Field {
-  if (path === ROOT_PATH) return asField(document);
-  return namesIn(path).reduce((field: Field, name) => childrenOf(field)?.get(name), asField(document));
+export function bsonFieldAtPath(document: Buffer | null, path: FieldPath): Field {
+  if (path === ROOT_FIELD_PATH) return asField(document);
+  return splitFieldPath(path).reduce((field: Field, name) => childrenOf(field)?.get(name), asField(document));
 }
 
-function takeBack(path: FieldPath, before: Field, after: Field, now: Field, step: MergeStep): Field {
+function takeBack(path: FieldPath, before: Field, after: Field, now: Field, step: RevertMergeStep): Field {
   if (isSame(before, after) || isSame(before, now) || !step.fields.some((field) => pathsOverlap(field, path)))
     return now;
   const isTouched = [...step.touched].some((touched) => pathsOverlap(touched, path));
@@ -48,25 +54,25 @@ function takeBack(path: FieldPath, before: Field, after: Field, now: Field, step
   if (isAsLeft && isWhole) return before;
 
   // An embedded document that the mistake created may have gained other fields since, and one that it removed may be wanted in part.
-  const open = (field: Field, mayLack: boolean): RawFields | null =>
-    field === undefined && mayLack && path !== ROOT_PATH ? new Map() : childrenOf(field);
+  const open = (field: Field, mayLack: boolean): RawBsonFields | null =>
+    field === undefined && mayLack && path !== ROOT_FIELD_PATH ? new Map() : childrenOf(field);
   const [old, bad, current] = [open(before, true), open(after, !isWhole), open(now, !isWhole)];
   if (old && bad && current) {
     const fields = namesInOrder(old, current).flatMap((name) => {
-      const merged = takeBack(path + pathOf(name), old.get(name), bad.get(name), current.get(name), step);
+      const merged = takeBack(path + toFieldPath(name), old.get(name), bad.get(name), current.get(name), step);
       return merged ? [[name, merged] as const] : [];
     });
     const isGone = fields.length === 0 && (now === undefined || (before === undefined && !isTouched));
-    return isGone ? undefined : { type: DOCUMENT, bytes: documentFrom(fields) };
+    return isGone ? undefined : { type: DOCUMENT, bytes: buildBsonDocument(fields) };
   }
-  const isDeletedSince = path === ROOT_PATH && now === undefined && after !== undefined;
+  const isDeletedSince = path === ROOT_FIELD_PATH && now === undefined && after !== undefined;
   if (isAsLeft || (step.isForced && !isTouched && !isDeletedSince)) return before;
   step.onConflict(path);
   return now;
 }
 
 /** The current names, and each missing one behind the name that it followed. Queries compare embedded documents in their order. */
-function namesInOrder(old: RawFields, current: RawFields): readonly string[] {
+function namesInOrder(old: RawBsonFields, current: RawBsonFields): readonly string[] {
   const following = new Map<string | null, string[]>([[null, []]]);
   let last: string | null = null;
   for (const name of old.keys()) {
@@ -94,13 +100,13 @@ function differences(path: FieldPath, from: Field, to: Field): readonly FieldDif
   if (isReordered) return [{ path, from, to }];
   return [...new Set([...a.keys(), ...b.keys()])]
     .filter((name) => !isSame(a.get(name), b.get(name)))
-    .flatMap((name) => differences(path + pathOf(name), a.get(name), b.get(name)));
+    .flatMap((name) => differences(path + toFieldPath(name), a.get(name), b.get(name)));
 }
 
 /** For the usual case, which needs no maps. Null unless both have the same names in the same order, each once and in ASCII. */
 function valueDifferences(path: FieldPath, from: Buffer, to: Buffer): readonly FieldDifference[] | null {
-  const [a, b, names] = [new FieldCursor(from), new FieldCursor(to), new Set<string>()];
-  const changed: [string, RawField, RawField][] = [];
+  const [a, b, names] = [new BsonFieldCursor(from), new BsonFieldCursor(to), new Set<string>()];
+  const changed: [string, RawBsonField, RawBsonField][] = [];
   while (a.next()) {
     const { name } = a;
     if (!b.next() || !b.isNamed(name) || /[^ -~]/.test(name) || names.has(name)) return null;
@@ -111,23 +117,23 @@ function valueDifferences(path: FieldPath, from: Buffer, to: Buffer): readonly F
     ];
     if (!isSame(old, now)) changed.push([name, old, now]);
   }
-  return b.next() ? null : changed.flatMap(([name, old, now]) => differences(path + pathOf(name), old, now));
+  return b.next() ? null : changed.flatMap(([name, old, now]) => differences(path + toFieldPath(name), old, now));
 }
 
 export const fieldDifferences = (from: Buffer | null, to: Buffer | null): readonly FieldDifference[] =>
-  differences(ROOT_PATH, asField(from), asField(to));
+  differences(ROOT_FIELD_PATH, asField(from), asField(to));
 
-export const documentModel: ValueModel<Buffer> = {
+export const documentMergeStrategy: RevertMergeStrategy<Buffer> = {
   takeBack: ({ before, after }, now, step) =>
-    takeBack(ROOT_PATH, asField(before), asField(after), asField(now), step)?.bytes ?? null,
-  isSame: (a, b, path = ROOT_PATH) => isSame(fieldAt(a, path), fieldAt(b, path)),
+    takeBack(ROOT_FIELD_PATH, asField(before), asField(after), asField(now), step)?.bytes ?? null,
+  isSame: (a, b, path = ROOT_FIELD_PATH) => isSame(bsonFieldAtPath(a, path), bsonFieldAtPath(b, path)),
   differences: (a, b) => fieldDifferences(a, b).map(({ path }) => path),
   valueText(document, path) {
-    const field = fieldAt(document, path);
+    const field = bsonFieldAtPath(document, path);
     return field ? shellText(rawValue(field)) : null;
   },
-  fieldText: (path) => namesIn(path).join('.'),
-  idText: (id) => shellText(rawValue(unpackId(id))),
+  fieldText: (path) => splitFieldPath(path).join('.'),
+  idText: (id) => shellText(rawValue(unpackDocumentId(id))),
   encode: (document) => document.toString('base64'),
   decode: (text) => Buffer.from(text, 'base64'),
 };

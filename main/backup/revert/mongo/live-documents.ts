@@ -4,15 +4,20 @@
 import { MongoServerError, type MongoClient } from 'mongodb';
 import { rawValue } from '../../../mongo/values/documents.ts';
 import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
-import { idOf } from '../../mongo/bson/id-order.ts';
-import { rawDocumentsOf } from '../../mongo/bson/raw-batches.ts';
-import { listCollections, type FoundCollection } from '../../mongo/collections/list-collections.ts';
+import { requireDocumentId } from '../../mongo/bson/id-order.ts';
+import { readRawCursorDocuments } from '../../mongo/bson/raw-batches.ts';
+import { listCollections, type ListedCollection } from '../../mongo/collections/list-collections.ts';
 import { parseNamespace, type Namespace } from '../../mongo/collections/names.ts';
-import { LONGEST_LOSS_MS, isBrokenOff, isRefusal, pauseBeforeNextTry } from '../../mongo/server-errors.ts';
-import type { LiveValues, WriteResult } from '../revert.ts';
-import { documentModel, packId, unpackId } from './document-model.ts';
-import { throughElections } from './oplog-reader.ts';
-import { MAX_STATEMENT_BYTES, statementsFor, type DocumentRevert, type WriteStatement } from './statements.ts';
+import {
+  MEMBER_RECONNECT_TIMEOUT_MS,
+  isTransientMongoError,
+  isPerItemMongoError,
+  pauseBeforeNextTry,
+} from '../../mongo/server-errors.ts';
+import type { LiveValueAccess, RevertWriteResult } from '../revert.ts';
+import { documentMergeStrategy, packDocumentId, unpackDocumentId } from './document-model.ts';
+import { retryReadAfterElection } from './oplog-reader.ts';
+import { MAX_STATEMENT_BYTES, buildRevertStatements, type DocumentRevert, type WriteStatement } from './statements.ts';
 
 /** Deletes come first and inserts last, so that unique values are free when they are needed. */
 const COMMANDS = { delete: 'deletes', update: 'updates', insert: 'documents' } as const;
@@ -23,38 +28,37 @@ const REFUSALS: Readonly<Record<number, string>> = {
   121: 'DocumentValidationFailure',
 };
 
-export function liveDocuments(client: MongoClient, signal: AbortSignal): LiveValues<Buffer> {
+export function createLiveDocumentAccess(client: MongoClient, signal: AbortSignal): LiveValueAccess<Buffer> {
   const collated = new Map<string, boolean>();
   const hasCollation = async (namespace: string): Promise<boolean> => {
     if (!collated.has(namespace))
       collated.set(
         namespace,
-        (await throughElections(() => liveDefinition(client, parseNamespace(namespace)), signal))?.options[
-          'collation'
-        ] !== undefined,
+        (await retryReadAfterElection(() => readLiveCollectionDefinition(client, parseNamespace(namespace)), signal))
+          ?.options['collation'] !== undefined,
       );
     return collated.get(namespace)!;
   };
   return {
-    model: documentModel,
+    model: documentMergeStrategy,
     async read(subjects) {
       const found = new Map<string, Buffer>();
       const keyOf = (namespace: string, id: Buffer): string => `${namespace}\0${id.toString('latin1')}`;
       for (const [namespace, group] of Map.groupBy(subjects, ({ container }) => container)) {
         const { database, name } = parseNamespace(namespace);
-        const filter = { _id: { $in: group.map(({ id }) => rawValue(unpackId(id))) } };
-        for (const document of await throughElections(
-          () => rawDocumentsOf(client, database, { find: name, filter }),
+        const filter = { _id: { $in: group.map(({ id }) => rawValue(unpackDocumentId(id))) } };
+        for (const document of await retryReadAfterElection(
+          () => readRawCursorDocuments(client, database, { find: name, filter }),
           signal,
         ))
-          found.set(keyOf(namespace, packId(idOf(document))), document);
+          found.set(keyOf(namespace, packDocumentId(requireDocumentId(document))), document);
       }
       return subjects.map(({ container, id }) => found.get(keyOf(container, id)) ?? null);
     },
     async write(edits, tries) {
-      const results = new Map<DocumentRevert, WriteResult>();
+      const results = new Map<DocumentRevert, RevertWriteResult>();
       for (const [namespace, group] of Map.groupBy(edits, ({ subject }) => subject.container)) {
-        const statements = statementsFor(group, await hasCollation(namespace), tries);
+        const statements = buildRevertStatements(group, await hasCollation(namespace), tries);
         for (const command of Object.keys(COMMANDS)) {
           for (const pending = statements.filter((each) => each.command === command); pending.length > 0;) {
             let size = 0;
@@ -72,10 +76,10 @@ export function liveDocuments(client: MongoClient, signal: AbortSignal): LiveVal
   };
 }
 
-export async function liveDefinition(
+export async function readLiveCollectionDefinition(
   client: MongoClient,
   { database, name }: Namespace,
-): Promise<FoundCollection | undefined> {
+): Promise<ListedCollection | undefined> {
   return (await listCollections(client, database, (entry) => entry['name'] === name))[0];
 }
 
@@ -84,7 +88,7 @@ async function send(
   { database, name }: Namespace,
   statements: readonly WriteStatement[],
   signal: AbortSignal,
-): Promise<readonly WriteResult[]> {
+): Promise<readonly RevertWriteResult[]> {
   const { command } = statements[0]!;
   const field = COMMANDS[command];
   try {
@@ -95,24 +99,24 @@ async function send(
         statements.map(({ bytes }) => bytes),
       ),
       ordered: false,
-      writeConcern: { w: 'majority', wtimeout: LONGEST_LOSS_MS },
+      writeConcern: { w: 'majority', wtimeout: MEMBER_RECONNECT_TIMEOUT_MS },
     });
     if (reply['writeConcernError']) throw new MongoServerError(reply['writeConcernError']);
     const errors = (reply['writeErrors'] ?? []) as readonly { readonly index: number; readonly code: number }[];
     const failed = new Set(errors.map(({ index }) => statements[index]!).filter(({ edits }) => edits.length === 1));
     const expected = statements.reduce((sum, { edits }) => sum + edits.length, -failed.size);
     // The reply counts the matches, and does not say which statements had none.
-    const results = statements.map((): WriteResult => (Number(reply['n']) === expected ? 'written' : 'unsure'));
+    const results = statements.map((): RevertWriteResult => (Number(reply['n']) === expected ? 'written' : 'unsure'));
     for (const { index, code } of errors) {
       // Without the server's message, which quotes values.
       const error: unknown = new MongoServerError({ code, message: `error ${code}` });
-      if (!isRefusal(error)) throw error;
+      if (!isPerItemMongoError(error)) throw error;
       if (failed.has(statements[index]!))
         results[index] = { reason: REFUSALS[code] ?? `error ${code}`, mayPass: code === DUPLICATE_KEY };
     }
     return results;
   } catch (error) {
-    if (!isBrokenOff(error)) throw error;
+    if (!isTransientMongoError(error)) throw error;
     await pauseBeforeNextTry(signal);
     return statements.map(() => 'unsure');
   }

@@ -7,39 +7,39 @@ import type { SkippedDefinition, WriteKind } from '../../../../shared/model/reve
 import { matches } from '../../../../shared/name-patterns.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { isUserNamespace } from '../../activity/mongo-activity.ts';
-import { updatedPaths } from '../../activity/write-shapes.ts';
-import type { RawField } from '../../mongo/bson/bson.ts';
-import { compareIds, findId } from '../../mongo/bson/id-order.ts';
+import { updatedFieldPaths } from '../../activity/write-shapes.ts';
+import type { RawBsonField } from '../../mongo/bson/bson.ts';
+import { compareDocumentIds, findDocumentId } from '../../mongo/bson/id-order.ts';
 import { DocumentSplitter } from '../../mongo/bson/split-documents.ts';
 import { namespaceOf } from '../../mongo/collections/names.ts';
-import type { ModelledCollection } from '../../mongo/oplog/catalogue-model.ts';
-import { commandOf, type OplogOperation } from '../../mongo/oplog/entries.ts';
-import { isReplayed, savedWrites } from '../../mongo/oplog/saved-writes.ts';
-import { readDocuments } from '../../mongo/restore/load-collection.ts';
+import type { ReplayCollectionState } from '../../mongo/oplog/catalogue-model.ts';
+import { oplogCommandName, type OplogOperation } from '../../mongo/oplog/entries.ts';
+import { needsOplogReplay, readCapturedOplogWrites } from '../../mongo/oplog/saved-writes.ts';
+import { readBackupDocuments } from '../../mongo/restore/load-collection.ts';
 import { freeChunk } from '../../set/compression.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import type { SelectedChange, RevertSubject, LaterWrites, Mistake } from '../merge.ts';
-import { ROOT_PATH, pathsOverlap, type FieldPath } from '../paths.ts';
-import { meetsRule, type MongoRule, type MongoSelection } from '../selection.ts';
-import { WriteIndex, type IndexedSubject, type IndexedWrite } from '../write-index.ts';
-import { CollectionTracker, definitionAt, type TrackedCollection } from './collection-tracker.ts';
-import { packId } from './document-model.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import type { ChangeToRevert, RevertSubject, LaterWritesByField, RevertChangeSet } from '../merge.ts';
+import { ROOT_FIELD_PATH, pathsOverlap, type FieldPath } from '../paths.ts';
+import { matchesRevertRule, type MongoRevertRule, type MongoRevertSelection } from '../selection.ts';
+import { RevertWriteIndex, type IndexedRevertSubject, type IndexedWrite } from '../write-index.ts';
+import { CollectionTracker, collectionDefinitionAt, type TrackedCollection } from './collection-tracker.ts';
+import { packDocumentId } from './document-model.ts';
 import {
   OplogReader,
-  shapeOfOperation,
-  touchedPaths,
+  oplogWriteShape,
+  writtenFieldPaths,
   type CommittedOperation,
   type OplogSource,
 } from './oplog-reader.ts';
 import { matchingDocuments, replayDocuments, type TemporaryMongo } from './replay-documents.ts';
 
-export interface MongoHistory extends OplogSource {
-  readonly set: OpenSet;
+export interface MongoRevertSource extends OplogSource {
+  readonly set: OpenedBackup;
   /** The point in time of the backup. */
   readonly after: Moment;
 }
 
-export interface DocumentChange extends SelectedChange<Buffer> {
+export interface DocumentChange extends ChangeToRevert<Buffer> {
   /** The last write of the change. */
   readonly write: IndexedWrite;
 }
@@ -48,18 +48,18 @@ const KINDS: Readonly<Record<string, WriteKind>> = { i: 'insert', u: 'update', d
 const NOT_REVERTED = new Set(['dropIndexes', 'collMod', 'renameCollection']);
 const OF_BACKUP = { position: 0, atMs: 0, moment: '', isSelected: false };
 
-const idOfWrite = ({ op, o, o2 }: OplogOperation): RawField | undefined => findId(op === 'u' ? o2! : o);
+const idOfWrite = ({ op, o, o2 }: OplogOperation): RawBsonField | undefined => findDocumentId(op === 'u' ? o2! : o);
 
-export class MongoMistake implements Mistake<Buffer> {
+export class MongoRevertChangeSet implements RevertChangeSet<Buffer> {
   readonly readsAhead = true;
   laterWrites = 0;
   /** Dropped collections and views, as they were defined then. */
-  readonly dropped: ModelledCollection[] = [];
+  readonly dropped: ReplayCollectionState[] = [];
   /** Schema changes in the window. */
   readonly skipped: SkippedDefinition[] = [];
-  readonly #history: MongoHistory;
-  readonly #selection: MongoSelection;
-  readonly #index: WriteIndex;
+  readonly #history: MongoRevertSource;
+  readonly #selection: MongoRevertSelection;
+  readonly #index: RevertWriteIndex;
   readonly #server: TemporaryMongo;
   readonly #reader: OplogReader;
   readonly #collections: CollectionTracker;
@@ -67,7 +67,12 @@ export class MongoMistake implements Mistake<Buffer> {
   readonly #affected = new Map<number, { first: number; last: number; drop: number; options: Document }>();
   readonly #numbers = new Map<string, number>();
 
-  constructor(history: MongoHistory, selection: MongoSelection, index: WriteIndex, server: TemporaryMongo) {
+  constructor(
+    history: MongoRevertSource,
+    selection: MongoRevertSelection,
+    index: RevertWriteIndex,
+    server: TemporaryMongo,
+  ) {
     this.#history = history;
     this.#selection = selection;
     this.#index = index;
@@ -100,7 +105,7 @@ export class MongoMistake implements Mistake<Buffer> {
       // What somebody dropped again after the mistake stays dropped.
       if (drop === 0 || collection.drops.at(-1)!.position > drop) continue;
       const first = collection.drops.find((each) => this.#isSelected(each, 'drop'))!;
-      this.dropped.push((await definitionAt(this.#history.set, collection, first.position))!);
+      this.dropped.push((await collectionDefinitionAt(this.#history.set, collection, first.position))!);
     }
     this.#requireInPlace();
   }
@@ -118,12 +123,12 @@ export class MongoMistake implements Mistake<Buffer> {
     return this.#reader.position;
   }
 
-  touchesOf({ number, container }: RevertSubject<Buffer>): LaterWrites {
+  touchesOf({ number, container }: RevertSubject<Buffer>): LaterWritesByField {
     const touches = this.#index.touchesOf(number);
     const drop = this.#collections.all[this.#numbers.get(container)!]!.drops.findLast(
       (each) => !this.#isSelected(each, 'drop'),
     );
-    return drop ? touches.set(ROOT_PATH, Math.max(drop.position, touches.get(ROOT_PATH) ?? 0)) : touches;
+    return drop ? touches.set(ROOT_FIELD_PATH, Math.max(drop.position, touches.get(ROOT_FIELD_PATH) ?? 0)) : touches;
   }
 
   async batchAfter(after: number, most: number): Promise<readonly RevertSubject<Buffer>[]> {
@@ -159,19 +164,20 @@ export class MongoMistake implements Mistake<Buffer> {
   #isSelected(operation: CommittedOperation, kind: WriteKind, namespace = operation.namespace): boolean {
     const { rules, fields, hasCollection } = this.#selection;
     const { at, atMs } = operation;
-    const meets = (rule: MongoRule): boolean =>
+    const meets = (rule: MongoRevertRule): boolean =>
       compareMoments(at, rule.upTo) <= 0 &&
       compareMoments(at, rule.after) > 0 &&
-      meetsRule(rule, { atMs, kind, shape: () => shapeOfOperation(operation), value: () => operation.o });
+      matchesRevertRule(rule, { atMs, kind, shape: () => oplogWriteShape(operation), value: () => operation.o });
     if (!hasCollection(namespace) || !rules.some(meets)) return false;
     return (
       fields === undefined ||
-      (kind === 'update' && touchedPaths(operation).some((path) => fields.some((field) => pathsOverlap(field, path))))
+      (kind === 'update' &&
+        writtenFieldPaths(operation).some((path) => fields.some((field) => pathsOverlap(field, path))))
     );
   }
 
-  #isWanted(id: RawField | undefined): id is RawField {
-    return id !== undefined && (this.#selection.id === undefined || compareIds(id, this.#selection.id) === 0);
+  #isWanted(id: RawBsonField | undefined): id is RawBsonField {
+    return id !== undefined && (this.#selection.id === undefined || compareDocumentIds(id, this.#selection.id) === 0);
   }
 
   async #findSelected(isHistory: boolean): Promise<void> {
@@ -192,7 +198,7 @@ export class MongoMistake implements Mistake<Buffer> {
       if (!collection || !this.#isSelected(operation, KINDS[operation.op]!, collection.namespace)) return;
       const id = idOfWrite(operation);
       if (!this.#isWanted(id)) return;
-      this.#index.add(collection.number, packId(id));
+      this.#index.add(collection.number, packDocumentId(id));
       affect(collection, operation.position);
       needsServer ||= operation.op === 'u';
     };
@@ -207,14 +213,14 @@ export class MongoMistake implements Mistake<Buffer> {
         throw appError('unsupported', 'revert.replaced', { namespace });
       for (const drop of drops) if (this.#isSelected(drop, 'drop')) affect(collection, drop.position, drop.position);
       for (const each of definitions)
-        if (NOT_REVERTED.has(commandOf(each)) && this.#isSelected(each, 'drop'))
-          this.skipped.push({ namespace: each.namespace, name: commandOf(each), reason: 'command' });
+        if (NOT_REVERTED.has(oplogCommandName(each)) && this.#isSelected(each, 'drop'))
+          this.skipped.push({ namespace: each.namespace, name: oplogCommandName(each), reason: 'command' });
       const affected = this.#affected.get(number);
       if (affected === undefined) continue;
-      const definition = await definitionAt(set, collection, affected.first);
+      const definition = await collectionDefinitionAt(set, collection, affected.first);
       if (definition === null)
         throw appError('unsupported', 'revert.not-in-backup', { namespace, set: set.manifest.id });
-      if (!isHistory) requireMergeable(definition);
+      if (!isHistory) requireRevertibleCollection(definition);
       affected.options = definition.options;
     }
     // It starts while the backup is read. Whoever uses it hears of a failure.
@@ -230,33 +236,33 @@ export class MongoMistake implements Mistake<Buffer> {
   }
 
   /** Before a selected drop every document is one. */
-  #subjectOf(collection: number, id: RawField | undefined, position: number): number | undefined {
+  #subjectOf(collection: number, id: RawBsonField | undefined, position: number): number | undefined {
     if (!this.#isWanted(id)) return undefined;
     return position < this.#affected.get(collection)!.drop
-      ? this.#index.add(collection, packId(id))
-      : this.#index.find(collection, packId(id));
+      ? this.#index.add(collection, packDocumentId(id))
+      : this.#index.find(collection, packDocumentId(id));
   }
 
   async #loadBackup(collection: TrackedCollection | undefined): Promise<void> {
     if (collection?.inBackup === undefined) return;
     const { set, signal } = this.#history;
     const { number, inBackup } = collection;
-    const add = (id: RawField | undefined, op: string, body: Buffer): void => {
+    const add = (id: RawBsonField | undefined, op: string, body: Buffer): void => {
       const subject = this.#subjectOf(number, id, 0);
       if (subject !== undefined)
         this.#index.addWrite(subject, { ...OF_BACKUP, operation: KINDS[op]!, body: op === 'd' ? null : body });
     };
     const splitter = new DocumentSplitter();
-    for await (const chunk of readDocuments(set, inBackup)) {
+    for await (const chunk of readBackupDocuments(set, inBackup)) {
       signal.throwIfAborted();
       splitter.push(chunk, (bytes, from, to) => {
         const document = bytes.subarray(from, to);
-        add(findId(document), 'i', document);
+        add(findDocumentId(document), 'i', document);
       });
       freeChunk(chunk);
     }
     splitter.end();
-    for await (const { id, op, o, isInFiles } of savedWrites(set, [inBackup].filter(isReplayed)))
+    for await (const { id, op, o, isInFiles } of readCapturedOplogWrites(set, [inBackup].filter(needsOplogReplay)))
       if (!isInFiles) add(id, op, o);
   }
 
@@ -279,10 +285,10 @@ export class MongoMistake implements Mistake<Buffer> {
       });
     if (isSelected || position < affected.first) return;
     this.laterWrites += 1;
-    if (subject !== undefined) this.#index.touch(subject, touchedPaths(operation), position);
+    if (subject !== undefined) this.#index.touch(subject, writtenFieldPaths(operation), position);
   }
 
-  #withDrops(subject: IndexedSubject): IndexedSubject {
+  #withDrops(subject: IndexedRevertSubject): IndexedRevertSubject {
     if (this.#collections.all[subject.container]!.drops.length === 0) return subject;
     const drops = this.#collections.all[subject.container]!.drops.map((drop): IndexedWrite => ({
       position: drop.position,
@@ -297,9 +303,9 @@ export class MongoMistake implements Mistake<Buffer> {
 
   /** `joins`: selected writes that follow each other make one change. */
   async #changesOf(
-    subjects: readonly IndexedSubject[],
+    subjects: readonly IndexedRevertSubject[],
     joins: boolean,
-  ): Promise<Map<IndexedSubject, DocumentChange[]>> {
+  ): Promise<Map<IndexedRevertSubject, DocumentChange[]>> {
     const changes = new Map(subjects.map((subject) => [subject, [] as DocumentChange[]]));
     let open = subjects.map((subject) => ({
       subject,
@@ -324,7 +330,7 @@ export class MongoMistake implements Mistake<Buffer> {
   }
 
   /** A write that the filter leaves out is one of the good ones, and protects what it touched. */
-  async #keepMatching(changes: Map<IndexedSubject, DocumentChange[]>, filter: Document): Promise<void> {
+  async #keepMatching(changes: Map<IndexedRevertSubject, DocumentChange[]>, filter: Document): Promise<void> {
     const versions = ({ before, after }: DocumentChange): Buffer[] => [before, after].filter((each) => each !== null);
     for (const [container, group] of Map.groupBy(changes, ([subject]) => subject.container)) {
       const documents = group.flatMap(([, own]) => own.flatMap(versions));
@@ -335,7 +341,7 @@ export class MongoMistake implements Mistake<Buffer> {
         for (const { write } of own.filter((change) => !isMatch(change)))
           this.#index.touch(
             subject.number,
-            write.operation === 'update' ? updatedPaths(write.body!) : [ROOT_PATH],
+            write.operation === 'update' ? updatedFieldPaths(write.body!) : [ROOT_FIELD_PATH],
             write.position,
           );
       }
@@ -354,7 +360,9 @@ function runsOf(writes: readonly IndexedWrite[], joins: boolean): readonly Index
   return runs;
 }
 
-export function requireMergeable(collection: Pick<ModelledCollection, 'database' | 'name' | 'type' | 'options'>): void {
+export function requireRevertibleCollection(
+  collection: Pick<ReplayCollectionState, 'database' | 'name' | 'type' | 'options'>,
+): void {
   const { type, options } = collection;
   const kind = type === 'timeseries' ? 'timeseries' : ['capped', 'encryptedFields'].find((option) => options[option]);
   if (kind) throw appError('unsupported', 'revert.not-mergeable', { namespace: namespaceOf(collection), kind });

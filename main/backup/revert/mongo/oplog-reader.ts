@@ -4,22 +4,22 @@ import type { MongoClient } from 'mongodb';
 import { compareMoments, later, msOfMoment, type Moment } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { passedThrough } from '../../../kit/garbage.ts';
-import { mongoShape, updatedPaths } from '../../activity/write-shapes.ts';
-import { eachDocument, FieldCursor } from '../../mongo/bson/bson.ts';
+import { mongoWriteShape, updatedFieldPaths } from '../../activity/write-shapes.ts';
+import { eachBsonDocument, BsonFieldCursor } from '../../mongo/bson/bson.ts';
 import { readRawBatches } from '../../mongo/bson/raw-batches.ts';
 import {
-  commandOf,
-  entriesOf,
-  entryOf,
-  innerOperations,
+  oplogCommandName,
+  readOplogEntries,
+  parseOplogEntry,
+  operationsInApplyOps,
   partOfTransaction,
   type OplogEntry,
   type OplogOperation,
 } from '../../mongo/oplog/entries.ts';
-import { OPLOG, oldestEntry, timestampOf } from '../../mongo/oplog/find-entry.ts';
-import type { OpenSlice } from '../../mongo/oplog/open-slice.ts';
-import { repeatWhenBrokenOff } from '../../mongo/server-errors.ts';
-import { ROOT_PATH, type FieldPath } from '../paths.ts';
+import { OPLOG_NAMESPACE, oldestOplogEntry, toBsonTimestamp } from '../../mongo/oplog/find-entry.ts';
+import type { OpenOplogSlice } from '../../mongo/oplog/open-slice.ts';
+import { retryOnTransientError } from '../../mongo/server-errors.ts';
+import { ROOT_FIELD_PATH, type FieldPath } from '../paths.ts';
 
 export interface CommittedOperation extends OplogOperation {
   /** Counts the operations since the reader began. */
@@ -31,7 +31,7 @@ export interface CommittedOperation extends OplogOperation {
 }
 
 export interface OplogSource {
-  readonly slices: readonly OpenSlice[];
+  readonly slices: readonly OpenOplogSlice[];
   /** Null if the server's oplog cannot be read, or does not continue the slices. */
   readonly client: MongoClient | null;
   readonly signal: AbortSignal;
@@ -57,24 +57,25 @@ export class OplogReader {
   /** Without `upTo` it can be called again, for what has come since. */
   async read(onOperation: (operation: CommittedOperation) => void, upTo = END_OF_OPLOG): Promise<void> {
     const { slices, client, signal } = this.#source;
-    for await (const entry of this.#hasReadSlices ? [] : entriesOf(slices, upTo)) this.#take(entry, onOperation);
+    for await (const entry of this.#hasReadSlices ? [] : readOplogEntries(slices, upTo)) this.#take(entry, onOperation);
     this.#hasReadSlices = true;
     if (client === null || compareMoments(upTo, slices.at(-1)?.manifest.oplog?.upTo ?? this.#after) <= 0) return;
     const readLive = async (): Promise<void> => {
       const from = later(this.#last, this.#after);
-      const filter = { ts: { $gt: timestampOf(from), $lte: timestampOf(upTo) } };
+      const filter = { ts: { $gt: toBsonTimestamp(from), $lte: toBsonTimestamp(upTo) } };
       for await (const { array } of readRawBatches({
         client,
-        ...OPLOG,
+        ...OPLOG_NAMESPACE,
         level: 'local',
         filter,
         batchSize: BATCH_ENTRIES,
         signal,
       }))
-        eachDocument(array, (start, end) => this.#take(entryOf(array.subarray(start, end)), onOperation));
-      if (compareMoments((await oldestEntry(client)).at, from) > 0) throw appError('conflict', 'revert.oplog-outrun');
+        eachBsonDocument(array, (start, end) => this.#take(parseOplogEntry(array.subarray(start, end)), onOperation));
+      if (compareMoments((await oldestOplogEntry(client)).at, from) > 0)
+        throw appError('conflict', 'revert.oplog-outrun');
     };
-    await throughElections(readLive, signal);
+    await retryReadAfterElection(readLive, signal);
   }
 
   #take(entry: OplogEntry, onOperation: (operation: CommittedOperation) => void): void {
@@ -85,19 +86,23 @@ export class OplogReader {
     const parts = [...((part && this.#open.get(part.id)) ?? []), entry];
     if (part?.isOpen) return void this.#open.set(part.id, parts);
     if (part) this.#open.delete(part.id);
-    if (entry.op === 'n' || compareMoments(at, this.#after) <= 0 || (part && commandOf(entry) === 'abortTransaction'))
+    if (
+      entry.op === 'n' ||
+      compareMoments(at, this.#after) <= 0 ||
+      (part && oplogCommandName(entry) === 'abortTransaction')
+    )
       return;
-    if (part && part.count > 0 && parts.length === 1 && innerOperations(entry).length < part.count)
+    if (part && part.count > 0 && parts.length === 1 && operationsInApplyOps(entry).length < part.count)
       throw appError('unsupported', 'backup.transaction-committed-after-set-began');
     let [atMs, hasSession] = [msOfMoment(at), false];
-    for (const field = new FieldCursor(entry.bytes); field.next();) {
+    for (const field = new BsonFieldCursor(entry.bytes); field.next();) {
       if (field.isNamed('wall')) atMs = Number(field.value.readBigInt64LE(0));
       else hasSession ||= field.isNamed('lsid');
     }
     passedThrough(entry.bytes.length);
     const emit = (operation: OplogOperation): void => {
       const { op, namespace, o, o2 } = operation;
-      if (op === 'c' && commandOf(operation) === 'applyOps') innerOperations(operation).forEach(emit);
+      if (op === 'c' && oplogCommandName(operation) === 'applyOps') operationsInApplyOps(operation).forEach(emit);
       else if (op !== 'n') onOperation({ op, namespace, o, o2, at, atMs, hasSession, position: (this.position += 1) });
     };
     parts.forEach(emit);
@@ -105,14 +110,14 @@ export class OplogReader {
 }
 
 /** The client follows the primary by itself, so there is nothing to renew. */
-export function throughElections<Result>(work: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
-  return repeatWhenBrokenOff(work, { renew: () => Promise.resolve() }, signal);
+export function retryReadAfterElection<Result>(work: () => Promise<Result>, signal: AbortSignal): Promise<Result> {
+  return retryOnTransientError(work, { renew: () => Promise.resolve() }, signal);
 }
 
-export function touchedPaths({ op, o }: Pick<OplogOperation, 'op' | 'o'>): readonly FieldPath[] {
-  return op === 'u' ? updatedPaths(o) : [ROOT_PATH];
+export function writtenFieldPaths({ op, o }: Pick<OplogOperation, 'op' | 'o'>): readonly FieldPath[] {
+  return op === 'u' ? updatedFieldPaths(o) : [ROOT_FIELD_PATH];
 }
 
-export function shapeOfOperation(operation: CommittedOperation): string {
-  return mongoShape(operation.namespace, operation.hasSession, touchedPaths(operation));
+export function oplogWriteShape(operation: CommittedOperation): string {
+  return mongoWriteShape(operation.namespace, operation.hasSession, writtenFieldPaths(operation));
 }

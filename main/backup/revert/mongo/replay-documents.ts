@@ -3,17 +3,17 @@
 import type { Document, MongoClient } from 'mongodb';
 import { BSONType, rawDocument } from '../../../mongo/values/documents.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { documentFrom, eachField, fieldsOf, type RawField } from '../../mongo/bson/bson.ts';
-import { findId, idOf } from '../../mongo/bson/id-order.ts';
-import { rawDocumentsOf } from '../../mongo/bson/raw-batches.ts';
+import { buildBsonDocument, eachBsonField, parseBsonFields, type RawBsonField } from '../../mongo/bson/bson.ts';
+import { findDocumentId, requireDocumentId } from '../../mongo/bson/id-order.ts';
+import { readRawCursorDocuments } from '../../mongo/bson/raw-batches.ts';
 import { withoutIcuVersion } from '../../mongo/collections/metadata.ts';
-import { PendingWrites } from '../../mongo/restore/pending-writes.ts';
+import { PendingOplogWrites } from '../../mongo/restore/pending-writes.ts';
 import type { IndexedWrite } from '../write-index.ts';
 
 /** Starts the server when it is first needed. Work that stores nothing may be given the live one instead. */
 export type TemporaryMongo = (work?: { readonly stores: true }) => Promise<MongoClient>;
 
-export interface ReplayJob {
+export interface DocumentReplayJob {
   readonly container: string;
   readonly document: Buffer | null;
   readonly writes: readonly IndexedWrite[];
@@ -32,10 +32,12 @@ const MAX_COMMAND_BYTES = 8 * 1024 * 1024;
 /** Each document after its writes. Throws `damaged` if the backup lacks one that is updated. */
 export async function replayDocuments(
   server: TemporaryMongo,
-  jobs: readonly ReplayJob[],
+  jobs: readonly DocumentReplayJob[],
 ): Promise<readonly (Buffer | null)[]> {
   const all = jobs.map(({ container, document, writes }): Pending => {
-    const last = writes.findLastIndex(({ operation, body }) => operation !== 'update' || findId(body!) !== undefined);
+    const last = writes.findLastIndex(
+      ({ operation, body }) => operation !== 'update' || findDocumentId(body!) !== undefined,
+    );
     const pending = {
       document: last < 0 ? document : writes[last]!.body,
       updates: writes.slice(last + 1).map(({ body }) => body!),
@@ -60,31 +62,31 @@ export async function replayDocuments(
 
 /** The documents become the fields of one, so a single stage applies an update to each of them, and nothing is stored. */
 async function applyTogether(client: MongoClient, group: readonly Pending[]): Promise<void> {
-  const diffs: (readonly [string, RawField])[][] = [];
+  const diffs: (readonly [string, RawBsonField])[][] = [];
   for (const [index, { updates }] of group.entries())
     for (const [stage, update] of updates.splice(0, MAX_STAGES).entries())
-      (diffs[stage] ??= []).push([`sd${index}`, fieldsOf(update).get('diff')!]);
-  const joined = documentFrom(
+      (diffs[stage] ??= []).push([`sd${index}`, parseBsonFields(update).get('diff')!]);
+  const joined = buildBsonDocument(
     group.map(({ document }, index) => [`d${index}`, { type: BSONType.object, bytes: document! }]),
   );
   const pipeline = [
     { $documents: [{ $literal: rawDocument(joined) }] },
     ...diffs.map((diff) => ({
-      $_internalApplyOplogUpdate: { oplogUpdate: { $v: 2, diff: rawDocument(documentFrom(diff)) } },
+      $_internalApplyOplogUpdate: { oplogUpdate: { $v: 2, diff: rawDocument(buildBsonDocument(diff)) } },
     })),
   ];
-  const [result] = await rawDocumentsOf(client, WORK.database, { aggregate: 1, pipeline });
-  for (const [name, { bytes }] of eachField(result!)) group[Number(name.slice(1))]!.document = bytes;
+  const [result] = await readRawCursorDocuments(client, WORK.database, { aggregate: 1, pipeline });
+  for (const [name, { bytes }] of eachBsonField(result!)) group[Number(name.slice(1))]!.document = bytes;
 }
 
 /** For a document that does not fit into one command together with its updates. */
 async function applyAlone(client: MongoClient, pending: Pending): Promise<void> {
-  const [writes, id] = [new PendingWrites(true), idOf(pending.document!)];
+  const [writes, id] = [new PendingOplogWrites(true), requireDocumentId(pending.document!)];
   writes.add({ op: 'i', id, o: pending.document! });
   writes.add({ op: 'u', id, o: pending.updates.shift()! });
   await client.db(WORK.database).collection(WORK.name).deleteMany({});
   if ((await writes.send(client, WORK)) > 0) throw appError('unsupported', 'revert.not-replayed');
-  pending.document = (await rawDocumentsOf(client, WORK.database, { find: WORK.name }))[0]!;
+  pending.document = (await readRawCursorDocuments(client, WORK.database, { find: WORK.name }))[0]!;
 }
 
 /** Those of the documents that match. */
@@ -102,7 +104,7 @@ export async function matchingDocuments(
       .slice(from)
       .filter(({ length }, index) => (bytes += length) <= MAX_COMMAND_BYTES || index === 0);
     const pipeline = [{ $documents: { $literal: group.map(rawDocument) } }, { $match: filter }];
-    for (const match of await rawDocumentsOf(await server(), WORK.database, {
+    for (const match of await readRawCursorDocuments(await server(), WORK.database, {
       aggregate: 1,
       pipeline,
       ...(collation && { collation }),

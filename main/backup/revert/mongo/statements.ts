@@ -3,12 +3,12 @@
 import type { Document } from 'mongodb';
 import { BSONType, encodeDocument, rawDocument, rawValue } from '../../../mongo/values/documents.ts';
 import { hasEmptyTimestamp } from '../../mongo/bson/insert-raw.ts';
-import { documentFrom, type RawField } from '../../mongo/bson/bson.ts';
-import type { MergeResult } from '../merge.ts';
-import { namesIn, type FieldPath } from '../paths.ts';
-import { fieldDifferences, unpackId, type FieldDifference } from './document-model.ts';
+import { buildBsonDocument, type RawBsonField } from '../../mongo/bson/bson.ts';
+import type { RevertMergeResult } from '../merge.ts';
+import { splitFieldPath, type FieldPath } from '../paths.ts';
+import { fieldDifferences, unpackDocumentId, type FieldDifference } from './document-model.ts';
 
-export type DocumentRevert = MergeResult<Buffer>;
+export type DocumentRevert = RevertMergeResult<Buffer>;
 
 export interface WriteStatement {
   readonly command: 'delete' | 'update' | 'insert';
@@ -28,7 +28,7 @@ const TRIES_IN_ORDER = 5;
 const MAX_SHARED_BYTES = 2048;
 const DIFF_OVERHEAD_BYTES = 40;
 
-const dotted = (path: FieldPath): string => namesIn(path).join('.');
+const dotted = (path: FieldPath): string => splitFieldPath(path).join('.');
 const canBeNamed = ({ path, to }: FieldDifference): boolean =>
   /^(?:"[^$."][^."]*",)+$/.test(path) && to?.type !== BSONType.timestamp;
 const sizeOf = (changed: readonly FieldDifference[]): number =>
@@ -38,7 +38,7 @@ const sizeOf = (changed: readonly FieldDifference[]): number =>
   );
 
 /** For edits of one collection. An edit whose condition and new value are too large together gets none. */
-export function statementsFor(
+export function buildRevertStatements(
   edits: readonly DocumentRevert[],
   isCollated: boolean,
   tries: number,
@@ -65,9 +65,12 @@ function canShare({ edit: { subject, result }, changed }: Compared): boolean {
 
 /** Each document looks its own values up by its `_id`. The server then plans one query for a batch, and not one for each document. */
 function sharedUpdate(group: readonly Compared[]): WriteStatement {
-  const listOf = (value: (each: Compared) => RawField): unknown =>
-    rawValue({ type: BSONType.array, bytes: documentFrom(group.map((each, index) => [String(index), value(each)])) });
-  const ids = listOf(({ edit }) => unpackId(edit.subject.id));
+  const listOf = (value: (each: Compared) => RawBsonField): unknown =>
+    rawValue({
+      type: BSONType.array,
+      bytes: buildBsonDocument(group.map((each, index) => [String(index), value(each)])),
+    });
+  const ids = listOf(({ edit }) => unpackDocumentId(edit.subject.id));
   const own = (field: number, side: 'from' | 'to'): Document => ({
     $arrayElemAt: [
       { $literal: listOf(({ changed }) => changed[field]![side]!) },
@@ -91,7 +94,7 @@ function singleStatement({ edit, changed }: Compared, isCollated: boolean, tries
     edits: [edit],
     bytes: encodeDocument(statement),
   });
-  const _id = { $eq: rawValue(unpackId(subject.id)) };
+  const _id = { $eq: rawValue(unpackDocumentId(subject.id)) };
   const replacement = result && [{ $replaceWith: { $literal: rawDocument(result) } }];
   // An insert would replace an empty timestamp by the current time. This upsert matches nothing, so it fails where an insert would.
   if (now === null) return made({ q: { _id, $nor: [{ _id: { $exists: true } }] }, u: replacement, upsert: true });
@@ -108,7 +111,7 @@ function singleStatement({ edit, changed }: Compared, isCollated: boolean, tries
   const conditions = changed.flatMap(({ path, from }) => {
     if (from) return isStill(`$${dotted(path)}`, { $literal: rawValue(from) }, isCollated);
     // `$set` would create the parent again if a client has just removed it.
-    const parent = ['$$ROOT', ...namesIn(path).slice(0, -1)].join('.');
+    const parent = ['$$ROOT', ...splitFieldPath(path).slice(0, -1)].join('.');
     return {
       $eq: [
         [{ $type: `$${dotted(path)}` }, { $type: parent }],

@@ -2,12 +2,12 @@
 // counts as a write to all of its first key, which can only cause a conflict too many.
 
 import type { WriteKind } from '../../../../shared/model/revert.ts';
-import { ROOT_PATH, pathOf, type FieldPath } from '../paths.ts';
-import type { StreamCommand } from './stream-reader.ts';
+import { ROOT_FIELD_PATH, toFieldPath, type FieldPath } from '../paths.ts';
+import type { ReplicatedCommand } from './stream-reader.ts';
 
-export const CONTENT = pathOf('content');
-export const EXPIRY = pathOf('expiry');
-export const memberPath = (member: Buffer): FieldPath => pathOf('content', member.toString('latin1'));
+export const KEY_CONTENT_PATH = toFieldPath('content');
+export const KEY_EXPIRY_PATH = toFieldPath('expiry');
+export const keyMemberFieldPath = (member: Buffer): FieldPath => toFieldPath('content', member.toString('latin1'));
 
 export interface KeyWrite {
   readonly database: number;
@@ -38,13 +38,13 @@ function membersOf(name: string, words: Words): Words | null {
 }
 
 function pathsOf(name: string, words: Words): readonly FieldPath[] {
-  if (/^(?:P?EXPIRE(?:AT)?|PERSIST|GETEX)$/.test(name)) return [EXPIRY];
-  if (name === 'SET') return [optionAt(words, 3, 'KEEPTTL') < 0 ? ROOT_PATH : CONTENT];
+  if (/^(?:P?EXPIRE(?:AT)?|PERSIST|GETEX)$/.test(name)) return [KEY_EXPIRY_PATH];
+  if (name === 'SET') return [optionAt(words, 3, 'KEEPTTL') < 0 ? ROOT_FIELD_PATH : KEY_CONTENT_PATH];
   if (
     /^(?:DEL|UNLINK|GETDEL|GETSET|P?SETEX|SETNX|MSET.*|RENAME.*|MOVE|COPY|.*STORE|SORT|BITOP|GEORADIUS.*)$/.test(name)
   )
-    return [ROOT_PATH];
-  return membersOf(name, words)?.map(memberPath) ?? [CONTENT];
+    return [ROOT_FIELD_PATH];
+  return membersOf(name, words)?.map(keyMemberFieldPath) ?? [KEY_CONTENT_PATH];
 }
 
 /** The keys that it writes, and those that it only reads. */
@@ -62,18 +62,18 @@ function keysOf(name: string, words: Words): readonly [written: Words, read: Wor
   return [[words[Math.max(optionAt(words, 2, 'STORE'), optionAt(words, 2, 'STOREDIST')) + 1]!], first];
 }
 
-export const isFlush = ({ name }: StreamCommand): boolean => name === 'FLUSHALL' || name === 'FLUSHDB';
+export const isFlushCommand = ({ name }: ReplicatedCommand): boolean => name === 'FLUSHALL' || name === 'FLUSHDB';
 
-export function kindOfCommand(command: StreamCommand): WriteKind {
-  if (isFlush(command)) return 'drop';
+export function commandWriteKind(command: ReplicatedCommand): WriteKind {
+  if (isFlushCommand(command)) return 'drop';
   return command.name === 'DEL' || command.name === 'UNLINK' ? 'delete' : 'update';
 }
 
-export function involvedKeys({ name, words }: StreamCommand): Words {
+export function keysInCommand({ name, words }: ReplicatedCommand): Words {
   return keysOf(name, words).flat();
 }
 
-export function keyWrites({ name, words, database }: StreamCommand): readonly KeyWrite[] {
+export function keyWritesOfCommand({ name, words, database }: ReplicatedCommand): readonly KeyWrite[] {
   const paths = pathsOf(name, words);
   const copiesTo = name === 'COPY' ? optionAt(words, 3, 'DB') : -1;
   const databases =
@@ -82,6 +82,6 @@ export function keyWrites({ name, words, database }: StreamCommand): readonly Ke
 }
 
 /** SORT can read keys that it names by a pattern. */
-export function readsUnnamedKeys({ name, words }: StreamCommand): boolean {
+export function readsKeysByPattern({ name, words }: ReplicatedCommand): boolean {
   return name === 'SORT' && (optionAt(words, 2, 'BY') > 0 || optionAt(words, 2, 'GET') > 0);
 }

@@ -3,60 +3,60 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import { isoDate } from '../../../mongo/values/print.ts';
 import { printableBytes } from '../../../redis/keys/key-name.ts';
-import type { WrittenValue } from '../../redis/rdb/older-form.ts';
+import type { EncodedRdbValue } from '../../redis/rdb/older-form.ts';
 import { RdbCursor } from '../../redis/rdb/rdb-cursor.ts';
-import { ARRAY_TYPE, OPCODE, isStream } from '../../redis/rdb/rdb-grammar.ts';
-import { valueDigest } from '../../redis/rdb/value-digest.ts';
-import { MORE, collectionOf, type RdbCollection } from '../../redis/rdb/value-elements.ts';
-import { DUMP_TAIL_BYTES, OPAQUE_TYPES } from '../../redis/restore/dump-digest.ts';
+import { RDB_ARRAY_TYPE, RDB_OPCODE, isRdbStreamType } from '../../redis/rdb/rdb-grammar.ts';
+import { redisValueDigest } from '../../redis/rdb/value-digest.ts';
+import { NEED_MORE_BYTES, readRdbCollection, type RdbCollection } from '../../redis/rdb/value-elements.ts';
+import { DUMP_PAYLOAD_FOOTER_BYTES, OPAQUE_RDB_TYPES } from '../../redis/restore/dump-digest.ts';
 import { damaged } from '../../set/errors.ts';
-import type { SelectedChange, MergeStep, ValueModel } from '../merge.ts';
-import { ROOT_PATH, namesIn, pathOf, type FieldPath } from '../paths.ts';
-import { CONTENT, EXPIRY } from './commands.ts';
+import type { ChangeToRevert, RevertMergeStep, RevertMergeStrategy } from '../merge.ts';
+import { ROOT_FIELD_PATH, splitFieldPath, toFieldPath, type FieldPath } from '../paths.ts';
+import { KEY_CONTENT_PATH, KEY_EXPIRY_PATH } from './commands.ts';
 
 /** By the member's name in latin1. A sorted set has the score as 8 bytes, and a hash the value and, if the field expires, that time. */
-export type Members = ReadonlyMap<string, readonly Buffer[]>;
-export type MemberType = 'hash' | 'set' | 'zset';
+export type RedisValueMembers = ReadonlyMap<string, readonly Buffer[]>;
+export type MergeableRedisType = 'hash' | 'set' | 'zset';
 
 /** `dump` is what DUMP returns. The result of a merge by member has none. */
 export type KeyContent =
-  | { readonly type: MemberType; readonly members: Members; readonly dump: Buffer | null }
+  | { readonly type: MergeableRedisType; readonly members: RedisValueMembers; readonly dump: Buffer | null }
   | { readonly type: 'other'; readonly dump: Buffer };
 
-export interface KeyValue {
+export interface RedisValueWithExpiry {
   readonly content: KeyContent;
   readonly expiresAtMs: number | null;
 }
 
-const NO_MEMBERS: Members = new Map();
+const NO_MEMBERS: RedisValueMembers = new Map();
 const STRING_TYPE = 0;
 
-export function valueOfDump(dump: Buffer): WrittenValue {
+export function parseDumpPayload(dump: Buffer): EncodedRdbValue {
   return {
     type: dump[0]!,
-    rdbVersion: dump.readUInt16LE(dump.length - DUMP_TAIL_BYTES),
-    value: dump.subarray(1, -DUMP_TAIL_BYTES),
+    rdbVersion: dump.readUInt16LE(dump.length - DUMP_PAYLOAD_FOOTER_BYTES),
+    value: dump.subarray(1, -DUMP_PAYLOAD_FOOTER_BYTES),
   };
 }
 
 function cursorAt(dump: Buffer): RdbCursor {
-  return Object.assign(new RdbCursor(), { bytes: valueOfDump(dump).value });
+  return Object.assign(new RdbCursor(), { bytes: parseDumpPayload(dump).value });
 }
 
-const isOpaque = (type: number): boolean => OPAQUE_TYPES.includes(type) || type === OPCODE.keyMetadata;
+const isOpaque = (type: number): boolean => OPAQUE_RDB_TYPES.includes(type) || type === RDB_OPCODE.keyMetadata;
 
 function collectionIn(dump: Buffer): RdbCollection | null {
-  const { type, rdbVersion } = valueOfDump(dump);
-  if (type === STRING_TYPE || type === ARRAY_TYPE || isStream(type) || isOpaque(type)) return null;
-  return whole(collectionOf(type, rdbVersion, cursorAt(dump)).next().value);
+  const { type, rdbVersion } = parseDumpPayload(dump);
+  if (type === STRING_TYPE || type === RDB_ARRAY_TYPE || isRdbStreamType(type) || isOpaque(type)) return null;
+  return whole(readRdbCollection(type, rdbVersion, cursorAt(dump)).next().value);
 }
 
-function whole<Read>(read: Read | typeof MORE): Read {
-  if (read === MORE) throw damaged('damage.value-ends-too-early');
+function whole<Read>(read: Read | typeof NEED_MORE_BYTES): Read {
+  if (read === NEED_MORE_BYTES) throw damaged('damage.value-ends-too-early');
   return read;
 }
 
-export function contentOfDump(dump: Buffer): KeyContent {
+export function keyContentFromDump(dump: Buffer): KeyContent {
   const collection = collectionIn(dump);
   if (collection === null || collection.kind === 'list') return { type: 'other', dump };
   const members = new Map<string, readonly Buffer[]>();
@@ -67,11 +67,11 @@ export function contentOfDump(dump: Buffer): KeyContent {
   return { type: collection.kind === 'sorted set' ? 'zset' : collection.kind, members, dump };
 }
 
-export const membersIn = (value: KeyValue | null): Members =>
+export const redisValueMembers = (value: RedisValueWithExpiry | null): RedisValueMembers =>
   value && value.content.type !== 'other' ? value.content.members : NO_MEMBERS;
 
 /** The type by whose members these can be merged, or null. */
-export function commonType(...values: readonly (KeyValue | null)[]): MemberType | null {
+export function commonMergeableType(...values: readonly (RedisValueWithExpiry | null)[]): MergeableRedisType | null {
   const [type = 'other', ...others] = new Set(values.flatMap((value) => value?.content.type ?? []));
   return type === 'other' || others.length > 0 ? null : type;
 }
@@ -80,32 +80,35 @@ function isSameMember(a: readonly Buffer[] | undefined, b: readonly Buffer[] | u
   return a && b ? a.length === b.length && a.every((part, index) => part.equals(b[index]!)) : a === b;
 }
 
-export function differentMembers(a: Members, b: Members): readonly string[] {
+export function diffRedisValueMembers(a: RedisValueMembers, b: RedisValueMembers): readonly string[] {
   return [...new Set([...a.keys(), ...b.keys()])].filter((name) => !isSameMember(a.get(name), b.get(name)));
 }
 
-export function isSameContent(a: KeyValue | null, b: KeyValue | null): boolean {
+export function isSameContent(a: RedisValueWithExpiry | null, b: RedisValueWithExpiry | null): boolean {
   if (!a || !b || a.content === b.content) return a?.content === b?.content;
   if (a.content.type !== 'other' || b.content.type !== 'other')
-    return commonType(a, b) !== null && differentMembers(membersIn(a), membersIn(b)).length === 0;
-  const [one, other] = [valueOfDump(a.content.dump), valueOfDump(b.content.dump)];
+    return (
+      commonMergeableType(a, b) !== null &&
+      diffRedisValueMembers(redisValueMembers(a), redisValueMembers(b)).length === 0
+    );
+  const [one, other] = [parseDumpPayload(a.content.dump), parseDumpPayload(b.content.dump)];
   if (one.type === other.type && one.value.equals(other.value)) return true;
   // Two servers may encode the same value differently.
-  const digest = ({ type, value, rdbVersion }: WrittenValue): Buffer =>
-    isOpaque(type) ? value : valueDigest(type, value, rdbVersion, true);
+  const digest = ({ type, value, rdbVersion }: EncodedRdbValue): Buffer =>
+    isOpaque(type) ? value : redisValueDigest(type, value, rdbVersion, true);
   return digest(one).equals(digest(other));
 }
 
-const expiryOf = (value: KeyValue | null): number | null => value?.expiresAtMs ?? null;
+const expiryOf = (value: RedisValueWithExpiry | null): number | null => value?.expiresAtMs ?? null;
 const quoted = (bytes: Buffer): string => `"${printableBytes(bytes).replaceAll('"', '\\"')}"`;
 const timeText = (atMs: number): string => isoDate(atMs) ?? String(atMs);
 
-export function scoreText(score: Buffer): string {
+export function formatZsetScore(score: Buffer): string {
   return String(score.readDoubleLE()).replace('Infinity', 'inf');
 }
 
 function memberText(type: KeyContent['type'], name: string, [value, expiry]: readonly Buffer[]): string {
-  if (type === 'zset') return scoreText(value!);
+  if (type === 'zset') return formatZsetScore(value!);
   return quoted(value ?? Buffer.from(name, 'latin1')) + (expiry ? ` (TTL ${timeText(Number(expiry))})` : '');
 }
 
@@ -125,36 +128,37 @@ function contentText(content: KeyContent): string {
     : `DUMP ${quoted(dump)}`;
 }
 
-const isWanted = ({ fields }: MergeStep, path: FieldPath): boolean => fields.some((field) => path.startsWith(field));
+const isWanted = ({ fields }: RevertMergeStep, path: FieldPath): boolean =>
+  fields.some((field) => path.startsWith(field));
 
 /** True if later commands removed its members one by one. Otherwise the key went as a whole, perhaps too lately to be in the stream. */
-function wasEmptied(value: KeyValue, { touched }: MergeStep): boolean {
+function wasEmptied(value: RedisValueWithExpiry, { touched }: RevertMergeStep): boolean {
   return (
-    commonType(value) !== null &&
-    !touched.has(ROOT_PATH) &&
-    [...membersIn(value).keys()].every((name) => touched.has(CONTENT + pathOf(name)))
+    commonMergeableType(value) !== null &&
+    !touched.has(ROOT_FIELD_PATH) &&
+    [...redisValueMembers(value).keys()].every((name) => touched.has(KEY_CONTENT_PATH + toFieldPath(name)))
   );
 }
 
 function mergeContent(
-  { before, after }: SelectedChange<KeyValue>,
-  now: KeyValue | null,
-  step: MergeStep,
+  { before, after }: ChangeToRevert<RedisValueWithExpiry>,
+  now: RedisValueWithExpiry | null,
+  step: RevertMergeStep,
 ): KeyContent | undefined {
   const { touched, isForced } = step;
   if (isSameContent(before, after) || isSameContent(before, now)) return now?.content;
-  const isReplaced = touched.has(ROOT_PATH) || touched.has(CONTENT);
-  const isTouched = touched.size > Number(touched.has(EXPIRY));
-  const type = commonType(before, after, now);
-  if (isWanted(step, CONTENT) && !isTouched && (isSameContent(after, now) || (isForced && type === null)))
+  const isReplaced = touched.has(ROOT_FIELD_PATH) || touched.has(KEY_CONTENT_PATH);
+  const isTouched = touched.size > Number(touched.has(KEY_EXPIRY_PATH));
+  const type = commonMergeableType(before, after, now);
+  if (isWanted(step, KEY_CONTENT_PATH) && !isTouched && (isSameContent(after, now) || (isForced && type === null)))
     return before?.content;
   if (type === null) {
-    step.onConflict(CONTENT);
+    step.onConflict(KEY_CONTENT_PATH);
     return now?.content;
   }
-  const [old, bad, members] = [membersIn(before), membersIn(after), new Map(membersIn(now))];
-  for (const name of differentMembers(old, bad)) {
-    const path = CONTENT + pathOf(name);
+  const [old, bad, members] = [redisValueMembers(before), redisValueMembers(after), new Map(redisValueMembers(now))];
+  for (const name of diffRedisValueMembers(old, bad)) {
+    const path = KEY_CONTENT_PATH + toFieldPath(name);
     if (!isWanted(step, path) || isSameMember(old.get(name), members.get(name))) continue;
     if (isReplaced || touched.has(path) || !(isForced || isSameMember(bad.get(name), members.get(name))))
       step.onConflict(path);
@@ -165,21 +169,26 @@ function mergeContent(
 }
 
 /** `slackMs`: before Redis 7 an expiry is replicated and read as a duration, so its time is known only roughly. */
-export function keyModel(clock: Clock, slackMs: number): ValueModel<KeyValue> {
+export function keyMergeStrategy(clock: Clock, slackMs: number): RevertMergeStrategy<RedisValueWithExpiry> {
   const isSameTime = (a: number | null, b: number | null): boolean =>
     a === null || b === null ? a === b : Math.abs(a - b) <= slackMs;
-  const hasExpired = (value: KeyValue | null): boolean => (expiryOf(value) ?? Infinity) <= clock.now();
+  const hasExpired = (value: RedisValueWithExpiry | null): boolean => (expiryOf(value) ?? Infinity) <= clock.now();
 
   function mergeExpiry(
-    { before, after }: SelectedChange<KeyValue>,
-    now: KeyValue | null,
-    step: MergeStep,
+    { before, after }: ChangeToRevert<RedisValueWithExpiry>,
+    now: RedisValueWithExpiry | null,
+    step: RevertMergeStep,
   ): number | null {
     const [old, bad, current] = [expiryOf(before), expiryOf(after), expiryOf(now ?? after)];
-    if (isSameTime(old, bad) || isSameTime(old, current) || (now !== null && !isWanted(step, EXPIRY))) return current;
-    if (!step.touched.has(ROOT_PATH) && !step.touched.has(EXPIRY) && (step.isForced || isSameTime(bad, current)))
+    if (isSameTime(old, bad) || isSameTime(old, current) || (now !== null && !isWanted(step, KEY_EXPIRY_PATH)))
+      return current;
+    if (
+      !step.touched.has(ROOT_FIELD_PATH) &&
+      !step.touched.has(KEY_EXPIRY_PATH) &&
+      (step.isForced || isSameTime(bad, current))
+    )
       return old;
-    step.onConflict(EXPIRY);
+    step.onConflict(KEY_EXPIRY_PATH);
     return current;
   }
 
@@ -189,9 +198,10 @@ export function keyModel(clock: Clock, slackMs: number): ValueModel<KeyValue> {
       // Redis replicates an expiry only once it has noticed it.
       const now = live === null && step.touched.size === 0 && hasExpired(after) ? after : live;
       const isDeletedSince = now === null && after !== null && !wasEmptied(after, step);
-      const isRenewedSince = before === null && step.touched.has(EXPIRY) && commonType(after) === null;
+      const isRenewedSince =
+        before === null && step.touched.has(KEY_EXPIRY_PATH) && commonMergeableType(after) === null;
       if (isDeletedSince || isRenewedSince) {
-        if (!hasExpired(before)) step.onConflict(ROOT_PATH);
+        if (!hasExpired(before)) step.onConflict(ROOT_FIELD_PATH);
         return now;
       }
       const content = mergeContent(change, now, step);
@@ -202,44 +212,54 @@ export function keyModel(clock: Clock, slackMs: number): ValueModel<KeyValue> {
         return result;
       if (now === null || !hasLaterWrites) return hasExpired(result) ? null : result;
       // The old expiry would take the later writes with it.
-      onConflict(EXPIRY);
+      onConflict(KEY_EXPIRY_PATH);
       return hasExpired(result) ? now : { ...result, expiresAtMs: now.expiresAtMs };
     },
-    isSame(a, b, path = ROOT_PATH) {
-      const [, name] = namesIn(path);
-      if (name !== undefined) return isSameMember(membersIn(a).get(name), membersIn(b).get(name));
-      return (path === CONTENT || isSameTime(expiryOf(a), expiryOf(b))) && (path === EXPIRY || isSameContent(a, b));
+    isSame(a, b, path = ROOT_FIELD_PATH) {
+      const [, name] = splitFieldPath(path);
+      if (name !== undefined) return isSameMember(redisValueMembers(a).get(name), redisValueMembers(b).get(name));
+      return (
+        (path === KEY_CONTENT_PATH || isSameTime(expiryOf(a), expiryOf(b))) &&
+        (path === KEY_EXPIRY_PATH || isSameContent(a, b))
+      );
     },
     differences(a, b) {
-      const expiry = isSameTime(expiryOf(a), expiryOf(b)) ? [] : [EXPIRY];
-      if (a && b && commonType(a, b))
-        return [...differentMembers(membersIn(a), membersIn(b)).map((name) => CONTENT + pathOf(name)), ...expiry];
-      return isSameContent(a, b) ? expiry : [CONTENT, ...expiry];
+      const expiry = isSameTime(expiryOf(a), expiryOf(b)) ? [] : [KEY_EXPIRY_PATH];
+      if (a && b && commonMergeableType(a, b))
+        return [
+          ...diffRedisValueMembers(redisValueMembers(a), redisValueMembers(b)).map(
+            (name) => KEY_CONTENT_PATH + toFieldPath(name),
+          ),
+          ...expiry,
+        ];
+      return isSameContent(a, b) ? expiry : [KEY_CONTENT_PATH, ...expiry];
     },
     valueText(value, path) {
       if (value === null) return null;
-      if (path === EXPIRY) return value.expiresAtMs === null ? null : timeText(value.expiresAtMs);
-      const [, name] = namesIn(path);
+      if (path === KEY_EXPIRY_PATH) return value.expiresAtMs === null ? null : timeText(value.expiresAtMs);
+      const [, name] = splitFieldPath(path);
       if (name === undefined) return contentText(value.content);
-      const parts = membersIn(value).get(name);
+      const parts = redisValueMembers(value).get(name);
       return parts ? memberText(value.content.type, name, parts) : null;
     },
-    fieldText: (path) => (path === EXPIRY ? '(TTL)' : printableBytes(Buffer.from(namesIn(path)[1] ?? '', 'latin1'))),
+    fieldText: (path) =>
+      path === KEY_EXPIRY_PATH ? '(TTL)' : printableBytes(Buffer.from(splitFieldPath(path)[1] ?? '', 'latin1')),
     idText: (key) => printableBytes(key),
     encode(value) {
       const { type, dump } = value.content;
       const content =
         dump?.toString('base64') ??
-        [...membersIn(value)].map(([name, parts]) => [name, parts.map((part) => part.toString('base64'))]);
+        [...redisValueMembers(value)].map(([name, parts]) => [name, parts.map((part) => part.toString('base64'))]);
       return JSON.stringify([value.expiresAtMs, type, content]);
     },
     decode(text) {
       const [expiresAtMs, type, content] = JSON.parse(text) as [
         number | null,
-        MemberType,
+        MergeableRedisType,
         string | [string, string[]][],
       ];
-      if (typeof content === 'string') return { content: contentOfDump(Buffer.from(content, 'base64')), expiresAtMs };
+      if (typeof content === 'string')
+        return { content: keyContentFromDump(Buffer.from(content, 'base64')), expiresAtMs };
       const members = new Map(content.map(([name, parts]) => [name, parts.map((part) => Buffer.from(part, 'base64'))]));
       return { content: { type, members, dump: null }, expiresAtMs };
     },

@@ -1,15 +1,22 @@
 // The first reading of the stream: which keys have to be replayed. Those are the ones that the mistake wrote to, and every key that a
 // command such as RENAME or SUNIONSTORE connects with them.
 
-import { redisShape } from '../../activity/write-shapes.ts';
-import { MIGRATION_WITHIN_MS } from '../../redis/replay/history.ts';
+import { redisWriteShape } from '../../activity/write-shapes.ts';
+import { KEY_MIGRATION_WINDOW_MS } from '../../redis/replay/history.ts';
 import { pathsOverlap } from '../paths.ts';
-import { meetsRule, type RedisSelection } from '../selection.ts';
-import { WriteIndex, asBuffer } from '../write-index.ts';
-import { involvedKeys, isFlush, keyWrites, kindOfCommand, readsUnnamedKeys, type KeyWrite } from './commands.ts';
-import type { StreamCommand } from './stream-reader.ts';
+import { matchesRevertRule, type RedisRevertSelection } from '../selection.ts';
+import { RevertWriteIndex, asBuffer } from '../write-index.ts';
+import {
+  keysInCommand,
+  isFlushCommand,
+  keyWritesOfCommand,
+  commandWriteKind,
+  readsKeysByPattern,
+  type KeyWrite,
+} from './commands.ts';
+import type { ReplicatedCommand } from './stream-reader.ts';
 
-export const KEY_TABLES = `
+export const REVERT_KEY_TABLES_SQL = `
   CREATE TABLE needed (key BLOB PRIMARY KEY) WITHOUT ROWID;
   CREATE TABLE links (one BLOB, other BLOB, PRIMARY KEY (one, other)) WITHOUT ROWID;
   CREATE TABLE migrations (key BLOB, shard INTEGER, atMs INTEGER);
@@ -17,35 +24,35 @@ export const KEY_TABLES = `
   CREATE TABLE present (db INTEGER, key BLOB, PRIMARY KEY (db, key)) WITHOUT ROWID;
   CREATE TABLE begun (subject INTEGER PRIMARY KEY, db INTEGER, key BLOB, position INTEGER);`;
 
-export class KeySurvey {
+export class RevertKeyCollector {
   /** Selected writes before this position are left out. */
   fromPosition = 0;
   leftOut = 0;
   isEmpty = true;
-  readonly #index: WriteIndex;
-  readonly #selection: RedisSelection;
+  readonly #index: RevertWriteIndex;
+  readonly #selection: RedisRevertSelection;
   readonly #newest: number[] = [];
   #hasFlush = false;
   #hasMigrations = false;
   #needsAll = false;
 
-  constructor(index: WriteIndex, selection: RedisSelection) {
+  constructor(index: RevertWriteIndex, selection: RedisRevertSelection) {
     this.#index = index;
     this.#selection = selection;
   }
 
-  meetsRules(command: StreamCommand): boolean {
+  meetsRules(command: ReplicatedCommand): boolean {
     const { name, words, atMs, position } = command;
     const write = {
       atMs,
-      kind: kindOfCommand(command),
-      shape: () => redisShape(name, words),
-      value: () => writtenValue(command),
+      kind: commandWriteKind(command),
+      shape: () => redisWriteShape(name, words),
+      value: () => valueSetByCommand(command),
     };
-    return position >= this.fromPosition && this.#selection.rules.some((rule) => meetsRule(rule, write));
+    return position >= this.fromPosition && this.#selection.rules.some((rule) => matchesRevertRule(rule, write));
   }
 
-  isSelected(command: StreamCommand, { key, database, paths }: KeyWrite): boolean {
+  isSelected(command: ReplicatedCommand, { key, database, paths }: KeyWrite): boolean {
     const { hasKey, fields } = this.#selection;
     return (
       this.meetsRules(command) &&
@@ -55,12 +62,12 @@ export class KeySurvey {
   }
 
   /** A key that moves to another shard is restored there and deleted here. Neither is a change. */
-  isMigration({ name, words, atMs }: StreamCommand, shard: number): boolean {
+  isMigration({ name, words, atMs }: ReplicatedCommand, shard: number): boolean {
     if (name !== 'DEL' || !this.#hasMigrations) return name === 'RESTORE-ASKING';
     const nearest = this.#index.sql(
       'SELECT shard FROM migrations WHERE key = ?1 AND abs(atMs - ?2) <= ?3 ORDER BY abs(atMs - ?2)',
     );
-    return (nearest.get(words[1]!, atMs, MIGRATION_WITHIN_MS)?.[0] ?? shard) !== shard;
+    return (nearest.get(words[1]!, atMs, KEY_MIGRATION_WINDOW_MS)?.[0] ?? shard) !== shard;
   }
 
   isNeeded(key: Buffer): boolean {
@@ -69,22 +76,22 @@ export class KeySurvey {
   }
 
   /** `most`: only so many of the newest writes are wanted. */
-  take(command: StreamCommand, shard: number, most: number | undefined): void {
+  take(command: ReplicatedCommand, shard: number, most: number | undefined): void {
     const { name, words, atMs } = command;
     if (name === 'RESTORE-ASKING') {
       this.#hasMigrations = true;
       return void this.#index.sql('INSERT INTO migrations VALUES (?, ?, ?)').run(words[1]!, shard, atMs);
     }
-    if (isFlush(command)) {
+    if (isFlushCommand(command)) {
       if (this.meetsRules(command)) [this.#hasFlush, this.isEmpty] = [true, false];
       return;
     }
-    const [first, ...others] = involvedKeys(command);
+    const [first, ...others] = keysInCommand(command);
     for (const other of others)
       this.#index.sql('INSERT OR IGNORE INTO links VALUES (?1, ?2), (?2, ?1)').run(first!, other);
-    this.#needsAll ||= readsUnnamedKeys(command);
+    this.#needsAll ||= readsKeysByPattern(command);
     if (!this.meetsRules(command)) return;
-    for (const { key, database } of keyWrites(command).filter((write) => this.isSelected(command, write))) {
+    for (const { key, database } of keyWritesOfCommand(command).filter((write) => this.isSelected(command, write))) {
       this.isEmpty = false;
       this.#need(key);
       this.#index.add(database, key);
@@ -115,6 +122,6 @@ export class KeySurvey {
 }
 
 /** The first value of a command that sets one; otherwise empty. */
-export function writtenValue({ name, words }: StreamCommand): Buffer {
+export function valueSetByCommand({ name, words }: ReplicatedCommand): Buffer {
   return (name.includes('SET') && words[/^(?:SET|MSET|GETSET)$/.test(name) ? 2 : 3]) || Buffer.alloc(0);
 }

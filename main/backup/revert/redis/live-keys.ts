@@ -5,23 +5,23 @@ import { createHash } from 'node:crypto';
 import type { Clock } from '../../../../shared/clock.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
-import { isRead, olderForm, type ReadingServer } from '../../redis/rdb/older-form.ts';
-import { expiryText, restorePayload } from '../../redis/rdb/restore-payload.ts';
-import { messageOf } from '../../redis/restore/keys.ts';
+import { canServerReadRdbType, downgradeRdbValue, type SupportedRdbVersion } from '../../redis/rdb/older-form.ts';
+import { formatExpiryArgument, buildRestorePayload } from '../../redis/rdb/restore-payload.ts';
+import { shortRedisErrorMessage } from '../../redis/restore/keys.ts';
 import { SlotOwners } from '../../redis/restore/slot-owners.ts';
-import { targetForm } from '../../redis/restore/target.ts';
-import type { MergeResult, RevertSubject } from '../merge.ts';
-import type { LiveValues } from '../revert.ts';
+import { readTargetRdbFormat } from '../../redis/restore/target.ts';
+import type { RevertMergeResult, RevertSubject } from '../merge.ts';
+import type { LiveValueAccess } from '../revert.ts';
 import {
-  commonType,
-  contentOfDump,
-  differentMembers,
+  commonMergeableType,
+  keyContentFromDump,
+  diffRedisValueMembers,
   isSameContent,
-  keyModel,
-  membersIn,
-  scoreText,
-  valueOfDump,
-  type KeyValue,
+  keyMergeStrategy,
+  redisValueMembers,
+  formatZsetScore,
+  parseDumpPayload,
+  type RedisValueWithExpiry,
 } from './key-model.ts';
 
 /** ARGV is a row of steps of four words. The conditions come first, and the script returns 0 at the first one that fails. */
@@ -73,17 +73,21 @@ const isPassing = (error: unknown): boolean =>
   PASSING.test(replyOf(error)) ||
   (error instanceof AppError && ['unreachable', 'timeout', 'blocked'].includes(error.code));
 
-export async function liveKeys(redis: RedisAccess, clock: Clock, signal: AbortSignal): Promise<LiveValues<KeyValue>> {
+export async function createLiveKeyAccess(
+  redis: RedisAccess,
+  clock: Clock,
+  signal: AbortSignal,
+): Promise<LiveValueAccess<RedisValueWithExpiry>> {
   const owners = new SlotOwners(redis);
   await owners.refresh();
-  const form = await targetForm(redis);
+  const form = await readTargetRdbFormat(redis);
   const isExact = form !== null && form.rdbVersion >= EXACT_EXPIRY_SINCE;
   /** Keys that have left their slot's owner during a migration, with the node that has them. */
-  const importers = new WeakMap<RevertSubject<KeyValue>, string>();
+  const importers = new WeakMap<RevertSubject<RedisValueWithExpiry>, string>();
 
   /** Sends each subject's commands to its node, between the commands of `around`, and returns their replies. */
   async function ask(
-    subjects: readonly RevertSubject<KeyValue>[],
+    subjects: readonly RevertSubject<RedisValueWithExpiry>[],
     commandsOf: (index: number) => readonly RedisCommand[],
     around: (node: string) => readonly [first: RedisCommand[], last: RedisCommand[]] = () => [[], []],
   ): Promise<readonly Reply[][]> {
@@ -111,7 +115,9 @@ export async function liveKeys(redis: RedisAccess, clock: Clock, signal: AbortSi
     return replies;
   }
 
-  async function readOnce(subjects: readonly RevertSubject<KeyValue>[]): Promise<readonly (KeyValue | null)[]> {
+  async function readOnce(
+    subjects: readonly RevertSubject<RedisValueWithExpiry>[],
+  ): Promise<readonly (RedisValueWithExpiry | null)[]> {
     const replies = await ask(subjects, (index) => {
       const key = subjects[index]!.id;
       return [['DUMP', key], ...(isExact ? [['PEXPIRETIME', key]] : [['PTTL', key], ['TIME']])];
@@ -126,7 +132,7 @@ export async function liveKeys(redis: RedisAccess, clock: Clock, signal: AbortSi
     return replies.map(([dump, expiry, time]) => {
       const [seconds = 0, microseconds = 0] = Array.isArray(time) ? time.map(Number) : [];
       const expiresAtMs = Number(expiry) < 0 ? null : Number(expiry) + seconds * 1000 + Math.floor(microseconds / 1000);
-      return Buffer.isBuffer(dump) ? { content: contentOfDump(dump), expiresAtMs } : null;
+      return Buffer.isBuffer(dump) ? { content: keyContentFromDump(dump), expiresAtMs } : null;
     });
   }
 
@@ -137,7 +143,7 @@ export async function liveKeys(redis: RedisAccess, clock: Clock, signal: AbortSi
   }
 
   return {
-    model: keyModel(clock, isExact ? 0 : EXPIRY_SLACK_MS),
+    model: keyMergeStrategy(clock, isExact ? 0 : EXPIRY_SLACK_MS),
     async read(subjects) {
       for (const deadlineMs = clock.now() + PATIENCE_MS; ;) {
         try {
@@ -171,7 +177,7 @@ export async function liveKeys(redis: RedisAccess, clock: Clock, signal: AbortSi
           reply === 1
             ? 'written'
             : reply instanceof Error && !isPassing(reply)
-              ? { reason: messageOf(reply) }
+              ? { reason: shortRedisErrorMessage(reply) }
               : 'unsure',
         );
       } catch (error) {
@@ -183,44 +189,47 @@ export async function liveKeys(redis: RedisAccess, clock: Clock, signal: AbortSi
 }
 
 function stepsOf(
-  { now, result }: MergeResult<KeyValue>,
-  form: ReadingServer | null,
+  { now, result }: RevertMergeResult<RedisValueWithExpiry>,
+  form: SupportedRdbVersion | null,
   isExact: boolean,
 ): readonly Step[] {
   const [seen, wanted] = [now?.expiresAtMs ?? null, result?.expiresAtMs ?? null];
   const sameExpiry: Step = [isExact ? 'expiry' : 'ttl', String(seen ?? -1), String(EXPIRY_SLACK_MS), ''];
   const sameKey: Step[] =
     now === null ? [['type', 'none', '', '']] : [sameExpiry, ['dump', sha1(now.content.dump!), '', '']];
-  const setExpiry = wanted === null ? command('PERSIST') : command('PEXPIREAT', expiryText(wanted));
+  const setExpiry = wanted === null ? command('PERSIST') : command('PEXPIREAT', formatExpiryArgument(wanted));
   if (result === null) return [...sameKey, command('UNLINK')];
   if (isSameContent(now, result))
     return [...((wanted ?? Infinity) < (seen ?? Infinity) ? sameKey : [sameExpiry]), setExpiry];
 
   const { content } = result;
-  const isInPlace = now !== null && commonType(now, result) !== null;
+  const isInPlace = now !== null && commonMergeableType(now, result) !== null;
   if (content.type === 'other' || (!isInPlace && content.dump !== null))
-    return [...sameKey, command('RESTORE', expiryText(wanted ?? 0), payloadFor(content.dump!, form))];
+    return [...sameKey, command('RESTORE', formatExpiryArgument(wanted ?? 0), payloadFor(content.dump!, form))];
 
   const { type, members } = content;
-  const current = membersIn(isInPlace ? now : null);
+  const current = redisValueMembers(isInPlace ? now : null);
   const [conditions, adds, removals]: [Step[], Step[], Step[]] = [
     [['type', type, '', ''], ...(seen === wanted ? [] : [sameExpiry])],
     [],
     [],
   ];
-  for (const name of differentMembers(current, members)) {
+  for (const name of diffRedisValueMembers(current, members)) {
     const member = Buffer.from(name, 'latin1');
     const [[was] = [], [value, expiry] = []] = [current.get(name), members.get(name)];
     conditions.push([
       type,
       member,
-      was && type === 'zset' ? scoreText(was) : (was ?? ''),
+      was && type === 'zset' ? formatZsetScore(was) : (was ?? ''),
       current.has(name) ? '1' : '0',
     ]);
     if (!members.has(name)) removals.push(command(REMOVE[type], member));
     else
       adds.push(
-        command(ADD[type], ...(type === 'zset' ? [scoreText(value!), member] : value ? [member, value] : [member])),
+        command(
+          ADD[type],
+          ...(type === 'zset' ? [formatZsetScore(value!), member] : value ? [member, value] : [member]),
+        ),
       );
     if (expiry) adds.push(command('HPEXPIREAT', expiry, member));
   }
@@ -235,8 +244,11 @@ function stepsOf(
 }
 
 /** The temporary server may be newer than the live one. */
-function payloadFor(dump: Buffer, form: ReadingServer | null): Buffer {
-  const written = valueOfDump(dump);
-  const older = form === null || isRead(written.type, written.rdbVersion, form) ? null : olderForm(written, form);
-  return older ? restorePayload(older.type, older.value, older.rdbVersion) : dump;
+function payloadFor(dump: Buffer, form: SupportedRdbVersion | null): Buffer {
+  const written = parseDumpPayload(dump);
+  const older =
+    form === null || canServerReadRdbType(written.type, written.rdbVersion, form)
+      ? null
+      : downgradeRdbValue(written, form);
+  return older ? buildRestorePayload(older.type, older.value, older.rdbVersion) : dump;
 }

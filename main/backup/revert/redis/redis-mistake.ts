@@ -7,21 +7,27 @@ import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { encodeCommands } from '../../../redis/wire/resp.ts';
 import type { BackupCatalogue } from '../../catalogue.ts';
-import { historiesOf } from '../../recovery/planner.ts';
-import { originOf, type ShardHistory } from '../../redis/replay/history.ts';
-import type { StreamFrame } from '../../redis/stream/frames.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import type { SelectedChange, RevertSubject, LaterWrites, Mistake } from '../merge.ts';
-import { ROOT_PATH, type FieldPath } from '../paths.ts';
-import type { RedisSelection } from '../selection.ts';
-import { WriteIndex, type IndexedWrite } from '../write-index.ts';
-import { isFlush, keyWrites, type KeyWrite } from './commands.ts';
-import type { KeyValue } from './key-model.ts';
-import { KeySurvey } from './key-survey.ts';
-import { BEFORE_EXPIRY, SnapshotScript, collectCopies, copiedValue, dumpedEntries } from './snapshot-script.ts';
-import { StreamReader, type StreamCommand } from './stream-reader.ts';
+import { openShardHistories } from '../../recovery/planner.ts';
+import { readRdbSourceServer, type ShardHistory } from '../../redis/replay/history.ts';
+import type { ReplicationFrame } from '../../redis/stream/frames.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import type { ChangeToRevert, RevertSubject, LaterWritesByField, RevertChangeSet } from '../merge.ts';
+import { ROOT_FIELD_PATH, type FieldPath } from '../paths.ts';
+import type { RedisRevertSelection } from '../selection.ts';
+import { RevertWriteIndex, type IndexedWrite } from '../write-index.ts';
+import { isFlushCommand, keyWritesOfCommand, type KeyWrite } from './commands.ts';
+import type { RedisValueWithExpiry } from './key-model.ts';
+import { RevertKeyCollector } from './key-survey.ts';
+import {
+  BEFORE_EXPIRY_IMAGE_OP,
+  KeySnapshotScript,
+  collectKeySnapshots,
+  keySnapshotValue,
+  readRdbAsDumpPayloads,
+} from './snapshot-script.ts';
+import { ReplicatedCommandReader, type ReplicatedCommand } from './stream-reader.ts';
 
-export interface RedisHistory {
+export interface RedisRevertSource {
   readonly backups: BackupCatalogue;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -31,10 +37,10 @@ export interface RedisHistory {
   /** The same shards, with the pieces that are saved by now. */
   shardsNow(): Promise<readonly ShardReplay[]>;
   /** Replays on a temporary server. The result exists while `use` runs. */
-  replay(histories: readonly ShardHistory[], use: (set: OpenSet) => Promise<void>): Promise<void>;
+  replay(histories: readonly ShardHistory[], use: (set: OpenedBackup) => Promise<void>): Promise<void>;
 }
 
-export interface KeyChange extends SelectedChange<KeyValue> {
+export interface KeyChange extends ChangeToRevert<RedisValueWithExpiry> {
   readonly atMs: number;
   readonly command: string;
 }
@@ -42,7 +48,7 @@ export interface KeyChange extends SelectedChange<KeyValue> {
 interface FollowedShard {
   readonly shard: RedisPoint['shards'][number];
   readonly database: number;
-  reader: StreamReader;
+  reader: ReplicatedCommandReader;
   pieces: readonly SavedPiece[];
 }
 
@@ -51,13 +57,13 @@ const LOOK_EVERY_MS = 1000;
 const CLOCK_SLACK_MS = 1000;
 const ARRIVAL_BYTES = 256 * 1024;
 
-export class RedisMistake implements Mistake<KeyValue> {
+export class RedisRevertChangeSet implements RevertChangeSet<RedisValueWithExpiry> {
   laterWrites = 0;
   readonly fields: readonly FieldPath[] | undefined;
   readonly isStreamComplete: boolean;
-  readonly #history: RedisHistory;
-  readonly #index: WriteIndex;
-  readonly #survey: KeySurvey;
+  readonly #history: RedisRevertSource;
+  readonly #index: RevertWriteIndex;
+  readonly #survey: RevertKeyCollector;
   readonly #fromMs: number;
   readonly #followed: FollowedShard[] = [];
   /** Those that are no part of the mistake. They also touch keys that were not there. */
@@ -69,10 +75,10 @@ export class RedisMistake implements Mistake<KeyValue> {
   #nextLookMs = 0;
 
   /** `index` must have the tables `KEY_TABLES`. */
-  constructor(history: RedisHistory, selection: RedisSelection, index: WriteIndex) {
+  constructor(history: RedisRevertSource, selection: RedisRevertSelection, index: RevertWriteIndex) {
     this.#history = history;
     this.#index = index;
-    this.#survey = new KeySurvey(index, selection);
+    this.#survey = new RevertKeyCollector(index, selection);
     this.#fromMs = Math.min(...selection.rules.map(({ fromMs }) => fromMs));
     this.fields = selection.fields;
     this.isStreamComplete = history.isComplete;
@@ -85,10 +91,10 @@ export class RedisMistake implements Mistake<KeyValue> {
   /** Call it once, before anything else. With `most` it keeps that many of the newest writes, one by one. */
   async load(most?: number): Promise<void> {
     const { backups, point, signal } = this.#history;
-    const histories = await historiesOf(backups, point.setId, point.shards, { signal });
-    const origins = await Promise.all(histories.map(originOf));
+    const histories = await openShardHistories(backups, point.setId, point.shards, { signal });
+    const origins = await Promise.all(histories.map(readRdbSourceServer));
     for (const [number, { offset, pieces }] of point.shards.entries())
-      for await (const commands of new StreamReader(offset, origins[number]!.database).read(
+      for await (const commands of new ReplicatedCommandReader(offset, origins[number]!.database).read(
         backups.stream,
         pieces,
         signal,
@@ -98,14 +104,19 @@ export class RedisMistake implements Mistake<KeyValue> {
     if (this.#survey.isEmpty) return;
     for (const [number, shard] of point.shards.entries()) {
       const { database } = origins[number]!;
-      this.#followed.push({ shard, database, reader: new StreamReader(shard.offset, database), pieces: shard.pieces });
+      this.#followed.push({
+        shard,
+        database,
+        reader: new ReplicatedCommandReader(shard.offset, database),
+        pieces: shard.pieces,
+      });
     }
     const scripts = histories.map((history, number) => ({
       ...history,
       base: null,
       arrivals: () => this.#script(history, number, most === undefined),
     }));
-    await this.#history.replay(scripts, (set) => collectCopies(set, this.#index, signal));
+    await this.#history.replay(scripts, (set) => collectKeySnapshots(set, this.#index, signal));
   }
 
   async catchUp(): Promise<number> {
@@ -124,38 +135,39 @@ export class RedisMistake implements Mistake<KeyValue> {
       // After a failover the stream may go on from an earlier offset than the one that was reached.
       const { replicationId } = followed.pieces.at(-1)!;
       if (pieces.some(({ fork }) => fork?.replicationId === replicationId && fork.offset < reader.offset))
-        followed.reader = new StreamReader(shard.offset, database);
+        followed.reader = new ReplicatedCommandReader(shard.offset, database);
       followed.pieces = pieces;
       const known = reader.position;
       for await (const commands of followed.reader.read(backups.stream, pieces, signal)) {
         for (const command of commands.filter(({ position }) => position > known)) {
           this.#noteWholeDatabase(command, followed);
-          if (!isFlush(command)) for (const write of keyWrites(command)) this.#touch(command, write);
+          if (!isFlushCommand(command)) for (const write of keyWritesOfCommand(command)) this.#touch(command, write);
         }
       }
     }
     return Math.max(0, ...this.#followed.map(({ reader }) => reader.position));
   }
 
-  touchesOf({ number, container, id }: RevertSubject<KeyValue>): LaterWrites {
+  touchesOf({ number, container, id }: RevertSubject<RedisValueWithExpiry>): LaterWritesByField {
     const touches = this.#index.touchesOf(number);
     const holdsKey = ({ from, to }: SlotRange): boolean => from <= slotOfKey(id) && slotOfKey(id) <= to;
     for (const flush of this.#flushes)
       if ((flush.container ?? container) === container && (this.#followed.length === 1 || flush.ranges.some(holdsKey)))
-        touches.set(ROOT_PATH, Math.max(flush.position, touches.get(ROOT_PATH) ?? 0));
+        touches.set(ROOT_FIELD_PATH, Math.max(flush.position, touches.get(ROOT_FIELD_PATH) ?? 0));
     return touches;
   }
 
-  async batchAfter(after: number, most: number): Promise<readonly RevertSubject<KeyValue>[]> {
+  async batchAfter(after: number, most: number): Promise<readonly RevertSubject<RedisValueWithExpiry>[]> {
     return this.#index.batchAfter(after, most).map(({ number, container, id, writes }) => {
       const changes: KeyChange[] = [];
       for (const [index, change] of changesIn(writes).entries()) {
         const { operation, isSelected } = writes[2 * index]!;
         const expiresAtMs = change.before?.expiresAtMs ?? Infinity;
-        const isExpiry = operation === BEFORE_EXPIRY && expiresAtMs <= change.atMs + CLOCK_SLACK_MS;
+        const isExpiry = operation === BEFORE_EXPIRY_IMAGE_OP && expiresAtMs <= change.atMs + CLOCK_SLACK_MS;
         const hasSetIt = (earlier: KeyChange): boolean =>
           earlier.after?.expiresAtMs === expiresAtMs && earlier.before?.expiresAtMs !== expiresAtMs;
-        if (!(isExpiry ? changes.some(hasSetIt) : isSelected)) this.#index.touch(number, [ROOT_PATH], change.position);
+        if (!(isExpiry ? changes.some(hasSetIt) : isSelected))
+          this.#index.touch(number, [ROOT_FIELD_PATH], change.position);
         else if ((change.before ?? change.after) !== null) changes.push(change);
       }
       return { number, container: `db${container}`, id, changes };
@@ -168,17 +180,17 @@ export class RedisMistake implements Mistake<KeyValue> {
     return { changes: changes.filter(({ before, after }) => (before ?? after) !== null), more: this.#survey.leftOut };
   }
 
-  async *#script({ set, base }: ShardHistory, shard: number, joins: boolean): AsyncGenerator<StreamFrame> {
+  async *#script({ set, base }: ShardHistory, shard: number, joins: boolean): AsyncGenerator<ReplicationFrame> {
     const { backups, signal } = this.#history;
     const [survey, followed] = [this.#survey, this.#followed[shard]!];
-    const script = new SnapshotScript({
+    const script = new KeySnapshotScript({
       index: this.#index,
       survey,
       shard,
       joins,
       onOtherWrite: (command, write) => this.#touch(command, write),
     });
-    for await (const entry of base ? dumpedEntries(set, base.file, (key) => survey.isNeeded(key), signal) : [])
+    for await (const entry of base ? readRdbAsDumpPayloads(set, base.file, (key) => survey.isNeeded(key), signal) : [])
       yield* arrivalsOf(script.restore(entry), 0);
     for await (const commands of followed.reader.read(backups.stream, followed.pieces, signal)) {
       if (joins) for (const command of commands) this.#noteWholeDatabase(command, followed);
@@ -187,18 +199,18 @@ export class RedisMistake implements Mistake<KeyValue> {
     yield* arrivalsOf(script.end(), 0);
   }
 
-  #touch({ position, atMs }: StreamCommand, { database, key, paths }: KeyWrite): void {
+  #touch({ position, atMs }: ReplicatedCommand, { database, key, paths }: KeyWrite): void {
     const subject = atMs < this.#fromMs ? undefined : this.#index.find(database, key);
     if (subject === undefined) return;
     this.laterWrites += 1;
     this.#index.touch(subject, paths, position);
   }
 
-  #noteWholeDatabase(command: StreamCommand, { shard, pieces }: FollowedShard): void {
+  #noteWholeDatabase(command: ReplicatedCommand, { shard, pieces }: FollowedShard): void {
     const { name, atMs, position, database } = command;
     if (name.startsWith('EVAL') || (name === 'SWAPDB' && atMs >= this.#fromMs))
       throw appError('unsupported', 'revert.command-not-followed', { command: name });
-    if (!isFlush(command) || this.#survey.meetsRules(command)) return;
+    if (!isFlushCommand(command) || this.#survey.meetsRules(command)) return;
     const { ranges } = pieces.flatMap(({ slots }) => slots).findLast(({ fromMs }) => fromMs <= atMs) ?? shard;
     this.#flushes.push({ position, container: name === 'FLUSHDB' ? `db${database}` : null, ranges });
   }
@@ -208,8 +220,8 @@ function changesIn(copies: readonly IndexedWrite[]): readonly KeyChange[] {
   return Array.from({ length: copies.length / 2 }, (_, index) => {
     const [before, after] = [copies[2 * index]!, copies[2 * index + 1]!];
     return {
-      before: copiedValue(before),
-      after: copiedValue(after),
+      before: keySnapshotValue(before),
+      after: keySnapshotValue(after),
       position: after.position,
       atMs: before.atMs,
       command: after.operation,
@@ -217,7 +229,7 @@ function changesIn(copies: readonly IndexedWrite[]): readonly KeyChange[] {
   });
 }
 
-function* arrivalsOf(commands: Iterable<RedisCommand>, atMs: number): Generator<StreamFrame> {
+function* arrivalsOf(commands: Iterable<RedisCommand>, atMs: number): Generator<ReplicationFrame> {
   const held: RedisCommand[] = [];
   let bytes = 0;
   for (const command of commands) {

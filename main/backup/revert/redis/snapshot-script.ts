@@ -2,17 +2,17 @@
 // selected write. The copies are then read from the result. No key expires during a replay, so they hold exactly what was there.
 
 import { buffer } from 'node:stream/consumers';
-import { payloadVersion } from '../../redis/rdb/older-form.ts';
+import { restorePayloadVersion } from '../../redis/rdb/older-form.ts';
 import { RdbReader, type LargeRdbEntry, type RdbEntry } from '../../redis/rdb/rdb-reader.ts';
-import { expiryText, restorePayload } from '../../redis/rdb/restore-payload.ts';
-import type { OpenSet } from '../../set/open-set.ts';
-import { readFile, readRange } from '../../set/read-file.ts';
-import { ROOT_PATH } from '../paths.ts';
-import { WriteIndex, asBuffer, type IndexedWrite } from '../write-index.ts';
-import { involvedKeys, isFlush, keyWrites, type KeyWrite } from './commands.ts';
-import { contentOfDump, type KeyValue } from './key-model.ts';
-import { KeySurvey } from './key-survey.ts';
-import type { StreamCommand } from './stream-reader.ts';
+import { formatExpiryArgument, buildRestorePayload } from '../../redis/rdb/restore-payload.ts';
+import type { OpenedBackup } from '../../set/open-set.ts';
+import { readBackupFile, readBackupFileRange } from '../../set/read-file.ts';
+import { ROOT_FIELD_PATH } from '../paths.ts';
+import { RevertWriteIndex, asBuffer, type IndexedWrite } from '../write-index.ts';
+import { keysInCommand, isFlushCommand, keyWritesOfCommand, type KeyWrite } from './commands.ts';
+import { keyContentFromDump, type RedisValueWithExpiry } from './key-model.ts';
+import { RevertKeyCollector } from './key-survey.ts';
+import type { ReplicatedCommand } from './stream-reader.ts';
 
 type Words = readonly (string | Buffer)[];
 
@@ -20,48 +20,48 @@ type Words = readonly (string | Buffer)[];
 const COPY_PREFIX = '\0marsad-revert\0';
 
 /** The operation of a row that holds a value before a change. The next row holds the value after it. */
-export const BEFORE = 'before';
-export const BEFORE_EXPIRY = 'before-expiry';
+export const BEFORE_IMAGE_OP = 'before';
+export const BEFORE_EXPIRY_IMAGE_OP = 'before-expiry';
 
-export interface ScriptOptions {
-  readonly index: WriteIndex;
-  readonly survey: KeySurvey;
+export interface KeySnapshotScriptOptions {
+  readonly index: RevertWriteIndex;
+  readonly survey: RevertKeyCollector;
   readonly shard: number;
   /** Selected writes to a key that follow each other share one pair of copies. */
   readonly joins: boolean;
   /** A write that is no part of the mistake. */
-  onOtherWrite(command: StreamCommand, write: KeyWrite): void;
+  onOtherWrite(command: ReplicatedCommand, write: KeyWrite): void;
 }
 
-export interface DumpedEntry {
+export interface DumpedRdbEntry {
   readonly database: number;
   readonly key: Buffer;
   readonly expiresAtMs: number | null;
   readonly dump: Buffer;
 }
 
-export class SnapshotScript {
-  readonly #options: ScriptOptions;
+export class KeySnapshotScript {
+  readonly #options: KeySnapshotScriptOptions;
   #database = 0;
 
-  constructor(options: ScriptOptions) {
+  constructor(options: KeySnapshotScriptOptions) {
     this.#options = options;
     options.index.sql('DELETE FROM present').run();
   }
 
-  *restore({ database, key, expiresAtMs, dump }: DumpedEntry): Generator<Words> {
+  *restore({ database, key, expiresAtMs, dump }: DumpedRdbEntry): Generator<Words> {
     this.#notePresent(database, key);
-    yield* this.#in(database, ['RESTORE', key, expiryText(expiresAtMs ?? 0), dump, 'ABSTTL']);
+    yield* this.#in(database, ['RESTORE', key, formatExpiryArgument(expiresAtMs ?? 0), dump, 'ABSTTL']);
   }
 
-  *takeAll(commands: readonly StreamCommand[]): Generator<Words> {
+  *takeAll(commands: readonly ReplicatedCommand[]): Generator<Words> {
     for (const command of commands) yield* this.#take(command);
   }
 
-  *#take(command: StreamCommand): Generator<Words> {
+  *#take(command: ReplicatedCommand): Generator<Words> {
     const { index, survey } = this.#options;
     const { name, words, database } = command;
-    if (isFlush(command)) {
+    if (isFlushCommand(command)) {
       // A real flush would delete the copies, too.
       const only = name === 'FLUSHDB' ? database : -1;
       for (const [db, key] of index.rows<[number, Uint8Array]>(
@@ -69,7 +69,7 @@ export class SnapshotScript {
         only,
       ))
         yield* this.#write({ ...command, database: db, words: [Buffer.from('DEL'), asBuffer(key)] }, [
-          { database: db, key: asBuffer(key), paths: [ROOT_PATH] },
+          { database: db, key: asBuffer(key), paths: [ROOT_FIELD_PATH] },
         ]);
       index.sql('DELETE FROM present WHERE ?1 IN (db, -1)').run(only);
     } else if (name === 'SWAPDB') {
@@ -77,8 +77,8 @@ export class SnapshotScript {
         .sql('INSERT OR IGNORE INTO present SELECT ?1 + ?2 - db, key FROM present WHERE db IN (?1, ?2)')
         .run(Number(words[1]), Number(words[2]));
       yield words;
-    } else if (involvedKeys(command).some((key) => survey.isNeeded(key))) {
-      const writes = keyWrites(command);
+    } else if (keysInCommand(command).some((key) => survey.isNeeded(key))) {
+      const writes = keyWritesOfCommand(command);
       for (const write of writes) this.#notePresent(write.database, write.key);
       yield* this.#write(command, writes);
     }
@@ -93,7 +93,7 @@ export class SnapshotScript {
     index.sql('DELETE FROM begun').run();
   }
 
-  *#write(command: StreamCommand, writes: readonly KeyWrite[]): Generator<Words> {
+  *#write(command: ReplicatedCommand, writes: readonly KeyWrite[]): Generator<Words> {
     const { index, survey, shard, joins, onOtherWrite } = this.#options;
     const { name, position, atMs, mayBeExpiry } = command;
     const isMigration = survey.isMigration(command, shard);
@@ -115,7 +115,7 @@ export class SnapshotScript {
           position,
           atMs,
           isSelected,
-          operation: mayBeExpiry ? BEFORE_EXPIRY : BEFORE,
+          operation: mayBeExpiry ? BEFORE_EXPIRY_IMAGE_OP : BEFORE_IMAGE_OP,
         });
       if (isJoined) index.sql('INSERT INTO begun VALUES (?, ?, ?, ?)').run(subject, database, key, position);
       else if (isCopied) ending.set(subject, write);
@@ -157,27 +157,27 @@ export class SnapshotScript {
 }
 
 /** The wanted keys of an RDB, each with its value as DUMP returns it. */
-export async function* dumpedEntries(
-  set: OpenSet,
+export async function* readRdbAsDumpPayloads(
+  set: OpenedBackup,
   file: string,
   isWanted: (key: Buffer) => boolean,
   signal: AbortSignal,
-): AsyncGenerator<DumpedEntry> {
+): AsyncGenerator<DumpedRdbEntry> {
   const entries: (RdbEntry | LargeRdbEntry)[] = [];
   const reader = new RdbReader({ onKey: (entry) => void (isWanted(entry.key) && entries.push(entry)) });
-  async function* found(): AsyncGenerator<DumpedEntry> {
+  async function* found(): AsyncGenerator<DumpedRdbEntry> {
     for (const entry of entries.splice(0)) {
       const { database, key, expiresAtMs, type } = entry;
-      const value = 'value' in entry ? entry.value : await buffer(readRange(set, file, entry));
+      const value = 'value' in entry ? entry.value : await buffer(readBackupFileRange(set, file, entry));
       yield {
         database,
         key: Buffer.from(key),
         expiresAtMs,
-        dump: restorePayload(type, value, payloadVersion(type, reader.version)),
+        dump: buildRestorePayload(type, value, restorePayloadVersion(type, reader.version)),
       };
     }
   }
-  for await (const chunk of readFile(set, file)) {
+  for await (const chunk of readBackupFile(set, file)) {
     signal.throwIfAborted();
     for (let at = 0; at < chunk.length; yield* found()) reader.push(chunk.subarray(at, (at += SLICE_BYTES)));
   }
@@ -189,10 +189,14 @@ const SLICE_BYTES = 64 * 1024;
 const EXPIRY_BYTES = 8;
 
 /** Puts the copies in the result of the replay into their rows. A row without one stands for a key that did not exist. */
-export async function collectCopies(set: OpenSet, index: WriteIndex, signal: AbortSignal): Promise<void> {
+export async function collectKeySnapshots(
+  set: OpenedBackup,
+  index: RevertWriteIndex,
+  signal: AbortSignal,
+): Promise<void> {
   const isCopy = (key: Buffer): boolean => key.toString('latin1', 0, COPY_PREFIX.length) === COPY_PREFIX;
   for (const { file } of set.manifest.redis!.shards) {
-    for await (const { key, expiresAtMs, dump } of dumpedEntries(set, file, isCopy, signal)) {
+    for await (const { key, expiresAtMs, dump } of readRdbAsDumpPayloads(set, file, isCopy, signal)) {
       const body = Buffer.concat([Buffer.alloc(EXPIRY_BYTES), dump]);
       body.writeDoubleLE(expiresAtMs ?? 0);
       index.sql('UPDATE writes SET body = ? WHERE rowid = ?').run(body, Number(key.subarray(COPY_PREFIX.length)));
@@ -200,6 +204,6 @@ export async function collectCopies(set: OpenSet, index: WriteIndex, signal: Abo
   }
 }
 
-export function copiedValue({ body }: IndexedWrite): KeyValue | null {
-  return body && { content: contentOfDump(body.subarray(EXPIRY_BYTES)), expiresAtMs: body.readDoubleLE() || null };
+export function keySnapshotValue({ body }: IndexedWrite): RedisValueWithExpiry | null {
+  return body && { content: keyContentFromDump(body.subarray(EXPIRY_BYTES)), expiresAtMs: body.readDoubleLE() || null };
 }

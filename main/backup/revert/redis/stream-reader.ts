@@ -1,11 +1,11 @@
 // Reads the saved stream of one shard as commands on keys. A command that treats several keys alike becomes one command for each.
 
 import type { SavedPiece } from '../../../../shared/model/redis-coverage.ts';
-import type { SetCatalogue } from '../../catalogue.ts';
-import { CommandCursor } from '../../redis/replay/command-cursor.ts';
+import type { BackupSetCatalogue } from '../../catalogue.ts';
+import { ReplicationCommandCursor } from '../../redis/replay/command-cursor.ts';
 import { readShardStream } from '../../redis/stream/read-stream.ts';
 
-export interface StreamCommand {
+export interface ReplicatedCommand {
   /** In upper case. */
   readonly name: string;
   readonly words: readonly Buffer[];
@@ -22,14 +22,14 @@ const IGNORED = /^(?:PING|REPLCONF|S?PUBLISH|MULTI|EXEC|CLUSTER|SCRIPT|FUNCTION|
 const WORDS_PER_KEY: Readonly<Record<string, number>> = { DEL: 1, UNLINK: 1, MSET: 2, MSETNX: 2, 'JSON.MSET': 3 };
 const POSITIONS_PER_MS = 1000;
 
-export class StreamReader {
+export class ReplicatedCommandReader {
   position = 0;
   /** Of the last byte that was read. */
   offset: number;
   #database: number;
   /** All commands of a transaction get the time of its EXEC, so that no window cuts it. */
-  #transaction: Omit<StreamCommand, 'atMs' | 'position'>[] | null = null;
-  readonly #cursor = new CommandCursor({ has: () => true });
+  #transaction: Omit<ReplicatedCommand, 'atMs' | 'position'>[] | null = null;
+  readonly #cursor = new ReplicationCommandCursor({ has: () => true });
 
   /** `offset` must be the end of a command. */
   constructor(offset: number, database: number) {
@@ -39,13 +39,13 @@ export class StreamReader {
 
   /** Yields the commands of each arrival. It can be called again with the pieces that were saved since. */
   async *read(
-    stream: SetCatalogue,
+    stream: BackupSetCatalogue,
     pieces: readonly SavedPiece[],
     signal: AbortSignal,
-  ): AsyncGenerator<readonly StreamCommand[]> {
+  ): AsyncGenerator<readonly ReplicatedCommand[]> {
     const cursor = this.#cursor;
     for await (const { atMs, bytes, renamed } of readShardStream(stream, { offset: this.offset, pieces }, { signal })) {
-      const commands: StreamCommand[] = [];
+      const commands: ReplicatedCommand[] = [];
       this.offset += bytes.length;
       if (renamed) cursor.rename(renamed);
       for (cursor.begin(bytes); cursor.next();) {
@@ -65,7 +65,7 @@ export class StreamReader {
     }
   }
 
-  *#split(name: string, words: readonly Buffer[]): Generator<Omit<StreamCommand, 'atMs' | 'position'>> {
+  *#split(name: string, words: readonly Buffer[]): Generator<Omit<ReplicatedCommand, 'atMs' | 'position'>> {
     if (name === 'SELECT') this.#database = Number(words[1]);
     if (name === 'SELECT' || IGNORED.test(name)) return;
     const step = WORDS_PER_KEY[name];

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate } from 'node:timers/promises';
-import { PartMemory } from './part-memory.ts';
-import { partBytes } from './s3-sink.ts';
+import { UploadBufferPool } from './part-memory.ts';
+import { uploadPartSizeBytes } from './s3-sink.ts';
 
 const { signal } = new AbortController();
 
 test('any number of files together hold no more than the limit', async (context) => {
   context.mock.timers.enable({ apis: ['setTimeout'] });
-  const memory = new PartMemory(40);
+  const memory = new UploadBufferPool(40);
   let [held, peak] = [0, 0];
   const writeFile = async (): Promise<void> => {
     for (let count = 0; count < 3; count += 1) {
@@ -23,7 +23,7 @@ test('any number of files together hold no more than the limit', async (context)
 
 test('a wait ends with its signal, and when the files that hold the memory send nothing', async (context) => {
   context.mock.timers.enable({ apis: ['setTimeout'] });
-  const memory = new PartMemory(20);
+  const memory = new UploadBufferPool(20);
   await Promise.all([memory.take(10, signal), memory.take(10, signal)]);
   const stop = new AbortController();
   const [stopped, waiting] = [memory.take(10, stop.signal), memory.take(10, signal)];
@@ -36,7 +36,8 @@ test('a wait ends with its signal, and when the files that hold the memory send 
 test('parts stay within the limits of S3, and have one size if the estimate holds', () => {
   const sizesFor = (fileBytes: number, expectedBytes?: number): readonly number[] => {
     const sizes: number[] = [];
-    for (let rest = fileBytes; rest > 0; rest -= sizes.at(-1)!) sizes.push(partBytes(sizes.length + 1, expectedBytes));
+    for (let rest = fileBytes; rest > 0; rest -= sizes.at(-1)!)
+      sizes.push(uploadPartSizeBytes(sizes.length + 1, expectedBytes));
     assert.ok(sizes.length <= 10_000 && sizes.every((size) => size >= 5 * 2 ** 20 && size <= 5 * 2 ** 30));
     return sizes;
   };

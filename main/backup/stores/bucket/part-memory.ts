@@ -9,7 +9,7 @@ interface Waiter {
   readonly admit: (part: Buffer) => void;
 }
 
-export class PartMemory {
+export class UploadBufferPool {
   readonly #limitBytes: number;
   readonly #waiters: Waiter[] = [];
   #spare: Buffer[] = [];

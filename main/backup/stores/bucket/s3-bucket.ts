@@ -12,8 +12,8 @@ import {
 import { AppError } from '../../../../shared/errors.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { S3Store, StoreKeys } from '../../../../shared/model/profile.ts';
-import { openClient, proxyOf } from './s3-client.ts';
-import { isCut, s3Error, statusOf } from './s3-errors.ts';
+import { createS3Client, proxyForS3Store } from './s3-client.ts';
+import { isConnectionReset, s3Error, s3ErrorHttpStatus } from './s3-errors.ts';
 
 /** The read timeout of the AWS CLI. */
 const SILENCE_MS = 60_000;
@@ -22,7 +22,7 @@ const COMPLETION_SILENCE_FACTOR = 10;
 
 export type ChecksumKind = 'sha256' | 'md5';
 
-export interface Bucket {
+export interface S3Bucket {
   readonly target: S3Store;
   readonly clock: Clock;
   readonly place: string;
@@ -51,13 +51,18 @@ export interface Bucket {
   close(): void;
 }
 
-export function openBucket(target: S3Store, keys: StoreKeys | undefined, clock: Clock, silenceMs = SILENCE_MS): Bucket {
+export function openS3Bucket(
+  target: S3Store,
+  keys: StoreKeys | undefined,
+  clock: Clock,
+  silenceMs = SILENCE_MS,
+): S3Bucket {
   const place = `s3://${target.bucket}${target.prefix === '' ? '' : `/${target.prefix}`}`;
   /** The SDK takes its silence limit per client, so there is one client for each limit in use. */
   const clients = new Map<number, Promise<S3Client>>();
 
   const clientWith = (limitMs: number): Promise<S3Client> => {
-    if (!clients.has(limitMs)) clients.set(limitMs, openClient({ target, keys, place, silenceMs: limitMs }));
+    if (!clients.has(limitMs)) clients.set(limitMs, createS3Client({ target, keys, place, silenceMs: limitMs }));
     return clients.get(limitMs)!;
   };
 
@@ -67,18 +72,18 @@ export function openBucket(target: S3Store, keys: StoreKeys | undefined, clock: 
     clients.clear();
   };
 
-  const errorOf: Bucket['errorOf'] = (error, path) =>
-    error instanceof AppError ? error : s3Error(error, { place, path, proxy: proxyOf(target)?.address });
+  const errorOf: S3Bucket['errorOf'] = (error, path) =>
+    error instanceof AppError ? error : s3Error(error, { place, path, proxy: proxyForS3Store(target)?.address });
 
   /** The bucket's refusal of a small request; null if it answers, or cannot be reached at all. */
   const refusalOf = (client: S3Client, options: { readonly abortSignal?: AbortSignal }): Promise<unknown> =>
     client.send(new ListObjectsV2Command({ Bucket: target.bucket, Prefix: keyOf(''), MaxKeys: 1 }), options).then(
       () => null,
-      (error: unknown) => (statusOf(error) === undefined ? null : error),
+      (error: unknown) => (s3ErrorHttpStatus(error) === undefined ? null : error),
     );
 
   const askWithin =
-    (limitMs: number): Bucket['ask'] =>
+    (limitMs: number): S3Bucket['ask'] =>
     async (about, signal, request) => {
       signal?.throwIfAborted();
       const options = signal === undefined ? {} : { abortSignal: signal };
@@ -86,7 +91,7 @@ export function openBucket(target: S3Store, keys: StoreKeys | undefined, clock: 
       try {
         return await request(await client, options);
       } catch (error) {
-        const refusal = isCut(error) && !signal?.aborted ? await refusalOf(await client, options) : null;
+        const refusal = isConnectionReset(error) && !signal?.aborted ? await refusalOf(await client, options) : null;
         signal?.throwIfAborted();
         const failure = errorOf(refusal ?? error, about);
         // The next request reads the authority's file and the credentials again. Requests under way keep their sockets, which close when idle.

@@ -12,11 +12,11 @@ import { readPem } from '../../../kit/files/user-file.ts';
 import { damaged } from '../../set/errors.ts';
 
 const CONNECT_TIMEOUT_MS = 10_000;
-export const MAX_ATTEMPTS = 4;
+export const S3_MAX_ATTEMPTS = 4;
 /** Far more than a page with a thousand names needs. */
 const MAX_ANSWER_BYTES = 32 * 1024 * 1024;
 
-export interface ClientOptions {
+export interface S3ClientOptions {
   readonly target: S3Store;
   readonly keys: StoreKeys | undefined;
   readonly place: string;
@@ -24,7 +24,7 @@ export interface ClientOptions {
   readonly silenceMs: number;
 }
 
-export async function openClient({ target, keys, place, silenceMs }: ClientOptions): Promise<S3Client> {
+export async function createS3Client({ target, keys, place, silenceMs }: S3ClientOptions): Promise<S3Client> {
   const ca = target.caFile === undefined ? undefined : await readAuthority(target.caFile, place);
   if (ca === undefined && !target.endpoint?.startsWith('http:')) trustSystemAuthorities();
   const agent = {
@@ -33,14 +33,14 @@ export async function openClient({ target, keys, place, silenceMs }: ClientOptio
     maxSockets: Infinity,
     // This closes idle sockets, and those to a proxy that never answers CONNECT.
     timeout: silenceMs,
-    proxyEnv: proxyOf(target)?.proxyEnv,
+    proxyEnv: proxyForS3Store(target)?.proxyEnv,
   };
   const client = new S3Client({
     region: target.region,
     ...(target.endpoint === undefined ? {} : { endpoint: target.endpoint }),
     forcePathStyle: target.pathStyle,
     ...signInOf(target, keys, place),
-    maxAttempts: MAX_ATTEMPTS,
+    maxAttempts: S3_MAX_ATTEMPTS,
     // Marsad sends checksums of its own, and checks what it reads against the manifest.
     requestChecksumCalculation: 'WHEN_REQUIRED',
     responseChecksumValidation: 'WHEN_REQUIRED',
@@ -59,7 +59,7 @@ export async function openClient({ target, keys, place, silenceMs }: ClientOptio
 }
 
 /** The proxy between this machine and the store's endpoint, if there is one. */
-export function proxyOf({ endpoint, region, bucket, pathStyle }: S3Store): Proxy | null {
+export function proxyForS3Store({ endpoint, region, bucket, pathStyle }: S3Store): Proxy | null {
   const url = URL.parse(endpoint ?? `https://s3.${region}.amazonaws.com`);
   if (url === null) return null; // The SDK reports the bad region.
   const isDomain = !/^([\d.]+|\[.*\]|localhost)$/.test(url.hostname);

@@ -4,35 +4,42 @@
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import { collectNow } from '../../../kit/garbage.ts';
-import { sumOf } from '../../set/files.ts';
+import { sumFileSizes } from '../../set/files.ts';
 import type { Manifest } from '../../set/manifest.ts';
-import { UNLIMITED_ROOM } from '../../set/room.ts';
-import { folderFiles, sizesIn, type SetFiles } from '../../set/set-files.ts';
-import { notAsWritten, openPartial, partialFolder, removeOwner, removePartial } from '../../set/set-folder.ts';
-import { copyFiles, filesToCopy } from '../copy-files.ts';
-import type { Bucket } from './s3-bucket.ts';
-import { unlessRefused } from './s3-errors.ts';
-import { bucketFiles } from './s3-files.ts';
-import { MIN_PART_BYTES } from './s3-multipart.ts';
+import { NO_DISK_SPACE_LIMIT } from '../../set/room.ts';
+import { backupFilesInFolder, fileSizesInFolder, type BackupFiles } from '../../set/set-files.ts';
+import {
+  incompleteBackupError,
+  openPartialBackup,
+  partialBackupPath,
+  removeBackupOwnerFile,
+  removePartialBackup,
+} from '../../set/set-folder.ts';
+import { copyBackupFiles, filesToCopy } from '../copy-files.ts';
+import type { S3Bucket } from './s3-bucket.ts';
+import { nullIfS3Refused } from './s3-errors.ts';
+import { backupFilesInBucket } from './s3-files.ts';
+import { S3_MIN_PART_BYTES } from './s3-multipart.ts';
 import { abortUploads } from './s3-objects.ts';
-import { missingRights, RETENTION_RIGHTS } from './s3-probe.ts';
-import { completeSet, firstMissing, lockFiles, withoutLock } from './s3-set.ts';
-import type { DraftOptions, SetDraft } from '../set-store.ts';
+import { missingS3Permissions, S3_RETENTION_PERMISSIONS } from './s3-probe.ts';
+import { completeS3Backup, firstMissingS3File, applyObjectLock, withoutObjectLock } from './s3-set.ts';
+import type { BackupDraftOptions, BackupDraft } from '../set-store.ts';
 
-export interface DraftsOptions {
-  readonly bucket: Bucket;
+export interface S3BackupDraftsOptions {
+  readonly bucket: S3Bucket;
   readonly folder: string;
   /** Removes the objects and uploads of a set, unless it is complete. */
   readonly removeIncomplete: (setId: string) => Promise<void>;
 }
 
-export function createDrafts({ bucket, folder, removeIncomplete }: DraftsOptions) {
-  const open = new Map<string, SetFiles>();
+export function createS3BackupDrafts({ bucket, folder, removeIncomplete }: S3BackupDraftsOptions) {
+  const open = new Map<string, BackupFiles>();
   /** Sets of which every file got its lock when it was written. */
   const lockedAtOnce = new Set<string>();
 
   const canLockLater = async (signal: AbortSignal): Promise<boolean> =>
-    bucket.target.objectLock === undefined || (await missingRights(bucket, RETENTION_RIGHTS, signal)).length === 0;
+    bucket.target.objectLock === undefined ||
+    (await missingS3Permissions(bucket, S3_RETENTION_PERMISSIONS, signal)).length === 0;
 
   /** Waits until no write of this process is under way. */
   const settle = async (setId: string): Promise<void> => {
@@ -43,51 +50,54 @@ export function createDrafts({ bucket, folder, removeIncomplete }: DraftsOptions
 
   /** Earlier versions wrote the files into the local folder. Whoever goes on with such a set uploads them first. */
   const uploadLocalFiles = async (setId: string, signal: AbortSignal): Promise<void> => {
-    const partial = partialFolder(folder, setId);
-    if ((await sizesIn(partial)).size === 0) return;
-    const source = folderFiles(partial);
+    const partial = partialBackupPath(folder, setId);
+    if ((await fileSizesInFolder(partial)).size === 0) return;
+    const source = backupFilesInFolder(partial);
     const rest = await filesToCopy(source);
-    const target = bucketFiles(withoutLock(bucket), setId, { signal });
-    await copyFiles({ source, target, rest, hashes: new Map(), signal });
+    const target = backupFilesInBucket(withoutObjectLock(bucket), setId, { signal });
+    await copyBackupFiles({ source, target, rest, hashes: new Map(), signal });
     for (const { path } of rest) await rm(join(partial, path), { force: true });
   };
 
   return {
-    async begin(setId: string, { signal, defersWrites }: DraftOptions): Promise<SetDraft> {
-      const isNew = !open.has(setId) && (await sizesIn(partialFolder(folder, setId))).size === 0;
+    async begin(setId: string, { signal, defersWrites }: BackupDraftOptions): Promise<BackupDraft> {
+      const isNew = !open.has(setId) && (await fileSizesInFolder(partialBackupPath(folder, setId))).size === 0;
       await settle(setId);
-      const partial = await openPartial(folder, setId, bucket.clock.now());
+      const partial = await openPartialBackup(folder, setId, bucket.clock.now());
       // A file that was cut is written anew, and its parts would be paid for for ever.
-      if (!isNew) await abortUploads(bucket, `${setId}/`, signal).catch(unlessRefused);
+      if (!isNew) await abortUploads(bucket, `${setId}/`, signal).catch(nullIfS3Refused);
       await uploadLocalFiles(setId, signal);
       const locksLater = await canLockLater(signal);
       if (locksLater) lockedAtOnce.delete(setId);
       else if (isNew) lockedAtOnce.add(setId);
-      const files = bucketFiles(locksLater ? withoutLock(bucket) : bucket, setId, { signal, defersWrites });
+      const files = backupFilesInBucket(locksLater ? withoutObjectLock(bucket) : bucket, setId, {
+        signal,
+        defersWrites,
+      });
       open.set(setId, files);
-      return { folder: partial, files, watchRoom: () => UNLIMITED_ROOM };
+      return { folder: partial, files, watchRoom: () => NO_DISK_SPACE_LIMIT };
     },
 
     async finish({ id, files }: Manifest, document: string): Promise<void> {
       await settle(id);
       // The verification that follows needs the memory of the parts.
-      if (sumOf(files) > MIN_PART_BYTES) collectNow();
+      if (sumFileSizes(files) > S3_MIN_PART_BYTES) collectNow();
       await uploadLocalFiles(id, new AbortController().signal);
-      const missing = await firstMissing(bucket, id, files);
-      if (missing !== null) throw notAsWritten(missing);
-      if (!lockedAtOnce.has(id)) await lockFiles(bucket, id, files);
-      await completeSet(bucket, id, { files, document, proven: null });
+      const missing = await firstMissingS3File(bucket, id, files);
+      if (missing !== null) throw incompleteBackupError(missing);
+      if (!lockedAtOnce.has(id)) await applyObjectLock(bucket, id, files);
+      await completeS3Backup(bucket, id, { files, document, proven: null });
       lockedAtOnce.delete(id);
-      await removePartial(folder, id);
+      await removePartialBackup(folder, id);
     },
 
     /** If the bucket refuses, the folder stays without an owner, so the set is listed as unfinished and can be removed later. */
     async discard(setId: string): Promise<void> {
       await settle(setId);
       lockedAtOnce.delete(setId);
-      await removeOwner(partialFolder(folder, setId));
+      await removeBackupOwnerFile(partialBackupPath(folder, setId));
       await removeIncomplete(setId);
-      await removePartial(folder, setId);
+      await removePartialBackup(folder, setId);
     },
   };
 }

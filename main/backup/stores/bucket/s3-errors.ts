@@ -76,29 +76,32 @@ const MAX_WORDS_LENGTH = 500;
 const NETWORK_NAMES = /^(TimeoutError|NetworkingError|RequestTimeout|InternalError|ServiceUnavailable)$/;
 
 /** A server that refuses a request may close the connection before it has read all of it. Then only the cut is seen, not the refusal. */
-export function isCut(error: unknown): boolean {
+export function isConnectionReset(error: unknown): boolean {
   const { code = '' } = failureOf(error);
   return ['ECONNRESET', 'EPIPE', 'ECONNABORTED'].includes(code);
 }
 
 /** The HTTP status, if the endpoint answered at all. */
-export function statusOf(error: unknown): number | undefined {
+export function s3ErrorHttpStatus(error: unknown): number | undefined {
   return failureOf(error).$metadata?.httpStatusCode;
 }
 
 /** The object is in an archive class, and cannot be read until it is restored in the bucket. It is not damaged. */
-export function isArchived(error: unknown): boolean {
+export function isS3ObjectArchived(error: unknown): boolean {
   return error instanceof AppError && error.text?.key === 's3.archived';
 }
 
 /** The key lacks the right for this request, or the endpoint does not implement it. Wrong credentials are another matter. */
-export function isRefusal(error: unknown): boolean {
-  return error instanceof AppError && (error.text?.key === 's3.refuses' || [405, 501].includes(statusOf(error) ?? 0));
+export function isS3DeniedOrUnsupported(error: unknown): boolean {
+  return (
+    error instanceof AppError &&
+    (error.text?.key === 's3.refuses' || [405, 501].includes(s3ErrorHttpStatus(error) ?? 0))
+  );
 }
 
 /** For `catch`, where a backup can do without the request. */
-export function unlessRefused(error: unknown): null {
-  if (isRefusal(error)) return null;
+export function nullIfS3Refused(error: unknown): null {
+  if (isS3DeniedOrUnsupported(error)) return null;
   throw error;
 }
 
@@ -106,13 +109,13 @@ export function unlessRefused(error: unknown): null {
  * The endpoint may not take this kind of checksum, so the request is worth repeating without it. Cloudflare R2 answers 501, Backblaze B2 400,
  * and Google Cloud Storage 400 or that the signature is wrong. A checksum that does not match is another matter.
  */
-export function refusesChecksum(error: unknown): boolean {
+export function isChecksumUnsupported(error: unknown): boolean {
   const failure = failureOf(error);
-  const status = statusOf(error);
+  const status = s3ErrorHttpStatus(error);
   return status === 501 || failure.name === 'SignatureDoesNotMatch' || (status === 400 && faultOf(failure) === 'other');
 }
 
-export interface FailedRequest {
+export interface FailedS3Request {
   readonly place: string;
   /** What the request was about. */
   readonly path: string;
@@ -121,10 +124,10 @@ export interface FailedRequest {
 }
 
 /** Cancelling passes through. */
-export function s3Error(error: unknown, { place, path, proxy }: FailedRequest): Error {
+export function s3Error(error: unknown, { place, path, proxy }: FailedS3Request): Error {
   if (error instanceof Error && isCancelled(error)) return error;
   const own = faultOf(error as S3Failure);
-  const fault = own === 'network' && proxy !== undefined && statusOf(error) === undefined ? 'proxy' : own;
+  const fault = own === 'network' && proxy !== undefined && s3ErrorHttpStatus(error) === undefined ? 'proxy' : own;
   const values = { place, path, said: wordsOf(error as S3Failure), ...(fault === 'proxy' && { proxy }) };
   return appError(FAULTS[fault], `s3.${fault}`, values, { cause: error });
 }

@@ -4,15 +4,15 @@ import { HeadObjectCommand } from '@aws-sdk/client-s3';
 import { setMaxListeners } from 'node:events';
 import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
-import { MANIFEST_FILE, type StoredFile } from '../../set/manifest.ts';
-import { SMALL_FILES_AT_ONCE, type SetFiles, readsBack } from '../../set/set-files.ts';
-import type { Bucket } from './s3-bucket.ts';
-import { listObjects, readText, removeObjects } from './s3-objects.ts';
-import { readRanges } from './s3-ranges.ts';
-import { setNotFoundError, OBJECTS_FILE } from './s3-set.ts';
-import { ObjectSink } from './s3-sink.ts';
+import { MANIFEST_FILE, type StoredBackupFile } from '../../set/manifest.ts';
+import { SMALL_FILE_CONCURRENCY, type BackupFiles, hasValidFileChecksum } from '../../set/set-files.ts';
+import type { S3Bucket } from './s3-bucket.ts';
+import { listS3Objects, readS3Text, removeS3Objects } from './s3-objects.ts';
+import { readS3ObjectRanges } from './s3-ranges.ts';
+import { backupNotInBucketError, S3_OBJECT_LIST_FILE } from './s3-set.ts';
+import { S3ObjectWriter } from './s3-sink.ts';
 import type { FileSink } from '../object-store.ts';
-import { statusOf } from './s3-errors.ts';
+import { s3ErrorHttpStatus } from './s3-errors.ts';
 import { isArchiveClass } from '../../../../shared/model/profile.ts';
 
 /**
@@ -51,21 +51,21 @@ export interface BucketFilesOptions {
   readonly onBytes?: ((bytes: number) => void) | undefined;
 }
 
-export function bucketFiles(bucket: Bucket, setId: string, options: BucketFilesOptions = {}): SetFiles {
+export function backupFilesInBucket(bucket: S3Bucket, setId: string, options: BucketFilesOptions = {}): BackupFiles {
   const { signal = new AbortController().signal, cache, defersWrites = false, resumes = false, onBytes } = options;
   const keyOf = (path: string): string => `${setId}/${path}`;
   const created = new Set<string>();
   /** Files that are finished for their writer, and still on their way. */
   const deferred = new Set<Promise<void>>();
   const failures: unknown[] = [];
-  let signals: Pick<ConstructorParameters<typeof ObjectSink>[2], 'signal' | 'requestSignal'> | undefined;
+  let signals: Pick<ConstructorParameters<typeof S3ObjectWriter>[2], 'signal' | 'requestSignal'> | undefined;
 
   const throwIfFailed = (): void => {
     if (failures.length > 0) throw failures[0];
   };
 
-  const defer = async (sink: ObjectSink, sha256: string): Promise<void> => {
-    while (deferred.size >= SMALL_FILES_AT_ONCE) await Promise.race(deferred);
+  const defer = async (sink: S3ObjectWriter, sha256: string): Promise<void> => {
+    while (deferred.size >= SMALL_FILE_CONCURRENCY) await Promise.race(deferred);
     throwIfFailed();
     const finishing: Promise<void> = sink
       .finish(sha256)
@@ -79,24 +79,24 @@ export function bucketFiles(bucket: Bucket, setId: string, options: BucketFilesO
 
   const sizes = async (): Promise<ReadonlyMap<string, number>> => {
     await Promise.all(deferred);
-    const listed = [...(await listObjects(bucket, keyOf(''), signal))];
+    const listed = [...(await listS3Objects(bucket, keyOf(''), signal))];
     const all = listed.map(([key, { sizeBytes }]) => [key.slice(setId.length + 1), sizeBytes] as const);
     // Some tools make an empty object for each folder.
-    return new Map(all.filter(([path]) => path !== OBJECTS_FILE && path !== '' && !path.endsWith('/')));
+    return new Map(all.filter(([path]) => path !== S3_OBJECT_LIST_FILE && path !== '' && !path.endsWith('/')));
   };
 
-  const objects: SetFiles = {
+  const objects: BackupFiles = {
     name: setId,
     place: `${bucket.place}/${setId}`,
     sizes,
     async manifestText() {
-      const content = await readText(bucket, keyOf(MANIFEST_FILE), signal);
-      if (content === null) throw setNotFoundError(bucket, setId);
+      const content = await readS3Text(bucket, keyOf(MANIFEST_FILE), signal);
+      if (content === null) throw backupNotInBucketError(bucket, setId);
       return content;
     },
     async *read(path, from, lengths) {
       if (created.has(path)) await Promise.all(deferred);
-      for await (const piece of readRanges(bucket, keyOf(path), { from, lengths }, signal)) {
+      for await (const piece of readS3ObjectRanges(bucket, keyOf(path), { from, lengths }, signal)) {
         if (from === 0 && lengths.length === 1 && piece.length === lengths[0]) cache?.offer(path, piece);
         yield piece;
       }
@@ -107,7 +107,7 @@ export function bucketFiles(bucket: Bucket, setId: string, options: BucketFilesO
       if (created.has(path)) throw appError('conflict', 'backup.something-name-already', { path });
       created.add(path);
       signals ??= signalsOf(signal);
-      const sink = new ObjectSink(bucket, keyOf(path), { ...signals, expectedBytes, resumes, onBytes });
+      const sink = new S3ObjectWriter(bucket, keyOf(path), { ...signals, expectedBytes, resumes, onBytes });
       return {
         write: (bytes) => sink.write(bytes),
         finish: (sha256) => (defersWrites ? defer(sink, sha256) : sink.finish(sha256)),
@@ -124,17 +124,17 @@ export function bucketFiles(bucket: Bucket, setId: string, options: BucketFilesO
     async remove(path) {
       await Promise.all(deferred);
       const isMeant = (each: string): boolean => each === path || each.startsWith(`${path}/`);
-      const keys = [...(await listObjects(bucket, keyOf(path), signal)).keys()];
+      const keys = [...(await listS3Objects(bucket, keyOf(path), signal)).keys()];
       const meant = keys.filter((key) => isMeant(key.slice(setId.length + 1))).map((key) => ({ path: key }));
-      await removeObjects(bucket, meant, signal);
+      await removeS3Objects(bucket, meant, signal);
       for (const each of created) if (isMeant(each)) created.delete(each);
     },
     async intact(files, stop) {
       const present = await sizes();
       const whole = files.filter(({ path, sizeBytes }) => present.get(path) === sizeBytes);
-      const check = async (file: StoredFile, stopped: AbortSignal): Promise<boolean> =>
-        (await hasChecksum(bucket, keyOf(file.path), file, stopped)) ?? readsBack(objects, file, stopped);
-      const verdicts = await atOnce(whole, SMALL_FILES_AT_ONCE, check, stop);
+      const check = async (file: StoredBackupFile, stopped: AbortSignal): Promise<boolean> =>
+        (await hasChecksum(bucket, keyOf(file.path), file, stopped)) ?? hasValidFileChecksum(objects, file, stopped);
+      const verdicts = await atOnce(whole, SMALL_FILE_CONCURRENCY, check, stop);
       return new Set(whole.filter((_, index) => verdicts[index]).map(({ path }) => path));
     },
   };
@@ -154,16 +154,16 @@ function signalsOf(outer: AbortSignal) {
  * so the size has to do for a multipart upload, which has no SHA-256 of the whole, and for an archived object.
  */
 async function hasChecksum(
-  bucket: Bucket,
+  bucket: S3Bucket,
   key: string,
-  { sha256 }: StoredFile,
+  { sha256 }: StoredBackupFile,
   signal: AbortSignal,
 ): Promise<boolean | null> {
   const head = (ChecksumMode?: 'ENABLED') =>
     bucket.send(key, new HeadObjectCommand({ ...bucket.at(key), ChecksumMode }), signal);
   const withChecksum = () =>
     head('ENABLED').catch((error: unknown) => {
-      if (statusOf(error) === undefined) throw error;
+      if (s3ErrorHttpStatus(error) === undefined) throw error;
       return head(); // An answer to HEAD does not say what was refused.
     });
   const { ChecksumSHA256, ETag = '' } = await (bucket.checksums.object === 'md5' ? head() : withChecksum());

@@ -11,12 +11,12 @@ import {
 } from '@aws-sdk/client-s3';
 import { createHash } from 'node:crypto';
 import { appError } from '../../../kit/app-error.ts';
-import type { Bucket, ChecksumKind } from './s3-bucket.ts';
-import { isCut, refusesChecksum, unlessRefused } from './s3-errors.ts';
-import { abortUpload, asStored, listUploads, pagesOf } from './s3-objects.ts';
+import type { S3Bucket, ChecksumKind } from './s3-bucket.ts';
+import { isConnectionReset, isChecksumUnsupported, nullIfS3Refused } from './s3-errors.ts';
+import { abortUpload, storageClassAndLockParams, listUnfinishedUploads, paginateS3Listing } from './s3-objects.ts';
 
 /** S3's limit. Only the last part may be smaller, and Cloudflare R2 wants all the others to have one size. */
-export const MIN_PART_BYTES = 5 * 1024 * 1024;
+export const S3_MIN_PART_BYTES = 5 * 1024 * 1024;
 /** Aborting often follows a cancelled run or a dead endpoint, and must not hold either up for minutes. */
 const ABORT_TIMEOUT_MS = 15_000;
 
@@ -43,9 +43,13 @@ interface Attempt {
 }
 
 /** The object gets the storage class and the lock of the store's settings. */
-export async function openUpload(bucket: Bucket, path: string, options: UploadOptions): Promise<MultipartUpload> {
+export async function openMultipartUpload(
+  bucket: S3Bucket,
+  path: string,
+  options: UploadOptions,
+): Promise<MultipartUpload> {
   const { signal, resumes = false } = options;
-  const earlier = resumes ? await findAttempt(bucket, path, signal).catch(unlessRefused) : null;
+  const earlier = resumes ? await findAttempt(bucket, path, signal).catch(nullIfS3Refused) : null;
   const first = earlier ?? (await begin(bucket, path, signal));
   const parts: CompletedPart[] = [];
   /** The attempt with MD5 that replaces the first one. Parts that fail together share it. */
@@ -56,10 +60,10 @@ export async function openUpload(bucket: Bucket, path: string, options: UploadOp
     first.checksum === 'sha256' &&
     first.existing.size === 0 &&
     parts.length === 0 &&
-    (refusesChecksum(error) || isCut(error));
+    (isChecksumUnsupported(error) || isConnectionReset(error));
 
   const beginWithMd5 = async (): Promise<Attempt> => {
-    await abortUpload(bucket, path, first.UploadId, signal).catch(unlessRefused);
+    await abortUpload(bucket, path, first.UploadId, signal).catch(nullIfS3Refused);
     return create(bucket, path, 'md5', signal);
   };
 
@@ -97,20 +101,20 @@ export async function openUpload(bucket: Bucket, path: string, options: UploadOp
   };
 }
 
-async function begin(bucket: Bucket, path: string, signal: AbortSignal): Promise<Attempt> {
+async function begin(bucket: S3Bucket, path: string, signal: AbortSignal): Promise<Attempt> {
   try {
     return await create(bucket, path, bucket.checksums.part, signal);
   } catch (error) {
-    if (bucket.checksums.part === 'md5' || !refusesChecksum(error)) throw error;
+    if (bucket.checksums.part === 'md5' || !isChecksumUnsupported(error)) throw error;
     return create(bucket, path, 'md5', signal);
   }
 }
 
-async function create(bucket: Bucket, path: string, checksum: ChecksumKind, signal: AbortSignal): Promise<Attempt> {
+async function create(bucket: S3Bucket, path: string, checksum: ChecksumKind, signal: AbortSignal): Promise<Attempt> {
   const command = new CreateMultipartUploadCommand({
     ...bucket.at(path),
     ...(checksum === 'sha256' && { ChecksumAlgorithm: 'SHA256', ChecksumType: 'COMPOSITE' }),
-    ...asStored(bucket),
+    ...storageClassAndLockParams(bucket),
   });
   const { UploadId } = await bucket.send(path, command, signal);
   if (UploadId !== undefined) return { UploadId, checksum, existing: new Map() };
@@ -118,10 +122,10 @@ async function create(bucket: Bucket, path: string, checksum: ChecksumKind, sign
 }
 
 /** Asks by the exact key, as MinIO finds nothing by a folder's prefix. Null if there is no upload with a part worth keeping. */
-async function findAttempt(bucket: Bucket, path: string, signal: AbortSignal): Promise<Attempt | null> {
-  const UploadId = (await listUploads(bucket, path, signal)).get(path)?.id;
+async function findAttempt(bucket: S3Bucket, path: string, signal: AbortSignal): Promise<Attempt | null> {
+  const UploadId = (await listUnfinishedUploads(bucket, path, signal)).get(path)?.id;
   if (UploadId === undefined) return null;
-  const pages = pagesOf(
+  const pages = paginateS3Listing(
     bucket,
     path,
     (marker) => bucket.send(path, new ListPartsCommand({ ...bucket.at(path), UploadId, ...marker }), signal),
@@ -140,7 +144,7 @@ async function findAttempt(bucket: Bucket, path: string, signal: AbortSignal): P
 }
 
 async function sendPart(
-  bucket: Bucket,
+  bucket: S3Bucket,
   path: string,
   { UploadId, checksum, existing }: Attempt,
   PartNumber: number,

@@ -16,10 +16,10 @@ import { createHash } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import { AppError } from '../../../../shared/errors.ts';
 import { damaged } from '../../set/errors.ts';
-import { LARGEST_MANIFEST_BYTES } from '../../set/manifest.ts';
-import { SmallText } from '../../set/read-file.ts';
-import type { Bucket } from './s3-bucket.ts';
-import { refusesChecksum, statusOf } from './s3-errors.ts';
+import { MAX_MANIFEST_BYTES } from '../../set/manifest.ts';
+import { BoundedTextBuffer } from '../../set/read-file.ts';
+import type { S3Bucket } from './s3-bucket.ts';
+import { isChecksumUnsupported, s3ErrorHttpStatus } from './s3-errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 /** The most that S3 takes in one request. */
@@ -27,18 +27,18 @@ const MAX_KEYS_PER_DELETE = 1000;
 /** A page holds up to a thousand names. */
 const MAX_PAGES = 2000;
 
-export interface StoredObject {
+export interface S3ObjectInfo {
   readonly sizeBytes: number;
   readonly writtenMs: number;
 }
 
 /** Everything whose path begins with `start`, by its path below the store's prefix. */
-export async function listObjects(
-  bucket: Bucket,
+export async function listS3Objects(
+  bucket: S3Bucket,
   start: string,
   signal?: AbortSignal,
-): Promise<ReadonlyMap<string, StoredObject>> {
-  const found = new Map<string, StoredObject>();
+): Promise<ReadonlyMap<string, S3ObjectInfo>> {
+  const found = new Map<string, S3ObjectInfo>();
   for await (const { Contents } of objectPages(bucket, start, bucket.below(start), signal)) {
     for (const { Key, Size = 0, LastModified } of Contents ?? []) {
       const path = pathOf(bucket, Key, start);
@@ -50,7 +50,7 @@ export async function listObjects(
 }
 
 /** What looks like folders directly after `start`. */
-export async function listFolders(bucket: Bucket, start: string, signal?: AbortSignal): Promise<readonly string[]> {
+export async function listS3Folders(bucket: S3Bucket, start: string, signal?: AbortSignal): Promise<readonly string[]> {
   const found: string[] = [];
   for await (const page of objectPages(bucket, '/', { ...bucket.below(start), Delimiter: '/' }, signal)) {
     const paths = page.CommonPrefixes?.map(({ Prefix }) => pathOf(bucket, Prefix, start)) ?? [];
@@ -59,8 +59,8 @@ export async function listFolders(bucket: Bucket, start: string, signal?: AbortS
   return found;
 }
 
-function objectPages(bucket: Bucket, about: string, what: ListObjectsV2CommandInput, signal?: AbortSignal) {
-  return pagesOf(
+function objectPages(bucket: S3Bucket, about: string, what: ListObjectsV2CommandInput, signal?: AbortSignal) {
+  return paginateS3Listing(
     bucket,
     about,
     (marker) => bucket.send(about, new ListObjectsV2Command({ ...what, ...marker }), signal),
@@ -75,8 +75,8 @@ export interface UnfinishedUpload {
 }
 
 /** Unfinished uploads by path below the store's prefix. If a path has several, the newest. */
-export async function listUploads(
-  bucket: Bucket,
+export async function listUnfinishedUploads(
+  bucket: S3Bucket,
   start: string,
   signal?: AbortSignal,
 ): Promise<ReadonlyMap<string, UnfinishedUpload>> {
@@ -88,7 +88,7 @@ export async function listUploads(
  * MinIO takes a prefix for an exact key, and so finds nothing below a folder. Without a prefix it lists the uploads of the whole bucket that
  * began since its last restart. It finds older ones by their exact key only, and removes them by itself after a day.
  */
-async function allUploads(bucket: Bucket, start: string, signal?: AbortSignal): Promise<readonly UnfinishedUpload[]> {
+async function allUploads(bucket: S3Bucket, start: string, signal?: AbortSignal): Promise<readonly UnfinishedUpload[]> {
   const { Prefix } = bucket.below(start);
   const found = await uploadsWithPrefix(bucket, start, Prefix, signal);
   if (found.length > 0 || !Prefix.endsWith('/') || bucket.target.endpoint === undefined) return found;
@@ -98,10 +98,10 @@ async function allUploads(bucket: Bucket, start: string, signal?: AbortSignal): 
   });
 }
 
-async function uploadsWithPrefix(bucket: Bucket, start: string, Prefix: string, signal?: AbortSignal) {
+async function uploadsWithPrefix(bucket: S3Bucket, start: string, Prefix: string, signal?: AbortSignal) {
   const found: UnfinishedUpload[] = [];
   const what = { Bucket: bucket.target.bucket, Prefix };
-  const pages = pagesOf(
+  const pages = paginateS3Listing(
     bucket,
     start,
     (marker) => bucket.send(start, new ListMultipartUploadsCommand({ ...what, ...marker }), signal),
@@ -121,19 +121,19 @@ async function uploadsWithPrefix(bucket: Bucket, start: string, Prefix: string, 
  * A stored version of an object. With object lock the bucket keeps every version, and a plain removal only hides the newest and frees
  * nothing.
  */
-export interface ObjectVersion {
+export interface S3ObjectVersion {
   readonly path: string;
   /** Absent for the object itself in a bucket without versions. */
   readonly versionId?: string;
 }
 
-export async function listVersions(
-  bucket: Bucket,
+export async function listS3ObjectVersions(
+  bucket: S3Bucket,
   start: string,
   signal?: AbortSignal,
-): Promise<readonly ObjectVersion[]> {
-  const found: ObjectVersion[] = [];
-  const pages = pagesOf(
+): Promise<readonly S3ObjectVersion[]> {
+  const found: S3ObjectVersion[] = [];
+  const pages = paginateS3Listing(
     bucket,
     start,
     (marker) => bucket.send(start, new ListObjectVersionsCommand({ ...bucket.below(start), ...marker }), signal),
@@ -150,8 +150,8 @@ export async function listVersions(
 }
 
 /** Yields every page in order. `next` gives the start of the following page. Throws `damaged` if the endpoint never ends. */
-export async function* pagesOf<Page, Marker extends object>(
-  { place }: Bucket,
+export async function* paginateS3Listing<Page, Marker extends object>(
+  { place }: S3Bucket,
   about: string,
   ask: (marker: Marker | undefined) => Promise<Page>,
   next: (page: Page) => Marker | false,
@@ -169,23 +169,23 @@ export async function* pagesOf<Page, Marker extends object>(
 }
 
 /** The path below the store's prefix. Null if it was not asked for: an endpoint may answer anything, and what it names may be removed. */
-function pathOf(bucket: Bucket, key: string | undefined, start: string): string | null {
+function pathOf(bucket: S3Bucket, key: string | undefined, start: string): string | null {
   return key?.startsWith(bucket.keyOf(start)) === true ? key.slice(bucket.keyOf('').length) : null;
 }
 
 /** When the lock of an object ends; null without one, or without the right to see it. */
-export async function lockedUntilMs(bucket: Bucket, path: string): Promise<number | null> {
+export async function objectLockExpiryMs(bucket: S3Bucket, path: string): Promise<number | null> {
   const head = await bucket.send(path, new HeadObjectCommand(bucket.at(path)));
   return head.ObjectLockRetainUntilDate?.getTime() ?? null;
 }
 
 /** Null if there is no such object. */
-export async function readText(bucket: Bucket, path: string, signal?: AbortSignal): Promise<string | null> {
-  return (await readWhole(bucket, path, LARGEST_MANIFEST_BYTES, signal))?.toString() ?? null;
+export async function readS3Text(bucket: S3Bucket, path: string, signal?: AbortSignal): Promise<string | null> {
+  return (await readS3Object(bucket, path, MAX_MANIFEST_BYTES, signal))?.toString() ?? null;
 }
 
-export function readWhole(
-  bucket: Bucket,
+export function readS3Object(
+  bucket: S3Bucket,
   path: string,
   maxBytes: number,
   signal?: AbortSignal,
@@ -193,7 +193,7 @@ export function readWhole(
   return bucket.ask(path, signal, async (client, options) => {
     try {
       const { Body } = await client.send(new GetObjectCommand(bucket.at(path)), options);
-      return await SmallText.bytesOf(Body as AsyncIterable<Buffer>, `${bucket.place}/${path}`, maxBytes);
+      return await BoundedTextBuffer.bytesOf(Body as AsyncIterable<Buffer>, `${bucket.place}/${path}`, maxBytes);
     } catch (error) {
       if ((error as Error).name === 'NoSuchKey') return null;
       throw error;
@@ -201,7 +201,7 @@ export function readWhole(
   });
 }
 
-export interface WriteOptions {
+export interface S3WriteOptions {
   readonly signal?: AbortSignal;
   /** True for files of the set itself, which get the storage class and the lock of the store's settings. What changes later does not. */
   readonly isLocked: boolean;
@@ -212,18 +212,18 @@ export interface WriteOptions {
 }
 
 /** Returns the version that was written, in a bucket that keeps versions. */
-export async function writeObject(
-  bucket: Bucket,
+export async function writeS3Object(
+  bucket: S3Bucket,
   path: string,
   content: string | Buffer,
-  { signal, isLocked, inDefaultClass = false, checksum }: WriteOptions,
+  { signal, isLocked, inDefaultClass = false, checksum }: S3WriteOptions,
 ): Promise<string | undefined> {
   const Body = typeof content === 'string' ? Buffer.from(content) : content;
   const object = {
     ...bucket.at(path),
     Body,
     ContentLength: Body.length,
-    ...(isLocked && asStored(bucket)),
+    ...(isLocked && storageClassAndLockParams(bucket)),
     ...(inDefaultClass && { StorageClass: undefined }),
   };
   if (bucket.checksums.object === 'sha256') {
@@ -233,7 +233,7 @@ export async function writeObject(
       // An endpoint that does not repeat the checksum has ignored it.
       if (answer.ChecksumSHA256 !== undefined) return answer.VersionId;
     } catch (error) {
-      if (!refusesChecksum(error)) throw error;
+      if (!isChecksumUnsupported(error)) throw error;
     }
   }
   const ContentMD5 = createHash('md5').update(Body).digest('base64');
@@ -244,7 +244,7 @@ export async function writeObject(
 }
 
 /** Storage class and lock for everything that belongs to a set. */
-export function asStored({ clock, target: { storageClass, objectLock } }: Bucket) {
+export function storageClassAndLockParams({ clock, target: { storageClass, objectLock } }: S3Bucket) {
   return {
     // The SDK's type lists Amazon's classes only; other endpoints have their own.
     ...(storageClass !== undefined && { StorageClass: storageClass as 'STANDARD' }),
@@ -255,23 +255,23 @@ export function asStored({ clock, target: { storageClass, objectLock } }: Bucket
   };
 }
 
-export interface ObjectRemoval {
+export interface S3RemovalResult {
   /** True if the bucket keeps versions and has only hidden the objects behind delete markers, so that no space was freed. */
   readonly keptVersions: boolean;
 }
 
 /** Throws `denied` if an object lock or a missing right protects some of them. */
-export async function removeObjects(
-  bucket: Bucket,
-  objects: readonly ObjectVersion[],
+export async function removeS3Objects(
+  bucket: S3Bucket,
+  objects: readonly S3ObjectVersion[],
   signal?: AbortSignal,
-): Promise<ObjectRemoval> {
+): Promise<S3RemovalResult> {
   let keptVersions = false;
   for (let from = 0; from < objects.length; from += MAX_KEYS_PER_DELETE) {
     const some = objects.slice(from, from + MAX_KEYS_PER_DELETE);
     const madeMarkers = await removeTogether(bucket, some, signal).catch((error: unknown) => {
       // Google Cloud Storage, for one, has no DeleteObjects.
-      if (![400, 405, 501].includes(statusOf(error) ?? 0)) throw error;
+      if (![400, 405, 501].includes(s3ErrorHttpStatus(error) ?? 0)) throw error;
       return removeOneByOne(bucket, some, signal);
     });
     keptVersions ||= madeMarkers && some.some(({ versionId }) => versionId === undefined);
@@ -280,7 +280,7 @@ export async function removeObjects(
 }
 
 /** True if the answer names a delete marker. */
-async function removeTogether(bucket: Bucket, objects: readonly ObjectVersion[], signal?: AbortSignal) {
+async function removeTogether(bucket: S3Bucket, objects: readonly S3ObjectVersion[], signal?: AbortSignal) {
   const Objects = objects.map(({ path, versionId: VersionId }) => ({ Key: bucket.keyOf(path), VersionId }));
   const command = new DeleteObjectsCommand({ Bucket: bucket.target.bucket, Delete: { Objects } });
   const { Deleted = [], Errors = [] } = await bucket.send(objects[0]?.path ?? '', command, signal);
@@ -290,7 +290,7 @@ async function removeTogether(bucket: Bucket, objects: readonly ObjectVersion[],
   throw appError('denied', 'backup.s3-objects-kept', { place: bucket.place, kept: Errors.length, code });
 }
 
-async function removeOneByOne(bucket: Bucket, objects: readonly ObjectVersion[], signal?: AbortSignal) {
+async function removeOneByOne(bucket: S3Bucket, objects: readonly S3ObjectVersion[], signal?: AbortSignal) {
   let madeMarkers = false;
   for (const { path, versionId: VersionId } of objects) {
     const { DeleteMarker } = await bucket.send(
@@ -304,15 +304,20 @@ async function removeOneByOne(bucket: Bucket, objects: readonly ObjectVersion[],
 }
 
 /** Aborts all unfinished uploads below `start`, whose parts take up space until then. */
-export async function abortUploads(bucket: Bucket, start: string, signal?: AbortSignal): Promise<void> {
+export async function abortUploads(bucket: S3Bucket, start: string, signal?: AbortSignal): Promise<void> {
   for (const { path, id } of await allUploads(bucket, start, signal)) await abortUpload(bucket, path, id, signal);
 }
 
 /** An upload that is gone already is no error. */
-export async function abortUpload(bucket: Bucket, path: string, UploadId: string, signal?: AbortSignal): Promise<void> {
+export async function abortUpload(
+  bucket: S3Bucket,
+  path: string,
+  UploadId: string,
+  signal?: AbortSignal,
+): Promise<void> {
   try {
     await bucket.send(path, new AbortMultipartUploadCommand({ ...bucket.at(path), UploadId }), signal);
   } catch (error) {
-    if (statusOf(error) !== 404) throw error;
+    if (s3ErrorHttpStatus(error) !== 404) throw error;
   }
 }

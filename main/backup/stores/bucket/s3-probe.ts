@@ -16,14 +16,21 @@ import { joinedWords, type Text } from '../../../../shared/text.ts';
 import { sharedText } from '../../../../shared/texts/texts.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import { damaged } from '../../set/errors.ts';
-import { isSetId } from '../../set/set-folder.ts';
-import type { Bucket } from './s3-bucket.ts';
-import { isRefusal, statusOf } from './s3-errors.ts';
-import { openUpload } from './s3-multipart.ts';
-import { asStored, listFolders, listUploads, listVersions, removeObjects, writeObject } from './s3-objects.ts';
-import { readObject } from './s3-read.ts';
+import { isBackupId } from '../../set/set-folder.ts';
+import type { S3Bucket } from './s3-bucket.ts';
+import { isS3DeniedOrUnsupported, s3ErrorHttpStatus } from './s3-errors.ts';
+import { openMultipartUpload } from './s3-multipart.ts';
+import {
+  storageClassAndLockParams,
+  listS3Folders,
+  listUnfinishedUploads,
+  listS3ObjectVersions,
+  removeS3Objects,
+  writeS3Object,
+} from './s3-objects.ts';
+import { streamS3Object } from './s3-read.ts';
 
-type Trial = (bucket: Bucket, path: string, signal: AbortSignal) => Promise<unknown>;
+type Trial = (bucket: S3Bucket, path: string, signal: AbortSignal) => Promise<unknown>;
 
 /**
  * Each finds out whether the key has a right, without using it: it names an object or upload that does not exist, and is answered with 403
@@ -39,7 +46,7 @@ const TRIALS = {
   's3:GetObjectRetention': (bucket, path, signal) =>
     bucket.send(path, new GetObjectRetentionCommand(bucket.at(path)), signal),
   's3:PutObjectRetention': (bucket, path, signal) => {
-    const { ObjectLockMode: Mode, ObjectLockRetainUntilDate: RetainUntilDate } = asStored(bucket);
+    const { ObjectLockMode: Mode, ObjectLockRetainUntilDate: RetainUntilDate } = storageClassAndLockParams(bucket);
     const command = new PutObjectRetentionCommand({ ...bucket.at(path), Retention: { Mode, RetainUntilDate } });
     return bucket.send(path, command, signal);
   },
@@ -48,7 +55,7 @@ const TRIALS = {
 type Right = keyof typeof TRIALS;
 
 /** To lock a finished backup, Marsad sets the retention of its objects, and reads it where the bucket's default is stricter. */
-export const RETENTION_RIGHTS: readonly Right[] = ['s3:PutObjectRetention', 's3:GetObjectRetention'];
+export const S3_RETENTION_PERMISSIONS: readonly Right[] = ['s3:PutObjectRetention', 's3:GetObjectRetention'];
 
 const testPath = (): string => `.marsad-test-${randomUUID()}`;
 
@@ -62,16 +69,20 @@ const OPTIONAL_RIGHTS = {
 } as const satisfies Readonly<Record<Right, string>>;
 
 const UPLOAD_RIGHTS: readonly Right[] = ['s3:AbortMultipartUpload', 's3:ListMultipartUploadParts'];
-const LOCK_RIGHTS: readonly Right[] = ['s3:ListBucketVersions', ...RETENTION_RIGHTS];
+const LOCK_RIGHTS: readonly Right[] = ['s3:ListBucketVersions', ...S3_RETENTION_PERMISSIONS];
 
 /** Returns what was found, with a warning about whatever works but will surprise later. Throws the first refusal of what a backup cannot do without. */
-export async function probeBucket(bucket: Bucket, signal = new AbortController().signal): Promise<Text> {
+export async function probeBucket(bucket: S3Bucket, signal = new AbortController().signal): Promise<Text> {
   const { place, target } = bucket;
   const path = testPath();
-  const backups = (await listFolders(bucket, '', signal)).filter(isSetId).length;
+  const backups = (await listS3Folders(bucket, '', signal)).filter(isBackupId).length;
   const { keptVersions, isLeft } = await probeObject(bucket, path, signal);
-  await listUploads(bucket, path, signal);
-  const missing = await missingRights(bucket, [...UPLOAD_RIGHTS, ...(target.objectLock ? LOCK_RIGHTS : [])], signal);
+  await listUnfinishedUploads(bucket, path, signal);
+  const missing = await missingS3Permissions(
+    bucket,
+    [...UPLOAD_RIGHTS, ...(target.objectLock ? LOCK_RIGHTS : [])],
+    signal,
+  );
   // Every plan runs this test, so an upload that cannot be aborted is not begun.
   if (!missing.includes('s3:AbortMultipartUpload')) await probeUpload(bucket, path, signal);
   const isUnchecked = bucket.checksums.object === 'md5' && (await takesWrongMd5(bucket, path, signal));
@@ -87,11 +98,11 @@ export async function probeBucket(bucket: Bucket, signal = new AbortController()
 }
 
 /** Writes, reads a range, and deletes. If the bucket encrypts with KMS, this needs the rights to its key as well. */
-async function probeObject(bucket: Bucket, path: string, signal: AbortSignal) {
+async function probeObject(bucket: S3Bucket, path: string, signal: AbortSignal) {
   const content = Buffer.from(path);
-  const versionId = await writeObject(bucket, path, content, { isLocked: false, signal });
+  const versionId = await writeS3Object(bucket, path, content, { isLocked: false, signal });
   try {
-    const read = await buffer(readObject(bucket, path, { from: 1, length: content.length - 2, signal }));
+    const read = await buffer(streamS3Object(bucket, path, { from: 1, length: content.length - 2, signal }));
     if (!read.equals(content.subarray(1, -1)))
       throw damaged('damage.gave-back-something-else-written', { place: bucket.place });
   } catch (error) {
@@ -102,11 +113,11 @@ async function probeObject(bucket: Bucket, path: string, signal: AbortSignal) {
 }
 
 /** Content-MD5 protects an upload only if the endpoint compares it. */
-async function takesWrongMd5(bucket: Bucket, path: string, signal: AbortSignal): Promise<boolean> {
+async function takesWrongMd5(bucket: S3Bucket, path: string, signal: AbortSignal): Promise<boolean> {
   const ContentMD5 = createHash('md5').digest('base64');
   const command = new PutObjectCommand({ ...bucket.at(path), Body: path, ContentMD5 });
   const answer = await bucket.send(path, command, signal).catch((error: unknown) => {
-    if (statusOf(error) === 400) return null;
+    if (s3ErrorHttpStatus(error) === 400) return null;
     throw error;
   });
   if (answer !== null) await removeProbe(bucket, path, answer.VersionId);
@@ -114,11 +125,11 @@ async function takesWrongMd5(bucket: Bucket, path: string, signal: AbortSignal):
 }
 
 /** `isLeft`: a hidden version stays, because the bucket locks every new object or the key may not remove versions. */
-async function removeProbe(bucket: Bucket, path: string, versionId: string | undefined) {
-  const { keptVersions } = await removeObjects(bucket, [{ path }]);
+async function removeProbe(bucket: S3Bucket, path: string, versionId: string | undefined) {
+  const { keptVersions } = await removeS3Objects(bucket, [{ path }]);
   if (!keptVersions && versionId === undefined) return { keptVersions, isLeft: false };
   try {
-    await removeObjects(bucket, await listVersions(bucket, path));
+    await removeS3Objects(bucket, await listS3ObjectVersions(bucket, path));
     return { keptVersions, isLeft: false };
   } catch (error) {
     if (error instanceof AppError && ['denied', 'unsupported'].includes(error.code))
@@ -131,8 +142,8 @@ async function removeProbe(bucket: Bucket, path: string, versionId: string | und
  * The upload carries the storage class and the lock, which the endpoint checks when it begins. It is aborted and never completed: a locked
  * object could not be removed, and an archived one is billed for months.
  */
-async function probeUpload(bucket: Bucket, path: string, signal: AbortSignal): Promise<void> {
-  const upload = await openUpload(bucket, path, { signal });
+async function probeUpload(bucket: S3Bucket, path: string, signal: AbortSignal): Promise<void> {
+  const upload = await openMultipartUpload(bucket, path, { signal });
   try {
     await upload.send(1, Buffer.from(path));
   } catch (error) {
@@ -143,13 +154,17 @@ async function probeUpload(bucket: Bucket, path: string, signal: AbortSignal): P
 }
 
 /** A request that the endpoint does not implement counts as a missing right. */
-export async function missingRights(bucket: Bucket, rights: readonly Right[], signal: AbortSignal): Promise<Right[]> {
+export async function missingS3Permissions(
+  bucket: S3Bucket,
+  rights: readonly Right[],
+  signal: AbortSignal,
+): Promise<Right[]> {
   const isMissing = (right: Right): Promise<boolean> =>
     TRIALS[right](bucket, testPath(), signal).then(
       () => false,
       (error: unknown) => {
-        if (isRefusal(error)) return true;
-        if ([400, 404].includes(statusOf(error) ?? 0)) return false;
+        if (isS3DeniedOrUnsupported(error)) return true;
+        if ([400, 404].includes(s3ErrorHttpStatus(error) ?? 0)) return false;
         throw error;
       },
     );

@@ -2,8 +2,8 @@
 // without a share of it a reader asks for one piece at a time.
 
 import { passedThrough } from '../../../kit/garbage.ts';
-import type { Bucket } from './s3-bucket.ts';
-import { readObject } from './s3-read.ts';
+import type { S3Bucket } from './s3-bucket.ts';
+import { streamS3Object } from './s3-read.ts';
 
 const RANGE_BYTES = 4 * 1024 * 1024;
 const MAX_RANGES_AHEAD = 4;
@@ -18,8 +18,8 @@ interface Range {
 }
 
 /** See `SetFiles.read`. Nothing is read ahead until the second piece is asked for, because many callers need only the first. */
-export async function* readRanges(
-  bucket: Bucket,
+export async function* readS3ObjectRanges(
+  bucket: S3Bucket,
   path: string,
   { from, lengths }: { readonly from: number; readonly lengths: readonly number[] },
   outer: AbortSignal | undefined,
@@ -65,10 +65,16 @@ export async function* readRanges(
 }
 
 /** One request, whose bytes are copied straight into the pieces. */
-async function readPieces(bucket: Bucket, path: string, from: number, lengths: readonly number[], signal: AbortSignal) {
+async function readPieces(
+  bucket: S3Bucket,
+  path: string,
+  from: number,
+  lengths: readonly number[],
+  signal: AbortSignal,
+) {
   const pieces = lengths.map((length) => Buffer.allocUnsafe(length));
   let [index, filled] = [0, 0];
-  for await (const bytes of readObject(bucket, path, { from, length: sum(lengths), signal })) {
+  for await (const bytes of streamS3Object(bucket, path, { from, length: sum(lengths), signal })) {
     for (let at = 0; at < bytes.length;) {
       if (filled === lengths[index]) [index, filled] = [index + 1, 0];
       const copied = bytes.copy(pieces[index]!, filled, at);

@@ -4,10 +4,10 @@ import { GetObjectCommand } from '@aws-sdk/client-s3';
 import type { Readable } from 'node:stream';
 import { appError } from '../../../kit/app-error.ts';
 import { damaged } from '../../set/errors.ts';
-import type { Bucket } from './s3-bucket.ts';
-import { MAX_ATTEMPTS } from './s3-client.ts';
+import type { S3Bucket } from './s3-bucket.ts';
+import { S3_MAX_ATTEMPTS } from './s3-client.ts';
 
-export interface ReadOptions {
+export interface S3ReadOptions {
   readonly from?: number;
   /** Absent: up to the end of the object. */
   readonly length?: number;
@@ -18,7 +18,11 @@ export interface ReadOptions {
  * Yields fewer than `length` bytes if the object ends before that. The consumer may pause for as long as it likes: the idle connection is
  * closed, and reading resumes where it was. Throws `damaged` if the object is missing, or is replaced while it is read.
  */
-export async function* readObject(bucket: Bucket, path: string, options: ReadOptions = {}): AsyncGenerator<Buffer> {
+export async function* streamS3Object(
+  bucket: S3Bucket,
+  path: string,
+  options: S3ReadOptions = {},
+): AsyncGenerator<Buffer> {
   const { from = 0, length = Infinity, signal } = options;
   const end = from + length;
   let position = from;
@@ -44,7 +48,7 @@ export async function* readObject(bucket: Bucket, path: string, options: ReadOpt
       signal?.throwIfAborted();
       const failure = bucket.errorOf(error, path);
       failures += 1;
-      if (failure === error || failures >= MAX_ATTEMPTS) throw failure;
+      if (failure === error || failures >= S3_MAX_ATTEMPTS) throw failure;
     } finally {
       body.destroy();
     }
@@ -52,7 +56,7 @@ export async function* readObject(bucket: Bucket, path: string, options: ReadOpt
 }
 
 /** Null if the object ends before `from`. */
-function getRange(bucket: Bucket, path: string, from: number, end: number, signal: AbortSignal | undefined) {
+function getRange(bucket: S3Bucket, path: string, from: number, end: number, signal: AbortSignal | undefined) {
   const Range = from === 0 && end === Infinity ? undefined : `bytes=${from}-${end === Infinity ? '' : end - 1}`;
   return bucket.ask(path, signal, async (client, options) => {
     try {

@@ -1,10 +1,10 @@
 // Streams one file of unknown length into an object: in one request if it fits into a part, else as a multipart upload whose parts are sent
 // while the next one fills.
 
-import { PartMemory } from './part-memory.ts';
-import type { Bucket } from './s3-bucket.ts';
-import { MIN_PART_BYTES, openUpload, type MultipartUpload } from './s3-multipart.ts';
-import { writeObject } from './s3-objects.ts';
+import { UploadBufferPool } from './part-memory.ts';
+import type { S3Bucket } from './s3-bucket.ts';
+import { S3_MIN_PART_BYTES, openMultipartUpload, type MultipartUpload } from './s3-multipart.ts';
+import { writeS3Object } from './s3-objects.ts';
 
 const MIB = 1024 * 1024;
 /** Earlier versions copied in parts of this size, and their parts can be kept only if it is the same. */
@@ -16,15 +16,15 @@ const ESTIMATE_MARGIN = 1.1;
 /** A file up to this size is copied to memory of its own, and does not wait for a part. */
 const SMALL_BYTES = 256 * 1024;
 
-const memory = new PartMemory();
+const memory = new UploadBufferPool();
 
 /** Parts are numbered from 1. */
-export function partBytes(partNumber: number, expectedBytes = 0, minBytes = MIN_PART_BYTES): number {
+export function uploadPartSizeBytes(partNumber: number, expectedBytes = 0, minBytes = S3_MIN_PART_BYTES): number {
   const first = Math.max(minBytes, Math.ceil((expectedBytes * ESTIMATE_MARGIN) / EQUAL_PARTS / MIB) * MIB);
   return first * 2 ** Math.ceil(Math.max(0, partNumber - EQUAL_PARTS) / PARTS_PER_DOUBLING);
 }
 
-export interface SinkOptions {
+export interface S3ObjectWriterOptions {
   /** No request begins after it. */
   readonly signal: AbortSignal;
   /** Ends the requests that are under way. */
@@ -36,10 +36,10 @@ export interface SinkOptions {
   readonly onBytes: ((bytes: number) => void) | undefined;
 }
 
-export class ObjectSink {
-  readonly #bucket: Bucket;
+export class S3ObjectWriter {
+  readonly #bucket: S3Bucket;
   readonly #path: string;
-  readonly #options: SinkOptions;
+  readonly #options: S3ObjectWriterOptions;
   readonly #sending = new Set<Promise<void>>();
   readonly #failures: unknown[] = [];
   /** The first bytes, for as long as the file may be a small one. */
@@ -50,7 +50,7 @@ export class ObjectSink {
   readonly #abandoned = new AbortController();
   #upload: Promise<MultipartUpload> | undefined;
 
-  constructor(bucket: Bucket, path: string, options: SinkOptions) {
+  constructor(bucket: S3Bucket, path: string, options: S3ObjectWriterOptions) {
     this.#bucket = bucket;
     this.#path = path;
     this.#options = options;
@@ -98,7 +98,11 @@ export class ObjectSink {
 
   async #takePart(): Promise<Buffer> {
     const { signal, expectedBytes, resumes } = this.#options;
-    const bytes = partBytes(this.#sentParts + 1, expectedBytes, resumes ? COPY_PART_BYTES : MIN_PART_BYTES);
+    const bytes = uploadPartSizeBytes(
+      this.#sentParts + 1,
+      expectedBytes,
+      resumes ? COPY_PART_BYTES : S3_MIN_PART_BYTES,
+    );
     const waiting = AbortSignal.any([signal, this.#abandoned.signal]);
     this.#part = await memory.take(bytes, waiting);
     this.#filled = this.#small.copy(this.#part);
@@ -115,7 +119,7 @@ export class ObjectSink {
   async #sendWhole(checksum: string): Promise<void> {
     const { requestSignal: signal, onBytes } = this.#options;
     const put = async (bytes: Buffer): Promise<void> => {
-      await writeObject(this.#bucket, this.#path, bytes, { signal, isLocked: true, checksum });
+      await writeS3Object(this.#bucket, this.#path, bytes, { signal, isLocked: true, checksum });
       onBytes?.(bytes.length);
     };
     if (this.#part === null) return put(this.#small);
@@ -127,7 +131,7 @@ export class ObjectSink {
     const { requestSignal: signal, resumes, onBytes } = this.#options;
     const { part, bytes } = this.#detachPart();
     const partNumber = (this.#sentParts += 1);
-    const upload = (this.#upload ??= openUpload(this.#bucket, this.#path, { signal, resumes }));
+    const upload = (this.#upload ??= openMultipartUpload(this.#bucket, this.#path, { signal, resumes }));
     const sending: Promise<void> = memory
       .sendAndGive(part, async () => (await upload).send(partNumber, bytes))
       .then(() => onBytes?.(bytes.length))

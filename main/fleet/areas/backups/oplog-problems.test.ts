@@ -17,7 +17,7 @@ import {
   stateAfter,
 } from '../../../../test/fixtures/fleet-rows.ts';
 import { baseSet, sliceChain } from '../../../../test/fixtures/backup/slices.ts';
-import type { OplogReading } from '../../../backup/read-coverage.ts';
+import type { OplogBackupStatus } from '../../../backup/read-coverage.ts';
 import { withProblems } from '../../state.ts';
 
 const MINUTE_MS = 60_000;
@@ -26,12 +26,16 @@ const MINUTE_MS = 60_000;
 const ago = (minutes: number): string => `${Math.floor((START_MS - minutes * MINUTE_MS) / 1000)}.1`;
 
 /** Every slice is finished right after its last write. */
-function readingOf(sets: readonly BaseSet[], slices: readonly Slice[]): OplogReading {
+function readingOf(sets: readonly BaseSet[], slices: readonly Slice[]): OplogBackupStatus {
   const saved = slices.map((slice) => ({ ...slice, finishedMs: Number.parseInt(slice.upTo) * 1000 }));
   return { coverage: coverageOf(sets, slices), saved, troubled: [] };
 }
 
-function find(oplog: OplogReading | null, mongo = mongoReading(), backups = backupsWith([backupSet()])): Problem[] {
+function find(
+  oplog: OplogBackupStatus | null,
+  mongo = mongoReading(),
+  backups = backupsWith([backupSet()]),
+): Problem[] {
   const state = stateAfter(allRead(redisReading(), mongo, backups));
   const { problems } = withProblems(state, backupsView({ oplog, backups }));
   for (const { title, cause } of Object.values(problems))

@@ -3,7 +3,7 @@
 
 import { compareMoments, later, momentText, msOfMoment } from '../../../../shared/backups/moment.ts';
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
-import type { OplogReading, SavedSlice } from '../../../backup/read-coverage.ts';
+import type { OplogBackupStatus, SavedOplogSlice } from '../../../backup/read-coverage.ts';
 import { finding, inStepsBelow, type ProblemFinding, type ProblemRule, type ProblemView } from '../finding.ts';
 
 const TAKE = { id: 'backup.take', parameters: {} };
@@ -27,7 +27,7 @@ export const oplogProblems: ProblemRule = (view) => {
 };
 
 /** Where all of the store is in trouble, that is said of the store itself. */
-function troubleProblems({ backups }: ProblemView, { troubled }: OplogReading): ProblemFinding[] {
+function troubleProblems({ backups }: ProblemView, { troubled }: OplogBackupStatus): ProblemFinding[] {
   return troubled
     .filter(({ id }) => backups?.stores[id]?.trouble === null)
     .map(({ id, place, trouble }) =>
@@ -36,7 +36,7 @@ function troubleProblems({ backups }: ProblemView, { troubled }: OplogReading): 
 }
 
 /** Not saved any more: writes are lost to it for good once the server has forgotten them. */
-function savingProblems(view: ProblemView, { saved, coverage }: OplogReading): ProblemFinding[] {
+function savingProblems(view: ProblemView, { saved, coverage }: OplogBackupStatus): ProblemFinding[] {
   const { state, nowMs, heartbeat } = view;
   const { mongo } = state;
   // Continuous backup has its own problem while it is on, and promises nothing once it is turned off.
@@ -62,14 +62,14 @@ function savingProblems(view: ProblemView, { saved, coverage }: OplogReading): P
 }
 
 /** Half of the times between the last slices are shorter. Of one slice alone nothing can be told. */
-function usualTimeBetween(saved: readonly SavedSlice[]): number {
+function usualTimeBetween(saved: readonly SavedOplogSlice[]): number {
   const last = saved.slice(-10);
   const times = last.slice(1).map(({ finishedMs }, index) => finishedMs - last[index]!.finishedMs);
   return times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)] ?? Number.POSITIVE_INFINITY;
 }
 
 /** Slices come, and no set is there they could be replayed on. */
-function adriftProblems({ saved, coverage: { spans } }: OplogReading): ProblemFinding[] {
+function adriftProblems({ saved, coverage: { spans } }: OplogBackupStatus): ProblemFinding[] {
   const end = lastMoment(saved);
   if (spans.some(({ to }) => compareMoments(to, end) >= 0)) return [];
   const reached = spans.map(({ to }) => to);
@@ -79,7 +79,7 @@ function adriftProblems({ saved, coverage: { spans } }: OplogReading): ProblemFi
 }
 
 /** Between days that are covered again. Before the first slice there is no gap: nobody had begun. */
-function gapProblems({ coverage: { gaps, forks = [] } }: OplogReading, nowMs: number): ProblemFinding[] {
+function gapProblems({ coverage: { gaps, forks = [] } }: OplogBackupStatus, nowMs: number): ProblemFinding[] {
   return gaps
     .filter(
       ({ to, reason }) =>
@@ -92,7 +92,7 @@ function gapProblems({ coverage: { gaps, forks = [] } }: OplogReading, nowMs: nu
 }
 
 /** The branch that was left stays restorable. Somebody has to decide whether its writes are brought back. */
-function forkProblems({ coverage: { forks = [] } }: OplogReading, nowMs: number): ProblemFinding[] {
+function forkProblems({ coverage: { forks = [] } }: OplogBackupStatus, nowMs: number): ProblemFinding[] {
   return forks
     .filter(({ at }) => nowMs - msOfMoment(at) < GAP_REPORTED_MS)
     .map(({ branch, parent, shared, lost }) => {
@@ -107,6 +107,6 @@ function forkProblems({ coverage: { forks = [] } }: OplogReading, nowMs: number)
     });
 }
 
-function lastMoment(saved: readonly SavedSlice[]): string {
+function lastMoment(saved: readonly SavedOplogSlice[]): string {
   return saved.map(({ upTo }) => upTo).reduce(later);
 }

@@ -9,7 +9,7 @@ import { holdsOn, isAcceptedFor, openShrinks, withShrinks } from '../../../../sh
 import { AppError } from '../../../../shared/errors.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import { text, wordsText, type Text } from '../../../../shared/text.ts';
-import { readSlices } from '../../../backup/read-coverage.ts';
+import { readOplogSlices } from '../../../backup/read-coverage.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type VerifyStep } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
@@ -81,7 +81,7 @@ async function consequences(
 ): Promise<readonly Text[]> {
   const accepted = { atMs: 0, by: '', runId: '', sides: [...sides, ...(set.accepted?.sides ?? [])] };
   const after = withShrinks(sets.map((each) => (each === set ? { ...set, accepted } : each)));
-  const stores = retentionOf(profile, after, await readSlices(backups.oplog, profile.id), clock.now());
+  const stores = retentionOf(profile, after, await readOplogSlices(backups.oplog, profile.id), clock.now());
   const expired = new Set(stores.flatMap(({ fates }) => fates.filter(isExpired).map((fate) => fate.set.id)));
   const lastLarge = new Set(sets.flatMap((each) => openShrinks(each)).map(({ comparedWith }) => comparedWith));
   return [

@@ -5,13 +5,17 @@ import { join, resolve } from 'node:path';
 import { z } from 'zod';
 import { momentText } from '../../../../shared/backups/moment.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
-import { findTar } from '../../../backup/dumps/tar.ts';
-import { isAccounts, MONGO_FOLDER } from '../../../backup/mongo/collections/names.ts';
-import { adoptDump } from '../../../backup/mongo/mongodump/adopt-dump.ts';
-import { isBsonName } from '../../../backup/mongo/mongodump/dump-layout.ts';
-import { findDump, isArchive, type Dump } from '../../../backup/mongo/mongodump/find-dump.ts';
-import { requireOnlyFiles, sumOf } from '../../../backup/set/files.ts';
-import type { MongoInSet } from '../../../backup/set/manifest.ts';
+import { detectTarArchive } from '../../../backup/dumps/tar.ts';
+import { isInAdminDatabase, MONGO_BACKUP_FOLDER } from '../../../backup/mongo/collections/names.ts';
+import { importMongodump } from '../../../backup/mongo/mongodump/adopt-dump.ts';
+import { isBsonFileName } from '../../../backup/mongo/mongodump/dump-layout.ts';
+import {
+  inspectMongodump,
+  isMongodumpArchive,
+  type MongodumpSource,
+} from '../../../backup/mongo/mongodump/find-dump.ts';
+import { listRegularFilesOrThrow, sumFileSizes } from '../../../backup/set/files.ts';
+import type { MongoManifest } from '../../../backup/set/manifest.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { idOfSideBySideDatabase } from '../../../mongo/own-names.ts';
@@ -42,11 +46,11 @@ export const backupAdoptDump = defineRunbook({
   parameters: ADOPTION_FORM.parameters.extend({ database: z.string().min(1).max(63).optional() }),
   async plan(context, given) {
     const { path: typed, taken, compression, database } = given;
-    const tar = await findTar(resolve(typed));
+    const tar = await detectTarArchive(resolve(typed));
     if (tar !== null) return planTar(context, tar, given, [text('warning.moments'), text('warning.folder')]);
-    const dump = await findDump(resolve(typed), database);
+    const dump = await inspectMongodump(resolve(typed), database);
     const { path, sizeBytes, collections } = dump;
-    const ofUsers = collections.filter((each) => !isAccounts(each));
+    const ofUsers = collections.filter((each) => !isInAdminDatabase(each));
     const dated = taken === undefined ? datesOf(dump, context.clock.now()) : typedDate(taken, context.clock.now());
     const { stores, common } = await planAdoption(context, { ...given, path });
     const data: AdoptData = {
@@ -90,7 +94,7 @@ export const backupAdoptDump = defineRunbook({
 });
 
 /** No file tells more; a clock that was wrong must not date a set into the future. */
-function datesOf({ beganMs, endedMs }: Dump, nowMs: number): AdoptData['dated'] {
+function datesOf({ beganMs, endedMs }: MongodumpSource, nowMs: number): AdoptData['dated'] {
   return { startedMs: Math.min(beganMs, nowMs), finishedMs: Math.min(endedMs, nowMs) };
 }
 
@@ -103,7 +107,7 @@ interface AdoptData extends AdoptionData {
 
 const sourceCheck = ({ path, seen, parameters }: AdoptData): CheckStep =>
   check('source', async () => {
-    const { sizeBytes, collections, endedMs } = await findDump(path, parameters['database']);
+    const { sizeBytes, collections, endedMs } = await inspectMongodump(path, parameters['database']);
     const isSame = sizeBytes === seen.sizeBytes && collections.length === seen.collections && endedMs === seen.endedMs;
     return isSame
       ? { ok: true, text: text('source.ok', { collections: seen.collections, bytes: sizeBytes }) }
@@ -119,39 +123,39 @@ export const adopt = (data: AdoptData | TarData): ActStep => ({
   cleanUp: (context) => removeUnfinished(context, context.backups, data.store),
   async act(context) {
     const { database } = data.parameters;
-    if (!('tar' in data)) return write(context, data, await findDump(data.path, database));
+    if (!('tar' in data)) return write(context, data, await inspectMongodump(data.path, database));
     return withExtracted(context, data.tar, async (folder) => write(context, data, await dumpIn(folder, database)));
   },
 });
 
 /** A tar may also hold one archive of mongodump, beside its checksum or a log. */
-async function dumpIn(folder: string, database: string | undefined): Promise<Dump> {
-  const names = await requireOnlyFiles(folder);
+async function dumpIn(folder: string, database: string | undefined): Promise<MongodumpSource> {
+  const names = await listRegularFilesOrThrow(folder);
   const archives: string[] = [];
-  for (const name of names) if (await isArchive(join(folder, name))) archives.push(name);
-  const isFlat = archives.length === 0 && names.some(isBsonName) && !names.some((name) => name.includes('/'));
+  for (const name of names) if (await isMongodumpArchive(join(folder, name))) archives.push(name);
+  const isFlat = archives.length === 0 && names.some(isBsonFileName) && !names.some((name) => name.includes('/'));
   if (isFlat && database === undefined) throw appError('bad_request', 'backup.tar-needs-database');
-  if (archives.length !== 1) return findDump(folder, database);
-  const dump = await findDump(join(folder, archives[0]!), database);
+  if (archives.length !== 1) return inspectMongodump(folder, database);
+  const dump = await inspectMongodump(join(folder, archives[0]!), database);
   return { ...dump, leftOut: [...dump.leftOut, ...names.filter((name) => name !== archives[0])] };
 }
 
-async function write(context: StepContext, data: AdoptData | TarData, dump: Dump): Promise<Text> {
+async function write(context: StepContext, data: AdoptData | TarData, dump: MongodumpSource): Promise<Text> {
   const pool = new WorkerPool();
   const read = countBytes(context, dump.sizeBytes);
   try {
-    const format = await openPart(context, context.backups, data, MONGO_FOLDER, pool, data.needsBytes, {
+    const format = await openPart(context, context.backups, data, MONGO_BACKUP_FOLDER, pool, data.needsBytes, {
       defersWrites: true,
     });
-    const { collections, files, oplog } = await adoptDump(dump, {
+    const { collections, files, oplog } = await importMongodump(dump, {
       format,
       signal: context.signal,
       pace: () => context.untilContinued(),
       onRead: (bytes, namespace) => read.add(bytes, text('reading', { namespace })),
     });
     await format.files.flush();
-    const ofUsers = collections.filter((each) => !isAccounts(each));
-    const mongo: MongoInSet = {
+    const ofUsers = collections.filter((each) => !isInAdminDatabase(each));
+    const mongo: MongoManifest = {
       version: dump.serverVersion,
       replicaSet: '',
       members: [],
@@ -165,7 +169,7 @@ async function write(context: StepContext, data: AdoptData | TarData, dump: Dump
     };
     await context.record('mongo', { mongo, files } satisfies MongoPiece);
     const documents = ofUsers.reduce((sum, collection) => sum + collection.documents, 0);
-    const figures = { documents, collections: ofUsers.length, bytes: sumOf(files) };
+    const figures = { documents, collections: ofUsers.length, bytes: sumFileSizes(files) };
     if ('tar' in data && dump.leftOut.length > 0)
       return text('adopt.done.leftOut', { ...figures, names: someOf(dump.leftOut, 5), count: dump.leftOut.length });
     if (oplog === null) return text('adopt.done', figures);

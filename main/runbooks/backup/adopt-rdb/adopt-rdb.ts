@@ -4,13 +4,17 @@
 import { resolve } from 'node:path';
 import { formatRanges } from '../../../../shared/slots.ts';
 import { joinedWords, someOf, text, type Text } from '../../../../shared/text.ts';
-import { COMPRESSED_NAME } from '../../../backup/dumps/decompress.ts';
-import { findTar } from '../../../backup/dumps/tar.ts';
-import { adoptShards, type DatedShard } from '../../../backup/redis/adopt/adopt-shards.ts';
-import { findShards, type FoundShard, modifiedMsOf } from '../../../backup/redis/adopt/find-shards.ts';
-import { readAbout } from '../../../backup/redis/adopt/read-part.ts';
-import type { DumpedRedis } from '../../../backup/redis/copy/dump-redis.ts';
-import { sumOf } from '../../../backup/set/files.ts';
+import { COMPRESSED_SUFFIX_PATTERN } from '../../../backup/dumps/decompress.ts';
+import { detectTarArchive } from '../../../backup/dumps/tar.ts';
+import { importRedisShards, type ShardToImport } from '../../../backup/redis/adopt/adopt-shards.ts';
+import {
+  findRedisImportSources,
+  type ShardImportFiles,
+  shardFilesModifiedMs,
+} from '../../../backup/redis/adopt/find-shards.ts';
+import { readRdbAuxFields } from '../../../backup/redis/adopt/read-part.ts';
+import type { RedisDumpResult } from '../../../backup/redis/copy/dump-redis.ts';
+import { sumFileSizes } from '../../../backup/set/files.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { errorPart } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
@@ -34,7 +38,7 @@ import { countBytes } from '../stored-set.ts';
 
 interface AdoptRdbData extends AdoptionData {
   /** As they were planned with. */
-  readonly shards: readonly DatedShard[];
+  readonly shards: readonly ShardToImport[];
 }
 
 const NAMES_SHOWN = 5;
@@ -47,9 +51,9 @@ export const backupAdoptRdb = defineRunbook({
   ...ADOPTION_FORM,
   async plan(context, given) {
     const { path: typed, taken, compression } = given;
-    const tar = await findTar(resolve(typed));
+    const tar = await detectTarArchive(resolve(typed));
     if (tar !== null) return planTar(context, tar, given, []);
-    const found = await findShards(typed);
+    const found = await findRedisImportSources(typed);
     const typedMs = taken === undefined ? undefined : typedDate(taken, context.clock.now()).startedMs;
     const looks = await Promise.all(found.shards.map((shard) => lookAt(shard, context)));
     const shards = found.shards.map((shard, index) => ({ ...shard, takenMs: typedMs ?? looks[index]!.takenMs }));
@@ -57,7 +61,7 @@ export const backupAdoptRdb = defineRunbook({
     const dated = { startedMs: Math.min(...times), finishedMs: Math.max(...times) };
     const parts = shards.flatMap((shard) => shard.parts);
     const ratioOf = (path: string): number =>
-      compression !== 'zstd' && COMPRESSED_NAME.test(path) ? COMPRESSION_RATIO : 1;
+      compression !== 'zstd' && COMPRESSED_SUFFIX_PATTERN.test(path) ? COMPRESSION_RATIO : 1;
     const paths = shards.map(({ path }) => path);
     const { stores, common } = await planAdoption(context, { ...given, path: paths.join(',') });
     const needsBytes = parts.reduce((sum, { path, sizeBytes }) => sum + sizeBytes * ratioOf(path), 0);
@@ -68,7 +72,7 @@ export const backupAdoptRdb = defineRunbook({
       changes: stores.map(({ place }) => ({
         where: place,
         now: text('change.now'),
-        after: text('change.after', { shards: shards.length, bytes: sumOf(parts) }),
+        after: text('change.after', { shards: shards.length, bytes: sumFileSizes(parts) }),
       })),
       warnings: [
         from === to ? text('warning.dated', { taken: from }) : text('warning.apart', { from, to }),
@@ -87,22 +91,22 @@ export const backupAdoptRdb = defineRunbook({
 });
 
 /** An RDB says when it was made. An AOF is as new as its last write. A wrong clock must not date a set into the future. */
-async function lookAt(shard: FoundShard, { clock, signal }: RunbookContext) {
-  const about = await readAbout(shard.parts[0]!.path, signal);
+async function lookAt(shard: ShardImportFiles, { clock, signal }: RunbookContext) {
+  const about = await readRdbAuxFields(shard.parts[0]!.path, signal);
   const isBase = about['aof-base'] === '1' || about['aof-preamble'] === '1';
   const isAof = shard.parts.length > 1 || isBase || Object.keys(about).length === 0;
   const madeMs = /^\d{1,10}$/.test(about['ctime'] ?? '') ? Number(about['ctime']) * 1000 : null;
-  const takenMs = isAof || madeMs === null ? modifiedMsOf(shard) : madeMs;
-  return { isAof, takenMs: takenMs > clock.now() ? Math.min(modifiedMsOf(shard), clock.now()) : takenMs };
+  const takenMs = isAof || madeMs === null ? shardFilesModifiedMs(shard) : madeMs;
+  return { isAof, takenMs: takenMs > clock.now() ? Math.min(shardFilesModifiedMs(shard), clock.now()) : takenMs };
 }
 
 const sourceCheck = ({ shards }: AdoptRdbData): CheckStep =>
   check('source', async () => {
     for (const { path, parts } of shards) {
-      const [now] = (await findShards(path)).shards;
+      const [now] = (await findRedisImportSources(path)).shards;
       if (JSON.stringify(now!.parts) !== JSON.stringify(parts)) return blocked('backup.dump-changed-since', { path });
     }
-    const bytes = sumOf(shards.flatMap(({ parts }) => parts));
+    const bytes = sumFileSizes(shards.flatMap(({ parts }) => parts));
     return { ok: true, text: text('source.ok', { shards: shards.length, bytes }) };
   });
 
@@ -116,7 +120,7 @@ const adopt = (data: AdoptRdbData | TarData): ActStep => ({
   async act(context) {
     if (!('tar' in data)) return write(context, data, []);
     return withExtracted(context, data.tar, async (folder) => {
-      const { shards, unused } = await findShards(folder);
+      const { shards, unused } = await findRedisImportSources(folder);
       const dated = shards.map((shard) => ({ ...shard, takenMs: data.dated.startedMs }));
       return write(
         context,
@@ -131,9 +135,9 @@ const adopt = (data: AdoptRdbData | TarData): ActStep => ({
 async function write(context: StepContext, data: AdoptRdbData, unused: readonly string[]): Promise<Text> {
   const { clock, signal } = context;
   const pool = new WorkerPool();
-  const read = countBytes(context, 2 * sumOf(data.shards.flatMap(({ parts }) => parts)));
+  const read = countBytes(context, 2 * sumFileSizes(data.shards.flatMap(({ parts }) => parts)));
   try {
-    const { redis, files, survey, unsealed } = await adoptShards(data.shards, {
+    const { redis, files, survey, unsealed } = await importRedisShards(data.shards, {
       openFormat: () => openPart(context, context.backups, data, 'redis', pool, data.needsBytes),
       withServer: (use) => withServer(context, use),
       clock,
@@ -143,7 +147,7 @@ async function write(context: StepContext, data: AdoptRdbData, unused: readonly 
         return context.untilContinued();
       },
     });
-    await context.record('redis', { redis, files } satisfies DumpedRedis);
+    await context.record('redis', { redis, files } satisfies RedisDumpResult);
     const keys = redis.shards.reduce((sum, shard) => sum + shard.keys, 0);
     const remarks = [
       ...(unused.length > 0 ? [errorPart('backup.adopted-unused', { names: someOf(unused, NAMES_SHOWN) })] : []),
@@ -151,7 +155,7 @@ async function write(context: StepContext, data: AdoptRdbData, unused: readonly 
       ...(survey.gap ? [errorPart('backup.adopted-gap', { slots: formatRanges([survey.gap]) })] : []),
       ...(unsealed.length > 0 ? [errorPart('backup.adopted-unsealed', { names: someOf(unsealed, NAMES_SHOWN) })] : []),
     ];
-    const figures = { keys, shards: redis.shards.length, bytes: sumOf(files) };
+    const figures = { keys, shards: redis.shards.length, bytes: sumFileSizes(files) };
     if (remarks.length === 0) return text('adopt.done', figures);
     return text('adopt.done.remarks', { ...figures, remarks: joinedWords(remarks) });
   } finally {

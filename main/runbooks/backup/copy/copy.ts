@@ -3,10 +3,10 @@
 import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import { text } from '../../../../shared/text.ts';
-import { folderFiles } from '../../../backup/set/set-files.ts';
-import { readVerification } from '../../../backup/set/verification.ts';
-import type { SetStore } from '../../../backup/stores/set-store.ts';
-import { faultIn } from '../../../backup/verify-set.ts';
+import { backupFilesInFolder } from '../../../backup/set/set-files.ts';
+import { readBackupVerification } from '../../../backup/set/verification.ts';
+import type { BackupSetStore } from '../../../backup/stores/set-store.ts';
+import { backupFileFault } from '../../../backup/verify-set.ts';
 import {
   defineRunbook,
   type ActStep,
@@ -67,7 +67,7 @@ export const backupCopy = defineRunbook({
 });
 
 /** Null where it lies on this machine only because it was made here. */
-async function sourceOf({ backups }: RunbookContext, set: string): Promise<SetStore | null> {
+async function sourceOf({ backups }: RunbookContext, set: string): Promise<BackupSetStore | null> {
   try {
     return await backups.holderOf(set);
   } catch (error) {
@@ -95,8 +95,8 @@ const copySet = ({ set, from, to }: CopyData): ActStep => ({
   async act(context) {
     const { backups } = context;
     const source = from === null ? null : await backups.find(from);
-    const files = await (source?.files(set, context.signal) ?? backups.folderOf(set).then(folderFiles));
-    const verification = source === null ? await readVerification(files.place) : await source.verification(set);
+    const files = await (source?.files(set, context.signal) ?? backups.folderOf(set).then(backupFilesInFolder));
+    const verification = source === null ? await readBackupVerification(files.place) : await source.verification(set);
     const { verified, proven } = verification;
     const isDamaged = verified?.ok === false;
     const copying = copyInto(context, to, files, { proven: isDamaged ? null : proven, isDamaged });
@@ -110,10 +110,15 @@ const copySet = ({ set, from, to }: CopyData): ActStep => ({
 });
 
 /** A file that differs from the manifest marks the copy it was read from. Throws the error in any case. */
-async function noteDamage(context: StepContext, source: SetStore | null, set: string, error: unknown): Promise<never> {
+async function noteDamage(
+  context: StepContext,
+  source: BackupSetStore | null,
+  set: string,
+  error: unknown,
+): Promise<never> {
   const file = error instanceof AppError ? error.details?.['damagedFile'] : undefined;
   if (error instanceof AppError && typeof file === 'string') {
-    const faults = [faultIn(file, errorWording(error))];
+    const faults = [backupFileFault(file, errorWording(error))];
     const verified = { atMs: context.clock.now(), ok: false, by: `backup.copy · ${context.operator}`, faults };
     await source?.recordVerification(set, { verified }).catch(() => undefined); // a store that cannot be written must not hide the damage
   }

@@ -5,17 +5,17 @@ import { z } from 'zod';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { text } from '../../../../shared/text.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
-import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
-import { findRestored, cutBackPlacements } from '../../../backup/mongo/in-place/find-restored.ts';
+import { readCollectionTotals } from '../../../backup/mongo/in-place/collection-figures.ts';
+import { findRestoresOnServer, cutoverEntriesToUndo } from '../../../backup/mongo/in-place/find-restored.ts';
 import {
-  hasIdentity,
-  cutBack,
-  cutOver,
-  readNames,
-  type ExchangeOptions,
-  type Placement,
+  hasCollectionIdentity,
+  undoCollectionCutover,
+  swapInRestoredCollections,
+  readCollectionsByName,
+  type CutoverOptions,
+  type CutoverEntry,
 } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { beforeCollection, stagingCollection } from '../../../backup/mongo/in-place/restore-names.ts';
+import { preRestoreCollectionName, stagingCollectionName } from '../../../backup/mongo/in-place/restore-names.ts';
 import { awaitMajority } from '../../../backup/mongo/in-place/restored-record.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
@@ -44,7 +44,7 @@ export const backupCutBack = defineRunbook({
   parameters: z.strictObject({ restored: z.string().min(1).max(100) }),
   async plan(context, { restored }) {
     const found = await restoredNamed(context, restored);
-    const placements = cutBackPlacements(found);
+    const placements = cutoverEntriesToUndo(found);
     if (placements.length === 0) throw appError('bad_request', 'backup.nothing-restore-can-go-back', { id: found.id });
     const data: CutBackData = { id: found.id, placements };
     return {
@@ -69,13 +69,14 @@ function changesOf(context: RunbookContext, { id, placements }: CutBackData): Pr
   return onPrimary((_context, client) =>
     atOnce(placements, READ_AT_ONCE, async (each) => {
       const { database, name, was, restored } = each;
-      const old = was?.type === 'collection' ? { database, name: beforeCollection(id, { database, name }) } : null;
-      const now = restored.type === 'collection' ? await figuresOf(client, each) : null;
+      const old =
+        was?.type === 'collection' ? { database, name: preRestoreCollectionName(id, { database, name }) } : null;
+      const now = restored.type === 'collection' ? await readCollectionTotals(client, each) : null;
       return {
         where: namespaceOf(each),
         now: text(`now.${restored.type}`),
         after: old
-          ? text('after.old', { ...(await figuresOf(client, old)) })
+          ? text('after.old', { ...(await readCollectionTotals(client, old)) })
           : text(was === null ? 'after.nothing' : 'after.view'),
         ...(now && { seen: text('seen', { ...now }) }),
       };
@@ -86,8 +87,8 @@ function changesOf(context: RunbookContext, { id, placements }: CutBackData): Pr
 /** What bears the names is still what was restored, and what it replaced is still kept. */
 const stillPlacedCheck = ({ id, placements }: CutBackData): CheckStep =>
   primaryCheck('still', async (_context, client) => {
-    const found = (await findRestored(client)).find((each) => each.id === id);
-    const now = new Set((found === undefined ? [] : cutBackPlacements(found)).map(namespaceOf));
+    const found = (await findRestoresOnServer(client)).find((each) => each.id === id);
+    const now = new Set((found === undefined ? [] : cutoverEntriesToUndo(found)).map(namespaceOf));
     const missing = placements.map(namespaceOf).filter((name) => !now.has(name));
     return missing.length === 0
       ? { ok: true, text: text('still.ok', { count: placements.length }) }
@@ -98,7 +99,7 @@ const putBack = ({ id, placements }: CutBackData): ActStep => {
   const collections = placements.filter(({ restored }) => restored.type === 'collection');
   const rename = (database: string, name: string, to: string) =>
     renameCommand({ database, name }, { database, name: to });
-  const options = (context: RunbookContext): ExchangeOptions => {
+  const options = (context: RunbookContext): CutoverOptions => {
     const client = mongoOf(context).client();
     return { client, id, placements, settle: () => awaitMajority(client, id) };
   };
@@ -107,8 +108,8 @@ const putBack = ({ id, placements }: CutBackData): ActStep => {
     id: 'put-back',
     title: text('act.putBack'),
     commands: collections.flatMap(({ database, name, was }) => [
-      rename(database, name, stagingCollection(id, { database, name })),
-      ...(was?.type === 'collection' ? [rename(database, beforeCollection(id, { database, name }), name)] : []),
+      rename(database, name, stagingCollectionName(id, { database, name })),
+      ...(was?.type === 'collection' ? [rename(database, preRestoreCollectionName(id, { database, name }), name)] : []),
     ]),
     cancellable: false,
     cleanUpTitle: text('cleanUp.putBack'),
@@ -118,12 +119,12 @@ const putBack = ({ id, placements }: CutBackData): ActStep => {
     },
     /** All or nothing: where it cannot be brought to its end, the restored ones stay in place. */
     cleanUp: onPrimary(async (context) => {
-      if (context.recorded('put-back') !== true) await cutOver(options(context));
+      if (context.recorded('put-back') !== true) await swapInRestoredCollections(options(context));
     }),
     act: onPrimary(async (context) => {
       const wasBegun = context.recorded('began') === true;
       await context.record('began', true);
-      const exchanged = await cutBack(options(context));
+      const exchanged = await undoCollectionCutover(options(context));
       measure(context, exchanged);
       await context.record('put-back', true);
       const { longestGapMs: gapMs, tookMs, latecomers } = exchanged;
@@ -133,13 +134,13 @@ const putBack = ({ id, placements }: CutBackData): ActStep => {
   };
 };
 
-async function areBack(context: RunbookContext, placements: readonly Placement[]): Promise<boolean> {
+async function areBack(context: RunbookContext, placements: readonly CutoverEntry[]): Promise<boolean> {
   const client = mongoOf(context).client();
   for (const [database, mine] of Map.groupBy(placements, (each) => each.database)) {
-    const names = await readNames(client, database);
+    const names = await readCollectionsByName(client, database);
     if (
       !mine.every(({ name, was, restored }) =>
-        was ? hasIdentity(names.get(name), was) : !hasIdentity(names.get(name), restored),
+        was ? hasCollectionIdentity(names.get(name), was) : !hasCollectionIdentity(names.get(name), restored),
       )
     )
       return false;

@@ -3,10 +3,10 @@
 
 import { someOf, text } from '../../../../shared/text.ts';
 import { withExpiry } from '../../../backup/mongo/collections/expiry.ts';
-import { differencesOf } from '../../../backup/mongo/collections/metadata.ts';
+import { diffCollectionMetadata } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
-import { figuresOf, shapesOf } from '../../../backup/mongo/in-place/collection-figures.ts';
-import { readNames, type CollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { readCollectionTotals, readCollectionDefinitions } from '../../../backup/mongo/in-place/collection-figures.ts';
+import { readCollectionsByName, type CollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { nameOf } from '../../../mongo/member-name.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
@@ -20,7 +20,7 @@ async function namesOf(
 ): Promise<ReadonlyMap<string, CollectionsByName>> {
   const client = mongoOf(context).client();
   const names = new Map<string, CollectionsByName>();
-  for (const database of new Set(databases)) names.set(database, await readNames(client, database));
+  for (const database of new Set(databases)) names.set(database, await readCollectionsByName(client, database));
   return names;
 }
 
@@ -47,7 +47,7 @@ export const countsCheck = ({ entries, acceptDifferences }: CutOverData): CheckS
     let documents = 0;
     for (const entry of entries) {
       if (entry.documents === null) continue;
-      const figures = await figuresOf(client, entry.at);
+      const figures = await readCollectionTotals(client, entry.at);
       documents += figures.documents;
       if (figures.documents !== entry.documents)
         changed.push(`${namespaceOf(entry)} (${figures.documents} ≠ ${entry.documents})`);
@@ -59,13 +59,13 @@ export const countsCheck = ({ entries, acceptDifferences }: CutOverData): CheckS
 export const sameDefinitionsCheck = ({ entries, acceptDifferences }: CutOverData): CheckStep =>
   primaryCheck('same', async (_context, client) => {
     const both = entries.filter(({ live, type }) => live?.type === 'collection' && type === 'collection');
-    const shapes = await shapesOf(
+    const shapes = await readCollectionDefinitions(
       client,
       both.flatMap(({ at, database, name }) => [at, { database, name }]),
     );
     const different = both.flatMap((entry) => {
       const [live, waiting] = [shapes.get(namespaceOf(entry)), shapes.get(namespaceOf(entry.at))];
-      const differences = live && waiting ? differencesOf(live, withExpiry(waiting, entry.expiry)) : [];
+      const differences = live && waiting ? diffCollectionMetadata(live, withExpiry(waiting, entry.expiry)) : [];
       return differences.length === 0 ? [] : [`${namespaceOf(entry)} (${differences.join(', ')})`];
     });
     return judged('same', different, both.length, acceptDifferences);
@@ -82,7 +82,7 @@ function judged(id: string, wrong: readonly string[], count: number, isAccepted 
 export const spaceCheck = ({ entries }: CutOverData): CheckStep =>
   primaryCheck('space', async (context, client) => {
     let neededBytes = 0;
-    for (const { at } of entries.filter(isElsewhere)) neededBytes += (await figuresOf(client, at)).sizeBytes;
+    for (const { at } of entries.filter(isElsewhere)) neededBytes += (await readCollectionTotals(client, at)).sizeBytes;
     const members = Object.values((await mongoReading(context)).members);
     const serving = members.filter(({ presence, arbiter }) => presence === 'live' && !arbiter);
     const least = await leastFreeSpace(context, serving.map(nameOf));

@@ -3,14 +3,22 @@
 
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
-import { startExpiry } from '../../../backup/mongo/collections/expiry.ts';
-import { changeLimits, limitsOf, type CollectionLimit } from '../../../backup/mongo/collections/limits.ts';
+import { enableCollectionTtl } from '../../../backup/mongo/collections/expiry.ts';
+import {
+  changeCollectionLimits,
+  collectionLimitsToLift,
+  type CollectionLimit,
+} from '../../../backup/mongo/collections/limits.ts';
 import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
-import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
-import { areInPlace, readNames, throughElections } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { beforeCollection, stagingCollection } from '../../../backup/mongo/in-place/restore-names.ts';
+import { readCollectionTotals } from '../../../backup/mongo/in-place/collection-figures.ts';
+import {
+  isCutoverComplete,
+  readCollectionsByName,
+  retryAfterElection,
+} from '../../../backup/mongo/in-place/put-in-place.ts';
+import { preRestoreCollectionName, stagingCollectionName } from '../../../backup/mongo/in-place/restore-names.ts';
 import { readRestoredRecords } from '../../../backup/mongo/in-place/restored-record.ts';
-import { isRefusal, reasonOf } from '../../../backup/mongo/server-errors.ts';
+import { isPerItemMongoError, mongoErrorReason } from '../../../backup/mongo/server-errors.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type Step, type StepContext, type VerifyStep } from '../../../runbook/runbook.ts';
 import {
@@ -136,19 +144,19 @@ const bringBeside = ({ id, entries }: CutOverData): ActStep => {
     id: 'bring',
     title: text('act.bring'),
     commands: away.map(({ database, name, at }) =>
-      renameCommand(at, { database, name: stagingCollection(id, { database, name }) }),
+      renameCommand(at, { database, name: stagingCollectionName(id, { database, name }) }),
     ),
     cancellable: true,
     act: onPrimary(async (context) => {
       if (context.recorded('bringing') !== true) {
-        await throughElections(() => requireFree(context, id, away), context.signal);
+        await retryAfterElection(() => requireFree(context, id, away), context.signal);
         await context.record('bringing', true);
       }
       for (const [index, entry] of away.entries()) {
         context.signal.throwIfAborted();
         const detail = text('reading', { file: namespaceOf(entry) });
         context.progress({ done: index, total: away.length, unit: 'files', detail });
-        await throughElections(() => bringOne(context, id, entry), context.signal);
+        await retryAfterElection(() => bringOne(context, id, entry), context.signal);
       }
       return text('bring.done', { collections: away.length });
     }),
@@ -160,10 +168,10 @@ async function requireFree(context: StepContext, id: string, away: readonly CutO
   const client = mongoOf(context).client();
   const taken: string[] = [];
   for (const [database, mine] of Map.groupBy(away, (each) => each.database)) {
-    const names = await readNames(client, database);
+    const names = await readCollectionsByName(client, database);
     for (const { name, at } of mine) {
-      const side = stagingCollection(id, { database, name });
-      if (names.has(side) && (await readNames(client, at.database, at.name)).has(at.name))
+      const side = stagingCollectionName(id, { database, name });
+      if (names.has(side) && (await readCollectionsByName(client, at.database, at.name)).has(at.name))
         taken.push(`${database}.${side}`);
     }
   }
@@ -174,25 +182,25 @@ async function requireFree(context: StepContext, id: string, away: readonly CutO
 /** Interrupted in the middle, the server removes its half copy by itself; a whole one whose original is still there is made anew. */
 async function bringOne(context: StepContext, id: string, { database, name, at }: CutOverEntry): Promise<void> {
   const client = mongoOf(context).client();
-  const side = { database, name: stagingCollection(id, { database, name }) };
+  const side = { database, name: stagingCollectionName(id, { database, name }) };
   const exists = async (place: Namespace): Promise<boolean> =>
-    (await readNames(client, place.database, place.name)).has(place.name);
+    (await readCollectionsByName(client, place.database, place.name)).has(place.name);
   const lifted = `lifted ${namespaceOf(at)}`;
   let limits = context.recorded(lifted) as readonly CollectionLimit[] | undefined;
   const isBrought = await exists(side);
   if (await exists(at)) {
-    limits ??= await limitsOf(client, at, await figuresOf(client, at));
+    limits ??= await collectionLimitsToLift(client, at, await readCollectionTotals(client, at));
     if (limits.length > 0) await context.record(lifted, limits);
     try {
-      await changeLimits(client, at, limits, 'lift');
+      await changeCollectionLimits(client, at, limits, 'lift');
       const names = { renameCollection: namespaceOf(at), to: namespaceOf(side) };
       await client.db('admin').command({ ...names, dropTarget: isBrought, ...MAJORITY });
     } catch (error) {
-      if (isRefusal(error)) await changeLimits(client, at, limits, 'reinstate');
+      if (isPerItemMongoError(error)) await changeCollectionLimits(client, at, limits, 'reinstate');
       throw error;
     }
   } else if (!isBrought) throw appError('conflict', 'backup.gone', { namespaceOf: namespaceOf(at) });
-  await changeLimits(client, side, limits ?? [], 'reinstate');
+  await changeCollectionLimits(client, side, limits ?? [], 'reinstate');
 }
 
 const placeBeside = (data: CutOverData): ActStep => {
@@ -205,20 +213,20 @@ const placeBeside = (data: CutOverData): ActStep => {
     title: text('act.place'),
     commands: collections.flatMap(({ database, name, live }) => [
       ...(live?.type === 'collection'
-        ? [renameCommand({ database, name }, { database, name: beforeCollection(id, { database, name }) })]
+        ? [renameCommand({ database, name }, { database, name: preRestoreCollectionName(id, { database, name }) })]
         : []),
-      renameCommand({ database, name: stagingCollection(id, { database, name }) }, { database, name }),
+      renameCommand({ database, name: stagingCollectionName(id, { database, name }) }, { database, name }),
     ]),
     cancellable: false,
     cleanUpTitle: text('cleanUp.place'),
     async observe(context) {
       if (context.recorded('mongo-placed') !== true) return 'not-done';
-      return (await areInPlace(mongoOf(context).client(), placementsOf(context) ?? [])) ? 'done' : 'not-done';
+      return (await isCutoverComplete(mongoOf(context).client(), placementsOf(context) ?? [])) ? 'done' : 'not-done';
     },
     cleanUp: onPrimary((context) => rollBackCutOver(context)),
     act: onPrimary(async (context) => {
       const wasBegun = placementsOf(context) !== undefined;
-      if (!wasBegun) await throughElections(() => rememberFromServer(context, id));
+      if (!wasBegun) await retryAfterElection(() => rememberFromServer(context, id));
       for (const where of data.incomplete ?? []) await context.missing(where, text('missing.restore', { where }));
       const placed = await cutOverAll(context, (each) => chosen.has(namespaceOf(each)));
       const { longestGapMs: gapMs, tookMs, latecomers } = placed;
@@ -242,7 +250,7 @@ const standsVerified = ({ entries }: CutOverData): VerifyStep => ({
   ...VERIFY,
   async read(context) {
     const ok = await withMongoErrors(errorPart('server.primary'), () =>
-      areInPlace(mongoOf(context).client(), placementsOf(context) ?? []),
+      isCutoverComplete(mongoOf(context).client(), placementsOf(context) ?? []),
     );
     return { ok, text: text(ok ? 'stands.ok' : 'stands.not', { collections: entries.length }) };
   },
@@ -262,7 +270,7 @@ const removeEmptied = ({ entries, copies = [] }: CutOverData): ActStep => {
     cancellable: false,
     act: onPrimary(async (context, client) => {
       for (const database of databases) {
-        const isNeeded = [...(await readNames(client, database))].some(
+        const isNeeded = [...(await readCollectionsByName(client, database))].some(
           ([name]) =>
             name !== 'system.views' &&
             !placedViews.has(namespaceOf({ database, name })) &&
@@ -285,17 +293,17 @@ const copyBeside = ({ copies = [] }: CutOverData): ActStep =>
       let collections = 0;
       for (const entry of copies) {
         try {
-          await throughElections(
+          await retryAfterElection(
             () => copyToName(context, entry, (faults) => reportIndexFaults(context, entry, faults)),
             context.signal,
           );
           collections += 1;
         } catch (error) {
-          if (!isRefusal(error)) throw error;
+          if (!isPerItemMongoError(error)) throw error;
           const where = namespaceOf(entry);
           await context.missing(
             where,
-            text('missing.copy', { where, at: namespaceOf(entry.at), reason: reasonOf(error) }),
+            text('missing.copy', { where, at: namespaceOf(entry.at), reason: mongoErrorReason(error) }),
           );
         }
       }
@@ -327,12 +335,12 @@ const letExpire = ({ entries }: CutOverData): ActStep => {
       let collections = 0;
       for (const { expiry, ...place } of expiring) {
         try {
-          await throughElections(() => startExpiry(client, place, expiry), context.signal);
+          await retryAfterElection(() => enableCollectionTtl(client, place, expiry), context.signal);
           collections += 1;
         } catch (error) {
-          if (!isRefusal(error)) throw error;
+          if (!isPerItemMongoError(error)) throw error;
           const where = namespaceOf(place);
-          await context.missing(`${where} TTL`, text('missing.expiry', { where, reason: reasonOf(error) }));
+          await context.missing(`${where} TTL`, text('missing.expiry', { where, reason: mongoErrorReason(error) }));
         }
       }
       return text('expire.done', { collections });

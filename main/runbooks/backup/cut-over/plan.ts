@@ -8,17 +8,17 @@ import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { CollectionExpiry } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
 import {
-  figuresOf,
-  countCreatedSince,
-  MAX_NEWER,
-  shapesOf,
+  readCollectionTotals,
+  countDocumentsCreatedSince,
+  MAX_NEW_DOCUMENTS_COUNTED,
+  readCollectionDefinitions,
 } from '../../../backup/mongo/in-place/collection-figures.ts';
 import {
-  isRenamable,
-  type FoundRestore,
-  type LocatedCollection,
+  canRenameCollection,
+  type RestoreOnServer,
+  type RestoredCollectionLocation,
 } from '../../../backup/mongo/in-place/find-restored.ts';
-import type { CollectionEntry, Placement } from '../../../backup/mongo/in-place/put-in-place.ts';
+import type { CollectionEntry, CutoverEntry } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { timeText } from '../../parts.ts';
 import type { CopiedEntry } from '../restored.ts';
@@ -47,7 +47,7 @@ export interface CutOverData {
 
 export interface CutBackData {
   readonly id: string;
-  readonly placements: readonly Placement[];
+  readonly placements: readonly CutoverEntry[];
 }
 
 /** Lies in a database of its own, and has to be brought to where it belongs first. */
@@ -56,20 +56,20 @@ export function isElsewhere({ at, database, type }: CutOverEntry): boolean {
 }
 
 interface Waiting {
-  readonly placed: readonly LocatedCollection[];
-  readonly copied: readonly LocatedCollection[];
+  readonly placed: readonly RestoredCollectionLocation[];
+  readonly copied: readonly RestoredCollectionLocation[];
   /** Neither can be done, and nobody asked for them by name. */
-  readonly left: readonly LocatedCollection[];
+  readonly left: readonly RestoredCollectionLocation[];
 }
 
 /** `patterns`: `shop.orders, shop.audit_*`; absent: all that can be put in place. */
-export function chooseWaiting(found: FoundRestore, patterns: string | undefined): Waiting {
+export function chooseWaiting(found: RestoreOnServer, patterns: string | undefined): Waiting {
   if (found.record === null) throw appError('conflict', 'backup.restore-did-not-come-end', { id: found.id });
   const waiting = found.collections.filter(({ state }) => state === 'beside' || state === 'waiting');
   const words = patterns === undefined ? null : wordsOf(patterns);
   const chosen = waiting.filter((each) => words === null || words.some((word) => matches(word, namespaceOf(each))));
-  const wayOf = (each: LocatedCollection): keyof Waiting => {
-    if (!isRenamable(each)) return each.live === null && each.state === 'beside' ? 'copied' : 'left';
+  const wayOf = (each: RestoredCollectionLocation): keyof Waiting => {
+    if (!canRenameCollection(each)) return each.live === null && each.state === 'beside' ? 'copied' : 'left';
     return each.live?.type !== 'timeseries' ? 'placed' : 'left';
   };
   const { placed = [], copied = [], left = [] } = Object.groupBy(chosen, wayOf);
@@ -86,7 +86,7 @@ export function chooseWaiting(found: FoundRestore, patterns: string | undefined)
 }
 
 /** What the restore lacks of the collections that are asked for. */
-export function incompleteAmong({ record }: FoundRestore, patterns: string | undefined): readonly string[] {
+export function incompleteAmong({ record }: RestoreOnServer, patterns: string | undefined): readonly string[] {
   const isAsked = (namespace: string): boolean => wordsOf(patterns ?? '*').some((word) => matches(word, namespace));
   return (record?.incomplete ?? []).filter(isAsked);
 }
@@ -96,10 +96,10 @@ const READ_AT_ONCE = 8;
 export async function changesOf(
   client: MongoClient,
   clock: Clock,
-  found: FoundRestore,
-  chosen: readonly LocatedCollection[],
+  found: RestoreOnServer,
+  chosen: readonly RestoredCollectionLocation[],
 ): Promise<readonly PlannedChange[]> {
-  const shapes = await shapesOf(
+  const shapes = await readCollectionDefinitions(
     client,
     chosen.flatMap(({ at, database, name }) => [at, { database, name }]),
   );
@@ -107,10 +107,10 @@ export async function changesOf(
     const { live, at, restored } = each;
     const isView = restored.type === 'view';
     const [now, after] = await Promise.all([
-      live?.type === 'collection' ? figuresOf(client, each) : null,
-      isView ? null : figuresOf(client, at),
+      live?.type === 'collection' ? readCollectionTotals(client, each) : null,
+      isView ? null : readCollectionTotals(client, at),
     ]);
-    const newer = now && (await countCreatedSince(client, each, found.record!.momentMs, clock.now()));
+    const newer = now && (await countDocumentsCreatedSince(client, each, found.record!.momentMs, clock.now()));
     return {
       where: namespaceOf(each),
       now: live === null ? text('now.nothing') : text(`now.${live.type}`, { indexes: indexesOf(shapes, each) }),
@@ -122,20 +122,26 @@ export async function changesOf(
             indexes: indexesOf(shapes, at),
           }),
       ...(now && {
-        seen: text(newer === MAX_NEWER ? 'seen.many' : newer ? 'seen.newer' : 'seen', { ...now, newer: newer ?? 0 }),
+        seen: text(newer === MAX_NEW_DOCUMENTS_COUNTED ? 'seen.many' : newer ? 'seen.newer' : 'seen', {
+          ...now,
+          newer: newer ?? 0,
+        }),
       }),
     };
   });
 }
 
-function indexesOf(shapes: Awaited<ReturnType<typeof shapesOf>>, place: Parameters<typeof namespaceOf>[0]): number {
+function indexesOf(
+  shapes: Awaited<ReturnType<typeof readCollectionDefinitions>>,
+  place: Parameters<typeof namespaceOf>[0],
+): number {
   return shapes.get(namespaceOf(place))?.indexes.length ?? 0;
 }
 
 export function warningsOf(
-  { record, kept }: FoundRestore,
+  { record, kept }: RestoreOnServer,
   { entries, copies = [], incomplete = [] }: CutOverData,
-  left: readonly LocatedCollection[],
+  left: readonly RestoredCollectionLocation[],
 ): readonly Text[] {
   const expiring = [...entries, ...copies].filter(({ expiry }) => expiry);
   return [

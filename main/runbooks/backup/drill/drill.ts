@@ -6,7 +6,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { DrillVerdict } from '../../../../shared/model/backup.ts';
 import { restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
-import { canRead } from '../../../backup/mongo/collections/needed-version.ts';
+import { canReadBackupVersion } from '../../../backup/mongo/collections/needed-version.ts';
 import { settingOf } from '../../../lab/programs/programs.ts';
 import {
   defineRunbook,
@@ -130,7 +130,8 @@ const programsCheck = ({ mongo, redis }: DrillData): CheckStep =>
       ['Redis', 'redis-server', found.redis, redis?.version],
     ] as const) {
       if (here === null) continue;
-      if (inSet !== undefined && !canRead(here, inSet)) older.push({ kind, here, inSet, setting: settingOf(program) });
+      if (inSet !== undefined && !canReadBackupVersion(here, inSet))
+        older.push({ kind, here, inSet, setting: settingOf(program) });
       programs.push(`${program} ${here}`);
     }
     if (older.length === 1) return { ok: false, text: text('drill.programs.older', older[0]) };

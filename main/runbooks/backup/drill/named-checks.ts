@@ -3,7 +3,7 @@
 import type { MongoClient } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { needsSecondPerson } from '../../../../shared/weakened-rules.ts';
-import { canRead, versionOf } from '../../../backup/mongo/collections/needed-version.ts';
+import { canReadBackupVersion, readCompatibilityVersion } from '../../../backup/mongo/collections/needed-version.ts';
 import { primariesOf } from '../../../backup/redis/restore/target.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { LeaseTarget } from '../../../lease/lease.ts';
@@ -58,8 +58,8 @@ async function requireUsableMongo(client: MongoClient, name: string, inSet: stri
   const found = (await databaseNames(client)).filter((database) => !SYSTEM_DATABASES.has(database));
   if (found.length > 0)
     throw appError('blocked', 'drill.into-has-databases', { name, names: found.slice(0, MAX_NAMES_SHOWN).join(', ') });
-  const version = await versionOf(client);
-  if (!canRead(version, inSet)) throw appError('blocked', 'drill.into-older', { name, version, inSet });
+  const version = await readCompatibilityVersion(client);
+  if (!canReadBackupVersion(version, inSet)) throw appError('blocked', 'drill.into-older', { name, version, inSet });
 }
 
 /** Fails for a user who may see only some databases: such a list could not show that the server is empty. */

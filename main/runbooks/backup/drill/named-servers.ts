@@ -3,9 +3,9 @@
 
 import type { MongoClient } from 'mongodb';
 import type { AppError } from '../../../../shared/errors.ts';
-import { shortIdOf } from '../../../backup/mongo/in-place/restore-names.ts';
-import { forgetRestored } from '../../../backup/mongo/in-place/restored-record.ts';
-import { librariesOf } from '../../../backup/redis/restore/functions.ts';
+import { shortRestoreId } from '../../../backup/mongo/in-place/restore-names.ts';
+import { clearRestoredRecord } from '../../../backup/mongo/in-place/restored-record.ts';
+import { readFunctionLibraries } from '../../../backup/redis/restore/functions.ts';
 import { removeKeys } from '../../../backup/redis/restore/remove-keys.ts';
 import { primariesOf } from '../../../backup/redis/restore/target.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -102,7 +102,7 @@ async function removeOwn(context: StepContext, data: NamedDrill, { mongo, redis,
   if (context.recorded(IN_USE) !== true) return;
   // One kind of server that is down must not keep the data on the other.
   const results = await Promise.allSettled([
-    mongo && withMongoErrors(profile.name, () => removeDatabases(mongo.client(), shortIdOf(context.runId))),
+    mongo && withMongoErrors(profile.name, () => removeDatabases(mongo.client(), shortRestoreId(context.runId))),
     redis && removeFromRedis(context, data, redis),
   ]);
   for (const result of results) if (result.status === 'rejected') throw result.reason;
@@ -113,7 +113,7 @@ async function removeOwn(context: StepContext, data: NamedDrill, { mongo, redis,
 async function removeDatabases(client: MongoClient, id: string): Promise<void> {
   for (const name of await databaseNames(client))
     if (idOfSideBySideDatabase(name) === id) await dropSideBySideDatabase(client, name);
-  await forgetRestored(client, id);
+  await clearRestoredRecord(client, id);
 }
 
 /**
@@ -133,7 +133,7 @@ async function removeFromRedis(context: StepContext, data: NamedDrill, redis: Re
     const set = await openChosen(context, data);
     const inSet = set.manifest.redis!;
     await removeKeys({ redis, set, inSet, clock: context.clock, signal: context.signal });
-    const own = new Set(libraries.length > 0 ? (await librariesOf(set, inSet)).map(({ name }) => name) : []);
+    const own = new Set(libraries.length > 0 ? (await readFunctionLibraries(set, inSet)).map(({ name }) => name) : []);
     for (const { node, name } of libraries) if (own.has(name)) await redis.command(node, ['FUNCTION', 'DELETE', name]);
   }
   await context.record(REDIS_REMOVED, true);

@@ -3,13 +3,13 @@
 
 import type { DrillVerdict } from '../../../../shared/model/backup.ts';
 import { inBoth, say, text, type Wording } from '../../../../shared/text.ts';
-import { accountCollections, isAccounts } from '../../../backup/mongo/collections/names.ts';
-import { shortIdOf, sideBySideNamespace } from '../../../backup/mongo/in-place/restore-names.ts';
-import { compareAccounts, compareDatabases } from '../../../backup/mongo/restore/compare-databases.ts';
-import { compareFamilies } from '../../../backup/redis/restore/compare-families.ts';
+import { accountCollections, isInAdminDatabase } from '../../../backup/mongo/collections/names.ts';
+import { shortRestoreId, sideBySideNamespace } from '../../../backup/mongo/in-place/restore-names.ts';
+import { compareUsersAndRoles, compareDatabases } from '../../../backup/mongo/restore/compare-databases.ts';
+import { compareKeyFamilies } from '../../../backup/redis/restore/compare-families.ts';
 import type { Manifest } from '../../../backup/set/manifest.ts';
-import type { OpenSet } from '../../../backup/set/open-set.ts';
-import { createPace } from '../../../backup/workers/pace.ts';
+import type { OpenedBackup } from '../../../backup/set/open-set.ts';
+import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import type { RunbookContext, Step, StepContext } from '../../../runbook/runbook.ts';
 import type { ScratchTarget } from '../../../scratch/scratch-targets.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
@@ -136,7 +136,7 @@ export interface DrillComparison {
 /** `context`: inside the scratch servers, where backup.restore has put the set beside. */
 export async function compareWithSet(
   context: StepContext,
-  set: OpenSet,
+  set: OpenedBackup,
   { accounts }: AccountsOption,
 ): Promise<DrillComparison> {
   const mongo = await compareMongo(context, set, accounts);
@@ -147,9 +147,9 @@ export async function compareWithSet(
   };
 }
 
-async function compareMongo(context: StepContext, set: OpenSet, accounts: boolean) {
-  const all = (set.manifest.mongo?.collections ?? []).filter((each) => accounts || !isAccounts(each));
-  const collections = all.filter((each) => !isAccounts(each));
+async function compareMongo(context: StepContext, set: OpenedBackup, accounts: boolean) {
+  const all = (set.manifest.mongo?.collections ?? []).filter((each) => accounts || !isInAdminDatabase(each));
+  const collections = all.filter((each) => !isInAdminDatabase(each));
   const sum = (figure: 'documents' | 'indexes' | 'sizeBytes'): number =>
     collections.reduce((total, each) => total + each[figure], 0);
   const { users, roles } = accountCollections(all);
@@ -160,11 +160,11 @@ async function compareMongo(context: StepContext, set: OpenSet, accounts: boolea
     accounts: (users?.documents ?? 0) + (roles?.documents ?? 0),
   };
   if (context.mongo === null) return { compared, differences: [] };
-  const id = shortIdOf(context.runId);
+  const id = shortRestoreId(context.runId);
   const client = context.mongo.client();
   const read = countBytes(context, sum('sizeBytes'));
   context.note(text('drill.compare.mongo'));
-  const pace = createPace({ bytesPerSecond: null, untilContinued: context.untilContinued });
+  const pace = createRateLimiter({ bytesPerSecond: null, untilContinued: context.untilContinued });
   const { signal } = context;
   const differences = await withMongoErrors(errorPart('drill.server'), async () => [
     ...(await compareDatabases({
@@ -177,17 +177,17 @@ async function compareMongo(context: StepContext, set: OpenSet, accounts: boolea
       incomplete: new Set(incompleteOf(context)),
       onDocuments: (_documents, bytes) => read.add(bytes),
     })),
-    ...(await compareAccounts({ client, collections: all, pace, signal })),
+    ...(await compareUsersAndRoles({ client, collections: all, pace, signal })),
   ]);
   return { compared, differences: differences.map(({ kind, where }) => errorPart(`drill.${kind}`, { where })) };
 }
 
-export async function compareRedis(context: StepContext, set: OpenSet) {
+export async function compareRedis(context: StepContext, set: OpenedBackup) {
   const inSet = set.manifest.redis;
   if (inSet === null || context.redis === null) return { compared: { families: 0, keys: 0 }, differences: [] };
   const total = inSet.shards.reduce((sum, { keys }) => sum + keys, 0);
   context.note(text('drill.compare.redis'));
-  const families = await compareFamilies({
+  const families = await compareKeyFamilies({
     redis: context.redis,
     set,
     inSet,

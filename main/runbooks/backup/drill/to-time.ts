@@ -4,7 +4,7 @@
 import { randomInt } from 'node:crypto';
 import { msOfMoment, parseMoment, momentOfMs } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
-import { readHeartbeat } from '../../../backup/continuous/heartbeat.ts';
+import { readBackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import type { ScratchKinds } from '../../../scratch/scratch-targets.ts';
@@ -14,9 +14,13 @@ import { forgetReplayed, replayedSet } from '../restore/redis-state.ts';
 import type { DrillData } from './data.ts';
 import { compareRedis, insideScratch, restoreUnproven } from './scratch.ts';
 import { startScratch } from './start-scratch.ts';
-import { coveredSeconds, type CoveredSeconds, type Seconds } from '../../../backup/recovery/planner.ts';
+import {
+  readRestorableTimeRanges,
+  type RestorableTimeRanges,
+  type SecondRanges,
+} from '../../../backup/recovery/planner.ts';
 import { pointsFor } from '../../../../shared/backups/coverage.ts';
-import { readCoverage } from '../../../backup/read-coverage.ts';
+import { readMongoPitrCoverage } from '../../../backup/read-coverage.ts';
 
 /** The random second is drawn in the run, because a plan must be the same when it is confirmed. */
 export async function planDrillTime(
@@ -38,14 +42,16 @@ export async function planDrillTime(
 /** Slices of the oplog alone may also come from a schedule. */
 async function isContinuous(context: RunbookContext): Promise<boolean> {
   const { redis, mongo } = (await covered(context)).kinds;
-  return redis || (mongo && (await readHeartbeat(context.backups, context.profile.id).catch(() => null))?.on === true);
+  return (
+    redis || (mongo && (await readBackupHeartbeat(context.backups, context.profile.id).catch(() => null))?.on === true)
+  );
 }
 
-function covered({ backups, profile, mongo, redis }: RunbookContext): Promise<CoveredSeconds> {
-  return coveredSeconds(backups, profile.id, { mongo: mongo !== null, redis: redis !== null });
+function covered({ backups, profile, mongo, redis }: RunbookContext): Promise<RestorableTimeRanges> {
+  return readRestorableTimeRanges(backups, profile.id, { mongo: mongo !== null, redis: redis !== null });
 }
 
-function randomMs(seconds: Seconds): number | undefined {
+function randomMs(seconds: SecondRanges): number | undefined {
   if (seconds.length === 0) return undefined;
   let left = randomInt(seconds.reduce((sum, [from, to]) => sum + to - from + 1, 0));
   const [, last] = seconds.find(([from, to]) => (left -= to - from + 1) < 0)!;
@@ -88,7 +94,7 @@ async function restoreTo(context: StepContext, atMs: number, kinds: ScratchKinds
     const inside = insideScratch(context, servers, AbortSignal.any([context.signal, stop.signal]));
 
     // Where two branches were live, either will do.
-    const [, second] = pointsFor(await readCoverage(context.backups, context.profile.id), momentOfMs(atMs));
+    const [, second] = pointsFor(await readMongoPitrCoverage(context.backups, context.profile.id), momentOfMs(atMs));
     const branch = kinds.mongo ? second?.branch : undefined;
     const asked = { until: new Date(atMs).toISOString(), what: 'all', redisConflict: 'replace', branch };
     await restoreUnproven(inside, asked);

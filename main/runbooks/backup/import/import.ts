@@ -4,9 +4,9 @@
 import { resolve } from 'node:path';
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
-import { sizeOf } from '../../../backup/set/manifest-figures.ts';
-import { headerOf, openSet, readSetDocument } from '../../../backup/set/open-set.ts';
-import { folderFiles } from '../../../backup/set/set-files.ts';
+import { backupSizeBytes } from '../../../backup/set/manifest-figures.ts';
+import { backupHeaderOf, openBackupSet, readStoredManifest } from '../../../backup/set/open-set.ts';
+import { backupFilesInFolder } from '../../../backup/set/set-files.ts';
 import { defineRunbook, type ActStep, type CheckStep, type Step } from '../../../runbook/runbook.ts';
 import { blocked, check, field, journalledAct, timeText, wordsIn } from '../../parts.ts';
 import { copyCheck, copyInto, damagedSet, readBytes, verifyCopyListed } from '../stored-set.ts';
@@ -28,9 +28,9 @@ export const backupImport = defineRunbook({
   async plan({ backups, profile }, { folder: typed, to: wantedTo }) {
     const folder = resolve(typed);
     const to = await backups.find(wantedTo);
-    const { manifest } = await openSet(folderFiles(folder), backups.keys); // without its key nobody could verify it: said now
+    const { manifest } = await openBackupSet(backupFilesInFolder(folder), backups.keys); // without its key nobody could verify it: said now
     const { id, profileId, startedMs } = manifest;
-    if (headerOf(await readSetDocument(folder)).oplog) {
+    if (backupHeaderOf(await readStoredManifest(folder)).oplog) {
       throw appError('unsupported', 'backup.slice-oplog-no-set', { id });
     }
     if (await to.has(id)) {
@@ -42,7 +42,7 @@ export const backupImport = defineRunbook({
         {
           where: `${to.place}/${id}`,
           now: text('change.now'),
-          after: text('change.after', { folder, taken: timeText(startedMs), bytes: sizeOf(manifest) }),
+          after: text('change.after', { folder, taken: timeText(startedMs), bytes: backupSizeBytes(manifest) }),
         },
       ],
       warnings: [
@@ -64,9 +64,9 @@ export const backupImport = defineRunbook({
 
 const sourceCheck = ({ set, folder }: ImportData): CheckStep =>
   check('source', async ({ backups }) => {
-    const { manifest } = await openSet(folderFiles(folder), backups.keys);
+    const { manifest } = await openBackupSet(backupFilesInFolder(folder), backups.keys);
     return manifest.id === set
-      ? { ok: true, text: text('source.ok', { files: manifest.files.length, bytes: sizeOf(manifest) }) }
+      ? { ok: true, text: text('source.ok', { files: manifest.files.length, bytes: backupSizeBytes(manifest) }) }
       : blocked('backup.folder-holds-other-set', { folder, id: manifest.id });
   });
 
@@ -76,7 +76,7 @@ const verifyAll = ({ set, folder }: ImportData): ActStep =>
     title: text('act.verify'),
     cancellable: true,
     async act(context) {
-      const { faults, files, bytes } = await readBytes(context, folderFiles(folder));
+      const { faults, files, bytes } = await readBytes(context, backupFilesInFolder(folder));
       if (faults.length > 0) throw damagedSet(set, faults);
       return text('verify.done', { files, bytes });
     },
@@ -90,7 +90,7 @@ const copyIn = ({ set, folder, to }: ImportData): ActStep => ({
   cancellable: true,
   observe: async ({ backups }) => ((await (await backups.find(to)).has(set)) ? 'done' : 'not-done'),
   async act(context) {
-    const done = await copyInto(context, to, folderFiles(folder), { proven: null });
+    const done = await copyInto(context, to, backupFilesInFolder(folder), { proven: null });
     await context.output('set', set);
     return done;
   },

@@ -7,10 +7,10 @@ import { encryptsSets } from '../../../../shared/model/profile.ts';
 import { compareMoments, momentText } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
 import { dumpOplog, OPLOG_FOLDER, OplogGap } from '../../../backup/mongo/oplog/dump-oplog.ts';
-import { findRange, type SliceRange } from '../../../backup/mongo/oplog/slice-range.ts';
-import { basesOf, readCoverage, readSlices } from '../../../backup/read-coverage.ts';
+import { findNextOplogSliceRange, type OplogSliceRange } from '../../../backup/mongo/oplog/slice-range.ts';
+import { pitrBaseBackups, readMongoPitrCoverage, readOplogSlices } from '../../../backup/read-coverage.ts';
 import { COMPRESSIONS } from '../../../backup/set/compression.ts';
-import type { OplogInSet, SetFile } from '../../../backup/set/manifest.ts';
+import type { OplogSliceManifest, ManifestFileEntry } from '../../../backup/set/manifest.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import {
@@ -42,7 +42,7 @@ import {
 import { copyCheck, countBytes } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { endOf } from '../../../../shared/backups/branches.ts';
-import type { SavedHistory } from '../../../backup/mongo/oplog/lineage.ts';
+import type { SavedOplogHistory } from '../../../backup/mongo/oplog/lineage.ts';
 
 /** `store`: where it is made. */
 interface SliceData extends UnderWayData {
@@ -112,14 +112,14 @@ function sliceSource({ mongo }: RunbookContext, { mongoFrom }: Pick<SliceData, '
   return mongoSource(mongo!, { from: mongoFrom, mostLagSeconds: null, tags: {} });
 }
 
-async function rangeNow(context: RunbookContext, { client, member }: MongoSource): Promise<SliceRange> {
+async function rangeNow(context: RunbookContext, { client, member }: MongoSource): Promise<OplogSliceRange> {
   const { backups, profile, signal } = context;
   backups.oplog.expire();
-  const saved: SavedHistory = {
-    sets: basesOf(await backups.list(), profile.id),
-    slices: await readSlices(backups.oplog, profile.id),
+  const saved: SavedOplogHistory = {
+    sets: pitrBaseBackups(await backups.list(), profile.id),
+    slices: await readOplogSlices(backups.oplog, profile.id),
   };
-  return withMongoErrors(formatAddress(member), () => findRange(client, saved, signal));
+  return withMongoErrors(formatAddress(member), () => findNextOplogSliceRange(client, saved, signal));
 }
 
 const rangeCheck = (data: SliceData): CheckStep =>
@@ -138,7 +138,7 @@ const verifyCovered = (): VerifyStep => ({
   pollMs: 200,
   async read(context) {
     const id = setUnderWay(context)?.id ?? '';
-    const { spans } = await readCoverage(context.backups, context.profile.id);
+    const { spans } = await readMongoPitrCoverage(context.backups, context.profile.id);
     // Continuous backup may have saved the same writes meanwhile: then its slices are the ones that count.
     const own = pieceOf(context)?.oplog;
     const span =
@@ -149,8 +149,8 @@ const verifyCovered = (): VerifyStep => ({
 });
 
 interface SlicePiece {
-  readonly oplog: OplogInSet;
-  readonly files: readonly SetFile[];
+  readonly oplog: OplogSliceManifest;
+  readonly files: readonly ManifestFileEntry[];
 }
 
 /** Nothing was written since the last slice: then there is none. */
@@ -194,7 +194,7 @@ const readSlice = (data: SliceData): ActStep => ({
         onBytes: (bytes) => read.add(bytes),
       });
       const { file, ...content } = await withMongoErrors(formatAddress(member), () => dump).catch(sayGap);
-      const oplog: OplogInSet = {
+      const oplog: OplogSliceManifest = {
         version: member.version,
         replicaSet: reading.summary.name,
         readFrom: formatAddress(member),

@@ -3,17 +3,17 @@
 import type { RestorePoint } from '../../../../shared/model/coverage.ts';
 import type { ShardReplay } from '../../../../shared/model/redis-coverage.ts';
 import { inBoth, isolate, type Wording } from '../../../../shared/text.ts';
-import { isAccounts, namespaceOf } from '../../../backup/mongo/collections/names.ts';
-import { canRead } from '../../../backup/mongo/collections/needed-version.ts';
-import { sideBySideNamespace, shortIdOf } from '../../../backup/mongo/in-place/restore-names.ts';
+import { isInAdminDatabase, namespaceOf } from '../../../backup/mongo/collections/names.ts';
+import { canReadBackupVersion } from '../../../backup/mongo/collections/needed-version.ts';
+import { sideBySideNamespace, shortRestoreId } from '../../../backup/mongo/in-place/restore-names.ts';
 import { compareDatabases } from '../../../backup/mongo/restore/compare-databases.ts';
-import { readContent } from '../../../backup/mongo/restore/load-collection.ts';
+import { readCollectionDigest } from '../../../backup/mongo/restore/load-collection.ts';
 import { compareRdbs } from '../../../backup/recovery/compare-rdbs.ts';
-import { historiesOf } from '../../../backup/recovery/planner.ts';
-import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
-import type { OpenSet } from '../../../backup/set/open-set.ts';
-import { FREE_PACE } from '../../../backup/workers/pace.ts';
-import { withPool } from '../../../backup/workers/worker-pool.ts';
+import { openShardHistories } from '../../../backup/recovery/planner.ts';
+import type { CollectionManifest } from '../../../backup/set/manifest.ts';
+import type { OpenedBackup } from '../../../backup/set/open-set.ts';
+import { NO_RATE_LIMIT } from '../../../backup/workers/pace.ts';
+import { withWorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
@@ -31,7 +31,7 @@ export interface ReplayComparison {
 
 export async function compareRedisReplay(
   context: StepContext,
-  set: OpenSet,
+  set: OpenedBackup,
   from: string,
   shards: readonly ShardReplay[],
   replayOn?: string,
@@ -43,7 +43,7 @@ export async function compareRedisReplay(
     bytes: (shard.pieces.at(-1)?.to ?? shard.offset) - shard.offset,
   }));
   try {
-    const histories = await historiesOf(backups, from, sized, { signal });
+    const histories = await openShardHistories(backups, from, sized, { signal });
     const replayed = await replayedWhole(context, histories, runId, replayOn, { timedUpToMs: set.manifest.startedMs });
     const { keys, different } = await compareRdbs(set, replayed, signal);
     return { count: keys, differences: different.map((name) => inBoth((language) => isolate(name, language))) };
@@ -54,7 +54,7 @@ export async function compareRedisReplay(
 
 export async function compareMongoReplay(
   context: StepContext,
-  set: OpenSet,
+  set: OpenedBackup,
   point: RestorePoint,
 ): Promise<ReplayComparison> {
   await requireFit(context, set);
@@ -76,18 +76,18 @@ export async function compareMongoReplay(
     const unclaimed = new Set(
       [mongo!, earlier].flatMap(({ apart, missing = [] }) => [...apart, ...missing]).map(({ namespace }) => namespace),
     );
-    const isClaimed = (each: Pick<MongoCollectionInSet, 'database' | 'name'>): boolean =>
+    const isClaimed = (each: Pick<CollectionManifest, 'database' | 'name'>): boolean =>
       !unclaimed.has(namespaceOf(each)) && !unclaimed.has(each.database);
-    const inSet = mongo!.collections.filter((each) => !isAccounts(each) && isClaimed(each));
+    const inSet = mongo!.collections.filter((each) => !isInAdminDatabase(each) && isClaimed(each));
     const collections = await withContents(scratchRun(`${context.runId}-set`), set, inSet);
     const found = await withMongoErrors(errorPart('drill.server'), () =>
       compareDatabases({
         client: servers.mongo!.client(),
         set,
         collections,
-        placeOf: (collection) => sideBySideNamespace(shortIdOf(inside.runId), collection),
+        placeOf: (collection) => sideBySideNamespace(shortRestoreId(inside.runId), collection),
         incomplete: new Set(incompleteOf(inside)),
-        pace: FREE_PACE,
+        pace: NO_RATE_LIMIT,
         signal,
         onDocuments: () => undefined,
       }),
@@ -111,34 +111,34 @@ export async function compareMongoReplay(
 /** A collection that was written to during a long backup has no hash in the manifest. It gets one by restoring the backup as well. */
 async function withContents(
   inside: StepContext,
-  set: OpenSet,
-  collections: readonly MongoCollectionInSet[],
-): Promise<readonly MongoCollectionInSet[]> {
+  set: OpenedBackup,
+  collections: readonly CollectionManifest[],
+): Promise<readonly CollectionManifest[]> {
   if (!collections.some(({ replay }) => replay)) return collections;
   await restoreUnproven(inside, { set: set.manifest.id, what: 'mongo' });
   const reading = {
     client: inside.mongo!.client(),
-    pace: FREE_PACE,
+    pace: NO_RATE_LIMIT,
     signal: inside.signal,
     onDocuments: () => undefined,
   };
-  return withPool(async (pool) => {
-    const hashed: MongoCollectionInSet[] = [];
+  return withWorkerPool(async (pool) => {
+    const hashed: CollectionManifest[] = [];
     for (const { replay, ...collection } of collections) {
-      const at = sideBySideNamespace(shortIdOf(inside.runId), collection);
-      hashed.push({ ...collection, ...(replay && (await readContent({ ...reading, pool, collection, at }))) });
+      const at = sideBySideNamespace(shortRestoreId(inside.runId), collection);
+      hashed.push({ ...collection, ...(replay && (await readCollectionDigest({ ...reading, pool, collection, at }))) });
     }
     return hashed;
   });
 }
 
 /** Throws `not_found` or `limited`. */
-async function requireFit({ scratch }: StepContext, { manifest }: OpenSet): Promise<void> {
+async function requireFit({ scratch }: StepContext, { manifest }: OpenedBackup): Promise<void> {
   const [{ version, oplog }, { mongo: here }] = [
     manifest.mongo!,
     await scratch.versions({ mongo: true, redis: false }),
   ];
-  if (!canRead(here!, version))
+  if (!canReadBackupVersion(here!, version))
     throw appError('not_found', 'backup.replay-needs-server', {
       wanted: `MongoDB ${version}`,
       here: here!,

@@ -6,8 +6,12 @@ import { DATABASE_NAMES, DATABASE_KINDS, type DatabaseKind } from '../../../../s
 import { AppError } from '../../../../shared/errors.ts';
 import type { ReplayVerdict } from '../../../../shared/model/backup.ts';
 import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
-import { planMongoProof, planRedisProof, type ProofPeriod } from '../../../backup/recovery/plan-proof.ts';
-import type { OpenSet } from '../../../backup/set/open-set.ts';
+import {
+  planMongoReplayCheck,
+  planRedisReplayCheck,
+  type ReplayCheckPeriod,
+} from '../../../backup/recovery/plan-proof.ts';
+import type { OpenedBackup } from '../../../backup/set/open-set.ts';
 import { appError, errorAdvice, errorWording } from '../../../kit/app-error.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type StepContext } from '../../../runbook/runbook.ts';
 import { choice, field, journalledAct, wordsIn } from '../../parts.ts';
@@ -75,8 +79,8 @@ export const backupProveReplay = defineRunbook({
 
 interface Proof {
   readonly side: DatabaseKind;
-  readonly period: ProofPeriod;
-  compare(context: StepContext, set: OpenSet): Promise<ReplayComparison>;
+  readonly period: ReplayCheckPeriod;
+  compare(context: StepContext, set: OpenedBackup): Promise<ReplayComparison>;
 }
 
 async function proofOf(
@@ -86,10 +90,10 @@ async function proofOf(
   replayOn?: string,
 ): Promise<Proof | null> {
   if (side === 'mongo') {
-    const plan = await planMongoProof(backups, profile.id, setId);
+    const plan = await planMongoReplayCheck(backups, profile.id, setId);
     return plan && { side, period: plan, compare: (context, set) => compareMongoReplay(context, set, plan.point) };
   }
-  const plan = await planRedisProof(backups, profile.id, setId);
+  const plan = await planRedisReplayCheck(backups, profile.id, setId);
   return (
     plan && {
       side,

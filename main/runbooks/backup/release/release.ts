@@ -7,11 +7,15 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { text } from '../../../../shared/text.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
-import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
-import { findRestored, type FoundRestore, type LeftCollection } from '../../../backup/mongo/in-place/find-restored.ts';
-import { readNames } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { beforeCollection } from '../../../backup/mongo/in-place/restore-names.ts';
-import { forgetRestored } from '../../../backup/mongo/in-place/restored-record.ts';
+import { readCollectionTotals } from '../../../backup/mongo/in-place/collection-figures.ts';
+import {
+  findRestoresOnServer,
+  type RestoreOnServer,
+  type LeftoverCollection,
+} from '../../../backup/mongo/in-place/find-restored.ts';
+import { readCollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { preRestoreCollectionName } from '../../../backup/mongo/in-place/restore-names.ts';
+import { clearRestoredRecord } from '../../../backup/mongo/in-place/restored-record.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { parseWorkingName } from '../../../mongo/own-names.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
@@ -33,7 +37,7 @@ const READ_AT_ONCE = 8;
 interface ReleaseData {
   readonly id: string;
   readonly isTyped: boolean;
-  readonly collections: readonly LeftCollection[];
+  readonly collections: readonly LeftoverCollection[];
   readonly databases: readonly string[];
 }
 
@@ -80,7 +84,7 @@ export const backupRelease = defineRunbook({
   ],
 });
 
-function nothingToRelease({ id, kept }: FoundRestore, what: (typeof WHAT)[number]): AppError {
+function nothingToRelease({ id, kept }: RestoreOnServer, what: (typeof WHAT)[number]): AppError {
   return appError(
     'bad_request',
     'backup.restore-left-nothing-kind',
@@ -93,7 +97,7 @@ function changesOf(context: RunbookContext, data: ReleaseData): Promise<readonly
   const after = text('change.after');
   return onPrimary(async (_context, client) => [
     ...(await atOnce(data.collections, READ_AT_ONCE, async (place) => {
-      const now = text('change.now', { ...(await figuresOf(client, place)) });
+      const now = text('change.now', { ...(await readCollectionTotals(client, place)) });
       return { where: namespaceOf(place), now, after };
     })),
     ...(await atOnce(data.databases, READ_AT_ONCE, async (where) => {
@@ -113,13 +117,13 @@ const notNeededCheck = ({ collections }: ReleaseData): CheckStep =>
   primaryCheck('needed', async (_context, client) => {
     const needed: string[] = [];
     for (const [database, mine] of Map.groupBy(collections, (each) => each.database)) {
-      const names = await readNames(client, database);
+      const names = await readCollectionsByName(client, database);
       for (const { name } of mine) {
         const working = parseWorkingName(name);
         if (working?.kind !== 'before' || names.has(working.collection)) continue;
         // A very long name is kept in a shortened form.
         const isKeptFor = (live: string): boolean =>
-          beforeCollection(working.id, { database, name: live }, working.number) === name;
+          preRestoreCollectionName(working.id, { database, name: live }, working.number) === name;
         if (![...names.keys()].some(isKeptFor)) needed.push(`${database}.${working.collection}`);
       }
     }
@@ -129,8 +133,8 @@ const notNeededCheck = ({ collections }: ReleaseData): CheckStep =>
   });
 
 /** Nothing to do where an interrupted release did it already; what bears the name since then was never listed. */
-async function dropListed(client: MongoClient, { database, name, uuid }: LeftCollection): Promise<void> {
-  const there = (await readNames(client, database, name)).get(name);
+async function dropListed(client: MongoClient, { database, name, uuid }: LeftoverCollection): Promise<void> {
+  const there = (await readCollectionsByName(client, database, name)).get(name);
   if (there === undefined) return;
   if (there.uuid !== uuid) throw appError('conflict', 'backup.another-collection-than-one-listed', { database, name });
   await client.db(database).command({ drop: name, ...MAJORITY });
@@ -149,7 +153,7 @@ const drop = ({ id, collections, databases }: ReleaseData): ActStep => ({
   ],
   cancellable: true,
   async observe(context) {
-    const left = (await findRestored(mongoOf(context).client())).find((each) => each.id === id);
+    const left = (await findRestoresOnServer(mongoOf(context).client())).find((each) => each.id === id);
     const uuids = new Map([...(left?.kept ?? []), ...(left?.side ?? [])].map((each) => [namespaceOf(each), each.uuid]));
     const isGone =
       !collections.some((each) => uuids.get(namespaceOf(each)) === each.uuid) &&
@@ -169,7 +173,7 @@ const drop = ({ id, collections, databases }: ReleaseData): ActStep => ({
       context.signal.throwIfAborted();
       await client.db(database).dropDatabase(MAJORITY);
     }
-    if (!(await findRestored(client)).some((each) => each.id === id)) await forgetRestored(client, id);
+    if (!(await findRestoresOnServer(client)).some((each) => each.id === id)) await clearRestoredRecord(client, id);
     return text('drop.done', { collections: collections.length, databases: databases.length });
   }),
 });

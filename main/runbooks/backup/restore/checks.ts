@@ -5,22 +5,26 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { STANDALONE_ID } from '../../../../shared/model/redis.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
-import { isOlder, featuresNewerThan, versionOf } from '../../../backup/mongo/collections/needed-version.ts';
-import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
-import { hasOlderForm, isRead } from '../../../backup/redis/rdb/older-form.ts';
-import { MODULE_TYPE } from '../../../backup/redis/rdb/rdb-grammar.ts';
-import { PAYLOAD_BYTES } from '../../../backup/redis/rdb/restore-payload.ts';
-import { countUnrestorable } from '../../../backup/redis/restore/each-key.ts';
-import { roomForKeys } from '../../../backup/redis/restore/room-for-keys.ts';
 import {
-  limitsOf,
-  persistenceOf,
+  isOlderVersion,
+  mongoFeaturesNewerThan,
+  readCompatibilityVersion,
+} from '../../../backup/mongo/collections/needed-version.ts';
+import { readCollectionMetadata } from '../../../backup/mongo/restore/load-collection.ts';
+import { canDowngradeRdbType, canServerReadRdbType } from '../../../backup/redis/rdb/older-form.ts';
+import { RDB_MODULE_TYPE } from '../../../backup/redis/rdb/rdb-grammar.ts';
+import { DUMP_PAYLOAD_OVERHEAD_BYTES } from '../../../backup/redis/rdb/restore-payload.ts';
+import { countUnrestorableKeys } from '../../../backup/redis/restore/each-key.ts';
+import { estimateRestoreMemory } from '../../../backup/redis/restore/room-for-keys.ts';
+import {
+  readRestoreTargetLimits,
+  readPersistenceModes,
   primariesOf,
-  targetForm,
-  type TargetForm,
-  deniedCommands,
+  readTargetRdbFormat,
+  type TargetRdbFormat,
+  deniedRestoreCommands,
 } from '../../../backup/redis/restore/target.ts';
-import type { Manifest, RedisShardInSet } from '../../../backup/set/manifest.ts';
+import type { Manifest, RedisShardManifest } from '../../../backup/set/manifest.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { primaryIn, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
@@ -37,17 +41,20 @@ const READ_AT_ONCE = 8;
 /** What an older server refuses is named before; the rest is restored. */
 export const mongoFormCheck = ({ set, fetchFrom }: RestoreData, choice: MongoChoice): CheckStep =>
   check('mongoForm', async ({ backups, mongo, signal }) => {
-    const version = await withMongoErrors(errorPart('server.primary'), () => versionOf(mongo!.client()));
+    const version = await withMongoErrors(errorPart('server.primary'), () => readCompatibilityVersion(mongo!.client()));
     const manifest = await backups.manifestOf(set, fetchFrom ?? undefined);
     const from = manifest.mongo!.version;
     const values = { version, from };
-    if (/^\d/.test(from) && !isOlder(version, from.split('.', 2).join('.')))
+    if (/^\d/.test(from) && !isOlderVersion(version, from.split('.', 2).join('.')))
       return { ok: true, text: text('mongoForm.ok', values) };
     const opened = await backups.open(set, { storeId: fetchFrom, signal });
     const names: string[] = [];
     await atOnce(collectionsOf(manifest, choice), READ_AT_ONCE, async (collection) => {
       const { database, name } = targetOf(choice, collection);
-      for (const { index, what, since } of featuresNewerThan(version, await readMetadata(opened, collection)))
+      for (const { index, what, since } of mongoFeaturesNewerThan(
+        version,
+        await readCollectionMetadata(opened, collection),
+      ))
         names.push(`${database}.${name}${index === null ? '' : ` › ${index}`} (${what}, MongoDB ${since})`);
     });
     if (names.length === 0) return { ok: true, text: text('mongoForm.ok', values) };
@@ -76,7 +83,7 @@ export const redisTargetCheck = (): CheckStep =>
     if (summary.state !== 'ok') return blocked('backup.cluster-not-ok');
     if (summary.mode === 'cluster' && summary.slotsCovered < SLOT_COUNT)
       return blocked('backup.slots-without-owner', { covered: summary.slotsCovered, all: SLOT_COUNT });
-    if ((await deniedCommands(redis)).includes('RESTORE'))
+    if ((await deniedRestoreCommands(redis)).includes('RESTORE'))
       return blocked('backup.restore-needs-rights', { missing: 'RESTORE' });
     return { ok: true, text: text('redis.ok', { mode: summary.mode, nodes: summary.known }) };
   });
@@ -114,7 +121,7 @@ function isReplica(server: string, primary: string): AppError {
 const formCheck = (data: RestoreData): CheckStep =>
   check('redisForm', async (context) => {
     const shards = (await manifestOf(context, data)).redis!.shards;
-    const form = await targetForm(context.redis!);
+    const form = await readTargetRdbFormat(context.redis!);
     const [modules, modulesKeys] = modulesOf(shards);
     const without = form === null ? 0 : shards.reduce((sum, shard) => sum + keysWithout(form, shard), 0);
     const server = form?.name ?? 'Redis';
@@ -124,15 +131,16 @@ const formCheck = (data: RestoreData): CheckStep =>
     return { ok: true, text: text(without === 0 ? 'redisForm.modules' : 'redisForm.both', values) };
   });
 
-function modulesOf(shards: readonly RedisShardInSet[]): readonly [readonly string[], number] {
+function modulesOf(shards: readonly RedisShardManifest[]): readonly [readonly string[], number] {
   const entries = shards.flatMap(({ modules = {} }) => Object.entries(modules));
   return [[...new Set(entries.map(([name]) => name))].sort(), entries.reduce((sum, [, { keys }]) => sum + keys, 0)];
 }
 
-function keysWithout(form: TargetForm, { keysByType = {}, rdbVersion }: RedisShardInSet): number {
+function keysWithout(form: TargetRdbFormat, { keysByType = {}, rdbVersion }: RedisShardManifest): number {
   return Object.entries(keysByType).reduce((sum, [word, keys]) => {
     const type = Number(word);
-    const isTaken = type === MODULE_TYPE || isRead(type, rdbVersion, form) || hasOlderForm(type, form);
+    const isTaken =
+      type === RDB_MODULE_TYPE || canServerReadRdbType(type, rdbVersion, form) || canDowngradeRdbType(type, form);
     return isTaken ? sum : sum + keys;
   }, 0);
 }
@@ -142,9 +150,9 @@ const fitCheck = (data: RestoreData): CheckStep =>
     const manifest = await manifestOf(context, data);
     const { shards } = manifest.redis!;
     const { keys, database, leavesUnfit } = data.redis!;
-    const limits = await limitsOf(context.redis!);
+    const limits = await readRestoreTargetLimits(context.redis!);
     const largest = Math.max(0, ...shards.map(({ largestValueBytes }) => largestValueBytes ?? 0));
-    const isLarge = largest + PAYLOAD_BYTES > limits.pieceBytes;
+    const isLarge = largest + DUMP_PAYLOAD_OVERHEAD_BYTES > limits.pieceBytes;
     // The manifest counts the keys outside database 0, but does not say in which databases they are.
     const mayLackDatabase = (database ?? Infinity) >= limits.databases && limits.databases !== Infinity;
     const elsewhere = mayLackDatabase ? shards.reduce((sum, { keysElsewhere }) => sum + keysElsewhere, 0) : 0;
@@ -154,7 +162,7 @@ const fitCheck = (data: RestoreData): CheckStep =>
     // Of a set in a bucket only the figures are known, not the keys.
     const unfit = data.fetchFrom
       ? { large: isLarge ? 1 : 0, database: limits.databases === 1 ? elsewhere : 0 }
-      : await countUnrestorable({
+      : await countUnrestorableKeys({
           redis: context.redis!,
           clock: context.clock,
           signal: context.signal,
@@ -177,7 +185,7 @@ export const roomCheck = (data: RestoreData): CheckStep =>
     const { keys, database, whenFull } = data.redis!;
     const filter = keys === undefined ? null : compilePattern(keys);
     const nowMs = context.clock.now();
-    const nodes = await roomForKeys({
+    const nodes = await estimateRestoreMemory({
       redis: context.redis!,
       manifest: await manifestOf(context, data),
       set: data.fetchFrom ? null : await context.backups.open(data.set),
@@ -199,7 +207,7 @@ export const roomCheck = (data: RestoreData): CheckStep =>
 /** Keys come as commands, so an append-only file holds them like any write; a restart loses none, whichever file it loads. */
 const persistenceCheck = (data: RestoreData): CheckStep =>
   check('redisAof', async (context) => {
-    const nodes = await persistenceOf(context.redis!);
+    const nodes = await readPersistenceModes(context.redis!);
     if (nodes.some(({ isFailing }) => isFailing)) return blocked('backup.aof-cannot-be-written');
     const counts = Object.groupBy(nodes, ({ keeps }) => keeps);
     if (counts.nothing) {

@@ -2,17 +2,17 @@
 // set holds. What cannot be put in place is left out and named.
 
 import { AppError } from '../../../../shared/errors.ts';
-import type { PlannedSlice } from '../../../backup/mongo/oplog/open-slice.ts';
+import type { PlannedOplogSlice } from '../../../backup/mongo/oplog/open-slice.ts';
 import type { Moment } from '../../../../shared/backups/moment.ts';
 import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import type { CollectionMetadata } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
-import { readNames, type CollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { readCollectionsByName, type CollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { isStagingCollection } from '../../../backup/mongo/in-place/restore-names.ts';
-import type { LoadDestination } from '../../../backup/mongo/restore/load-collection.ts';
-import type { RedisTime } from '../../../backup/redis/replay/history.ts';
-import type { Manifest, MongoCollectionInSet, MongoMissing } from '../../../backup/set/manifest.ts';
+import type { RestoreTargetNamespace } from '../../../backup/mongo/restore/load-collection.ts';
+import type { RedisPitrTarget } from '../../../backup/redis/replay/history.ts';
+import type { Manifest, CollectionManifest, UnreadableNamespace } from '../../../backup/set/manifest.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
@@ -35,7 +35,7 @@ export interface RedisRestore {
   /** Absent: the functions of the set are not loaded, or it holds none. */
   readonly functions?: 'missing' | 'replace';
   /** The keys come from a replay of the saved stream. Absent: from the set. */
-  readonly time?: RedisTime;
+  readonly time?: RedisPitrTarget;
   /** Deletes the chosen keys that did not exist at that time. */
   readonly removesNewer?: true;
   /** The full backup that is replayed on has no functions, so no step is listed for them. */
@@ -74,7 +74,7 @@ export interface RestoreData {
     readonly replay?: {
       readonly upTo: Moment;
       readonly after: Moment;
-      readonly slices: readonly PlannedSlice[];
+      readonly slices: readonly PlannedOplogSlice[];
       /** The connection that saved them. Absent: the one that is restored. */
       readonly source?: string;
       /** Instead of slices: what the dump the set was made of kept of its time. */
@@ -98,12 +98,12 @@ interface LeftOut {
 }
 
 /** MongoDB renames no time series and no `system.js`: in place they are made under their own names, where those are free. */
-export function cannotBeRenamed({ name, type }: Pick<MongoCollectionInSet, 'name' | 'type'>): boolean {
+export function cannotBeRenamed({ name, type }: Pick<CollectionManifest, 'name' | 'type'>): boolean {
   return type === 'timeseries' || name === 'system.js';
 }
 
 /** True if the name is in use, and either what has it or what is to get it cannot be renamed. */
-export function isTaken(names: CollectionsByName, restored: Pick<MongoCollectionInSet, 'name' | 'type'>): boolean {
+export function isTaken(names: CollectionsByName, restored: Pick<CollectionManifest, 'name' | 'type'>): boolean {
   const live = names.get(restored.name);
   return live !== undefined && (live.type === 'timeseries' || cannotBeRenamed(restored));
 }
@@ -112,7 +112,7 @@ export function isTaken(names: CollectionsByName, restored: Pick<MongoCollection
 export function collectionsOf(
   { mongo }: Manifest,
   { databases, only }: Pick<NonNullable<RestoreData['mongo']>, 'databases' | 'only'>,
-): readonly MongoCollectionInSet[] {
+): readonly CollectionManifest[] {
   const [inDatabases, named] = [new Set(databases), only && new Set(only)];
   return (mongo?.collections ?? []).filter(
     ({ database, name }) => inDatabases.has(database) && (named?.has(`${database}.${name}`) ?? true),
@@ -123,14 +123,14 @@ export function collectionsOf(
 export function missingOf(
   { mongo }: Manifest,
   { databases, only }: Pick<NonNullable<RestoreData['mongo']>, 'databases' | 'only'>,
-): readonly MongoMissing[] {
-  const isChosen = ({ namespace }: MongoMissing): boolean =>
+): readonly UnreadableNamespace[] {
+  const isChosen = ({ namespace }: UnreadableNamespace): boolean =>
     only?.includes(namespace) ?? databases.includes(namespace.split('.', 1)[0]!);
   return (mongo?.missing ?? []).filter(isChosen);
 }
 
 /** A collection that was restored, with what is to be made of it: indexes, options. */
-export interface MadeCollection extends Pick<MongoCollectionInSet, 'database' | 'name' | 'type'> {
+export interface MadeCollection extends Pick<CollectionManifest, 'database' | 'name' | 'type'> {
   metadata(): Promise<CollectionMetadata>;
 }
 
@@ -183,7 +183,10 @@ export function chooseCollections(manifest: Manifest, wanted: Wanted, created: r
 }
 
 /** Where a collection of the set ends up. */
-export function targetOf({ names }: Pick<MongoChoice, 'names'>, { database, name }: LoadDestination): LoadDestination {
+export function targetOf(
+  { names }: Pick<MongoChoice, 'names'>,
+  { database, name }: RestoreTargetNamespace,
+): RestoreTargetNamespace {
   const renamed = names?.[`${database}.${name}`];
   return renamed === undefined ? { database, name } : destinationOf(renamed);
 }
@@ -208,7 +211,7 @@ function chooseDatabases(
 
 function withNames(
   choice: Omit<MongoChoice, 'names'>,
-  collections: readonly LoadDestination[],
+  collections: readonly RestoreTargetNamespace[],
   rename: string | undefined,
 ): MongoChoice {
   if (rename === undefined) return choice;
@@ -252,7 +255,7 @@ function noSuch(field: 'collections' | 'databases', what: string, id: string, in
   return appError('bad_request', 'backup.set-holds', { id, what, someOf: someOf(inSet) }, { details: { field } });
 }
 
-function destinationOf(namespace: string): LoadDestination {
+function destinationOf(namespace: string): RestoreTargetNamespace {
   const dot = namespace.indexOf('.');
   return dot < 0
     ? { database: namespace, name: '' }
@@ -271,7 +274,7 @@ export interface InPlacePlan {
  */
 export async function planInPlace(
   context: RunbookContext,
-  collections: readonly MongoCollectionInSet[],
+  collections: readonly CollectionManifest[],
   choice: MongoChoice,
   isReplayed: boolean,
 ): Promise<InPlacePlan> {
@@ -283,11 +286,14 @@ export async function planInPlace(
   }));
   const names = new Map<string, CollectionsByName>();
   for (const database of new Set(all.map((each) => each.database)))
-    names.set(database, await withMongoErrors(database, () => readNames(mongoOf(context).client(), database)));
+    names.set(
+      database,
+      await withMongoErrors(database, () => readCollectionsByName(mongoOf(context).client(), database)),
+    );
   const { taken = [], free = [] } = Object.groupBy(all, (each) =>
     isTaken(names.get(each.database)!, each) ? 'taken' : 'free',
   );
-  const warning = (key: string, places: readonly LoadDestination[]): Text[] =>
+  const warning = (key: string, places: readonly RestoreTargetNamespace[]): Text[] =>
     places.length === 0 ? [] : [text(key, { names: places.map(namespaceOf).join(', ') })];
   const warnings = [...warning('warning.taken', taken), ...warning('warning.direct', free.filter(cannotBeRenamed))];
   if (taken.length === 0) return { choice, leftOut: [], warnings };

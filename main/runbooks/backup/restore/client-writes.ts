@@ -2,13 +2,13 @@
 
 import { runsOf, type StreamRun } from '../../../../shared/backups/stream-runs.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { CommandCursor } from '../../../backup/redis/replay/command-cursor.ts';
-import type { ComparedKeys, KeyDifference } from '../../../backup/redis/restore/compare-keys.ts';
-import { nameOfKey } from '../../../backup/redis/restore/keys.ts';
+import { ReplicationCommandCursor } from '../../../backup/redis/replay/command-cursor.ts';
+import type { RestoredKeysComparison, KeyDifference } from '../../../backup/redis/restore/compare-keys.ts';
+import { printableKeyName } from '../../../backup/redis/restore/keys.ts';
 import { readRedisSlices, readShardStream } from '../../../backup/redis/stream/read-stream.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { SAVED_WITHIN_MS, untilSaved } from './until-saved.ts';
-import { readHeartbeat } from '../../../backup/continuous/heartbeat.ts';
+import { readBackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 
 /** Any of their arguments may be a key that they change. Every other command changes its first. */
 const SEVERAL_KEYS = /^(DEL|UNLINK|MSET.*|RENAME.*|COPY|[LS]MOVE|RPOPLPUSH|BITOP|SORT|GEORADIUS.*|XGROUP)$/;
@@ -18,9 +18,9 @@ const MARGIN_MS = 2000;
 /** The comparison without the keys that clients have written since they were restored. `written`: how many those are. */
 export async function withoutClientWrites(
   context: RunbookContext,
-  found: ComparedKeys,
+  found: RestoredKeysComparison,
   sinceMs: number,
-): Promise<ComparedKeys & { readonly written: number }> {
+): Promise<RestoredKeysComparison & { readonly written: number }> {
   const written = await readWritten(context, found.differences, sinceMs).catch((error: unknown) => {
     if (!(error instanceof AppError) || context.signal.aborted) throw error;
     return new Set<KeyDifference>(); // the differences then stay unexplained
@@ -28,7 +28,7 @@ export async function withoutClientWrites(
   const differences = found.differences.filter((each) => !written.has(each));
   const left = (kind: KeyDifference['kind']): number =>
     found[kind] - [...written].filter((each) => each.kind === kind).length;
-  const nameOf = (first: KeyDifference | undefined): string | null => (first ? nameOfKey(first.key) : null);
+  const nameOf = (first: KeyDifference | undefined): string | null => (first ? printableKeyName(first.key) : null);
   return {
     ...found,
     differences,
@@ -49,7 +49,7 @@ async function readWritten(
   const { backups, profile, clock, signal } = context;
   const slices = () => readRedisSlices(backups.stream, profile.id);
   backups.stream.expire();
-  const isOn = (await readHeartbeat(backups, profile.id))?.on;
+  const isOn = (await readBackupHeartbeat(backups, profile.id))?.on;
   // The restore's own writes may keep the saving busy.
   await untilSaved(context, clock.now(), 5 * SAVED_WITHIN_MS, async () => {
     const savedMs = (await slices()).reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
@@ -59,7 +59,7 @@ async function readWritten(
   const written = new Set<KeyDifference>();
   for (const run of runsOf(await slices()).filter(({ toMs }) => toMs >= sinceMs)) {
     const offset = commandEndBefore(run, sinceMs - MARGIN_MS);
-    const cursor = new CommandCursor();
+    const cursor = new ReplicationCommandCursor();
     /** Unknown until the stream selects one. */
     let selected: number | undefined;
     for await (const { atMs, bytes, renamed } of readShardStream(

@@ -3,20 +3,24 @@
 
 import type { MongoClient } from 'mongodb';
 import { text } from '../../../../shared/text.ts';
-import { mergeAccounts } from '../../../backup/mongo/collections/accounts.ts';
-import { expiryOf, startExpiry } from '../../../backup/mongo/collections/expiry.ts';
+import { mergeUsersAndRoles } from '../../../backup/mongo/collections/accounts.ts';
+import { collectionExpiryOf, enableCollectionTtl } from '../../../backup/mongo/collections/expiry.ts';
 import { ACCOUNT_DATABASE, accountCollections, type Namespace } from '../../../backup/mongo/collections/names.ts';
-import { areInPlace, readNames, throughElections } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { forgetRestored } from '../../../backup/mongo/in-place/restored-record.ts';
+import {
+  isCutoverComplete,
+  readCollectionsByName,
+  retryAfterElection,
+} from '../../../backup/mongo/in-place/put-in-place.ts';
+import { clearRestoredRecord } from '../../../backup/mongo/in-place/restored-record.ts';
 import { buildIndexes } from '../../../backup/mongo/restore/build-indexes.ts';
 import {
   compareDocuments,
   createCollection,
-  loadDocuments,
-  readMetadata,
+  restoreDocuments,
+  readCollectionMetadata,
 } from '../../../backup/mongo/restore/load-collection.ts';
-import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
-import { createPace } from '../../../backup/workers/pace.ts';
+import type { CollectionManifest } from '../../../backup/set/manifest.ts';
+import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { parseWorkingName } from '../../../mongo/own-names.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
@@ -46,7 +50,7 @@ export const cutOverMongo = (data: RestoreData): ActStep => ({
   cleanUpTitle: text('cleanUp.place'),
   async observe(context) {
     if (context.recorded('mongo-placed') !== true) return 'not-done';
-    return (await areInPlace(context.mongo!.client(), placementsOf(context) ?? [])) ? 'done' : 'not-done';
+    return (await isCutoverComplete(context.mongo!.client(), placementsOf(context) ?? [])) ? 'done' : 'not-done';
   },
   /** All or nothing: what is in place already goes aside again. */
   cleanUp: onPrimary((context) => rollBackCutOver(context)),
@@ -81,14 +85,14 @@ export const dropKept = (data: RestoreData): ActStep => ({
     const kept = await keptCollections(data, client, id);
     if (isSomethingMissing(context)) return text('dropKept.missing', { collections: kept.length, restored: id });
     for (const { database, name } of kept) await client.db(database).command({ drop: name, ...MAJORITY });
-    await forgetRestored(client, id);
+    await clearRestoredRecord(client, id);
     return text('dropKept.done', { collections: kept.length });
   }),
 });
 
 async function keptCollections(
   { mongo }: RestoreData,
-  client: Parameters<typeof readNames>[0],
+  client: Parameters<typeof readCollectionsByName>[0],
   id: string,
 ): Promise<readonly { readonly database: string; readonly name: string }[]> {
   const isKept = (name: string): boolean => {
@@ -97,7 +101,7 @@ async function keptCollections(
   };
   const found = await Promise.all(
     targetDatabases(mongo!).map(async (database) =>
-      [...(await readNames(client, database)).keys()].filter(isKept).map((name) => ({ database, name })),
+      [...(await readCollectionsByName(client, database)).keys()].filter(isKept).map((name) => ({ database, name })),
     ),
   );
   return found.flat();
@@ -125,9 +129,9 @@ export const makeDirect = (data: RestoreData): ActStep => ({
 
 async function copyReplayed(context: StepContext, work: RestoreWork, collection: MadeCollection): Promise<true> {
   const to = work.targetOf(collection);
-  const expiry = expiryOf(await collection.metadata());
+  const expiry = collectionExpiryOf(await collection.metadata());
   const entry = { ...to, at: work.sideOf(collection), ...(expiry && { expiry }) };
-  await throughElections(
+  await retryAfterElection(
     () => copyToName(context, entry, (faults) => noteIndexes(context, to, faults)),
     context.signal,
   );
@@ -139,34 +143,34 @@ async function makeOne(
   context: StepContext,
   data: RestoreData,
   { client, set, targetOf }: RestoreWork,
-  collection: MongoCollectionInSet,
+  collection: CollectionManifest,
 ): Promise<boolean> {
   const to = targetOf(collection);
   const where = `${to.database}.${to.name}`;
   const begun = `mongo-direct ${where}`;
-  const there = (await readNames(client, to.database, to.name)).get(to.name);
+  const there = (await readCollectionsByName(client, to.database, to.name)).get(to.name);
   const isOurs = context.recorded(begun) === true && there?.type === collection.type;
   if (there && !isOurs) {
     await reportMissing(context, to, text('missing.taken', { where }));
     return false;
   }
   await context.record(begun, true);
-  const metadata = await readMetadata(set, collection);
+  const metadata = await readCollectionMetadata(set, collection);
   if (!there) await createCollection(client, to, metadata);
   const { signal } = context;
   const onDocuments = (): void => undefined;
   // Gone over again after an interruption, documents that are there already are refused, which is right.
-  await loadDocuments({ client, set, collection, to, signal, onDocuments }, metadata);
+  await restoreDocuments({ client, set, collection, to, signal, onDocuments }, metadata);
   const pool = new WorkerPool();
   try {
-    const pace = createPace({ ...data, untilContinued: context.untilContinued });
+    const pace = createRateLimiter({ ...data, untilContinued: context.untilContinued });
     await compareDocuments({ client, collection, at: to, pool, pace, signal, onDocuments });
   } finally {
     await pool.close();
   }
   await noteIndexes(context, to, await buildIndexes(client, to, metadata, signal));
-  const expiry = expiryOf(metadata);
-  if (expiry !== null) await startExpiry(client, to, { ...expiry, indexes: {} });
+  const expiry = collectionExpiryOf(metadata);
+  if (expiry !== null) await enableCollectionTtl(client, to, { ...expiry, indexes: {} });
   return true;
 }
 
@@ -183,7 +187,7 @@ export const restoreAccounts = (data: RestoreData): ActStep =>
       try {
         const loaded =
           (await load(context, work, users, names.users)) + (await load(context, work, roles, names.roles));
-        const merged = await mergeAccounts(work.client, names);
+        const merged = await mergeUsersAndRoles(work.client, names);
         if (merged !== loaded) throw appError('conflict', 'backup.server-took-over-users-roles', { merged, loaded });
         return text('accounts.done', { accounts: merged });
       } finally {
@@ -195,7 +199,7 @@ export const restoreAccounts = (data: RestoreData): ActStep =>
 async function load(
   context: StepContext,
   { client, set }: RestoreWork,
-  collection: MongoCollectionInSet | null,
+  collection: CollectionManifest | null,
   name: string,
 ): Promise<number> {
   await drop(client, name); // of an earlier attempt
@@ -203,7 +207,7 @@ async function load(
   if (collection === null) return 0;
   const to = { database: ACCOUNT_DATABASE, name };
   const onDocuments = (): void => undefined;
-  const refused = await loadDocuments(
+  const refused = await restoreDocuments(
     { client, set, collection, to, signal: context.signal, onDocuments },
     { indexes: [], options: {} },
   );

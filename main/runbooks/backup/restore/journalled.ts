@@ -3,13 +3,17 @@
 
 import { compareMoments } from '../../../../shared/backups/moment.ts';
 import { text, type Text, type Wording } from '../../../../shared/text.ts';
-import { fromJsonText } from '../../../backup/mongo/collections/metadata.ts';
+import { parseMetadataEjson } from '../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
-import type { ModelledCollection } from '../../../backup/mongo/oplog/catalogue-model.ts';
-import type { NewPoint, ReplayPoint } from '../../../backup/mongo/oplog/replay-point.ts';
-import { isRefusal, reasonOf, type RefusedPart } from '../../../backup/mongo/server-errors.ts';
-import type { IndexFaults } from '../../../backup/mongo/restore/build-indexes.ts';
-import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
+import type { ReplayCollectionState } from '../../../backup/mongo/oplog/catalogue-model.ts';
+import type { ReplayCheckpointUpdate, ReplayCheckpoint } from '../../../backup/mongo/oplog/replay-point.ts';
+import {
+  isPerItemMongoError,
+  mongoErrorReason,
+  type RejectedDocumentsSummary,
+} from '../../../backup/mongo/server-errors.ts';
+import type { IndexBuildFailures } from '../../../backup/mongo/restore/build-indexes.ts';
+import type { CollectionManifest } from '../../../backup/set/manifest.ts';
 import { fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { reportIndexFaults } from '../restored.ts';
@@ -72,8 +76,8 @@ export async function leaveOut(
   place: Place,
   error: unknown,
 ): Promise<void> {
-  if (!isRefusal(error)) throw error;
-  const reason = reasonOf(error);
+  if (!isPerItemMongoError(error)) throw error;
+  const reason = mongoErrorReason(error);
   // What is replayed may drop it, or give its name to another one: whether it is missing is known after that.
   if (mongo?.replay && replayedCollections(context) === undefined)
     return context.record(notLoaded(namespaceOf(place)), reason);
@@ -94,8 +98,8 @@ export function whyNotLoaded(context: StepContext, place: Place): string | Wordi
 export async function noteRefused(
   context: StepContext,
   { mongo }: RestoreData,
-  place: MongoCollectionInSet,
-  refused: RefusedPart | null,
+  place: CollectionManifest,
+  refused: RejectedDocumentsSummary | null,
 ): Promise<void> {
   const where = namespaceOf(place);
   // Nothing is written for the usual case: there may be tens of thousands of collections.
@@ -105,11 +109,11 @@ export async function noteRefused(
   await reportMissing(context, place, text('missing.documents', { where, documents, reason }));
 }
 
-export function refusedOf(context: StepContext, place: Place): RefusedPart | null {
-  return (context.recorded(refusedIn(namespaceOf(place))) as RefusedPart | undefined) ?? null;
+export function refusedOf(context: StepContext, place: Place): RejectedDocumentsSummary | null {
+  return (context.recorded(refusedIn(namespaceOf(place))) as RejectedDocumentsSummary | undefined) ?? null;
 }
 
-export async function noteIndexes(context: StepContext, place: Place, faults: IndexFaults): Promise<void> {
+export async function noteIndexes(context: StepContext, place: Place, faults: IndexBuildFailures): Promise<void> {
   if (await reportIndexFaults(context, place, faults)) await noteLacking(context, place);
 }
 
@@ -120,7 +124,7 @@ const POINT = 'replay-point';
 const FURTHER = 'replay-further';
 const NEEDED = 'replay-needed';
 
-export function recordReplayed(context: StepContext, collections: readonly ModelledCollection[]): Promise<void> {
+export function recordReplayed(context: StepContext, collections: readonly ReplayCollectionState[]): Promise<void> {
   return context.record(COLLECTIONS, textOf(collections));
 }
 
@@ -150,9 +154,9 @@ export function neededNames(context: StepContext): readonly string[] | undefined
   return context.recorded(NEEDED) as readonly string[] | undefined;
 }
 
-type Reached = Pick<ReplayPoint, 'at' | 'operations'>;
+type Reached = Pick<ReplayCheckpoint, 'at' | 'operations'>;
 
-export async function recordPoint(context: StepContext, point: NewPoint): Promise<void> {
+export async function recordPoint(context: StepContext, point: ReplayCheckpointUpdate): Promise<void> {
   if (point === null) return context.record(POINT, null);
   const { at, operations, collections } = point;
   if (collections === null) return context.record(FURTHER, { at, operations } satisfies Reached);
@@ -160,7 +164,7 @@ export async function recordPoint(context: StepContext, point: NewPoint): Promis
 }
 
 /** Null: an interrupted replay begins anew. */
-export function pointOf(context: StepContext): ReplayPoint | null {
+export function pointOf(context: StepContext): ReplayCheckpoint | null {
   const point = context.recorded(POINT) as (Reached & { readonly collections: Recorded }) | null | undefined;
   if (!point) return null;
   const further = context.recorded(FURTHER) as Reached | null | undefined;
@@ -177,11 +181,11 @@ export async function forgetPoints(context: StepContext): Promise<void> {
 /** The BSON of each. Older versions noted extended JSON of all. */
 type Recorded = readonly string[] | string;
 
-function textOf(collections: readonly ModelledCollection[]): Recorded {
+function textOf(collections: readonly ReplayCollectionState[]): Recorded {
   return collections.map(toBase64);
 }
 
-function collectionsOf(recorded: Recorded): readonly ModelledCollection[] {
-  if (typeof recorded === 'string') return fromJsonText(recorded) as readonly ModelledCollection[];
-  return recorded.map((each) => fromBase64(each) as ModelledCollection);
+function collectionsOf(recorded: Recorded): readonly ReplayCollectionState[] {
+  if (typeof recorded === 'string') return parseMetadataEjson(recorded) as readonly ReplayCollectionState[];
+  return recorded.map((each) => fromBase64(each) as ReplayCollectionState);
 }

@@ -5,19 +5,23 @@ import type { MongoClient } from 'mongodb';
 import { msOfMoment } from '../../../../shared/backups/moment.ts';
 import { sum } from '../../../../shared/backups/rto/restore-time.ts';
 import { someOf, text } from '../../../../shared/text.ts';
-import { expiryOf, startExpiry, withoutExpiry } from '../../../backup/mongo/collections/expiry.ts';
+import { collectionExpiryOf, enableCollectionTtl, withoutExpiry } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
-import { readNames, viewDefinition, type CollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
+import {
+  readCollectionsByName,
+  viewDefinition,
+  type CollectionsByName,
+} from '../../../backup/mongo/in-place/put-in-place.ts';
 import {
   sideBySideNamespace,
-  scratchCollection,
-  shortIdOf,
-  stagingCollection,
+  scratchCollectionName,
+  shortRestoreId,
+  stagingCollectionName,
   sideBySideDatabase,
   type TypedNamespace,
 } from '../../../backup/mongo/in-place/restore-names.ts';
 import {
-  noteRestore,
+  registerRestoreId,
   type RestoredCollection,
   type RestoredRecord,
 } from '../../../backup/mongo/in-place/restored-record.ts';
@@ -26,13 +30,13 @@ import {
   compareDocuments,
   createCollection,
   dropCollection,
-  loadDocuments,
-  readMetadata,
-  type LoadDestination,
+  restoreDocuments,
+  readCollectionMetadata,
+  type RestoreTargetNamespace,
 } from '../../../backup/mongo/restore/load-collection.ts';
-import type { MongoCollectionInSet } from '../../../backup/set/manifest.ts';
-import type { OpenSet } from '../../../backup/set/open-set.ts';
-import { createPace } from '../../../backup/workers/pace.ts';
+import type { CollectionManifest } from '../../../backup/set/manifest.ts';
+import type { OpenedBackup } from '../../../backup/set/open-set.ts';
+import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { shellLine } from '../../../kit/process/shell-words.ts';
 import { atOnce } from '../../../kit/at-once.ts';
@@ -75,38 +79,41 @@ const COLLECTIONS_AT_ONCE = 2;
 
 export interface RestoreWork {
   readonly client: MongoClient;
-  readonly set: OpenSet;
+  readonly set: OpenedBackup;
   /** All that is read of the set, views too. */
-  readonly loaded: readonly MongoCollectionInSet[];
+  readonly loaded: readonly CollectionManifest[];
   /** Those with documents first, then time series; views are made last of all. */
-  readonly stored: readonly MongoCollectionInSet[];
+  readonly stored: readonly CollectionManifest[];
   /** In place: those that are made under their own names, at the end. */
-  readonly direct: readonly MongoCollectionInSet[];
-  readonly views: readonly MongoCollectionInSet[];
+  readonly direct: readonly CollectionManifest[];
+  readonly views: readonly CollectionManifest[];
   readonly id: string;
   readonly inPlace: boolean;
   /** What there is once all of it is loaded: as in the set, or as the oplog left it. */
   readonly made: readonly MadeCollection[];
   /** What it is called in the end. */
-  targetOf(collection: LoadDestination): LoadDestination;
-  sideOf(collection: TypedNamespace): LoadDestination;
+  targetOf(collection: RestoreTargetNamespace): RestoreTargetNamespace;
+  sideOf(collection: TypedNamespace): RestoreTargetNamespace;
 }
 
 export async function restoreWork(context: StepContext, data: RestoreData): Promise<RestoreWork> {
   const mongo = data.mongo!;
   const set = await openPaced(context, data);
-  const id = shortIdOf(context.runId);
+  const id = shortRestoreId(context.runId);
   const inPlace = mongo.mode === 'in-place';
   const needed = neededNames(context);
   const all = collectionsOf(set.manifest, needed ? { ...mongo, only: needed } : mongo);
   // A replay needs them under side names, too. They are copied from there.
-  const isDirect = (collection: MongoCollectionInSet): boolean =>
+  const isDirect = (collection: CollectionManifest): boolean =>
     inPlace && !mongo.replay && !collection.replay && cannotBeRenamed(collection);
   const loaded = all.filter((collection) => !isDirect(collection));
   return {
     client: context.mongo!.client(),
     set,
-    made: (replayedCollections(context) ?? loaded.map((each) => ({ ...each, metadata: () => readMetadata(set, each) })))
+    made: (
+      replayedCollections(context) ??
+      loaded.map((each) => ({ ...each, metadata: () => readCollectionMetadata(set, each) }))
+    )
       .filter((collection) => !isLeftOut(context, collection))
       .map((collection) => withSuspendedTtl(context, collection)),
     loaded,
@@ -119,7 +126,7 @@ export async function restoreWork(context: StepContext, data: RestoreData): Prom
     sideOf(collection) {
       const target = { ...collection, ...targetOf(mongo, collection) };
       return inPlace
-        ? { database: target.database, name: stagingCollection(id, target) }
+        ? { database: target.database, name: stagingCollectionName(id, target) }
         : sideBySideNamespace(id, target);
     },
   };
@@ -131,8 +138,8 @@ type Loaded = { readonly documents: number; readonly collections: number };
 async function eachStored(
   context: StepContext,
   data: RestoreData,
-  stored: readonly MongoCollectionInSet[],
-  work: (collection: MongoCollectionInSet, onDocuments: (count: number, bytes: number) => void) => Promise<void>,
+  stored: readonly CollectionManifest[],
+  work: (collection: CollectionManifest, onDocuments: (count: number, bytes: number) => void) => Promise<void>,
 ): Promise<Loaded> {
   const total = sum(stored.map(({ sizeBytes }) => sizeBytes));
   const progress = createPartsProgress({ report: context.progress, unit: 'bytes', total, items: 'documents' });
@@ -177,7 +184,9 @@ export const loadMongo = (data: RestoreData): ActStep =>
         await context.missing(where, text('missing.notInSet', { where, reason }));
       const loaded = await loadBeside(context, data);
       if (data.mongo!.mode === 'in-place') return text('load.done', { ...loaded });
-      const databases = targetDatabases(data.mongo!).map((name) => sideBySideDatabase(shortIdOf(context.runId), name));
+      const databases = targetDatabases(data.mongo!).map((name) =>
+        sideBySideDatabase(shortRestoreId(context.runId), name),
+      );
       return text('load.done.beside', { ...loaded, databases: someOf(databases) });
     }),
   });
@@ -187,7 +196,7 @@ export async function loadBeside(context: StepContext, data: RestoreData): Promi
   await removeStaged(context, data);
   const { client, id, stored } = await restoreWork(context, data);
   // Before the first name is there: what it makes is never taken for a user's.
-  await noteRestore(client, id);
+  await registerRestoreId(client, id);
   return loadStored(context, data, stored);
 }
 
@@ -196,9 +205,9 @@ export async function loadStored(context: StepContext, data: RestoreData, stored
   const { signal } = context;
   return eachStored(context, data, stored, async (collection, onDocuments) => {
     const to = sideOf(collection);
-    const metadata = await readMetadata(set, collection);
+    const metadata = await readCollectionMetadata(set, collection);
     await createCollection(client, to, metadata);
-    const refused = await loadDocuments({ client, set, collection, to, signal, onDocuments }, metadata);
+    const refused = await restoreDocuments({ client, set, collection, to, signal, onDocuments }, metadata);
     await noteRefused(context, data, collection, refused);
   });
 }
@@ -229,7 +238,7 @@ export async function compareStored(context: StepContext, data: RestoreData, sto
   const { client, sideOf } = await restoreWork(context, data);
   const { signal, untilContinued } = context;
   const pool = new WorkerPool();
-  const pace = createPace({ ...data, untilContinued });
+  const pace = createRateLimiter({ ...data, untilContinued });
   try {
     const loaded = stored.filter((each) => !isLeftOut(context, each) && whyNotLoaded(context, each) === undefined);
     const compared = await eachStored(context, data, loaded, (collection, onDocuments) => {
@@ -268,8 +277,8 @@ export const indexMongo = (data: RestoreData): ActStep =>
           context.signal,
         );
         await noteIndexes(context, collection, faults);
-        const expiry = expiryOf(metadata);
-        if (expiry !== null && isFinal) await startExpiry(work.client, side, { ...expiry, indexes: {} });
+        const expiry = collectionExpiryOf(metadata);
+        if (expiry !== null && isFinal) await enableCollectionTtl(work.client, side, { ...expiry, indexes: {} });
         if (expiry !== null && !work.inPlace) lasting += 1;
         indexes += metadata.indexes.length - faults.refused.length - faults.different.length;
         done += 1;
@@ -293,7 +302,7 @@ export const indexMongo = (data: RestoreData): ActStep =>
 async function leaveOutUnplaceable(context: StepContext, work: RestoreWork): Promise<void> {
   if (!work.inPlace) return;
   for (const [database, mine] of Map.groupBy(work.made, (each) => work.targetOf(each).database)) {
-    const names = await readNames(work.client, database);
+    const names = await readCollectionsByName(work.client, database);
     for (const collection of mine) {
       const target = work.targetOf(collection);
       if (!isTaken(names, { ...collection, ...target })) continue;
@@ -306,8 +315,8 @@ async function leaveOutUnplaceable(context: StepContext, work: RestoreWork): Pro
 /** In place a view is only tried, under a name that no collection waits under: what a server refuses must not hold up the exchange. */
 async function makeView({ client, id, inPlace, sideOf }: RestoreWork, view: MadeCollection): Promise<void> {
   const side = sideOf(view);
-  const to = inPlace ? { ...side, name: scratchCollection(id) } : side;
-  if (!(await readNames(client, to.database, to.name)).has(to.name))
+  const to = inPlace ? { ...side, name: scratchCollectionName(id) } : side;
+  if (!(await readCollectionsByName(client, to.database, to.name)).has(to.name))
     await createCollection(client, to, await view.metadata());
   if (inPlace) await client.db(to.database).command({ drop: to.name, ...MAJORITY });
 }
@@ -322,14 +331,14 @@ async function recordOf(context: StepContext, { set, mongo }: RestoreData, work:
     !isLeftOut(context, each) && !(work.inPlace && cannotBeRenamed(each));
   for (const collection of made.filter(isRecorded)) {
     const side = sideOf(collection);
-    if (!names.has(side.database)) names.set(side.database, await readNames(client, side.database));
+    if (!names.has(side.database)) names.set(side.database, await readCollectionsByName(client, side.database));
     const found = names.get(side.database)!.get(side.name);
     const isView = collection.type === 'view';
     if (!isView && !found) {
       const where = `${side.database}.${side.name}`;
       throw appError('conflict', 'backup.gone-before-finished-somebody-dropped', { where });
     }
-    const expiry = isView || work.inPlace ? null : expiryOf(await collection.metadata());
+    const expiry = isView || work.inPlace ? null : collectionExpiryOf(await collection.metadata());
     collections.push({
       ...finallyAt(collection),
       restored: isView

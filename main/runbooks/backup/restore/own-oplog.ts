@@ -3,8 +3,8 @@
 
 import { text } from '../../../../shared/text.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
-import { isReplayed } from '../../../backup/mongo/oplog/saved-writes.ts';
-import { applyWrites } from '../../../backup/mongo/restore/apply-writes.ts';
+import { needsOplogReplay } from '../../../backup/mongo/oplog/saved-writes.ts';
+import { applyCapturedOplog } from '../../../backup/mongo/restore/apply-writes.ts';
 import { dropCollection } from '../../../backup/mongo/restore/load-collection.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { onPrimary } from '../../mongo/primary.ts';
@@ -32,7 +32,7 @@ export async function applyOwnOplogAgain(context: StepContext, data: RestoreData
 
 async function applyOwnOplog(context: StepContext, data: RestoreData) {
   const { client, set, stored, sideOf } = await restoreWork(context, data);
-  const replayed = stored.filter(isReplayed);
+  const replayed = stored.filter(needsOplogReplay);
   const applied = (context.recorded(APPLIED) as number | null | undefined) ?? null;
   // Buckets are changed by byte offsets, which must not happen twice. So an interrupted time series is loaded again.
   const fresh = new Set(replayed.filter(({ type }) => applied === null || type === 'timeseries'));
@@ -44,7 +44,7 @@ async function applyOwnOplog(context: StepContext, data: RestoreData) {
   await context.record(APPLIED, applied ?? 0);
   const loaded = replayed.filter((each) => !isLeftOut(context, each) && whyNotLoaded(context, each) === undefined);
   const total = set.manifest.mongo!.oplog!.parts.reduce((sum, { documents }) => sum + documents, 0);
-  const operations = await applyWrites({
+  const operations = await applyCapturedOplog({
     client,
     set,
     targets: loaded.map((each) => ({

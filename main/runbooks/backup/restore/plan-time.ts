@@ -11,17 +11,17 @@ import {
 } from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
-import { readHeartbeat } from '../../../backup/continuous/heartbeat.ts';
-import { readCoverage } from '../../../backup/read-coverage.ts';
-import type { RedisTime } from '../../../backup/redis/replay/history.ts';
-import { persistenceOf } from '../../../backup/redis/restore/target.ts';
-import { readRedisCoverage } from '../../../backup/redis/stream/read-stream.ts';
+import { readBackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
+import { readMongoPitrCoverage } from '../../../backup/read-coverage.ts';
+import type { RedisPitrTarget } from '../../../backup/redis/replay/history.ts';
+import { readPersistenceModes } from '../../../backup/redis/restore/target.ts';
+import { readRedisPitrCoverage } from '../../../backup/redis/stream/read-stream.ts';
 import { appError, type ErrorKey } from '../../../kit/app-error.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { chosenCopy, chosenSet } from '../stored-set.ts';
 import type { RedisRestore, RestoreData } from './choice.ts';
 import { bringsAllKeys, planOfSet, redisRestore } from './plan.ts';
-import { planRedis, planMongo } from '../../../backup/recovery/planner.ts';
+import { planRedisPitr, planMongoPitr } from '../../../backup/recovery/planner.ts';
 import { DATABASE_KINDS, DATABASE_NAMES, type DatabaseKind } from '../../../../shared/backups/marks.ts';
 import type { RestoreRequest } from './parameters.ts';
 import type { AppError } from '../../../../shared/errors.ts';
@@ -123,14 +123,14 @@ async function holdsMongo(context: RunbookContext, { set, store }: RestoreReques
 }
 
 /** Null if no time is asked for, or if a backup is named and no stream was ever saved: its keys are then restored as they are. */
-async function redisTime(context: RunbookContext, asked: RestoreRequest): Promise<RedisTime | null> {
+async function redisTime(context: RunbookContext, asked: RestoreRequest): Promise<RedisPitrTarget | null> {
   const { backups, profile } = context;
   const field = asked.redisUntil === undefined ? 'until' : 'redisUntil';
   const typed = asked[field];
   if (typed === undefined) return null;
   const storeId = asked.store ? (await backups.find(asked.store)).id : undefined;
   const savedUpTo = async () =>
-    (await readRedisCoverage(backups, asked.from ?? profile.id, storeId)).spans.at(-1)?.toMs;
+    (await readRedisPitrCoverage(backups, asked.from ?? profile.id, storeId)).spans.at(-1)?.toMs;
   if (asked.set !== undefined && field === 'until' && (await savedUpTo()) === undefined) return null;
   const atMs = parseDateTime(typed).value ?? msOfMoment(momentOf(typed, field));
   await untilSaved(context, atMs, SAVED_WITHIN_MS, savedUpTo);
@@ -153,10 +153,10 @@ function momentOf(until: string, field: string): Moment {
 
 async function untilOplogSaved(context: RunbookContext, source: string, moment: Moment): Promise<void> {
   const { backups } = context;
-  const heartbeat = await readHeartbeat(backups, source).catch(() => null); // the plan says it if the store cannot be read
+  const heartbeat = await readBackupHeartbeat(backups, source).catch(() => null); // the plan says it if the store cannot be read
   if (!heartbeat?.on) return;
   await untilSaved(context, msOfMoment(moment), IDLE_OPLOG_MS + SAVED_WITHIN_MS, async () => {
-    const last = (await readCoverage(backups, source)).spans.at(-1);
+    const last = (await readMongoPitrCoverage(backups, source)).spans.at(-1);
     return last && compareMoments(last.to, moment) < 0 ? msOfMoment(last.to) - 1 : undefined;
   });
 }
@@ -170,7 +170,10 @@ async function withSet(
   if (context.mongo === null || asked.what === 'redis')
     throw appError('bad_request', 'backup.no-such-database-here', {}, { details: { field: 'what' } });
   const moment = momentOf(asked.until!, 'until');
-  const { set } = await planMongo(context.backups, asked.from ?? context.profile.id, { moment, branch: asked.branch });
+  const { set } = await planMongoPitr(context.backups, asked.from ?? context.profile.id, {
+    moment,
+    branch: asked.branch,
+  });
   // What is replaced has to be named, and nobody who restores everything should have to know that.
   const collections = asked.collections ?? (asked.mode === 'in-place' ? '*' : undefined);
   return { ...asked, what: 'mongo', collections, set: set.id };
@@ -179,10 +182,10 @@ async function withSet(
 async function withRedis(
   context: RunbookContext,
   asked: RestoreRequest,
-  time: RedisTime,
+  time: RedisPitrTarget,
   mongo: PlanDraft<RestoreData> | null,
 ): Promise<PlanDraft<RestoreData>> {
-  const { histories, exactMs } = await planRedis(context.backups, context.profile.id, time, context.signal);
+  const { histories, exactMs } = await planRedisPitr(context.backups, context.profile.id, time, context.signal);
   const own = context.profile.redis?.database;
   const redisDatabase = asked.redisDatabase ?? (asked.redisKeys === undefined ? undefined : own);
   const redis: RedisRestore = {
@@ -197,7 +200,7 @@ async function withRedis(
   const moment = exactTimeText(time.atMs);
   const sum = (figure: 'keys' | 'keysWithTtl'): number =>
     histories.reduce((all, { base }) => all + (base?.[figure] ?? 0), 0);
-  const nodes = await persistenceOf(context.redis!).catch(() => []); // the checks say why it cannot be read
+  const nodes = await readPersistenceModes(context.redis!).catch(() => []); // the checks say why it cannot be read
   const chosen = { moment, pattern: redis.keys ?? '*', database: redis.database ?? '*' };
   const upTo = mongo?.data.mongo?.replay?.upTo;
   const mode = mongo?.data.mongo?.mode ?? 'redis';

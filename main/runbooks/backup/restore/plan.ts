@@ -5,9 +5,9 @@ import type { Plan } from '../../../../shared/model/run.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { accountCollections, parseNamespace } from '../../../backup/mongo/collections/names.ts';
-import { readNames } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { persistenceOf } from '../../../backup/redis/restore/target.ts';
-import type { Manifest, MongoCollectionInSet } from '../../../backup/set/manifest.ts';
+import { readCollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { readPersistenceModes } from '../../../backup/redis/restore/target.ts';
+import type { Manifest, CollectionManifest } from '../../../backup/set/manifest.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
@@ -184,7 +184,7 @@ function titleKey(mongo: 'beside' | 'in-place' | null, redis: RedisRestore | nul
 
 async function mongoChanges(
   { mongo }: RunbookContext,
-  collections: readonly MongoCollectionInSet[],
+  collections: readonly CollectionManifest[],
   chosen: MongoChoice,
   mode: 'beside' | 'in-place',
   replay: Replay | undefined,
@@ -200,7 +200,7 @@ async function mongoChanges(
   return Promise.all(
     databases.map((database) =>
       withMongoErrors(database, async () => {
-        const names = await readNames(client, database);
+        const names = await readCollectionsByName(client, database);
         const mine = placed.filter((each) => each.database === database);
         const replaced = mine.filter(({ name }) => names.has(name));
         const counts = replaced
@@ -314,7 +314,7 @@ async function warnings(context: RunbookContext, manifest: Manifest, data: Resto
   const signsIn = (profile.mongo?.username ?? profile.mongo?.signIn) !== undefined;
   const hasKeysWithTtl = manifest.redis?.shards.some(({ keysWithTtl }) => keysWithTtl > 0);
   // Where it cannot be read now, the checks say so.
-  const nodes = data.redis && redis ? await persistenceOf(redis).catch(() => []) : [];
+  const nodes = data.redis && redis ? await readPersistenceModes(redis).catch(() => []) : [];
   return [
     ...(profileId === profile.id ? [] : [text('warning.otherProfile', { profileId })]),
     ...(data.mongo && mongo?.unconfirmed ? [text('warning.unconfirmed')] : []),

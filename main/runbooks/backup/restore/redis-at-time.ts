@@ -2,11 +2,11 @@
 // then read that backup. A console that resumes the run and does not find it replays again.
 
 import { inBoth, say, text } from '../../../../shared/text.ts';
-import type { RedisTime } from '../../../backup/redis/replay/history.ts';
-import { eachKey } from '../../../backup/redis/restore/each-key.ts';
+import type { RedisPitrTarget } from '../../../backup/redis/replay/history.ts';
+import { eachKeyToRestore } from '../../../backup/redis/restore/each-key.ts';
 import { hasExpired } from '../../../backup/redis/restore/keys.ts';
-import { eachNewerKey, removeNewerKeys } from '../../../backup/redis/restore/newer-keys.ts';
-import type { OpenSet } from '../../../backup/set/open-set.ts';
+import { eachKeyNotInBackup, removeKeysNotInBackup } from '../../../backup/redis/restore/newer-keys.ts';
+import type { OpenedBackup } from '../../../backup/set/open-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ActStep, CheckStep, ChangeEstimate, StepContext, RunbookContext } from '../../../runbook/runbook.ts';
 import { check, journalledAct } from '../../parts.ts';
@@ -18,8 +18,8 @@ import { functionsIn } from './plan.ts';
 import { forgetReplayed, prepareReplay, replayedSet, withRedisAt, MEMORY_PER_BYTE } from './redis-state.ts';
 import { compareRedis, keysOptions, checkKeyConflicts, restoreFunctions, restoreRedis } from './redis.ts';
 import { exactTimeText } from '../../../../shared/backups/moment.ts';
-import { planRedis } from '../../../backup/recovery/planner.ts';
-import { roomForKeys } from '../../../backup/redis/restore/room-for-keys.ts';
+import { planRedisPitr } from '../../../backup/recovery/planner.ts';
+import { estimateRestoreMemory } from '../../../backup/redis/restore/room-for-keys.ts';
 import { readByTrial } from './forecast/trial.ts';
 import { usualSpare } from './spare-server.ts';
 
@@ -30,10 +30,10 @@ export interface RedisSteps {
   readonly writing: readonly ActStep[];
 }
 
-export function redisAtTime(asked: RestoreData, time: RedisTime): RedisSteps {
+export function redisAtTime(asked: RestoreData, time: RedisPitrTarget): RedisSteps {
   const data = { ...asked, fetchFrom: null };
   const { conflict, functions, removesNewer, expectsNoFunctions } = data.redis!;
-  const replayed = (context: StepContext): Promise<OpenSet> => replayedSet(context, time, context.runId);
+  const replayed = (context: StepContext): Promise<OpenedBackup> => replayedSet(context, time, context.runId);
   const onReplayed = (step: ActStep): ActStep => ({
     ...step,
     act: async (context) => step.act(reading(context, await replayed(context))),
@@ -63,22 +63,22 @@ export function redisAtTime(asked: RestoreData, time: RedisTime): RedisSteps {
 const LIBRARIES = 'redis-libraries';
 
 /** Whichever backup a step opens, it gets this one. */
-function reading<Context extends RunbookContext>(context: Context, set: OpenSet): Context {
+function reading<Context extends RunbookContext>(context: Context, set: OpenedBackup): Context {
   return { ...context, backups: { ...context.backups, open: async () => set, manifestOf: async () => set.manifest } };
 }
 
-const replayCheck = (time: RedisTime): CheckStep =>
+const replayCheck = (time: RedisPitrTarget): CheckStep =>
   check('redisReplay', async (context) => {
     const { server, version } = (await prepareReplay(context, time)).program;
     return { ok: true, text: text('redisReplay.ok', { server: `${server} ${version}` }) };
   });
 
 /** It replays only if the full backup and the stream together might not fit. A plan writes to no spare server. */
-const roomAtTimeCheck = (data: RestoreData, time: RedisTime): CheckStep =>
+const roomAtTimeCheck = (data: RestoreData, time: RedisPitrTarget): CheckStep =>
   check('redisRoom', async (context) => {
-    const { histories } = await planRedis(context.backups, context.profile.id, time, context.signal);
+    const { histories } = await planRedisPitr(context.backups, context.profile.id, time, context.signal);
     const { manifest } = histories[0]!.set;
-    const nodes = await roomForKeys({ redis: context.redis!, manifest, set: null, isChosen: () => true });
+    const nodes = await estimateRestoreMemory({ redis: context.redis!, manifest, set: null, isChosen: () => true });
     if (nodes.length === 0) return { ok: true, text: text('redisRoom.unlimited') };
     const grownBytes = MEMORY_PER_BYTE * histories.reduce((sum, { streamBytes }) => sum + streamBytes, 0);
     const least = nodes.reduce((a, b) => (a.freeBytes - a.needBytes <= b.freeBytes - b.needBytes ? a : b));
@@ -93,7 +93,7 @@ const roomAtTimeCheck = (data: RestoreData, time: RedisTime): CheckStep =>
     );
   });
 
-const replayRedis = (data: RestoreData, time: RedisTime): ActStep =>
+const replayRedis = (data: RestoreData, time: RedisPitrTarget): ActStep =>
   journalledAct('redis-replayed', {
     id: 'redis-replay',
     title: text('act.redisReplay', { moment: exactTimeText(time.atMs) }),
@@ -111,7 +111,7 @@ const replayRedis = (data: RestoreData, time: RedisTime): ActStep =>
       await context.record(LIBRARIES, functionsIn(set.manifest));
       await context.record(REPLAYED_KEYS, redisSizeOf(set.manifest));
       let [keys, expired] = [0, 0];
-      await eachKey(await keysOptions(inside, data), (key) => {
+      await eachKeyToRestore(await keysOptions(inside, data), (key) => {
         if (hasExpired(key, context.clock)) expired += 1;
         else keys += 1;
         return undefined;
@@ -121,13 +121,13 @@ const replayRedis = (data: RestoreData, time: RedisTime): ActStep =>
   });
 
 const estimate =
-  (data: RestoreData, time: RedisTime) =>
+  (data: RestoreData, time: RedisPitrTarget) =>
   (context: StepContext): Promise<ChangeEstimate> =>
     withRedisAt(context, time, async (set) => {
       const options = await keysOptions(reading(context, set), data, async ({ clock }) => clock.now());
       const { changes, text: summary } = await estimateRedis(options, data);
       const after = text(data.redis!.removesNewer ? 'after.newer.remove' : 'after.stays');
-      const newer = { where: '*', now: text('now.newer', { keys: await eachNewerKey(options) }), after };
+      const newer = { where: '*', now: text('now.newer', { keys: await eachKeyNotInBackup(options) }), after };
       return { text: summary, changes: [...changes, newer] };
     });
 
@@ -148,7 +148,8 @@ const removeNewer = (data: RestoreData): ActStep =>
     title: text('act.redisNewer'),
     commands: [{ where: 'Redis', command: 'UNLINK <key>' }],
     cancellable: true,
-    act: async (context) => text('redisNewer.done', { keys: await removeNewerKeys(await keysOptions(context, data)) }),
+    act: async (context) =>
+      text('redisNewer.done', { keys: await removeKeysNotInBackup(await keysOptions(context, data)) }),
   });
 
 const forget = (): ActStep =>

@@ -2,13 +2,17 @@
 
 import { randomUUID } from 'node:crypto';
 import { AppError } from '../../../../shared/errors.ts';
-import { originOf, type RedisTime, type ShardHistory } from '../../../backup/redis/replay/history.ts';
-import { openReplayed, replayShards, type ReplayOptions } from '../../../backup/redis/replay/replay-shards.ts';
-import type { KeysOptions } from '../../../backup/redis/restore/each-key.ts';
-import { countChanges, type KeyChanges } from '../../../backup/redis/restore/newer-keys.ts';
+import { readRdbSourceServer, type RedisPitrTarget, type ShardHistory } from '../../../backup/redis/replay/history.ts';
+import {
+  openReplayedBackup,
+  replayShards,
+  type ReplayShardsOptions,
+} from '../../../backup/redis/replay/replay-shards.ts';
+import type { KeyRestoreContext } from '../../../backup/redis/restore/each-key.ts';
+import { countRestoreKeyChanges, type RestoreKeyChangeCounts } from '../../../backup/redis/restore/newer-keys.ts';
 import { restoreKeys } from '../../../backup/redis/restore/restore-keys.ts';
-import { isOlder } from '../../../backup/mongo/collections/needed-version.ts';
-import type { OpenSet } from '../../../backup/set/open-set.ts';
+import { isOlderVersion } from '../../../backup/mongo/collections/needed-version.ts';
+import type { OpenedBackup } from '../../../backup/set/open-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { removePath } from '../../../kit/platform/files.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
@@ -16,10 +20,10 @@ import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { RedisProgram } from '../../../scratch/redis-programs.ts';
 import type { OpenScratchOptions } from '../../../scratch/scratch-targets.ts';
 import { compilePattern } from '../../../redis/keys/key-pattern.ts';
-import { planRedis } from '../../../backup/recovery/planner.ts';
+import { planRedisPitr } from '../../../backup/recovery/planner.ts';
 import { noteRedisReplay } from './forecast/duration.ts';
 import { onSpare, requireSpare, usualSpare, type SpareContext } from './spare-server.ts';
-import { requireSendable } from '../../../backup/redis/replay/send-shard.ts';
+import { requireNoHashFieldTtls } from '../../../backup/redis/replay/send-shard.ts';
 
 export type ReplayContext = Pick<RunbookContext, 'backups' | 'clock'> & SpareContext;
 
@@ -39,9 +43,9 @@ export interface Replayer {
 }
 
 /** Reads no stream, so a plan can afford it. Throws `bad_request` in a gap, `not_found` without a fitting server, and `limited`. */
-export async function prepareReplay(context: ReplayContext, time: RedisTime): Promise<Replayer> {
+export async function prepareReplay(context: ReplayContext, time: RedisPitrTarget): Promise<Replayer> {
   const { backups, profile, signal } = context;
-  return replayerFor(context, (await planRedis(backups, profile.id, time, signal)).histories, time.replayOn);
+  return replayerFor(context, (await planRedisPitr(backups, profile.id, time, signal)).histories, time.replayOn);
 }
 
 async function replayerFor(
@@ -50,7 +54,9 @@ async function replayerFor(
   spare = usualSpare(),
 ): Promise<Replayer> {
   const { scratch } = context;
-  const wanted = (await Promise.all(histories.map(originOf))).reduce((a, b) => (isOlder(a.version, b.version) ? b : a));
+  const wanted = (await Promise.all(histories.map(readRdbSourceServer))).reduce((a, b) =>
+    isOlderVersion(a.version, b.version) ? b : a,
+  );
   const sizes = histories.map(({ set, base, streamBytes }) => {
     const file = set.manifest.files.find(({ path }) => path === base?.file);
     const baseBytes = file?.chunks?.plainBytes ?? file?.sizeBytes ?? 0;
@@ -62,7 +68,7 @@ async function replayerFor(
   if (freeDisk < diskBytes || (spare === undefined && freeMemory < memoryBytes))
     throw appError('limited', 'backup.replay-needs-room', { diskBytes, memoryBytes, freeDisk, freeMemory });
   if (spare !== undefined) {
-    for (const history of histories) requireSendable(history);
+    for (const history of histories) requireNoHashFieldTtls(history);
     const release = await requireSpare(context, spare, wanted, memoryBytes);
     return { histories, program: { ...release, path: '', isNamed: true }, spare };
   }
@@ -74,18 +80,23 @@ async function replayerFor(
   return { histories, program };
 }
 
-interface Watching extends Pick<ReplayOptions, 'onShards'> {
+interface Watching extends Pick<ReplayShardsOptions, 'onShards'> {
   readonly onWaiting?: () => void;
   /** The replay ends at about this time, and how long it takes is noted in the store. Plans and previews note nothing. */
   readonly timedUpToMs?: number;
 }
 
 /** Keeps the result under `name` until `forgetReplayed`, and replays only if it is not there. */
-export async function replayedSet(context: ReplayContext, time: RedisTime, name: string, watching: Watching = {}) {
+export async function replayedSet(
+  context: ReplayContext,
+  time: RedisPitrTarget,
+  name: string,
+  watching: Watching = {},
+) {
   const { backups, profile, scratch, signal } = context;
   const folder = scratch.workFolder(name);
-  const { histories } = await planRedis(backups, profile.id, time, signal);
-  const kept = await openReplayed(folder, histories[0]!.set);
+  const { histories } = await planRedisPitr(backups, profile.id, time, signal);
+  const kept = await openReplayedBackup(folder, histories[0]!.set);
   if (kept) return kept;
   for (let tries = 1; ; tries += 1) {
     const replayer = await prepareReplay(context, time);
@@ -106,7 +117,7 @@ export async function replayedWhole(
   name: string,
   replayOn?: string,
   watching: Watching = {},
-): Promise<OpenSet> {
+): Promise<OpenedBackup> {
   const replayer = await replayerFor(context, histories, replayOn);
   return replay(context, replayer, {
     ...watching,
@@ -118,8 +129,8 @@ export async function replayedWhole(
 async function replay(
   context: ReplayContext,
   replayer: Replayer,
-  { onWaiting: tellWaiting, timedUpToMs, ...options }: Watching & Pick<ReplayOptions, 'time' | 'folder'>,
-): Promise<OpenSet> {
+  { onWaiting: tellWaiting, timedUpToMs, ...options }: Watching & Pick<ReplayShardsOptions, 'time' | 'folder'>,
+): Promise<OpenedBackup> {
   const { clock, signal } = context;
   const startedMs = performance.now();
   let hasWaited = false;
@@ -127,7 +138,7 @@ async function replay(
     hasWaited = true;
     tellWaiting?.();
   };
-  const withServer: ReplayOptions['withServer'] = (use, onFolder) =>
+  const withServer: ReplayShardsOptions['withServer'] = (use, onFolder) =>
     onReplayer(context, replayer, use, { onFolder, onWaiting });
   const set = await replayShards(replayer.histories, {
     ...options,
@@ -165,8 +176,8 @@ async function onReplayer<Result>(
 /** The set exists only while `use` runs. */
 export async function withRedisAt<Result>(
   context: ReplayContext,
-  time: RedisTime,
-  use: (set: OpenSet) => Promise<Result>,
+  time: RedisPitrTarget,
+  use: (set: OpenedBackup) => Promise<Result>,
 ): Promise<Result> {
   const name = randomUUID();
   try {
@@ -179,7 +190,7 @@ export async function withRedisAt<Result>(
 /** `read` gets a scratch server that holds only this key, with the TTL that it had then, or nothing. */
 export function keyAt<Result>(
   context: ReplayContext,
-  time: RedisTime,
+  time: RedisPitrTarget,
   { key, database }: { readonly key: Buffer; readonly database: number },
   read: (redis: RedisAccess, node: string) => Promise<Result>,
 ): Promise<Result> {
@@ -196,14 +207,16 @@ export function keyAt<Result>(
 /** Compares that time with the servers now. `keys` is a pattern. */
 export function changesAt(
   context: ReplayContext & { readonly redis: RedisAccess },
-  time: RedisTime,
+  time: RedisPitrTarget,
   { keys, database }: { readonly keys?: string | undefined; readonly database?: number | undefined } = {},
-): Promise<KeyChanges> {
+): Promise<RestoreKeyChangeCounts> {
   const chosen = { filter: keys === undefined ? null : compilePattern(keys), database: database ?? null };
-  return withRedisAt(context, time, (set) => countChanges({ ...allKeysOf(context, context.redis, set), ...chosen }));
+  return withRedisAt(context, time, (set) =>
+    countRestoreKeyChanges({ ...allKeysOf(context, context.redis, set), ...chosen }),
+  );
 }
 
-function allKeysOf({ clock, signal }: ReplayContext, redis: RedisAccess, set: OpenSet): KeysOptions {
+function allKeysOf({ clock, signal }: ReplayContext, redis: RedisAccess, set: OpenedBackup): KeyRestoreContext {
   const all = { filter: null, database: null, shiftsToMs: null };
   return { redis, set, inSet: set.manifest.redis!, ...all, clock, signal, onKeys: () => undefined };
 }

@@ -2,18 +2,23 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { text } from '../../../../shared/text.ts';
-import { compareKeys, countExisting, FIRST_VALUES, SAMPLE_EVERY } from '../../../backup/redis/restore/compare-keys.ts';
-import type { KeysOptions } from '../../../backup/redis/restore/each-key.ts';
-import { librariesOf, loadLibraries } from '../../../backup/redis/restore/functions.ts';
-import { restoreKeys, type LeftKeys } from '../../../backup/redis/restore/restore-keys.ts';
 import {
-  limitsOf,
-  persistenceOf,
+  compareRestoredKeys,
+  countExistingKeys,
+  COMPARE_FIRST_N_VALUES,
+  COMPARE_EVERY_NTH_VALUE,
+} from '../../../backup/redis/restore/compare-keys.ts';
+import type { KeyRestoreContext } from '../../../backup/redis/restore/each-key.ts';
+import { readFunctionLibraries, loadFunctionLibraries } from '../../../backup/redis/restore/functions.ts';
+import { restoreKeys, type UnrestoredKeys } from '../../../backup/redis/restore/restore-keys.ts';
+import {
+  readRestoreTargetLimits,
+  readPersistenceModes,
   primariesOf,
-  targetForm,
-  writeSnapshot,
+  readTargetRdbFormat,
+  saveRdbSnapshot,
 } from '../../../backup/redis/restore/target.ts';
-import type { OpenSet } from '../../../backup/set/open-set.ts';
+import type { OpenedBackup } from '../../../backup/set/open-set.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
@@ -35,7 +40,7 @@ export async function keysOptions(
   context: StepContext,
   data: RestoreData,
   shiftsTo: (context: StepContext) => Promise<number> = shiftMoment,
-): Promise<KeysOptions> {
+): Promise<KeyRestoreContext> {
   const set = await openPaced(context, data);
   const inSet = set.manifest.redis!;
   const total = inSet.shards.reduce((sum, { keys }) => sum + keys, 0);
@@ -46,7 +51,7 @@ export async function keysOptions(
     inSet,
     filter: keys === undefined ? null : compilePattern(keys),
     database: database ?? null,
-    ...(leavesUnfit && { limits: await limitsOf(context.redis!) }),
+    ...(leavesUnfit && { limits: await readRestoreTargetLimits(context.redis!) }),
     shiftsToMs: shiftsTimes ? await shiftsTo(context) : null,
     clock: context.clock,
     signal: context.signal,
@@ -71,7 +76,7 @@ export const checkKeyConflicts = (data: RestoreData): ActStep =>
     commands: [{ where: 'Redis', command: 'EXISTS <key>' }],
     cancellable: true,
     async act(context) {
-      const { existing, example } = await countExisting(await keysOptions(context, data));
+      const { existing, example } = await countExistingKeys(await keysOptions(context, data));
       if (existing > 0) {
         throw appError(
           'conflict',
@@ -105,7 +110,7 @@ export const restoreRedis = (data: RestoreData): ActStep => {
       if (context.recorded(EVICTED) === undefined) await context.record(EVICTED, await evictedOn(redis));
       const { restored, skipped, expired, left } = await restoreKeys({
         ...(await keysOptions(context, data)),
-        form: await targetForm(redis),
+        form: await readTargetRdbFormat(redis),
         conflict: policy,
         onAgain: () => context.note(text('redis.again')),
       });
@@ -134,11 +139,14 @@ export const compareRedis = (data: RestoreData): ActStep =>
     title: text('act.redisCompare'),
     commands: [
       { where: 'Redis', command: 'PEXPIRETIME <key>' },
-      { where: 'Redis', command: `DUMP <the first ${FIRST_VALUES} keys, then every ${SAMPLE_EVERY}th>` },
+      {
+        where: 'Redis',
+        command: `DUMP <the first ${COMPARE_FIRST_N_VALUES} keys, then every ${COMPARE_EVERY_NTH_VALUE}th>`,
+      },
     ],
     cancellable: true,
     async act(context) {
-      const found = await compareKeys(await keysOptions(context, data));
+      const found = await compareRestoredKeys(await keysOptions(context, data));
       const skipped = Number(context.recorded('redis-skipped') ?? 0);
       const left = Number(context.recorded('redis-left') ?? 0);
       const evicted = await evictedSince(context);
@@ -199,19 +207,19 @@ export const compareRedis = (data: RestoreData): ActStep =>
   });
 
 /** What they keep beside their keys comes with no key; whoever restores a few keys does not ask for it. */
-function modulesWithMore({ manifest }: OpenSet, { keys, database }: RedisRestore): readonly string[] {
+function modulesWithMore({ manifest }: OpenedBackup, { keys, database }: RedisRestore): readonly string[] {
   if (keys !== undefined || database !== undefined) return [];
   const modules = manifest.redis!.shards.flatMap((shard) => Object.entries(shard.modules ?? {}));
   return [...new Set(modules.flatMap(([name, { hasMore }]) => (hasMore ? [name] : [])))].sort();
 }
 
 /** The server refused them to the scan that made the set. */
-function lacksAskedFunctions({ manifest }: OpenSet, { keys, database }: RedisRestore): boolean {
+function lacksAskedFunctions({ manifest }: OpenedBackup, { keys, database }: RedisRestore): boolean {
   const isWhole = keys === undefined && database === undefined;
   return isWhole && manifest.redis!.shards.some(({ functionsDenied }) => functionsDenied);
 }
 
-const keysIn = (left: readonly LeftKeys[]): number => left.reduce((sum, { keys }) => sum + keys, 0);
+const keysIn = (left: readonly UnrestoredKeys[]): number => left.reduce((sum, { keys }) => sum + keys, 0);
 
 /** By node; nothing of one that does not tell. */
 export async function evictedOn(redis: RedisAccess): Promise<Readonly<Record<string, number>>> {
@@ -238,8 +246,8 @@ export const saveRedis = (): ActStep =>
     commands: [{ where: 'Redis', command: 'BGSAVE' }],
     cancellable: true,
     async act(context) {
-      const nodes = (await persistenceOf(context.redis!)).filter(({ keeps }) => keeps !== 'file');
-      await Promise.all(nodes.map(({ node }) => writeSnapshot(context.redis!, node, context)));
+      const nodes = (await readPersistenceModes(context.redis!)).filter(({ keeps }) => keeps !== 'file');
+      await Promise.all(nodes.map(({ node }) => saveRdbSnapshot(context.redis!, node, context)));
       return text('redisSave.done', { nodes: nodes.length });
     },
   });
@@ -257,9 +265,9 @@ export const restoreFunctions = (data: RestoreData): ActStep => {
     async act(context) {
       const set = await openChosen(context, data);
       try {
-        const libraries = await librariesOf(set, set.manifest.redis!);
+        const libraries = await readFunctionLibraries(set, set.manifest.redis!);
         const options = { replaces, signal: context.signal };
-        const { loaded, left, nodes } = await loadLibraries(context.redis!, libraries, options);
+        const { loaded, left, nodes } = await loadFunctionLibraries(context.redis!, libraries, options);
         await context.record('redis-functions-left', left.length);
         return left.length === 0
           ? text('redisFunctions.done', { loaded, nodes })

@@ -1,9 +1,9 @@
 // Removes what a restore has made beside the user's collections.
 
 import type { MongoClient } from 'mongodb';
-import { readNames } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { shortIdOf, sideBySideDatabase } from '../../../backup/mongo/in-place/restore-names.ts';
-import { forgetRestored } from '../../../backup/mongo/in-place/restored-record.ts';
+import { readCollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
+import { shortRestoreId, sideBySideDatabase } from '../../../backup/mongo/in-place/restore-names.ts';
+import { clearRestoredRecord } from '../../../backup/mongo/in-place/restored-record.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { parseWorkingName } from '../../../mongo/own-names.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
@@ -17,7 +17,7 @@ import { databasesOfReplay } from './journalled.ts';
  * it stays from the first exchange of names: clients may have written to it since, so it goes only by `backup.release`.
  */
 export async function removeStaged(context: StepContext, data: RestoreData): Promise<void> {
-  const [client, id] = [context.mongo!.client(), shortIdOf(context.runId)];
+  const [client, id] = [context.mongo!.client(), shortRestoreId(context.runId)];
   if (data.mongo!.mode === 'beside') {
     if (context.recorded('mongo-indexed') === true) return;
     for (const database of new Set([...targetDatabases(data.mongo!), ...databasesOfReplay(context)]))
@@ -30,16 +30,16 @@ export async function removeStaged(context: StepContext, data: RestoreData): Pro
       const working = parseWorkingName(name);
       return working?.kind === 'side' && working.id === id;
     };
-    for (const side of [...(await readNames(client, database)).keys()].filter(isOwn))
+    for (const side of [...(await readCollectionsByName(client, database)).keys()].filter(isOwn))
       await client.db(database).command({ drop: side, ...MAJORITY });
   }
-  await forgetRestored(client, id);
+  await clearRestoredRecord(client, id);
 }
 
 /** The role `restore` may drop collections and no database; one without collections is none. */
 export async function dropSideBySideDatabase(client: MongoClient, database: string): Promise<void> {
   const db = client.db(database);
-  const names = [...(await readNames(client, database)).keys()];
+  const names = [...(await readCollectionsByName(client, database)).keys()];
   if (names.length === 0) return;
   try {
     await db.dropDatabase(MAJORITY);

@@ -4,19 +4,19 @@
 import { momentText, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
 import { text } from '../../../../shared/text.ts';
 import { parseUserNamespace, namespaceOf, parseNamespace } from '../../../backup/mongo/collections/names.ts';
-import { scratchCollection } from '../../../backup/mongo/in-place/restore-names.ts';
-import type { ModelledCollection } from '../../../backup/mongo/oplog/catalogue-model.ts';
-import { entriesOf, type OplogEntry } from '../../../backup/mongo/oplog/entries.ts';
-import { newNames } from '../../../backup/mongo/oplog/new-names.ts';
+import { scratchCollectionName } from '../../../backup/mongo/in-place/restore-names.ts';
+import type { ReplayCollectionState } from '../../../backup/mongo/oplog/catalogue-model.ts';
+import { readOplogEntries, type OplogEntry } from '../../../backup/mongo/oplog/entries.ts';
+import { namespacesCreatedAfter } from '../../../backup/mongo/oplog/new-names.ts';
 import { ReplayNotResumable } from '../../../backup/mongo/oplog/replay-point.ts';
 import { replayOplog } from '../../../backup/mongo/oplog/replay.ts';
-import { namesThroughRenames, surveyOplog } from '../../../backup/mongo/oplog/survey.ts';
-import { readMetadata } from '../../../backup/mongo/restore/load-collection.ts';
-import { withOutrun } from '../../../backup/read-coverage.ts';
-import { openSlice, type OpenSlice, type PlannedSlice } from '../../../backup/mongo/oplog/open-slice.ts';
-import { sliceHeader } from '../../../backup/set/manifest-figures.ts';
-import type { DumpInSet, Manifest, MongoMissing } from '../../../backup/set/manifest.ts';
-import { faultIn, verifySet } from '../../../backup/verify-set.ts';
+import { namespacesAcrossRenames, surveyOplog } from '../../../backup/mongo/oplog/survey.ts';
+import { readCollectionMetadata } from '../../../backup/mongo/restore/load-collection.ts';
+import { withOplogRolloverCheck } from '../../../backup/read-coverage.ts';
+import { openOplogSlice, type OpenOplogSlice, type PlannedOplogSlice } from '../../../backup/mongo/oplog/open-slice.ts';
+import { buildOplogSliceHeader } from '../../../backup/set/manifest-figures.ts';
+import type { MongodumpManifest, Manifest, UnreadableNamespace } from '../../../backup/set/manifest.ts';
+import { backupFileFault, verifyBackupSet } from '../../../backup/verify-set.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { onPrimary, withMongoErrors } from '../../mongo/primary.ts';
@@ -39,8 +39,8 @@ import {
 import { compareBeside, loadBeside, restoreWork } from './mongo.ts';
 import { applyOwnOplogAgain } from './own-oplog.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
-import { planMongo } from '../../../backup/recovery/planner.ts';
-import { hashOfEntry } from '../../../backup/mongo/oplog/lineage.ts';
+import { planMongoPitr } from '../../../backup/recovery/planner.ts';
+import { hashOplogEntry } from '../../../backup/mongo/oplog/lineage.ts';
 
 /** The form says it where the moment is typed. */
 const OF_MOMENT = { field: 'until' } as const;
@@ -71,11 +71,11 @@ export async function planReplay(
       { profileId },
       { details: { field: 'from' } },
     );
-  const point = await planMongo(backups, profileId, {
+  const point = await planMongoPitr(backups, profileId, {
     moment: upTo,
     set: id,
     branch,
-    ...(profileId === profile.id && { explain: (coverage) => withOutrun(coverage, servers, clock) }),
+    ...(profileId === profile.id && { explain: (coverage) => withOplogRolloverCheck(coverage, servers, clock) }),
   });
   return {
     upTo,
@@ -104,7 +104,11 @@ interface WantedReplay {
  * Collections of a dump were read while clients wrote. With all that was written meanwhile they are as they were at its end, and at no
  * moment before or after it. To the second, as moments are typed.
  */
-function replayOfDump({ upTo }: NonNullable<DumpInSet['oplog']>, typed: Moment, everyDatabase: boolean): Replay {
+function replayOfDump(
+  { upTo }: NonNullable<MongodumpManifest['oplog']>,
+  typed: Moment,
+  everyDatabase: boolean,
+): Replay {
   if (msOfMoment(typed) !== msOfMoment(upTo)) {
     throw appError(
       'bad_request',
@@ -125,14 +129,14 @@ export async function namesCreatedIn(
   const { backups, signal } = context;
   const { slices, after, upTo, isOfDump } = replayOf;
   async function* entries(): AsyncGenerator<OplogEntry> {
-    if (isOfDump) yield* entriesOf([await backups.open(id)], upTo);
+    if (isOfDump) yield* readOplogEntries([await backups.open(id)], upTo);
     for (const slice of slices) {
       signal.throwIfAborted();
-      yield* entriesOf([await openPlanned(context, replayOf, slice)], upTo);
+      yield* readOplogEntries([await openPlanned(context, replayOf, slice)], upTo);
     }
   }
   const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(context.mongo!.client()));
-  return [...(await newNames(entries(), after))].sort().filter((namespace) => {
+  return [...(await namespacesCreatedAfter(entries(), after))].sort().filter((namespace) => {
     const { database, name } = parseNamespace(namespace);
     const isOfServer = name.startsWith('system.') && name !== 'system.js';
     return !isOfServer && !own.hasDatabase(database) && !own.hasCollection(name);
@@ -151,8 +155,8 @@ export const verifySlices = (data: RestoreData, replayOf: Replay): ActStep =>
       for (const [index, planned] of slices.entries()) {
         const slice = await openPlanned(context, replayOf, planned);
         const { id, oplog, files } = slice.manifest;
-        if (id === planned.id && (!oplog || sliceHeader(id, oplog, files).link !== planned.link))
-          throw damagedSet(id, [faultIn(id, errorPart('damage.other-slice'))]);
+        if (id === planned.id && (!oplog || buildOplogSliceHeader(id, oplog, files).link !== planned.link))
+          throw damagedSet(id, [backupFileFault(id, errorPart('damage.other-slice'))]);
         if (!verified.has(id)) bytes += await verifySlice(context, slice);
         verified.add(id);
         context.progress({ done: index + 1, total: slices.length, unit: 'files', detail: null });
@@ -161,8 +165,8 @@ export const verifySlices = (data: RestoreData, replayOf: Replay): ActStep =>
       const { only } = data.mongo!;
       if (only !== undefined) {
         const opened = await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
-        const { renames } = await surveyOplog(entriesOf(opened, upTo, { isLent: true }), after);
-        await recordNeeded(context, [...namesThroughRenames(only, renames)]);
+        const { renames } = await surveyOplog(readOplogEntries(opened, upTo, { isLent: true }), after);
+        await recordNeeded(context, [...namespacesAcrossRenames(only, renames)]);
       }
       return text('verifyOplog.done', { slices: slices.length, bytes });
     },
@@ -173,15 +177,15 @@ async function requireSameHistory(context: RunbookContext, data: RestoreData, re
   const { mongo } = await context.backups.manifestOf(data.set, data.fetchFrom ?? undefined);
   const [expected, first] = [mongo?.lineage?.entry?.hash, replayOf.slices[0]];
   if (expected === undefined || first === undefined) return;
-  for await (const { at, fields } of entriesOf([await openPlanned(context, replayOf, first)], replayOf.after))
-    if (at === replayOf.after && hashOfEntry(fields) === expected) return;
+  for await (const { at, fields } of readOplogEntries([await openPlanned(context, replayOf, first)], replayOf.after))
+    if (at === replayOf.after && hashOplogEntry(fields) === expected) return;
   throw appError('conflict', 'backup.set-of-other-history', { id: data.set }, { retryable: false });
 }
 
 /** Resolves with the bytes that were read. */
-async function verifySlice(context: RunbookContext, slice: OpenSlice): Promise<number> {
+async function verifySlice(context: RunbookContext, slice: OpenOplogSlice): Promise<number> {
   try {
-    const { faults, bytes } = await verifySet({
+    const { faults, bytes } = await verifyBackupSet({
       files: slice.files,
       keys: context.backups.keys,
       signal: context.signal,
@@ -198,9 +202,9 @@ async function verifySlice(context: RunbookContext, slice: OpenSlice): Promise<n
 export function openPlanned(
   { backups: { oplog }, profile, signal }: RunbookContext,
   { source }: Replay,
-  slice: PlannedSlice,
-): Promise<OpenSlice> {
-  return openSlice({ oplog, profileId: source ?? profile.id, signal }, slice);
+  slice: PlannedOplogSlice,
+): Promise<OpenOplogSlice> {
+  return openOplogSlice({ oplog, profileId: source ?? profile.id, signal }, slice);
 }
 
 export const replayMongo = (data: RestoreData, replayOf: Replay): ActStep => ({
@@ -245,7 +249,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
   const { client, id, set, loaded, sideOf } = await restoreWork(context, data);
   const opened = isOfDump ? [set] : await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
   const paced = opened.map((slice) => ({ ...slice, ...(set.pace && { pace: set.pace }) }));
-  const found = await surveyOplog(entriesOf(opened, upTo, { isLent: true }), after);
+  const found = await surveyOplog(readOplogEntries(opened, upTo, { isLent: true }), after);
   const own = await readOwnNames(client, found.restores);
   const isWanted = (database: string): boolean =>
     data.mongo!.databases.includes(database) || (everyDatabase && !own.hasDatabase(database));
@@ -253,7 +257,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
   let operations = from?.operations ?? 0;
   const collections = await replayOplog({
     client,
-    entries: entriesOf(paced, upTo, { isLent: true }),
+    entries: readOplogEntries(paced, upTo, { isLent: true }),
     survey: found,
     after,
     collections: [
@@ -263,7 +267,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
           const { database, name, type } = each;
           const leftOut = whyNotLoaded(context, each);
           return {
-            ...(await readMetadata(set, each)),
+            ...(await readCollectionMetadata(set, each)),
             database,
             name,
             type,
@@ -284,7 +288,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
       ? { needed: new Set(neededNames(context) ?? data.mongo!.only), asked: new Set(data.mongo!.only) }
       : null,
     placeOf: sideOf,
-    scratchName: scratchCollection(id),
+    scratchName: scratchCollectionName(id),
     from,
     onPoint: (point) => recordPoint(context, point),
     signal: context.signal,
@@ -298,7 +302,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
 }
 
 /** Writes to it are passed over, until somebody drops it. Of a whole database nobody knows the collections. */
-function asLeftOut({ namespace, reason }: MongoMissing): readonly ModelledCollection[] {
+function asLeftOut({ namespace, reason }: UnreadableNamespace): readonly ReplayCollectionState[] {
   if (!namespace.includes('.')) return [];
   return [{ ...parseNamespace(namespace), type: 'collection', options: {}, indexes: [], leftOut: reason }];
 }

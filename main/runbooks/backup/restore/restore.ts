@@ -2,9 +2,9 @@
 // collections; Redis keys go to whichever node owns their slot now. Never drops before the replacement is proven.
 
 import { text } from '../../../../shared/text.ts';
-import { dataFilesOf } from '../../../backup/mongo/collections/data-files.ts';
-import { isAccounts } from '../../../backup/mongo/collections/names.ts';
-import type { SetStore } from '../../../backup/stores/set-store.ts';
+import { collectionDataFiles } from '../../../backup/mongo/collections/data-files.ts';
+import { isInAdminDatabase } from '../../../backup/mongo/collections/names.ts';
+import type { BackupSetStore } from '../../../backup/stores/set-store.ts';
 import { defineRunbook, type ActStep, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { mongoTargetCheck, needsOfRestore, rightsCheck, needsOfReplay } from '../../mongo/primary.ts';
 import { journalledAct, wordsIn } from '../../parts.ts';
@@ -96,7 +96,7 @@ function redisOfSet(data: RestoreData): RedisSteps {
   };
 }
 
-function readFrom({ backups }: StepContext, set: string, fetchFrom: RestoreData['fetchFrom']): Promise<SetStore> {
+function readFrom({ backups }: StepContext, set: string, fetchFrom: RestoreData['fetchFrom']): Promise<BackupSetStore> {
   return fetchFrom ? backups.find(fetchFrom) : backups.holderOf(set);
 }
 
@@ -113,8 +113,8 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestoreData): Act
         ...(mongo
           ? [
               ...collectionsOf(manifest, mongo),
-              ...(mongo.accounts ? (manifest.mongo?.collections.filter(isAccounts) ?? []) : []),
-            ].flatMap((each) => [each.metadataFile, ...dataFilesOf(each).map(({ file }) => file)])
+              ...(mongo.accounts ? (manifest.mongo?.collections.filter(isInAdminDatabase) ?? []) : []),
+            ].flatMap((each) => [each.metadataFile, ...collectionDataFiles(each).map(({ file }) => file)])
           : []),
         ...(mongo?.replay?.isOfDump ? [manifest.mongo?.dump?.oplog?.file] : []),
         ...(mongo?.hasOplog ? (manifest.mongo?.oplog?.parts ?? []).map(({ file }) => file) : []),

@@ -4,8 +4,8 @@
 import { randomUUID } from 'node:crypto';
 import { mkdir } from 'node:fs/promises';
 import { AppError } from '../../../../shared/errors.ts';
-import { emptyServer } from '../../../backup/redis/replay/send-shard.ts';
-import { formOf } from '../../../backup/redis/restore/target.ts';
+import { flushRedisServer } from '../../../backup/redis/replay/send-shard.ts';
+import { rdbFormatFromInfo } from '../../../backup/redis/restore/target.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import { removePath } from '../../../kit/platform/files.ts';
 import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
@@ -43,7 +43,7 @@ export function requireSpare(
     const info = parseInfo(String(await named.redis!.command(node!, ['INFO'])));
     if (numberOf(info, 'number_of_libraries'))
       throw appError('blocked', 'drill.into-has-functions', { name: named.profile.name });
-    const here = formOf(info)?.name ?? 'Redis 0';
+    const here = rdbFormatFromInfo(info)?.name ?? 'Redis 0';
     const [server, version] = here.split(' ') as [RedisRelease['server'], string];
     if (!canReplay({ server, version }, wanted))
       throw appError('blocked', 'backup.spare-older', { here, wanted: `${wanted.server} ${wanted.version}` });
@@ -74,7 +74,7 @@ export async function onSpare<Result>(
     await removePath(folder);
     await mkdir(folder, { recursive: true, mode: 0o700 });
     onFolder?.(folder);
-    return await use(redis).finally(() => emptyServer(redis, node!));
+    return await use(redis).finally(() => flushRedisServer(redis, node!));
   } finally {
     await held.close();
     await removePath(folder);

@@ -4,8 +4,8 @@
 import type { MongoClient, Document } from 'mongodb';
 import { msOfMoment } from '../../../../shared/backups/moment.ts';
 import { someOf } from '../../../../shared/text.ts';
-import { BURST_DELETES } from '../../../backup/activity/recorder.ts';
-import { countExpired } from '../../../backup/mongo/collections/expiry.ts';
+import { DELETE_BURST_THRESHOLD } from '../../../backup/activity/recorder.ts';
+import { countExpiredDocuments } from '../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
@@ -34,11 +34,11 @@ export async function settleTtl(
   let [expiring, overdue] = [0, 0];
   for (const collection of made.filter(({ type }) => type !== 'view')) {
     const [at, metadata] = [sideOf(collection), await collection.metadata()];
-    const now = await countExpired(client, at, metadata, context.clock.now()).catch(unlessUnauthorized);
+    const now = await countExpiredDocuments(client, at, metadata, context.clock.now()).catch(unlessUnauthorized);
     const isJudged = now > 0 && replay !== undefined && ttl !== 'go-on';
-    const then = isJudged ? await countExpired(client, at, metadata, msOfMoment(replay.upTo) - OVERDUE_MS) : 0;
+    const then = isJudged ? await countExpiredDocuments(client, at, metadata, msOfMoment(replay.upTo) - OVERDUE_MS) : 0;
     const all = then === 0 ? 0 : await client.db(at.database).collection(at.name).countDocuments();
-    if (then >= BURST_DELETES || then > all / 2) {
+    if (then >= DELETE_BURST_THRESHOLD || then > all / 2) {
       endangered.push(namespaceOf(collection));
       overdue += now;
     } else expiring += now;

@@ -4,10 +4,14 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { damaged } from '../../../backup/set/errors.ts';
-import { partialFolder } from '../../../backup/set/set-folder.ts';
-import { lastAsked, readUnfinished, type UnfinishedLines } from '../../../backup/unfinished/journal.ts';
-import { canContinue, keptDump } from '../../../backup/unfinished/kept-dump.ts';
-import { keptParts, openLines, type KeptParts } from '../../../backup/unfinished/take-over.ts';
+import { partialBackupPath } from '../../../backup/set/set-folder.ts';
+import { lastBackupRequest, readBackupJournal, type BackupJournal } from '../../../backup/unfinished/journal.ts';
+import { canResumeDump, toDumpResumeState } from '../../../backup/unfinished/kept-dump.ts';
+import {
+  resumableBackupParts,
+  decodeBackupJournal,
+  type ResumableBackupParts,
+} from '../../../backup/unfinished/take-over.ts';
 import { defineRunbook, type CheckStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, timeText, wordsIn } from '../../parts.ts';
 import { followingSource, mongoSource } from '../mongo-source.ts';
@@ -71,7 +75,7 @@ function askedThen(parameters: Readonly<Record<string, string>>): TakeParameters
 }
 
 /** What is finished of servers the profile does not name any more would belong to no manifest. */
-function requireServers(setId: string, kept: KeptParts, { mongo, redis }: TakeData): void {
+function requireServers(setId: string, kept: ResumableBackupParts, { mongo, redis }: TakeData): void {
   const gone = [
     ...(kept.redis !== null && !redis ? ['Redis'] : []),
     ...(kept.mongo !== null && !mongo ? ['MongoDB'] : []),
@@ -82,7 +86,7 @@ function requireServers(setId: string, kept: KeptParts, { mongo, redis }: TakeDa
 
 interface Found {
   readonly storeId: string;
-  readonly lines: UnfinishedLines;
+  readonly lines: BackupJournal;
 }
 
 /** Throws `not_found`, `bad_request` where nothing of it can be gone on with, `conflict` where it is of another profile. */
@@ -92,7 +96,7 @@ async function findUnfinished({ backups, profile }: RunbookContext, setId: strin
     const found = unfinished.find((each) => each.setId === setId && each.goesOnBy !== 'backup.copy');
     if (found === undefined) continue;
     const { folder } = await backups.store(storeId);
-    const lines = await readUnfinished(partialFolder(folder, setId));
+    const lines = await readBackupJournal(partialBackupPath(folder, setId));
     if (found.goesOnBy === null || lines === null) {
       throw appError('bad_request', 'backup.nothing-unfinished-set-can-gone', { setId });
     }
@@ -104,20 +108,23 @@ async function findUnfinished({ backups, profile }: RunbookContext, setId: strin
 
 async function openUnfinished(
   { backups }: Pick<RunbookContext, 'backups'>,
-  lines: UnfinishedLines,
-): Promise<{ readonly kept: KeptParts; readonly parameters: Readonly<Record<string, string>> }> {
+  lines: BackupJournal,
+): Promise<{ readonly kept: ResumableBackupParts; readonly parameters: Readonly<Record<string, string>> }> {
   const { id, key } = lines.begin;
   const seal = key && { setId: id, dataKey: await backups.keys.open(id, key) };
-  return { kept: keptParts(openLines(lines, seal)), parameters: lastAsked(lines, seal).parameters };
+  return {
+    kept: resumableBackupParts(decodeBackupJournal(lines, seal)),
+    parameters: lastBackupRequest(lines, seal).parameters,
+  };
 }
 
-async function keptOf({ backups }: RunbookContext, { store, resumes }: ResumeData): Promise<KeptParts> {
+async function keptOf({ backups }: RunbookContext, { store, resumes }: ResumeData): Promise<ResumableBackupParts> {
   const { folder } = await backups.store(store);
-  const lines = await readUnfinished(partialFolder(folder, resumes.id));
+  const lines = await readBackupJournal(partialBackupPath(folder, resumes.id));
   return lines === null ? { redis: null, mongo: null } : (await openUnfinished({ backups }, lines)).kept;
 }
 
-const redisTime = ({ redis }: KeptParts): string =>
+const redisTime = ({ redis }: ResumableBackupParts): string =>
   timeText(Math.min(...(redis?.redis.shards ?? []).map(({ startedMs }) => startedMs)));
 
 /** All shards are copied together, or the set would say less of them than it seems to: half of them is nothing. */
@@ -135,7 +142,7 @@ const mongoRest = (data: ResumeData): CheckStep =>
     if (mongo === null) return { ok: true, text: text('mongoRest.none') };
     const first = await mongoSource(context.mongo!, data.mongoFrom);
     const source = followingSource(context.mongo!, first, data.mongoFrom);
-    const served = await canContinue(keptDump(mongo), source, context.signal);
+    const served = await canResumeDump(toDumpResumeState(mongo), source, context.signal);
     const moment = timeText(mongo.begunMs);
     const of = mongo.moment.found.length + (mongo.moment.accounts?.length ?? 0);
     return {

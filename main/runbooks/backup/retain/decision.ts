@@ -13,16 +13,16 @@ import {
 } from '../../../../shared/backups/retention.ts';
 import type { RetentionHold } from '../../../../shared/backups/shrink.ts';
 import type { RedisSlice } from '../../../../shared/model/redis-coverage.ts';
-import type { SetCatalogue } from '../../../backup/catalogue.ts';
+import type { BackupSetCatalogue } from '../../../backup/catalogue.ts';
 import { readRedisSlices } from '../../../backup/redis/stream/read-stream.ts';
-import { readSlices } from '../../../backup/read-coverage.ts';
-import type { SetStore } from '../../../backup/stores/set-store.ts';
+import { readOplogSlices } from '../../../backup/read-coverage.ts';
+import type { BackupSetStore } from '../../../backup/stores/set-store.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 
 const DAY_MS = 86_400_000;
 
 export interface StoreDecision {
-  readonly store: SetStore;
+  readonly store: BackupSetStore;
   readonly rule: Retention;
   /** Sets of this profile in the store. */
   readonly held: number;
@@ -51,7 +51,7 @@ export async function readRetentionDecisions(
   const stores = await Promise.all(storeIds.map((id) => backups.find(id)));
   const readings = await Promise.all(stores.map((store) => store.read()));
   const nowMs = clock.now();
-  const slices = await readSlices(backups.oplog, profile.id);
+  const slices = await readOplogSlices(backups.oplog, profile.id);
   const all = retentionOf(
     profile,
     await backups.list(),
@@ -77,7 +77,7 @@ export async function readRetentionDecisions(
         slices: await free(
           backups.oplog,
           store.id,
-          expiredSlices(own, await readSlices(backups.oplog, profile.id, store.id), nowMs),
+          expiredSlices(own, await readOplogSlices(backups.oplog, profile.id, store.id), nowMs),
           nowMs,
         ),
         redisSlices: await free(
@@ -97,7 +97,7 @@ export async function readRetentionDecisions(
 
 /** Up to the first that an object lock keeps: those after it were written later, and are locked for longer. */
 async function free<Each extends { readonly id: string }>(
-  catalogue: SetCatalogue,
+  catalogue: BackupSetCatalogue,
   storeId: string,
   slices: readonly Each[],
   nowMs: number,

@@ -10,9 +10,14 @@ import { momentText } from '../../../../shared/backups/moment.ts';
 import { restorePointMs, type SetRetention } from '../../../../shared/backups/retention.ts';
 import { holdsOn } from '../../../../shared/backups/shrink.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
-import { OPLOG_PART, STREAM_PART, type BackupCatalogue, type SetCatalogue } from '../../../backup/catalogue.ts';
-import { setIdIn } from '../../../backup/set/set-folder.ts';
-import type { SetStore } from '../../../backup/stores/set-store.ts';
+import {
+  OPLOG_STORE_FOLDER,
+  REDIS_STREAM_STORE_FOLDER,
+  type BackupCatalogue,
+  type BackupSetCatalogue,
+} from '../../../backup/catalogue.ts';
+import { backupIdFromFolderName } from '../../../backup/set/set-folder.ts';
+import type { BackupSetStore } from '../../../backup/stores/set-store.ts';
 import {
   defineRunbook,
   type ActStep,
@@ -98,7 +103,7 @@ export const backupRetain = defineRunbook({
 async function chooseRuledStores(
   { backups, profile }: RunbookContext,
   wanted: string | undefined,
-): Promise<readonly SetStore[]> {
+): Promise<readonly BackupSetStore[]> {
   const named = namedStores(profile, wanted);
   const ids = named.length > 0 ? named : profile.stores.map(({ id }) => id);
   const stores = await Promise.all(ids.map((id) => backups.find(id)));
@@ -119,12 +124,12 @@ function changesOf({ store, rule, goes, unfinished, slices, redisSlices }: Store
       after: text('unfinished.after'),
     })),
     ...slices.slice(-1).map(({ upTo }) => ({
-      where: `${store.place}/${OPLOG_PART}`,
+      where: `${store.place}/${OPLOG_STORE_FOLDER}`,
       now: text('slices.now', { slices: slices.length, upTo: momentText(upTo) }),
       after: text('slices.after'),
     })),
     ...redisSlices.slice(-1).map(({ upToMs }) => ({
-      where: `${store.place}/${STREAM_PART}`,
+      where: `${store.place}/${REDIS_STREAM_STORE_FOLDER}`,
       now: text('slices.now', { slices: redisSlices.length, upTo: timeText(upToMs) }),
       after: text('slices.after'),
     })),
@@ -184,7 +189,7 @@ interface RetainData {
 interface PlannedStore {
   readonly id: string;
   readonly place: string;
-  readonly kind: SetStore['kind'];
+  readonly kind: BackupSetStore['kind'];
   /** Ids of the sets that go. */
   readonly sets: readonly string[];
   /** Names, as the store tells them. */
@@ -216,7 +221,7 @@ interface Going extends Pick<ActStep, 'id' | 'title' | 'commands'> {
   readonly unfinished: readonly string[];
   /** The name in the journal of what stays all the same. */
   readonly spared: string;
-  catalogueOf(backups: BackupCatalogue): SetCatalogue;
+  catalogueOf(backups: BackupCatalogue): BackupSetCatalogue;
   /** By the rules as they are right before removing. */
   mayGo(now: StoreDecision): readonly string[];
   done(going: number, spared: number): Text;
@@ -278,7 +283,9 @@ function removal(data: RetainData, { id: storeId }: PlannedStore, planned: Going
         ...there.sets.map(({ header }) => header.id),
         ...there.unfinished.map(({ setId }) => setId),
       ]);
-      return names.some((name) => !spared.includes(name) && left.has(setIdIn(name))) ? 'not-done' : 'done';
+      return names.some((name) => !spared.includes(name) && left.has(backupIdFromFolderName(name)))
+        ? 'not-done'
+        : 'done';
     },
     async act(context) {
       const [now] = await readRetentionDecisions(context, [storeId], data.unfinishedDays);
@@ -305,9 +312,9 @@ function removal(data: RetainData, { id: storeId }: PlannedStore, planned: Going
   };
 }
 
-async function removeRest(store: SetStore, name: string): Promise<void> {
+async function removeRest(store: BackupSetStore, name: string): Promise<void> {
   const { unfinished } = await store.read();
-  const rest = unfinished.find(({ setId }) => setId === setIdIn(name));
+  const rest = unfinished.find(({ setId }) => setId === backupIdFromFolderName(name));
   if (rest !== undefined) await store.removeUnfinished(rest.name);
 }
 
@@ -337,7 +344,7 @@ function sparedOf(context: StepContext, journalName: string): readonly string[] 
   return (context.recorded(journalName) as readonly string[] | undefined) ?? [];
 }
 
-async function freshStore(catalogue: Pick<SetCatalogue, 'find'>, id: string): Promise<SetStore> {
+async function freshStore(catalogue: Pick<BackupSetCatalogue, 'find'>, id: string): Promise<BackupSetStore> {
   const store = await catalogue.find(id);
   store.expire();
   return store;

@@ -15,17 +15,17 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { Period, RedisCoverage, RedisReach } from '../../../../shared/model/redis-coverage.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
 import { covers } from '../../../../shared/timeline/marks.ts';
-import { readHeartbeat } from '../../../backup/continuous/heartbeat.ts';
-import { canReadOplog, oldestEntry } from '../../../backup/mongo/oplog/find-entry.ts';
-import { openSlice } from '../../../backup/mongo/oplog/open-slice.ts';
-import { readCoverage, withOutrun } from '../../../backup/read-coverage.ts';
-import { planMongo, redisAnswerAt } from '../../../backup/recovery/planner.ts';
-import type { RedisTime } from '../../../backup/redis/replay/history.ts';
-import { readRedisCoverage } from '../../../backup/redis/stream/read-stream.ts';
-import type { MongoHistory } from '../../../backup/revert/mongo/mongo-mistake.ts';
-import { throughElections } from '../../../backup/revert/mongo/oplog-reader.ts';
-import type { RedisHistory } from '../../../backup/revert/redis/redis-mistake.ts';
-import type { MongoSelection, RedisSelection } from '../../../backup/revert/selection.ts';
+import { readBackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
+import { canReadOplog, oldestOplogEntry } from '../../../backup/mongo/oplog/find-entry.ts';
+import { openOplogSlice } from '../../../backup/mongo/oplog/open-slice.ts';
+import { readMongoPitrCoverage, withOplogRolloverCheck } from '../../../backup/read-coverage.ts';
+import { planMongoPitr, lookUpRedisRestorePoint } from '../../../backup/recovery/planner.ts';
+import type { RedisPitrTarget } from '../../../backup/redis/replay/history.ts';
+import { readRedisPitrCoverage } from '../../../backup/redis/stream/read-stream.ts';
+import type { MongoRevertSource } from '../../../backup/revert/mongo/mongo-mistake.ts';
+import { retryReadAfterElection } from '../../../backup/revert/mongo/oplog-reader.ts';
+import type { RedisRevertSource } from '../../../backup/revert/redis/redis-mistake.ts';
+import type { MongoRevertSelection, RedisRevertSelection } from '../../../backup/revert/selection.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
@@ -53,14 +53,14 @@ function notCovered(database: Database, field: 'from' | 'to', spans: readonly (r
 export interface PlannedHistory {
   /** False if the writes between the last saved one and now cannot be read. */
   readonly isComplete: boolean;
-  open(): Promise<MongoHistory>;
+  open(): Promise<MongoRevertSource>;
 }
 
 /** `upTo` must be covered, too. */
 export async function planMongoHistory(context: RunbookContext, after: Moment, upTo: Moment): Promise<PlannedHistory> {
   const { backups, profile, clock, mongo, signal } = context;
   const client = mongo!.client();
-  const coverage = await withOutrun(await readCoverage(backups, profile.id), mongo, clock);
+  const coverage = await withOplogRolloverCheck(await readMongoPitrCoverage(backups, profile.id), mongo, clock);
   // The live data descends from the newest branch alone.
   const branch = coverage.forks?.at(-1)?.branch ?? coverage.spans.at(-1)?.branch;
   if (coverage.diverged) throw appError('conflict', 'revert.diverged');
@@ -74,8 +74,8 @@ export async function planMongoHistory(context: RunbookContext, after: Moment, u
   const span = spans.findLast(({ from }) => compareMoments(from, after) <= 0);
   if (span === undefined) throw refusal('from');
   const end = span.slices.at(-1)?.upTo ?? span.to;
-  const isComplete = await throughElections(
-    async () => (await canReadOplog(client)) && compareMoments((await oldestEntry(client)).at, end) <= 0,
+  const isComplete = await retryReadAfterElection(
+    async () => (await canReadOplog(client)) && compareMoments((await oldestOplogEntry(client)).at, end) <= 0,
     signal,
   );
   if (compareMoments(upTo, span.to) > 0) {
@@ -84,10 +84,10 @@ export async function planMongoHistory(context: RunbookContext, after: Moment, u
       isComplete &&
       span === spans.at(-1) &&
       msOfMoment(upTo) <= clock.now() &&
-      (await readHeartbeat(backups, profile.id))?.on;
+      (await readBackupHeartbeat(backups, profile.id))?.on;
     if (!isBeingSaved) throw refusal('to');
   }
-  const { set } = await planMongo(backups, profile.id, { moment: earlier(after, span.to), branch });
+  const { set } = await planMongoPitr(backups, profile.id, { moment: earlier(after, span.to), branch });
   const needed = spans
     .slice(spans.indexOf(span), isComplete ? spans.indexOf(span) + 1 : undefined)
     .flatMap(({ slices }) => slices)
@@ -99,7 +99,7 @@ export async function planMongoHistory(context: RunbookContext, after: Moment, u
     open: async () => ({
       set: await backups.open(set.id, { signal }),
       after: set.moment,
-      slices: await atOnce(needed, 8, (slice) => openSlice(source, { ...slice, branch: span.branch }), signal),
+      slices: await atOnce(needed, 8, (slice) => openOplogSlice(source, { ...slice, branch: span.branch }), signal),
       client: isComplete ? client : null,
       signal,
     }),
@@ -107,12 +107,15 @@ export async function planMongoHistory(context: RunbookContext, after: Moment, u
 }
 
 /** The last point in time of the window that has to be covered. A mark is made of saved writes, so its beginning is enough. */
-export function mongoWindow({ rules }: MongoSelection, asked: AskedRevert): readonly [after: Moment, upTo: Moment] {
+export function mongoWindow(
+  { rules }: MongoRevertSelection,
+  asked: AskedRevert,
+): readonly [after: Moment, upTo: Moment] {
   const starts = rules.map(({ after }) => after);
   return [starts.reduce(earlier), asked.mark ? starts.reduce(later) : timeAsked(asked, 'to').moment];
 }
 
-export function redisWindow({ rules }: RedisSelection): Period & { readonly isFlush: boolean } {
+export function redisWindow({ rules }: RedisRevertSelection): Period & { readonly isFlush: boolean } {
   const isFlush = rules.every(({ kinds }) => kinds.join() === 'drop');
   return {
     fromMs: Math.min(...rules.map(({ fromMs }) => fromMs)),
@@ -126,15 +129,15 @@ export async function planRedisHistory(
   context: RunbookContext,
   { fromMs, toMs, isFlush }: ReturnType<typeof redisWindow>,
   seenUpToMs = toMs,
-): Promise<RedisHistory> {
+): Promise<RedisRevertSource> {
   const { backups, profile, clock, signal } = context;
-  const coverageNow = (): Promise<RedisCoverage> => readRedisCoverage(backups, profile.id);
+  const coverageNow = (): Promise<RedisCoverage> => readRedisPitrCoverage(backups, profile.id);
   await untilSaved(context, seenUpToMs, SAVED_WITHIN_MS, async () => (await coverageNow()).spans.at(-1)?.toMs);
   const { spans: all, reaches } = await coverageNow();
   const branch = reaches.at(-1)?.branch;
   const spans = all.filter((span) => (span.branch ?? branch) === branch);
-  const time: RedisTime = { atMs: fromMs, ...(branch && { branch }), ...(isFlush && { stop: 'flush' }) };
-  const answer = await redisAnswerAt(backups, profile.id, time);
+  const time: RedisPitrTarget = { atMs: fromMs, ...(branch && { branch }), ...(isFlush && { stop: 'flush' }) };
+  const answer = await lookUpRedisRestorePoint(backups, profile.id, time);
   const refusal = (field: 'from' | 'to'): AppError =>
     notCovered(
       'redis',

@@ -5,18 +5,18 @@ import type { Database } from '../../../../shared/model/timeline.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { wordsOf } from '../../../../shared/name-patterns.ts';
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
-import { planDefinition, type DefinitionPlan } from '../../../backup/revert/mongo/definitions.ts';
-import { liveDocuments } from '../../../backup/revert/mongo/live-documents.ts';
-import { MongoMistake } from '../../../backup/revert/mongo/mongo-mistake.ts';
-import { throughElections } from '../../../backup/revert/mongo/oplog-reader.ts';
+import { planCollectionRecreate, type CollectionRecreatePlan } from '../../../backup/revert/mongo/definitions.ts';
+import { createLiveDocumentAccess } from '../../../backup/revert/mongo/live-documents.ts';
+import { MongoRevertChangeSet } from '../../../backup/revert/mongo/mongo-mistake.ts';
+import { retryReadAfterElection } from '../../../backup/revert/mongo/oplog-reader.ts';
 import type { TemporaryMongo } from '../../../backup/revert/mongo/replay-documents.ts';
-import { previewMistake } from '../../../backup/revert/preview.ts';
-import { KEY_TABLES } from '../../../backup/revert/redis/key-survey.ts';
-import { liveKeys } from '../../../backup/revert/redis/live-keys.ts';
-import { RedisMistake } from '../../../backup/revert/redis/redis-mistake.ts';
-import type { LiveValues } from '../../../backup/revert/revert.ts';
+import { previewRevertChangeSet } from '../../../backup/revert/preview.ts';
+import { REVERT_KEY_TABLES_SQL } from '../../../backup/revert/redis/key-survey.ts';
+import { createLiveKeyAccess } from '../../../backup/revert/redis/live-keys.ts';
+import { RedisRevertChangeSet } from '../../../backup/revert/redis/redis-mistake.ts';
+import type { LiveValueAccess } from '../../../backup/revert/revert.ts';
 import { findUndoLog } from '../../../backup/revert/undo-log.ts';
-import { WriteIndex } from '../../../backup/revert/write-index.ts';
+import { RevertWriteIndex } from '../../../backup/revert/write-index.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
@@ -25,12 +25,12 @@ import { withMongoErrors } from '../../mongo/primary.ts';
 import { mongoWindow, planMongoHistory, planRedisHistory, redisWindow } from './histories.ts';
 import type { AskedRevert } from './parameters.ts';
 import { mongoSelection, redisSelection } from './selections.ts';
-import type { Mistake } from '../../../backup/revert/merge.ts';
+import type { RevertChangeSet } from '../../../backup/revert/merge.ts';
 
 export interface OpenMistake<Value> {
-  readonly mistake: Mistake<Value>;
-  readonly live: LiveValues<Value>;
-  readonly definitions: readonly DefinitionPlan[];
+  readonly mistake: RevertChangeSet<Value>;
+  readonly live: LiveValueAccess<Value>;
+  readonly definitions: readonly CollectionRecreatePlan[];
   readonly skipped: readonly SkippedDefinition[];
 }
 
@@ -49,18 +49,18 @@ export async function withMistake<Result>(
   use: <Value>(open: OpenMistake<Value>) => Promise<Result>,
 ): Promise<Result> {
   const { backups, profile, clock, signal } = context;
-  using index = new WriteIndex(KEY_TABLES);
-  const undo = async <Value>(live: LiveValues<Value>, runId: string): Promise<Result> => {
+  using index = new RevertWriteIndex(REVERT_KEY_TABLES_SQL);
+  const undo = async <Value>(live: LiveValueAccess<Value>, runId: string): Promise<Result> => {
     const log = await findUndoLog(backups, { profileId: profile.id, runId, database });
     if (log === null) throw appError('not_found', 'revert.no-such-run', { run: runId });
     return use({ mistake: await log.asMistake(live.model, index), live, definitions: [], skipped: [] });
   };
 
   if (database === 'redis') {
-    const live = await liveKeys(context.redis!, clock, signal);
+    const live = await createLiveKeyAccess(context.redis!, clock, signal);
     if (asked.undo) return await undo(live, asked.undo);
     const { selection } = await redisSelection(context, asked);
-    const mistake = new RedisMistake(
+    const mistake = new RedisRevertChangeSet(
       await planRedisHistory(context, redisWindow(selection), isRun ? Math.floor(clock.now()) : undefined),
       selection,
       index,
@@ -70,11 +70,11 @@ export async function withMistake<Result>(
   }
   return await withTemporaryMongo(context, onWaiting, async (server) => {
     const client = context.mongo!.client();
-    const live = liveDocuments(client, signal);
+    const live = createLiveDocumentAccess(client, signal);
     if (asked.undo) return undo(live, asked.undo);
     const { selection } = await mongoSelection(context, asked);
     const history = await planMongoHistory(context, ...mongoWindow(selection, asked));
-    const mistake = new MongoMistake(await history.open(), selection, index, server);
+    const mistake = new MongoRevertChangeSet(await history.open(), selection, index, server);
     await mistake.load();
     const unknown = wordsOf(asked.collections ?? '').find((pattern) => !mistake.knows(pattern));
     if (unknown)
@@ -87,7 +87,7 @@ export async function withMistake<Result>(
     const definitions = await atOnce(
       mistake.dropped,
       4,
-      (each) => throughElections(() => planDefinition(client, each, signal), signal),
+      (each) => retryReadAfterElection(() => planCollectionRecreate(client, each, signal), signal),
       signal,
     );
     return use({
@@ -139,7 +139,7 @@ export function previewRevert(
 ): Promise<RevertPreview> {
   return withMistake(context, { ...request, isRun: false }, async ({ mistake, live, definitions, skipped }) => ({
     database: request.database,
-    ...(await previewMistake(mistake, live, {
+    ...(await previewRevertChangeSet(mistake, live, {
       oldWins: request.asked.conflict === 'old',
       onShare(share) {
         context.signal.throwIfAborted();

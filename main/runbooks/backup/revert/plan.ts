@@ -9,8 +9,8 @@ import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { isBurst, type MarkName } from '../../../../shared/timeline/marks.ts';
 import { isUserNamespace } from '../../../backup/activity/mongo-activity.ts';
 import { parseNamespace } from '../../../backup/mongo/collections/names.ts';
-import { liveDefinition } from '../../../backup/revert/mongo/live-documents.ts';
-import { requireMergeable } from '../../../backup/revert/mongo/mongo-mistake.ts';
+import { readLiveCollectionDefinition } from '../../../backup/revert/mongo/live-documents.ts';
+import { requireRevertibleCollection } from '../../../backup/revert/mongo/mongo-mistake.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
@@ -120,8 +120,8 @@ async function planDocuments(context: RunbookContext, asked: AskedRevert): Promi
   for (const name of targets.filter((each) => !each.includes('*'))) {
     if (!/^[^./\\ "$]+\../.test(name) || !isUserNamespace(name))
       throw appError('bad_request', 'revert.no-such-collection', { name }, { details: { field: 'collections' } });
-    const live = await liveDefinition(context.mongo!.client(), parseNamespace(name));
-    if (live) requireMergeable(live);
+    const live = await readLiveCollectionDefinition(context.mongo!.client(), parseNamespace(name));
+    if (live) requireRevertibleCollection(live);
   }
   return { database: 'mongo', targets, fields: names.flatMap(({ fields = [] }) => fields), isComplete };
 }

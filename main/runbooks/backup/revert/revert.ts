@@ -10,16 +10,16 @@ import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import type { SkippedDefinition } from '../../../../shared/model/revert.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
 import { skippedText } from '../../../../shared/timeline/revert-view.ts';
-import { createDefinition, finishDefinition } from '../../../backup/revert/mongo/definitions.ts';
-import { throughElections } from '../../../backup/revert/mongo/oplog-reader.ts';
+import { beginCollectionRecreate, finishCollectionRecreate } from '../../../backup/revert/mongo/definitions.ts';
+import { retryReadAfterElection } from '../../../backup/revert/mongo/oplog-reader.ts';
 import {
-  BATCH_SUBJECTS,
-  FIRST_CHECKPOINT,
-  revertMistake,
+  REVERT_BATCH_SIZE,
+  INITIAL_REVERT_CHECKPOINT,
+  revertChangeSet,
   type RevertCheckpoint,
 } from '../../../backup/revert/revert.ts';
 import { beginUndoLog } from '../../../backup/revert/undo-log.ts';
-import { createPace } from '../../../backup/workers/pace.ts';
+import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import type { Intent } from '../../../runbook/harm/intents.ts';
 import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../../runbook/runbook.ts';
 import { redisTargetCheck } from '../restore/checks.ts';
@@ -122,15 +122,17 @@ async function apply<Value>(
   };
   await skip(open.skipped);
   for (const each of definitions)
-    await skip(await throughElections(() => createDefinition(context.mongo!.client(), each, signal), signal));
+    await skip(
+      await retryReadAfterElection(() => beginCollectionRecreate(context.mongo!.client(), each, signal), signal),
+    );
 
   context.note(text('writing'));
-  const pace = createPace({ bytesPerSecond: rate ?? null, untilContinued: context.untilContinued });
-  const counts = await revertMistake(mistake, live, {
+  const pace = createRateLimiter({ bytesPerSecond: rate ?? null, untilContinued: context.untilContinued });
+  const counts = await revertChangeSet(mistake, live, {
     log,
     oldWins: conflict === 'old',
-    from: (context.recorded(database) as RevertCheckpoint | undefined) ?? FIRST_CHECKPOINT,
-    batchSize: Math.min(BATCH_SUBJECTS, Math.ceil((rate ?? Infinity) / 4)),
+    from: (context.recorded(database) as RevertCheckpoint | undefined) ?? INITIAL_REVERT_CHECKPOINT,
+    batchSize: Math.min(REVERT_BATCH_SIZE, Math.ceil((rate ?? Infinity) / 4)),
     async beforeBatch(size, done) {
       context.progress({ done, total: mistake.size, unit: database === 'mongo' ? 'documents' : 'keys', detail: null });
       await pace.take(size, signal);
@@ -139,7 +141,7 @@ async function apply<Value>(
   });
 
   for (const each of definitions)
-    await skip(await throughElections(() => finishDefinition(context.mongo!.client(), each), signal));
+    await skip(await retryReadAfterElection(() => finishCollectionRecreate(context.mongo!.client(), each), signal));
   context.measure(database, { label: text(`measure.${database}`), value: counts.reverted, unit: 'count' });
   if (counts.conflict + counts.deleted + counts.refused > 0)
     await context.missing(database, text('missing', { ...counts, database: DATABASE_NAMES[database], run: runId }));

@@ -10,11 +10,16 @@ import { matches, wordsOf } from '../../../../shared/name-patterns.ts';
 import type { TextValue } from '../../../../shared/text.ts';
 import { parseMarkId, type MarkName } from '../../../../shared/timeline/marks.ts';
 import { isUserNamespace } from '../../../backup/activity/mongo-activity.ts';
-import { coveredSeconds } from '../../../backup/recovery/planner.ts';
-import { mongoMarkRule, redisMarkRule, type MarkRule, type MarkSource } from '../../../backup/revert/mark-rules.ts';
-import { pathOf } from '../../../backup/revert/paths.ts';
-import { memberPath } from '../../../backup/revert/redis/commands.ts';
-import type { MongoRule, MongoSelection, RedisSelection } from '../../../backup/revert/selection.ts';
+import { readRestorableTimeRanges } from '../../../backup/recovery/planner.ts';
+import {
+  mongoRevertRuleForMark,
+  redisRevertRuleForMark,
+  type TimelineMarkRevertRule,
+  type TimelineMarkSource,
+} from '../../../backup/revert/mark-rules.ts';
+import { toFieldPath } from '../../../backup/revert/paths.ts';
+import { keyMemberFieldPath } from '../../../backup/revert/redis/commands.ts';
+import type { MongoRevertRule, MongoRevertSelection, RedisRevertSelection } from '../../../backup/revert/selection.ts';
 import { findUndoLog } from '../../../backup/revert/undo-log.ts';
 import { appError, type ErrorKey } from '../../../kit/app-error.ts';
 import { isReadOnlyCommand } from '../../../mongo/guard.ts';
@@ -25,7 +30,7 @@ import type { AskedRevert } from './parameters.ts';
 
 export interface SelectedWrites<Selection> {
   readonly selection: Selection;
-  readonly names: readonly MarkRule<unknown>['names'][];
+  readonly names: readonly TimelineMarkRevertRule<unknown>['names'][];
 }
 
 function refuse(key: ErrorKey, field: string, values: Readonly<Record<string, TextValue>> = {}): never {
@@ -79,7 +84,7 @@ export async function databasesAsked(context: RunbookContext, asked: AskedRevert
     if (databases.length === 0) refuse('revert.no-such-run', 'undo', { run: undo });
   } else if (mark) databases = databases.filter((side) => marksAsked(asked).some(({ database }) => database === side));
   else if (what === 'usual') {
-    const { kinds: saved } = await coveredSeconds(backups, profile.id, { mongo: true, redis: true });
+    const { kinds: saved } = await readRestorableTimeRanges(backups, profile.id, { mongo: true, redis: true });
     const choices = [databases.filter((side) => given(OF_DATABASE[side])), databases.filter((side) => saved[side])];
     databases = choices.find(({ length }) => length > 0) ?? databases;
   }
@@ -91,7 +96,7 @@ export async function databasesAsked(context: RunbookContext, asked: AskedRevert
   return databases;
 }
 
-const markSource = ({ backups, profile, signal }: RunbookContext): MarkSource => ({
+const markSource = ({ backups, profile, signal }: RunbookContext): TimelineMarkSource => ({
   backups,
   profileId: profile.id,
   signal,
@@ -100,14 +105,14 @@ const markSource = ({ backups, profile, signal }: RunbookContext): MarkSource =>
 export async function mongoSelection(
   context: RunbookContext,
   asked: AskedRevert,
-): Promise<SelectedWrites<MongoSelection>> {
+): Promise<SelectedWrites<MongoRevertSelection>> {
   const { collections = '*', fields, filter, id, kinds = WRITE_KINDS } = asked;
   const marks = await Promise.all(
     marksAsked(asked)
       .filter(({ database }) => database === 'mongo')
-      .map((mark) => mongoMarkRule(markSource(context), mark)),
+      .map((mark) => mongoRevertRuleForMark(markSource(context), mark)),
   );
-  const windowRule = (): MongoRule => {
+  const windowRule = (): MongoRevertRule => {
     const [from, to] = [timeAsked(asked, 'from'), timeAsked(asked, 'to')];
     // A cluster time knows whole seconds. Within one, the primary's clock decides.
     const end =
@@ -117,11 +122,11 @@ export async function mongoSelection(
   const known = new Map<string, boolean>();
   const isAsked = (namespace: string): boolean =>
     isUserNamespace(namespace) && wordsOf(collections).some((pattern) => matches(pattern, namespace));
-  const selection: MongoSelection = {
+  const selection: MongoRevertSelection = {
     rules: asked.mark ? marks.map(({ rule }) => rule) : [windowRule()],
     hasCollection: (namespace) => known.get(namespace) ?? known.set(namespace, isAsked(namespace)).get(namespace)!,
     id: id === undefined ? undefined : elementOf(parseValue(id, 'id')),
-    fields: fields === undefined ? undefined : wordsOf(fields).map((name) => pathOf(...name.split('.'))),
+    fields: fields === undefined ? undefined : wordsOf(fields).map((name) => toFieldPath(...name.split('.'))),
     filter: filter === undefined ? undefined : parseDocument(filter, 'filter'),
   };
   if (!isReadOnlyCommand({ find: '', filter: selection.filter })) refuse('revert.no-javascript', 'filter');
@@ -139,21 +144,21 @@ export function redisDatabaseAsked(
 export async function redisSelection(
   context: RunbookContext,
   asked: AskedRevert,
-): Promise<SelectedWrites<RedisSelection>> {
+): Promise<SelectedWrites<RedisRevertSelection>> {
   const { redisKeys = '*', fields, kinds = WRITE_KINDS } = asked;
   if (kinds.includes('insert') && !kinds.includes('update')) refuse('revert.no-redis-inserts', 'kinds');
   const marks = await Promise.all(
     marksAsked(asked)
       .filter(({ database }) => database === 'redis')
-      .map((mark) => redisMarkRule(markSource(context), mark)),
+      .map((mark) => redisRevertRuleForMark(markSource(context), mark)),
   );
   const [fits, only] = [compilePattern(redisKeys), redisDatabaseAsked(context, asked)];
-  const selection: RedisSelection = {
+  const selection: RedisRevertSelection = {
     rules: asked.mark
       ? marks.map(({ rule }) => rule)
       : [{ fromMs: timeAsked(asked, 'from').atMs, toMs: timeAsked(asked, 'to').atMs, kinds }],
     hasKey: (key, database = only) => (only ?? database) === database && fits(key),
-    fields: fields === undefined ? undefined : wordsOf(fields).map((name) => memberPath(Buffer.from(name))),
+    fields: fields === undefined ? undefined : wordsOf(fields).map((name) => keyMemberFieldPath(Buffer.from(name))),
   };
   if (selection.rules.some(({ fromMs, toMs }) => fromMs >= toMs)) refuse('revert.empty-window', 'to');
   return { selection, names: marks.map(({ names }) => names) };

@@ -5,10 +5,10 @@ import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import { encryptsSets } from '../../../../shared/model/profile.ts';
 import { text, type Text } from '../../../../shared/text.ts';
-import type { BackupCatalogue, SetCatalogue } from '../../../backup/catalogue.ts';
-import type { StoredKey } from '../../../backup/keys/wrapped-key.ts';
-import { keyOfUndoLog, listUndoLogs } from '../../../backup/revert/undo-log.ts';
-import { sealedDocumentOf, withKey } from '../../../backup/set/sealed-manifest.ts';
+import type { BackupCatalogue, BackupSetCatalogue } from '../../../backup/catalogue.ts';
+import type { StoredWrappedKey } from '../../../backup/keys/wrapped-key.ts';
+import { readUndoLogWrappedKey, listUndoLogs } from '../../../backup/revert/undo-log.ts';
+import { requireEncryptedManifest, manifestWithRewrappedKey } from '../../../backup/set/sealed-manifest.ts';
 import {
   defineRunbook,
   type ActStep,
@@ -82,18 +82,25 @@ async function copiesToRotate(backups: BackupCatalogue, profile: RunbookContext[
   return copies;
 }
 
-function catalogueOf(backups: BackupCatalogue, kind: Copy['kind']): SetCatalogue {
+function catalogueOf(backups: BackupCatalogue, kind: Copy['kind']): BackupSetCatalogue {
   return { set: backups, undo: backups, slice: backups.oplog, stream: backups.stream }[kind];
 }
 
 /** Null for a slice that was merged into another meanwhile. */
-async function sealedOf(backups: BackupCatalogue, { kind, store: storeId, id }: Copy): Promise<StoredKey | null> {
+async function sealedOf(
+  backups: BackupCatalogue,
+  { kind, store: storeId, id }: Copy,
+): Promise<StoredWrappedKey | null> {
   const store = await catalogueOf(backups, kind).find(storeId);
-  if (kind === 'undo') return keyOfUndoLog(store.objects, id);
+  if (kind === 'undo') return readUndoLogWrappedKey(store.objects, id);
   if (kind !== 'set' && !(await store.has(id))) return null;
-  const sealed = sealedDocumentOf(await store.document(id));
+  const sealed = requireEncryptedManifest(await store.document(id));
   return (
-    sealed && { id: sealed.id, key: sealed.key, replace: (key) => store.replaceManifest(id, withKey(sealed, key)) }
+    sealed && {
+      id: sealed.id,
+      key: sealed.key,
+      replace: (key) => store.replaceManifest(id, manifestWithRewrappedKey(sealed, key)),
+    }
   );
 }
 

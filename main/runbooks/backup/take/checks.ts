@@ -6,14 +6,14 @@ import { AppError } from '../../../../shared/errors.ts';
 import { cacheTotals } from '../../../../shared/readings/cache-totals.ts';
 import { SLOT_COUNT } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
-import { findDenied, listUserDatabases } from '../../../backup/mongo/collections/list-collections.ts';
+import { groupDatabasesByAccess, listUserDatabases } from '../../../backup/mongo/collections/list-collections.ts';
 import { hasMajority } from '../../../backup/mongo/copy/moment.ts';
-import { figuresOf } from '../../../backup/mongo/in-place/collection-figures.ts';
-import { requireRoomForBacklog } from '../../../backup/redis/copy/backlog-room.ts';
-import { requireCopyable } from '../../../backup/redis/copy/replication-stream.ts';
-import { readSlotLayout, shardSources } from '../../../backup/redis/copy/shard-sources.ts';
-import { disturbsEviction, requireScannable } from '../../../backup/redis/scan/scan-checks.ts';
-import { sumOf } from '../../../backup/set/files.ts';
+import { readCollectionTotals } from '../../../backup/mongo/in-place/collection-figures.ts';
+import { requireMemoryForBacklog } from '../../../backup/redis/copy/backlog-room.ts';
+import { requirePsyncSupport } from '../../../backup/redis/copy/replication-stream.ts';
+import { readSlotLayout, chooseShardBackupSources } from '../../../backup/redis/copy/shard-sources.ts';
+import { wouldDumpAffectEviction, requireScanAndDumpSupport } from '../../../backup/redis/scan/scan-checks.ts';
+import { sumFileSizes } from '../../../backup/set/files.ts';
 import { isUnauthorized, toMongoError } from '../../../mongo/errors.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
@@ -32,7 +32,7 @@ export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
     async ({ mongo, signal }) => {
       const { member, client, instead } = await mongoSource(mongo!, mongoFrom);
       // Who may not see what a database holds cannot copy it: said before the run, not by it.
-      const { denied } = await withMongoErrors(member.host, () => findDenied(client));
+      const { denied } = await withMongoErrors(member.host, () => groupDatabasesByAccess(client));
       const [first] = denied.values();
       if (first !== undefined) {
         const reason = errorAdvice(toMongoError(first, formatAddress(member)));
@@ -50,17 +50,19 @@ export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
 export const coverageCheck = ({ redisFrom, redisBy, parameters }: TakeData): CheckStep =>
   check('redis', async ({ redis, signal }) => {
     const reading = await readRedisWithRetry(redis!, signal);
-    const nodes = shardSources(reading, redisFrom).map(({ node }) => node);
+    const nodes = chooseShardBackupSources(reading, redisFrom).map(({ node }) => node);
     if (redisBy !== 'scan') await readSlotLayout(redis!, reading);
     const slots = reading.summary.mode === 'cluster' ? reading.summary.slotsCovered : SLOT_COUNT;
     const figures = { shards: nodes.length, slots };
     if (redisBy === 'scan') {
-      await Promise.all(nodes.map((node) => requireScannable(redis!, node)));
-      const disturbed = await Promise.all(nodes.map((node) => disturbsEviction(redis!, node)));
+      await Promise.all(nodes.map((node) => requireScanAndDumpSupport(redis!, node)));
+      const disturbed = await Promise.all(nodes.map((node) => wouldDumpAffectEviction(redis!, node)));
       return { ok: true, text: text(disturbed.includes(true) ? 'redis.ok.touches' : 'redis.ok', figures) };
     }
     try {
-      await Promise.all(nodes.flatMap((node) => [requireCopyable(redis!, node), requireRoomForBacklog(redis!, node)]));
+      await Promise.all(
+        nodes.flatMap((node) => [requirePsyncSupport(redis!, node), requireMemoryForBacklog(redis!, node)]),
+      );
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
       const offers = [offer('scan', 'backup.take', { ...parameters, redisBy: 'scan' })];
@@ -74,7 +76,7 @@ export const spaceCheck = (data: TakeData): CheckStep =>
     data,
     async (context) => (data.mongo ? await mongoBytes(context) : 0) + (data.redis ? await redisBytes(context) : 0),
     // Of a set that is gone on with, what is there needs no room again; what failed before makes room for a new one.
-    async (context) => sumOf(await unfinishedNow(context, data)),
+    async (context) => sumFileSizes(await unfinishedNow(context, data)),
   );
 
 async function unfinishedNow(context: RunbookContext, data: TakeData) {
@@ -104,7 +106,7 @@ async function databaseBytes(client: MongoClient, database: string): Promise<num
   let bytes = 0;
   try {
     for (const { name, type } of await client.db(database).listCollections({}, { nameOnly: true }).toArray())
-      if (type === 'collection') bytes += (await figuresOf(client, { database, name })).sizeBytes;
+      if (type === 'collection') bytes += (await readCollectionTotals(client, { database, name })).sizeBytes;
   } catch (error) {
     if (!isUnauthorized(error)) throw error;
   }

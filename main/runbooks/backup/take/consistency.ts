@@ -11,7 +11,7 @@ import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import { mongoSource } from '../mongo-source.ts';
 import type { TakeData } from './plan.ts';
-import { canReadOplog, oldestEntry, OPLOG } from '../../../backup/mongo/oplog/find-entry.ts';
+import { canReadOplog, oldestOplogEntry, OPLOG_NAMESPACE } from '../../../backup/mongo/oplog/find-entry.ts';
 
 /** The oplog is read every second, so it only has to outlast an election or a short interruption. */
 const SHORT_WINDOW_MS = 5 * 60_000;
@@ -46,9 +46,12 @@ export async function consistencyWarnings(
 /** The window that the oplog has when it is full. One that is mostly empty says nothing. */
 async function isWindowShort(client: MongoClient): Promise<boolean> {
   const { lastWrite } = await client.db('admin').command({ hello: 1 });
-  const windowMs = lastWrite.lastWriteDate.getTime() - msOfMoment((await oldestEntry(client)).at);
+  const windowMs = lastWrite.lastWriteDate.getTime() - msOfMoment((await oldestOplogEntry(client)).at);
   if (windowMs >= SHORT_WINDOW_MS) return false;
-  const stats = await storageStatsOf(client, { database: OPLOG.database, name: OPLOG.collection }).catch((error) => {
+  const stats = await storageStatsOf(client, {
+    database: OPLOG_NAMESPACE.database,
+    name: OPLOG_NAMESPACE.collection,
+  }).catch((error) => {
     if (error instanceof MongoServerError) return null;
     throw error;
   });

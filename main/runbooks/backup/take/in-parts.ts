@@ -3,13 +3,13 @@
 import { z } from 'zod';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { text } from '../../../../shared/text.ts';
-import { runPart, dispatchParts, type PartTicket } from '../../../backup/parts/exchange.ts';
-import { copyShare, MongoShare } from '../../../backup/parts/mongo-shares.ts';
-import { copyShard, RedisShard } from '../../../backup/parts/redis-shards.ts';
+import { runBackupPart, dispatchBackupParts, type BackupPartTicket } from '../../../backup/parts/exchange.ts';
+import { dumpMongoPart, MongoBackupPart } from '../../../backup/parts/mongo-shares.ts';
+import { dumpRedisPart, RedisBackupPart } from '../../../backup/parts/redis-shards.ts';
 import { COMPRESSIONS } from '../../../backup/set/compression.ts';
-import type { SetFormat } from '../../../backup/set/file-writer.ts';
-import { TOOL_VERSION } from '../../../backup/set/manifest.ts';
-import { createPace } from '../../../backup/workers/pace.ts';
+import type { BackupWriteContext } from '../../../backup/set/file-writer.ts';
+import { MANIFEST_TOOL_VERSION } from '../../../backup/set/manifest.ts';
+import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
@@ -19,7 +19,7 @@ import { sealOf, setUnderWay } from '../new-set.ts';
 import type { TakeData } from './plan.ts';
 
 const Order = z.strictObject({
-  work: z.union([RedisShard, MongoShare]),
+  work: z.union([RedisBackupPart, MongoBackupPart]),
   mongoFrom: z.strictObject({
     from: z.enum(SOURCES),
     mostLagSeconds: z.number().nullable(),
@@ -38,11 +38,15 @@ export interface BackupParts {
 }
 
 /** Null: this process copies everything. */
-export async function partsOf(context: StepContext, data: TakeData, format: SetFormat): Promise<BackupParts | null> {
+export async function partsOf(
+  context: StepContext,
+  data: TakeData,
+  format: BackupWriteContext,
+): Promise<BackupParts | null> {
   const runner = data.parts === undefined ? null : await context.partRunner?.();
   if (!runner) return null;
   const { id: setId, key } = setUnderWay(context)!;
-  const about = { version: TOOL_VERSION, profileId: context.profile.id, store: data.store, setId, key };
+  const about = { version: MANIFEST_TOOL_VERSION, profileId: context.profile.id, store: data.store, setId, key };
   const { mongoFrom, compression, isGentle, bytesPerSecond: ofAll } = data;
   return {
     count: runner.count,
@@ -51,39 +55,39 @@ export async function partsOf(context: StepContext, data: TakeData, format: SetF
       const how = { mongoFrom, compression, isGentle, bytesPerSecond, expectedBytes: format.fileBytes ?? 0 };
       context.note(text('parts.waiting', { parts: works.length }));
       const orders = works.map((work): Order => ({ work, ...how }));
-      return dispatchParts(runner, format, about, orders, signal);
+      return dispatchBackupParts(runner, format, about, orders, signal);
     },
   };
 }
 
 /** One attempt at one part. It only reads the servers, under the lease of the run that handed it out. */
-export async function copyPart(context: RunbookContext, ticket: PartTicket, index: number): Promise<void> {
+export async function copyPart(context: RunbookContext, ticket: BackupPartTicket, index: number): Promise<void> {
   const { backups, clock, signal } = context;
-  if (ticket.version !== TOOL_VERSION)
+  if (ticket.version !== MANIFEST_TOOL_VERSION)
     throw appError('conflict', 'worker.other-version', {
       place: 'Kubernetes',
-      theirs: TOOL_VERSION,
+      theirs: MANIFEST_TOOL_VERSION,
       ours: ticket.version,
     });
   const seal = await sealOf(backups, { id: ticket.setId, key: ticket.key });
   const store = await backups.find(ticket.store);
   if (await store.has(ticket.setId)) throw appError('conflict', 'worker.order-withdrawn');
   const draft = await store.begin(ticket.setId, { signal });
-  await runPart({ files: draft.files, seal }, ticket, index, async (given, files) => {
+  await runBackupPart({ files: draft.files, seal }, ticket, index, async (given, files) => {
     const { work, mongoFrom, compression, expectedBytes: fileBytes, ...speed } = Order.parse(given);
     const pool = new WorkerPool(speed);
-    const how = { format: { files, compression, pool, seal, fileBytes }, pace: createPace(speed), signal };
+    const how = { format: { files, compression, pool, seal, fileBytes }, pace: createRateLimiter(speed), signal };
     const lifetime = new Lifetime('part');
     lifetime.add(() => pool.close());
     try {
       if ('slot' in work) {
         // PSYNC needs connections of a run. These may change nothing.
         const reading = { lifetime, connectionName: null, permit: context.assertMayChange, confirm: async () => {} };
-        return await copyShard(work, { ...how, redis: context.redis!.forRun(reading), clock });
+        return await dumpRedisPart(work, { ...how, redis: context.redis!.forRun(reading), clock });
       }
       const first = await mongoSource(context.mongo!, mongoFrom);
       const source = followingSource(context.mongo!, first, mongoFrom);
-      return await withMongoErrors(first.member.host, () => copyShare(work, { ...how, ...speed, source }));
+      return await withMongoErrors(first.member.host, () => dumpMongoPart(work, { ...how, ...speed, source }));
     } finally {
       await lifetime.dispose();
     }

@@ -6,11 +6,15 @@ import { AppError } from '../../../../shared/errors.ts';
 import { encryptsSets } from '../../../../shared/model/profile.ts';
 import type { ParameterField, PlannedCommand } from '../../../../shared/model/run.ts';
 import { wordsOf } from '../../../../shared/name-patterns.ts';
-import type { AccountChoice } from '../../../backup/mongo/collections/accounts.ts';
-import { REDIS_METHODS, type RedisMethod } from '../../../backup/redis/copy/dump-redis.ts';
-import { REDIS_SOURCES, shardSources, type RedisSource } from '../../../backup/redis/copy/shard-sources.ts';
+import type { UsersAndRolesScope } from '../../../backup/mongo/collections/accounts.ts';
+import { REDIS_BACKUP_METHODS, type RedisBackupMethod } from '../../../backup/redis/copy/dump-redis.ts';
+import {
+  REDIS_BACKUP_SOURCE_ROLES,
+  chooseShardBackupSources,
+  type RedisBackupSourceRole,
+} from '../../../backup/redis/copy/shard-sources.ts';
 import { COMPRESSIONS, type Compression } from '../../../backup/set/compression.ts';
-import type { SetStore } from '../../../backup/stores/set-store.ts';
+import type { BackupSetStore } from '../../../backup/stores/set-store.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { choice, field } from '../../parts.ts';
 import { SOURCES, type SourceChoice } from '../mongo-source.ts';
@@ -28,11 +32,11 @@ export interface TakeData {
   readonly store: string;
   /** Further stores it goes to, the one it is made for last. Absent in runs of older versions. */
   readonly copies?: readonly string[];
-  readonly redisFrom: RedisSource;
+  readonly redisFrom: RedisBackupSourceRole;
   /** Absent in runs of older versions, which used PSYNC. */
-  readonly redisBy?: RedisMethod;
+  readonly redisBy?: RedisBackupMethod;
   readonly mongoFrom: SourceChoice;
-  readonly mongoAccounts: AccountChoice;
+  readonly mongoAccounts: UsersAndRolesScope;
   /** Goes on without the databases that this user may not read. */
   readonly leavesDenied?: true;
   /** How fast the servers are read at most; null: as fast as it goes. */
@@ -54,8 +58,8 @@ const TAG = /^[^:,\s]+:[^:,\s]+$/;
 export const TakeParameters = z.strictObject({
   what: z.enum(['all', 'mongo', 'redis']).default('all'),
   store: z.string().optional(),
-  redisFrom: z.enum(REDIS_SOURCES).default('auto'),
-  redisBy: z.enum(REDIS_METHODS).default('psync'),
+  redisFrom: z.enum(REDIS_BACKUP_SOURCE_ROLES).default('auto'),
+  redisBy: z.enum(REDIS_BACKUP_METHODS).default('psync'),
   compression: z.enum(COMPRESSIONS).default('zstd'),
   mongoFrom: z.enum(SOURCES).default('secondary-preferred'),
   /** Seconds. */
@@ -93,8 +97,8 @@ const ofSecondary = { name: 'mongoFrom', in: ['secondary-preferred', 'secondary'
 export const TAKE_FIELDS: readonly ParameterField[] = [
   choice('what', 'all', ['all', 'mongo', 'redis'], { hasHelp: false }),
   field('store', 'backup-stores'),
-  { ...choice('redisFrom', 'auto', REDIS_SOURCES), when: ofRedis },
-  { ...choice('redisBy', 'psync', REDIS_METHODS), when: ofRedis, rare: true },
+  { ...choice('redisFrom', 'auto', REDIS_BACKUP_SOURCE_ROLES), when: ofRedis },
+  { ...choice('redisBy', 'psync', REDIS_BACKUP_METHODS), when: ofRedis, rare: true },
   { ...choice('mongoFrom', 'secondary-preferred', SOURCES), when: ofMongo },
   { ...field('mongoLag', 'number'), when: ofSecondary },
   { ...field('mongoTags', 'list'), when: ofSecondary },
@@ -110,7 +114,7 @@ export const TAKE_FIELDS: readonly ParameterField[] = [
 export async function prepareTake(
   context: RunbookContext,
   parameters: TakeParameters,
-): Promise<{ readonly data: TakeData; readonly stores: readonly SetStore[] }> {
+): Promise<{ readonly data: TakeData; readonly stores: readonly BackupSetStore[] }> {
   const { what, store: storeId, redisFrom, compression } = parameters;
   const mongo = what !== 'redis' && context.mongo !== null;
   const redis = what !== 'mongo' && context.redis !== null;
@@ -171,14 +175,14 @@ function mongoCommands(
 /** Where a cluster cannot be read now, the checks say so; the plan then names no nodes. */
 async function redisCommands(
   { redis, signal }: RunbookContext,
-  from: RedisSource,
-  by: RedisMethod,
+  from: RedisBackupSourceRole,
+  by: RedisBackupMethod,
 ): Promise<readonly PlannedCommand[]> {
   const reading = redis && (await readRedisWithRetry(redis, signal).catch(() => null));
   if (!reading) return [];
   const command = by === 'scan' ? 'SCAN <cursor>; DUMP <key>' : 'PSYNC ? -1';
   try {
-    return shardSources(reading, from)
+    return chooseShardBackupSources(reading, from)
       .map(({ shard: { primary }, node }) => ({
         where: formatAddress(primary),
         command: node === primary ? command : `${command} (on a replica of it)`,

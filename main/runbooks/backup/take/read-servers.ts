@@ -3,19 +3,29 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { momentText } from '../../../../shared/backups/moment.ts';
 import { text, type Text } from '../../../../shared/text.ts';
-import { findDenied } from '../../../backup/mongo/collections/list-collections.ts';
-import { missingFor } from '../../../backup/mongo/copy/copies.ts';
-import { dumpMongo, removeOthers, type DumpedMongo, type KeptDump } from '../../../backup/mongo/copy/dump-mongo.ts';
+import { groupDatabasesByAccess } from '../../../backup/mongo/collections/list-collections.ts';
+import { missingCollectionEntry } from '../../../backup/mongo/copy/copies.ts';
+import {
+  dumpMongo,
+  removeUnusedDumpFiles,
+  type MongoDumpResult,
+  type DumpResumeState,
+} from '../../../backup/mongo/copy/dump-mongo.ts';
 import type { DumpSource } from '../../../backup/mongo/copy/snapshots.ts';
-import { inShares } from '../../../backup/parts/mongo-shares.ts';
-import { byShards } from '../../../backup/parts/redis-shards.ts';
-import { dumpRedis, type DumpedRedis } from '../../../backup/redis/copy/dump-redis.ts';
-import { shardSources, type ShardSource } from '../../../backup/redis/copy/shard-sources.ts';
-import { sumOf } from '../../../backup/set/files.ts';
-import type { MongoInSet } from '../../../backup/set/manifest.ts';
-import type { RoomWatch } from '../../../backup/set/room.ts';
-import { canContinue, filesOfKept, keptDump, noteDump } from '../../../backup/unfinished/kept-dump.ts';
-import { createPace } from '../../../backup/workers/pace.ts';
+import { distributeMongoDump } from '../../../backup/parts/mongo-shares.ts';
+import { distributeRedisDump } from '../../../backup/parts/redis-shards.ts';
+import { dumpRedis, type RedisDumpResult } from '../../../backup/redis/copy/dump-redis.ts';
+import { chooseShardBackupSources, type ShardBackupSource } from '../../../backup/redis/copy/shard-sources.ts';
+import { sumFileSizes } from '../../../backup/set/files.ts';
+import type { MongoManifest } from '../../../backup/set/manifest.ts';
+import type { DiskSpaceGuard } from '../../../backup/set/room.ts';
+import {
+  canResumeDump,
+  resumableDumpFiles,
+  toDumpResumeState,
+  appendDumpCheckpoint,
+} from '../../../backup/unfinished/kept-dump.ts';
+import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import { isShard } from '../../../mongo/reading/set-status.ts';
 import { createPartsProgress, type PartsProgress } from '../../../runbook/progress.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
@@ -29,13 +39,13 @@ import type { TakeData } from './plan.ts';
 import { cleanUpTaken, takePart, type MongoPiece, type PartUnderWay } from './unfinished.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
-import { basesOf, readSlices } from '../../../backup/read-coverage.ts';
-import { lineageOfSet } from '../../../backup/mongo/oplog/lineage.ts';
-import { repeatWhenBrokenOff } from '../../../backup/mongo/server-errors.ts';
-import { trustedSources } from '../../../backup/redis/copy/trusted-sources.ts';
+import { pitrBaseBackups, readOplogSlices } from '../../../backup/read-coverage.ts';
+import { readBackupLineage } from '../../../backup/mongo/oplog/lineage.ts';
+import { retryOnTransientError } from '../../../backup/mongo/server-errors.ts';
+import { verifyShardBackupSources } from '../../../backup/redis/copy/trusted-sources.ts';
 
 /** Beside the figures of the progress. */
-function spaceLeft(room: RoomWatch): () => Text | null {
+function spaceLeft(room: DiskSpaceGuard): () => Text | null {
   return () => {
     const free = room.freeBytes();
     return free === null ? null : text('space.left', { free });
@@ -61,20 +71,26 @@ export const takeRedis = (data: TakeData): ActStep => ({
         return text('redis.kept', { keys: keysOf(kept.redis), shards: shards.length, at });
       }
       const reading = await readRedisWithRetry(redis, context.signal);
-      const sources = await trustedSources(shardSources(reading, data.redisFrom), data.redisFrom, {
-        ...context,
-        redis,
-      });
+      const sources = await verifyShardBackupSources(
+        chooseShardBackupSources(reading, data.redisFrom),
+        data.redisFrom,
+        {
+          ...context,
+          redis,
+        },
+      );
       const total = await redisBytes(context);
       const method = data.redisBy ?? 'psync';
       if (method === 'psync') context.note(text('redis.waiting'));
-      const nameOf = ({ node }: ShardSource): string => formatAddress(node);
+      const nameOf = ({ node }: ShardBackupSource): string => formatAddress(node);
       // Shards are seldom of one size, so each may be twice the average.
       const format = { ...part.format(total), fileBytes: Math.min(total, (2 * total) / sources.length) };
       const detail = spaceLeft(format.room);
       const progress = createPartsProgress({ report: context.progress, unit: 'bytes', total, detail });
       const parts = await partsOf(context, data, format);
-      const copy: typeof dumpRedis = parts ? (how) => byShards(how, data.redisFrom, parts.handOut) : dumpRedis;
+      const copy: typeof dumpRedis = parts
+        ? (how) => distributeRedisDump(how, data.redisFrom, parts.handOut)
+        : dumpRedis;
       const piece = await copy({
         method,
         redis,
@@ -84,7 +100,7 @@ export const takeRedis = (data: TakeData): ActStep => ({
         clock: context.clock,
         signal: context.signal,
         // PSYNC is not held by a pause: a server gives up on whoever reads nothing for its repl-timeout.
-        pace: createPace(method === 'scan' ? { ...data, untilContinued: context.untilContinued } : data),
+        pace: createRateLimiter(method === 'scan' ? { ...data, untilContinued: context.untilContinued } : data),
         onBegin: (source, bytes) => progress.begin(nameOf(source), bytes),
         onBytes: (source, bytes) => progress.add(nameOf(source), bytes),
         onEnd: (source) => progress.end(nameOf(source)),
@@ -95,11 +111,11 @@ export const takeRedis = (data: TakeData): ActStep => ({
       await format.files.flush();
       await part.note('redis', { atMs: context.clock.now(), ...figures }, { ...piece, files: [...piece.files] });
       await context.record('redis', piece);
-      return text('redis.done', { ...figures, bytes: sumOf(piece.files) });
+      return text('redis.done', { ...figures, bytes: sumFileSizes(piece.files) });
     }),
 });
 
-const keysOf = ({ redis }: DumpedRedis): number => redis.shards.reduce((sum, { keys }) => sum + keys, 0);
+const keysOf = ({ redis }: RedisDumpResult): number => redis.shards.reduce((sum, { keys }) => sum + keys, 0);
 
 export const takeMongo = (data: TakeData): ActStep => ({
   kind: 'act',
@@ -118,7 +134,7 @@ export const takeMongo = (data: TakeData): ActStep => ({
       if (instead !== null) context.note(text('mongo.instead', { host: formatAddress(member), state: member.state }));
       const source = followingSource(context.mongo!, first, data.mongoFrom);
       const { allowed, denied } = data.leavesDenied
-        ? await withMongoErrors(formatAddress(member), () => findDenied(first.client))
+        ? await withMongoErrors(formatAddress(member), () => groupDatabasesByAccess(first.client))
         : { allowed: [], denied: new Map<string, unknown>() };
       // What was denied when the moment was chosen may be allowed by now, and is not in it.
       const kept = await keptMongo(context, part, source, allowed);
@@ -131,19 +147,19 @@ export const takeMongo = (data: TakeData): ActStep => ({
       const progressOfAll = (): PartsProgress =>
         createPartsProgress({ report: context.progress, unit: 'bytes', total, items: 'documents', detail });
       let progress = progressOfAll();
-      if (part.kept.mongo !== null) await removeOthers({ format }, kept ? filesOfKept(kept) : []);
+      if (part.kept.mongo !== null) await removeUnusedDumpFiles({ format }, kept ? resumableDumpFiles(kept) : []);
       const isOfShard = await withMongoErrors(formatAddress(member), () => isShard(first.client));
       const parts = await partsOf(context, data, format);
       const dump = dumpMongo({
         source,
         format,
-        ...(parts && { copyElsewhere: inShares(source, parts.count, parts.handOut) }),
+        ...(parts && { copyElsewhere: distributeMongoDump(source, parts.count, parts.handOut) }),
         ...(kept && { kept }),
         without: new Set(denied.keys()),
-        onNote: (note) => noteDump(part.note, context.clock.now(), note),
+        onNote: (note) => appendDumpCheckpoint(part.note, context.clock.now(), note),
         level: reading.summary.mode === 'replica-set' ? 'snapshot' : 'local',
         accounts: data.mongoAccounts,
-        pace: createPace({ ...data, untilContinued: context.untilContinued }),
+        pace: createRateLimiter({ ...data, untilContinued: context.untilContinued }),
         bytesPerSecond: data.bytesPerSecond,
         isGentle: data.isGentle,
         ...(context.rangeBytes !== undefined && { rangeBytes: context.rangeBytes }),
@@ -161,12 +177,12 @@ export const takeMongo = (data: TakeData): ActStep => ({
       const dumped = await withMongoErrors(formatAddress(member), () => dump);
       const { databases, collections, files, clusterTime, asOf, apart, lacksAccounts, isUnconfirmed } = dumped;
       if (lacksAccounts) context.note(text('mongo.noAccounts'));
-      const missing = [...[...denied].map(([name, error]) => missingFor(name, error)), ...dumped.missing];
+      const missing = [...[...denied].map(([name, error]) => missingCollectionEntry(name, error)), ...dumped.missing];
       for (const { namespace, reason } of missing)
         await context.missing(namespace, text('missing', { where: namespace, reason }));
       const inconsistency = dumped.inconsistency ?? (isOfShard ? 'shard' : undefined);
       const lineage = await lineageOf(context, source, dumped, formatAddress(member));
-      const mongo: MongoInSet = {
+      const mongo: MongoManifest = {
         version: member.version,
         replicaSet: reading.summary.name,
         members: Object.values(reading.members).map(({ key, host, port, state }) => ({ key, host, port, state })),
@@ -188,7 +204,7 @@ export const takeMongo = (data: TakeData): ActStep => ({
       };
       await context.record('mongo', { mongo, files } satisfies MongoPiece);
       const documents = collections.reduce((sum, collection) => sum + collection.documents, 0);
-      const figures = { documents, collections: collections.length, bytes: sumOf(files) };
+      const figures = { documents, collections: collections.length, bytes: sumFileSizes(files) };
       if (clusterTime === null) return text(isUnconfirmed ? 'mongo.done.unconfirmed' : 'mongo.done', figures);
       const of = { ...figures, moment: momentText(clusterTime), apart: apart.length };
       return text(apart.length === 0 ? 'mongo.done.moment' : 'mongo.done.apart', of);
@@ -199,18 +215,18 @@ export const takeMongo = (data: TakeData): ActStep => ({
 async function lineageOf(
   { backups, profile, signal }: StepContext,
   source: DumpSource,
-  { clusterTime: moment, databases }: DumpedMongo,
+  { clusterTime: moment, databases }: MongoDumpResult,
   member: string,
 ) {
   if (moment === null) return undefined;
   backups.oplog.expire();
   const saved = {
-    sets: basesOf(await backups.list(), profile.id),
-    slices: await readSlices(backups.oplog, profile.id),
+    sets: pitrBaseBackups(await backups.list(), profile.id),
+    slices: await readOplogSlices(backups.oplog, profile.id),
   };
   backups.expire(); // a bucket would remember that this set is being written, also after the run has failed
-  const ask = () => lineageOfSet(source.client(), saved, { moment, databases });
-  return withMongoErrors(member, () => repeatWhenBrokenOff(ask, source, signal));
+  const ask = () => readBackupLineage(source.client(), saved, { moment, databases });
+  return withMongoErrors(member, () => retryOnTransientError(ask, source, signal));
 }
 
 /** What an earlier run has finished. Null if everything has to be read again. */
@@ -219,13 +235,13 @@ async function keptMongo(
   part: PartUnderWay,
   source: DumpSource,
   needed: readonly string[],
-): Promise<KeptDump | null> {
+): Promise<DumpResumeState | null> {
   const { mongo } = part.kept;
   if (mongo === null) return null;
-  const kept = keptDump(mongo);
+  const kept = toDumpResumeState(mongo);
   const moment = timeText(mongo.begunMs);
   const hasAll = needed.every((name) => kept.found.databases.includes(name));
-  if (hasAll && (await canContinue(kept, source, context.signal))) {
+  if (hasAll && (await canResumeDump(kept, source, context.signal))) {
     context.note(text('mongo.kept', { collections: mongo.collections.length, moment }));
     return kept;
   }
@@ -234,6 +250,6 @@ async function keptMongo(
 }
 
 /** Without the oplog nobody can promise more of capped collections: older servers keep no history of them. */
-function isOneMoment({ clusterTime, apart }: DumpedMongo): boolean {
+function isOneMoment({ clusterTime, apart }: MongoDumpResult): boolean {
   return clusterTime !== null && apart.every(({ reason }) => reason === 'capped');
 }

@@ -4,19 +4,19 @@
 import { basename } from 'node:path';
 import { AppError, isCancelled } from '../../../../shared/errors.ts';
 import { text, type Text } from '../../../../shared/text.ts';
-import type { DumpedRedis } from '../../../backup/redis/copy/dump-redis.ts';
-import type { SetFormat } from '../../../backup/set/file-writer.ts';
-import { checkpointOf, sizeOf } from '../../../backup/set/manifest-figures.ts';
-import { type MongoInSet, type SetFile } from '../../../backup/set/manifest.ts';
-import type { RoomWatch } from '../../../backup/set/room.ts';
-import { isWrittenHere, partialFolder, removeOwner } from '../../../backup/set/set-folder.ts';
+import type { RedisDumpResult } from '../../../backup/redis/copy/dump-redis.ts';
+import type { BackupWriteContext } from '../../../backup/set/file-writer.ts';
+import { backupDataTimeSpan, backupSizeBytes } from '../../../backup/set/manifest-figures.ts';
+import { type MongoManifest, type ManifestFileEntry } from '../../../backup/set/manifest.ts';
+import type { DiskSpaceGuard } from '../../../backup/set/room.ts';
+import { isWrittenByThisProcess, partialBackupPath, removeBackupOwnerFile } from '../../../backup/set/set-folder.ts';
 import {
-  describeUnfinished,
-  noteStopped,
-  readUnfinished,
-  type UnfinishedWriter,
+  describeUnfinishedBackup,
+  recordBackupStopped,
+  readBackupJournal,
+  type BackupJournalWriter,
 } from '../../../backup/unfinished/journal.ts';
-import { takeOver, type KeptParts } from '../../../backup/unfinished/take-over.ts';
+import { resumePartialBackup, type ResumableBackupParts } from '../../../backup/unfinished/take-over.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import {
@@ -37,10 +37,10 @@ const KEPT = 'kept-unfinished';
 
 export interface PartUnderWay {
   /** `expectedBytes`: of this part, at most. */
-  format(expectedBytes: number): SetFormat & { readonly room: RoomWatch };
+  format(expectedBytes: number): BackupWriteContext & { readonly room: DiskSpaceGuard };
   /** What is finished already, each file of it as it was written. */
-  readonly kept: KeptParts;
-  readonly note: UnfinishedWriter['append'];
+  readonly kept: ResumableBackupParts;
+  readonly note: BackupJournalWriter['append'];
 }
 
 export const takePart = (
@@ -60,10 +60,10 @@ async function openAndTake(
   const store = await backups.find(data.store);
   if (await isFinished(store, set.id)) throw finishedAlready(set);
   const seal = await sealOf(backups, set);
-  const isOwn = await isWrittenHere(partialFolder(storeFolder, set.id));
+  const isOwn = await isWrittenByThisProcess(partialBackupPath(storeFolder, set.id));
   const { folder, files, watchRoom } = await store.begin(set.id, { signal, defersWrites: true });
   const header = { format: 'marsad-unfinished', formatVersion: 1, ...set, profileId: profile.id } as const;
-  const { kept, writer } = await takeOver({ folder, files, begin: header, seal, isOwn, signal });
+  const { kept, writer } = await resumePartialBackup({ folder, files, begin: header, seal, isOwn, signal });
   const pool = new WorkerPool(data);
   try {
     await writer.append('asked', { atMs: clock.now(), runId }, { operator, parameters: data.parameters });
@@ -144,8 +144,8 @@ async function keepFinished(
   const set = setUnderWay(context);
   if (set === undefined) return;
   const { folder } = await context.backups.store(store);
-  const partial = partialFolder(folder, set.id);
-  if (resumes === undefined && !(await describeUnfinished(basename(partial), partial)).isNoted) return;
+  const partial = partialBackupPath(folder, set.id);
+  if (resumes === undefined && !(await describeUnfinishedBackup(basename(partial), partial)).isNoted) return;
   await context.record(KEPT, true);
   const unexpected = appError('internal', 'backup.ended-unexpectedly');
   const { code, message, hint = null } = reason instanceof AppError ? reason : unexpected;
@@ -157,10 +157,11 @@ async function noteWhy(
   { backups, clock }: StepContext,
   partial: string,
   set: SetUnderWay,
-  why: Omit<Parameters<typeof noteStopped>[3], 'atMs'>,
+  why: Omit<Parameters<typeof recordBackupStopped>[3], 'atMs'>,
 ): Promise<void> {
-  const lines = await readUnfinished(partial);
-  if (lines !== null) await noteStopped(partial, lines, await sealOf(backups, set), { ...why, atMs: clock.now() });
+  const lines = await readBackupJournal(partial);
+  if (lines !== null)
+    await recordBackupStopped(partial, lines, await sealOf(backups, set), { ...why, atMs: clock.now() });
 }
 
 /** Of a run that ended before its end. What was left to go on from stays, and so does what this run only went on with. */
@@ -171,7 +172,7 @@ export async function cleanUpTaken(
   const set = setUnderWay(context);
   if (set === undefined) return;
   const { folder } = await context.backups.store(store);
-  const partial = partialFolder(folder, set.id);
+  const partial = partialBackupPath(folder, set.id);
   const isKept = context.recorded(KEPT) === true;
   if (!isKept && resumes === undefined) return (await context.backups.find(store)).discard(set.id);
   try {
@@ -179,14 +180,14 @@ export async function cleanUpTaken(
     const why = { code, message, hint: null };
     if (!isKept) await noteWhy(context, partial, set, why);
   } finally {
-    await removeOwner(partial);
+    await removeBackupOwnerFile(partial);
   }
 }
 
 /** What an act leaves in the journal under `mongo`. */
 export interface MongoPiece {
-  readonly mongo: MongoInSet;
-  readonly files: readonly SetFile[];
+  readonly mongo: MongoManifest;
+  readonly files: readonly ManifestFileEntry[];
 }
 
 export const finishSet = (data: UnderWayData): ActStep => ({
@@ -198,7 +199,7 @@ export const finishSet = (data: UnderWayData): ActStep => ({
   cleanUp: (context) => cleanUpTaken(context, data),
   act: (context) =>
     keepingFinished(context, data, async () => {
-      const redis = (context.recorded('redis') as DumpedRedis | undefined) ?? null;
+      const redis = (context.recorded('redis') as RedisDumpResult | undefined) ?? null;
       const mongo = (context.recorded('mongo') as MongoPiece | undefined) ?? null;
       const manifest = await finishUnderWay(context, context.backups, data, {
         mongo: mongo?.mongo ?? null,
@@ -206,9 +207,9 @@ export const finishSet = (data: UnderWayData): ActStep => ({
         files: [...(redis?.files ?? []), ...(mongo?.files ?? [])],
       });
       await context.output('set', manifest.id);
-      const bytes = sizeOf(manifest);
+      const bytes = backupSizeBytes(manifest);
       context.measure('size', { label: text('measure.size'), value: bytes, unit: 'bytes' });
-      const checkpoint = checkpointOf(manifest);
+      const checkpoint = backupDataTimeSpan(manifest);
       if (checkpoint) {
         const { fromMs, toMs } = checkpoint;
         context.measure('apart', { label: text('measure.apart'), value: toMs - fromMs, unit: 'ms' });

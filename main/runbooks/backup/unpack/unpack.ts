@@ -5,14 +5,14 @@ import { mkdir, readdir, rmdir, stat, unlink } from 'node:fs/promises';
 import { dirname, join, resolve } from 'node:path';
 import { z } from 'zod';
 import { someOf, text } from '../../../../shared/text.ts';
-import { shortIdOf } from '../../../backup/mongo/in-place/restore-names.ts';
-import { storeError } from '../../../backup/set/errors.ts';
+import { shortRestoreId } from '../../../backup/mongo/in-place/restore-names.ts';
+import { toBackupStoreError } from '../../../backup/set/errors.ts';
 import type { Manifest } from '../../../backup/set/manifest.ts';
-import type { OpenSet } from '../../../backup/set/open-set.ts';
-import { openDocument } from '../../../backup/set/open-set.ts';
-import { requireRoom } from '../../../backup/set/room.ts';
-import { filesToUnpack, firstMissing, unpackSet } from '../../../backup/unpack-set.ts';
-import { verifySet } from '../../../backup/verify-set.ts';
+import type { OpenedBackup } from '../../../backup/set/open-set.ts';
+import { openStoredManifest } from '../../../backup/set/open-set.ts';
+import { requireDiskSpace } from '../../../backup/set/room.ts';
+import { filesToUnpack, firstMissingUnpackedFile, unpackBackupSet } from '../../../backup/unpack-set.ts';
+import { verifyBackupSet } from '../../../backup/verify-set.ts';
 import {
   defineRunbook,
   type ActStep,
@@ -54,7 +54,7 @@ export const backupUnpack = defineRunbook({
     const { set, store, fetchFrom } = await chosenCopy(context, asked);
     const folder = resolve(asked.folder);
     await requireFree(folder);
-    const { manifest, seal } = await openDocument(await store.document(set), context.backups.keys);
+    const { manifest, seal } = await openStoredManifest(await store.document(set), context.backups.keys);
     const files = filesToUnpack(manifest);
     const plainBytes = files.reduce((sum, { sizeBytes }) => sum + (sizeBytes ?? 0), 0);
     const hasOplog = Boolean(manifest.mongo?.oplog ?? manifest.mongo?.dump?.oplog);
@@ -92,7 +92,7 @@ export const backupUnpack = defineRunbook({
 async function requireFree(folder: string): Promise<void> {
   const names = await readdir(folder).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return [];
-    if (error.code !== 'ENOTDIR') throw storeError(error, folder);
+    if (error.code !== 'ENOTDIR') throw toBackupStoreError(error, folder);
     throw appError('bad_request', 'backup.file', { folder }, { details: { field: 'folder' } });
   });
   if (names.every(isFileManagerFile)) return;
@@ -114,7 +114,7 @@ const placeCheck = ({ folder, plainBytes }: UnpackData): CheckStep =>
       () => false,
     );
     if (!isFolder) return blocked('backup.parent-no-folder', { parent });
-    const { freeBytes } = await requireRoom(parent, plainBytes);
+    const { freeBytes } = await requireDiskSpace(parent, plainBytes);
     return { ok: true, text: text('place.ok', { free: freeBytes, need: plainBytes }) };
   });
 
@@ -124,7 +124,8 @@ const unpack = (data: UnpackData): ActStep => ({
   title: text('act.unpack'),
   cancellable: true,
   observe: async (context) =>
-    context.recorded('begun') === true && (await firstMissing(data.folder, await manifestOf(context, data))) === null
+    context.recorded('begun') === true &&
+    (await firstMissingUnpackedFile(data.folder, await manifestOf(context, data))) === null
       ? 'done'
       : 'not-done',
   cleanUp: (context) => removePath(partialOf(context, data)),
@@ -136,10 +137,10 @@ const unpack = (data: UnpackData): ActStep => ({
     await removePath(partial);
     await verifyWhatHasNoChunks(context, opened);
     await mkdir(partial, { mode: 0o700 }).catch((error: unknown) => {
-      throw storeError(error, partial);
+      throw toBackupStoreError(error, partial);
     });
     const written = countBytes(context, plainBytes);
-    await unpackSet(
+    await unpackBackupSet(
       { ...opened, pace: () => context.untilContinued() },
       {
         folder: partial,
@@ -154,8 +155,11 @@ const unpack = (data: UnpackData): ActStep => ({
 });
 
 /** Files of format version 1 are checked as a whole, before anything of them is used. */
-async function verifyWhatHasNoChunks({ backups, signal }: StepContext, { files, manifest }: OpenSet): Promise<void> {
-  const { faults } = await verifySet({
+async function verifyWhatHasNoChunks(
+  { backups, signal }: StepContext,
+  { files, manifest }: OpenedBackup,
+): Promise<void> {
+  const { faults } = await verifyBackupSet({
     files,
     keys: backups.keys,
     only: ({ chunks }) => chunks === undefined,
@@ -186,7 +190,7 @@ const verifyFiles = (data: UnpackData): VerifyStep => ({
   timeoutMs: 5000,
   pollMs: 500,
   async read(context) {
-    const missing = await firstMissing(data.folder, await manifestOf(context, data));
+    const missing = await firstMissingUnpackedFile(data.folder, await manifestOf(context, data));
     return missing === null
       ? { ok: true, text: text('there.ok', { folder: data.folder }) }
       : { ok: false, text: text('there.missing', { path: missing }) };
@@ -199,5 +203,5 @@ function manifestOf({ backups }: StepContext, { set, fetchFrom }: UnpackData): P
 
 /** Beside it, so that one rename is enough. */
 function partialOf({ runId }: StepContext, { folder }: UnpackData): string {
-  return `${folder}.${shortIdOf(runId)}.partial`;
+  return `${folder}.${shortRestoreId(runId)}.partial`;
 }

@@ -2,7 +2,7 @@
 
 import type { Document } from 'mongodb';
 import { text } from '../../../../shared/text.ts';
-import { rawDocumentsOf } from '../../../backup/mongo/bson/raw-batches.ts';
+import { readRawCursorDocuments } from '../../../backup/mongo/bson/raw-batches.ts';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
@@ -75,7 +75,9 @@ async function countRejected(
   filter: Document,
 ): Promise<number | null> {
   const command = { listCollections: 1, filter: { name: into.collection } };
-  const [found] = await mongoCall(into, () => rawDocumentsOf(mongoOf(context).client(), into.database, command));
+  const [found] = await mongoCall(into, () =>
+    readRawCursorDocuments(mongoOf(context).client(), into.database, command),
+  );
   const { validator = {}, collation } = found === undefined ? {} : decodeDocument(found)['options'];
   // One query has one collation, and the rule needs that of the source. The run itself reports what the archive then refuses.
   if (collation !== undefined) return null;

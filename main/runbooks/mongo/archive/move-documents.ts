@@ -7,9 +7,9 @@ import { LAG_GRAVE_MS } from '../../../../shared/readings/reading.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { mongoFigure } from '../../../../shared/model/mongo.ts';
 import { text } from '../../../../shared/text.ts';
-import { eachDocument } from '../../../backup/mongo/bson/bson.ts';
+import { eachBsonDocument } from '../../../backup/mongo/bson/bson.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../../../backup/mongo/bson/insert-raw.ts';
-import { rawDocumentsOf, readRawBatches } from '../../../backup/mongo/bson/raw-batches.ts';
+import { readRawCursorDocuments, readRawBatches } from '../../../backup/mongo/bson/raw-batches.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import { elementOf, elementsOf, rawDocument, rawValue, type BsonElement } from '../../../mongo/values/documents.ts';
@@ -138,7 +138,7 @@ function sumOf(one: MovedDocuments, other: MovedDocuments): MovedDocuments {
 function parcelsOf(array: Buffer): readonly (readonly Buffer[])[] {
   const parcels: Buffer[][] = [[]];
   let bytes = 0;
-  eachDocument(array, (start, end) => {
+  eachBsonDocument(array, (start, end) => {
     if (bytes > 0 && bytes + end - start > BATCH_BYTES) {
       parcels.push([]);
       bytes = 0;
@@ -237,7 +237,7 @@ async function copy(client: MongoClient, into: Namespace, documents: readonly Bu
   // An insert replaces an empty timestamp with the current time.
   const stamped = documents.filter((document, index) => !failed.has(index) && hasEmptyTimestamp(document));
   await restoreEmptyTimestamps(client, into.database, into.collection, stamped);
-  const there = await rawDocumentsOf(client, into.database, {
+  const there = await readRawCursorDocuments(client, into.database, {
     find: into.collection,
     filter: { _id: { $in: documents.map(idOf) } },
     readConcern: { level: 'majority' },
@@ -257,7 +257,7 @@ async function idsIn(
   documents: readonly Buffer[],
 ): Promise<ReadonlySet<string>> {
   const filter = { _id: { $in: documents.map(idOf) } };
-  const there = await rawDocumentsOf(client, database, { find: collection, filter, projection: { _id: 1 } });
+  const there = await readRawCursorDocuments(client, database, { find: collection, filter, projection: { _id: 1 } });
   return new Set(there.map(idText));
 }
 

@@ -2,7 +2,7 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { text } from '../../../../shared/text.ts';
-import { isOfServer } from '../../../backup/mongo/server-errors.ts';
+import { isServerWideErrorCode } from '../../../backup/mongo/server-errors.ts';
 import { errorWording } from '../../../kit/app-error.ts';
 import { shellText } from '../../../mongo/values/print.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
@@ -40,7 +40,7 @@ export function giveUpIfRejected(
 ): Promise<undefined> {
   if (!(error instanceof AppError)) throw error;
   const code = error.details?.['serverCode'];
-  if (typeof code !== 'number' || isOfServer(code) || ABORTED_CODES.has(code)) throw error;
+  if (typeof code !== 'number' || isServerWideErrorCode(code) || ABORTED_CODES.has(code)) throw error;
   if (code !== DUPLICATE_KEY && error.code !== 'bad_request') throw error;
   return giveUp(context, index, outcome, error);
 }

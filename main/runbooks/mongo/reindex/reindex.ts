@@ -28,7 +28,7 @@ import { differingIndexes, Parameters, planReindex, type PlannedIndex, type Rein
 import { appError } from '../../../kit/app-error.ts';
 import { shellText } from '../../../mongo/values/print.ts';
 import { asListed } from '../../../mongo/queries/same-index.ts';
-import { majorityTime } from '../../../backup/mongo/copy/moment.ts';
+import { awaitMajorityCommitTime } from '../../../backup/mongo/copy/moment.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 
@@ -300,7 +300,7 @@ async function untilCheckpoint(context: RunbookContext): Promise<void> {
   const client = mongoOf(context).client();
   const { maxWireVersion } = await client.db('admin').command({ hello: 1 });
   if (maxWireVersion <= WIRE_VERSION_OF_6_0) return;
-  await majorityTime({ client, signal }); // a checkpoint holds only what a majority has
+  await awaitMajorityCommitTime({ client, signal }); // a checkpoint holds only what a majority has
   try {
     await client.db('admin').command({ fsync: 1 }, { signal });
   } catch (error) {

@@ -4,7 +4,7 @@
 import type { Document } from 'mongodb';
 import { z } from 'zod';
 import { text, type Text } from '../../../../shared/text.ts';
-import { rawDocumentsOf } from '../../../backup/mongo/bson/raw-batches.ts';
+import { readRawCursorDocuments } from '../../../backup/mongo/bson/raw-batches.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { decodeDocument, documentOf, entriesOf, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
 import { parseFields } from '../../../mongo/values/parse.ts';
@@ -122,7 +122,7 @@ function commandOf({ collection, validator, mode }: ValidatorData): Document {
 async function ruleOf(context: RunbookContext, namespace: Namespace): Promise<Rule> {
   const command = { listCollections: 1, filter: { name: namespace.collection } };
   const [found] = await mongoCall(namespace, () =>
-    rawDocumentsOf(mongoOf(context).client(), namespace.database, command),
+    readRawCursorDocuments(mongoOf(context).client(), namespace.database, command),
   );
   const options: Document = found === undefined ? {} : decodeDocument(found)['options'];
   const { validator = {}, validationLevel: level, validationAction: action } = options;

@@ -3,7 +3,7 @@
 import { existsSync } from 'node:fs';
 import { open, readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
-import { isSetId } from '../../../backup/set/set-folder.ts';
+import { isBackupId } from '../../../backup/set/set-folder.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { MakeFault } from './fault.ts';
 import { faultWords } from './fault-words.ts';
@@ -11,7 +11,7 @@ import { faultWords } from './fault-words.ts';
 export const damagedBackup: MakeFault = async ({ platform: { backupsFolder }, onUndo }) => {
   const names = existsSync(backupsFolder) ? await readdir(backupsFolder) : [];
   // An id begins with its time.
-  const id = names.filter(isSetId).toSorted().at(-1);
+  const id = names.filter(isBackupId).toSorted().at(-1);
   const largest = id === undefined ? undefined : await largestFile(join(backupsFolder, id));
   if (id === undefined || largest === undefined) throw appError('blocked', 'faults.no-backup');
   const { path, size } = largest;

@@ -4,15 +4,15 @@ import { MongoServerError, type MongoClient } from 'mongodb';
 import { appError } from '../../../../kit/app-error.ts';
 import { rawDocument } from '../../../../mongo/values/documents.ts';
 import { namespaceOf } from '../../collections/names.ts';
-import { isRefusal } from '../../server-errors.ts';
-import type { BatchedOperation, WriteTarget } from './lanes.ts';
+import { isPerItemMongoError } from '../../server-errors.ts';
+import type { BatchedOplogOperation, OplogWriteTarget } from './lanes.ts';
 
-export interface ApplyContext {
+export interface ApplyOpsContext {
   readonly client: MongoClient;
   /** In this collection, as the oplog calls it, a document may already be gone when it is changed. */
   readonly mayLack: (namespace: string) => boolean;
   /** Gets the collections that the server refuses a write to, with the reason. Nothing more is sent to them. */
-  readonly refused: Map<WriteTarget, unknown>;
+  readonly refused: Map<OplogWriteTarget, unknown>;
 }
 
 /** Far below what one entry of the target's own oplog may hold. */
@@ -22,13 +22,13 @@ const UPDATE_FAILED = 218;
 const UNKNOWN_ERROR = 8;
 
 /** Resolves once a majority has them. */
-export async function applyOps(applying: ApplyContext, all: readonly BatchedOperation[]): Promise<void> {
+export async function applyOps(applying: ApplyOpsContext, all: readonly BatchedOplogOperation[]): Promise<void> {
   for (let from = 0; from < all.length; from += MAX_OPERATIONS) {
     const operations = all.slice(from, from + MAX_OPERATIONS).filter(({ to }) => !applying.refused.has(to));
     try {
       if (operations.length > 0) await send(applying, operations, 'majority');
     } catch (error) {
-      if (!isRefusal(error)) throw error;
+      if (!isPerItemMongoError(error)) throw error;
       await sendOneByOne(applying, notApplied(operations, error));
     }
   }
@@ -38,22 +38,22 @@ export async function applyOps(applying: ApplyContext, all: readonly BatchedOper
  * Of each collection, the writes from its first one that failed. From MongoDB 7 on the others have taken effect, and an update that is
  * repeated after a later delete would pass for damage.
  */
-function notApplied(operations: readonly BatchedOperation[], error: unknown): readonly BatchedOperation[] {
+function notApplied(operations: readonly BatchedOplogOperation[], error: unknown): readonly BatchedOplogOperation[] {
   const results: readonly unknown[] = (error instanceof MongoServerError && error.errorResponse['results']) || [];
-  const failed = new Set<WriteTarget>();
+  const failed = new Set<OplogWriteTarget>();
   const left = operations.filter(({ to }, index) => (results[index] === true ? failed : failed.add(to)).has(to));
   return left.length > 0 ? left : operations;
 }
 
 /** Waits for a majority only once, by repeating the last operation that changed something. */
-async function sendOneByOne(applying: ApplyContext, operations: readonly BatchedOperation[]): Promise<void> {
-  let last: BatchedOperation | undefined;
+async function sendOneByOne(applying: ApplyOpsContext, operations: readonly BatchedOplogOperation[]): Promise<void> {
+  let last: BatchedOplogOperation | undefined;
   for (const each of operations) {
     if (applying.refused.has(each.to)) continue;
     try {
       if (await sendAlone(applying, each)) last = each;
     } catch (error) {
-      if (!isRefusal(error)) throw error;
+      if (!isPerItemMongoError(error)) throw error;
       applying.refused.set(each.to, error);
     }
   }
@@ -61,7 +61,7 @@ async function sendOneByOne(applying: ApplyContext, operations: readonly Batched
 }
 
 /** False if there is nothing to change, and need not be. Throws `damaged` if a document that is changed is not there. */
-async function sendAlone(applying: ApplyContext, each: BatchedOperation): Promise<boolean> {
+async function sendAlone(applying: ApplyOpsContext, each: BatchedOplogOperation): Promise<boolean> {
   try {
     await send(applying, [each], 1);
     return true;
@@ -74,8 +74,8 @@ async function sendAlone(applying: ApplyContext, each: BatchedOperation): Promis
 }
 
 async function lacksDocument(
-  { client }: ApplyContext,
-  { op, o2, to }: BatchedOperation,
+  { client }: ApplyOpsContext,
+  { op, o2, to }: BatchedOplogOperation,
   error: unknown,
 ): Promise<boolean> {
   if (!(error instanceof MongoServerError)) return false;
@@ -85,8 +85,8 @@ async function lacksDocument(
 }
 
 async function send(
-  { client }: ApplyContext,
-  operations: readonly BatchedOperation[],
+  { client }: ApplyOpsContext,
+  operations: readonly BatchedOplogOperation[],
   w: 1 | 'majority',
 ): Promise<void> {
   await client.db('admin').command({

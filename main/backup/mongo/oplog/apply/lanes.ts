@@ -2,32 +2,32 @@
 // and validators are bypassed, so a write depends only on earlier writes to the same document. Those stay in one lane, in their order.
 
 import { BSON } from 'mongodb';
-import type { RawField } from '../../bson/bson.ts';
-import { beginsWithId, findId, hashOfId } from '../../bson/id-order.ts';
+import type { RawBsonField } from '../../bson/bson.ts';
+import { isIdFirstField, findDocumentId, hashDocumentId } from '../../bson/id-order.ts';
 import type { Namespace } from '../../collections/names.ts';
-import type { ModelledCollection } from '../catalogue-model.ts';
+import type { ReplayCollectionState } from '../catalogue-model.ts';
 import type { OplogOperation } from '../entries.ts';
-import { isRepeatable } from '../replay-point.ts';
+import { isReplayIdempotent } from '../replay-point.ts';
 
 /** One object for each collection, for as long as writes to it are pending. */
-export interface WriteTarget {
+export interface OplogWriteTarget {
   /** As the oplog calls it. */
-  readonly collection: ModelledCollection;
+  readonly collection: ReplayCollectionState;
   /** Where its documents are on the server. */
   readonly place: Namespace;
 }
 
-export interface BatchedOperation extends Omit<OplogOperation, 'namespace'> {
-  readonly to: WriteTarget;
+export interface BatchedOplogOperation extends Omit<OplogOperation, 'namespace'> {
+  readonly to: OplogWriteTarget;
 }
 
 /** Applied in this order. */
-export interface ReplayLane {
+export interface OplogReplayPartition {
   /** Each is the first write to its document. */
-  readonly inserts: BatchedOperation[];
-  readonly ordered: BatchedOperation[];
+  readonly inserts: BatchedOplogOperation[];
+  readonly ordered: BatchedOplogOperation[];
   /** Each is the last write to its document. */
-  readonly deletes: BatchedOperation[];
+  readonly deletes: BatchedOplogOperation[];
 }
 
 /** The client has ten connections. */
@@ -39,19 +39,21 @@ const { BSONType: TYPE } = BSON;
 /** A query reads no operator into these. */
 const LITERAL_TYPES: ReadonlySet<number> = new Set([TYPE.objectId, TYPE.string, TYPE.int, TYPE.long, TYPE.binData]);
 
-export function lanesOf(operations: readonly BatchedOperation[]): readonly ReplayLane[] {
+export function partitionOplogOperations(
+  operations: readonly BatchedOplogOperation[],
+): readonly OplogReplayPartition[] {
   const length = Math.min(MAX_LANES, Math.ceil(operations.length / LEAST_IN_LANE));
-  const lanes = Array.from({ length }, (): ReplayLane => ({ inserts: [], ordered: [], deletes: [] }));
+  const lanes = Array.from({ length }, (): OplogReplayPartition => ({ inserts: [], ordered: [], deletes: [] }));
   let turn = 0;
   for (const [{ collection }, writes] of Map.groupBy(operations, ({ to }) => to)) {
-    const ids = writes.map(({ op, o, o2 }) => findId(op === 'u' && o2 ? o2 : o));
+    const ids = writes.map(({ op, o, o2 }) => findDocumentId(op === 'u' && o2 ? o2 : o));
     if (!hasIndependentDocuments(collection) || !ids.every((id) => id !== undefined)) {
       lanes[turn++ % length]!.ordered.push(...writes);
       continue;
     }
     const isCollated = collection.options['collation'] !== undefined;
     // Two documents with the same hash count as one, which only keeps more in order.
-    const documents = Map.groupBy(writes, (_, index) => hashOfId(ids[index]!, isCollated));
+    const documents = Map.groupBy(writes, (_, index) => hashDocumentId(ids[index]!, isCollated));
     const share = Math.max(LEAST_IN_LANE, Math.ceil(writes.length / length));
     let taken = 0;
     for (const history of documents.values()) {
@@ -64,21 +66,24 @@ export function lanesOf(operations: readonly BatchedOperation[]): readonly Repla
 }
 
 /** Order is part of a capped collection. The server treats ordinary writes to buckets and stored functions in ways of their own. */
-function hasIndependentDocuments(collection: ModelledCollection): boolean {
-  return isRepeatable(collection) && !collection.name.startsWith('system.');
+function hasIndependentDocuments(collection: ReplayCollectionState): boolean {
+  return isReplayIdempotent(collection) && !collection.name.startsWith('system.');
 }
 
-function addHistory({ inserts, ordered, deletes }: ReplayLane, history: readonly BatchedOperation[]): void {
+function addHistory(
+  { inserts, ordered, deletes }: OplogReplayPartition,
+  history: readonly BatchedOplogOperation[],
+): void {
   for (const write of history) {
     // An ordinary insert would move _id to the front.
-    if (write.op === 'i' && write === history[0] && beginsWithId(write.o)) inserts.push(write);
-    else if (write.op === 'd' && write === history.at(-1) && isFoundByIndex(write.to, findId(write.o)!))
+    if (write.op === 'i' && write === history[0] && isIdFirstField(write.o)) inserts.push(write);
+    else if (write.op === 'd' && write === history.at(-1) && isFoundByIndex(write.to, findDocumentId(write.o)!))
       deletes.push(write);
     else ordered.push(write);
   }
 }
 
 /** In a clustered collection, `$in` scans all that lies between its values. */
-function isFoundByIndex({ collection }: WriteTarget, id: RawField): boolean {
+function isFoundByIndex({ collection }: OplogWriteTarget, id: RawBsonField): boolean {
   return LITERAL_TYPES.has(id.type) && collection.options['clusteredIndex'] === undefined;
 }

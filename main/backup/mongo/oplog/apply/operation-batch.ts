@@ -3,11 +3,11 @@
 import { setImmediate } from 'node:timers/promises';
 import { atOnce } from '../../../../kit/at-once.ts';
 import type { Namespace } from '../../collections/names.ts';
-import { applyOps, type ApplyContext } from './apply-ops.ts';
-import { lanesOf, type BatchedOperation, type ReplayLane } from './lanes.ts';
-import { sendPlainly } from './plain-writes.ts';
+import { applyOps, type ApplyOpsContext } from './apply-ops.ts';
+import { partitionOplogOperations, type BatchedOplogOperation, type OplogReplayPartition } from './lanes.ts';
+import { applyAsCrudCommands } from './plain-writes.ts';
 
-export interface OperationBatchOptions extends Omit<ApplyContext, 'refused'> {
+export interface OplogApplyBatchOptions extends Omit<ApplyOpsContext, 'refused'> {
   /** The server refuses a write to this collection. Called by `flush`, while nothing is being sent. Throws if the rest cannot go on. */
   readonly onRefused: (to: Namespace, error: unknown) => Promise<void>;
   readonly onOperations: (count: number) => void;
@@ -16,20 +16,20 @@ export interface OperationBatchOptions extends Omit<ApplyContext, 'refused'> {
 const MAX_OPERATIONS = 4000;
 const MAX_BYTES = 4 * 1024 * 1024;
 
-export class OperationBatch {
-  readonly #options: OperationBatchOptions & ApplyContext;
-  #operations: BatchedOperation[] = [];
+export class OplogApplyBatch {
+  readonly #options: OplogApplyBatchOptions & ApplyOpsContext;
+  #operations: BatchedOplogOperation[] = [];
   #bytes = 0;
   /** One for the batch that is gathered, and one for the batch that is being sent. */
   readonly #slabs = [Buffer.allocUnsafe(MAX_BYTES), Buffer.allocUnsafe(MAX_BYTES)];
   #sending: Promise<void> = Promise.resolve();
 
-  constructor(options: OperationBatchOptions) {
+  constructor(options: OplogApplyBatchOptions) {
     this.#options = { ...options, refused: new Map() };
   }
 
   /** Copies its bytes: a few writes from each chunk of the oplog would keep all those chunks in memory. */
-  async add({ op, to, o, o2 }: BatchedOperation): Promise<void> {
+  async add({ op, to, o, o2 }: BatchedOplogOperation): Promise<void> {
     const bytes = o.length + (o2?.length ?? 0);
     // A command takes one document of the largest size, and little beside it.
     if (this.#bytes + bytes > MAX_BYTES || this.#operations.length === MAX_OPERATIONS) await this.#begin();
@@ -63,7 +63,7 @@ export class OperationBatch {
   async #begin(): Promise<void> {
     const { length } = this.#operations;
     if (length === 0) return;
-    const lanes = lanesOf(this.#operations);
+    const lanes = partitionOplogOperations(this.#operations);
     [this.#operations, this.#bytes] = [[], 0];
     await this.#sending;
     this.#slabs.reverse();
@@ -73,9 +73,9 @@ export class OperationBatch {
     await setImmediate(); // the commands reach their sockets before this thread reads on
   }
 
-  async #send({ inserts, ordered, deletes }: ReplayLane): Promise<void> {
+  async #send({ inserts, ordered, deletes }: OplogReplayPartition): Promise<void> {
     const { client } = this.#options;
-    await applyOps(this.#options, [...(await sendPlainly(client, inserts)), ...ordered]);
-    await applyOps(this.#options, await sendPlainly(client, deletes));
+    await applyOps(this.#options, [...(await applyAsCrudCommands(client, inserts)), ...ordered]);
+    await applyOps(this.#options, await applyAsCrudCommands(client, deletes));
   }
 }

@@ -4,25 +4,29 @@
 import type { Document, MongoClient } from 'mongodb';
 import { rawValue } from '../../../../mongo/values/documents.ts';
 import { rawSequence } from '../../../../mongo/wire/bulk-connection.ts';
-import { idOf } from '../../bson/id-order.ts';
-import { isRefusal } from '../../server-errors.ts';
-import type { BatchedOperation, WriteTarget } from './lanes.ts';
+import { requireDocumentId } from '../../bson/id-order.ts';
+import { isPerItemMongoError } from '../../server-errors.ts';
+import type { BatchedOplogOperation, OplogWriteTarget } from './lanes.ts';
 
 const LEAST_IN_COMMAND = 3;
 
 /** All are inserts or all are deletes, each of another document. Resolves once a majority has them, with those that are left to do. */
-export async function sendPlainly(
+export async function applyAsCrudCommands(
   client: MongoClient,
-  operations: readonly BatchedOperation[],
-): Promise<readonly BatchedOperation[]> {
-  const left: BatchedOperation[] = [];
+  operations: readonly BatchedOplogOperation[],
+): Promise<readonly BatchedOplogOperation[]> {
+  const left: BatchedOplogOperation[] = [];
   for (const [to, writes] of Map.groupBy(operations, (each) => each.to))
     if (writes.length < LEAST_IN_COMMAND || !(await isTaken(client, to, writes))) left.push(...writes);
   return left;
 }
 
 /** False also if only some were taken. `applyOps` can repeat those: its insert replaces a document that is there. */
-async function isTaken(client: MongoClient, to: WriteTarget, writes: readonly BatchedOperation[]): Promise<boolean> {
+async function isTaken(
+  client: MongoClient,
+  to: OplogWriteTarget,
+  writes: readonly BatchedOplogOperation[],
+): Promise<boolean> {
   const { database, name } = to.place;
   try {
     const collectionUUID = await uuidOf(client, to);
@@ -31,12 +35,12 @@ async function isTaken(client: MongoClient, to: WriteTarget, writes: readonly Ba
     const reply = await client.db(database).command({ ...command, collectionUUID, writeConcern: { w: 'majority' } });
     return reply['writeErrors'] === undefined && reply['writeConcernError'] === undefined;
   } catch (error) {
-    if (isRefusal(error)) return false;
+    if (isPerItemMongoError(error)) return false;
     throw error;
   }
 }
 
-function insertCommand(collection: string, writes: readonly BatchedOperation[]): Document {
+function insertCommand(collection: string, writes: readonly BatchedOplogOperation[]): Document {
   const documents = rawSequence('documents', joined(writes.map(({ o }) => o)));
   return { insert: collection, documents, bypassDocumentValidation: true };
 }
@@ -52,15 +56,15 @@ function joined(documents: readonly Buffer[]): readonly Buffer[] {
   return runs.map(({ buffer, byteOffset, length }) => Buffer.from(buffer, byteOffset, length));
 }
 
-function deleteCommand(collection: string, writes: readonly BatchedOperation[]): Document {
-  const ids = writes.map(({ o }) => rawValue(idOf(o)));
+function deleteCommand(collection: string, writes: readonly BatchedOplogOperation[]): Document {
+  const ids = writes.map(({ o }) => rawValue(requireDocumentId(o)));
   return { delete: collection, deletes: [{ q: { _id: { $in: ids } }, limit: 0 }] };
 }
 
-const uuids = new WeakMap<WriteTarget, unknown>();
+const uuids = new WeakMap<OplogWriteTarget, unknown>();
 
 /** Without it, an insert would silently create a collection again that somebody has dropped. */
-async function uuidOf(client: MongoClient, to: WriteTarget): Promise<unknown> {
+async function uuidOf(client: MongoClient, to: OplogWriteTarget): Promise<unknown> {
   if (!uuids.has(to)) {
     const { database, name } = to.place;
     const [found] = await client.db(database).listCollections({ name }, { nameOnly: false }).toArray();

@@ -14,11 +14,11 @@ import {
   type RestoreTiming,
   type RestoreWork,
 } from '../../../../../shared/backups/rto/restore-time.ts';
-import { isAccounts } from '../../../../backup/mongo/collections/names.ts';
-import { planRedis } from '../../../../backup/recovery/planner.ts';
-import { addTiming, ifAtHand, readTimings } from '../../../../backup/recovery/rto-files.ts';
-import { readHistory, replayBetween } from '../../../../backup/recovery/rto-forecast.ts';
-import { contentsOf } from '../../../../backup/set/manifest-figures.ts';
+import { isInAdminDatabase } from '../../../../backup/mongo/collections/names.ts';
+import { planRedisPitr } from '../../../../backup/recovery/planner.ts';
+import { addRestoreTiming, nullOnErrorOrTimeout, readRestoreTimings } from '../../../../backup/recovery/rto-files.ts';
+import { readPitrHistory, replaySizeBetween } from '../../../../backup/recovery/rto-forecast.ts';
+import { backupContentsOf } from '../../../../backup/set/manifest-figures.ts';
 import type { Manifest } from '../../../../backup/set/manifest.ts';
 import type { RunbookContext, Step, StepContext } from '../../../../runbook/runbook.ts';
 import { collectionsOf, type RestoreData } from '../choice.ts';
@@ -39,14 +39,14 @@ type Recorded = StepContext['recorded'];
 export function estimateRestore(context: RunbookContext, data: RestoreData): Promise<number | null> {
   const estimate = async (): Promise<number | null> => {
     const manifest = await manifestOf(context, data);
-    const timings = await readTimings(context.backups, manifest.profileId);
+    const timings = await readRestoreTimings(context.backups, manifest.profileId);
     if (timings.length === 0) return null;
     const { work, bytes } = await workOf(context, data, manifest, () => undefined);
     const ms = estimateMs(timings, work);
     // The limit holds for the loading, and again for the comparison.
     return ms && Math.max(ms, (2 * bytes * 1000) / (data.bytesPerSecond ?? Infinity));
   };
-  return ifAtHand(estimate(), context.clock);
+  return nullOnErrorOrTimeout(estimate(), context.clock);
 }
 
 export function timed(step: Step, data: RestoreData): Step {
@@ -66,7 +66,7 @@ export function timed(step: Step, data: RestoreData): Step {
       const startedMs = performance.now();
       const reading = await step.act({ ...context, untilContinued });
       if (isTypical && !isSomethingMissing(context))
-        await ifAtHand(noteStep(context, data, id, performance.now() - startedMs), clock);
+        await nullOnErrorOrTimeout(noteStep(context, data, id, performance.now() - startedMs), clock);
       return reading;
     },
   };
@@ -86,7 +86,7 @@ function passesOverSome({ mongo, redis }: RestoreData, manifest: Manifest, step:
   if (step.startsWith('redis-')) return (redis!.keys ?? redis!.database) !== undefined;
   if (step === 'mongo-compare') return mongo!.hasOplog === true;
   if (step !== 'mongo-replay') return false;
-  const all = manifest.mongo!.collections.filter((each) => !isAccounts(each));
+  const all = manifest.mongo!.collections.filter((each) => !isInAdminDatabase(each));
   return mongo!.replay!.isOfDump === true || collectionsOf(manifest, mongo!).length < all.length;
 }
 
@@ -95,11 +95,11 @@ export async function noteRedisReplay(context: Stores, base: Manifest, toMs: num
   const noting = redisWorkAt(context, base, toMs).then((work) =>
     note(context, base, { step, work: work[step]!, tookMs }),
   );
-  await ifAtHand(noting, context.clock);
+  await nullOnErrorOrTimeout(noting, context.clock);
 }
 
 function note({ backups, clock }: Stores, { profileId }: Manifest, timing: Omit<RestoreTiming, 'atMs'>): Promise<void> {
-  return addTiming(backups, profileId, { ...timing, atMs: clock.now() });
+  return addRestoreTiming(backups, profileId, { ...timing, atMs: clock.now() });
 }
 
 function manifestOf({ backups }: Stores, { set, fetchFrom }: RestoreData): Promise<Manifest> {
@@ -114,14 +114,14 @@ async function workOf(context: RunbookContext, { mongo, redis }: RestoreData, ma
     const chosen = collectionsOf(manifest, mongo);
     const all = (figure: 'sizeBytes' | 'documents' | 'indexes'): number => sum(chosen.map((each) => each[figure]));
     const documents = Number(recorded(REPLAYED_DOCUMENTS) ?? all('documents'));
-    const history = mongo.replay && (await readHistory(backups, manifest.profileId, 'mongo'));
-    const replay = history ? replayBetween(history, manifest.startedMs, endOf(mongo.replay!.upTo)) : null;
+    const history = mongo.replay && (await readPitrHistory(backups, manifest.profileId, 'mongo'));
+    const replay = history ? replaySizeBetween(history, manifest.startedMs, endOf(mongo.replay!.upTo)) : null;
     bytes = all('sizeBytes');
     const size = { bytes, documents, collections: chosen.length, indexes: all('indexes') };
     Object.assign(work, verifyWork(bytes), mongoWork(size, replay));
   }
   if (redis?.time) {
-    const base = (await planRedis(backups, profile.id, redis.time, signal)).histories[0]!.set.manifest;
+    const base = (await planRedisPitr(backups, profile.id, redis.time, signal)).histories[0]!.set.manifest;
     const replayed = recorded(REPLAYED_KEYS) as RedisSize | undefined;
     bytes += redisSizeOf(base).bytes;
     Object.assign(work, replayed ? redisWork(replayed, null) : await redisWorkAt(context, base, redis.time.atMs));
@@ -136,11 +136,11 @@ async function workOf(context: RunbookContext, { mongo, redis }: RestoreData, ma
 const endOf = (moment: string): number => msOfMoment(moment) + (moment.endsWith('.0') ? 0 : 1000);
 
 async function redisWorkAt({ backups }: Stores, base: Manifest, toMs: number): Promise<RestoreWork> {
-  const history = await readHistory(backups, base.profileId, 'redis');
-  return redisWork(redisSizeOf(base), replayBetween(history, base.startedMs, toMs));
+  const history = await readPitrHistory(backups, base.profileId, 'redis');
+  return redisWork(redisSizeOf(base), replaySizeBetween(history, base.startedMs, toMs));
 }
 
 export function redisSizeOf(manifest: Manifest): RedisSize {
-  const { redis, sizes } = contentsOf(manifest);
+  const { redis, sizes } = backupContentsOf(manifest);
   return { keys: redis!.keys, bytes: sizes!.bytes.redis };
 }

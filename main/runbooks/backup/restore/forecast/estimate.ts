@@ -4,16 +4,20 @@
 import type { MongoClient } from 'mongodb';
 import type { PlannedChange } from '../../../../../shared/model/run.ts';
 import { text, type Text } from '../../../../../shared/text.ts';
-import type { FoundCollection } from '../../../../backup/mongo/collections/list-collections.ts';
-import { differencesOf } from '../../../../backup/mongo/collections/metadata.ts';
+import type { ListedCollection } from '../../../../backup/mongo/collections/list-collections.ts';
+import { diffCollectionMetadata } from '../../../../backup/mongo/collections/metadata.ts';
 import { namespaceOf, parseNamespace } from '../../../../backup/mongo/collections/names.ts';
-import { shapesOf } from '../../../../backup/mongo/in-place/collection-figures.ts';
-import { readNames, type CollectionEntry } from '../../../../backup/mongo/in-place/put-in-place.ts';
-import { readMetadata } from '../../../../backup/mongo/restore/load-collection.ts';
-import type { KeysOptions } from '../../../../backup/redis/restore/each-key.ts';
-import { ASKED_OF_ALL, estimateKeys, type KeyEstimate } from '../../../../backup/redis/restore/estimate-keys.ts';
-import { REST } from '../../../../backup/redis/restore/keys.ts';
-import type { MongoCollectionInSet } from '../../../../backup/set/manifest.ts';
+import { readCollectionDefinitions } from '../../../../backup/mongo/in-place/collection-figures.ts';
+import { readCollectionsByName, type CollectionEntry } from '../../../../backup/mongo/in-place/put-in-place.ts';
+import { readCollectionMetadata } from '../../../../backup/mongo/restore/load-collection.ts';
+import type { KeyRestoreContext } from '../../../../backup/redis/restore/each-key.ts';
+import {
+  KEY_SAMPLING_THRESHOLD,
+  estimateKeyConflicts,
+  type KeyConflictEstimate,
+} from '../../../../backup/redis/restore/estimate-keys.ts';
+import { OTHER_KEY_FAMILIES_LABEL } from '../../../../backup/redis/restore/keys.ts';
+import type { CollectionManifest } from '../../../../backup/set/manifest.ts';
 import { atOnce } from '../../../../kit/at-once.ts';
 import { readOwnNames } from '../../../../mongo/own-names.ts';
 import type { ChangeEstimate, StepContext } from '../../../../runbook/runbook.ts';
@@ -33,14 +37,14 @@ export async function estimateMongo(context: StepContext, data: RestoreData): Pr
   return withMongoErrors(errorPart('server.primary'), async () => {
     const wanted = collectionsOf(set.manifest, mongo);
     const targets = wanted.map((collection) => ({ collection, ...targetOf(mongo, collection) }));
-    const shapes = await shapesOf(client, targets);
+    const shapes = await readCollectionDefinitions(client, targets);
     const rows = new Map<string, PlannedChange>();
     await atOnce(targets.slice(0, MAX_ROWS), READ_AT_ONCE, async ({ collection, database, name }) => {
       const where = `${database}.${name}`;
       const live = shapes.get(where);
-      const metadata = await readMetadata(set, collection);
+      const metadata = await readCollectionMetadata(set, collection);
       const differences =
-        live?.type === 'collection' && collection.type === 'collection' ? differencesOf(live, metadata) : [];
+        live?.type === 'collection' && collection.type === 'collection' ? diffCollectionMetadata(live, metadata) : [];
       rows.set(where, {
         where,
         now: await nowOf(client, live, { database, name }),
@@ -48,7 +52,7 @@ export async function estimateMongo(context: StepContext, data: RestoreData): Pr
       });
     });
     const younger = (mongo.younger ?? []).map((namespace) => targetOf(mongo, parseNamespace(namespace)));
-    const liveYounger = await shapesOf(client, younger);
+    const liveYounger = await readCollectionDefinitions(client, younger);
     const youngerRows = await atOnce(younger.slice(0, MAX_ROWS), READ_AT_ONCE, async (place) => ({
       where: namespaceOf(place),
       now: await nowOf(client, liveYounger.get(namespaceOf(place)), place),
@@ -78,7 +82,7 @@ export async function estimateMongo(context: StepContext, data: RestoreData): Pr
 
 async function nowOf(
   client: MongoClient,
-  live: FoundCollection | undefined,
+  live: ListedCollection | undefined,
   { database, name }: { readonly database: string; readonly name: string },
 ): Promise<Text> {
   if (live === undefined) return text('now.nothing');
@@ -89,8 +93,8 @@ async function nowOf(
 
 function afterOf(
   { mode, keepOld }: NonNullable<RestoreData['mongo']>,
-  { type, documents }: MongoCollectionInSet,
-  live: FoundCollection | undefined,
+  { type, documents }: CollectionManifest,
+  live: ListedCollection | undefined,
   { indexes, differences }: { readonly indexes: number; readonly differences: readonly string[] },
 ): Text {
   const values = { documents, indexes };
@@ -114,25 +118,25 @@ async function untouched(
     !name.startsWith('system.') && !own.hasCollection(name) && type !== 'view';
   const found = await Promise.all(
     targetDatabases(mongo).map(async (database) =>
-      [...(await readNames(client, database))].filter(isOfUser).map(([name]) => `${database}.${name}`),
+      [...(await readCollectionsByName(client, database))].filter(isOfUser).map(([name]) => `${database}.${name}`),
     ),
   );
   return found.flat().filter((where) => !named.has(where));
 }
 
 const rest = (more: number): PlannedChange => ({
-  where: REST,
+  where: OTHER_KEY_FAMILIES_LABEL,
   now: text('now.more', { more }),
   after: text('after.more'),
 });
 
 /** Every key is counted; whether it exists is asked of all, or of every n-th where there are very many. */
-export async function estimateRedis(options: KeysOptions, data: RestoreData): Promise<ChangeEstimate> {
+export async function estimateRedis(options: KeyRestoreContext, data: RestoreData): Promise<ChangeEstimate> {
   const inSet = options.inSet.shards.reduce((sum, { keys }) => sum + keys, 0);
-  const everyNth = Math.max(1, Math.ceil(inSet / ASKED_OF_ALL));
-  const families = await estimateKeys(options, everyNth);
+  const everyNth = Math.max(1, Math.ceil(inSet / KEY_SAMPLING_THRESHOLD));
+  const families = await estimateKeyConflicts(options, everyNth);
   const { conflict } = data.redis!;
-  const sum = (figure: (family: KeyEstimate) => number): number =>
+  const sum = (figure: (family: KeyConflictEstimate) => number): number =>
     families.reduce((total, family) => total + figure(family), 0);
   return {
     text: text(everyNth === 1 ? `foresee.redis.${conflict}` : `foresee.redis.${conflict}.about`, {
@@ -148,11 +152,15 @@ export async function estimateRedis(options: KeysOptions, data: RestoreData): Pr
 }
 
 /** Of all, as far as those that were asked tell. */
-function existingOf({ keys, over, asked, existing }: KeyEstimate): number {
+function existingOf({ keys, over, asked, existing }: KeyConflictEstimate): number {
   return asked === 0 ? 0 : Math.round((existing / asked) * (keys - over));
 }
 
-function estimatedFamily(family: KeyEstimate, conflict: RedisRestore['conflict'], isEstimate: boolean): PlannedChange {
+function estimatedFamily(
+  family: KeyConflictEstimate,
+  conflict: RedisRestore['conflict'],
+  isEstimate: boolean,
+): PlannedChange {
   const existing = existingOf(family);
   const about = isEstimate ? '.about' : '';
   return {

@@ -2,16 +2,16 @@
 // its expiry as the backup's was. A plan must come quickly, so it reads only so much.
 
 import { msOfMoment } from '../../../../../shared/backups/moment.ts';
-import { eachField, fieldsOf, type RawField } from '../../../../backup/mongo/bson/bson.ts';
+import { eachBsonField, parseBsonFields, type RawBsonField } from '../../../../backup/mongo/bson/bson.ts';
 import { DocumentSplitter } from '../../../../backup/mongo/bson/split-documents.ts';
-import { dataFilesOf } from '../../../../backup/mongo/collections/data-files.ts';
+import { collectionDataFiles } from '../../../../backup/mongo/collections/data-files.ts';
 import { ttlRulesOf } from '../../../../backup/mongo/collections/expiry.ts';
 import { namespaceOf, parseNamespace } from '../../../../backup/mongo/collections/names.ts';
-import { entriesOf } from '../../../../backup/mongo/oplog/entries.ts';
-import { readMetadata } from '../../../../backup/mongo/restore/load-collection.ts';
+import { readOplogEntries } from '../../../../backup/mongo/oplog/entries.ts';
+import { readCollectionMetadata } from '../../../../backup/mongo/restore/load-collection.ts';
 import { RdbReader } from '../../../../backup/redis/rdb/rdb-reader.ts';
-import type { OpenSet } from '../../../../backup/set/open-set.ts';
-import { readFile } from '../../../../backup/set/read-file.ts';
+import type { OpenedBackup } from '../../../../backup/set/open-set.ts';
+import { readBackupFile } from '../../../../backup/set/read-file.ts';
 import { atOnce } from '../../../../kit/at-once.ts';
 import { BSONType, entriesOf as fieldsIn } from '../../../../mongo/values/documents.ts';
 import { compilePattern } from '../../../../redis/keys/key-pattern.ts';
@@ -37,7 +37,7 @@ export interface KeyCounts {
 
 /** An RDB holds its keys in no order, so the first ones stand for the rest. Null if they have none of the chosen keys, and so tell nothing. */
 export async function countKeys(
-  set: OpenSet,
+  set: OpenedBackup,
   { keys: pattern, database, shiftsTimes, time }: RedisRestore,
   nowMs: number,
 ): Promise<KeyCounts | null> {
@@ -57,7 +57,7 @@ export async function countKeys(
         else keys += 1;
       },
     });
-    for await (const portion of bytes < MOST_READ_BYTES ? readFile(set, file) : []) {
+    for await (const portion of bytes < MOST_READ_BYTES ? readBackupFile(set, file) : []) {
       reader.push(portion);
       if ((bytes += portion.length) >= MOST_READ_BYTES) break;
     }
@@ -82,15 +82,17 @@ export async function surveyTtl(context: RunbookContext, data: RestoreData): Pro
   const stored = collectionsOf(set.manifest, data.mongo!).filter(({ type }) => type !== 'view');
   const isNew = await hasNewTtl(context, data);
   if (stored.length > MOST_DEFINITIONS) return { names: null, expired: 0, mayHaveCausedLoss: isNew };
-  const rules = await atOnce(stored, AT_ONCE, async (collection) => ttlRulesOf(await readMetadata(set, collection)));
+  const rules = await atOnce(stored, AT_ONCE, async (collection) =>
+    ttlRulesOf(await readCollectionMetadata(set, collection)),
+  );
   const limitMs =
     context.clock.now() - (replay && !replay.isOfDump ? msOfMoment(replay.upTo) - msOfMoment(replay.after) : 0);
   let [bytes, expired, overdue] = [0, 0, 0];
   for (const [index, collection] of stored.entries()) {
     const plain = rules[index]!.filter(({ only }) => collection.type === 'collection' && fieldsIn(only).length === 0);
-    for (const { file } of plain.length > 0 ? dataFilesOf(collection) : []) {
+    for (const { file } of plain.length > 0 ? collectionDataFiles(collection) : []) {
       const splitter = new DocumentSplitter();
-      for await (const portion of bytes < MOST_READ_BYTES ? readFile(set, file) : []) {
+      for await (const portion of bytes < MOST_READ_BYTES ? readBackupFile(set, file) : []) {
         splitter.push(portion, (all, from, to) => {
           const document = { type: BSONType.object, bytes: all.subarray(from, to) };
           const expiresMs = Math.min(...plain.map(({ field, ms }) => earliestMs(document, field.split('.')) + ms));
@@ -106,11 +108,11 @@ export async function surveyTtl(context: RunbookContext, data: RestoreData): Pro
 }
 
 /** A TTL goes by the earliest date at its path. Infinity if there is none. */
-function earliestMs({ type, bytes }: RawField, path: readonly string[]): number {
+function earliestMs({ type, bytes }: RawBsonField, path: readonly string[]): number {
   if (type === BSONType.array)
-    return [...eachField(bytes)].reduce((least, [, item]) => Math.min(least, earliestMs(item, path)), Infinity);
+    return [...eachBsonField(bytes)].reduce((least, [, item]) => Math.min(least, earliestMs(item, path)), Infinity);
   if (path.length === 0) return type === BSONType.date ? Number(bytes.readBigInt64LE()) : Infinity;
-  const inner = type === BSONType.object ? fieldsOf(bytes).get(path[0]!) : undefined;
+  const inner = type === BSONType.object ? parseBsonFields(bytes).get(path[0]!) : undefined;
   return inner ? earliestMs(inner, path.slice(1)) : Infinity;
 }
 
@@ -122,7 +124,7 @@ async function hasNewTtl(context: RunbookContext, { mongo }: RestoreData): Promi
   for (const slice of replay.slices
     .filter(({ upTo = replay.upTo }) => msOfMoment(upTo) > msOfMoment(replay.upTo) - NEW_TTL_MS)
     .reverse()) {
-    for await (const entry of entriesOf([await openPlanned(context, replay, slice)], replay.upTo)) {
+    for await (const entry of readOplogEntries([await openPlanned(context, replay, slice)], replay.upTo)) {
       if (
         entry.op === 'c' &&
         databases.includes(parseNamespace(entry.namespace).database) &&

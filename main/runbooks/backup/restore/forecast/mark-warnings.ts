@@ -6,7 +6,7 @@ import { databaseKindOf, type Omission } from '../../../../../shared/backups/mar
 import { momentText } from '../../../../../shared/backups/moment.ts';
 import { openShrinks } from '../../../../../shared/backups/shrink.ts';
 import { text, type Text } from '../../../../../shared/text.ts';
-import { inconsistenciesOf, omissionsOf } from '../../../../backup/set-marks.ts';
+import { backupInconsistencies, backupOmissions } from '../../../../backup/set-marks.ts';
 import type { Manifest } from '../../../../backup/set/manifest.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
 import { missingOf, type RestoreData } from '../choice.ts';
@@ -30,14 +30,14 @@ export async function markWarnings(
   return [
     ...consistencyWarnings(manifest, data),
     ...shrinksWords(shrinks).map((what) => text('warning.shrunk', { what })),
-    ...omissionsOf(manifest)
+    ...backupOmissions(manifest)
       .filter((omission) => isMissed(omission, data, wanted))
       .flatMap((omission) => omissionWarnings(omission, context, manifest, data)),
   ];
 }
 
 function consistencyWarnings(manifest: Manifest, data: RestoreData): readonly Text[] {
-  return inconsistenciesOf(manifest).flatMap((reason) => {
+  return backupInconsistencies(manifest).flatMap((reason) => {
     // The replay of its own oplog is what makes a dump consistent.
     if (data[databaseKindOf(reason)] === null || (reason === 'dump-oplog' && data.mongo?.replay)) return [];
     const upTo = reason === 'dump-oplog' ? manifest.mongo?.dump?.oplog?.upTo : undefined;

@@ -4,7 +4,7 @@ import { roundedEstimate } from '../../../../../shared/backups/rto/restore-time.
 import { AppError } from '../../../../../shared/errors.ts';
 import type { PlanOutcome } from '../../../../../shared/model/run.ts';
 import { inBoth, say, someOf, text, type Text } from '../../../../../shared/text.ts';
-import { planRedis } from '../../../../backup/recovery/planner.ts';
+import { planRedisPitr } from '../../../../backup/recovery/planner.ts';
 import type { PlanDraft, RunbookContext } from '../../../../runbook/runbook.ts';
 import { openChosen } from '../../stored-set.ts';
 import { collectionsOf, type RestoreData } from '../choice.ts';
@@ -90,7 +90,7 @@ async function redisFigures(context: RunbookContext, data: RestoreData): Promise
   const { backups, profile, clock, signal } = context;
   const { time } = data.redis!;
   const set = time
-    ? (await planRedis(backups, profile.id, time, signal)).histories[0]!.set
+    ? (await planRedisPitr(backups, profile.id, time, signal)).histories[0]!.set
     : await openChosen(context, data);
   const counts = await countKeys(set, data.redis!, clock.now());
   if (counts === null) return [];

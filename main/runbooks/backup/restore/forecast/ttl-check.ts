@@ -2,7 +2,7 @@
 
 import { AppError } from '../../../../../shared/errors.ts';
 import { text } from '../../../../../shared/text.ts';
-import { sumOf } from '../../../../backup/set/files.ts';
+import { sumFileSizes } from '../../../../backup/set/files.ts';
 import type { CheckStep } from '../../../../runbook/runbook.ts';
 import { blocks, check, offer } from '../../../parts.ts';
 import { collectionsOf, type RestoreData } from '../choice.ts';
@@ -23,7 +23,7 @@ export const ttlCheck = (data: RestoreData): CheckStep =>
     const planned = new Set(mongo.replay!.slices.map(({ id }) => id));
     const slices = (await backups.oplog.list()).filter(({ id }) => planned.has(id));
     const loaded = collectionsOf(await backups.manifestOf(data.set, data.fetchFrom ?? undefined), mongo);
-    return readByTrial(context, sumOf(loaded) + OPLOG_COMPRESSION * sumOf(slices), async (own) => {
+    return readByTrial(context, sumFileSizes(loaded) + OPLOG_COMPRESSION * sumFileSizes(slices), async (own) => {
       await scratch.versions({ mongo: true, redis: false }); // a plan downloads no server
       return withMongoRestored(own, { ...data, bytesPerSecond: null }, UNWATCHED, async (inside) => {
         try {
