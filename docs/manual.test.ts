@@ -5,7 +5,7 @@ import { globSync, readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Command } from 'commander';
-import { createProgram } from '../main/cli/program.ts';
+import { createCliProgram } from '../main/cli/program.ts';
 import { allTasks } from '../main/features/manual/tasks.ts';
 import { placeOf } from '../renderer/places.ts';
 import { groupRunbooks } from '../renderer/features/runbooks/runbook-list.ts';
@@ -25,7 +25,7 @@ const filesLike = (pattern: string): string[] => globSync(pattern, { cwd: root }
 const bare = (words: string): string => words.replaceAll(/[\u2066-\u2069]/g, '');
 
 const tasks = allTasks();
-const program = await createProgram();
+const program = await createCliProgram();
 const runbooks = new Map((await shippedRunbooks()).map((runbook) => [runbook.id, runbook]));
 
 function labelsIn(language: 'en' | 'ar'): ReadonlySet<string> {

@@ -8,7 +8,7 @@ import type { Duplex } from 'node:stream';
 import { createServer } from 'vite';
 import { WebSocketServer } from 'ws';
 import { createApp } from '../main/app.ts';
-import { REPOSITORY } from '../main/cli/repository.ts';
+import { REPOSITORY_ROOT } from '../main/cli/repository.ts';
 import { createLog } from '../main/kit/log.ts';
 import { createNodeHost } from '../main/kit/node-host.ts';
 import { createGuard } from '../main/serve/guard.ts';
@@ -46,7 +46,7 @@ function upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
 }
 
 const vite = await createServer({
-  configFile: join(REPOSITORY, 'renderer/vite.config.ts'),
+  configFile: join(REPOSITORY_ROOT, 'renderer/vite.config.ts'),
   server: { host: '127.0.0.1', port: PORT, strictPort: true },
   plugins: [
     {

@@ -101,4 +101,6 @@ const GROUPS: Readonly<Record<string, readonly (() => Promise<RegisterCommand>)[
   ],
 };
 
-export const COMMANDS = Object.entries(GROUPS).flatMap(([group, loaders]) => loaders.map((load) => ({ group, load })));
+export const CLI_COMMAND_LOADERS = Object.entries(GROUPS).flatMap(([group, loaders]) =>
+  loaders.map((load) => ({ group, load })),
+);

@@ -3,11 +3,11 @@
 import assert from 'node:assert/strict';
 import { spawnSync } from 'node:child_process';
 import { test } from 'node:test';
-import { complete, COMPLETION_SCRIPTS, type KnownNames } from './completion.ts';
+import { completeCommandLine, COMPLETION_SCRIPTS, type ShellCompletionSources } from './completion.ts';
 import { manPage } from './man-page.ts';
-import { createProgram, createProgramFor } from './program.ts';
+import { createCliProgram, createCliProgramForArgs } from './program.ts';
 
-const known: KnownNames = {
+const known: ShellCompletionSources = {
   runbooks: async () => [
     {
       id: 'backup.verify',
@@ -40,7 +40,7 @@ for (const [line, offered] of [
   ['completion ', ['bash', 'zsh', 'fish']],
 ] as const) {
   test(`marsad ${line}`, async () => {
-    const found = await complete(await createProgramFor(line.split(' ')), line.split(' '), known);
+    const found = await completeCommandLine(await createCliProgramForArgs(line.split(' ')), line.split(' '), known);
     assert.deepEqual(
       found.map(([value]) => value),
       offered,
@@ -60,7 +60,7 @@ _marsad; printf '[%s]' "\${COMPREPLY[@]}"`;
 });
 
 test('the man page has every command, and no text is taken for a request', async () => {
-  const lines = manPage(await createProgram()).split('\n');
+  const lines = manPage(await createCliProgram()).split('\n');
   for (const usage of ['marsad fleet [options]', 'marsad runs show [options] <run>'])
     assert.ok(lines.includes(`.SS ${usage}`), usage);
   const requests = new Set(lines.filter((line) => /^[.']/.test(line)).map((line) => line.split(' ')[0]));

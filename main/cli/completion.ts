@@ -7,7 +7,7 @@ import type { ParameterField, RunbookInfo } from '../../shared/model/run.ts';
 export type CompletionCandidate = readonly [value: string, description: string];
 
 /** What is only known on this machine; asked for where it is needed. */
-export interface KnownNames {
+export interface ShellCompletionSources {
   runbooks(): Promise<readonly Pick<RunbookInfo, 'id' | 'fields'>[]>;
   profiles(): Promise<readonly CompletionCandidate[]>;
   sets(): Promise<readonly CompletionCandidate[]>;
@@ -15,10 +15,10 @@ export interface KnownNames {
 }
 
 /** `words`: all behind `marsad`; the last is the one under the cursor, and may be empty. */
-export async function complete(
+export async function completeCommandLine(
   root: Command,
   words: readonly string[],
-  known: KnownNames,
+  known: ShellCompletionSources,
 ): Promise<CompletionCandidate[]> {
   const typed = words.at(-1) ?? '';
   const { command, given, open } = walk(root, words.slice(0, -1));
@@ -74,7 +74,10 @@ function optionsOf(command: Command): CompletionCandidate[] {
     .flatMap(({ long, description }) => (long ? [[long, description] as const] : []));
 }
 
-async function valuesOf({ long, argChoices }: Option, known: KnownNames): Promise<readonly CompletionCandidate[]> {
+async function valuesOf(
+  { long, argChoices }: Option,
+  known: ShellCompletionSources,
+): Promise<readonly CompletionCandidate[]> {
   return long === '--profile' ? known.profiles() : plain(argChoices ?? []);
 }
 
@@ -82,7 +85,7 @@ async function argumentOf(
   command: Command,
   given: readonly string[],
   typed: string,
-  known: KnownNames,
+  known: ShellCompletionSources,
 ): Promise<readonly CompletionCandidate[]> {
   const all: readonly Argument[] = command.registeredArguments;
   const argument = all[given.length] ?? (all.at(-1)?.variadic ? all.at(-1) : undefined);
@@ -106,7 +109,7 @@ async function parametersOf(
   fields: readonly ParameterField[],
   given: readonly string[],
   typed: string,
-  known: KnownNames,
+  known: ShellCompletionSources,
 ): Promise<readonly CompletionCandidate[]> {
   const field = fields.find(({ name }) => typed.startsWith(`${name}=`));
   if (field === undefined)

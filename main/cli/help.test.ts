@@ -3,7 +3,7 @@ import { afterEach, test } from 'node:test';
 import { CommanderError, type Command } from 'commander';
 import { speak } from '../terminal/words.ts';
 import { shortHelp, usageError } from './help.ts';
-import { createProgram, createProgramFor } from './program.ts';
+import { createCliProgram, createCliProgramForArgs } from './program.ts';
 
 afterEach(() => speak('en'));
 
@@ -13,7 +13,7 @@ test('every command and option is explained, in Arabic too', async () => {
     ['ar', /\p{Script=Arabic}/u],
   ] as const) {
     speak(language);
-    const unsaid = all(await createProgram()).flatMap(([name, command]) =>
+    const unsaid = all(await createCliProgram()).flatMap(([name, command]) =>
       [[name, command.description()], ...command.options.map((each) => [`${name} ${each.long}`, each.description])]
         .filter(([, words = '']) => !letters.test(words))
         .map(([place]) => `${language}: ${place}`),
@@ -25,7 +25,7 @@ test('every command and option is explained, in Arabic too', async () => {
 test('the help is the same whether the commands are loaded or not', async () => {
   for (const language of ['en', 'ar'] as const) {
     speak(language);
-    assert.equal((await createProgramFor([])).helpInformation(), (await createProgram()).helpInformation());
+    assert.equal((await createCliProgramForArgs([])).helpInformation(), (await createCliProgram()).helpInformation());
   }
 });
 
@@ -35,7 +35,7 @@ test('the help lists every command in a group, the daily ones first, under headi
     ['ar', /\p{Script=Arabic}/u],
   ] as const) {
     speak(language);
-    const program = await createProgramFor([]);
+    const program = await createCliProgramForArgs([]);
     const groups = Object.groupBy(program.createHelp().visibleCommands(program), (command) => command.helpGroup());
     assert.equal(groups[''], undefined);
     assert.equal(Object.keys(groups)[0], 'Daily');
@@ -47,7 +47,7 @@ test('the help lists every command in a group, the daily ones first, under headi
 });
 
 test('the short help fits a terminal of 80 by 24, and begins every group', async () => {
-  const program = await createProgramFor([]);
+  const program = await createCliProgramForArgs([]);
   for (const language of ['en', 'ar'] as const) {
     speak(language);
     assert.ok(shortHelp(program).split('\n').length <= 24);
@@ -64,7 +64,7 @@ test('the short help fits a terminal of 80 by 24, and begins every group', async
 
 test('a renamed command is loaded by its old name', async () => {
   for (const old of ['ask', 'commands', 'settings', 'reads', 'exposed', 'road']) {
-    const command = (await createProgramFor([old])).commands.find((each) => each.aliases().includes(old));
+    const command = (await createCliProgramForArgs([old])).commands.find((each) => each.aliases().includes(old));
     assert.ok(
       command?.options.some(({ long }) => long === '--language'),
       old,
@@ -82,7 +82,7 @@ for (const [language, line, words] of [
 ] as const) {
   test(`\`marsad ${line}\` says what is wrong (${language})`, async () => {
     speak(language);
-    const program = await createProgramFor(line.split(' '));
+    const program = await createCliProgramForArgs(line.split(' '));
     const error: unknown = await program
       .parseAsync(line.split(' '), { from: 'user' })
       .catch((thrown: unknown) => thrown);

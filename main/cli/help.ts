@@ -8,7 +8,7 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 /** Commands that are added afterwards inherit all of it. */
-export function speakHelp(program: Command): Command {
+export function localiseCliHelp(program: Command): Command {
   return addHelpCommand(program)
     .helpOption('-h, --help', t('help.help'))
     .configureOutput({ outputError: () => undefined }) // `usageError` is told instead

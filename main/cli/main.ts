@@ -3,12 +3,12 @@
 import { exitInAnyCase, keepOthersOut } from '../kit/process/exit-guard.ts';
 import '../terminal/passwords.ts'; // takes them out of the environment, also for a command that needs none
 import { isAllSaid, outliveReaders } from '../terminal/terminal.ts';
-import { runCommand } from './program.ts';
+import { runCliCommand } from './program.ts';
 
 outliveReaders();
 keepOthersOut();
 exitInAnyCase();
-await runCommand(process.argv.slice(2));
+await runCliCommand(process.argv.slice(2));
 
 // Everything is said and disposed. What a server that does not answer still holds open must not hold the terminal.
 setInterval(() => {

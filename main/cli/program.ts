@@ -1,8 +1,8 @@
 // Composes the commands of `marsad` and runs one. What a command prints and its exit codes are an interface: scripts use them.
 
 import { Command, CommanderError } from 'commander';
-import { COMMANDS } from './command-list.ts';
-import { addHelpCommand, shortHelp, speakHelp, usageError } from './help.ts';
+import { CLI_COMMAND_LOADERS } from './command-list.ts';
+import { addHelpCommand, shortHelp, localiseCliHelp, usageError } from './help.ts';
 import { terminalWords, languageIn, speak, spokenLanguage } from '../terminal/words.ts';
 import { cachedForCode } from '../kit/files/code-cache.ts';
 import { createNodeHost } from '../kit/node-host.ts';
@@ -24,18 +24,18 @@ interface Heading {
 }
 
 /** The program with every command, in the language that is spoken when it is called. The man page is made of it. */
-export async function createProgram(): Promise<Command> {
+export async function createCliProgram(): Promise<Command> {
   const program = emptyProgram();
-  const registers = await Promise.all(COMMANDS.map(({ load }) => load()));
-  for (const [index, { group }] of COMMANDS.entries()) registers[index]!(program.commandsGroup(group));
+  const registers = await Promise.all(CLI_COMMAND_LOADERS.map(({ load }) => load()));
+  for (const [index, { group }] of CLI_COMMAND_LOADERS.entries()) registers[index]!(program.commandsGroup(group));
   return addHelpCommand(program);
 }
 
 /** Loads only the commands that `words` name. The others are mere headings, which serve help, suggestions and the Tab key. */
-export async function createProgramFor(words: readonly string[]): Promise<Command> {
+export async function createCliProgramForArgs(words: readonly string[]): Promise<Command> {
   const program = emptyProgram();
   const allHeadings = await cachedForCode('commands', spokenLanguage(), readHeadings);
-  for (const [index, { group, load }] of COMMANDS.entries()) {
+  for (const [index, { group, load }] of CLI_COMMAND_LOADERS.entries()) {
     program.commandsGroup(group);
     const headings = allHeadings[index]!;
     if (headings.some(({ name, aliases }) => [name, ...aliases].some((each) => words.includes(each))))
@@ -46,7 +46,7 @@ export async function createProgramFor(words: readonly string[]): Promise<Comman
 }
 
 function emptyProgram(): Command {
-  return speakHelp(new Command('marsad'))
+  return localiseCliHelp(new Command('marsad'))
     .description(t('help.marsad'))
     .version(packageInfo.version, '-V, --version', t('help.version'))
     .addHelpText('after', `\n${t('help.marsad.more')}`)
@@ -56,7 +56,7 @@ function emptyProgram(): Command {
 /** For each entry of `COMMANDS`, the headings of the commands that it adds. */
 function readHeadings(): Promise<readonly (readonly Heading[])[]> {
   return Promise.all(
-    COMMANDS.map(async ({ load }) => {
+    CLI_COMMAND_LOADERS.map(async ({ load }) => {
       const program = emptyProgram();
       (await load())(program);
       const visible = program.createHelp().visibleCommands(program);
@@ -85,10 +85,10 @@ function addHeading(program: Command, heading: Heading): void {
 }
 
 /** `words`: behind `marsad`. The exit code is set on the process. */
-export async function runCommand(words: readonly string[]): Promise<void> {
+export async function runCliCommand(words: readonly string[]): Promise<void> {
   speak(await languageIn(createNodeHost('command-line').paths.settings));
   try {
-    const program = await createProgramFor(words);
+    const program = await createCliProgramForArgs(words);
     const line = words.join(' ');
     if (words.length === 0) {
       process.exitCode = EXIT.badInput;

@@ -12,25 +12,25 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export const REPOSITORY = join(import.meta.dirname, '..', '..');
-export const RENDERER_FOLDER = join(REPOSITORY, 'dist', 'renderer');
+export const REPOSITORY_ROOT = join(import.meta.dirname, '..', '..');
+export const RENDERER_FOLDER = join(REPOSITORY_ROOT, 'dist', 'renderer');
 
 /** Of the page. */
 const SOURCES = ['renderer', 'shared', 'assets', 'package-lock.json', 'CHANGELOG.md', 'docs/changelog.ar.md'];
-const BUILDER = join(REPOSITORY, 'node_modules', 'vite', 'bin', 'vite.js');
+const BUILDER = join(REPOSITORY_ROOT, 'node_modules', 'vite', 'bin', 'vite.js');
 
 export async function ensureRendererBuilt(printer: Printer): Promise<void> {
   const built = join(RENDERER_FOLDER, 'index.html');
   if (existsSync(BUILDER) ? isNewer(built, SOURCES) : existsSync(built)) return;
-  if (!existsSync(join(REPOSITORY, 'renderer')))
-    throw appError('unsupported', 'cli.screens-not-built-packages-build', { repository: REPOSITORY });
+  if (!existsSync(join(REPOSITORY_ROOT, 'renderer')))
+    throw appError('unsupported', 'cli.screens-not-built-packages-build', { repository: REPOSITORY_ROOT });
   printer.note(t('screens'));
   await runNode(['main/cli/package/build.mjs', 'screens'], 'cli.build-failed.screens');
 }
 
-export async function ensureShellBuilt(printer: Printer): Promise<void> {
+export async function ensureDesktopShellBuilt(printer: Printer): Promise<void> {
   if (
-    isNewer(join(REPOSITORY, 'dist', 'electron', 'preload.cjs'), [
+    isNewer(join(REPOSITORY_ROOT, 'dist', 'electron', 'preload.cjs'), [
       'electron',
       'shared',
       'main/cli/package',
@@ -45,7 +45,7 @@ export async function ensureShellBuilt(printer: Printer): Promise<void> {
 
 function isNewer(built: string, sources: readonly string[]): boolean {
   const builtMs = statSync(built, { throwIfNoEntry: false })?.mtimeMs ?? 0;
-  return sources.every((source) => newestMs(join(REPOSITORY, source)) <= builtMs);
+  return sources.every((source) => newestMs(join(REPOSITORY_ROOT, source)) <= builtMs);
 }
 
 /** When anything in it was last changed; tests do not count. */
@@ -59,7 +59,7 @@ function newestMs(path: string): number {
 
 function runNode(args: readonly string[], failure: ErrorKey): Promise<void> {
   return new Promise((resolve, reject) => {
-    const child = spawn(process.execPath, args, { cwd: REPOSITORY, stdio: ['ignore', 2, 2] });
+    const child = spawn(process.execPath, args, { cwd: REPOSITORY_ROOT, stdio: ['ignore', 2, 2] });
     const fail = (): void => reject(appError('internal', 'cli.build-failed', { what: errorPart(failure) }));
     child.on('error', fail);
     child.on('exit', (code) => (code === 0 ? resolve() : fail()));

@@ -15,7 +15,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export async function startLabWithLines(
+export async function startLabWithProgress(
   { host, printer, signal }: Session,
   options: { readonly keep: boolean; readonly small: boolean },
 ): Promise<Lab> {

@@ -11,7 +11,7 @@ import { before, test } from 'node:test';
 import { promisify } from 'node:util';
 import { isUnused } from '../../main/cli/package/unused-files.mjs';
 import { createPrinter } from '../../main/terminal/printer.ts';
-import { ensureRendererBuilt, RENDERER_FOLDER, REPOSITORY } from '../../main/cli/repository.ts';
+import { ensureRendererBuilt, RENDERER_FOLDER, REPOSITORY_ROOT } from '../../main/cli/repository.ts';
 
 import { makeCertificates } from '../../main/lab/servers/certificates.ts';
 import { sendRaw } from '../fixtures/network/raw-request.ts';
@@ -51,14 +51,14 @@ function marsad(...words: readonly string[]) {
 
 before(async () => {
   const packages = async (file: string): Promise<Record<string, LockedPackage>> =>
-    JSON.parse(await readFile(join(REPOSITORY, file), 'utf8')).packages;
+    JSON.parse(await readFile(join(REPOSITORY_ROOT, file), 'utf8')).packages;
   for (const part of ['main', 'shared', 'assets', 'package.json', 'package-lock.json'])
-    await cp(join(REPOSITORY, part), join(root, part), { recursive: true });
+    await cp(join(REPOSITORY_ROOT, part), join(root, part), { recursive: true });
   const [locked, present] = [await packages('package-lock.json'), await packages('node_modules/.package-lock.json')];
   const installed = Object.entries(present).filter(([path]) => locked[path] !== undefined && !locked[path].dev);
   // A package brings those inside it.
   for (const [path] of installed.filter(([name]) => name.lastIndexOf('node_modules/') === 0)) {
-    const from = join(REPOSITORY, path);
+    const from = join(REPOSITORY_ROOT, path);
     const filter = (file: string): boolean => !isUnused(path.replace('node_modules/', ''), relative(from, file));
     await cp(from, join(root, path), { recursive: true, filter });
   }
@@ -76,7 +76,7 @@ before(async () => {
   await rename(root, installedRoot);
   root = installedRoot;
   await promisify(execFile)(process.execPath, [
-    join(REPOSITORY, 'main/cli/package/bundle.ts'),
+    join(REPOSITORY_ROOT, 'main/cli/package/bundle.ts'),
     root,
     join(root, 'dist/engine'),
   ]);

@@ -5,7 +5,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Argument, type Command } from 'commander';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { complete, COMPLETION_SCRIPTS, type KnownNames } from '../completion.ts';
+import { completeCommandLine, COMPLETION_SCRIPTS, type ShellCompletionSources } from '../completion.ts';
 import { printFile } from '../../terminal/printer.ts';
 import {
   addJsonOption,
@@ -43,7 +43,7 @@ export function registerCompletion(program: Command): void {
       // Most words are commands and options, and whoever presses Tab is waiting: the engine is only composed to ask it for names.
       const open = () => (opened ??= openApp(session).then((app) => ({ ...session, app })));
       try {
-        const found = await complete(program, words, knownNames(session, open));
+        const found = await completeCommandLine(program, words, knownNames(session, open));
         session.printer.result(found, () => found.map(([value, description]) => `${value}\t${description}`));
       } finally {
         await (await opened)?.app.dispose();
@@ -52,7 +52,7 @@ export function registerCompletion(program: Command): void {
   );
 }
 
-function knownNames({ host, log }: Session, open: () => Promise<AppSession>): KnownNames {
+function knownNames({ host, log }: Session, open: () => Promise<AppSession>): ShellCompletionSources {
   const profiles = async () => Object.values((await stateOf(await open(), 'profiles.watch', {})).profiles);
   return {
     async runbooks() {

@@ -42,13 +42,13 @@ async function demo(
   session: Session,
   { open, continuous, keep = false, small = false, monitoring = false }: DemoOptions,
 ): Promise<void> {
-  const [{ startLabWithLines }, { labStatus }] = await Promise.all([
+  const [{ startLabWithProgress }, { labStatus }] = await Promise.all([
     import('../start-lab.ts'),
     import('../../lab/lab.ts'),
   ]);
   // In the environment, so that it reaches the desktop's engine and ends with the demo.
   if (continuous) process.env[(await import('../../features/continuous/switches.ts')).DEMO_VARIABLE] = 'on';
-  const lab = await startLabWithLines(session, { keep, small });
+  const lab = await startLabWithProgress(session, { keep, small });
   try {
     await showConsole(session, open, monitoring);
   } finally {
@@ -62,8 +62,8 @@ async function demo(
 async function showConsole(session: Session, open: boolean, withMonitoring: boolean): Promise<void> {
   const { printer, signal } = session;
   if (open && !withMonitoring) {
-    const { findDesktop, runDesktop } = await import('../desktop.ts');
-    const desktop = await findDesktop(session);
+    const { findOrFetchElectron, runDesktop } = await import('../desktop.ts');
+    const desktop = await findOrFetchElectron(session);
     if (desktop.path !== null) printer.note(t('desktop', { source: desktop.source }));
     const reason = desktop.path === null ? desktop.reason : await runDesktop(session, desktop.path);
     if (reason === null || signal.aborted) return;

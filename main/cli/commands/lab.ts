@@ -4,7 +4,7 @@ import { Argument, type Command } from 'commander';
 import type { LabStatus } from '../../lab/lab.ts';
 import { addJsonOption, runSession, type CommonOptions, type Session } from '../../terminal/session.ts';
 import { table } from '../../terminal/table.ts';
-import { portOf } from './serve.ts';
+import { parsePortOption } from './serve.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from '../ar.json' with { type: 'json' };
 import en from '../en.json' with { type: 'json' };
@@ -31,8 +31,8 @@ export function registerLab(program: Command): void {
     .option('--login', t('help.lab.start.login'))
     .action((options: CommonOptions & { readonly small?: true; readonly sentinel?: true; readonly login?: true }) =>
       thenStatus(options, async (lab, session) => {
-        const { startLabWithLines } = await import('../start-lab.ts');
-        await startLabWithLines(session, { keep: true, small: options.small === true });
+        const { startLabWithProgress } = await import('../start-lab.ts');
+        await startLabWithProgress(session, { keep: true, small: options.small === true });
         if (options.sentinel) await lab.startLabSentinel(session.host.paths);
         if (options.login) await lab.startLabLogin(session.host.paths);
       }),
@@ -61,7 +61,7 @@ export function registerLab(program: Command): void {
     }),
   );
   command('restart <port>', t('help.lab.restart')).action((port: string, options: CommonOptions) =>
-    thenStatus(options, (lab, { host }) => lab.restartLabServer(host.paths, portOf(port).port!)),
+    thenStatus(options, (lab, { host }) => lab.restartLabServer(host.paths, parsePortOption(port).port!)),
   );
 }
 

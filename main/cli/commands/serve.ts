@@ -59,9 +59,9 @@ export function registerServe(program: Command): void {
 async function serveUntilEnded(session: AppSession, options: ServeOptions, passwords: TimerPasswords): Promise<void> {
   const { runBrowserMode } = await import('../browser-mode.ts');
   const how = {
-    ...portOf(options.port),
+    ...parsePortOption(options.port),
     open: options.open === true,
-    metricsPort: portOf(options.metrics).port ?? null,
+    metricsPort: parsePortOption(options.metrics).port ?? null,
   };
   const { profiles } = await stateOf(session, 'profiles.watch', {});
   const openable = Object.values(profiles).filter(({ profile, missingSecrets }) =>
@@ -73,7 +73,7 @@ async function serveUntilEnded(session: AppSession, options: ServeOptions, passw
   ]);
 }
 
-export function portOf(text: string | undefined): { readonly port?: number } {
+export function parsePortOption(text: string | undefined): { readonly port?: number } {
   if (text === undefined) return {};
   const port = parseWhole(text, 1, 65_535);
   if (port !== undefined) return { port };

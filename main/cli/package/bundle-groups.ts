@@ -28,7 +28,7 @@ const STAGES = [
  * A module's group is the set of stages that import it. What it imports belongs to the same stages or more, so files import each other in
  * one direction only, and a stage loads no module that it would not load from the sources.
  */
-export function groupByStages(root: string): (id: string, context: ChunkingContext) => string | null {
+export function groupModulesByLoadStage(root: string): (id: string, context: ChunkingContext) => string | null {
   let reached: readonly ReadonlySet<string>[] | undefined;
   let ofCommands: ReadonlySet<string> | undefined;
   const fileOf = (path: string): string => join(root, 'main', path);

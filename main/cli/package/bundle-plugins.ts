@@ -12,7 +12,7 @@ const PLACE = /new URL\(\s*'([^']+\.ts)',\s*import\.meta\.url,?\s*\)|import\.met
  * `import.meta` keeps naming the source file, so a module finds the assets and texts beside it. `new URL('name.ts', import.meta.url)`
  * names a thread or a process, which is bundled, too. So is what a module loads with its own `require`: a driver must exist only once.
  */
-export function ownPlaces(root: string): Plugin {
+export function preserveImportMetaPlugin(root: string): Plugin {
   return {
     name: 'own-places',
     transform: {
@@ -36,7 +36,7 @@ export function ownPlaces(root: string): Plugin {
 }
 
 /** Each process holds the build that it runs from, because it may outlive the command that started it, as a lab does. */
-export function holdBuild(root: string): Plugin {
+export function markBuildInUsePlugin(root: string): Plugin {
   const prelude = `import { hold as holdBuild } from ${JSON.stringify(join(root, 'main/cli/package/owners.mjs'))};
     holdBuild(import.meta.dirname + '/${HOLDERS}');`;
   return {

@@ -6,8 +6,8 @@ import { basename, dirname, join } from 'node:path';
 import { build } from 'rolldown';
 import packageInfo from '../../../package.json' with { type: 'json' };
 import { keepOthersOut } from '../../kit/process/exit-guard.ts';
-import { groupByStages } from './bundle-groups.ts';
-import { holdBuild, ownPlaces } from './bundle-plugins.ts';
+import { groupModulesByLoadStage } from './bundle-groups.ts';
+import { markBuildInUsePlugin, preserveImportMetaPlugin } from './bundle-plugins.ts';
 import { buildFolderOf, HOLDERS, PROGRAMS } from './find-engine.mjs';
 import { isHeld } from './owners.mjs';
 
@@ -52,7 +52,7 @@ async function bundle(root: string, folder: string): Promise<void> {
       platform: 'node',
       tsconfig: false,
       external: EXTERNAL.map((name) => new RegExp(`^${name}(?:/|$)`)),
-      plugins: [ownPlaces(root), holdBuild(root)],
+      plugins: [preserveImportMetaPlugin(root), markBuildInUsePlugin(root)],
       // The bundled CommonJS packages use their place only to name temporary files and to shorten stacks.
       transform: {
         define: {
@@ -68,7 +68,7 @@ async function bundle(root: string, folder: string): Promise<void> {
         // V8 keeps the text of every loaded file, with two bytes a character if a single one needs them.
         charset: 'ascii',
         comments: false,
-        codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: groupByStages(root) }] },
+        codeSplitting: { includeDependenciesRecursively: false, groups: [{ name: groupModulesByLoadStage(root) }] },
       },
     });
     mkdirSync(join(work, HOLDERS));

@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { Page } from 'playwright/test';
 import sharp from 'sharp';
-import { REPOSITORY } from '../../../main/cli/repository.ts';
+import { REPOSITORY_ROOT } from '../../../main/cli/repository.ts';
 import { expect, test } from '../demo.ts';
 import { settled } from '../page-checks.ts';
 import { startAndFinish } from '../runbook-page.ts';
@@ -14,7 +14,7 @@ const FILL_CHARTS_MS = 180_000;
 async function save(name: string, picture: Buffer): Promise<void> {
   await sharp(picture)
     .png({ palette: true, dither: 0 })
-    .toFile(join(REPOSITORY, 'assets', `${name}.png`));
+    .toFile(join(REPOSITORY_ROOT, 'assets', `${name}.png`));
 }
 
 async function saveOverview(page: Page, name: string): Promise<void> {

@@ -8,7 +8,7 @@ import { before, test } from 'node:test';
 import { runInNewContext } from 'node:vm';
 import { Marked } from 'marked';
 import { MongoClient } from 'mongodb';
-import { REPOSITORY } from '../../../main/cli/repository.ts';
+import { REPOSITORY_ROOT } from '../../../main/cli/repository.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
@@ -36,7 +36,7 @@ servers.lifetime.add(async () => {
 let redisUsers: readonly string[][];
 
 before(async () => {
-  const page = await readFile(join(REPOSITORY, 'docs/connecting.md'), 'utf8');
+  const page = await readFile(join(REPOSITORY_ROOT, 'docs/connecting.md'), 'utf8');
   const blocks = new Marked().lexer(page).flatMap((token) => (token.type === 'code' ? [String(token['text'])] : []));
   redisUsers = blocks.filter((code) => code.startsWith('ACL SETUSER')).map((line) => line.split(' ').slice(1));
   const users: { readonly user: string }[] = [];

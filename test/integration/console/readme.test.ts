@@ -6,7 +6,7 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { runInNewContext } from 'node:vm';
-import { REPOSITORY } from '../../../main/cli/repository.ts';
+import { REPOSITORY_ROOT } from '../../../main/cli/repository.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { commandRunner } from '../../fixtures/processes/command-runner.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -34,7 +34,7 @@ test('the session of the README connects, backs up, reverts a mistake and restor
     ['redis-1:7000', cluster.seeds[0]!],
     ['/var/backups/shop', join(folder, 'backups')],
   ]);
-  const [, session] = /```sh\s(.*?)```/s.exec(await readFile(join(REPOSITORY, 'README.md'), 'utf8'))!;
+  const [, session] = /```sh\s(.*?)```/s.exec(await readFile(join(REPOSITORY_ROOT, 'README.md'), 'utf8'))!;
 
   for (const line of session!.trim().split('\n')) {
     const [program, ...words] = [...line.replace(/ #.*/, '').matchAll(/(?:'[^']*'|\S)+/g)].map(([word]) =>

@@ -6,7 +6,7 @@ import { rm, writeFile } from 'node:fs/promises';
 import { delimiter, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
-import { REPOSITORY } from '../../../main/cli/repository.ts';
+import { REPOSITORY_ROOT } from '../../../main/cli/repository.ts';
 import { onPath } from '../../../main/lab/programs/on-path.ts';
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -71,7 +71,7 @@ function waysToInstall(servers: TestServers): Readonly<Record<string, Install>> 
   let tarball: Promise<string> | undefined;
   return {
     tarball: async (folder, env) => installGlobally(await (tarball ??= packBareClone(servers, env)), folder, env),
-    'git URL': (folder, env) => installGlobally(`git+${pathToFileURL(REPOSITORY).href}`, folder, env),
+    'git URL': (folder, env) => installGlobally(`git+${pathToFileURL(REPOSITORY_ROOT).href}`, folder, env),
     async 'clone with --omit=dev'(folder, env) {
       const root = await cloneInto(folder);
       await npm(['ci', '--omit=dev'], root, env);
@@ -97,7 +97,7 @@ async function packBareClone(servers: TestServers, env: Environment): Promise<st
 }
 
 async function cloneInto(folder: string): Promise<string> {
-  await run('git', ['clone', '--quiet', REPOSITORY, join(folder, 'clone')]);
+  await run('git', ['clone', '--quiet', REPOSITORY_ROOT, join(folder, 'clone')]);
   return join(folder, 'clone');
 }
 

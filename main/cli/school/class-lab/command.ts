@@ -15,7 +15,7 @@ import { stateOf, type AppSession } from '../../../terminal/session.ts';
 import { section, table } from '../../../terminal/table.ts';
 import { addView } from '../../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
-import { FAULT_JSON, registerFaults } from './fault-commands.ts';
+import { LAB_FAULT_JSON_SHAPE, registerFaults } from './fault-commands.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -25,7 +25,7 @@ const SNAPSHOT_JSON = fields('name', 'shape', 'takenMs', 'sizeBytes');
 const LAB_JSON: JsonShape<ClassLabState> = {
   ...fields('status', 'shape', 'doing'),
   servers: [fields('name', 'kind', 'address', 'pid', 'process')],
-  faults: [FAULT_JSON],
+  faults: [LAB_FAULT_JSON_SHAPE],
   scenario: fields('id', 'seed', 'startedMs'),
   snapshots: [SNAPSHOT_JSON],
 };

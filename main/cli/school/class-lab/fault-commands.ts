@@ -26,7 +26,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export const FAULT_JSON = fields('id', 'fault', 'server', 'sinceMs', 'words');
+export const LAB_FAULT_JSON_SHAPE = fields('id', 'fault', 'server', 'sinceMs', 'words');
 
 interface FaultOptions extends ViewOptions {
   readonly on?: string;
@@ -39,7 +39,7 @@ export function registerFaults(lab: Command): void {
   const fault = addView<ActiveFault, FaultOptions>(lab, {
     name: 'fault <fault>',
     description: t('help.fault'),
-    json: FAULT_JSON,
+    json: LAB_FAULT_JSON_SHAPE,
     read: ({ app }, { on, seed, hidden }, [name]) =>
       app.call('classLab.inject', { fault: name as FaultName, on, seed: seedOf(seed), hidden }),
     lines: ({ id, words }, { language, command }) => [words[language], command(`class-lab undo ${id}`)],
@@ -122,7 +122,7 @@ function registerReveal(lab: Command): void {
     description: t('help.reveal'),
     json: {
       scenario: fields('id', 'seed', 'startedMs', 'story'),
-      faults: [{ ...FAULT_JSON, repair: '' }],
+      faults: [{ ...LAB_FAULT_JSON_SHAPE, repair: '' }],
       missed: [{}],
     },
     read: ({ app }) => app.call('classLab.reveal', {}),

@@ -11,7 +11,7 @@ import { writeDocument } from '../../../terminal/printer.ts';
 import { addJsonOption, runWithApp, stateOf, type AppSession } from '../../../terminal/session.ts';
 import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
 import { spokenLanguage } from '../../../terminal/words.ts';
-import { boardLines, resultLines, t } from './lines.ts';
+import { formatClassBoard, formatClassResults, t } from './lines.ts';
 import { registerSeat } from './seat-commands.ts';
 import { readArgumentText } from '../../../kit/files/user-file.ts';
 import { typedAmount, typedCount } from '../../../terminal/parameters.ts';
@@ -79,7 +79,7 @@ export function registerClass(program: Command): void {
         await act(session, board, options, words);
         return chosen(session, { class: board.id });
       },
-      lines: boardLines,
+      lines: formatClassBoard,
     }).option('--class <name>', t('help.class'));
 
   const ordering =
@@ -178,7 +178,7 @@ function registerResults(group: Command): void {
       }
       return session.app.call('classroom.results', { classId });
     },
-    lines: resultLines,
+    lines: formatClassResults,
   })
     .option('--class <name>', t('help.class'))
     .option('--output <file>', t('help.output'));

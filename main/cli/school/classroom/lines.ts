@@ -36,7 +36,14 @@ function cellsOf({ name, signal, presence, heardMs, current, refused }: TraineeR
   ];
 }
 
-export function boardLines({ name, status, token, isFrozen, trainees, commonWrong }: ClassBoard): readonly string[] {
+export function formatClassBoard({
+  name,
+  status,
+  token,
+  isFrozen,
+  trainees,
+  commonWrong,
+}: ClassBoard): readonly string[] {
   return [
     t(`status.${status}`, { name, token: token ?? '' }),
     ...(isFrozen ? [t('frozen')] : []),
@@ -51,7 +58,7 @@ export function boardLines({ name, status, token, isFrozen, trainees, commonWron
   ];
 }
 
-export function resultLines({ trainees, questions }: ClassResults): readonly string[] {
+export function formatClassResults({ trainees, questions }: ClassResults): readonly string[] {
   if (trainees.length === 0) return [t('nobody')];
   const rows = trainees.map(({ name, passed, exam, practical, why }) => [
     ...[name, passed.length, exam && t('of', { right: exam.right, asked: exam.asked })],
@@ -63,7 +70,7 @@ export function resultLines({ trainees, questions }: ClassResults): readonly str
   return [...tableOf(['name', 'passed', 'exam', 'practical', 'standing'], rows), '', ...section(t('hardest'), hardest)];
 }
 
-export function seatLines({
+export function formatTraineeSeat({
   status,
   name,
   className,

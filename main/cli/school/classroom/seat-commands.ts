@@ -8,7 +8,7 @@ import { fields } from '../../../terminal/json-shape.ts';
 import { writeDocument } from '../../../terminal/printer.ts';
 import type { AppSession } from '../../../terminal/session.ts';
 import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
-import { seatLines, t } from './lines.ts';
+import { formatTraineeSeat, t } from './lines.ts';
 
 const STAY_EVERY_MS = 2_000;
 
@@ -25,7 +25,7 @@ export function registerSeat(group: Command): void {
         report: t('json.report'),
       },
       read: (session, _, words) => read(session, words),
-      lines: seatLines,
+      lines: formatTraineeSeat,
     });
 
   onSeat('join <token> <name>', t('help.join'), async ({ app, printer }, [token = '', name = '']) => {
@@ -59,7 +59,7 @@ const stay: Read = async ({ app, printer, signal }) => {
     const seat = await app.call('classroom.sync', {});
     if (seat.status === 'none' && reported.length === 0) throw appError('blocked', 'class.not-joined');
     if (seat.status === 'none' || seat.status === 'removed') return seat;
-    const lines = seatLines(seat);
+    const lines = formatTraineeSeat(seat);
     for (const line of lines) if (!reported.includes(line)) printer.note(line);
     reported = lines;
     await sleep(STAY_EVERY_MS, undefined, { signal }).catch(() => undefined); // Ctrl-C is its usual end

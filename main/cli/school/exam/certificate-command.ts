@@ -18,7 +18,7 @@ import type { AppSession } from '../../../terminal/session.ts';
 import { table } from '../../../terminal/table.ts';
 import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
 import { spokenLanguage } from '../../../terminal/words.ts';
-import { said, t } from './exam-lines.ts';
+import { localiseExamText, t } from './exam-lines.ts';
 import { readArgumentText } from '../../../kit/files/user-file.ts';
 
 interface KeyOptions extends ViewOptions {
@@ -77,10 +77,10 @@ export function registerCertificate(program: Command): void {
     read: check,
     json: { ...fields('verdict', 'words'), signed: CERTIFICATE },
     lines: ({ verdict, words, facts }) => [
-      style(verdict === 'valid' ? 'green' : 'red', said(words)),
+      style(verdict === 'valid' ? 'green' : 'red', localiseExamText(words)),
       ...table(
         [{ title: '' }, { title: '' }],
-        facts.map(({ label, value }) => [said(label), said(value)]),
+        facts.map(({ label, value }) => [localiseExamText(label), localiseExamText(value)]),
       ),
     ],
     exitCode: ({ verdict }) =>

@@ -8,7 +8,14 @@ import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
 import { runWithApp, type AppSession } from '../../../terminal/session.ts';
 import { asking, canAsk } from '../../../terminal/terminal.ts';
 import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
-import { candidateLines, LETTERS, questionLines, reviewLines, stateLines, t } from './exam-lines.ts';
+import {
+  formatExamCandidates,
+  ANSWER_OPTION_LETTERS,
+  formatExamQuestion,
+  formatExamReview,
+  formatExamState,
+  t,
+} from './exam-lines.ts';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 
 const RESULT = fields('endedMs', 'right', 'asked', 'answers');
@@ -26,7 +33,7 @@ const viewOf = ({ sitting, results }: ExamState) => ({
     ...sitting,
     questions: sitting.questions.map((question) => ({
       ...question,
-      choices: question.options.map((words, place) => ({ letter: LETTERS[place]!, words })),
+      choices: question.options.map((words, place) => ({ letter: ANSWER_OPTION_LETTERS[place]!, words })),
     })),
   },
 });
@@ -44,7 +51,7 @@ export function registerExam(program: Command): void {
     name: string,
     description: string,
     act: (session: AppSession, options: Options, words: readonly string[]) => Promise<ExamState>,
-    lines = stateLines,
+    lines = formatExamState,
   ): Command =>
     addView<ReturnType<typeof viewOf>, Options>(exam, {
       name,
@@ -66,11 +73,13 @@ export function registerExam(program: Command): void {
     'questions',
     t('help.questions'),
     ({ app }) => app.call('exam.state', {}),
-    (state) => [...(state.sitting?.questions.flatMap(questionLines) ?? []), ...stateLines(state)],
+    (state) => [...(state.sitting?.questions.flatMap(formatExamQuestion) ?? []), ...formatExamState(state)],
   );
   stateView('answer <question>', t('help.answer'), ({ app }, _, [number = '', word = '']) =>
     app.call('exam.answer', { number: wholeNumber(number), ...changeOf(word) }),
-  ).addArgument(new Argument('<option>', t('help.answer.option')).choices([...LETTERS, 'none', 'mark', 'unmark']));
+  ).addArgument(
+    new Argument('<option>', t('help.answer.option')).choices([...ANSWER_OPTION_LETTERS, 'none', 'mark', 'unmark']),
+  );
   stateView('finish', t('help.finish'), ({ app }) => app.call('exam.finish', {}));
   addView(exam, {
     name: 'result [sitting]',
@@ -89,7 +98,7 @@ export function registerExam(program: Command): void {
         },
       ],
     },
-    lines: (review) => reviewLines(review),
+    lines: (review) => formatExamReview(review),
   });
   registerMarks(exam);
   stateView('forget', t('help.forget'), ({ app }) => app.call('exam.forget', {})).requiredOption(
@@ -104,7 +113,7 @@ function registerMarks(exam: Command): void {
     description: t('help.candidates'),
     read: async ({ app }) => ({ candidates: await app.call('exam.candidates', {}) }),
     json: { candidates: [CANDIDATE] },
-    lines: ({ candidates }) => candidateLines(candidates),
+    lines: ({ candidates }) => formatExamCandidates(candidates),
   });
   const grade = addView<ExamCandidate, ViewOptions & Record<(typeof MARKED)[number], string>>(exam, {
     name: 'grade [candidate]',
@@ -117,7 +126,7 @@ function registerMarks(exam: Command): void {
         presentation: wholeNumber(options.presentation),
       }),
     json: CANDIDATE,
-    lines: (candidate) => candidateLines([candidate]),
+    lines: (candidate) => formatExamCandidates([candidate]),
   });
   for (const part of MARKED)
     grade.requiredOption(`--${part} <points>`, t('help.grade.points', { most: WEIGHTS[part] }));
@@ -131,7 +140,7 @@ function wholeNumber(word: string): number {
 
 function changeOf(word: string): { chosen: number | null } | { isMarked: boolean } {
   if (word === 'mark' || word === 'unmark') return { isMarked: word === 'mark' };
-  return { chosen: word === 'none' ? null : LETTERS.indexOf(word) };
+  return { chosen: word === 'none' ? null : ANSWER_OPTION_LETTERS.indexOf(word) };
 }
 
 /** Asks each question that has no answer or is marked. It does not hand in: the trainee may want another round. */
@@ -142,8 +151,8 @@ async function sit({ app, printer, signal }: AppSession) {
   const open = state.sitting.questions.filter(({ chosen, isMarked }) => chosen === null || isMarked);
   await asking(signal, async (ask) => {
     for (const question of open) {
-      for (const line of questionLines(question)) printer.note(line);
-      const letters = LETTERS.slice(0, question.options.length);
+      for (const line of formatExamQuestion(question)) printer.note(line);
+      const letters = ANSWER_OPTION_LETTERS.slice(0, question.options.length);
       const prompt = `${t('prompt', { left: state.sitting?.leftMs ?? 0, letters: letters.join(' ') })} `;
       let word: string;
       do word = (await ask(prompt)).trim().toLowerCase();
@@ -152,6 +161,6 @@ async function sit({ app, printer, signal }: AppSession) {
       if (word !== '') state = await app.call('exam.answer', { number: question.number, ...change });
     }
   });
-  printer.result(state, () => stateLines(state));
+  printer.result(state, () => formatExamState(state));
   return EXIT.done;
 }

@@ -17,14 +17,14 @@ import en from './en.json' with { type: 'json' };
 
 export const t = terminalWords(en, ar);
 
-export const LETTERS: readonly string[] = ['a', 'b', 'c', 'd'];
+export const ANSWER_OPTION_LETTERS: readonly string[] = ['a', 'b', 'c', 'd'];
 
 /** In Arabic, code keeps its own direction. */
-export function said(words: Wording): string {
+export function localiseExamText(words: Wording): string {
   return spokenLanguage() === 'ar' ? words.ar.replaceAll(/`[^`]*`/g, '\u2066$&\u2069') : words.en;
 }
 
-export function stateLines({ sitting, results }: ExamState): string[] {
+export function formatExamState({ sitting, results }: ExamState): string[] {
   const ended = results.map((result, index) => {
     const { right, asked, percent, low, high, isPassed } = scoreOf(result);
     const figures = {
@@ -50,22 +50,24 @@ export function stateLines({ sitting, results }: ExamState): string[] {
   ];
 }
 
-export function questionLines({ number, topic, stem, options, chosen }: AskedQuestion): string[] {
+export function formatExamQuestion({ number, topic, stem, options, chosen }: AskedQuestion): string[] {
   return [
-    style('bold', `${number}. (${said(topic)}) ${said(stem)}`),
-    ...options.map((words, place) => `${place === chosen ? ' >' : '  '} ${LETTERS[place]}) ${said(words)}`),
+    style('bold', `${number}. (${localiseExamText(topic)}) ${localiseExamText(stem)}`),
+    ...options.map(
+      (words, place) => `${place === chosen ? ' >' : '  '} ${ANSWER_OPTION_LETTERS[place]}) ${localiseExamText(words)}`,
+    ),
     '',
   ];
 }
 
 /** The verdict comes last: that is what a terminal leaves in sight. */
-export function reviewLines({ questions, topics, remarks }: ExamReview): string[] {
+export function formatExamReview({ questions, topics, remarks }: ExamReview): string[] {
   return [
     ...questions.flatMap(({ number, stem, options, chosen, isRight, source, session }) => [
-      `${isRight ? style('green', t('right')) : style('red', t(chosen === null ? 'open' : 'wrong'))}  ${style('bold', `${number}. ${said(stem)}`)}`,
+      `${isRight ? style('green', t('right')) : style('red', t(chosen === null ? 'open' : 'wrong'))}  ${style('bold', `${number}. ${localiseExamText(stem)}`)}`,
       ...options.flatMap((option, place) => [
-        `${place === chosen ? ' >' : '  '} ${option.isRight ? '✓' : '✗'} ${said(option.words)}`,
-        style('dim', `       ${said(option.why)}`),
+        `${place === chosen ? ' >' : '  '} ${option.isRight ? '✓' : '✗'} ${localiseExamText(option.words)}`,
+        style('dim', `       ${localiseExamText(option.why)}`),
       ]),
       ...(isRight ? [] : [`     ${t('taughtIn', { session })}`]),
       style('dim', `     ${source.url} (${source.version})`),
@@ -73,14 +75,14 @@ export function reviewLines({ questions, topics, remarks }: ExamReview): string[
     ]),
     ...table(
       [{ title: t('column.topic') }, { title: t('column.right'), align: 'right' }],
-      topics.map(({ name, right, asked }) => [said(name), `${right}/${asked}`]),
+      topics.map(({ name, right, asked }) => [localiseExamText(name), `${right}/${asked}`]),
     ),
     '',
-    ...remarks.map(said),
+    ...remarks.map(localiseExamText),
   ];
 }
 
-export function candidateLines(candidates: readonly ExamCandidate[]): string[] {
+export function formatExamCandidates(candidates: readonly ExamCandidate[]): string[] {
   const columns = ['id', 'name', 'exam', 'functional', 'practical', 'standing'] as const;
   return table(
     columns.map((column) => ({ title: t(`column.${column}`) })),
@@ -90,7 +92,7 @@ export function candidateLines(candidates: readonly ExamCandidate[]): string[] {
       exam === null ? '–' : `${exam.right}/${exam.asked}`,
       functional === null ? '–' : `${functional}/40`,
       practical === null ? '–' : `${practical}/100`,
-      said(why),
+      localiseExamText(why),
     ]),
   );
 }

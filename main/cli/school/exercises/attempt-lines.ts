@@ -19,7 +19,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export function stateShape(): JsonShape<SchoolState> {
+export function schoolStateJsonShape(): JsonShape<SchoolState> {
   const findings = [fields('holds', 'words')] as const;
   const attempt = {
     ...fields('exerciseId', 'level', 'seed', 'startedMs', 'endedMs', 'lastWrong', 'points'),
@@ -46,7 +46,7 @@ export function stateShape(): JsonShape<SchoolState> {
 }
 
 /** Words of a file cannot steer the terminal. */
-export const spoken = (words: Wording): string => printableText(words[spokenLanguage()].trim());
+export const localiseExerciseText = (words: Wording): string => printableText(words[spokenLanguage()].trim());
 
 /** The same for a text of several lines, which `indented` parts again. */
 const safeLines = (text: string): string => text.trimEnd().split('\n').map(printableText).join('\n');
@@ -56,21 +56,21 @@ const indented = (text: string, indent = '    '): readonly string[] => text.spli
 
 const MARKS = { holds: '✓', 'given-up': '✗', 'not-yet': '→', 'cannot-tell': '?', later: '·', broken: '✗' } as const;
 
-export function attemptLines({ current, isFrozen }: SchoolState): readonly string[] {
+export function formatExerciseAttempt({ current, isFrozen }: SchoolState): readonly string[] {
   if (current === null) return [t('none', { command: 'marsad school list' })];
   const { attempt, title, goal, steps, always, doing, allowedMs, usedMs, runningSinceMs } = current;
   const spentMs = Math.round((usedMs + Date.now() - (runningSinceMs ?? Date.now())) / 1000) * 1000;
   return [
-    style('bold', spoken(title)),
+    style('bold', localiseExerciseText(title)),
     style('dim', t('about', { level: t(attempt.level), seed: attempt.seed, spentMs, allowedMs })),
     ...['', ...indented(spokenLines(goal), ''), ''],
     ...steps.flatMap((step) => stepLines(step, current)),
     ...always.flatMap(({ status, title: what, findings, wrong }) => [
-      `${MARKS[status]} ${t('always', { what: { en: spoken(what), ar: spoken(what) } })}`,
+      `${MARKS[status]} ${t('always', { what: { en: localiseExerciseText(what), ar: localiseExerciseText(what) } })}`,
       ...(status === 'holds' ? [] : findingLines(findings, wrong)),
     ]),
     '',
-    ...(doing === null ? [] : [spoken(doing)]),
+    ...(doing === null ? [] : [localiseExerciseText(doing)]),
     ...(isFrozen ? [t('frozen')] : []),
     ...(current.isDemo ? [] : [t(`outcome.${attempt.outcome}`, { points: attempt.points })]),
   ];
@@ -78,7 +78,7 @@ export function attemptLines({ current, isFrozen }: SchoolState): readonly strin
 
 function stepLines(step: StepView, { phase }: AttemptView): readonly string[] {
   const { status, title, how, link, question, findings, wrong, hints } = step;
-  const head = `${MARKS[status]} ${spoken(title)}`;
+  const head = `${MARKS[status]} ${localiseExerciseText(title)}`;
   if (status === 'given-up') return [`${head} ${style('dim', t('givenUp'))}`];
   if (status === 'holds' || status === 'later' || phase !== 'working') return [head];
   const next = hints.find(({ words }) => words === null);
@@ -89,7 +89,7 @@ function stepLines(step: StepView, { phase }: AttemptView): readonly string[] {
     ...(question === null ? [] : questionLines(question).flatMap((line) => indented(line))),
     ...findingLines(findings, wrong),
     ...(step.printed === '' ? [] : indented(safeLines(step.printed), '    > ')),
-    ...hints.flatMap(({ words }) => (words === null ? [] : indented(style('cyan', spoken(words))))),
+    ...hints.flatMap(({ words }) => (words === null ? [] : indented(style('cyan', localiseExerciseText(words))))),
     ...(next === undefined
       ? []
       : indented(style('dim', t('nextHint', { costs: next.costs, command: 'marsad school hint' })))),
@@ -106,8 +106,10 @@ function questionLines(question: ExerciseQuestion): readonly string[] {
     return [safeLines(question.starter), t('answer.code', { command: 'marsad school answer --file <file>' })];
   const parts = question.kind === 'choose' ? question.options : question.parts;
   return [
-    ...(question.kind === 'place' ? question.places.map(({ label }, index) => `${index + 1}. ${spoken(label)}`) : []),
-    ...parts.map(({ id, label }) => `${style('cyan', id)}  ${spoken(label)}`),
+    ...(question.kind === 'place'
+      ? question.places.map(({ label }, index) => `${index + 1}. ${localiseExerciseText(label)}`)
+      : []),
+    ...parts.map(({ id, label }) => `${style('cyan', id)}  ${localiseExerciseText(label)}`),
     t(`answer.${question.kind}`, { command: `marsad school answer <id>${question.kind === 'choose' ? '' : '…'}` }),
   ];
 }
@@ -117,6 +119,6 @@ function findingLines(findings: readonly ExerciseFinding[], wrong: Wording | nul
     ...findings.flatMap(({ holds, words }) =>
       indented(`${holds === null ? '?' : holds ? '✓' : '✗'} ${spokenLines(words)}`),
     ),
-    ...(wrong === null ? [] : indented(style('yellow', spoken(wrong)))),
+    ...(wrong === null ? [] : indented(style('yellow', localiseExerciseText(wrong)))),
   ];
 }

@@ -12,7 +12,7 @@ import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
 import { terminalWords } from '../../../terminal/words.ts';
 import { problemLine, readSource } from '../../../features/runbooks/command.ts';
 import ar from './ar.json' with { type: 'json' };
-import { attemptLines, spoken, stateShape } from './attempt-lines.ts';
+import { formatExerciseAttempt, localiseExerciseText, schoolStateJsonShape } from './attempt-lines.ts';
 import { valueOf } from '../../../kit/files/user-file.ts';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 import en from './en.json' with { type: 'json' };
@@ -33,9 +33,9 @@ export function registerSchool(program: Command): void {
     addView(school, {
       name,
       description,
-      json: stateShape(),
+      json: schoolStateJsonShape(),
       read,
-      lines: attemptLines,
+      lines: formatExerciseAttempt,
       ...(exitCode && { exitCode }),
     });
 
@@ -110,7 +110,7 @@ function addList(school: Command): void {
       ...table(
         (['session', 'id', 'minutes', 'best', 'title'] as const).map((name) => ({ title: t(`column.${name}`) })),
         exercises.map(({ session, id, minutes, best, title }) =>
-          [session ?? '', id, minutes, best ?? '', spoken(title)].map(String),
+          [session ?? '', id, minutes, best ?? '', localiseExerciseText(title)].map(String),
         ),
       ),
       ...broken.flatMap(({ fileName, problems }) => problems.map((problem) => problemLine(fileName, problem))),
@@ -125,7 +125,10 @@ function addCheck(school: Command): void {
     name: 'check [files...]',
     description: t('help.check'),
     help: t('help.check.more'),
-    json: { files: [{ file: '', problems: [fields('line', 'column', 'message', 'hint')] }], state: stateShape() },
+    json: {
+      files: [{ file: '', problems: [fields('line', 'column', 'message', 'hint')] }],
+      state: schoolStateJsonShape(),
+    },
     async read({ app, signal }, _, paths) {
       const files = await Promise.all(
         paths.map(async (file) => {
@@ -144,7 +147,7 @@ function addCheck(school: Command): void {
         ? files.flatMap(({ file, problems }) =>
             problems.length === 0 ? [t('noFault', { file })] : problems.map((problem) => problemLine(file, problem)),
           )
-        : attemptLines(state),
+        : formatExerciseAttempt(state),
     exitCode: ({ files, state }) =>
       state !== null
         ? exitCodeOf(state)
