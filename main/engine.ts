@@ -36,7 +36,7 @@ import type { Log } from './kit/log.ts';
 import { mapError } from './kit/handlers.ts';
 import { createLabService } from './lab/lab-service.ts';
 import type { OpenRun } from './lease/lease.ts';
-import { notArmedError } from './connect/server-error.ts';
+import { readOnlySessionError } from './connect/server-error.ts';
 import { createRunbookEngine, type RunbookEngine } from './runbook/runbook-engine.ts';
 import type { RunbookEngineOptions } from './runbook/engine-options.ts';
 import { createOtherConnections } from './runbook/other-connections.ts';
@@ -189,7 +189,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       partRunner: async () => (await import('./worker/kubernetes/parts-file.ts')).openPartRunner(paths.settings),
       slotSizes: scannedSlots.get(session)?.sizes,
       assertMayChange() {
-        throw notArmedError(); // a run has a context of its own
+        throw readOnlySessionError(); // a run has a context of its own
       },
       runbook,
       machines:

@@ -2,7 +2,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { AppError } from '../../shared/errors.ts';
-import { DOWN_AFTER_MS } from '../connect/server-watch.ts';
+import { SERVER_DOWN_AFTER_MS } from '../connect/server-watch.ts';
 import type { RedisAccess, RedisReading } from '../redis/redis-access.ts';
 
 const ASK_AGAIN_MS = 250;
@@ -11,7 +11,7 @@ export async function readWithRetry<Reading>(
   read: () => Promise<Reading>,
   isLate: (reading: Reading) => boolean = () => false,
 ): Promise<Reading> {
-  for (const endMs = performance.now() + DOWN_AFTER_MS; ; await delay(ASK_AGAIN_MS)) {
+  for (const endMs = performance.now() + SERVER_DOWN_AFTER_MS; ; await delay(ASK_AGAIN_MS)) {
     try {
       const reading = await read();
       if (!isLate(reading) || performance.now() > endMs) return reading;

@@ -7,7 +7,7 @@ import { connectOptions, type Address } from '../../shared/address.ts';
 import type { TlsMaterial } from './tls-files.ts';
 import type { Tunnel } from './tunnel.ts';
 
-export interface Endpoint {
+export interface ProbeEndpoint {
   /** What its certificate must name, unless `tls` has a `servername`. */
   readonly host: string;
   /** Null: the profile reaches it without TLS. */
@@ -16,7 +16,11 @@ export interface Endpoint {
   open(signal: AbortSignal): Promise<Duplex>;
 }
 
-export async function openBare({ host, port }: Address, tunnel: Tunnel | null, signal: AbortSignal): Promise<Duplex> {
+export async function openRawSocket(
+  { host, port }: Address,
+  tunnel: Tunnel | null,
+  signal: AbortSignal,
+): Promise<Duplex> {
   signal.throwIfAborted();
   const stream =
     tunnel === null ? connect({ ...connectOptions({ host, port }), noDelay: true }) : await tunnel.reach(host, port);

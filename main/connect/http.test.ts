@@ -10,7 +10,7 @@ import type { AppError } from '../../shared/errors.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { httpGateway } from '../../test/fixtures/network/http-gateway.ts';
 import { sendHttp } from './http.ts';
-import { refusingLinkLocal } from './link-local.ts';
+import { lookupRejectingLinkLocal } from './link-local.ts';
 
 const asked: string[] = [];
 const server = createServer(({ url = '' }, response) => {
@@ -84,7 +84,8 @@ test('the proxy is used except for loopback, NO_PROXY and direct probes, and its
 
 test('a name that resolves to a link-local address is refused before any socket exists', async () => {
   for (const all of [true, false]) {
-    const resolve = (address: string) => promisify(refusingLinkLocal(resolvingTo(address)))('site.invalid', { all });
+    const resolve = (address: string) =>
+      promisify(lookupRejectingLinkLocal(resolvingTo(address)))('site.invalid', { all });
     await assert.rejects(resolve('169.254.1.1'), { code: 'denied' });
     await resolve('127.0.0.1');
   }

@@ -15,7 +15,7 @@ import type { Wording } from '../../shared/text.ts';
 import { appError, errorPart, errorWording } from '../kit/app-error.ts';
 import { readPem } from '../kit/files/user-file.ts';
 import { USER_AGENTS } from '../kit/user-agents.ts';
-import { isLinkLocal, linkLocalError, refusingLinkLocal } from './link-local.ts';
+import { isLinkLocal, linkLocalError, lookupRejectingLinkLocal } from './link-local.ts';
 import { proxyFor, type Proxy } from './proxy.ts';
 import { trustSystemAuthorities } from './tls-files.ts';
 
@@ -87,7 +87,7 @@ async function createAgent(url: URL, request: HttpRequest, proxy: Proxy | null):
   const { Agent } = await moduleFor(url);
   return new Agent({
     ca,
-    lookup: refusingLinkLocal(request.lookup),
+    lookup: lookupRejectingLinkLocal(request.lookup),
     // The timeout closes the socket to a proxy that never answers.
     ...(proxy && { proxyEnv: proxy.proxyEnv, timeout: request.timeoutMs }),
     ...(request.acceptAnyCertificate && { rejectUnauthorized: false }),
@@ -155,7 +155,7 @@ export function isTimeout(error: unknown): boolean {
 }
 
 /** Why `sendHttp` rejected, for a message. */
-export function reasonOf(error: unknown): string | Wording {
+export function httpFailureReason(error: unknown): string | Wording {
   if (error instanceof AppError) return errorWording(error);
   if (!(error instanceof Error)) return errorPart('http.unasked');
   if (isTimeout(error)) return errorPart('http.late');

@@ -27,7 +27,7 @@ export function linkLocalError(host: string): AppError {
 }
 
 /** Checks the very addresses that the socket connects to, so a name cannot resolve differently between the check and its use. */
-export function refusingLinkLocal(resolve: LookupFunction = lookup): LookupFunction {
+export function lookupRejectingLinkLocal(resolve: LookupFunction = lookup): LookupFunction {
   return (host, options, done) =>
     resolve(host, options, (error, found, family) => {
       if (error !== null) return done(error, []);

@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import { AppError } from '../../shared/errors.ts';
-import { askOthersInSilence, mostSpecificError } from './most-specific-error.ts';
+import { fallBackIfNoResponse, mostSpecificError } from './most-specific-error.ts';
 
 const silent = (port: number): AppError => new AppError('timeout', `Redis at 127.0.0.1:${port} does not answer`);
 const nothing = new AppError('unreachable', 'Nothing could be read');
@@ -24,5 +24,8 @@ test('a server that is alone, and a wrong password, are told as they are', () =>
 
 test('where the seed and all that it once led to are silent, the seed is not named alone', async () => {
   const fails = (error: AppError) => () => Promise.reject(error);
-  await assert.rejects(askOthersInSilence(fails(silent(7000)), fails(silent(7001))), /^AppError: None of the servers/);
+  await assert.rejects(
+    fallBackIfNoResponse(fails(silent(7000)), fails(silent(7001))),
+    /^AppError: None of the servers/,
+  );
 });

@@ -40,7 +40,7 @@ function asOneOfSeveral(error: AppError): AppError {
  * Asks `others` where `first` met nothing but silence. Strangers may have taken the places of the others: of what goes wrong
  * there, only a refused sign-in is told.
  */
-export async function askOthersInSilence<T>(first: () => Promise<T>, others: () => Promise<T>): Promise<T> {
+export async function fallBackIfNoResponse<T>(first: () => Promise<T>, others: () => Promise<T>): Promise<T> {
   try {
     return await first();
   } catch (error) {

@@ -5,7 +5,7 @@ import { constants, type X509Certificate } from 'node:crypto';
 import type { Duplex } from 'node:stream';
 import { connect, type ConnectionOptions, type TLSSocket } from 'node:tls';
 import { tlsOptionsFor } from './tls-files.ts';
-import type { Endpoint } from './endpoint.ts';
+import type { ProbeEndpoint } from './endpoint.ts';
 import { AppError } from '../../shared/errors.ts';
 
 /** `refused`: the server took the connection, then ended it. `unoffered`: this Node cannot ask that. `silent`: nothing can be told. */
@@ -13,7 +13,7 @@ export type ProbeResult<Answer> =
   | { readonly how: 'answered'; readonly answer: Answer }
   | { readonly how: 'refused' | 'unoffered' | 'silent'; readonly code: string };
 
-export interface ProbeQuestion<Answer> {
+export interface SocketProbeRequest<Answer> {
   readonly bytes: Buffer;
   /** Undefined while the answer is not whole. Throws where it is none of this protocol. */
   read(received: Buffer): Answer | undefined;
@@ -23,7 +23,7 @@ const PROBE_MS = 5000;
 const MAX_BYTES = 4_000_000;
 const UNOFFERED = /NO_PROTOCOLS_AVAILABLE|NO_CIPHERS_AVAILABLE|NO_CIPHER_MATCH|INVALID_PROTOCOL|KEY_TOO_SMALL/;
 
-export function codeOf(error: unknown): string {
+export function probeErrorCode(error: unknown): string {
   if (error instanceof AppError) return error.message;
   if (!(error instanceof Error)) return 'EIO';
   if (error.name === 'AbortError' || error.name === 'TimeoutError') return 'ETIMEDOUT';
@@ -32,7 +32,7 @@ export function codeOf(error: unknown): string {
 
 /** `tls`: what differs from the way's own; null: no TLS. The connection is closed afterwards, whatever happened. */
 async function probe<Answer>(
-  endpoint: Endpoint,
+  endpoint: ProbeEndpoint,
   tls: ConnectionOptions | null,
   given: AbortSignal,
   talk: (stream: Duplex, done: (answer: Answer) => void, fail: (error: unknown) => void) => void,
@@ -43,7 +43,7 @@ async function probe<Answer>(
   const signal = AbortSignal.any([given, ended.signal]);
   signal.addEventListener('abort', () => resolve({ how: 'silent', code: 'ETIMEDOUT' }));
   const fail = (error: unknown): void => {
-    const code = codeOf(error);
+    const code = probeErrorCode(error);
     resolve({ how: UNOFFERED.test(code) ? 'unoffered' : 'refused', code });
   };
   const begin = (bare: Duplex): void => {
@@ -54,8 +54,8 @@ async function probe<Answer>(
   };
   endpoint
     .open(signal)
-    .then(begin, (error: unknown) => resolve({ how: 'silent', code: codeOf(error) }))
-    .catch((error: unknown) => resolve({ how: 'unoffered', code: codeOf(error) }));
+    .then(begin, (error: unknown) => resolve({ how: 'silent', code: probeErrorCode(error) }))
+    .catch((error: unknown) => resolve({ how: 'unoffered', code: probeErrorCode(error) }));
   try {
     return await promise;
   } finally {
@@ -64,7 +64,7 @@ async function probe<Answer>(
   }
 }
 
-function secure(socket: Duplex, { host, tls }: Endpoint, options: ConnectionOptions): TLSSocket {
+function secure(socket: Duplex, { host, tls }: ProbeEndpoint, options: ConnectionOptions): TLSSocket {
   return connect({
     socket,
     host,
@@ -76,9 +76,9 @@ function secure(socket: Duplex, { host, tls }: Endpoint, options: ConnectionOpti
 }
 
 export function sendProbe<Answer>(
-  endpoint: Endpoint,
+  endpoint: ProbeEndpoint,
   tls: ConnectionOptions | null,
-  question: ProbeQuestion<Answer>,
+  question: SocketProbeRequest<Answer>,
   signal: AbortSignal,
 ) {
   return probe<Answer>(endpoint, tls, signal, (stream, done, fail) => {
@@ -105,8 +105,8 @@ export interface ProbeHandshake {
   readonly certificate: X509Certificate | undefined;
 }
 
-export function shakeHands(
-  endpoint: Endpoint,
+export function probeTlsHandshake(
+  endpoint: ProbeEndpoint,
   tls: ConnectionOptions,
   signal: AbortSignal,
 ): Promise<ProbeResult<ProbeHandshake>> {

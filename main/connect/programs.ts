@@ -24,7 +24,7 @@ export interface ProgramHost {
   start(argv: Argv): Promise<StartedProgram>;
 }
 
-export const thisMachine: ProgramHost = {
+export const localProgramHost: ProgramHost = {
   async start([program, ...args]) {
     const child = spawnTreeWithInput(program, args, homedir());
     const ended = new Promise<number | null>((resolve) => child.once('close', resolve));

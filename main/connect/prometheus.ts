@@ -10,7 +10,7 @@ export interface PrometheusSeries {
   readonly points: readonly { readonly atMs: number; readonly value: number }[];
 }
 
-export interface TimeFrame {
+export interface PrometheusTimeRange {
   readonly fromMs: number;
   readonly toMs: number;
   readonly stepMs: number;
@@ -30,12 +30,16 @@ const Answer = z.object({
 });
 
 /** Throws `unreachable` where it does not answer, and `unsupported` where what answers is no Prometheus. */
-export function queryNow(url: string, expr: string): Promise<readonly PrometheusSeries[]> {
+export function queryPrometheusInstant(url: string, expr: string): Promise<readonly PrometheusSeries[]> {
   return query(url, 'query', { query: expr });
 }
 
 /** The same over a time; a step without a value has no point. */
-export function queryOver(url: string, expr: string, frame: TimeFrame): Promise<readonly PrometheusSeries[]> {
+export function queryPrometheusRange(
+  url: string,
+  expr: string,
+  frame: PrometheusTimeRange,
+): Promise<readonly PrometheusSeries[]> {
   const seconds = (ms: number): string => String(ms / 1000);
   return query(url, 'query_range', {
     query: expr,
@@ -50,7 +54,7 @@ async function query(
   path: string,
   parameters: Readonly<Record<string, string>>,
 ): Promise<readonly PrometheusSeries[]> {
-  const { result } = await askPrometheus(url, path, parameters, Answer);
+  const { result } = await callPrometheusApi(url, path, parameters, Answer);
   return result.map(({ metric, value, values }) => ({
     labels: metric,
     points: (values ?? (value === undefined ? [] : [value])).flatMap(([atS, text]) => {
@@ -61,7 +65,7 @@ async function query(
 }
 
 /** The `data` of an answer. `path`: below `/api/v1/`. Throws as above. */
-export async function askPrometheus<Data>(
+export async function callPrometheusApi<Data>(
   url: string,
   path: string,
   parameters: Readonly<Record<string, string>>,

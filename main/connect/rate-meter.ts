@@ -66,7 +66,7 @@ function difference<Name extends string>(
 }
 
 /** How much a counter grew lately that seldom grows: it remembers the steps, not the readings between them. */
-export class StepCounter {
+export class CounterIncreaseWindow {
   readonly #windowMs: number;
   #last: number | null = null;
   #steps: readonly { readonly atMs: number; readonly by: number }[] = [];

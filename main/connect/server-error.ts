@@ -5,7 +5,7 @@ import type { AppError, ErrorCode } from '../../shared/errors.ts';
 import type { TextValue } from '../../shared/text.ts';
 import { appError, errorWording, hintOf, type ErrorKey } from '../kit/app-error.ts';
 
-export interface ServerFault {
+export interface ServerErrorSpec {
   /** Says what is wrong with `{server}`. */
   readonly key: ErrorKey;
   readonly code: ErrorCode;
@@ -14,7 +14,7 @@ export interface ServerFault {
 }
 
 export function serverError(
-  { key, code, retryable }: ServerFault,
+  { key, code, retryable }: ServerErrorSpec,
   values: Readonly<Record<string, TextValue>>,
   details?: AppError['details'],
 ): AppError {
@@ -56,31 +56,31 @@ const WAY: readonly (readonly [RegExp, WayKey, ErrorCode, retryable?: boolean])[
   ],
 ];
 
-export interface ConnectionFault extends ServerFault {
+export interface ConnectionErrorSpec extends ServerErrorSpec {
   readonly key: WayKey;
   /** A matter of certificates, which no second try mends. */
   readonly isTls: boolean;
 }
 
 /** `said`: code and message of an error. Undefined where it is not about the way to a server. */
-export function connectionFault(said: string): ConnectionFault | undefined {
+export function classifyConnectionError(said: string): ConnectionErrorSpec | undefined {
   const [, key, code, retryable] = WAY.find(([pattern]) => pattern.test(said)) ?? [];
   return key && code && { key, code, retryable, isTls: retryable === false };
 }
 
 /** Without `timeoutMs` in words that stay the same while the silence goes on. */
-export function silenceError(server: TextValue, timeoutMs?: number): AppError {
+export function noResponseError(server: TextValue, timeoutMs?: number): AppError {
   const key = timeoutMs === undefined ? 'connect.paused' : 'connect.late';
   return serverError({ key, code: 'timeout' }, { server, timeoutMs: timeoutMs ?? 0 });
 }
 
 /** Why a session's own connections never send what changes a server. */
-export function notArmedError(): AppError {
+export function readOnlySessionError(): AppError {
   return serverError({ key: 'connect.onlyReads', code: 'denied' }, {});
 }
 
 /** `command` was about to be sent, and `refusal` kept it back. */
-export function notSentError(command: string, refusal: AppError): AppError {
+export function commandNotSentError(command: string, refusal: AppError): AppError {
   const { code, retryable, details } = refusal;
   return appError(
     code,

@@ -2,9 +2,9 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { setImmediate as turn } from 'node:timers/promises';
 import { manualClock } from '../../test/fixtures/manual-clock.ts';
-import { ServerWatch } from './server-watch.ts';
+import { ServerPoller } from './server-watch.ts';
 
-class SilentServer extends ServerWatch<string, null> {
+class SilentServer extends ServerPoller<string, null> {
   asked = 0;
 
   protected exchange(): Promise<string> {

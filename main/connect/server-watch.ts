@@ -5,16 +5,16 @@ import { isRested, type Clock } from '../../shared/clock.ts';
 import type { AppError } from '../../shared/errors.ts';
 import type { TextValue } from '../../shared/text.ts';
 import { withinTime } from '../kit/within-time.ts';
-import { silenceError } from './server-error.ts';
+import { noResponseError } from './server-error.ts';
 
 /** A server silent for this long counts as down, and its connection as dead. */
-export const DOWN_AFTER_MS = 5000;
+export const SERVER_DOWN_AFTER_MS = 5000;
 /** After a refused sign-in, so as not to fill the server's log. No other rest is longer. */
-export const REST_AFTER_DENIED_MS = 5000;
+export const AUTH_FAILURE_BACKOFF_MS = 5000;
 /** A tick does not wait long for a server that was down already; its answer counts in the next tick. */
 const PATIENCE_WITH_DOWN_MS = 50;
 
-export abstract class ServerWatch<Answer, Question> {
+export abstract class ServerPoller<Answer, Question> {
   /** Its newest answer, however old. */
   answer: Answer | null = null;
   /** When it last answered (or was first met). */
@@ -45,14 +45,14 @@ export abstract class ServerWatch<Answer, Question> {
   }
 
   protected silence(): AppError {
-    return silenceError(this.#name);
+    return noResponseError(this.#name);
   }
 
   /** `live`: answered at or after `sinceMs`. */
   presence(sinceMs: number): 'live' | 'late' | 'down' {
     if (this.lastError !== null) return 'down';
     if (this.answer !== null && this.lastSeenMs >= sinceMs) return 'live';
-    return this.clock.now() - this.lastSeenMs >= DOWN_AFTER_MS ? 'down' : 'late';
+    return this.clock.now() - this.lastSeenMs >= SERVER_DOWN_AFTER_MS ? 'down' : 'late';
   }
 
   /** Something answers there again: the next `ask` does ask. */
@@ -65,7 +65,7 @@ export abstract class ServerWatch<Answer, Question> {
     const { clock } = this;
     const nowMs = clock.now();
     if (this.lastSeenMs > nowMs) this.lastSeenMs = nowMs - 1; // the clock was set back: an old answer is not one of now
-    if (this.pending !== undefined || !isRested(this.#retryAtMs, REST_AFTER_DENIED_MS, nowMs)) return;
+    if (this.pending !== undefined || !isRested(this.#retryAtMs, AUTH_FAILURE_BACKOFF_MS, nowMs)) return;
     const patienceMs = this.lastError === null ? timeoutMs : Math.min(timeoutMs, PATIENCE_WITH_DOWN_MS);
     this.pending = this.#take(question).finally(() => (this.pending = undefined));
     const givenUp = new Promise<void>((resolve) => (this.giveUp = resolve));

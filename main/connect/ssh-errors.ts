@@ -2,7 +2,7 @@
 
 import type { AppError, ErrorCode } from '../../shared/errors.ts';
 import type { ErrorKey } from '../kit/app-error.ts';
-import { serverError, connectionFault } from './server-error.ts';
+import { serverError, classifyConnectionError } from './server-error.ts';
 
 type Key = ErrorKey extends infer All ? (All extends `connect.ssh.${infer Name}` ? Name : never) : never;
 
@@ -23,27 +23,27 @@ export function hostKeyError(shown: string, known: string | undefined, place: st
     : sshError('denied', 'otherKey', { place, shown, known });
 }
 
-export function lostError(place: string): AppError {
+export function sshConnectionLostError(place: string): AppError {
   return sshError('unreachable', 'lost', { place });
 }
 
-export function agentError(): AppError {
+export function sshAgentMissingError(): AppError {
   return sshError('denied', 'noAgent', {});
 }
 
 /** The SSH connection did not come about. */
-export function openingError(error: Error, place: string): AppError {
+export function sshConnectError(error: Error, place: string): AppError {
   const said = `${error.message} ${'code' in error ? String(error.code) : ''}`;
   if (/authentication methods failed/i.test(said)) return sshError('denied', 'refused', { place });
   if (/no matching/i.test(said)) return sshError('unreachable', 'old', { place });
-  const fault = connectionFault(said);
+  const fault = classifyConnectionError(said);
   return fault
     ? serverError(fault, { server: `The SSH host ${place}` })
     : sshError('unreachable', 'unreached', { place });
 }
 
 /** What is in the file never gets into an error. */
-export function keyFileError(error: Error, file: string): AppError {
+export function sshKeyFileError(error: Error, file: string): AppError {
   if (/no passphrase given/i.test(error.message)) return sshError('denied', 'lockedKey', { file });
   if (/bad passphrase|integrity check|decrypt/i.test(error.message))
     return sshError('denied', 'otherPassphrase', { file });
@@ -52,7 +52,7 @@ export function keyFileError(error: Error, file: string): AppError {
 }
 
 /** The SSH connection is there; `target`, the server behind it, was not reached. */
-export function channelError({ message }: Error, target: string, place: string): AppError {
+export function sshChannelError({ message }: Error, target: string, place: string): AppError {
   if (/prohibited/i.test(message)) return sshError('denied', 'mayNotGoOn', { place, target });
   if (/refused/i.test(message)) return sshError('unreachable', 'targetRefuses', { place, target });
   const isUnresolved = /not known|resolve|no address/i.test(message);

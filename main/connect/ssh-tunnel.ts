@@ -15,7 +15,14 @@ import { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { SshHost } from '../../shared/model/profile.ts';
 import { fileError, readUserFile } from '../kit/files/user-file.ts';
-import { agentError, channelError, hostKeyError, keyFileError, lostError, openingError } from './ssh-errors.ts';
+import {
+  sshAgentMissingError,
+  sshChannelError,
+  hostKeyError,
+  sshKeyFileError,
+  sshConnectionLostError,
+  sshConnectError,
+} from './ssh-errors.ts';
 import { shellLine } from '../kit/process/shell-words.ts';
 import type { Argv, ProgramHost, StartedProgram } from './programs.ts';
 import type { Tunnel } from './tunnel.ts';
@@ -70,9 +77,9 @@ export class SshTunnel implements Tunnel, ProgramHost {
   async reach(host: string, port: number): Promise<Duplex> {
     const client = await this.#connected();
     const { promise, resolve, reject } = Promise.withResolvers<Duplex>();
-    const fail = (error: Error): void => reject(channelError(error, formatAddress({ host, port }), this.#place));
+    const fail = (error: Error): void => reject(sshChannelError(error, formatAddress({ host, port }), this.#place));
     const timer = setTimeout(() => fail(new Error('timed out')), REACH_MS);
-    const lost = (): void => reject(lostError(this.#place));
+    const lost = (): void => reject(sshConnectionLostError(this.#place));
     client.once('close', lost);
     try {
       const opened = (error: Error | undefined, channel: Duplex): void => {
@@ -132,15 +139,15 @@ export class SshTunnel implements Tunnel, ProgramHost {
     client
       .on('ready', () => resolve(client))
       .on('error', (error: Error & { readonly level?: string }) => {
-        if (error.level !== 'agent') reject(refusal ?? openingError(error, this.#place));
-        else if (login.password === undefined) refusal ??= agentError();
+        if (error.level !== 'agent') reject(refusal ?? sshConnectError(error, this.#place));
+        else if (login.password === undefined) refusal ??= sshAgentMissingError();
       })
       .on('close', () => {
-        reject(refusal ?? lostError(this.#place));
+        reject(refusal ?? sshConnectionLostError(this.#place));
         if (this.#client !== client) return;
         this.#client = undefined;
         this.#opening = undefined;
-        this.#trouble ??= lostError(this.#place);
+        this.#trouble ??= sshConnectionLostError(this.#place);
       });
     const hostVerifier = (key: Buffer): boolean => {
       const shown = `SHA256:${createHash('sha256').update(key).digest('base64').replace(/=+$/, '')}`;
@@ -179,7 +186,7 @@ export class SshTunnel implements Tunnel, ProgramHost {
       return { authHandler: [way] };
     }
     const agent = process.env['SSH_AUTH_SOCK'] ?? system.sshAgent;
-    if (agent === undefined && password === undefined) throw agentError();
+    if (agent === undefined && password === undefined) throw sshAgentMissingError();
     return { ...(agent === undefined ? {} : { agent }), ...(password === undefined ? {} : { password }) };
   }
 }
@@ -203,11 +210,11 @@ function programOn(channel: ClientChannel): StartedProgram {
 
 async function readKey(file: string, passphrase: string | undefined): Promise<ParsedKey> {
   const { value: text, fault } = await readUserFile(file, 'pem').catch((error: Error) => {
-    throw keyFileError(error, file);
+    throw sshKeyFileError(error, file);
   });
   if (fault !== undefined && fault.kind !== 'no-pem') throw fileError(file, fault);
   const key = ssh2.utils.parseKey(text ?? '', passphrase);
-  if (key instanceof Error) throw keyFileError(key, file);
+  if (key instanceof Error) throw sshKeyFileError(key, file);
   return key;
 }
 

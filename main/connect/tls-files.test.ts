@@ -4,7 +4,7 @@ import { execFileSync } from 'node:child_process';
 import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { certificateLeft, lifeOf, loadTlsOptions } from './tls-files.ts';
+import { certificateRemainingMs, certificateValidityOf, loadTlsOptions } from './tls-files.ts';
 
 test(
   'only a file of a fitting size is read, whatever a profile names',
@@ -32,19 +32,22 @@ test(
 test('of a certificate that was seen early, the end is told as soon as it comes near', () => {
   const day = 86_400_000;
   const [from, to] = [Date.UTC(2026, 0, 1), Date.UTC(2026, 3, 1)];
-  const life = lifeOf({ valid_from: new Date(from).toUTCString(), valid_to: new Date(to).toUTCString() });
-  assert.equal(certificateLeft(life, from + day), null);
-  assert.equal(certificateLeft(life, to - 20 * day), 20 * day);
-  assert.equal(certificateLeft(life, to + day), -day);
-  assert.equal(certificateLeft(lifeOf({}), to), null);
-  assert.deepEqual([certificateLeft(life, to - 1), certificateLeft(life, to)], [60_000, -60_000]);
+  const life = certificateValidityOf({
+    valid_from: new Date(from).toUTCString(),
+    valid_to: new Date(to).toUTCString(),
+  });
+  assert.equal(certificateRemainingMs(life, from + day), null);
+  assert.equal(certificateRemainingMs(life, to - 20 * day), 20 * day);
+  assert.equal(certificateRemainingMs(life, to + day), -day);
+  assert.equal(certificateRemainingMs(certificateValidityOf({}), to), null);
+  assert.deepEqual([certificateRemainingMs(life, to - 1), certificateRemainingMs(life, to)], [60_000, -60_000]);
 });
 
 test('a certificate that renews itself in time is never told, however short its life is', () => {
   const hour = 3_600_000;
   for (const hours of [24, 144, 160, 14 * 24, 45 * 24]) {
     const life = { fromMs: 0, toMs: hours * hour };
-    const leftAt = (share: number): number | null => certificateLeft(life, life.toMs * (1 - share));
+    const leftAt = (share: number): number | null => certificateRemainingMs(life, life.toMs * (1 - share));
     assert.deepEqual([1, 1 / 2, 1 / 3, 1 / 8].map(leftAt), [null, null, null, life.toMs / 8], `${hours} h`);
   }
 });

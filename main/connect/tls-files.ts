@@ -56,21 +56,21 @@ export function tlsOptionsFor(host: string, options: TlsMaterial): TlsMaterial {
 const LAST_PART = 1 / 4;
 const MINUTE_MS = 60_000;
 
-export interface CertificateLife {
+export interface CertificateValidity {
   readonly fromMs: number;
   readonly toMs: number;
 }
 
 /** Null where the other side showed no certificate. */
-export function lifeOf({
+export function certificateValidityOf({
   valid_from: from,
   valid_to: to,
-}: Partial<Pick<PeerCertificate, 'valid_from' | 'valid_to'>>): CertificateLife | null {
+}: Partial<Pick<PeerCertificate, 'valid_from' | 'valid_to'>>): CertificateValidity | null {
   return from === undefined || to === undefined ? null : { fromMs: Date.parse(from), toMs: Date.parse(to) };
 }
 
 /** How long it is still valid, in ms; null while its end is far. Whole minutes and never 0, so that rounding keeps what has expired apart. */
-export function certificateLeft(life: CertificateLife | null, nowMs: number): number | null {
+export function certificateRemainingMs(life: CertificateValidity | null, nowMs: number): number | null {
   if (life === null) return null;
   const leftMs = life.toMs - nowMs;
   if (leftMs >= (life.toMs - life.fromMs) * LAST_PART) return null;
@@ -78,7 +78,7 @@ export function certificateLeft(life: CertificateLife | null, nowMs: number): nu
 }
 
 /** A new certificate is seen only by whoever connects anew, so whoever warns of the old one connects anew so often. */
-export const CERTIFICATE_SEEN_MS = 3_600_000;
+export const CERT_RECHECK_INTERVAL_MS = 3_600_000;
 
 let isDone = false;
 

@@ -13,7 +13,7 @@ export interface Tunnel {
 }
 
 /** What one side says goes to the other, until either ends. */
-export function joinStreams(near: Duplex, far: Duplex): void {
+export function pipeBothWays(near: Duplex, far: Duplex): void {
   far.on('error', () => near.destroy());
   far.on('close', () => near.destroy());
   near.on('close', () => far.destroy());

@@ -4,7 +4,7 @@
 
 import { isRested, type Clock } from '../../shared/clock.ts';
 import { AppError } from '../../shared/errors.ts';
-import { DOWN_AFTER_MS } from '../connect/server-watch.ts';
+import { SERVER_DOWN_AFTER_MS } from '../connect/server-watch.ts';
 import { withinTime } from '../kit/within-time.ts';
 import { appError } from '../kit/app-error.ts';
 
@@ -50,10 +50,10 @@ export function areaReader<Reading>({ clock, periodMs, ask }: AreaReaderOptions<
     isTroubled = outcome?.kind !== 'read';
     if (outcome === undefined) return { kind: 'late' };
     pending = undefined;
-    if (outcome.kind === 'read') downAtMs = clock.now() + DOWN_AFTER_MS;
+    if (outcome.kind === 'read') downAtMs = clock.now() + SERVER_DOWN_AFTER_MS;
     // A pause of their host or of the network delays all servers at once. They get the patience that a single one gets.
     const isSilent = outcome.kind === 'failed' && outcome.error.code === 'timeout';
-    return isSilent && !isRested(downAtMs, DOWN_AFTER_MS, clock.now()) ? { kind: 'late' } : outcome;
+    return isSilent && !isRested(downAtMs, SERVER_DOWN_AFTER_MS, clock.now()) ? { kind: 'late' } : outcome;
   }
 
   return {

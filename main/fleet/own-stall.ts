@@ -6,7 +6,7 @@ import type { FleetState } from '../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../shared/model/health.ts';
 import { text } from '../../shared/text.ts';
 import { rowsIn } from '../../shared/wire/table.ts';
-import { DOWN_AFTER_MS } from '../connect/server-watch.ts';
+import { SERVER_DOWN_AFTER_MS } from '../connect/server-watch.ts';
 import type { PollTick } from './areas/area.ts';
 
 type Readings = Pick<PollTick, 'redis' | 'mongo'>;
@@ -22,7 +22,7 @@ export function stallFilter(clock: Clock, tell: (event: Omit<FleetEvent, 'id' | 
   let doubted = 0;
   let isReported = false;
   return (before: FleetState, startedMs: number, { redis, mongo }: Readings): Readings => {
-    const stalledMs = clock.stalledMs?.(clock.now() - startedMs + DOWN_AFTER_MS) ?? 0;
+    const stalledMs = clock.stalledMs?.(clock.now() - startedMs + SERVER_DOWN_AFTER_MS) ?? 0;
     if (stalledMs === 0 || before.clock.tick === 0) {
       [doubted, isReported] = [0, false];
       return { redis, mongo };

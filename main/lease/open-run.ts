@@ -5,7 +5,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { randomBytes } from 'node:crypto';
 import { AppError } from '../../shared/errors.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
-import { notArmedError } from '../connect/server-error.ts';
+import { readOnlySessionError } from '../connect/server-error.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import type { LeaseName, OpenedRun, OpenRun, OpenRunRequest, TakeOptions, LeaseTarget, TargetLease } from './lease.ts';
 import { type MongoReader, readBeside, takeMongoLease } from './mongo-lease.ts';
@@ -87,7 +87,7 @@ export function createOpenRun<Context extends LeaseTarget>(options: OpenRunOptio
     function permit(area: Part['area']): void {
       assertMayChange();
       const mine = leaseOf(area);
-      if (!mine?.part.writes || mine.lease === null) throw notArmedError();
+      if (!mine?.part.writes || mine.lease === null) throw readOnlySessionError();
       mine.lease.assertHeld();
     }
 

@@ -6,7 +6,7 @@ import { Lifetime } from '../../shared/lifetime.ts';
 import type { Profile, RestartTarget, SshHost } from '../../shared/model/profile.ts';
 import { someOf } from '../../shared/text.ts';
 import { isSame } from '../../shared/wire/same.ts';
-import { runProgram, thisMachine, type Argv, type ProgramHost } from '../connect/programs.ts';
+import { runProgram, localProgramHost, type Argv, type ProgramHost } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
 import { shellLine } from '../kit/process/shell-words.ts';
 import type { KubeClient } from '../kubernetes/client.ts';
@@ -129,7 +129,7 @@ async function withHost<Result>(
   target: SshHost | undefined,
   work: (host: ProgramHost) => Promise<Result>,
 ): Promise<Result> {
-  if (target === undefined) return work(thisMachine);
+  if (target === undefined) return work(localProgramHost);
   const { SshTunnel } = await import('../connect/ssh-tunnel.ts');
   const lifetime = new Lifetime('machine');
   try {

@@ -10,8 +10,8 @@ import { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { MongoTarget } from '../../shared/model/profile.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
-import { loadTlsOptions, type CertificateLife, type ReadFile } from '../connect/tls-files.ts';
-import { openBare, type Endpoint } from '../connect/endpoint.ts';
+import { loadTlsOptions, type CertificateValidity, type ReadFile } from '../connect/tls-files.ts';
+import { openRawSocket, type ProbeEndpoint } from '../connect/endpoint.ts';
 import { LocalProxy, type OpenConnection } from './wire/local-proxy.ts';
 import {
   clientSettings,
@@ -22,7 +22,7 @@ import {
   type LoginParts,
   showingCertificate,
 } from './wire/client-settings.ts';
-import { notArmedError } from '../connect/server-error.ts';
+import { readOnlySessionError } from '../connect/server-error.ts';
 import { closeClient, guardedClient } from './wire/guarded-client.ts';
 import { MemberAddresses } from './wire/member-addresses.ts';
 import {
@@ -121,7 +121,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   const strangers = openedOnce(own, refuse);
   const follower = (): MongoClient => readOnly(poller.seeds, settings().follower);
   const lease = openedOnce(own, (database) => {
-    if (database !== OWN_DATABASE) throw notArmedError();
+    if (database !== OWN_DATABASE) throw readOnlySessionError();
   });
   const leaseClient = (): MongoClient => lease(poller.seeds, { ...settings().follower, maxPoolSize: 3 });
   const collections = new CollectionReader(follower, target.replicaSet ?? target.seeds[0]!);
@@ -167,11 +167,11 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     }
   }
 
-  async function certificate(key: string): Promise<CertificateLife | null> {
+  async function certificate(key: string): Promise<CertificateValidity | null> {
     const host = addressOfKey(key) ?? required(key, poller.host(key));
     const { unsigned } = settings();
     if (unsigned.tls !== true) return null;
-    let life: CertificateLife | null = null;
+    let life: CertificateValidity | null = null;
     const shown = showingCertificate(unsigned, (known) => void (life = known));
     const client = guardedClient(uriOf([host]), { ...shown, maxPoolSize: 1 }, refuse);
     try {
@@ -185,12 +185,12 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     }
   }
 
-  function probeEndpoint(key: string): Endpoint {
+  function probeEndpoint(key: string): ProbeEndpoint {
     const name = required(key, poller.host(key));
     return {
       host: parseAddress(name, MONGO_PORT).host,
       tls: target.tls === undefined ? null : loadTlsOptions(target.tls, readFile),
-      open: (signal) => openBare(parseAddress(addresses.reach(name), MONGO_PORT), tunnel, signal),
+      open: (signal) => openRawSocket(parseAddress(addresses.reach(name), MONGO_PORT), tunnel, signal),
     };
   }
 
@@ -243,7 +243,7 @@ const reach: OpenConnection = async (host, port) => {
 };
 
 function refuse(): never {
-  throw notArmedError();
+  throw readOnlySessionError();
 }
 
 function closedError(): AppError {

@@ -3,7 +3,7 @@
 
 import { BSON } from 'mongodb';
 import { AppError, type ErrorCode } from '../../shared/errors.ts';
-import { serverError, connectionFault, type ServerFault } from '../connect/server-error.ts';
+import { serverError, classifyConnectionError, type ServerErrorSpec } from '../connect/server-error.ts';
 import { refusedRight } from './rights.ts';
 import { appError, errorPart, type ErrorKey } from '../kit/app-error.ts';
 import type { Wording } from '../../shared/text.ts';
@@ -64,14 +64,14 @@ export function toMongoError(error: unknown, where: string | Wording): AppError 
 }
 
 /** By the server's error code, or by the words of the driver and the socket. */
-function faultOf(serverCode: number | undefined, said: string): ServerFault | undefined {
-  const meant = ([key, code, retryable]: Meaning): ServerFault => ({ key, code, retryable });
+function faultOf(serverCode: number | undefined, said: string): ServerErrorSpec | undefined {
+  const meant = ([key, code, retryable]: Meaning): ServerErrorSpec => ({ key, code, retryable });
   // The server uses the code of a missing privilege for this too; to the operator it is another thing.
   if (/requires authentication/i.test(said)) return meant(['mongo.noPassword', 'denied']);
   const meaning = serverCode === undefined ? undefined : SERVER_CODES[serverCode];
   if (meaning !== undefined) return meant(meaning);
   if (/replica ?set name|setName|primary marked stale/i.test(said)) return meant(['mongo.otherSet', 'bad_request']);
-  const fault = connectionFault(said);
+  const fault = classifyConnectionError(said);
   const isReported = fault !== undefined && !VAGUE.has(fault.key);
   return !isReported && /auth.*fail/i.test(said) ? meant(WRONG_PASSWORD) : fault;
 }

@@ -2,8 +2,8 @@
 // only reads, but for the one a run gets.
 
 import type { MongoClient } from 'mongodb';
-import type { CertificateLife } from '../connect/tls-files.ts';
-import type { Endpoint } from '../connect/endpoint.ts';
+import type { CertificateValidity } from '../connect/tls-files.ts';
+import type { ProbeEndpoint } from '../connect/endpoint.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { FiguresRow } from '../../shared/model/redis.ts';
 import type { MongoCollection, MongoMember, MongoSummary } from '../../shared/model/mongo.ts';
@@ -31,9 +31,9 @@ export interface MongoAccess {
   /** Signs in as somebody else, to see whether the servers take the password. Throws `denied` where they do not. */
   signIn(login: MongoLogin): Promise<void>;
   /** How long the certificate of a member (or {@link serverAt}) is valid that whoever connects now is shown. Null: without TLS there is none. */
-  certificate(key: string): Promise<CertificateLife | null>;
+  certificate(key: string): Promise<CertificateValidity | null>;
   /** For security probes. It holds no login. */
-  probeEndpoint(key: string): Endpoint;
+  probeEndpoint(key: string): ProbeEndpoint;
   /** Follows the primary, and may write to the console's own database only: leases live there. */
   leaseClient(): MongoClient;
   /** The same servers through clients of a run's own. */

@@ -8,10 +8,10 @@ import type { Lifetime } from '../../shared/lifetime.ts';
 import type { RedisTarget } from '../../shared/model/profile.ts';
 import { membersOf, type SentinelGroup } from '../../shared/sentinel.ts';
 import { loadTlsOptions, tlsOptionsFor, type ReadFile, type TlsMaterial } from '../connect/tls-files.ts';
-import type { Credentials } from '../connect/sign-in/credentials.ts';
+import type { CredentialsProvider } from '../connect/sign-in/credentials.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
-import { openBare } from '../connect/endpoint.ts';
-import { notArmedError } from '../connect/server-error.ts';
+import { openRawSocket } from '../connect/endpoint.ts';
+import { readOnlySessionError } from '../connect/server-error.ts';
 import { openLeaseConnection, parseClients } from './wire/lease-connection.ts';
 import { openCommandPipe } from './wire/command-pipe.ts';
 import { openEventListener } from './wire/event-listener.ts';
@@ -45,7 +45,7 @@ export interface RedisAccessOptions {
   readonly known?: Readonly<Record<string, string>>;
   readonly password?: string | undefined;
   /** Takes the place of `password`, and may name the user. */
-  readonly credentials?: Credentials;
+  readonly credentials?: CredentialsProvider;
   /** The Sentinels ask for it, where the profile leads through them. */
   readonly sentinelPassword?: string | undefined;
   /** Null or absent: the nodes are reached from here. */
@@ -71,7 +71,7 @@ const MAP_AGE_MS = 5000;
 
 const READ_ONLY: WriteGuard = {
   permit() {
-    throw notArmedError();
+    throw readOnlySessionError();
   },
 };
 
@@ -241,7 +241,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     }
 
     function socketOptions(nodeId: string): RedisSocketOptions {
-      if (run === null) throw notArmedError();
+      if (run === null) throw readOnlySessionError();
       return placeOf(nodeId);
     }
 
@@ -255,7 +255,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
       endpoint,
       probeEndpoint(nodeId) {
         const place = endpoint(nodeId);
-        return { host: place.host, tls: tls(), open: (signal) => openBare(place, tunnel, signal) };
+        return { host: place.host, tls: tls(), open: (signal) => openRawSocket(place, tunnel, signal) };
       },
       socketOptions,
       openKeyPipe: async (nodeId, role, options) => openKeyPipe(placeOf(nodeId), role, owner, options),

@@ -3,7 +3,7 @@
 
 import { formatAddress } from '../../shared/address.ts';
 import { AppError, type ErrorCode } from '../../shared/errors.ts';
-import { serverError, silenceError, connectionFault } from '../connect/server-error.ts';
+import { serverError, noResponseError, classifyConnectionError } from '../connect/server-error.ts';
 import type { RedisEndpoint } from './redis-access.ts';
 import type { Wording } from '../../shared/text.ts';
 import { appError, errorPart, type ErrorKey } from '../kit/app-error.ts';
@@ -56,7 +56,7 @@ export function toRedisError(error: unknown, endpoint: RedisEndpoint): AppError 
   }
   const socketCode = codeOf(error);
   const isReply = word !== undefined && socketCode === undefined;
-  const fault = isReply ? undefined : connectionFault(`${socketCode ?? ''} ${message}`);
+  const fault = isReply ? undefined : classifyConnectionError(`${socketCode ?? ''} ${message}`);
   if (fault !== undefined) return serverError(fault, { server }, details);
   return appError(
     isReply ? 'bad_request' : 'internal',
@@ -77,7 +77,7 @@ export function selectError(error: unknown, endpoint: RedisEndpoint, database: n
 
 /** Without `timeoutMs` in words that stay the same while the silence goes on. */
 export function timeoutError(endpoint: RedisEndpoint, timeoutMs?: number): AppError {
-  return silenceError(errorPart('server.redis', { where: formatAddress(endpoint) }), timeoutMs);
+  return noResponseError(errorPart('server.redis', { where: formatAddress(endpoint) }), timeoutMs);
 }
 
 interface MissingPermission {

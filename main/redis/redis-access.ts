@@ -7,7 +7,7 @@ import type { FiguresRow, RedisNode, RedisSummary } from '../../shared/model/red
 import type { SentinelGroup } from '../../shared/sentinel.ts';
 import type { LoginSource } from '../connect/sign-in/credentials.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
-import type { Endpoint } from '../connect/endpoint.ts';
+import type { ProbeEndpoint } from '../connect/endpoint.ts';
 import type { KeyNames } from './keys/key-names.ts';
 import type { PlainReply } from './wire/resp.ts';
 
@@ -173,7 +173,7 @@ export interface RedisAccess {
   ): Promise<(RedisBufferReply | Error)[]>;
   endpoint(nodeId: string): RedisEndpoint;
   /** For security probes. It holds no login. */
-  probeEndpoint(nodeId: string): Endpoint;
+  probeEndpoint(nodeId: string): ProbeEndpoint;
   /** For looking at very many keys of one node. Rejects where a replica may not be read. */
   openKeyPipe(nodeId: string, role: RedisNode['role'], options?: PipeOptions): Promise<KeyPipe>;
   /** Keyspace notifications of all databases, as far as `notify-keyspace-events` enables them. */

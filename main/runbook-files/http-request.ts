@@ -2,7 +2,7 @@
 // The author's text decides where it goes: a value stays inside its part of the address, and never names the services a cloud
 // offers its own machines, where keys can be had for the asking.
 
-import { reasonOf, sendHttp, type HttpResponse } from '../connect/http.ts';
+import { httpFailureReason, sendHttp, type HttpResponse } from '../connect/http.ts';
 import { isLinkLocal, linkLocalError } from '../connect/link-local.ts';
 import type { Reading } from '../runbook/runbook.ts';
 import type { HttpData } from './plan-data.ts';
@@ -21,7 +21,10 @@ export async function readHttp(http: HttpData, signal: AbortSignal): Promise<Rea
     return { ok: fault === null, text: wordsText(fault ? joinedWords([answered, fault]) : answered) };
   } catch (error) {
     signal.throwIfAborted();
-    return { ok: false, text: wordsText(errorPart('http.failed', { ...asked(http), reason: reasonOf(error) })) };
+    return {
+      ok: false,
+      text: wordsText(errorPart('http.failed', { ...asked(http), reason: httpFailureReason(error) })),
+    };
   }
 }
 

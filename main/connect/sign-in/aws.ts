@@ -7,19 +7,22 @@ import type { Clock } from '../../../shared/clock.ts';
 import type { ByElastiCache } from '../../../shared/model/access/sign-in.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withinTime } from '../../kit/within-time.ts';
-import { FETCH_MS, type Expiring, type IssuedLogin } from './credentials.ts';
+import { CREDENTIAL_FETCH_TIMEOUT_MS, type ExpiringCredential, type IssuedLogin } from './credentials.ts';
 
-export type AwsKeys = Awaited<ReturnType<ReturnType<typeof fromNodeProviderChain>>> & Expiring;
+export type AwsKeys = Awaited<ReturnType<ReturnType<typeof fromNodeProviderChain>>> & ExpiringCredential;
 
 /** The longest that ElastiCache accepts. */
 const TOKEN_SECONDS = 900;
 
 /** The library's errors may quote what a `credential_process` printed, so they are not passed on. */
-export function awsIdentity(profile: string | undefined, clock: Clock): (signal?: AbortSignal) => Promise<AwsKeys> {
+export function awsCredentialsProvider(
+  profile: string | undefined,
+  clock: Clock,
+): (signal?: AbortSignal) => Promise<AwsKeys> {
   const named = profile ?? process.env['AWS_PROFILE'];
   // The chain would go on to the machine's own role where that profile does not exist.
   const provider = named ? fromIni({ profile: named, ignoreCache: true }) : fromNodeProviderChain();
-  const late = (): Error => appError('denied', 'sign-in.aws-late', { timeoutMs: FETCH_MS });
+  const late = (): Error => appError('denied', 'sign-in.aws-late', { timeoutMs: CREDENTIAL_FETCH_TIMEOUT_MS });
   return async (signal) => {
     const found = provider().catch(() => {
       throw named
@@ -31,7 +34,7 @@ export function awsIdentity(profile: string | undefined, clock: Clock): (signal?
           )
         : appError('denied', 'sign-in.no-aws-credentials');
     });
-    const keys = await withinTime(found, { clock, timeoutMs: FETCH_MS, signal, late });
+    const keys = await withinTime(found, { clock, timeoutMs: CREDENTIAL_FETCH_TIMEOUT_MS, signal, late });
     return { ...keys, expiresAtMs: keys.expiration?.getTime() ?? null };
   };
 }

@@ -8,8 +8,8 @@ import type { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
 import { signalTree } from '../../kit/platform/process-tree.ts';
 import { system } from '../../kit/platform/system.ts';
-import { FETCH_MS, type IssuedLogin } from './credentials.ts';
-import { readPrintedLogin } from './printed-login.ts';
+import { CREDENTIAL_FETCH_TIMEOUT_MS, type IssuedLogin } from './credentials.ts';
+import { parseCredentialOutput } from './printed-login.ts';
 
 const MAX_OUTPUT_BYTES = 64 * 1024;
 
@@ -21,7 +21,7 @@ export async function loginFromCommand(
   signal: AbortSignal,
 ): Promise<IssuedLogin> {
   const startedMs = clock.now();
-  const printed = readPrintedLogin(await outputOf(program, args, clock, signal), startedMs);
+  const printed = parseCredentialOutput(await outputOf(program, args, clock, signal), startedMs);
   if (printed === null) throw appError('denied', 'sign-in.unreadable', { program });
   if ((printed.expiresAtMs ?? Infinity) <= clock.now()) throw appError('denied', 'sign-in.expired', { program });
   return { ...printed, username: printed.username ?? username };
@@ -46,8 +46,8 @@ async function outputOf(program: string, args: readonly string[], clock: Clock, 
   const abort = (): void => stop(cancelled());
   signal.addEventListener('abort', abort, { once: true });
   const finished = new AbortController();
-  clock.sleep(FETCH_MS, finished.signal).then(
-    () => stop(appError('denied', 'sign-in.late', { program, timeoutMs: FETCH_MS })),
+  clock.sleep(CREDENTIAL_FETCH_TIMEOUT_MS, finished.signal).then(
+    () => stop(appError('denied', 'sign-in.late', { program, timeoutMs: CREDENTIAL_FETCH_TIMEOUT_MS })),
     () => undefined, // it finished in time
   );
   let output = Buffer.alloc(0);

@@ -4,13 +4,13 @@ import type { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { manualClock } from '../../../test/fixtures/manual-clock.ts';
 import { loginFromCommand } from './credential-command.ts';
-import { renewing } from './credentials.ts';
-import { readPrintedLogin } from './printed-login.ts';
+import { createRenewingCredentials } from './credentials.ts';
+import { parseCredentialOutput } from './printed-login.ts';
 
 test('one fetch serves all who ask; a failed renewal is retried while the old login serves; an expired one is never given out', async () => {
   const [clock, lifetime] = [manualClock(), new Lifetime('test')];
   let [fetches, isDown] = [0, false];
-  const credentials = renewing(
+  const credentials = createRenewingCredentials(
     async () => {
       fetches += 1;
       if (isDown) throw new Error('down');
@@ -62,11 +62,15 @@ test('the formats of Vault, 1Password and the Azure CLI are read as they are pri
     [{ password: 'p', expiresIn: 7 }, null, 7000],
   ];
   for (const [printed, username, expiresAtMs] of cases)
-    assert.deepEqual(readPrintedLogin(JSON.stringify(printed, null, 2), 0), { username, password: 'p', expiresAtMs });
+    assert.deepEqual(parseCredentialOutput(JSON.stringify(printed, null, 2), 0), {
+      username,
+      password: 'p',
+      expiresAtMs,
+    });
   for (const password of ['123456', ' a b ', '{x', '[1a'])
-    assert.equal(readPrintedLogin(`${password}\r\n`, 0)?.password, password);
+    assert.equal(parseCredentialOutput(`${password}\r\n`, 0)?.password, password);
   for (const wrong of ['', '\n', 'a\nb', '{"password":"p"', '{}', '{"password":"p","expiresAt":"soon"}'])
-    assert.equal(readPrintedLogin(wrong, 0), null, wrong);
+    assert.equal(parseCredentialOutput(wrong, 0), null, wrong);
 });
 
 test('no error quotes what a command printed, no shell reads its arguments, and every run ends', async () => {

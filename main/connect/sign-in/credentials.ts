@@ -12,16 +12,16 @@ export interface Login {
   readonly password: string | null;
 }
 
-export interface Expiring {
+export interface ExpiringCredential {
   /** Null: it is used until a server rejects it. */
   readonly expiresAtMs: number | null;
 }
 
-export interface IssuedLogin extends Login, Expiring {
+export interface IssuedLogin extends Login, ExpiringCredential {
   readonly password: string;
 }
 
-export interface Credentials<Issued = IssuedLogin> {
+export interface CredentialsProvider<Issued = IssuedLogin> {
   /** A login that has neither expired nor been rejected, if one can be had. Rejects with an AppError. */
   current(): Promise<Issued>;
   /** The newest one, without waiting. Null before the first. */
@@ -36,15 +36,15 @@ export interface Credentials<Issued = IssuedLogin> {
 
 /** A fixed login, unless `credentials` gives a newer one. */
 export interface LoginSource extends Login {
-  readonly credentials?: Credentials | undefined;
+  readonly credentials?: CredentialsProvider | undefined;
 }
 
-export async function loginOf(source: LoginSource): Promise<Login> {
+export async function resolveCurrentLogin(source: LoginSource): Promise<Login> {
   return source.credentials?.current() ?? source;
 }
 
 /** Long enough to unlock a password manager. */
-export const FETCH_MS = 60_000;
+export const CREDENTIAL_FETCH_TIMEOUT_MS = 60_000;
 /** A thousand nodes that reject a login must not start a thousand programs, nor create a thousand users in Vault. */
 const RETRY_MS = 5000;
 /** The pause doubles while every new login is rejected too. */
@@ -53,11 +53,11 @@ const SOONEST_RENEWAL_MS = 1000;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 /** Fetches when first asked, and again when half of a login's life has passed, so that the old one still works while sockets change over. */
-export function renewing<Issued extends Expiring = IssuedLogin>(
+export function createRenewingCredentials<Issued extends ExpiringCredential = IssuedLogin>(
   fetchLogin: (signal: AbortSignal) => Promise<Issued>,
   clock: Clock,
   lifetime: Lifetime,
-): Credentials<Issued> {
+): CredentialsProvider<Issued> {
   const listeners = new Set<(login: Issued) => void>();
   const ended = new AbortController();
   let newest: Issued | null = null;

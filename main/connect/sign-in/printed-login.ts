@@ -19,7 +19,7 @@ const Plain = Pair.extend({
 });
 
 /** Null where it is in no known format. `nowMs`: from when a duration counts. */
-export function readPrintedLogin(output: string, nowMs: number): IssuedLogin | null {
+export function parseCredentialOutput(output: string, nowMs: number): IssuedLogin | null {
   const text = output.replace(/^\uFEFF/, '').replace(/\r?\n$/, '');
   const json = jsonIn(text);
   // Broken JSON must not be sent as a password: it may hold other secrets.

@@ -3,7 +3,7 @@
 import { ruleOf, type AuditedAddress } from '../../../shared/model/ready/cdn.ts';
 import type { SiteTarget } from '../../../shared/model/ready/site.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
-import { isTimeout, reasonOf, sendHttp, type HttpResponse } from '../../connect/http.ts';
+import { isTimeout, httpFailureReason, sendHttp, type HttpResponse } from '../../connect/http.ts';
 import { isOnSite } from '../../fleet/profiles/site-of.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { USER_AGENTS } from '../../kit/user-agents.ts';
@@ -62,7 +62,7 @@ async function ask(url: URL, signal: AbortSignal): Promise<HttpResponse | Wordin
   } catch (error) {
     signal.throwIfAborted();
     if (isTimeout(error)) return words('why.late', { waitedMs: ANSWER_MS });
-    return words('why.unreachable', { reason: reasonOf(error) });
+    return words('why.unreachable', { reason: httpFailureReason(error) });
   }
 }
 

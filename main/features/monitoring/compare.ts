@@ -6,7 +6,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import type { Session } from '../../fleet/session.ts';
 import { findScrapeTargets } from './figures-there.ts';
-import { askPrometheus } from '../../connect/prometheus.ts';
+import { callPrometheusApi } from '../../connect/prometheus.ts';
 import { PROMETHEUS_RULES } from './rules.ts';
 
 const Rules = z.object({
@@ -19,14 +19,14 @@ const Rules = z.object({
 
 /** Throws `unreachable` and `unsupported` as every question to a Prometheus does. */
 export async function compareWith(url: string, session: Session): Promise<MonitoringCompared> {
-  const { groups } = await askPrometheus(url, 'rules', {}, Rules);
+  const { groups } = await callPrometheusApi(url, 'rules', {}, Rules);
   const there = new Map(groups.flatMap(({ rules }) => rules.map((rule) => [rule.name, rule] as const)));
   const rules = await Promise.all(
     PROMETHEUS_RULES.map(async ({ alert, expr, for: lasts }) => {
       const found = there.get(alert);
       if (found === undefined) return { alert, state: 'missing' as const };
       // It writes expressions in a way of its own, ours too when it is asked.
-      const written = await askPrometheus(url, 'format_query', { query: expr }, z.string()).catch(() => expr);
+      const written = await callPrometheusApi(url, 'format_query', { query: expr }, z.string()).catch(() => expr);
       const isSame = plain(written) === plain(found.query) && found.duration === secondsOf(lasts);
       return { alert, state: isSame ? ('same' as const) : ('differs' as const) };
     }),

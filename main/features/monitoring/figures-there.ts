@@ -7,7 +7,12 @@ import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { literally } from '../../../shared/name-patterns.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
-import { queryNow, queryOver, type PrometheusSeries, type TimeFrame } from '../../connect/prometheus.ts';
+import {
+  queryPrometheusInstant,
+  queryPrometheusRange,
+  type PrometheusSeries,
+  type PrometheusTimeRange,
+} from '../../connect/prometheus.ts';
 
 /** `of`: picks the servers. `window`: over which a rate is taken. */
 type Expression = (of: string, window: string) => string;
@@ -72,7 +77,7 @@ export interface FiguresThere {
   read(
     session: Session,
     figure: RecordedFigure,
-    frame: TimeFrame,
+    frame: PrometheusTimeRange,
   ): Promise<ReadonlyMap<string, PrometheusSeries['points']>>;
 }
 
@@ -102,7 +107,7 @@ export function figuresThere(url: string, now: () => number): FiguresThere {
       const places = [...area.keys()].map(literally);
       const of = `instance=~${JSON.stringify(places.join('|'))}`;
       const windowS = Math.max(SHORTEST_WINDOW_S, Math.ceil(frame.stepMs / 1000));
-      const found = await queryOver(url, expression(of, `${windowS}s`), frame);
+      const found = await queryPrometheusRange(url, expression(of, `${windowS}s`), frame);
       return new Map(
         found.flatMap(({ labels, points }) => {
           const subject = area.get(labels['instance'] ?? '');
@@ -125,8 +130,8 @@ export async function findScrapeTargets(url: string, session: Session): Promise<
   const { state } = session.fleet.get();
   const { redisNodes, mongoMembers } = state.clock.tick === 0 ? await session.reading() : state;
   const [redis, mongo, runs] = await Promise.all([
-    session.redis === null ? [] : queryNow(url, 'redis_instance_info'),
-    session.mongo === null ? [] : queryNow(url, 'mongodb_mongod_replset_my_name'),
+    session.redis === null ? [] : queryPrometheusInstant(url, 'redis_instance_info'),
+    session.mongo === null ? [] : queryPrometheusInstant(url, 'mongodb_mongod_replset_my_name'),
     runsOf(session, Object.keys(redisNodes)),
   ]);
   const members = new Map(presentIn(mongoMembers).map((member) => [formatAddress(member), member.key]));

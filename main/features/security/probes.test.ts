@@ -5,7 +5,7 @@ import { once } from 'node:events';
 import { createServer as createSite } from 'node:http';
 import { Socket, createServer, type AddressInfo, type Server } from 'node:net';
 import { test, type TestContext } from 'node:test';
-import { openBare } from '../../connect/endpoint.ts';
+import { openRawSocket } from '../../connect/endpoint.ts';
 import { aclUser } from '../../redis/acl/acl-user.ts';
 import { mayRun } from './databases/redis-rights.ts';
 import { runProbes } from './finding.ts';
@@ -105,7 +105,7 @@ test('a server that hangs up on everybody has not refused old TLS', async (conte
   const endpoint = {
     host: '127.0.0.1',
     tls: {},
-    open: (signal: AbortSignal) => openBare({ host: '127.0.0.1', port }, null, signal),
+    open: (signal: AbortSignal) => openRawSocket({ host: '127.0.0.1', port }, null, signal),
   };
   const fix = { says: { en: '', ar: '' } };
   const probes = tlsProbes(endpoint, { protocols: fix, ciphers: fix, certificate: fix }, probing);

@@ -3,12 +3,12 @@
 import { createSecureContext, type ConnectionOptions } from 'node:tls';
 import type { Exchange, Fix } from '../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../shared/text.ts';
-import { certificateLeft } from '../../connect/tls-files.ts';
-import type { Endpoint } from '../../connect/endpoint.ts';
+import { certificateRemainingMs } from '../../connect/tls-files.ts';
+import type { ProbeEndpoint } from '../../connect/endpoint.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { failed, lazily, passed, short, unknown, type ProbeOutcome, type ProbeContext } from './finding.ts';
-import { shakeHands, type ProbeHandshake, type ProbeResult } from '../../connect/probe.ts';
+import { probeTlsHandshake, type ProbeHandshake, type ProbeResult } from '../../connect/probe.ts';
 
 const w = wordingsOf(en, ar);
 
@@ -21,8 +21,8 @@ const WEAK_CIPHERS = ['aNULL', 'eNULL', '3DES', 'RC4'];
 
 export type TlsFixes = Readonly<Record<'protocols' | 'ciphers' | 'certificate', Fix>>;
 
-export function tlsProbes(endpoint: Endpoint, fixes: TlsFixes, { signal, now }: ProbeContext) {
-  const usual = lazily(() => shakeHands(endpoint, { minVersion: 'TLSv1', ciphers: ANY_CIPHER }, signal));
+export function tlsProbes(endpoint: ProbeEndpoint, fixes: TlsFixes, { signal, now }: ProbeContext) {
+  const usual = lazily(() => probeTlsHandshake(endpoint, { minVersion: 'TLSv1', ciphers: ANY_CIPHER }, signal));
   const afterUsual =
     (probe: (first: ProbeHandshake) => Promise<ProbeOutcome> | ProbeOutcome) => async (): Promise<ProbeOutcome> => {
       const first = await usual();
@@ -32,7 +32,7 @@ export function tlsProbes(endpoint: Endpoint, fixes: TlsFixes, { signal, now }: 
   async function offer(offers: Readonly<Record<string, ConnectionOptions>>, what: 'protocols' | 'ciphers') {
     const tries: (readonly [string, ProbeResult<ProbeHandshake>])[] = [];
     for (const [name, options] of Object.entries(offers))
-      tries.push([name, await shakeHands(endpoint, options, signal)]);
+      tries.push([name, await probeTlsHandshake(endpoint, options, signal)]);
     const names = (...hows: readonly ProbeResult<ProbeHandshake>['how'][]): string =>
       tries.flatMap(([name, { how }]) => (hows.includes(how) ? [name] : [])).join(', ');
     const evidence = tries.map(([name, probed]) => reported(name, probed));
@@ -87,7 +87,7 @@ function judgeCertificate({ certificate, distrust, protocol }: ProbeHandshake, n
   const bits = type === 'rsa' ? (details?.modulusLength ?? 0) : Infinity;
   if (bits < MIN_RSA_BITS) return failed(w('certificate.short-key', { bits }), evidence, fix);
   // Not by days alone: a certificate that a machine renews every week would never pass.
-  const isEnding = (certificateLeft(life, nowMs) ?? Infinity) < RENEW_MS;
+  const isEnding = (certificateRemainingMs(life, nowMs) ?? Infinity) < RENEW_MS;
   if (isEnding) return failed(w('certificate.ending', { atMs }), evidence, fix, 'medium');
   return passed(w('certificate.good', { atMs }), evidence);
 }

@@ -8,16 +8,20 @@ import type { Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { AwsKeys } from '../../connect/sign-in/aws.ts';
-import { renewing, type Credentials, type IssuedLogin } from '../../connect/sign-in/credentials.ts';
+import {
+  createRenewingCredentials,
+  type CredentialsProvider,
+  type IssuedLogin,
+} from '../../connect/sign-in/credentials.ts';
 import { appError } from '../../kit/app-error.ts';
 import { writeAtomically } from '../../kit/platform/files.ts';
 
 export type SignInPart = 'redis' | 'mongo';
 
 export interface SignInSource {
-  readonly credentials?: Credentials;
+  readonly credentials?: CredentialsProvider;
   /** For MongoDB, whose driver signs by itself. */
-  readonly awsKeys?: Credentials<AwsKeys>;
+  readonly awsKeys?: CredentialsProvider<AwsKeys>;
 }
 
 export function partsToConfirm(profile: Profile): readonly SignInPart[] {
@@ -90,16 +94,21 @@ export async function loadSignIn(
   if (signIn.method === 'command') {
     const { loginFromCommand } = await import('../../connect/sign-in/credential-command.ts');
     return (clock, lifetime) => ({
-      credentials: renewing((signal) => loginFromCommand(signIn.argv, username, clock, signal), clock, lifetime),
+      credentials: createRenewingCredentials(
+        (signal) => loginFromCommand(signIn.argv, username, clock, signal),
+        clock,
+        lifetime,
+      ),
     });
   }
-  const { awsIdentity, elastiCacheLogin } = await import('../../connect/sign-in/aws.ts');
+  const { awsCredentialsProvider, elastiCacheLogin } = await import('../../connect/sign-in/aws.ts');
   const cache = profile.redis?.signIn;
   return (clock, lifetime) => {
-    const identity = awsIdentity(signIn.awsProfile, clock);
-    if (part === 'mongo' || cache?.method !== 'aws') return { awsKeys: renewing(identity, clock, lifetime) };
+    const identity = awsCredentialsProvider(signIn.awsProfile, clock);
+    if (part === 'mongo' || cache?.method !== 'aws')
+      return { awsKeys: createRenewingCredentials(identity, clock, lifetime) };
     const token = async (signal: AbortSignal): Promise<IssuedLogin> =>
       elastiCacheLogin(cache, username ?? '', await identity(signal), clock.now());
-    return { credentials: renewing(token, clock, lifetime) };
+    return { credentials: createRenewingCredentials(token, clock, lifetime) };
   };
 }

@@ -4,9 +4,9 @@ import type { Document, MongoClient, MongoClientOptions } from 'mongodb';
 import { isRested, type Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { MongoRefusal } from '../../../shared/model/mongo.ts';
-import { notArmedError } from '../../connect/server-error.ts';
-import { CERTIFICATE_SEEN_MS, certificateLeft, type CertificateLife } from '../../connect/tls-files.ts';
-import { DOWN_AFTER_MS, REST_AFTER_DENIED_MS, ServerWatch } from '../../connect/server-watch.ts';
+import { readOnlySessionError } from '../../connect/server-error.ts';
+import { CERT_RECHECK_INTERVAL_MS, certificateRemainingMs, type CertificateValidity } from '../../connect/tls-files.ts';
+import { SERVER_DOWN_AFTER_MS, AUTH_FAILURE_BACKOFF_MS, ServerPoller } from '../../connect/server-watch.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { uriOf, showingCertificate } from '../wire/client-settings.ts';
 import { isNotInSet, isOfRouter, isUnauthorized, isVague, needsSignIn, toMongoError } from '../errors.ts';
@@ -48,7 +48,7 @@ export interface MemberWatchOptions {
 /** The figures of the storage engine cost the server almost as much as all others, and only three of its cache are used. */
 const ENGINE_EVERY_MS = 10_000;
 
-export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetStatus: boolean }> {
+export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetStatus: boolean }> {
   readonly host: string;
   readonly client: MongoClient;
   readonly #isArbiter: boolean;
@@ -61,7 +61,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
   #closed = false;
   #processId = '';
   readonly #open: () => MongoClient;
-  #certificate: CertificateLife | null = null;
+  #certificate: CertificateValidity | null = null;
   #certificateSeenMs = 0;
   #isLookingAnew = false;
 
@@ -71,7 +71,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
     const withCheck = showingCertificate(options, (life) => this.sawCertificate(life));
     this.#open = () =>
       guardedClient(uriOf([host]), withCheck, () => {
-        throw notArmedError();
+        throw readOnlySessionError();
       });
     this.client = this.#open();
     this.#isArbiter = isArbiter;
@@ -87,7 +87,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
     });
   }
 
-  sawCertificate(life: CertificateLife | null): void {
+  sawCertificate(life: CertificateValidity | null): void {
     this.#certificateSeenMs = this.clock.now();
     this.#certificate = life;
   }
@@ -101,7 +101,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
 
   protected restAfter(error: AppError): number {
     this.#note(error);
-    return error.code === 'denied' ? REST_AFTER_DENIED_MS : 0;
+    return error.code === 'denied' ? AUTH_FAILURE_BACKOFF_MS : 0;
   }
 
   /** Commands the user may not run here. */
@@ -143,9 +143,9 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
   }
 
   #certificateMs(atMs: number): number | null {
-    const leftMs = certificateLeft(this.#certificate, atMs);
+    const leftMs = certificateRemainingMs(this.#certificate, atMs);
     if (leftMs === null) return null;
-    if (isRested(this.#certificateSeenMs + CERTIFICATE_SEEN_MS, CERTIFICATE_SEEN_MS, atMs)) {
+    if (isRested(this.#certificateSeenMs + CERT_RECHECK_INTERVAL_MS, CERT_RECHECK_INTERVAL_MS, atMs)) {
       this.#certificateSeenMs = atMs;
       this.#isLookingAnew = true;
       const another = this.#open();
@@ -218,7 +218,7 @@ export class MemberWatch extends ServerWatch<MemberAnswer, { readonly withSetSta
 
   async #run(command: Document): Promise<Document> {
     const client = await this.#connected();
-    return client.db('admin').command(command, { maxTimeMS: DOWN_AFTER_MS });
+    return client.db('admin').command(command, { maxTimeMS: SERVER_DOWN_AFTER_MS });
   }
 
   async close(): Promise<void> {

@@ -7,12 +7,12 @@ import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { MongoTarget } from '../../../shared/model/profile.ts';
 import type { MongoSummary } from '../../../shared/model/mongo.ts';
-import { askOthersInSilence, mostSpecificError } from '../../connect/most-specific-error.ts';
-import type { CertificateLife } from '../../connect/tls-files.ts';
+import { fallBackIfNoResponse, mostSpecificError } from '../../connect/most-specific-error.ts';
+import type { CertificateValidity } from '../../connect/tls-files.ts';
 import { uriOf, type ClientSettings } from '../wire/client-settings.ts';
 import { closeClient, guardedClient } from '../wire/guarded-client.ts';
 import { composeSet, memberKey, STANDALONE_KEY, type ObservedMember } from './compose-set.ts';
-import { notArmedError, silenceError } from '../../connect/server-error.ts';
+import { readOnlySessionError, noResponseError } from '../../connect/server-error.ts';
 import { isFaultHere } from '../errors.ts';
 import { LagMeter, MemberMeter } from './member-figures.ts';
 import type { MemberAddresses } from '../wire/member-addresses.ts';
@@ -78,7 +78,7 @@ export class SetPoller {
   }
 
   /** The connection that watches a member is still shown the certificate with which it began. */
-  sawCertificate(key: string, life: CertificateLife | null): void {
+  sawCertificate(key: string, life: CertificateValidity | null): void {
     this.#watches.get(key)?.sawCertificate(life);
   }
 
@@ -120,7 +120,7 @@ export class SetPoller {
   async #discover(timeoutMs: number): Promise<void> {
     const { target, known } = this.#options;
     if (known.length === 0) return this.#discoverFrom(target.seeds, timeoutMs);
-    await askOthersInSilence(
+    await fallBackIfNoResponse(
       () => this.#discoverFrom(target.seeds, timeoutMs / 2),
       () => this.#discoverFrom(known, timeoutMs / 2),
     );
@@ -133,7 +133,7 @@ export class SetPoller {
       const asked = seeds.map(async (seed) => {
         await seed.ask({ withSetStatus: true }, timeoutMs);
         if (await this.#lacksConfiguration(seed, timeoutMs)) throw notInitiatedError(seed.host);
-        if (seed.answer === null) throw seed.error ?? silenceError(errorPart('server.mongo', { where: seed.host }));
+        if (seed.answer === null) throw seed.error ?? noResponseError(errorPart('server.mongo', { where: seed.host }));
         if (seed.answer.hello.isRouter) throw await routerError(seed, timeoutMs);
         if (seed.answer.hello.state === 'ARBITER') throw arbiterError(seed.host);
         return seed;
@@ -163,7 +163,7 @@ export class SetPoller {
     if (answer !== null) return this.#options.target.replicaSet !== undefined && awaitsConfiguration(answer.hello);
     if (error?.code !== 'denied') return false;
     const client = guardedClient(uriOf([host]), this.#options.settings().unsigned, () => {
-      throw notArmedError();
+      throw readOnlySessionError();
     });
     const hello = client.db('admin').command({ hello: 1 }, { maxTimeMS: timeoutMs });
     return hello

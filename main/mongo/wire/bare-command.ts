@@ -2,13 +2,13 @@
 // connection ends.
 
 import { BSON, type Document } from 'mongodb';
-import type { ProbeQuestion } from '../../connect/probe.ts';
+import type { SocketProbeRequest } from '../../connect/probe.ts';
 
 const OP_MSG = 2013;
 /** Length, two ids, the operation, its flags, and the kind of its one section. */
 const HEAD_BYTES = 21;
 
-export function bareCommand(command: Document): ProbeQuestion<Document> {
+export function bareCommand(command: Document): SocketProbeRequest<Document> {
   const bytes = Buffer.concat([Buffer.alloc(HEAD_BYTES), BSON.serialize({ ...command, $db: 'admin' })]);
   bytes.writeInt32LE(bytes.length, 0);
   bytes.writeInt32LE(OP_MSG, 12);

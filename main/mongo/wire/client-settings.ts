@@ -4,21 +4,26 @@ import type { MongoClientOptions } from 'mongodb';
 import { isSocketPath } from '../../../shared/address.ts';
 import type { MongoTarget } from '../../../shared/model/profile.ts';
 import type { AwsKeys } from '../../connect/sign-in/aws.ts';
-import type { Credentials } from '../../connect/sign-in/credentials.ts';
+import type { CredentialsProvider } from '../../connect/sign-in/credentials.ts';
 import type { ProxyAddress } from './local-proxy.ts';
-import { lifeOf, loadTlsOptions, type CertificateLife, type ReadFile } from '../../connect/tls-files.ts';
+import {
+  certificateValidityOf,
+  loadTlsOptions,
+  type CertificateValidity,
+  type ReadFile,
+} from '../../connect/tls-files.ts';
 import { checkServerIdentity as checkName } from 'node:tls';
 
 export interface ClientOptions extends MongoClientOptions {
   /** Takes the place of `auth`, which is then a placeholder. */
-  readonly renewed?: Credentials | undefined;
+  readonly renewed?: CredentialsProvider | undefined;
 }
 
 /** What the connection's way of authenticating needs. */
 export interface LoginParts {
   readonly password?: string | undefined;
-  readonly credentials?: Credentials;
-  readonly awsKeys?: Credentials<AwsKeys>;
+  readonly credentials?: CredentialsProvider;
+  readonly awsKeys?: CredentialsProvider<AwsKeys>;
 }
 
 export interface ClientSettings {
@@ -33,11 +38,11 @@ export interface ClientSettings {
 /** The driver shows a certificate only to whoever checks its name. */
 export function showingCertificate(
   options: MongoClientOptions,
-  onShown: (life: CertificateLife | null) => void,
+  onShown: (life: CertificateValidity | null) => void,
 ): MongoClientOptions {
   if (options.tls !== true) return options;
   const checkServerIdentity: typeof checkName = (name, certificate) => {
-    onShown(lifeOf(certificate));
+    onShown(certificateValidityOf(certificate));
     return checkName(name, certificate);
   };
   return { ...options, checkServerIdentity };

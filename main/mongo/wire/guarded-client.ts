@@ -5,7 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Document, MongoClient, MongoClientOptions } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
-import { notSentError } from '../../connect/server-error.ts';
+import { commandNotSentError } from '../../connect/server-error.ts';
 import { nameOf, isReadOnlyCommand } from '../guard.ts';
 import { appError } from '../../kit/app-error.ts';
 import { BulkConnection, type Namespace } from './bulk-connection.ts';
@@ -78,7 +78,7 @@ function requirePermit({ db }: Namespace, command: Document, permit: Permit): vo
   try {
     permit(db);
   } catch (error) {
-    throw error instanceof AppError ? notSentError(nameOf(command), error) : error;
+    throw error instanceof AppError ? commandNotSentError(nameOf(command), error) : error;
   }
 }
 

@@ -6,7 +6,7 @@ import { once } from 'node:events';
 import { createServer, type AddressInfo, type Server, type Socket } from 'node:net';
 import type { Duplex } from 'node:stream';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { joinStreams } from '../../connect/tunnel.ts';
+import { pipeBothWays } from '../../connect/tunnel.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** Opens a connection to what is called so; rejects with why there is none. */
@@ -77,7 +77,7 @@ export class LocalProxy {
       if (far === undefined) return;
       if (socket.destroyed) return void far.destroy(); // it did not wait
       socket.write(answer(GRANTED!));
-      joinStreams(socket, far);
+      pipeBothWays(socket, far);
     } catch {
       socket.destroy(); // it speaks something else, or left
     }

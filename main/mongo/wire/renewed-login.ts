@@ -4,7 +4,7 @@
 // The driver's version is pinned, and `sign-in.test.ts` holds what this file relies on.
 
 import type { Document } from 'mongodb';
-import type { Credentials, IssuedLogin } from '../../connect/sign-in/credentials.ts';
+import type { CredentialsProvider, IssuedLogin } from '../../connect/sign-in/credentials.ts';
 import type { BulkConnection, Namespace } from './bulk-connection.ts';
 
 interface DriverCredentials {
@@ -31,7 +31,10 @@ const AUTHENTICATES = /^(saslStart|saslContinue|logout)$/;
 const CONTINUES_CURSOR = /^(getMore|killCursors)$/;
 const LOGIN_REJECTED = /Authentication failed|requires authentication/i;
 
-export function followingCredentials(Base: typeof BulkConnection, credentials: Credentials): typeof BulkConnection {
+export function followingCredentials(
+  Base: typeof BulkConnection,
+  credentials: CredentialsProvider,
+): typeof BulkConnection {
   /** MongoDB lets only the user who began a cursor or a transaction go on with it. */
   const sessionLogins = new WeakMap<Session, IssuedLogin>();
 

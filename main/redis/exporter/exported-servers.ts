@@ -2,7 +2,7 @@
 // node. A server is found there by the id of its process, which exporters tell as well.
 
 import type { Clock } from '../../../shared/clock.ts';
-import { queryNow, type PrometheusSeries } from '../../connect/prometheus.ts';
+import { queryPrometheusInstant, type PrometheusSeries } from '../../connect/prometheus.ts';
 import type { RedisInfo } from '../reading/parse-info.ts';
 import { REDIS_FIELDS, REPLICA_FIELDS } from './exporter-names.ts';
 
@@ -79,12 +79,12 @@ const KEYS = 'redis_db_keys';
 const EXPIRING = 'redis_db_keys_expiring';
 const ATTACHED = 'redis_connected_slave_offset_bytes';
 
-/** By `run_id`. A server that its exporter does not reach is in no answer. Throws as `queryNow`. */
+/** By `run_id`. A server that its exporter does not reach is in no answer. Throws as `queryPrometheusInstant`. */
 export async function readExported(url: string): Promise<ReadonlyMap<string, ExportedServer>> {
   const names = [...FIELDS.keys(), IDENTITY, KEYS, EXPIRING, ATTACHED].join('|');
   const [series, scraped] = await Promise.all([
-    queryNow(url, `{__name__=~"${names}"}`),
-    queryNow(url, `timestamp(${IDENTITY})`), // the other query answers with the time of asking
+    queryPrometheusInstant(url, `{__name__=~"${names}"}`),
+    queryPrometheusInstant(url, `timestamp(${IDENTITY})`), // the other query answers with the time of asking
   ]);
   const byInstance = Map.groupBy(series, ({ labels }) => labels['instance'] ?? '');
   const servers = new Map<string, ExportedServer>();

@@ -4,7 +4,7 @@
 import { isRested, type Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { Refusal } from '../../../shared/model/redis.ts';
-import { DOWN_AFTER_MS } from '../../connect/server-watch.ts';
+import { SERVER_DOWN_AFTER_MS } from '../../connect/server-watch.ts';
 import { usersIn } from '../acl/acl-user.ts';
 import type { AclUsers } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
@@ -165,7 +165,7 @@ export class ServiceCheck {
   async #ask(question: string, commands: readonly RedisCommand[]): Promise<RedisBufferReply[]> {
     if (commands.length === 0 || !this.#isOver(this.#refusedAtMs.get(question) ?? -Infinity, REST_AFTER_REFUSAL_MS))
       return [];
-    const replies = await this.#connection.send(commands, { timeoutMs: DOWN_AFTER_MS });
+    const replies = await this.#connection.send(commands, { timeoutMs: SERVER_DOWN_AFTER_MS });
     const errors = replies.filter((reply) => reply instanceof AppError);
     this.#ownDenials += errors.filter(({ details }) => details?.['reply'] === 'NOPERM').length;
     const [error] = errors;

@@ -4,7 +4,7 @@ import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { RedisMode } from '../../../shared/model/redis.ts';
-import { askOthersInSilence, mostSpecificError } from '../../connect/most-specific-error.ts';
+import { fallBackIfNoResponse, mostSpecificError } from '../../connect/most-specific-error.ts';
 import { preferredEndpoint, type PreferredEndpoint } from './addresses.ts';
 import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
 import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
@@ -42,7 +42,7 @@ export async function discoverFrom(
   const others = Object.values(known).map((address) => parseAddress(address));
   if (others.length === 0) return discover(options);
   const half = { ...options, timeoutMs: options.timeoutMs / 2 };
-  return askOthersInSilence(
+  return fallBackIfNoResponse(
     () => discover(half),
     () => discover({ ...half, seeds: others, nodeIds: Object.keys(known) }),
   );

@@ -2,7 +2,7 @@
 
 import { columnOf, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
 import type { RedisFigure, RedisFigures } from '../../../shared/readings/redis.ts';
-import { RateMeter, StepCounter, type CounterValues } from '../../connect/rate-meter.ts';
+import { RateMeter, CounterIncreaseWindow, type CounterValues } from '../../connect/rate-meter.ts';
 import { ownErrors, TrafficMeter } from '../traffic/own-traffic.ts';
 import { isEmpty, keyspaceOf, numberOf, interned, type RedisInfo } from './parse-info.ts';
 import { NO_LAG_FIGURE, type Lag } from './replication-lag.ts';
@@ -38,8 +38,8 @@ export class NodeMeter {
   readonly #evictions = new RateMeter<'keys'>(EVICTIONS_WINDOW_MS);
   readonly #slow = new RateMeter<SlowRate>(WINDOW_MS);
   readonly #errors = new RateMeter<'errors' | 'commands'>(WINDOW_MS);
-  readonly #copies = new StepCounter(COPIES_WINDOW_MS);
-  readonly #newcomers = new StepCounter(COPIES_WINDOW_MS);
+  readonly #copies = new CounterIncreaseWindow(COPIES_WINDOW_MS);
+  readonly #newcomers = new CounterIncreaseWindow(COPIES_WINDOW_MS);
   /** The addresses of all replicas that it was seen to have. */
   readonly #replicas = new Set<string>();
   #keys: number | null = null;

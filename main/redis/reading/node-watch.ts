@@ -4,8 +4,8 @@ import { errorPart } from '../../kit/app-error.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { isRested, type Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { DOWN_AFTER_MS, REST_AFTER_DENIED_MS, ServerWatch } from '../../connect/server-watch.ts';
-import { CERTIFICATE_SEEN_MS, certificateLeft } from '../../connect/tls-files.ts';
+import { SERVER_DOWN_AFTER_MS, AUTH_FAILURE_BACKOFF_MS, ServerPoller } from '../../connect/server-watch.ts';
+import { CERT_RECHECK_INTERVAL_MS, certificateRemainingMs } from '../../connect/tls-files.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
 import type { ExportedServer } from '../exporter/exported-servers.ts';
 import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
@@ -58,7 +58,7 @@ const CLUSTER_NODES: RedisCommand = ['CLUSTER', 'NODES'];
 /** Answers that say no more than that one part may not be told, or not yet; the other parts are true. */
 const PARTIAL = new Set<unknown>(['NOPERM', 'LOADING']);
 
-export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
+export class NodeWatch extends ServerPoller<NodeAnswer, NodeQuestion> {
   readonly connection: NodeConnection;
   /** What it last said of itself in its map. */
   ownLine: ClusterNodeLine | null = null;
@@ -101,7 +101,7 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     const commands = [this.#info, ...(isCluster ? [CLUSTER_INFO] : []), ...(withMap ? [CLUSTER_NODES] : [])];
     const { ownDenials } = this.#service;
     const [replies, users] = await Promise.all([
-      this.connection.send(commands, { timeoutMs: DOWN_AFTER_MS }),
+      this.connection.send(commands, { timeoutMs: SERVER_DOWN_AFTER_MS }),
       withUsers ? this.#service.users() : null,
     ]);
     const atMs = (sentMs + this.clock.now()) / 2;
@@ -130,13 +130,13 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
       users,
       map,
       trouble: errors[0] ?? null,
-      certificateMs: certificateLeft(this.connection.certificate(), atMs),
+      certificateMs: certificateRemainingMs(this.connection.certificate(), atMs),
     };
   }
 
   #seeNewCertificate(nowMs: number): void {
-    if (certificateLeft(this.connection.certificate(), nowMs) === null) return;
-    if (!isRested(this.#certificateSeenMs + CERTIFICATE_SEEN_MS, CERTIFICATE_SEEN_MS, nowMs)) return;
+    if (certificateRemainingMs(this.connection.certificate(), nowMs) === null) return;
+    if (!isRested(this.#certificateSeenMs + CERT_RECHECK_INTERVAL_MS, CERT_RECHECK_INTERVAL_MS, nowMs)) return;
     this.#certificateSeenMs = nowMs;
     this.connection.drop(); // nobody else sends on it, and the next command opens it again
   }
@@ -147,7 +147,7 @@ export class NodeWatch extends ServerWatch<NodeAnswer, NodeQuestion> {
     const isSilence = error.code === 'timeout' && error.details?.['reply'] === undefined; // BUSY has that code too
     this.lastError = isSilence ? this.silence() : error;
     this.#failures += 1;
-    if (error.code === 'denied') return REST_AFTER_DENIED_MS;
+    if (error.code === 'denied') return AUTH_FAILURE_BACKOFF_MS;
     return Math.min(RETRY_MS.longest, RETRY_MS.first * 2 ** (this.#failures - 1));
   }
 }

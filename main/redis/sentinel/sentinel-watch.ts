@@ -4,7 +4,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { SentinelOpinion } from '../../../shared/sentinel.ts';
-import { DOWN_AFTER_MS, REST_AFTER_DENIED_MS, ServerWatch } from '../../connect/server-watch.ts';
+import { SERVER_DOWN_AFTER_MS, AUTH_FAILURE_BACKOFF_MS, ServerPoller } from '../../connect/server-watch.ts';
 import { appError } from '../../kit/app-error.ts';
 import { isSentinel, parseInfo } from '../reading/parse-info.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
@@ -23,7 +23,7 @@ export interface SentinelAnswer {
 
 const RETRY_MS = 800;
 
-export class SentinelWatch extends ServerWatch<SentinelAnswer, string> {
+export class SentinelWatch extends ServerPoller<SentinelAnswer, string> {
   readonly connection: NodeConnection;
 
   constructor(connection: NodeConnection, clock: Clock) {
@@ -43,7 +43,7 @@ export class SentinelWatch extends ServerWatch<SentinelAnswer, string> {
         about('CKQUORUM'),
         ['SENTINEL', 'MYID'], // since 6.2
       ],
-      { timeoutMs: DOWN_AFTER_MS },
+      { timeoutMs: SERVER_DOWN_AFTER_MS },
     );
     const [info, primary, address, replicas, peers, quorum, runId] = replies;
     if (info instanceof AppError) throw info;
@@ -84,7 +84,7 @@ export class SentinelWatch extends ServerWatch<SentinelAnswer, string> {
   protected restAfter(error: AppError): number {
     this.connection.drop();
     this.lastError = error.code === 'timeout' ? this.silence() : error;
-    return error.code === 'denied' ? REST_AFTER_DENIED_MS : RETRY_MS;
+    return error.code === 'denied' ? AUTH_FAILURE_BACKOFF_MS : RETRY_MS;
   }
 }
 

@@ -8,7 +8,7 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import { ErrorReply, ReplyReader, encodeCommand } from './resp.ts';
 import { selectError, timeoutError, toRedisError } from '../errors.ts';
 import type { WriteGuard } from './node-connection.ts';
-import { loginOf } from '../../connect/sign-in/credentials.ts';
+import { resolveCurrentLogin } from '../../connect/sign-in/credentials.ts';
 import { authWords, reauthenticateOnRenewal } from './auth.ts';
 import { openSocket } from './open-socket.ts';
 import { beginsWithExists, WORK_MARK, workMarker } from './work-mark.ts';
@@ -55,7 +55,7 @@ export async function openPipe<Reply>(
   { safety, lifetime, reader, silenceMs }: Piping<Reply>,
 ): Promise<Pipe<Reply>> {
   const { connectionName, database = 0 } = options;
-  const login = await loginOf(options);
+  const login = await resolveCurrentLogin(options);
   const socket = await openSocket(options).catch((error: unknown) => {
     throw toRedisError(error, options);
   });

@@ -8,8 +8,8 @@ import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { withinTime } from '../../kit/within-time.ts';
-import { notSentError } from '../../connect/server-error.ts';
-import { lifeOf, type CertificateLife } from '../../connect/tls-files.ts';
+import { commandNotSentError } from '../../connect/server-error.ts';
+import { certificateValidityOf, type CertificateValidity } from '../../connect/tls-files.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
 import { isKnownToRead, nameOf, parseCommandInfo, isReadOnlyCommand, type CommandInfo } from '../guard.ts';
 import { openClient, type ClientSettings } from './open-client.ts';
@@ -41,7 +41,7 @@ export interface NodeConnection {
   /** All commands in one round trip. Replies of the server that are errors come back in place; a broken connection throws. */
   send(commands: readonly RedisCommand[], options: SendOptions): Promise<(RedisBufferReply | AppError)[]>;
   /** The server showed it when this connection was last opened. Null without TLS. */
-  certificate(): CertificateLife | null;
+  certificate(): CertificateValidity | null;
   /** Closes the socket; the next `send` opens another. Commands under way fail. */
   drop(): void;
   /** Closes for good. */
@@ -60,7 +60,7 @@ export function openNodeConnection(
   let opening: Promise<Redis> | undefined;
   let client: Redis | undefined;
   let isClosed = false;
-  let certificate: CertificateLife | null = null;
+  let certificate: CertificateValidity | null = null;
   /** What this server says of commands that were asked after; forgotten with the socket, for it may be another version then. */
   let infos = new Map<string, CommandInfo | undefined>();
 
@@ -83,7 +83,7 @@ export function openNodeConnection(
     });
     try {
       await ready;
-      certificate = redis.stream instanceof TLSSocket ? lifeOf(redis.stream.getPeerCertificate()) : null;
+      certificate = redis.stream instanceof TLSSocket ? certificateValidityOf(redis.stream.getPeerCertificate()) : null;
       // A user who may not name a connection may read all the same. The reply is awaited because a second write to a server that has hung up
       // fails the socket before the server's reason is read.
       if (settings.name === undefined) await redis.call('CLIENT', 'SETNAME', WATCHING).catch(noteTurnedAway);
@@ -144,7 +144,7 @@ export function openNodeConnection(
     for (const command of commands) {
       if (isKnownToRead(command) || isReadOnlyCommand(command, await infoOf(redis, String(command[0]).toLowerCase())))
         continue;
-      throw notSentError(nameOf(command), refusal);
+      throw commandNotSentError(nameOf(command), refusal);
     }
   }
 

@@ -4,7 +4,7 @@
 import { Redis } from 'ioredis';
 import { connectOptions } from '../../../shared/address.ts';
 import { tlsOptionsFor, type TlsMaterial } from '../../connect/tls-files.ts';
-import { loginOf, type LoginSource } from '../../connect/sign-in/credentials.ts';
+import { resolveCurrentLogin, type LoginSource } from '../../connect/sign-in/credentials.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
 import { selectError, toRedisError } from '../errors.ts';
@@ -75,7 +75,7 @@ async function makeReady(redis: Redis, endpoint: RedisEndpoint, settings: Client
 
 /** By hand, not by ioredis: it would print a warning where a server needs no password, and hide why a sign-in failed. */
 async function signIn(redis: Redis, settings: ClientSettings): Promise<void> {
-  const login = await loginOf(settings);
+  const login = await resolveCurrentLogin(settings);
   if (login.password === null) return;
   reauthenticateOnRenewal(settings, redis.stream, (words) => redis.call('AUTH', ...words));
   try {

@@ -8,7 +8,7 @@ import { connect as connectTls } from 'node:tls';
 import { AbstractConnector, type RedisOptions } from 'ioredis';
 import { connectOptions } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { joinStreams } from '../../connect/tunnel.ts';
+import { pipeBothWays } from '../../connect/tunnel.ts';
 import { timeoutError } from '../errors.ts';
 import type { RedisSocketOptions } from '../redis-access.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -90,7 +90,7 @@ async function socketOn(far: Duplex, receive: { readonly onread?: OnReadOpts }):
     server.on('connection', (socket) => {
       if (socket.remotePort !== near.localPort) return void socket.destroy();
       socket.on('error', () => undefined); // its close is what counts
-      joinStreams(socket, far);
+      pipeBothWays(socket, far);
       joined.resolve();
     });
     near.once('close', () => joined.reject(new Error('ECONNRESET')));

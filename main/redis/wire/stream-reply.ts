@@ -3,7 +3,7 @@
 import { AppError } from '../../../shared/errors.ts';
 import { encodeCommand } from './resp.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
-import { loginOf } from '../../connect/sign-in/credentials.ts';
+import { resolveCurrentLogin } from '../../connect/sign-in/credentials.ts';
 import { authWords } from './auth.ts';
 import { openSocket } from './open-socket.ts';
 import type { RedisSocketOptions } from '../redis-access.ts';
@@ -29,7 +29,7 @@ export async function withLongReply<Result>(
   use: (reply: LongReply | null) => Promise<Result>,
 ): Promise<Result> {
   const { database = 0 } = options;
-  const user = await loginOf(options);
+  const user = await resolveCurrentLogin(options);
   const socket = await openSocket(options, { signal }).catch((error: unknown) => {
     throw toRedisError(error, options);
   });

@@ -10,7 +10,7 @@ import { freePorts } from '../../../main/lab/servers/free-ports.ts';
 import { writeFiles } from '../../../main/features/monitoring/write-files.ts';
 import { DASHBOARDS, dashboardFile } from '../../../main/features/monitoring/dashboards.ts';
 import { alertmanagerFile, rulesFile } from '../../../main/features/monitoring/files.ts';
-import { queryNow } from '../../../main/connect/prometheus.ts';
+import { queryPrometheusInstant } from '../../../main/connect/prometheus.ts';
 import { createAlertSilences } from '../../../main/alerting/alerts/silences.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { serveMetrics } from '../../../main/serve/serve-metrics.ts';
@@ -113,7 +113,9 @@ test('a Prometheus reads all servers, every panel and rule finds its figures, an
     for (let key = 0; key < 30; key += 1) await own.set(`k${key}`, '1').catch(() => null); // another node has it
     own.disconnect();
   }
-  await waitFor(async () => (await queryNow(prometheus, 'redis_up == 1 or mongodb_up == 1')).length === 8);
+  await waitFor(
+    async () => (await queryPrometheusInstant(prometheus, 'redis_up == 1 or mongodb_up == 1')).length === 8,
+  );
 
   const asked = [rulesFile(), ...DASHBOARDS.map(dashboardFile)]
     .join('\n')
@@ -133,7 +135,7 @@ test('a Prometheus reads all servers, every panel and rule finds its figures, an
   const panels = DASHBOARDS.flatMap((dashboard) => dashboard.panels.flatMap(({ exprs }) => Object.values(exprs)));
   for (const expr of panels.filter(isMetric)) {
     const filled = expr.replaceAll('$connection', 'Test').replaceAll('$__rate_interval', '1m');
-    await waitFor(async () => (await queryNow(prometheus, filled)).length > 0, { what: filled });
+    await waitFor(async () => (await queryPrometheusInstant(prometheus, filled)).length > 0, { what: filled });
   }
 
   const compared = await app.call('monitoring.compare', { profileId, prometheus });

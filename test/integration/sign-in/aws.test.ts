@@ -9,8 +9,8 @@ import { createServer, type AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { BSON, type Document } from 'mongodb';
-import { awsIdentity, elastiCacheLogin } from '../../../main/connect/sign-in/aws.ts';
-import { renewing } from '../../../main/connect/sign-in/credentials.ts';
+import { awsCredentialsProvider, elastiCacheLogin } from '../../../main/connect/sign-in/aws.ts';
+import { createRenewingCredentials } from '../../../main/connect/sign-in/credentials.ts';
 import { readAddress } from '../../../main/fleet/profiles/address/read-address.ts';
 import { systemClock as clock } from '../../../main/kit/system-clock.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
@@ -43,7 +43,12 @@ function signatureOf(request: readonly string[], date: string, region: string, s
 
 test('an ElastiCache token is a request to connect, signed for the cache and the user', async () => {
   const cache = { method: 'aws', cacheName: 'Shop', region: 'eu-west-1', serverless: true } as const;
-  const { password, expiresAtMs } = await elastiCacheLogin(cache, 'marsad', await awsIdentity('shop', clock)(), 0);
+  const { password, expiresAtMs } = await elastiCacheLogin(
+    cache,
+    'marsad',
+    await awsCredentialsProvider('shop', clock)(),
+    0,
+  );
   const { host, searchParams: query } = new URL(`http://${password}`);
   const signature = query.get('X-Amz-Signature');
   query.delete('X-Amz-Signature');
@@ -100,7 +105,7 @@ test('MongoDB gets a signed GetCallerIdentity for the nonce that it sent', async
   const accessAs = (profile: string) =>
     createMongoAccess({
       target: mongo,
-      awsKeys: renewing(awsIdentity(profile, clock), clock, lifetime),
+      awsKeys: createRenewingCredentials(awsCredentialsProvider(profile, clock), clock, lifetime),
       lifetime,
       clock,
     });

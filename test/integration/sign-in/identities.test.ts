@@ -8,7 +8,7 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { createS3Client } from '../../../main/backup/stores/bucket/s3-client.ts';
-import { awsIdentity } from '../../../main/connect/sign-in/aws.ts';
+import { awsCredentialsProvider } from '../../../main/connect/sign-in/aws.ts';
 import { settleBareLogin } from '../../../main/features/fleet/bare-login.ts';
 import { followPrompts, signInPrompts } from '../../../main/kit/sign-in-prompts.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
@@ -40,7 +40,7 @@ test("a mistyped AWS profile does not sign in with the container's role", async 
     AWS_SHARED_CREDENTIALS_FILE: file,
     AWS_CONTAINER_CREDENTIALS_FULL_URI: `http://127.0.0.1:${role.address().port}/`,
   });
-  const keyOf = async (profile) => (await awsIdentity(profile, systemClock)()).accessKeyId;
+  const keyOf = async (profile) => (await awsCredentialsProvider(profile, systemClock)()).accessKeyId;
   assert.deepEqual([await keyOf('shop'), await keyOf(undefined)], ['shop', 'role']);
   await assert.rejects(keyOf('shpo'), { hint: /profile shpo/ });
   process.env['AWS_PROFILE'] = 'shpo';

@@ -10,7 +10,7 @@ import { promisify } from 'node:util';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import { withReplicationStream } from '../../../main/backup/redis/copy/replication-stream.ts';
-import { renewing, type Credentials } from '../../../main/connect/sign-in/credentials.ts';
+import { createRenewingCredentials, type CredentialsProvider } from '../../../main/connect/sign-in/credentials.ts';
 import { readAddress } from '../../../main/fleet/profiles/address/read-address.ts';
 import { confirmSignIn } from '../../../main/fleet/profiles/sign-ins.ts';
 import { appError } from '../../../main/kit/app-error.ts';
@@ -63,7 +63,7 @@ await admin
 function issuer(create: (username: string, password: string) => Promise<unknown>) {
   const time = manualClock();
   let issued = 0;
-  const credentials: Credentials = renewing(
+  const credentials: CredentialsProvider = createRenewingCredentials(
     async () => {
       const username = `v${(issued += 1)}`;
       await create(username, `secret of ${username}`);

@@ -6,7 +6,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import type { RedisAccess, RedisSocketOptions } from '../../../redis/redis-access.ts';
-import { loginOf } from '../../../connect/sign-in/credentials.ts';
+import { resolveCurrentLogin } from '../../../connect/sign-in/credentials.ts';
 import { authWords, prepareSilentRenewals } from '../../../redis/wire/auth.ts';
 import { openSocket } from '../../../redis/wire/open-socket.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
@@ -72,7 +72,7 @@ export async function replicaHandshake(feed: SocketFeed, socket: Socket, options
     socket.write(encodeCommand(argv));
     return feed.line();
   };
-  const login = await loginOf(options);
+  const login = await resolveCurrentLogin(options);
   if (login.password !== null) {
     const reply = await ask('AUTH', ...authWords(login));
     if (reply.startsWith('-')) throw replicationRefusedError(reply, where);

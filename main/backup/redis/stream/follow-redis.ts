@@ -6,7 +6,7 @@ import { EventEmitter, once } from 'node:events';
 import { redisBasesOf, redisCoverageOf } from '../../../../shared/backups/redis-coverage.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import type { StreamPiece } from '../../../../shared/model/redis-coverage.ts';
-import { notArmedError } from '../../../connect/server-error.ts';
+import { readOnlySessionError } from '../../../connect/server-error.ts';
 import { unlessAborted } from '../../../kit/within-time.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { ContinuousBackupFollower, BackupFollowerContext } from '../../continuous/follower.ts';
@@ -43,7 +43,7 @@ export const followRedisReplication: ContinuousBackupFollower<RedisAccess> = asy
   if (signal.aborted) return;
   const lifetime = new Lifetime('redis stream');
   const permit = (): never => {
-    throw notArmedError();
+    throw readOnlySessionError();
   };
   const redis = access.forRun({ lifetime, connectionName: null, permit, confirm: () => Promise.resolve() });
   try {

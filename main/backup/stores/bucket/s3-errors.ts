@@ -1,7 +1,7 @@
 // Says what went wrong with an S3 store and what to do. Messages never contain a key, only names of rights, hosts and files.
 
 import { AppError, isCancelled, type ErrorCode } from '../../../../shared/errors.ts';
-import { connectionFault } from '../../../connect/server-error.ts';
+import { classifyConnectionError } from '../../../connect/server-error.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 /** `s3.<fault>` of shared/errors says it, and what to do. */
@@ -163,7 +163,7 @@ function faultOf({ name = '', code = '', message = '', $metadata }: S3Failure): 
   if (status === 400 && /missing object ?lock/i.test(message)) return 'no-lock';
   const own = BY_NAME[name] ?? BY_NAME[code];
   if (own) return own;
-  const way = connectionFault(code);
+  const way = classifyConnectionError(code);
   if (way !== undefined) return way.isTls ? 'certificate' : 'network';
   return NETWORK_NAMES.test(name) ? 'network' : (BY_STATUS[status ?? 0] ?? 'other');
 }

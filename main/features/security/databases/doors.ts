@@ -3,9 +3,9 @@
 import { isIP } from 'node:net';
 import type { Exchange, Fix } from '../../../../shared/model/ready/security.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import type { Endpoint } from '../../../connect/endpoint.ts';
+import type { ProbeEndpoint } from '../../../connect/endpoint.ts';
 import { failed, passed, unknown, type ProbeOutcome } from '../finding.ts';
-import { sendProbe, type ProbeResult, type ProbeQuestion } from '../../../connect/probe.ts';
+import { sendProbe, type ProbeResult, type SocketProbeRequest } from '../../../connect/probe.ts';
 import { isPrivate } from '../networks.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -13,7 +13,7 @@ import en from './en.json' with { type: 'json' };
 export const w = wordingsOf(en, ar);
 
 /** A question that changes nothing, with how it and its answer are written in the evidence. */
-export interface Asking<Answer> extends ProbeQuestion<Answer> {
+export interface Asking<Answer> extends SocketProbeRequest<Answer> {
   readonly sent: string;
   told(answer: Answer): string;
 }
@@ -28,12 +28,12 @@ export const exchangeOf = <Answer>(
 });
 
 /** Without a password, and without the profile's client certificate, which is a login too. */
-export function askUnauthenticated<Answer>(endpoint: Endpoint, asking: Asking<Answer>, signal: AbortSignal) {
+export function askUnauthenticated<Answer>(endpoint: ProbeEndpoint, asking: Asking<Answer>, signal: AbortSignal) {
   return sendProbe(endpoint, endpoint.tls && { cert: undefined, key: undefined }, asking, signal);
 }
 
 export async function probeLogin<Answer>(
-  endpoint: Endpoint,
+  endpoint: ProbeEndpoint,
   asking: Asking<Answer>,
   judge: (answer: Answer, evidence: readonly Exchange[]) => Promise<ProbeOutcome> | ProbeOutcome,
   signal: AbortSignal,
@@ -51,7 +51,7 @@ export async function probeLogin<Answer>(
 
 /** Of the port that the profile names. */
 export async function probePlainText<Answer>(
-  endpoint: Endpoint,
+  endpoint: ProbeEndpoint,
   asking: Asking<Answer>,
   fix: Fix,
   signal: AbortSignal,

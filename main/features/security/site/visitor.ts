@@ -7,12 +7,12 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { Exchange } from '../../../../shared/model/ready/security.ts';
 import { sendHttp } from '../../../connect/http.ts';
 import { isLinkLocal, linkLocalError } from '../../../connect/link-local.ts';
-import { openBare, type Endpoint } from '../../../connect/endpoint.ts';
+import { openRawSocket, type ProbeEndpoint } from '../../../connect/endpoint.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { withinTime } from '../../../kit/within-time.ts';
 import { USER_AGENTS } from '../../../kit/user-agents.ts';
-import { codeOf } from '../../../connect/probe.ts';
+import { probeErrorCode } from '../../../connect/probe.ts';
 
 const ANSWER_MS = 6000;
 const MAX_REDIRECTS = 4;
@@ -34,7 +34,7 @@ export interface SiteVisitor {
   get(url: URL, headers?: Readonly<Record<string, string>>): Promise<VisitedPage>;
   /** Follows redirects that stay on this host: on its port, on the usual ports, or at a listed origin. The last page comes last. */
   follow(url: URL): Promise<readonly VisitedPage[]>;
-  probeEndpoint(url: URL): Endpoint;
+  probeEndpoint(url: URL): ProbeEndpoint;
 }
 
 /** A query may hold a token, and so may `;jsessionid=`. */
@@ -48,7 +48,7 @@ export function seen({ url, status, next }: VisitedPage, ...more: readonly strin
 }
 
 function unreachable(url: URL, error: unknown): AppError {
-  return appError('unreachable', 'security.no-answer', { address: shown(url), code: codeOf(error) });
+  return appError('unreachable', 'security.no-answer', { address: shown(url), code: probeErrorCode(error) });
 }
 
 /** `listed`: the origins of the profile. */
@@ -104,7 +104,7 @@ export async function visitorOf(home: URL, listed: readonly string[], signal: Ab
     probeEndpoint: (url) => ({
       host,
       tls: {},
-      open: (ended) => openBare({ host: reached, port: Number(url.port || 443) }, null, ended),
+      open: (ended) => openRawSocket({ host: reached, port: Number(url.port || 443) }, null, ended),
     }),
   };
 }

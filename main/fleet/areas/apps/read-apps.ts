@@ -4,7 +4,7 @@
 import type { AppError } from '../../../../shared/errors.ts';
 import type { AppHealth, AppInstance, AppServer, AppsTarget } from '../../../../shared/model/app-tier.ts';
 import { inBoth, type Wording } from '../../../../shared/text.ts';
-import { reasonOf, sendHttp } from '../../../connect/http.ts';
+import { httpFailureReason, sendHttp } from '../../../connect/http.ts';
 import { errorPart, errorWording } from '../../../kit/app-error.ts';
 import { isDrainedIn, readUpstreamFile } from './upstream-file.ts';
 
@@ -38,7 +38,7 @@ export async function readHealth(
     return { state, why, latencyMs: Math.round(tookMs * 10) / 10, ...toldIn(body) };
   } catch (error) {
     const isRefused = (error as NodeJS.ErrnoException).code === 'ECONNREFUSED';
-    const why = isRefused ? errorPart('apps.refuses') : wordingOf(reasonOf(error));
+    const why = isRefused ? errorPart('apps.refuses') : wordingOf(httpFailureReason(error));
     return { state: isRefused ? 'down' : 'unknown', why, latencyMs: null, ...toldIn('') };
   }
 }

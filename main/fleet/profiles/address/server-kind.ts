@@ -2,8 +2,8 @@
 
 import { BSON } from 'mongodb';
 import { isSocketPath, type Address } from '../../../../shared/address.ts';
-import { sendProbe, type ProbeQuestion } from '../../../connect/probe.ts';
-import { openBare, type Endpoint } from '../../../connect/endpoint.ts';
+import { sendProbe, type SocketProbeRequest } from '../../../connect/probe.ts';
+import { openRawSocket, type ProbeEndpoint } from '../../../connect/endpoint.ts';
 
 type ServerKind = 'redis' | 'mongo';
 
@@ -13,13 +13,13 @@ const USUAL_PORTS: Readonly<Record<ServerKind, readonly number[]>> = {
 };
 const OP_MSG = 2013;
 
-const PING: ProbeQuestion<ServerKind | null> = {
+const PING: SocketProbeRequest<ServerKind | null> = {
   bytes: Buffer.from('*1\r\n$4\r\nPING\r\n'),
   read: (received) =>
     received.includes('\n') ? (/^(\+PONG|-[A-Z]+ )/.test(String(received)) ? 'redis' : null) : undefined,
 };
 
-function hello(): ProbeQuestion<ServerKind | null> {
+function hello(): SocketProbeRequest<ServerKind | null> {
   const bytes = Buffer.concat([Buffer.alloc(21), BSON.serialize({ hello: 1, $db: 'admin' })]);
   bytes.writeInt32LE(bytes.length);
   bytes.writeInt32LE(OP_MSG, 12);
@@ -33,7 +33,11 @@ function hello(): ProbeQuestion<ServerKind | null> {
 export async function serverKindAt(address: Address): Promise<ServerKind | null> {
   for (const kind of ['redis', 'mongo'] as const) if (USUAL_PORTS[kind].includes(address.port)) return kind;
   if (isSocketPath(address.host) && /\/mongodb-\d+\.sock$/.test(address.host)) return 'mongo';
-  const endpoint: Endpoint = { host: address.host, tls: null, open: (signal) => openBare(address, null, signal) };
+  const endpoint: ProbeEndpoint = {
+    host: address.host,
+    tls: null,
+    open: (signal) => openRawSocket(address, null, signal),
+  };
   const asked = new AbortController();
   // Each server waits for more when it gets the other's question, so both are asked at once.
   const answers = [PING, hello()].map(async (question) => {

@@ -2,7 +2,7 @@
 // one server at a time, as it came.
 
 import { text } from '../../../../shared/text.ts';
-import { reasonOf, sendHttp } from '../../../connect/http.ts';
+import { httpFailureReason, sendHttp } from '../../../connect/http.ts';
 import { readHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { visible } from '../../../runbook/local-command.ts';
@@ -98,7 +98,7 @@ async function send(context: RunbookContext, turn: ServerDeployment, url: string
   const about = { name: turn.name, version };
   const request = { url, method: 'POST', body: bodyOf(turn, version), timeoutMs: DEPLOY_MS } as const;
   const { status, body } = await sendHttp({ ...request, signal: context.signal }).catch((error: unknown) => {
-    throw appError('unreachable', 'apps.deploy-refused', { ...about, reason: reasonOf(error) });
+    throw appError('unreachable', 'apps.deploy-refused', { ...about, reason: httpFailureReason(error) });
   });
   if (status >= 200 && status < 300) return;
   const reason = `HTTP ${status} ${visible(body.slice(0, 200))}`.trim();

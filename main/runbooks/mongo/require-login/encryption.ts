@@ -2,7 +2,7 @@
 // Use TLS/SSL").
 
 import { text, type Text } from '../../../../shared/text.ts';
-import { sendProbe, shakeHands } from '../../../connect/probe.ts';
+import { sendProbe, probeTlsHandshake } from '../../../connect/probe.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
 import { bareCommand } from '../../../mongo/wire/bare-command.ts';
 import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
@@ -20,7 +20,7 @@ const LIMIT = { timeoutMs: 10_000 };
 export async function encryptionOf(context: RunbookContext, { key }: MemberName): Promise<Encryption> {
   const endpoint = mongoOf(context).probeEndpoint(key);
   const [secure, plain] = await Promise.all([
-    shakeHands(endpoint, {}, context.signal),
+    probeTlsHandshake(endpoint, {}, context.signal),
     sendProbe(endpoint, null, HELLO, context.signal),
   ]);
   if (secure.how === 'answered' && plain.how === 'answered') return 'both';
@@ -31,7 +31,7 @@ export async function encryptionOf(context: RunbookContext, { key }: MemberName)
 /** What speaks against its certificate, as far as this console can see; null: nothing. */
 async function faultOf(context: RunbookContext, member: MemberName): Promise<Text | null> {
   const node = member.label;
-  const shaken = await shakeHands(mongoOf(context).probeEndpoint(member.key), {}, context.signal);
+  const shaken = await probeTlsHandshake(mongoOf(context).probeEndpoint(member.key), {}, context.signal);
   if (shaken.how !== 'answered')
     return text((await encryptionOf(context, member)) === 'none' ? 'certificates.none' : 'certificates.silent', {
       node,

@@ -6,7 +6,7 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from './meeting.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
-import { notArmedError } from '../../../connect/server-error.ts';
+import { readOnlySessionError } from '../../../connect/server-error.ts';
 
 /** `servers`: all that may follow one another. Where one asks for a password, each must have one to give (`masterauth`). */
 export async function canSignIn(context: RunbookContext, servers: readonly ServerName[]): Promise<Reading> {
@@ -44,7 +44,7 @@ export async function signInAnew(context: StepContext, nodeIds: readonly string[
     lifetime,
     connectionName: null,
     permit: () => {
-      throw notArmedError();
+      throw readOnlySessionError();
     },
     confirm: async () => undefined,
   });
