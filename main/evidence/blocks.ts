@@ -2,36 +2,36 @@
 
 import { lexer, type Token, type Tokens } from 'marked';
 
-export interface Span {
+export interface MarkdownSpan {
   readonly text: string;
   readonly style: 'plain' | 'strong' | 'code';
 }
 
-export type Block =
-  | { readonly type: 'heading'; readonly depth: number; readonly spans: readonly Span[] }
-  | { readonly type: 'paragraph'; readonly spans: readonly Span[] }
-  | { readonly type: 'list'; readonly items: readonly ListItem[] }
+export type MarkdownBlock =
+  | { readonly type: 'heading'; readonly depth: number; readonly spans: readonly MarkdownSpan[] }
+  | { readonly type: 'paragraph'; readonly spans: readonly MarkdownSpan[] }
+  | { readonly type: 'list'; readonly items: readonly MarkdownListItem[] }
   | { readonly type: 'code'; readonly text: string }
-  | { readonly type: 'quote'; readonly blocks: readonly Block[] }
+  | { readonly type: 'quote'; readonly blocks: readonly MarkdownBlock[] }
   | { readonly type: 'table'; readonly header: readonly TableCell[]; readonly rows: readonly (readonly TableCell[])[] }
   | { readonly type: 'rule' };
 
-export interface ListItem {
+export interface MarkdownListItem {
   /** `•`, `3.`, or the box of a task. */
   readonly mark: string;
-  readonly blocks: readonly Block[];
+  readonly blocks: readonly MarkdownBlock[];
 }
 
 export interface TableCell {
-  readonly spans: readonly Span[];
+  readonly spans: readonly MarkdownSpan[];
   readonly isFigure: boolean;
 }
 
-export function blocksOf(markdown: string): readonly Block[] {
+export function parseMarkdownBlocks(markdown: string): readonly MarkdownBlock[] {
   return lexer(markdown).flatMap(blockOf);
 }
 
-function blockOf(token: Token): readonly Block[] {
+function blockOf(token: Token): readonly MarkdownBlock[] {
   switch (token.type) {
     case 'heading':
       return [{ type: 'heading', depth: (token as Tokens.Heading).depth, spans: spansOf(token.tokens) }];
@@ -58,7 +58,7 @@ function blockOf(token: Token): readonly Block[] {
   }
 }
 
-function itemsOf({ items, ordered, start }: Tokens.List): ListItem[] {
+function itemsOf({ items, ordered, start }: Tokens.List): MarkdownListItem[] {
   const first = typeof start === 'number' ? start : 1;
   return items.map(({ task, checked, tokens }, index) => ({
     mark: task ? (checked === true ? '[✓]' : '[  ]') : ordered ? `${first + index}.` : '•',
@@ -66,7 +66,7 @@ function itemsOf({ items, ordered, start }: Tokens.List): ListItem[] {
   }));
 }
 
-function tableOf({ header, rows }: Tokens.Table): Block {
+function tableOf({ header, rows }: Tokens.Table): MarkdownBlock {
   const cell = ({ tokens, align }: Tokens.TableCell): TableCell => ({
     spans: spansOf(tokens),
     isFigure: align === 'right',
@@ -74,8 +74,8 @@ function tableOf({ header, rows }: Tokens.Table): Block {
   return { type: 'table', header: header.map(cell), rows: rows.map((row) => row.map(cell)) };
 }
 
-function spansOf(tokens: readonly Token[] = [], style: Span['style'] = 'plain'): Span[] {
-  return tokens.flatMap((token): Span[] => {
+function spansOf(tokens: readonly Token[] = [], style: MarkdownSpan['style'] = 'plain'): MarkdownSpan[] {
+  return tokens.flatMap((token): MarkdownSpan[] => {
     switch (token.type) {
       case 'strong':
         return spansOf(token.tokens, 'strong');

@@ -1,16 +1,16 @@
 // Draws a table: columns as wide as they need where there is room, fairly narrowed where not; the header again on every page.
 
-import type { Block, TableCell } from './blocks.ts';
-import { directionOf, linesOf, widthOnOneLine, type TextLine } from './lines.ts';
-import { INK, LINE_HEIGHT, type PdfDrawing, type PdfFrame, type PdfPage } from './page.ts';
+import type { MarkdownBlock, TableCell } from './blocks.ts';
+import { detectTextDirection, layOutTextLines, unwrappedTextWidth, type PdfTextLine } from './lines.ts';
+import { PDF_COLOURS, PDF_LINE_HEIGHT, type PdfDrawing, type PdfHorizontalBounds, type PdfPage } from './page.ts';
 
 const SIZE = 8.5;
 const PADDING = 4;
 const MIN_COLUMN = 30;
 
-type Table = Extract<Block, { type: 'table' }>;
+type Table = Extract<MarkdownBlock, { type: 'table' }>;
 
-export function* drawTable(page: PdfPage, { header, rows }: Table, frame: PdfFrame): PdfDrawing {
+export function* drawPdfTable(page: PdfPage, { header, rows }: Table, frame: PdfHorizontalBounds): PdfDrawing {
   const widths = columnWidths(page, [header, ...rows], frame.right - frame.left);
   const strong = header.map((cell) => ({
     ...cell,
@@ -31,34 +31,34 @@ export function* drawTable(page: PdfPage, { header, rows }: Table, frame: PdfFra
 }
 
 interface SetRow {
-  readonly cells: readonly { readonly lines: readonly TextLine[]; readonly isFigure: boolean }[];
+  readonly cells: readonly { readonly lines: readonly PdfTextLine[]; readonly isFigure: boolean }[];
   readonly height: number;
 }
 
 /** A row is kept on one page; one that is taller than a page is cut to it, and says so. */
 function setRow(page: PdfPage, row: readonly TableCell[], widths: readonly number[]): SetRow {
   const { faces, direction, bottom } = page;
-  const most = Math.floor((bottom - 160) / (SIZE * LINE_HEIGHT));
+  const most = Math.floor((bottom - 160) / (SIZE * PDF_LINE_HEIGHT));
   const cells = widths.map((width, column) => {
     const { spans, isFigure } = row[column] ?? { spans: [], isFigure: false };
-    const setting = { faces, size: SIZE, width: width - 2 * PADDING, direction: directionOf(spans, direction) };
-    const lines = linesOf(spans, setting);
-    const more = linesOf([{ text: '…', style: 'plain' }], setting);
+    const setting = { faces, size: SIZE, width: width - 2 * PADDING, direction: detectTextDirection(spans, direction) };
+    const lines = layOutTextLines(spans, setting);
+    const more = layOutTextLines([{ text: '…', style: 'plain' }], setting);
     return { lines: lines.length <= most ? lines : [...lines.slice(0, most), ...more], isFigure };
   });
-  return { cells, height: Math.max(...cells.map(({ lines }) => lines.length)) * SIZE * LINE_HEIGHT + 2 * PADDING };
+  return { cells, height: Math.max(...cells.map(({ lines }) => lines.length)) * SIZE * PDF_LINE_HEIGHT + 2 * PADDING };
 }
 
 function drawRow(
   page: PdfPage,
   { cells, height }: SetRow,
   widths: readonly number[],
-  frame: PdfFrame,
+  frame: PdfHorizontalBounds,
   isHead: boolean,
 ): void {
   const top = page.y;
   const isMirrored = page.direction === 'rtl';
-  if (isHead) page.document.rect(frame.left, top, frame.right - frame.left, height).fill(INK.shade);
+  if (isHead) page.document.rect(frame.left, top, frame.right - frame.left, height).fill(PDF_COLOURS.shade);
   let edge = isMirrored ? frame.right : frame.left;
   cells.forEach(({ lines, isFigure }, column) => {
     const width = widths[column]!;
@@ -70,14 +70,14 @@ function drawRow(
     edge += isMirrored ? -width : width;
   });
   page.y = top + height;
-  page.document.moveTo(frame.left, page.y).lineTo(frame.right, page.y).lineWidth(0.5).stroke(INK.line);
+  page.document.moveTo(frame.left, page.y).lineTo(frame.right, page.y).lineWidth(0.5).stroke(PDF_COLOURS.line);
 }
 
 /** Every column gets what it needs while there is room; wider ones share what is left. */
 function columnWidths(page: PdfPage, rows: readonly (readonly TableCell[])[], available: number): number[] {
   const count = Math.max(1, rows[0]?.length ?? 0);
   const wanted = Array.from({ length: count }, (_, column) => {
-    const widths = rows.slice(0, 200).map((row) => widthOnOneLine(row[column]?.spans ?? [], page.faces, SIZE));
+    const widths = rows.slice(0, 200).map((row) => unwrappedTextWidth(row[column]?.spans ?? [], page.faces, SIZE));
     return Math.max(MIN_COLUMN, ...widths.map((width) => width + 2 * PADDING + 1));
   });
   const total = wanted.reduce((sum, width) => sum + width, 0);

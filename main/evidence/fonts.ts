@@ -4,9 +4,9 @@
 import { readFile } from 'node:fs/promises';
 import { inflateSync } from 'node:zlib';
 import type { Font } from 'fontkit';
-import type { Span } from './blocks.ts';
+import type { MarkdownSpan } from './blocks.ts';
 
-export type FontFace = Span['style'];
+export type FontFace = MarkdownSpan['style'];
 export type FontFaces = Readonly<Record<FontFace, Font>>;
 
 const FILES: Readonly<Record<FontFace, string>> = {
@@ -24,7 +24,7 @@ const PRESENTATION_FORMS = 0xfb00;
 let loaded: Promise<FontFaces> | undefined;
 
 /** Read once for the process: about 300 kB. */
-export function loadFaces(): Promise<FontFaces> {
+export function loadFontFaces(): Promise<FontFaces> {
   loaded ??= readFaces();
   return loaded;
 }
@@ -62,7 +62,7 @@ function inflated(woff: Buffer): Buffer {
 }
 
 /** The face that can draw the character: the wanted one, or the one of plain text; null where none can. */
-export function faceFor(faces: FontFaces, wanted: FontFace, codePoint: number): FontFace | null {
+export function fontFaceForCodePoint(faces: FontFaces, wanted: FontFace, codePoint: number): FontFace | null {
   if (faces[wanted].hasGlyphForCodePoint(codePoint)) return wanted;
   return faces.plain.hasGlyphForCodePoint(codePoint) ? 'plain' : null;
 }
@@ -71,7 +71,7 @@ const widths = new Map<string, number>();
 const MAX_WIDTHS = 20_000;
 
 /** Width in points. Words come again and again: what was measured is remembered. */
-export function widthOf(faces: FontFaces, face: FontFace, text: string, size: number): number {
+export function measureTextWidth(faces: FontFaces, face: FontFace, text: string, size: number): number {
   const key = `${face} ${text}`;
   let width = widths.get(key);
   if (width === undefined) {

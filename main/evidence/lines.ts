@@ -2,21 +2,21 @@
 // the order, fontkit for joined Arabic letters. Code is isolated left-to-right; hostile control characters are made visible.
 
 import bidiFactory from 'bidi-js';
-import type { Span } from './blocks.ts';
-import { faceFor, widthOf, type FontFace, type FontFaces } from './fonts.ts';
+import type { MarkdownSpan } from './blocks.ts';
+import { fontFaceForCodePoint, measureTextWidth, type FontFace, type FontFaces } from './fonts.ts';
 
 export type TextDirection = 'ltr' | 'rtl';
 
 /** What is drawn in one piece; `text` is in reading order, except that what fontkit would not turn around is turned. */
-export interface TextPiece {
+export interface PdfTextRun {
   readonly text: string;
   readonly face: FontFace;
   readonly width: number;
 }
 
-export interface TextLine {
+export interface PdfTextLine {
   /** Left to right, as seen. */
-  readonly pieces: readonly TextPiece[];
+  readonly pieces: readonly PdfTextRun[];
   readonly width: number;
 }
 
@@ -37,7 +37,7 @@ interface Styled {
 }
 
 /** The direction a text is set in: that of the document, unless it holds nothing of the document's script. */
-export function directionOf(spans: readonly Span[], document: TextDirection): TextDirection {
+export function detectTextDirection(spans: readonly MarkdownSpan[], document: TextDirection): TextDirection {
   const words = spans
     .filter((span) => span.style !== 'code')
     .map(({ text }) => text)
@@ -47,7 +47,7 @@ export function directionOf(spans: readonly Span[], document: TextDirection): Te
   return arabic > words.length / 2 ? 'rtl' : 'ltr';
 }
 
-export interface TextSetting {
+export interface TextLayoutOptions {
   readonly faces: FontFaces;
   readonly size: number;
   readonly width: number;
@@ -55,7 +55,7 @@ export interface TextSetting {
 }
 
 /** At least one line. A word that is wider than the line is broken where it must be. */
-export function linesOf(spans: readonly Span[], setting: TextSetting): readonly TextLine[] {
+export function layOutTextLines(spans: readonly MarkdownSpan[], setting: TextLayoutOptions): readonly PdfTextLine[] {
   return paragraphsOf(spans).flatMap((paragraph) => {
     const styled = style(paragraph, setting.faces);
     const levels = bidi.getEmbeddingLevels(styled.text, setting.direction).levels;
@@ -64,7 +64,7 @@ export function linesOf(spans: readonly Span[], setting: TextSetting): readonly 
 }
 
 /** The width the text would have on one line; of endless text only that of its beginning. */
-export function widthOnOneLine(spans: readonly Span[], faces: FontFaces, size: number): number {
+export function unwrappedTextWidth(spans: readonly MarkdownSpan[], faces: FontFaces, size: number): number {
   const styled = style(
     spans.map(({ text, ...span }) => ({ ...span, text: text.slice(0, LONGEST_MEASURED).replaceAll('\n', ' ') })),
     faces,
@@ -75,8 +75,8 @@ export function widthOnOneLine(spans: readonly Span[], faces: FontFaces, size: n
 /** Longer ones are wider than any page. */
 const LONGEST_MEASURED = 500;
 
-function paragraphsOf(spans: readonly Span[]): Span[][] {
-  const paragraphs: Span[][] = [[]];
+function paragraphsOf(spans: readonly MarkdownSpan[]): MarkdownSpan[][] {
+  const paragraphs: MarkdownSpan[][] = [[]];
   for (const span of spans) {
     span.text.split('\n').forEach((text, index) => {
       if (index > 0 && span.style !== 'code' && span.text !== '\n') text = ` ${text}`; // a soft break of Markdown
@@ -87,7 +87,7 @@ function paragraphsOf(spans: readonly Span[]): Span[][] {
   return paragraphs;
 }
 
-function style(spans: readonly Span[], faces: FontFaces): Styled {
+function style(spans: readonly MarkdownSpan[], faces: FontFaces): Styled {
   const parts: string[] = [];
   const chosen: (FontFace | null)[] = [];
   const add = (text: string, face: FontFace | null): void => {
@@ -102,7 +102,7 @@ function style(spans: readonly Span[], faces: FontFaces): Styled {
         add(character, null);
         continue;
       }
-      const face = HIDDEN.test(character) ? null : faceFor(faces, span.style, codePoint);
+      const face = HIDDEN.test(character) ? null : fontFaceForCodePoint(faces, span.style, codePoint);
       if (face === null) add(`\\u{${codePoint.toString(16)}}`, 'code');
       else add(character, face);
     }
@@ -116,7 +116,7 @@ function wordsOf(text: string): (readonly [number, number])[] {
   return [...text.matchAll(/\S+/g)].map(({ 0: word, index }) => [index, index + word.length] as const);
 }
 
-function breaks(styled: Styled, setting: TextSetting): (readonly [number, number])[] {
+function breaks(styled: Styled, setting: TextLayoutOptions): (readonly [number, number])[] {
   const { faces, size, width } = setting;
   const lines: (readonly [number, number])[] = [];
   let lineStart = 0; // code begins where it is indented
@@ -146,17 +146,17 @@ function breaks(styled: Styled, setting: TextSetting): (readonly [number, number
 /** No letter is narrower than this share of the size: what has more of them than fit is too wide without being measured. */
 const NARROWEST = 0.15;
 
-function mostUnits({ size, width }: TextSetting): number {
+function mostUnits({ size, width }: TextLayoutOptions): number {
   return Math.ceil(width / (size * NARROWEST));
 }
 
-function measureUpTo(styled: Styled, start: number, end: number, setting: TextSetting): number {
+function measureUpTo(styled: Styled, start: number, end: number, setting: TextLayoutOptions): number {
   if (end - start > mostUnits(setting)) return Number.POSITIVE_INFINITY;
   return measure(styled, start, end, setting.faces, setting.size);
 }
 
 /** The end of the longest part that fits, at least one character. */
-function fitting(styled: Styled, start: number, end: number, setting: TextSetting): number {
+function fitting(styled: Styled, start: number, end: number, setting: TextLayoutOptions): number {
   let low = start + 1;
   let high = Math.min(end, start + mostUnits(setting));
   while (low < high) {
@@ -169,7 +169,10 @@ function fitting(styled: Styled, start: number, end: number, setting: TextSettin
 }
 
 function measure(styled: Styled, start: number, end: number, faces: FontFaces, size: number): number {
-  return sameFace(styled, start, end).reduce((sum, { text, face }) => sum + widthOf(faces, face, text, size), 0);
+  return sameFace(styled, start, end).reduce(
+    (sum, { text, face }) => sum + measureTextWidth(faces, face, text, size),
+    0,
+  );
 }
 
 function sameFace({ text, faces }: Styled, start: number, end: number): { text: string; face: FontFace }[] {
@@ -184,7 +187,13 @@ function sameFace({ text, faces }: Styled, start: number, end: number): { text: 
   return runs;
 }
 
-function setLine(styled: Styled, levels: Uint8Array, start: number, end: number, setting: TextSetting): TextLine {
+function setLine(
+  styled: Styled,
+  levels: Uint8Array,
+  start: number,
+  end: number,
+  setting: TextLayoutOptions,
+): PdfTextLine {
   const runs: { start: number; end: number; level: number }[] = [];
   for (let at = start; at < end; at += 1) {
     const last = runs.at(-1);
@@ -195,7 +204,7 @@ function setLine(styled: Styled, levels: Uint8Array, start: number, end: number,
     const isTurned = run.level % 2 === 1;
     const parts = sameFace(styled, run.start, run.end).map(({ text, face }) => {
       const drawn = isTurned ? turned(text) : text;
-      return { text: drawn, face, width: widthOf(setting.faces, face, drawn, setting.size) };
+      return { text: drawn, face, width: measureTextWidth(setting.faces, face, drawn, setting.size) };
     });
     return isTurned ? parts.reverse() : parts;
   });

@@ -1,12 +1,12 @@
 // Paper: an A4 page that text flows down, with a header and a footer on every page. It knows no Markdown.
 
 import type { FontFace, FontFaces } from './fonts.ts';
-import type { TextDirection, TextLine } from './lines.ts';
+import type { TextDirection, PdfTextLine } from './lines.ts';
 
-export const MARGIN = 56;
-export const BODY_SIZE = 9.5;
-export const LINE_HEIGHT = 1.45;
-export const INK = { text: '#16202b', muted: '#56677a', line: '#d5dde6', shade: '#f3f6f9' } as const;
+export const PDF_PAGE_MARGIN = 56;
+export const PDF_BODY_FONT_SIZE = 9.5;
+export const PDF_LINE_HEIGHT = 1.45;
+export const PDF_COLOURS = { text: '#16202b', muted: '#56677a', line: '#d5dde6', shade: '#f3f6f9' } as const;
 
 const FEATURES: never[] = []; // given at all, pdfkit lays a run out whole; without, word by word in the wrong order
 
@@ -25,7 +25,7 @@ export interface PdfPage {
   /** Begins a new page when less than this is left, at most. */
   need(height: number): void;
   line(
-    line: TextLine,
+    line: PdfTextLine,
     options: {
       left: number;
       right: number;
@@ -38,12 +38,12 @@ export interface PdfPage {
 }
 
 /** The part of the page's width a block has. */
-export interface PdfFrame {
+export interface PdfHorizontalBounds {
   readonly left: number;
   readonly right: number;
 }
 
-export interface PaperOptions {
+export interface PdfPageOptions {
   readonly faces: FontFaces;
   readonly direction: TextDirection;
   readonly title: string;
@@ -53,7 +53,7 @@ export interface PaperOptions {
   readonly layout?: 'landscape';
 }
 
-export async function createPage(options: PaperOptions): Promise<PdfPage> {
+export async function createPdfPage(options: PdfPageOptions): Promise<PdfPage> {
   const { faces, direction, title, language, createdMs, layout = 'portrait' } = options;
   const { default: Pdf } = await import('pdfkit'); // large, and seldom wanted
   const created = new Date(createdMs);
@@ -73,18 +73,18 @@ export async function createPage(options: PaperOptions): Promise<PdfPage> {
     faces,
     direction,
     document,
-    y: MARGIN + 22,
-    left: MARGIN,
-    right: width - MARGIN,
-    bottom: height - MARGIN - 8,
+    y: PDF_PAGE_MARGIN + 22,
+    left: PDF_PAGE_MARGIN,
+    right: width - PDF_PAGE_MARGIN,
+    bottom: height - PDF_PAGE_MARGIN - 8,
     need(wanted) {
-      if (this.y + Math.min(wanted, this.bottom - MARGIN - 22) <= this.bottom) return;
+      if (this.y + Math.min(wanted, this.bottom - PDF_PAGE_MARGIN - 22) <= this.bottom) return;
       document.addPage();
-      this.y = MARGIN + 22;
+      this.y = PDF_PAGE_MARGIN + 22;
     },
     line(
       { pieces, width: lineWidth },
-      { left, right, size, align = 'start', ink = INK.text, direction: own = direction },
+      { left, right, size, align = 'start', ink = PDF_COLOURS.text, direction: own = direction },
     ) {
       const toTheRight = (align === 'end') !== (own === 'rtl');
       let x = toTheRight ? right - lineWidth : left;
@@ -98,7 +98,7 @@ export async function createPage(options: PaperOptions): Promise<PdfPage> {
           .text(text, x, baseline, { baseline: 'alphabetic', lineBreak: false, features: FEATURES });
         x += pieceWidth;
       }
-      this.y += size * LINE_HEIGHT;
+      this.y += size * PDF_LINE_HEIGHT;
     },
   };
   return page;

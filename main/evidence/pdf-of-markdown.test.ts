@@ -3,10 +3,10 @@ import { test } from 'node:test';
 import { marked } from 'marked';
 import { getDocument } from 'pdfjs-dist/legacy/build/pdf.mjs';
 import * as md from '../../shared/writers/markdown.ts';
-import { typedMarkdown } from './typed-markdown.ts';
+import { sanitiseUserMarkdown } from './typed-markdown.ts';
 import { pdfOfMarkdown } from './pdf-of-markdown.ts';
-import { loadFaces } from './fonts.ts';
-import { linesOf } from './lines.ts';
+import { loadFontFaces } from './fonts.ts';
+import { layOutTextLines } from './lines.ts';
 
 const OPTIONS = { title: 'Fail over shop', language: 'en', createdMs: 0 } as const;
 
@@ -99,13 +99,15 @@ test('what a person typed is on the page as it was typed', async () => {
 
 test('typed Markdown keeps its lists and code, and has no HTML, no image and no open end', () => {
   const typed = '# Why\n\n1. **disk** `full`\n2. <img src=x> ![i](u)\n\n<script>\n</script>\n\n```\nleft open';
-  const html = marked.parse(md.markdownOf([...typedMarkdown(typed, 2), md.heading(2, 'Next')]), { async: false });
+  const html = marked.parse(md.markdownOf([...sanitiseUserMarkdown(typed, 2), md.heading(2, 'Next')]), {
+    async: false,
+  });
   assert.equal(html.match(/(?<=<)\w+/g)?.join(' '), 'h3 ol li strong code li p pre code h2');
 });
 
 test('Arabic is set from the right, its code from the left', async () => {
-  const faces = await loadFaces();
-  const [line] = linesOf(
+  const faces = await loadFontFaces();
+  const [line] = layOutTextLines(
     [
       { text: 'العقدة ', style: 'plain' },
       { text: '127.0.0.1:7004', style: 'code' },

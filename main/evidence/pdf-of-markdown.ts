@@ -4,11 +4,11 @@
 import { hash } from 'node:crypto';
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { Language } from '../../shared/text.ts';
-import { blocksOf } from './blocks.ts';
-import { drawBlocks } from './draw-blocks.ts';
-import { loadFaces } from './fonts.ts';
-import { linesOf, type TextDirection } from './lines.ts';
-import { createPage, INK, MARGIN, type PdfDrawing, type PdfPage } from './page.ts';
+import { parseMarkdownBlocks } from './blocks.ts';
+import { drawPdfBlocks } from './draw-blocks.ts';
+import { loadFontFaces } from './fonts.ts';
+import { layOutTextLines, type TextDirection } from './lines.ts';
+import { createPdfPage, PDF_COLOURS, PDF_PAGE_MARGIN, type PdfDrawing, type PdfPage } from './page.ts';
 
 export interface PdfOptions {
   /** In the header of every page, and the document's own title. */
@@ -36,7 +36,7 @@ const PAGE_WORDS: Readonly<Record<Language, (page: number, of: number) => string
 export async function pdfOfMarkdown(markdown: string, options: PdfOptions): Promise<Buffer> {
   const { title, language, createdMs = Date.now() } = options;
   const direction: TextDirection = language === 'ar' ? 'rtl' : 'ltr';
-  const page = await createPage({ faces: await loadFaces(), direction, title, language, createdMs });
+  const page = await createPdfPage({ faces: await loadFontFaces(), direction, title, language, createdMs });
   const bytes = collect(page.document);
   let pausedMs = performance.now();
   for (const _ of drawDocument(page, markdown, options)) {
@@ -50,11 +50,11 @@ export async function pdfOfMarkdown(markdown: string, options: PdfOptions): Prom
 
 function* drawDocument(page: PdfPage, markdown: string, options: PdfOptions): PdfDrawing {
   const { hasChapters = false } = options;
-  for (const block of blocksOf(markdown)) {
+  for (const block of parseMarkdownBlocks(markdown)) {
     if (hasChapters && block.type === 'heading' && block.depth === 1) page.need(Number.POSITIVE_INFINITY);
     const figure = block.type === 'paragraph' && options.figures?.get(block.spans.map(({ text }) => text).join(''));
     if (figure) figure(page);
-    else yield* drawBlocks(page, [block], { left: page.left, right: page.right });
+    else yield* drawPdfBlocks(page, [block], { left: page.left, right: page.right });
   }
   yield* stampPages(page, options, hash('sha256', markdown));
 }
@@ -66,13 +66,13 @@ function* stampPages(page: PdfPage, { title, language, footer = '' }: PdfOptions
   for (let index = 0; index < count; index += 1) {
     yield;
     page.document.switchToPage(index);
-    small(page, title, { y: MARGIN - 14, left, right: right - 210, align: 'start' });
-    small(page, `SHA-256 ${digest.slice(0, 32)}`, { y: MARGIN - 14, left, right, align: 'end' }, 'code');
+    small(page, title, { y: PDF_PAGE_MARGIN - 14, left, right: right - 210, align: 'start' });
+    small(page, `SHA-256 ${digest.slice(0, 32)}`, { y: PDF_PAGE_MARGIN - 14, left, right, align: 'end' }, 'code');
     page.document
-      .moveTo(left, MARGIN + 2)
-      .lineTo(right, MARGIN + 2)
+      .moveTo(left, PDF_PAGE_MARGIN + 2)
+      .lineTo(right, PDF_PAGE_MARGIN + 2)
       .lineWidth(0.5)
-      .stroke(INK.line);
+      .stroke(PDF_COLOURS.line);
     small(page, footer, { y: bottom + 16, left, right: middle + 120, align: 'start' });
     small(page, PAGE_WORDS[language](index + 1, count), { y: bottom + 16, left, right, align: 'end' });
   }
@@ -89,12 +89,17 @@ interface Place {
 function small(page: PdfPage, text: string, { y, left, right, align }: Place, style: 'plain' | 'code' = 'plain'): void {
   const { direction, faces } = page;
   const width = right - left;
-  const [line] = linesOf([{ text: text.replaceAll('\n', ' '), style }], { faces, size: SMALL, width, direction });
+  const [line] = layOutTextLines([{ text: text.replaceAll('\n', ' '), style }], {
+    faces,
+    size: SMALL,
+    width,
+    direction,
+  });
   const isMirrored = direction === 'rtl' && align === 'start';
   const inset = page.right - right; // a line at the start is kept off what stands at the end
   const place = isMirrored ? { left: left + inset, right: right + inset } : { left, right };
   page.y = y;
-  page.line(line!, { ...place, size: SMALL, align, ink: INK.muted });
+  page.line(line!, { ...place, size: SMALL, align, ink: PDF_COLOURS.muted });
 }
 
 function collect(document: PDFKit.PDFDocument): Promise<Buffer> {

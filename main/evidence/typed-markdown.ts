@@ -2,15 +2,16 @@
 // nothing that is left open, such as a code fence, reaches into the rest of the document.
 
 import * as md from '../../shared/writers/markdown.ts';
-import { blocksOf, type Block, type Span, type TableCell } from './blocks.ts';
+import { parseMarkdownBlocks, type MarkdownBlock, type MarkdownSpan, type TableCell } from './blocks.ts';
 
 /** `level`: of the heading that it stands below. */
-export function typedMarkdown(text: string, level: number): readonly md.Block[] {
-  return blocksOf(text).flatMap((block) => rewritten(block, level));
+export function sanitiseUserMarkdown(text: string, level: number): readonly md.Block[] {
+  return parseMarkdownBlocks(text).flatMap((block) => rewritten(block, level));
 }
 
-function rewritten(block: Block, level: number): readonly md.Block[] {
-  const all = (blocks: readonly Block[]): readonly md.Block[] => blocks.flatMap((each) => rewritten(each, level));
+function rewritten(block: MarkdownBlock, level: number): readonly md.Block[] {
+  const all = (blocks: readonly MarkdownBlock[]): readonly md.Block[] =>
+    blocks.flatMap((each) => rewritten(each, level));
   const cells = (row: readonly TableCell[]): readonly md.Inline[] => row.map(({ spans }) => inlineOf(spans));
   switch (block.type) {
     case 'heading':
@@ -38,9 +39,9 @@ function rewritten(block: Block, level: number): readonly md.Block[] {
   }
 }
 
-function inlineOf(spans: readonly Span[]): md.Inline {
+function inlineOf(spans: readonly MarkdownSpan[]): md.Inline {
   // The reader splits a text at each escape, and the writer must see it whole.
-  const whole = spans.reduce<Span[]>((before, span) => {
+  const whole = spans.reduce<MarkdownSpan[]>((before, span) => {
     const last = before.at(-1);
     if (last?.style === span.style) before[before.length - 1] = { ...span, text: last.text + span.text };
     else before.push(span);

@@ -11,7 +11,7 @@ import { formatDuration, type Language } from '../../../shared/text.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { type TextKey, sharedText } from '../../../shared/texts/texts.ts';
 import * as md from '../../../shared/writers/markdown.ts';
-import { typedMarkdown } from '../../evidence/typed-markdown.ts';
+import { sanitiseUserMarkdown } from '../../evidence/typed-markdown.ts';
 
 export function postMortemTitle({ incident }: IncidentState, language: Language): string {
   return sayServer(sharedText('incident.report.title', { title: incident.title }), language);
@@ -23,7 +23,7 @@ export function postMortemOf(state: IncidentState, language: Language): string {
   const nothing = md.paragraph(md.emphasis(words('incident.report.nothing')));
   const written = (key: TextKey, text: string): md.Block[] => [
     md.heading(2, words(key)),
-    ...(text.trim() === '' ? [nothing] : typedMarkdown(text, 2)),
+    ...(text.trim() === '' ? [nothing] : sanitiseUserMarkdown(text, 2)),
   ];
   return md.markdownOf([
     md.heading(1, postMortemTitle(state, language)),

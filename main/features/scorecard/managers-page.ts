@@ -20,9 +20,9 @@ import {
   type NextPoint,
   type Score,
 } from '../../../shared/views/ready/scorecard.ts';
-import { loadFaces, type FontFace } from '../../evidence/fonts.ts';
-import { linesOf } from '../../evidence/lines.ts';
-import { createPage, INK, type PdfPage } from '../../evidence/page.ts';
+import { loadFontFaces, type FontFace } from '../../evidence/fonts.ts';
+import { layOutTextLines } from '../../evidence/lines.ts';
+import { createPdfPage, PDF_COLOURS, type PdfPage } from '../../evidence/page.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -71,20 +71,20 @@ interface Pen {
 export async function managersPage({ look, before, connection, language, createdMs }: ManagersPage): Promise<Buffer> {
   const title = `${w('page.title')[language]}: ${connection}`;
   const direction = language === 'ar' ? 'rtl' : 'ltr';
-  const page = await createPage({ faces: await loadFaces(), direction, title, language, createdMs });
+  const page = await createPdfPage({ faces: await loadFontFaces(), direction, title, language, createdMs });
   const bytes = buffer(page.document);
   const pen = penOn(page, language);
   const { width, write } = pen;
   const score = scoreOf(look);
   write(w('page.title'), { x: 0, y: 38, width }, { size: 20, face: 'strong' });
-  write(w('page.of', { connection, atMs: look.atMs }), { x: 0, y: 68, width }, { size: 9.5, ink: INK.muted });
+  write(w('page.of', { connection, atMs: look.atMs }), { x: 0, y: 68, width }, { size: 9.5, ink: PDF_COLOURS.muted });
   drawTotal(pen, look, score, before);
   drawAreas(pen, score);
   drawSteps(pen, nextPoints(look));
-  pen.box({ x: 0, y: 752, width }, 0.6, INK.line);
+  pen.box({ x: 0, y: 752, width }, 0.6, PDF_COLOURS.line);
   let y = 758;
   for (const words of [sumWords(score), w('page.scale'), w('page.method')])
-    y = write(words, { x: 0, y, width }, { size: 8, ink: INK.muted, lines: 3 });
+    y = write(words, { x: 0, y, width }, { size: 8, ink: PDF_COLOURS.muted, lines: 3 });
   page.document.end();
   return bytes;
 }
@@ -94,10 +94,10 @@ function penOn(page: PdfPage, language: Language): Pen {
   const leftOf = ({ x, width }: Place): number => (direction === 'rtl' ? page.right - x - width : page.left + x);
   return {
     width: page.right - page.left,
-    write(words, place, { size, face = 'plain', ink = INK.text, lines: most = 1, align }) {
+    write(words, place, { size, face = 'plain', ink = PDF_COLOURS.text, lines: most = 1, align }) {
       const { width } = place;
       const set = (at: number) =>
-        linesOf([{ text: words[language], style: face }], { faces, size: at, width, direction });
+        layOutTextLines([{ text: words[language], style: face }], { faces, size: at, width, direction });
       // Smaller type loses less than a sentence without its end.
       const fitting = [1, 0.92, 0.84].map((share) => size * share).find((at) => set(at).length <= most) ?? size * 0.76;
       const left = leftOf(place);
@@ -120,10 +120,14 @@ function drawTotal(
   score: Score,
   before: PastLook | undefined,
 ): void {
-  box({ x: 0, y: 94, width }, 104, INK.shade);
+  box({ x: 0, y: 94, width }, 104, PDF_COLOURS.shade);
   const figure = cardWords('figure', { score: score.score });
   write(figure, { x: 18, y: 100, width: 96 }, { size: 44, face: 'strong', ink: TONES[levelOf(score)] });
-  write(cardWords(score.unknown > 0 ? 'atLeast' : 'outOf'), { x: 18, y: 164, width: 96 }, { size: 10, ink: INK.muted });
+  write(
+    cardWords(score.unknown > 0 ? 'atLeast' : 'outOf'),
+    { x: 18, y: 164, width: 96 },
+    { size: 10, ink: PDF_COLOURS.muted },
+  );
   const count = (...states: readonly string[]): number =>
     look.points.filter(({ state }) => states.includes(state)).length;
   const beside = { x: 122, width: width - 136 };
@@ -142,13 +146,14 @@ function drawTotal(
 function drawAreas({ width, write, box }: Pen, { areas, unknown }: Score): void {
   write(w('page.areas'), { x: 0, y: 210, width }, { size: 12, face: 'strong' });
   const bar = { x: 272, width: width - 272 - 62 };
-  if (unknown > 0) write(w('page.grey'), { x: bar.x, y: 214, width: width - bar.x }, { size: 8, ink: INK.muted });
+  if (unknown > 0)
+    write(w('page.grey'), { x: bar.x, y: 214, width: width - bar.x }, { size: 8, ink: PDF_COLOURS.muted });
   for (const [row, each] of areas.entries()) {
     const y = 234 + row * 29;
     write(cardWords(`area.${each.area}`), { x: 0, y, width: 262 }, { size: 9.5, face: 'strong' });
-    write(cardWords(`asks.${each.area}`), { x: 0, y: y + 12, width: 262 }, { size: 8.5, ink: INK.muted });
+    write(cardWords(`asks.${each.area}`), { x: 0, y: y + 12, width: 262 }, { size: 8.5, ink: PDF_COLOURS.muted });
     if (!each.isCounted) {
-      write(cardWords('state.not-used'), { ...bar, y: y + 5 }, { size: 9, ink: INK.muted });
+      write(cardWords('state.not-used'), { ...bar, y: y + 5 }, { size: 9, ink: PDF_COLOURS.muted });
       continue;
     }
     const parts = [
@@ -165,7 +170,7 @@ function drawAreas({ width, write, box }: Pen, { areas, unknown }: Score): void 
 const GRAVE_AREAS: readonly string[] = ['data', 'security', 'availability'];
 
 function drawSteps({ width, write, box }: Pen, lost: readonly NextPoint[]): void {
-  box({ x: 0, y: 532, width }, 0.6, INK.line);
+  box({ x: 0, y: 532, width }, 0.6, PDF_COLOURS.line);
   if (lost.length === 0) return void write(cardWords('next.none'), { x: 0, y: 544, width }, { size: 11 });
   const half = width / 2 - 12;
   const weightOf = ({ area, gain }: NextPoint): number => gain + (GRAVE_AREAS.includes(area) ? FULL : 0);
@@ -180,7 +185,7 @@ function drawSteps({ width, write, box }: Pen, lost: readonly NextPoint[]): void
     box({ x, y: y + 2, width: 2.5 }, 50, ink);
     const place = { x: x + 10, width: half - 10 };
     const below = write(said, { ...place, y }, { size: 9.5, face: 'strong', lines: 2 });
-    write(detail, { ...place, y: below }, { size: 8.5, ink: INK.muted, lines: 2 });
+    write(detail, { ...place, y: below }, { size: 8.5, ink: PDF_COLOURS.muted, lines: 2 });
   };
   for (const [row, point] of risks.slice(0, LISTED).entries())
     item(0, row, TONES.poor, point.risk, w('page.area', { area: cardWords(`area.${point.area}`) }));

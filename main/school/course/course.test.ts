@@ -12,8 +12,8 @@ import { ADDRESS_PLACE, withAddresses } from '../../../shared/model/school/lesso
 import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH } from '../../../shared/model/school/picture-layout.ts';
 import type { Question } from '../../../shared/model/school/questions.ts';
 import { inBoth } from '../../../shared/text.ts';
-import { loadFaces } from '../../evidence/fonts.ts';
-import { widthOnOneLine } from '../../evidence/lines.ts';
+import { loadFontFaces } from '../../evidence/fonts.ts';
+import { unwrappedTextWidth } from '../../evidence/lines.ts';
 import { readQuestions } from '../exam/questions.ts';
 import { listExercises } from '../exercises/library.ts';
 import { unmetIn } from './examples/example.ts';
@@ -86,7 +86,7 @@ test('an example has a name of its own, names only servers of its lab, and its r
 });
 
 test('in the widths of a real font, the words of every picture stay in it, in their boxes, and off each other', async () => {
-  const faces = await loadFaces();
+  const faces = await loadFontFaces();
   const wrong = sessions.flatMap((one) =>
     allSections(one).flatMap(({ id, parts }) =>
       parts
@@ -97,7 +97,7 @@ test('in the widths of a real font, the words of every picture stay in it, in th
             .filter((mark) => mark.type === 'words')
             .map((mark) => ({
               ...mark,
-              half: widthOnOneLine([{ text: mark.text, style: 'plain' }], faces, PICTURE_FONT_SIZE) / 2,
+              half: unwrappedTextWidth([{ text: mark.text, style: 'plain' }], faces, PICTURE_FONT_SIZE) / 2,
             }));
           return lines
             .filter((line) => {

@@ -3,9 +3,15 @@
 import type { Picture } from '../../../shared/model/school/lesson.ts';
 import { layOut, PICTURE_FONT_SIZE, PICTURE_WIDTH } from '../../../shared/model/school/picture-layout.ts';
 import type { Language } from '../../../shared/text.ts';
-import { blocksOf } from '../../evidence/blocks.ts';
-import { linesOf, type TextLine } from '../../evidence/lines.ts';
-import { BODY_SIZE, INK, LINE_HEIGHT, type PdfFrame, type PdfPage } from '../../evidence/page.ts';
+import { parseMarkdownBlocks } from '../../evidence/blocks.ts';
+import { layOutTextLines, type PdfTextLine } from '../../evidence/lines.ts';
+import {
+  PDF_BODY_FONT_SIZE,
+  PDF_COLOURS,
+  PDF_LINE_HEIGHT,
+  type PdfHorizontalBounds,
+  type PdfPage,
+} from '../../evidence/page.ts';
 
 /** Its words come out a little smaller than the text. */
 const SCALE = 0.68;
@@ -16,10 +22,10 @@ const COLOURS = {
   good: ['#1e7a4a', '#e4f4ea'],
   bad: ['#b3261e', '#fbe7e5'],
   warn: ['#9a6700', '#fdf3d9'],
-  muted: ['#9aa8b7', INK.shade],
+  muted: ['#9aa8b7', PDF_COLOURS.shade],
 } as const;
 
-const around = (middle: number, { width }: TextLine): PdfFrame => ({
+const around = (middle: number, { width }: PdfTextLine): PdfHorizontalBounds => ({
   left: middle - width / 2,
   right: middle + width / 2,
 });
@@ -27,7 +33,7 @@ const around = (middle: number, { width }: TextLine): PdfFrame => ({
 export function drawPicture(page: PdfPage, picture: Picture, language: Language): void {
   const { document, faces, left, right } = page;
   const { height, marks } = layOut(picture, language);
-  page.need(height * SCALE + 2 * GAP + 2 * BODY_SIZE * LINE_HEIGHT);
+  page.need(height * SCALE + 2 * GAP + 2 * PDF_BODY_FONT_SIZE * PDF_LINE_HEIGHT);
   const top = page.y + GAP / 2;
   document
     .save()
@@ -42,13 +48,13 @@ export function drawPicture(page: PdfPage, picture: Picture, language: Language)
         .roundedRect(mark.x - mark.width / 2, mark.top, mark.width, mark.height, radius)
         .fillAndStroke(ground, ink);
     } else if (mark.type === 'line') {
-      const colour = mark.tone ? ink : INK.muted;
+      const colour = mark.tone ? ink : PDF_COLOURS.muted;
       if (mark.isDashed) document.dash(5, { space: 4 });
       document.path(`M${mark.from} L${mark.to}`).stroke(colour).undash();
       if (mark.head.length > 0) document.polygon(...mark.head.map((point) => [...point])).fill(colour);
     } else {
       const size = PICTURE_FONT_SIZE;
-      const line = linesOf([{ text: mark.text, style: 'plain' }], {
+      const line = layOutTextLines([{ text: mark.text, style: 'plain' }], {
         faces,
         size,
         width: Infinity,
@@ -61,13 +67,15 @@ export function drawPicture(page: PdfPage, picture: Picture, language: Language)
   }
   document.restore();
   page.y = top + height * SCALE + GAP;
-  const spans = blocksOf(picture.caption[language]).flatMap((block) => ('spans' in block ? block.spans : []));
-  for (const line of linesOf(spans, {
+  const spans = parseMarkdownBlocks(picture.caption[language]).flatMap((block) =>
+    'spans' in block ? block.spans : [],
+  );
+  for (const line of layOutTextLines(spans, {
     faces,
-    size: BODY_SIZE,
+    size: PDF_BODY_FONT_SIZE,
     width: PICTURE_WIDTH * SCALE,
     direction: page.direction,
   }))
-    page.line(line, { ...around((left + right) / 2, line), size: BODY_SIZE, ink: INK.muted });
+    page.line(line, { ...around((left + right) / 2, line), size: PDF_BODY_FONT_SIZE, ink: PDF_COLOURS.muted });
   page.y += GAP;
 }

@@ -3,9 +3,14 @@
 import { buffer } from 'node:stream/consumers';
 import type { Certificate } from '../../../../shared/model/school/certificate.ts';
 import type { Language, Wording } from '../../../../shared/text.ts';
-import { faceFor, loadFaces, type FontFace } from '../../../evidence/fonts.ts';
-import { directionOf, linesOf, widthOnOneLine, type TextDirection } from '../../../evidence/lines.ts';
-import { createPage, INK, type PdfPage } from '../../../evidence/page.ts';
+import { fontFaceForCodePoint, loadFontFaces, type FontFace } from '../../../evidence/fonts.ts';
+import {
+  detectTextDirection,
+  layOutTextLines,
+  unwrappedTextWidth,
+  type TextDirection,
+} from '../../../evidence/lines.ts';
+import { createPdfPage, PDF_COLOURS, type PdfPage } from '../../../evidence/page.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { certificateWords, namesOf, resultWords } from './words.ts';
 
@@ -15,14 +20,14 @@ const GREEN = '#1f8a63';
 
 /** Throws `bad_request` where the fonts lack a letter of a name: nobody wants a code point on a certificate. */
 export async function certificatePdf(certificate: Certificate, first: Language, createdMs: number): Promise<Buffer> {
-  const faces = await loadFaces();
+  const faces = await loadFontFaces();
   const { name, trainer } = namesOf(certificate);
   for (const letter of name.en + name.ar + trainer.en + trainer.ar) {
-    if (/\p{C}/u.test(letter) || faceFor(faces, 'strong', letter.codePointAt(0)!) === null)
+    if (/\p{C}/u.test(letter) || fontFaceForCodePoint(faces, 'strong', letter.codePointAt(0)!) === null)
       throw appError('bad_request', 'exam.letter-not-drawn', { letter: JSON.stringify(letter) });
   }
   const title = `${certificateWords('title')[first]}: ${name[first]}`;
-  const page = await createPage({ faces, direction: 'ltr', title, language: first, createdMs, layout: 'landscape' });
+  const page = await createPdfPage({ faces, direction: 'ltr', title, language: first, createdMs, layout: 'landscape' });
   const bytes = buffer(page.document);
   drawPage(page, certificate, first);
   page.document.addPage();
@@ -50,12 +55,12 @@ function drawPage(page: PdfPage, certificate: Certificate, language: Language): 
   const centreOf = (offset: number): number => middle + (reading === 'rtl' ? -offset : offset);
 
   function centred(words: Wording | string, look: Look): void {
-    const { y, face = 'plain', ink = INK.text, offset = 0, width = 660, isOneLine = false } = look;
+    const { y, face = 'plain', ink = PDF_COLOURS.text, offset = 0, width = 660, isOneLine = false } = look;
     const spans = [{ text: typeof words === 'string' ? words : words[language], style: face }];
-    const size = look.size * (isOneLine ? Math.min(1, (width - 4) / widthOnOneLine(spans, faces, look.size)) : 1);
-    const direction = typeof words === 'string' ? directionOf(spans, 'ltr') : reading;
+    const size = look.size * (isOneLine ? Math.min(1, (width - 4) / unwrappedTextWidth(spans, faces, look.size)) : 1);
+    const direction = typeof words === 'string' ? detectTextDirection(spans, 'ltr') : reading;
     page.y = y + look.size - size;
-    for (const line of linesOf(spans, { faces, size, width, direction })) {
+    for (const line of layOutTextLines(spans, { faces, size, width, direction })) {
       const left = centreOf(offset) - line.width / 2;
       page.line(line, { left, right: left + line.width, size, ink });
     }
@@ -70,20 +75,20 @@ function drawPage(page: PdfPage, certificate: Certificate, language: Language): 
   const values = { ...certificate, trainer: trainer[language] };
   drawFrame(document);
   centred(certificateWords('title'), { y: 92, size: 30, face: 'strong', ink: NIGHT });
-  centred(certificateWords('confirms'), { y: 146, size: 12, ink: INK.muted });
+  centred(certificateWords('confirms'), { y: 146, size: 12, ink: PDF_COLOURS.muted });
   centred(name[language], { y: 164, size: 36, face: 'strong', ink: BLUE, isOneLine: true });
-  rule(226, 0, 380, INK.line);
-  centred(certificateWords('passed'), { y: 234, size: 12, ink: INK.muted });
+  rule(226, 0, 380, PDF_COLOURS.line);
+  centred(certificateWords('passed'), { y: 234, size: 12, ink: PDF_COLOURS.muted });
   centred(certificate.course, { y: 253, size: 17, face: 'strong', ink: NIGHT });
-  centred(certificateWords('topics'), { y: 283, size: 9.5, ink: INK.muted });
+  centred(certificateWords('topics'), { y: 283, size: 9.5, ink: PDF_COLOURS.muted });
 
   const { exam, practical } = resultWords(certificate);
   for (const [{ label, figure, detail }, offset] of [
     [exam, -168],
     [practical, 168],
   ] as const) {
-    document.roundedRect(centreOf(offset) - 160, 314, 320, 92, 8).fill(INK.shade);
-    centred(label, { y: 321, size: 9.5, ink: INK.muted, offset });
+    document.roundedRect(centreOf(offset) - 160, 314, 320, 92, 8).fill(PDF_COLOURS.shade);
+    centred(label, { y: 321, size: 9.5, ink: PDF_COLOURS.muted, offset });
     centred(figure, { y: 334, size: 22, face: 'strong', ink: GREEN, offset });
     centred(detail, { y: 371, size: 8.5, offset, width: 296 });
   }
@@ -94,12 +99,12 @@ function drawPage(page: PdfPage, certificate: Certificate, language: Language): 
     ['code', 226],
   ] as const) {
     centred(values[key], { y: 430, size: 13, face: 'strong', offset, width: 204, isOneLine: true });
-    rule(454, offset, 204, INK.muted);
-    centred(certificateWords(`label.${key}`), { y: 458, size: 8.5, ink: INK.muted, offset });
+    rule(454, offset, 204, PDF_COLOURS.muted);
+    centred(certificateWords(`label.${key}`), { y: 458, size: 8.5, ink: PDF_COLOURS.muted, offset });
   }
 
-  centred(certificateWords('means'), { y: 496, size: 8, ink: INK.muted, width: 720 });
-  centred(certificateWords('verify'), { y: 509, size: 8, ink: INK.muted, width: 720 });
+  centred(certificateWords('means'), { y: 496, size: 8, ink: PDF_COLOURS.muted, width: 720 });
+  centred(certificateWords('verify'), { y: 509, size: 8, ink: PDF_COLOURS.muted, width: 720 });
   centred(certificateWords('key', { fingerprint: certificate.fingerprint }), { y: 527, size: 8 });
 }
 
