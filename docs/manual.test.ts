@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import type { Command } from 'commander';
 import { createCliProgram } from '../main/cli/program.ts';
-import { allTasks } from '../main/features/manual/tasks.ts';
+import { loadManualTasks } from '../main/features/manual/tasks.ts';
 import { placeOf } from '../renderer/places.ts';
 import { groupRunbooks } from '../renderer/features/runbooks/runbook-list.ts';
 import { paletteItems, type PaletteWords } from '../renderer/features/shell/palette-items.ts';
@@ -24,7 +24,7 @@ const read = (path: string): string => readFileSync(join(root, path), 'utf8').re
 const filesLike = (pattern: string): string[] => globSync(pattern, { cwd: root });
 const bare = (words: string): string => words.replaceAll(/[\u2066-\u2069]/g, '');
 
-const tasks = allTasks();
+const tasks = loadManualTasks();
 const program = await createCliProgram();
 const runbooks = new Map((await shippedRunbooks()).map((runbook) => [runbook.id, runbook]));
 

@@ -4,7 +4,7 @@
 import { mkdirSync, rmSync, writeFileSync } from 'node:fs';
 import { dirname, join } from 'node:path';
 import { relative } from 'node:path/posix';
-import { allTasks } from '../main/features/manual/tasks.ts';
+import { loadManualTasks } from '../main/features/manual/tasks.ts';
 import { CHAPTERS, type Task } from '../shared/manual/tasks.ts';
 import { MANUAL_WORDS } from '../shared/manual/words.ts';
 import type { Language } from '../shared/text.ts';
@@ -79,7 +79,7 @@ function linkTo({ id, title, more: [subject] }: Task, language: Language): strin
 }
 
 if (import.meta.main) {
-  const pages = manualPages(allTasks());
+  const pages = manualPages(loadManualTasks());
   rmSync(MANUAL, { recursive: true, force: true });
   for (const [path, text] of pages) {
     mkdirSync(dirname(join(MANUAL, path)), { recursive: true });

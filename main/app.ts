@@ -10,7 +10,7 @@ import { openClassLab } from './school/class-lab/class-lab.ts';
 import { asManagedLab } from './school/class-lab/managed-lab.ts';
 import { createEngine, type EngineOptions } from './engine.ts';
 import { startFeatures } from './features.ts';
-import type { Console, Engine } from './features/feature.ts';
+import type { DisposableRpcClient, Engine } from './features/feature.ts';
 import { collectWhileIdle } from './kit/garbage.ts';
 import { createAuthorise, goesByRunbook } from './rpc/authorise.ts';
 import { createDispatcher, type DispatcherOptions } from './rpc/dispatcher.ts';
@@ -23,7 +23,7 @@ export interface AppOptions extends Omit<EngineOptions, 'lifetime' | 'report' | 
 }
 
 /** `call` and `watch` serve the command line, through the same checks as every wire. */
-export interface App extends Console {
+export interface App extends DisposableRpcClient {
   /** Serves one wire until it closes, the returned function is called, or the app is disposed. */
   serve(wire: Wire): () => void;
   /** True while this engine itself is at that run: its end would be the run's. */

@@ -7,7 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { DEFAULT_NOTIFICATIONS } from '../../shared/model/alerting/notification.ts';
-import { alertmanagerFile, prometheusFile, rulesFile } from '../features/monitoring/files.ts';
+import { alertmanagerFile, prometheusFile, prometheusRulesFile } from '../features/monitoring/files.ts';
 import { freePorts } from '../lab/servers/free-ports.ts';
 import { startAlertmanager, startPrometheus } from '../lab/servers/monitoring.ts';
 import type { MetricsServer } from '../serve/serve-metrics.ts';
@@ -34,7 +34,7 @@ export async function startMonitoringStack(
     const config = join(folder, 'prometheus.yml');
     const kit = { metrics: `127.0.0.1:${metricsPort}`, tokenFile, alertmanager: `127.0.0.1:${alertmanagerPort}` };
     await writeFile(config, prometheusFile({ ...kit, everySeconds: EVERY_SECONDS }));
-    await writeFile(join(folder, 'marsad.rules.yml'), rulesFile());
+    await writeFile(join(folder, 'marsad.rules.yml'), prometheusRulesFile());
     const settings = { ...DEFAULT_NOTIFICATIONS, webhook: { url, secretHeader: 'Authorization' } };
     const [prometheus, alertmanager] = await Promise.all([
       startPrometheus({ lifetime, folder, port: prometheusPort! }, config),

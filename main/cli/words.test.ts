@@ -7,10 +7,10 @@ import type { ProfileRow } from '../../shared/contract/fleet.ts';
 import type { RunbookInfo } from '../../shared/model/run.ts';
 import { chooseProfile } from '../terminal/choose-profile.ts';
 import { exitCodeOfError, exitCodeOfRun } from '../terminal/exit-codes.ts';
-import { progressWords } from '../features/runs/follow-run.ts';
+import { formatRunProgress } from '../features/runs/follow-run.ts';
 import { parseParameters, usageOf } from '../terminal/parameters.ts';
 import { printable } from '../terminal/printable.ts';
-import { wholeRunLines, type RunResult } from '../features/runs/run-view.ts';
+import { formatRunDetails, type RunResult } from '../features/runs/run-view.ts';
 import { table } from '../terminal/table.ts';
 
 const runbook: RunbookInfo = {
@@ -134,9 +134,9 @@ describe('words', () => {
       remainingMs: 39_000,
       detail: null,
     } as const;
-    assert.equal(progressWords(progress), '  412 MB of 1.9 GB, 38 MB/s, 39 s left');
+    assert.equal(formatRunProgress(progress), '  412 MB of 1.9 GB, 38 MB/s, 39 s left');
     assert.equal(
-      progressWords({ ...progress, done: 40, total: 100, unit: 'percent', perSecond: null, remainingMs: null }),
+      formatRunProgress({ ...progress, done: 40, total: 100, unit: 'percent', perSecond: null, remainingMs: null }),
       '  40 %',
     );
   });
@@ -160,7 +160,7 @@ describe('a run that is looked at afterwards', () => {
       next: [],
       error: null,
     };
-    const lines = wholeRunLines(view as unknown as RunResult)
+    const lines = formatRunDetails(view as unknown as RunResult)
       .join('\n')
       .split(/[\n\u2028]/);
     assert.equal(lines[1], '  done      Ping  1 ms');

@@ -9,13 +9,13 @@ import type { Session } from '../fleet/session.ts';
 import { appError } from '../kit/app-error.ts';
 import { toMongoError } from '../mongo/errors.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
-import { askEach, type AskedServers } from './server-lists.ts';
+import { queryEachServer, type ServerFanOutResult } from './server-lists.ts';
 
 /** The driver tells the server of the limit, so that it does not go on working for somebody who has left. */
-export const LOOK = { readPreference: 'secondaryPreferred', maxTimeMS: 8_000 } as const;
+export const MONGO_INSPECT_READ_OPTIONS = { readPreference: 'secondaryPreferred', maxTimeMS: 8_000 } as const;
 
 /** Throws `not_found` where the connection has no MongoDB. */
-export async function knownMongo(
+export async function requireMongoWithState(
   session: Session,
 ): Promise<{ readonly mongo: MongoAccess; readonly fleet: FleetState }> {
   const { mongo } = session;
@@ -24,12 +24,12 @@ export async function knownMongo(
   return { mongo, fleet: state.mongo === null ? await session.reading() : state };
 }
 
-export async function askEachMember<Answer>(
+export async function queryEachMongoMember<Answer>(
   session: Session,
   ask: (client: MongoClient) => Promise<Answer>,
   limits: { readonly signal: AbortSignal; readonly timeoutMs?: number },
-): Promise<AskedServers<MongoMember, Answer>> {
-  const { mongo, fleet } = await knownMongo(session);
+): Promise<ServerFanOutResult<MongoMember, Answer>> {
+  const { mongo, fleet } = await requireMongoWithState(session);
   const members = presentIn(fleet.mongoMembers).filter(({ arbiter }) => !arbiter);
   const askOne = async (member: MongoMember): Promise<Answer> => {
     try {
@@ -38,5 +38,5 @@ export async function askEachMember<Answer>(
       throw toMongoError(error, formatAddress(member));
     }
   };
-  return askEach(members, askOne, limits);
+  return queryEachServer(members, askOne, limits);
 }

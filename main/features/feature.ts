@@ -77,7 +77,7 @@ export interface Engine {
   /** This console, asked as a page asks it: for a feature that joins what others know. Not while a feature starts. */
   self(): RpcClient;
   /** Another console, composed like this one. */
-  openConsole(options: { readonly host: Host; readonly library: RunbookLibrary }): Promise<Console>;
+  openConsole(options: { readonly host: Host; readonly library: RunbookLibrary }): Promise<DisposableRpcClient>;
 }
 
 /** A lab whose machines Marsad controls. main/app.ts hands it to the engine. */
@@ -88,6 +88,6 @@ export interface ManagedLab extends LabProfile {
   controlOf(profile: Profile): LabControl | undefined;
 }
 
-export interface Console extends RpcClient {
+export interface DisposableRpcClient extends RpcClient {
   dispose(): Promise<void>;
 }

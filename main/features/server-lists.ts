@@ -20,7 +20,7 @@ import en from '../terminal/en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export interface AskedServers<Server, Answer> {
+export interface ServerFanOutResult<Server, Answer> {
   readonly answered: readonly { readonly of: Server; readonly server: string; readonly answer: Answer }[];
   readonly unread: readonly UnreadNode[];
   readonly nodes: number;
@@ -30,12 +30,12 @@ export interface AskedServers<Server, Answer> {
 const ANSWER_MS = 10_000;
 
 /** Asks all servers at once. One that is down, late or refuses is named, and holds up nobody. */
-export async function askEach<Server extends Address, Answer>(
+export async function queryEachServer<Server extends Address, Answer>(
   servers: readonly Server[],
   ask: (server: Server) => Promise<Answer>,
   { signal, timeoutMs = ANSWER_MS }: { readonly signal: AbortSignal; readonly timeoutMs?: number },
-): Promise<AskedServers<Server, Answer>> {
-  const answered: AskedServers<Server, Answer>['answered'][number][] = [];
+): Promise<ServerFanOutResult<Server, Answer>> {
+  const answered: ServerFanOutResult<Server, Answer>['answered'][number][] = [];
   const unread: UnreadNode[] = [];
   await Promise.all(
     await askFewAtATime(servers, async (of) => {
@@ -53,7 +53,7 @@ export async function askEach<Server extends Address, Answer>(
 }
 
 /** `most`: no more rows than a screen can use. */
-export function listOf<Row>(
+export function buildRankedList<Row>(
   { nodes, unread }: Pick<ListOf<Row>, 'nodes' | 'unread'>,
   rows: readonly Row[],
   hurts: (row: Row) => number,
@@ -64,7 +64,7 @@ export function listOf<Row>(
 }
 
 /** What `--json` writes beside the rows. */
-export const listShape = (): Omit<JsonShape<ListOf<never>>, 'rows'> => ({
+export const rankedListJsonShape = (): Omit<JsonShape<ListOf<never>>, 'rows'> => ({
   atMs: '',
   more: t('json.more'),
   nodes: t('json.nodes'),
@@ -74,7 +74,7 @@ export const listShape = (): Omit<JsonShape<ListOf<never>>, 'rows'> => ({
 type ListCall = { [Name in CallName]: OutputOf<Name> extends ListOf<unknown> ? Name : never }[CallName];
 
 /** How a command reads such a list. */
-export async function readList<Name extends ListCall>(session: AppSession, name: Name): Promise<OutputOf<Name>> {
+export async function fetchRankedList<Name extends ListCall>(session: AppSession, name: Name): Promise<OutputOf<Name>> {
   const { profile } = await connectProfile(session);
   return session.app.call(name, { profileId: profile.id } as RequestOf<Name>, { signal: session.signal });
 }
@@ -82,16 +82,16 @@ export async function readList<Name extends ListCall>(session: AppSession, name:
 /** `--json` prints the others, too. */
 const LINES = 50;
 
-export interface ListWords<Row> {
+export interface RankedListLayout<Row> {
   readonly title: ViewKey;
   readonly columns: readonly NamedColumn<Row>[];
   /** What an empty list means, where every server has answered. */
   readonly none?: ViewKey;
 }
 
-export function listLines<Row>(
+export function formatRankedList<Row>(
   list: ListOf<Row>,
-  { title, columns, none }: ListWords<Row>,
+  { title, columns, none }: RankedListLayout<Row>,
   draw: Draw,
 ): readonly string[] {
   if (list.nodes === 0) return [draw.say('load.nobody')];

@@ -2,7 +2,7 @@
 
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { SlowQueries } from '../../main/features/mongo-insight/slow-queries.ts';
+import { SlowQueryAggregator } from '../../main/features/mongo-insight/slow-queries.ts';
 import type { BenchRow } from './bench.ts';
 
 const ENTRIES = 1_000_000;
@@ -18,7 +18,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
     return process.memoryUsage().heapUsed;
   };
   const before = held();
-  const found = new SlowQueries();
+  const found = new SlowQueryAggregator();
   const startMs = performance.now();
   let most = 0;
   for (let index = 0; index < ENTRIES; index += 1) {

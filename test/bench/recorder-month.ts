@@ -4,9 +4,14 @@
 import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { openHistoryFile, rowAt, SCALES } from '../../main/features/recorder/history-file.ts';
-import { readLines } from '../../main/features/recorder/read-history.ts';
-import { emptySpan, lineOf, type RecordedSpan, type SpanFrame } from '../../main/features/recorder/span.ts';
+import { openHistoryFile, historyRowRangeAt, HISTORY_RESOLUTIONS } from '../../main/features/recorder/history-file.ts';
+import { readHistorySeries } from '../../main/features/recorder/read-history.ts';
+import {
+  emptyHistorySpan,
+  getOrCreateSpanSeries,
+  type RecordedSpan,
+  type HistorySpanRange,
+} from '../../main/features/recorder/span.ts';
 import { REDIS_FIGURES } from '../../shared/model/redis.ts';
 import type { RecordedFigure } from '../../shared/readings/recorded.ts';
 import { seededRandom } from '../prove/proof.ts';
@@ -25,21 +30,21 @@ export async function bench(): Promise<readonly BenchRow[]> {
   const file = openHistoryFile(join(folder, 'history.db'));
   try {
     const figures = REDIS_FIGURES.map((name) => `redis.${name}` as RecordedFigure);
-    const shapes = SCALES.map((_, scale) =>
-      Array.from({ length: KINDS }, (_each, kind) => wandering(rowAt(scale, 0), kind)),
+    const shapes = HISTORY_RESOLUTIONS.map((_, scale) =>
+      Array.from({ length: KINDS }, (_each, kind) => wandering(historyRowRangeAt(scale, 0), kind)),
     );
     const endMs = START_MS + DAYS * DAY_MS;
     let mostBytes = 0;
     /** Memory at the end of each day. */
     const held: number[] = [];
     for (let dayMs = START_MS; dayMs < endMs; dayMs += DAY_MS) {
-      for (const [scale, { stepMs, steps, keptMs }] of SCALES.entries()) {
+      for (const [scale, { stepMs, steps, keptMs }] of HISTORY_RESOLUTIONS.entries()) {
         if (dayMs < endMs - keptMs) continue; // it would be gone by now
         for (let atMs = dayMs; atMs < dayMs + DAY_MS; atMs += stepMs * steps) {
           file.write(
             figures.map((figure, place) => {
               const { lines } = shapes[scale]![(place + atMs / stepMs / steps) % KINDS]!;
-              return { profileId: 'bench', figure, scale, span: { ...rowAt(scale, atMs), lines } };
+              return { profileId: 'bench', figure, scale, span: { ...historyRowRangeAt(scale, atMs), lines } };
             }),
           );
         }
@@ -60,7 +65,7 @@ export async function bench(): Promise<readonly BenchRow[]> {
         most: 8,
       };
       const times: number[] = [];
-      for (let time = 0; time < 5; time += 1) times.push(await timed(async () => void readLines(file, asked)));
+      for (let time = 0; time < 5; time += 1) times.push(await timed(async () => void readHistorySeries(file, asked)));
       charts.push({ days: lastMs / DAY_MS, ms: median(times) });
     }
     const grown = (process.memoryUsage().rss - heapBefore) / 1e6;
@@ -95,11 +100,11 @@ export async function bench(): Promise<readonly BenchRow[]> {
   }
 }
 
-function wandering(frame: SpanFrame, kind: number): RecordedSpan {
+function wandering(frame: HistorySpanRange, kind: number): RecordedSpan {
   const random = seededRandom(kind + 1);
-  const span = emptySpan(frame);
+  const span = emptyHistorySpan(frame);
   for (let node = 0; node < NODES; node += 1) {
-    const { mean, low, high } = lineOf(span, node.toString(16).padStart(40, '0'));
+    const { mean, low, high } = getOrCreateSpanSeries(span, node.toString(16).padStart(40, '0'));
     let value = Math.round(1000 * random());
     for (let step = 0; step < frame.steps; step += 1) {
       value += Math.round(20 * (random() - 0.5));

@@ -9,8 +9,8 @@ import { REDIS_FIGURES } from '../../shared/model/redis.ts';
 import type { RecordedFigure } from '../../shared/readings/recorded.ts';
 import type { Figures } from '../../shared/readings/recorded-figures.ts';
 import { openHistoryFile } from '../../main/features/recorder/history-file.ts';
-import { readLines } from '../../main/features/recorder/read-history.ts';
-import { createRecording } from '../../main/features/recorder/recording.ts';
+import { readHistorySeries } from '../../main/features/recorder/read-history.ts';
+import { createHistoryBatchWriter } from '../../main/features/recorder/recording.ts';
 import { median, timed, type BenchRow } from './bench.ts';
 import { seededRandom } from '../prove/proof.ts';
 
@@ -76,7 +76,7 @@ function* readings(): Generator<Figures> {
 
 async function record(path: string): Promise<Measured> {
   const file = openHistoryFile(path);
-  const recording = createRecording(file, 'bench');
+  const recording = createHistoryBatchWriter(file, 'bench');
   const source = readings();
   let writeMs = 0;
   for (let second = 0; second < SECONDS; second += 1) {
@@ -90,7 +90,7 @@ async function record(path: string): Promise<Measured> {
   const asked = { profileId: 'bench', figure: FIGURE, fromMs: START_MS, toMs: START_MS + SECONDS * 1000 } as const;
   const times: number[] = [];
   for (let time = 0; time < 9; time += 1)
-    times.push(await timed(async () => void readLines(file, { ...asked, points: 320, most: 8 })));
+    times.push(await timed(async () => void readHistorySeries(file, { ...asked, points: 320, most: 8 })));
   const bytes = file.bytes();
   file.close();
   return { writeMs, bytes, readMs: median(times) };

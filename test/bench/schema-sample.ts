@@ -4,7 +4,7 @@
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Collection, Document } from 'mongodb';
-import { sampledOf, takeSample } from '../../main/features/mongo-data/sample.ts';
+import { summariseSampledDocument, sampleRawDocuments } from '../../main/features/mongo-data/sample.ts';
 import { describeFields } from '../../main/mongo/queries/describe-fields.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { serversIn } from '../fixtures/servers.ts';
@@ -46,10 +46,10 @@ async function measure(what: string, collection: Collection): Promise<BenchRow> 
     return heapUsed + arrayBuffers;
   };
   const before = held();
-  const sample = await takeSample(collection, new AbortController().signal);
+  const sample = await sampleRawDocuments(collection, new AbortController().signal);
   let [most, count] = [0, 0];
   const { fields } = describeFields(
-    sample.map(sampledOf).map(({ id, read }) => ({
+    sample.map(summariseSampledDocument).map(({ id, read }) => ({
       id,
       read() {
         if ((count += 1) % 100 === 0) most = Math.max(most, held() - before);

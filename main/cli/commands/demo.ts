@@ -47,7 +47,8 @@ async function demo(
     import('../../lab/lab.ts'),
   ]);
   // In the environment, so that it reaches the desktop's engine and ends with the demo.
-  if (continuous) process.env[(await import('../../features/continuous/switches.ts')).DEMO_VARIABLE] = 'on';
+  if (continuous)
+    process.env[(await import('../../features/continuous/switches.ts')).DEMO_CONTINUOUS_BACKUP_ENV] = 'on';
   const lab = await startLabWithProgress(session, { keep, small });
   try {
     await showConsole(session, open, monitoring);

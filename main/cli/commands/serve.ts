@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { connectUnattended } from '../../features/schedules/connect-unattended.ts';
-import { readTimerPasswords, type TimerPasswords } from '../../features/schedules/timer-passwords.ts';
+import { readSchedulePasswords, type SchedulePasswords } from '../../features/schedules/timer-passwords.ts';
 import {
   addJsonOption,
   runSession,
@@ -41,7 +41,7 @@ export function registerServe(program: Command): void {
   addJsonOption(serve)
     .addHelpText('after', serveJson())
     .action(async (options: ServeOptions) => {
-      const passwords = await readTimerPasswords();
+      const passwords = await readSchedulePasswords();
       await runWithApp(options, (session) => serveUntilEnded(session, options, passwords), 'browser');
     });
   serve
@@ -56,7 +56,11 @@ export function registerServe(program: Command): void {
     );
 }
 
-async function serveUntilEnded(session: AppSession, options: ServeOptions, passwords: TimerPasswords): Promise<void> {
+async function serveUntilEnded(
+  session: AppSession,
+  options: ServeOptions,
+  passwords: SchedulePasswords,
+): Promise<void> {
   const { runBrowserMode } = await import('../browser-mode.ts');
   const how = {
     ...parsePortOption(options.port),

@@ -3,8 +3,8 @@
 import type { Command } from 'commander';
 import type { ApprovalKey, InspectedRequest } from '../../../shared/contract/approvals.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { makePlan } from '../runbooks/plan-command.ts';
-import { planLines, planView } from '../runbooks/plan-view.ts';
+import { planRunbookFromArgs } from '../runbooks/plan-command.ts';
+import { formatPlanLines, planView } from '../runbooks/plan-view.ts';
 import { style, writeDocument } from '../../terminal/printer.ts';
 import { readPassphrase } from '../../terminal/passwords.ts';
 import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
@@ -104,12 +104,12 @@ async function request(
   { out = '', reason = '' }: FileOptions,
 ): Promise<void> {
   const { app, printer, signal } = session;
-  const { plan, view } = await makePlan(session, runbookId, words);
+  const { plan, view } = await planRunbookFromArgs(session, runbookId, words);
   const { profileId, parameters, from, hash: planHash } = plan;
   const choice = { profileId, runbookId, parameters: { ...parameters }, from, planHash, reason };
   const path = await writeDocument(out, await app.call('approvals.request', choice, { signal }));
   printer.result({ file: path }, () => [
-    ...planLines(view),
+    ...formatPlanLines(view),
     '',
     t('requestWritten', { file: path, target: plan.target }),
   ]);
@@ -134,7 +134,7 @@ function requestLines(seen: InspectedRequest): string[] {
   return [
     t('asks', { requester, at: createdMs, profile: profileName, reason: reason || t('noReason') }),
     '',
-    ...planLines(planView(plan, seen)),
+    ...formatPlanLines(planView(plan, seen)),
     ...problems.map(({ text, blocks }) => style(blocks ? 'red' : 'yellow', text[spokenLanguage()])),
   ];
 }

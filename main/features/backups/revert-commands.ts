@@ -27,7 +27,12 @@ import { printable } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { LONGEST_PREVIEW_MS, notingStages, runCommand, wholeNumber } from './timeline-commands.ts';
+import {
+  RESTORE_PREVIEW_TIMEOUT_MS,
+  previewStagePrinter,
+  formatRunbookCommandLine,
+  integerOptionParser,
+} from './timeline-commands.ts';
 
 const t = terminalWords(en, ar);
 
@@ -69,8 +74,8 @@ export function registerValueHistory(backups: Command): void {
         session,
         'timeline.history',
         { profileId, of, days, limit },
-        notingStages(session),
-        LONGEST_PREVIEW_MS,
+        previewStagePrinter(session),
+        RESTORE_PREVIEW_TIMEOUT_MS,
       );
       return { ...result!, profileId };
     },
@@ -86,17 +91,17 @@ export function registerValueHistory(backups: Command): void {
         ...(moreFields > 0 ? [`  ${draw.say(viewText('revert.history.moreFields', { more: moreFields }))}`] : []),
         changed.length === 0
           ? `  ${draw.say('revert.history.same')}`
-          : draw.command(runCommand('backup.revert', revert, profileId)),
+          : draw.command(formatRunbookCommandLine('backup.revert', revert, profileId)),
       ]),
       ...(moreChanges > 0 ? ['', draw.say(viewText('revert.history.more', { more: moreChanges }))] : []),
     ],
   })
     .option('--key <key>', t('help.backups.history.key'))
-    .option('--redis-database <number>', t('help.backups.preview.database'), wholeNumber(0))
+    .option('--redis-database <number>', t('help.backups.preview.database'), integerOptionParser(0))
     .option('--collection <name>', t('help.backups.history.collection'))
     .option('--id <id>', t('help.backups.history.id'))
-    .option('--days <days>', t('help.backups.timeline.days'), wholeNumber(1))
-    .option('--limit <count>', t('help.backups.history.limit'), wholeNumber(1));
+    .option('--days <days>', t('help.backups.timeline.days'), integerOptionParser(1))
+    .option('--limit <count>', t('help.backups.history.limit'), integerOptionParser(1));
 }
 
 export function registerConflicts(backups: Command): void {
@@ -138,16 +143,22 @@ function rowLines(rows: readonly RevertRow[], draw: Draw): readonly string[] {
   );
 }
 
-export async function previewOfPlan(
+export async function previewRevertPlan(
   session: AppSession,
   { profileId, parameters }: Plan,
 ): Promise<readonly RevertPreview[]> {
   return (
-    await stateOf(session, 'timeline.revert', { profileId, parameters }, notingStages(session), LONGEST_PREVIEW_MS)
+    await stateOf(
+      session,
+      'timeline.revert',
+      { profileId, parameters },
+      previewStagePrinter(session),
+      RESTORE_PREVIEW_TIMEOUT_MS,
+    )
   ).result!;
 }
 
-export function previewLines(previews: readonly RevertPreview[]): readonly string[] {
+export function formatRevertPreviews(previews: readonly RevertPreview[]): readonly string[] {
   const draw = drawIn(spokenLanguage());
   return previews.flatMap((preview) => [
     ...draw.section(`timeline.${preview.database}`, [

@@ -23,7 +23,7 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 const DAY_MS = 86_400_000;
-export const LONGEST_PREVIEW_MS = DAY_MS;
+export const RESTORE_PREVIEW_TIMEOUT_MS = DAY_MS;
 const NAMES_WITHIN_MS = 20_000;
 const PERIOD = fields('fromMs', 'toMs');
 const SPAN = { ...PERIOD, branch: '' } as const;
@@ -68,15 +68,15 @@ export function registerTimeline(backups: Command): void {
       ...draw.section('timeline.marks', [
         ...marks.flatMap((mark) => [
           `${draw.cell({ value: mark.atMs, as: 'time' })}  ${draw.health('critical', markWords(mark))}`,
-          ...(mark.revert ? [draw.command(runCommand('backup.revert', mark.revert, profileId))] : []),
+          ...(mark.revert ? [draw.command(formatRunbookCommandLine('backup.revert', mark.revert, profileId))] : []),
           mark.restore
-            ? draw.command(runCommand('backup.restore', mark.restore, profileId))
+            ? draw.command(formatRunbookCommandLine('backup.restore', mark.restore, profileId))
             : `  ${draw.say('timeline.notCovered')}`,
         ]),
         ...(moreMarks > 0 ? [t('timeline.more', { moreMarks })] : []),
       ]),
     ],
-  }).option('--days <days>', t('help.backups.timeline.days'), wholeNumber(1));
+  }).option('--days <days>', t('help.backups.timeline.days'), integerOptionParser(1));
 }
 
 export function registerRecover(backups: Command): void {
@@ -110,7 +110,7 @@ export function registerRecover(backups: Command): void {
             ...deploymentWords(each).map(draw.say),
             ...laneLines(each.lanes, draw),
             draw.say('recover.last'),
-            draw.command(runCommand('backup.restore', each.restore, profileId)),
+            draw.command(formatRunbookCommandLine('backup.restore', each.restore, profileId)),
             '',
           ]),
   });
@@ -125,13 +125,17 @@ function laneLines(lanes: readonly LaneCoverage[], draw: Draw): readonly string[
   );
 }
 
-export function runCommand(runbookId: string, parameters: Readonly<Record<string, string>>, profileId: string): string {
+export function formatRunbookCommandLine(
+  runbookId: string,
+  parameters: Readonly<Record<string, string>>,
+  profileId: string,
+): string {
   const words = Object.entries(parameters).map(([name, value]) => `${name}=${shellWord(printable(value))}`);
   return ['run', runbookId, ...words, '--profile', shellWord(profileId)].join(' ');
 }
 
 /** Prints each stage of a preview as it begins, and returns true at the last one. */
-export function notingStages({ printer }: AppSession): (state: PreviewState<unknown>) => boolean {
+export function previewStagePrinter({ printer }: AppSession): (state: PreviewState<unknown>) => boolean {
   let last = '';
   return ({ stage }) => {
     if (stage !== last && stage !== 'done') printer.note(drawIn(spokenLanguage()).say(`timeline.stage.${stage}`));
@@ -140,7 +144,7 @@ export function notingStages({ printer }: AppSession): (state: PreviewState<unkn
   };
 }
 
-export function wholeNumber(least: number): (typed: string) => number {
+export function integerOptionParser(least: number): (typed: string) => number {
   return (typed) => {
     if (/^\d{1,5}$/.test(typed) && Number(typed) >= least) return Number(typed);
     throw new InvalidArgumentError(t('timeline.wholeNumber', { least }));
@@ -176,7 +180,9 @@ export function registerPreview(backups: Command): void {
         collections,
         id,
       };
-      return (await stateOf(session, 'timeline.preview', request, notingStages(session), LONGEST_PREVIEW_MS)).result!;
+      return (
+        await stateOf(session, 'timeline.preview', request, previewStagePrinter(session), RESTORE_PREVIEW_TIMEOUT_MS)
+      ).result!;
     },
     lines: ({ value, changes, expired, collections = [] }, draw) => [
       ...(value ? draw.section('timeline.past', valueLines(value.past, draw)) : []),
@@ -189,7 +195,7 @@ export function registerPreview(backups: Command): void {
     .requiredOption('--at <time>', t('help.backups.preview.at'))
     .option('--key <key>', t('help.backups.preview.key'))
     .option('--keys <pattern>', t('help.backups.preview.keys'))
-    .option('--redis-database <number>', t('help.backups.preview.database'), wholeNumber(0))
+    .option('--redis-database <number>', t('help.backups.preview.database'), integerOptionParser(0))
     .option('--collections <names>', t('help.backups.preview.collections'))
     .option('--id <id>', t('help.backups.preview.id'));
 }

@@ -1,14 +1,14 @@
 import assert from 'node:assert/strict';
 import { execFileSync } from 'node:child_process';
 import { test } from 'node:test';
-import { commandOf } from './cache-advice-command.ts';
+import { advisedRunbookCommandLine } from './cache-advice-command.ts';
 
 test(
   'a shell passes on the name of a family, and runs nothing that stands in it',
   { skip: process.platform === 'win32' },
   () => {
     const pattern = '$(echo run)`echo run`\'"; echo run\\*:*';
-    const command = commandOf({ id: 'redis.expire-keys', parameters: { pattern, after: '1 d' } });
+    const command = advisedRunbookCommandLine({ id: 'redis.expire-keys', parameters: { pattern, after: '1 d' } });
     const words = execFileSync('sh', ['-c', `printf '%s\\n' ${command}`], { encoding: 'utf8' })
       .trimEnd()
       .split('\n');

@@ -72,7 +72,7 @@ export function registerCacheAdvice(program: Command): void {
       ...view.advice.flatMap(({ says, reading, tone, runbooks }) => [
         draw.cell({ value: says, tone }),
         `  ${draw.say(reading)}`,
-        ...runbooks.map((runbook) => draw.command(commandOf(runbook))),
+        ...runbooks.map((runbook) => draw.command(advisedRunbookCommandLine(runbook))),
         '',
       ]),
       ...draw.section('load.unread', draw.table(UNREAD_COLUMNS, view.unread)),
@@ -92,7 +92,7 @@ export function registerCacheAdvice(program: Command): void {
 }
 
 /** To be copied into a shell, which must run nothing that stands in the name of a key. */
-export function commandOf({ id, parameters }: AdvisedRunbook): string {
+export function advisedRunbookCommandLine({ id, parameters }: AdvisedRunbook): string {
   const words = Object.entries(parameters).map(([name, value]) => `${name}=${shellWord(value)}`);
   return ['run', id, ...words].join(' ');
 }

@@ -19,8 +19,8 @@ import { keyspaceOf, numberOf, parseInfo, type RedisInfo } from '../../redis/rea
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { UnreadNode } from '../../../shared/contract/redis/insight.ts';
-import { databasesOf } from '../redis-insight/databases.ts';
-import { askEachNode, type NodeReply } from '../redis-insight/each-node.ts';
+import { databaseKeyCountsOfNodes } from '../redis-insight/databases.ts';
+import { queryEachRedisNode, type NodeReply } from '../redis-insight/each-node.ts';
 
 /** An operator waits for the answer, so it takes no longer than this. */
 const LONGEST_MS = 4_000;
@@ -39,7 +39,7 @@ export async function readCacheReport(
   signal: AbortSignal,
   { database: wanted, isBrief }: { readonly database?: number | undefined; readonly isBrief: boolean },
 ): Promise<CacheReport> {
-  const asked = await askEachNode(
+  const asked = await queryEachRedisNode(
     session,
     [
       ['INFO', 'all'],
@@ -73,7 +73,7 @@ export async function readCacheReport(
   return {
     atMs: clock.now(),
     database,
-    databases: databasesOf(asked),
+    databases: databaseKeyCountsOfNodes(asked),
     servers: infos,
     unread: [...asked.unread, ...unread],
     seen: tallies.reduce((sum, { groups }) => sum + groups.seen, 0),

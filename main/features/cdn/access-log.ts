@@ -7,7 +7,7 @@ import { wordingsOf } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { openPlain } from '../../kit/files/plain-file.ts';
 import { isOwnRequest } from '../../kit/user-agents.ts';
-import { statusOfWord } from './cache-status.ts';
+import { parseCdnCacheStatus } from './cache-status.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -55,7 +55,7 @@ async function newestLines(file: string): Promise<readonly string[]> {
 function statusOfLine(line: string): CacheStatus {
   const own = line.replaceAll(/"(?:\\.|[^"\\])*"/g, (quoted) => (/^"\w*"$/.test(quoted) ? quoted : '""'));
   const bare = own.replaceAll(/"\w*"/g, '""');
-  return statusOfWord((bare.match(STATUS) ?? own.match(STATUS))?.at(-1) ?? '');
+  return parseCdnCacheStatus((bare.match(STATUS) ?? own.match(STATUS))?.at(-1) ?? '');
 }
 
 /** `$time_local` or `$time_iso8601`. */

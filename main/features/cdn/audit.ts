@@ -7,7 +7,7 @@ import { isTimeout, httpFailureReason, sendHttp, type HttpResponse } from '../..
 import { isOnSite } from '../../fleet/profiles/site-of.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { USER_AGENTS } from '../../kit/user-agents.ts';
-import { judge } from './judge.ts';
+import { evaluateCacheHeaders } from './judge.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -23,7 +23,7 @@ const MAX_BODY_BYTES = 2_000_000;
 /** Caches store one variant per encoding, so the audit asks for the one that browsers get. */
 const HEADERS = { 'user-agent': USER_AGENTS.cdnAudit, 'accept-encoding': 'gzip, deflate, br' };
 
-export function auditAddresses(site: SiteTarget, signal: AbortSignal): Promise<AuditedAddress[]> {
+export function auditCdnUrls(site: SiteTarget, signal: AbortSignal): Promise<AuditedAddress[]> {
   return atOnce(site.addresses, AT_ONCE, (address, stopped) => auditOne(site, address, stopped), signal);
 }
 
@@ -52,7 +52,7 @@ async function auditOne(site: SiteTarget, address: string, signal: AbortSignal):
     } else if (status === 200) answers.push(toHeaders(answer));
     else return unknown(words('why.status', { status }));
   }
-  return { ...place(), ...judge(url.pathname, answers) };
+  return { ...place(), ...evaluateCacheHeaders(url.pathname, answers) };
 }
 
 /** The answer, or why there is none. */

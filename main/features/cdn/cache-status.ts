@@ -3,7 +3,7 @@
 import { CACHE_STATUSES, type CacheStatus } from '../../../shared/model/ready/cdn.ts';
 
 /** The cache that is nearest to the visitor counts: the headers of those behind it may be as old as its copy. */
-export function cacheStatusOf(headers: Headers): CacheStatus {
+export function cacheStatusFromHeaders(headers: Headers): CacheStatus {
   const listed = (name: string): string[] =>
     headers
       .get(name)
@@ -11,10 +11,10 @@ export function cacheStatusOf(headers: Headers): CacheStatus {
       .split(',') ?? [];
   // Each cache adds itself at the end of a list.
   const chain = [
-    ...listed('x-cache').map(statusOfWord),
-    ...listed('x-cache-status').map(statusOfWord),
+    ...listed('x-cache').map(parseCdnCacheStatus),
+    ...listed('x-cache-status').map(parseCdnCacheStatus),
     ...listed('cache-status').map(statusOfMember),
-    ...listed('cf-cache-status').map(statusOfWord),
+    ...listed('cf-cache-status').map(parseCdnCacheStatus),
   ];
   // One that did not look passed the request on, so what the next one says is about this very request.
   const said = chain.findLast((status) => !['NONE', 'DYNAMIC', 'BYPASS'].includes(status));
@@ -22,7 +22,7 @@ export function cacheStatusOf(headers: Headers): CacheStatus {
 }
 
 /** `HIT`, `Miss from cloudfront`, `TCP_MEM_HIT`, `RefreshHit from cloudfront`. */
-export function statusOfWord(said: string): CacheStatus {
+export function parseCdnCacheStatus(said: string): CacheStatus {
   const [word = ''] = said.trim().toUpperCase().split(' ');
   if (/REFRESH_?HIT/.test(word)) return 'REVALIDATED';
   if (word === 'UPDATING') return 'STALE';

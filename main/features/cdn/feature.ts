@@ -7,8 +7,9 @@ export const feature: Feature<typeof cdnContract> = {
   contract: cdnContract,
   start: (engine) => ({
     'cdn.audit': async ({ profileId }, { signal }) =>
-      (await import('./kept-audit.ts')).auditAndKeep(engine, profileId, signal),
-    'cdn.latest': async ({ profileId }) => (await import('./kept-audit.ts')).latestAudit(engine, profileId),
-    'cdn.files': async ({ profileId }) => (await import('./rule-files.ts')).ruleFiles(engine.fleet.profile(profileId)),
+      (await import('./kept-audit.ts')).runAndSaveCdnAudit(engine, profileId, signal),
+    'cdn.latest': async ({ profileId }) => (await import('./kept-audit.ts')).readLatestCdnAudit(engine, profileId),
+    'cdn.files': async ({ profileId }) =>
+      (await import('./rule-files.ts')).cdnRuleFiles(engine.fleet.profile(profileId)),
   }),
 };

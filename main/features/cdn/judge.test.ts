@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { cacheStatusOf } from './cache-status.ts';
-import { judge } from './judge.ts';
+import { cacheStatusFromHeaders } from './cache-status.ts';
+import { evaluateCacheHeaders } from './judge.ts';
 
 test('the cache status is read from the header of each kind of cache', () => {
   const cases: readonly (readonly [Record<string, string>, string])[] = [
@@ -21,7 +21,7 @@ test('the cache status is read from the header of each kind of cache', () => {
     [{ 'cache-status': 'Edge; fwd=bypass' }, 'BYPASS'],
   ];
   for (const [headers, status] of cases)
-    assert.equal(cacheStatusOf(new Headers(headers)), status, JSON.stringify(headers));
+    assert.equal(cacheStatusFromHeaders(new Headers(headers)), status, JSON.stringify(headers));
 });
 
 test('an address is judged by how long caches may keep it, and by what they did', () => {
@@ -47,6 +47,10 @@ test('an address is judged by how long caches may keep it, and by what they did'
   ];
   for (const [path, control, others, state] of cases) {
     const headers = new Headers({ ...others, ...(control && { 'cache-control': control }) });
-    assert.equal(judge(path, [headers, headers]).state, state, `${path} ${control} ${JSON.stringify(others)}`);
+    assert.equal(
+      evaluateCacheHeaders(path, [headers, headers]).state,
+      state,
+      `${path} ${control} ${JSON.stringify(others)}`,
+    );
   }
 });

@@ -3,7 +3,7 @@
 import CachePolicy from 'http-cache-semantics';
 import { isHit, ruleOf, type AuditedAddress, type CdnRule } from '../../../shared/model/ready/cdn.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
-import { cacheStatusOf } from './cache-status.ts';
+import { cacheStatusFromHeaders } from './cache-status.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -32,10 +32,13 @@ function lifetimeOf(headers: Headers, shared: boolean): number {
 }
 
 /** `answers`: the headers of requests that all ended with 200, in their order. */
-export function judge(path: string, answers: readonly Headers[]): Omit<AuditedAddress, 'address' | 'leadsTo'> {
+export function evaluateCacheHeaders(
+  path: string,
+  answers: readonly Headers[],
+): Omit<AuditedAddress, 'address' | 'leadsTo'> {
   const last = answers.at(-1)!;
   const rule = ruleOf(path);
-  const statuses = answers.map(cacheStatusOf);
+  const statuses = answers.map(cacheStatusFromHeaders);
   const cacheControl = last.get('cache-control');
   const lifetimeSeconds = lifetimeOf(last, true);
   const isPrivate = /\b(?:private|no-store)\b(?!=)/i.test(cacheControl ?? '');

@@ -16,16 +16,16 @@ const fileOf = ({ host, fleet, reportFile }: Engine, profileId: string) =>
   });
 
 /** Null where there was none, or where it saw other addresses than the site has now. */
-export async function latestAudit(engine: Engine, profileId: string): Promise<CdnAudit | null> {
+export async function readLatestCdnAudit(engine: Engine, profileId: string): Promise<CdnAudit | null> {
   const audit = await fileOf(engine, profileId).read();
   const listed = engine.fleet.profile(profileId).site?.addresses ?? [];
   return audit?.addresses.map(({ address }) => address).join(' ') === listed.join(' ') ? audit : null;
 }
 
-export async function auditAndKeep(engine: Engine, profileId: string, signal: AbortSignal): Promise<CdnAudit> {
-  const [{ auditAddresses }, { readAccessLog }] = await Promise.all([import('./audit.ts'), import('./access-log.ts')]);
+export async function runAndSaveCdnAudit(engine: Engine, profileId: string, signal: AbortSignal): Promise<CdnAudit> {
+  const [{ auditCdnUrls }, { readAccessLog }] = await Promise.all([import('./audit.ts'), import('./access-log.ts')]);
   const site = siteOf(engine.fleet.profile(profileId));
-  const addresses = await auditAddresses(site, signal);
+  const addresses = await auditCdnUrls(site, signal);
   // Read last: the audit's own lines show whether the log names user agents.
   const log = site.accessLog === undefined ? null : await readAccessLog(site.accessLog);
   const own = tallyOf(addresses.flatMap(({ statuses }) => statuses));

@@ -5,7 +5,7 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import { CDN_RULES, type CdnRule } from '../../../shared/model/ready/cdn.ts';
 import { nginxLiteral, nginxWord } from '../../kit/writers/config-text.ts';
 
-export function ruleFiles({ id, site }: Pick<Profile, 'id' | 'site'>): OutputOf<'cdn.files'> {
+export function cdnRuleFiles({ id, site }: Pick<Profile, 'id' | 'site'>): OutputOf<'cdn.files'> {
   return {
     worker: [{ name: 'worker.js', content: WORKER }],
     nginx: [
@@ -78,7 +78,7 @@ export default {
 const KEPT = CDN_RULES.filter(({ seconds }) => seconds > 0);
 
 /** `$site_private` keeps an answer out of the cache, and `$site_<rule>` is the value of `expires`. The provisioning kit has them, too. */
-export const PRIVACY_MAPS = `map "$http_cookie$http_authorization" $site_signed_in { "" no; default yes; }
+export const NGINX_CACHE_PRIVACY_MAPS = `map "$http_cookie$http_authorization" $site_signed_in { "" no; default yes; }
 map $upstream_http_set_cookie $site_sets_cookie { "" no; default yes; }
 
 # What a signed-in visitor got is shared only where the origin calls it public.
@@ -97,7 +97,7 @@ const httpLines = (folder: string): string => `# Cache rules, written by Marsad.
 proxy_cache_path ${nginxWord(folder)} levels=1:2 keys_zone=site:10m max_size=1g inactive=30d;
 log_format site_cache '[$time_local] "$request" $status "$http_user_agent" cache=$upstream_cache_status';
 
-${PRIVACY_MAPS}
+${NGINX_CACHE_PRIVACY_MAPS}
 `;
 
 /** What stands behind `location`. */

@@ -20,7 +20,7 @@ interface Assuring {
 }
 
 /** Runs `backup.prove-replay` on the newest full backup, once. The board tells its verdict. */
-export async function proveNewest(
+export async function verifyReplayToNewestBackup(
   { engine, session, signal }: Assuring,
   database: ContinuousDatabase,
   bases: BaseBackups,

@@ -79,7 +79,7 @@ export function createBaseBackups(engine: Engine, session: Session, signal: Abor
 }
 
 /** True if the newest full backup is over a day old, or if replaying what was saved since would take longer than loading it. */
-export async function isBaseDue(
+export async function isBaseBackupDue(
   { backups, profile }: Pick<Session, 'backups' | 'profile'>,
   database: ContinuousDatabase,
   kind: BackupSliceAdapter,

@@ -83,7 +83,7 @@ export function registerContinuous(backups: Command): void {
     .description(t('help.run'))
     .addHelpText('after', `\nJSON (--json), ${t('json.run')}:\n  profileId, side, phase, savedUpToMs, rpoMs, error`)
     .action(async (_options: object, command: Command) =>
-      (await import('./run-command.ts')).runContinuous(command.optsWithGlobals<CommonOptions>(), sideLine),
+      (await import('./run-command.ts')).runContinuousBackup(command.optsWithGlobals<CommonOptions>(), sideLine),
     );
   addView(continuous, {
     name: 'unit',
@@ -91,7 +91,7 @@ export function registerContinuous(backups: Command): void {
     servers: [],
     json: fields('name', 'content', 'install'),
     async read({ printer }) {
-      const unit = (await import('../schedules/units.ts')).continuousUnit();
+      const unit = (await import('../schedules/units.ts')).continuousBackupSystemdUnit();
       for (const line of [t('toInstall'), ...unit.install.map((each) => `  ${each}`)]) printer.note(line);
       return unit;
     },

@@ -10,7 +10,7 @@ interface Database {
   slices(): Promise<BackupSliceAdapter>;
 }
 
-export const DATABASES: Readonly<Record<ContinuousDatabase, Database>> = {
+export const CONTINUOUS_BACKUP_ADAPTERS: Readonly<Record<ContinuousDatabase, Database>> = {
   mongo: {
     follow: async ({ mongo }, following) =>
       (await import('../../backup/mongo/oplog/follow-oplog.ts')).followOplog({ ...following, access: mongo! }),

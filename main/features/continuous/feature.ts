@@ -5,5 +5,5 @@ import type { Feature } from '../feature.ts';
 
 export const feature: Feature<typeof continuousContract> = {
   contract: continuousContract,
-  start: async (engine) => (await import('./handlers.ts')).continuousHandlers(engine),
+  start: async (engine) => (await import('./handlers.ts')).continuousBackupHandlers(engine),
 };

@@ -16,13 +16,13 @@ import { writeRtoTarget } from '../../backup/recovery/rto-files.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
-import { createService, type ContinuousService } from './service.ts';
-import { createSwitches } from './switches.ts';
+import { createContinuousBackups, type ContinuousBackups } from './service.ts';
+import { createContinuousBackupFlags } from './switches.ts';
 
-export function continuousHandlers(engine: Engine): Handlers<typeof continuousContract> {
+export function continuousBackupHandlers(engine: Engine): Handlers<typeof continuousContract> {
   const { fleet, clock } = engine;
-  const switches = createSwitches(engine);
-  const service = createService(engine, switches);
+  const switches = createContinuousBackupFlags(engine);
+  const service = createContinuousBackups(engine, switches);
   if (engine.host.face !== 'command-line') service.start(null);
 
   /** The board of every console warns from now on, also while none saves; or no longer. */
@@ -83,7 +83,7 @@ export function continuousHandlers(engine: Engine): Handlers<typeof continuousCo
 
 async function statusOf(
   { fleet, clock }: Engine,
-  service: ContinuousService,
+  service: ContinuousBackups,
   profileId: string,
   enabled: boolean,
 ): Promise<ContinuousStatus> {

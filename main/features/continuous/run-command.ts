@@ -7,7 +7,7 @@ import { chooseProfile } from '../../terminal/choose-profile.ts';
 import { printable } from '../../terminal/printable.ts';
 import { requireReadable, runWithApp, stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
 import { connectUnattended } from '../schedules/connect-unattended.ts';
-import { readTimerPasswords, type TimerPasswords } from '../schedules/timer-passwords.ts';
+import { readSchedulePasswords, type SchedulePasswords } from '../schedules/timer-passwords.ts';
 
 const LOOK_EVERY_MS = 2000;
 
@@ -17,12 +17,12 @@ const isOrphaned = (): boolean => wasLaunched && process.env['LAUNCHER_OF_MARSAD
 
 type LineOf = (status: DatabaseStatus) => string;
 
-export async function runContinuous(options: CommonOptions, lineOf: LineOf): Promise<void> {
-  const passwords = await readTimerPasswords();
+export async function runContinuousBackup(options: CommonOptions, lineOf: LineOf): Promise<void> {
+  const passwords = await readSchedulePasswords();
   await runWithApp(options, (session) => runUntilEnded(session, passwords, lineOf));
 }
 
-async function runUntilEnded(session: AppSession, passwords: TimerPasswords, lineOf: LineOf): Promise<void> {
+async function runUntilEnded(session: AppSession, passwords: SchedulePasswords, lineOf: LineOf): Promise<void> {
   const { app, printer, options, signal } = session;
   const rowsNow = async () => Object.values((await stateOf(session, 'profiles.watch', {})).profiles);
   const only = options.profile === undefined ? null : chooseProfile(await rowsNow(), options.profile).profile.id;

@@ -12,10 +12,10 @@ import { WorkerPool } from '../../backup/workers/worker-pool.ts';
 import type { Session } from '../../fleet/session.ts';
 import { mapError } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
-import { createBaseBackups, isBaseDue, type BaseBackups } from './bases.ts';
-import { DATABASES } from './databases.ts';
+import { createBaseBackups, isBaseBackupDue, type BaseBackups } from './bases.ts';
+import { CONTINUOUS_BACKUP_ADAPTERS } from './databases.ts';
 import { applyRetention } from './retention.ts';
-import { proveNewest } from './assurance.ts';
+import { verifyReplayToNewestBackup } from './assurance.ts';
 import { requireRestorable } from './restorable.ts';
 
 const TIDY_EVERY_MS = 60_000;
@@ -25,7 +25,7 @@ const CHECK_EVERY_MS = 24 * 3_600_000;
 const READ_AGAIN_MS = 3_600_000;
 const LONGEST_PAUSE_MS = 8000;
 
-export interface DatabaseState {
+export interface DatabaseBackupState {
   phase: 'starting' | 'base' | 'saving' | 'retrying';
   savedUpToMs: number | null;
   /** While `saving`, it is the error of housekeeping. */
@@ -37,19 +37,19 @@ export interface DatabaseState {
   unreachableRto?: { readonly objectiveMs: number; readonly leastMs: number } | undefined;
 }
 
-export type DatabaseStates = Partial<Record<ContinuousDatabase, DatabaseState>>;
+export type DatabaseBackupStates = Partial<Record<ContinuousDatabase, DatabaseBackupState>>;
 
-export interface SavingContext {
+export interface ContinuousBackupContext {
   readonly engine: Engine;
   readonly session: Session;
   /** Has an entry for each database to follow, and is kept up to date. */
-  readonly states: DatabaseStates;
+  readonly states: DatabaseBackupStates;
   readonly signal: AbortSignal;
   isHeld(): boolean;
 }
 
 /** Resolves after `signal` has aborted and what was pending is saved. Never rejects. */
-export async function saveAll(saving: SavingContext): Promise<void> {
+export async function runBackupFollowers(saving: ContinuousBackupContext): Promise<void> {
   const bases = createBaseBackups(saving.engine, saving.session, saving.signal);
   const databases = Object.keys(saving.states) as ContinuousDatabase[];
   await Promise.all([
@@ -68,7 +68,7 @@ export async function saveAll(saving: SavingContext): Promise<void> {
 }
 
 async function keepFollowing(
-  { engine, session, states, signal }: SavingContext,
+  { engine, session, states, signal }: ContinuousBackupContext,
   database: ContinuousDatabase,
   bases: BaseBackups,
 ) {
@@ -98,7 +98,7 @@ async function keepFollowing(
   });
   while (!signal.aborted) {
     try {
-      await DATABASES[database].follow(session, following());
+      await CONTINUOUS_BACKUP_ADAPTERS[database].follow(session, following());
     } catch (thrown) {
       if (signal.aborted) return;
       onTrouble(thrown);
@@ -108,14 +108,18 @@ async function keepFollowing(
 }
 
 /** Tidying, renewing the full backup and proving go on side by side: each may take hours. */
-async function keepTidy(saving: SavingContext, database: ContinuousDatabase, bases: BaseBackups): Promise<void> {
+async function keepTidy(
+  saving: ContinuousBackupContext,
+  database: ContinuousDatabase,
+  bases: BaseBackups,
+): Promise<void> {
   const { engine, session, states, signal, isHeld } = saving;
   const { clock, log } = engine;
   const state = states[database]!;
   async function tidy(): Promise<void> {
     const { profile, backups } = session;
     const [storeId = '', ...copyTo] = profile.stores.map(({ id }) => id);
-    const kind = await DATABASES[database].slices();
+    const kind = await CONTINUOUS_BACKUP_ADAPTERS[database].slices();
     const pool = new WorkerPool({ isGentle: true });
     const target = { storeId, profileId: profile.id, operator: engine.operator(), clock, pool, signal };
     await runSliceHousekeeping({ ...target, backups, side: database, kind, copyTo, mayRemove: isHeld }).finally(() =>
@@ -124,7 +128,7 @@ async function keepTidy(saving: SavingContext, database: ContinuousDatabase, bas
   }
   async function renewBase(): Promise<void> {
     if (state.phase !== 'saving') return;
-    if (await isBaseDue(session, database, await DATABASES[database].slices(), clock.now()))
+    if (await isBaseBackupDue(session, database, await CONTINUOUS_BACKUP_ADAPTERS[database].slices(), clock.now()))
       await bases.take(database, 'low');
   }
   async function keepRto(): Promise<void> {
@@ -135,7 +139,7 @@ async function keepTidy(saving: SavingContext, database: ContinuousDatabase, bas
     state.unreachableRto = verdict === 'unreachable' ? { objectiveMs: objectiveMs!, leastMs: leastMs! } : undefined;
     if (state.phase === 'saving' && isDueForRto(forecast, database, clock.now())) await bases.take(database, 'low');
   }
-  const prove = (): Promise<void> => proveNewest(saving, database, bases);
+  const prove = (): Promise<void> => verifyReplayToNewestBackup(saving, database, bases);
   const errors: (AppError | null)[] = [];
   const periods = [
     [tidy, TIDY_EVERY_MS],
@@ -159,7 +163,7 @@ async function keepTidy(saving: SavingContext, database: ContinuousDatabase, bas
  * As soon as something is saved, then daily; once a minute for as long as something is missing. The writes themselves are first read when
  * there are some, and after a failure of theirs only once an hour: that may take long.
  */
-function keepChecking(saving: SavingContext, database: ContinuousDatabase): Promise<void> {
+function keepChecking(saving: ContinuousBackupContext, database: ContinuousDatabase): Promise<void> {
   const { engine, session, signal } = saving;
   const { clock, log } = engine;
   const state = saving.states[database]!;
@@ -188,7 +192,7 @@ function keepChecking(saving: SavingContext, database: ContinuousDatabase): Prom
 
 async function every(
   everyMs: number,
-  saving: SavingContext,
+  saving: ContinuousBackupContext,
   work: () => Promise<void>,
   firstMs = everyMs,
 ): Promise<void> {

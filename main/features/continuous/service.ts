@@ -3,12 +3,12 @@
 import { isSame } from '../../../shared/wire/same.ts';
 import { live, type Live } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
-import type { ContinuousSwitches } from './switches.ts';
+import type { ContinuousBackupFlags } from './switches.ts';
 import type { BackupLoop } from './work.ts';
 
 const LOOK_EVERY_MS = 2000;
 
-export interface ContinuousService {
+export interface ContinuousBackups {
   readonly switchedOn: Live<{ readonly profileIds: readonly string[] }>;
   /** From now on this console works: for one connection, or with null for all. */
   start(only: string | null): void;
@@ -17,7 +17,7 @@ export interface ContinuousService {
   workOf(profileId: string): BackupLoop | undefined;
 }
 
-export function createService(engine: Engine, switches: ContinuousSwitches): ContinuousService {
+export function createContinuousBackups(engine: Engine, switches: ContinuousBackupFlags): ContinuousBackups {
   const { clock, lifetime, report } = engine;
   const switchedOn = live<{ readonly profileIds: readonly string[] }>({ profileIds: [] }, []);
   const works = new Map<string, BackupLoop>();

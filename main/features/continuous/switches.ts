@@ -6,20 +6,20 @@ import { storedFile } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
 
 /** Set by `marsad demo`: its lab has continuous backup on unless the user turns it off. */
-export const DEMO_VARIABLE = 'MARSAD_DEMO_CONTINUOUS';
+export const DEMO_CONTINUOUS_BACKUP_ENV = 'MARSAD_DEMO_CONTINUOUS';
 
 const SwitchesFile = z.strictObject({
   version: z.literal(1),
   connections: z.array(z.strictObject({ id: z.string(), enabled: z.boolean() })),
 });
 
-export interface ContinuousSwitches {
+export interface ContinuousBackupFlags {
   /** The connections that have it on. */
   read(): Promise<readonly string[]>;
   set(profileId: string, enabled: boolean): Promise<void>;
 }
 
-export function createSwitches({ host, fleet, lifetime, reportFile }: Engine): ContinuousSwitches {
+export function createContinuousBackupFlags({ host, fleet, lifetime, reportFile }: Engine): ContinuousBackupFlags {
   const file = storedFile<z.infer<typeof SwitchesFile>>({
     path: join(host.paths.settings, 'continuous.json'),
     schema: SwitchesFile,
@@ -32,7 +32,7 @@ export function createSwitches({ host, fleet, lifetime, reportFile }: Engine): C
       const { connections } = await file.read();
       return Object.values(fleet.profiles.get().state.profiles)
         .filter(({ profile: { id }, fromLab }) => {
-          const isDemo = fromLab && id === 'lab' && process.env[DEMO_VARIABLE] === 'on';
+          const isDemo = fromLab && id === 'lab' && process.env[DEMO_CONTINUOUS_BACKUP_ENV] === 'on';
           return connections.find((each) => each.id === id)?.enabled ?? isDemo;
         })
         .map(({ profile }) => profile.id);

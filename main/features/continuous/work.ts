@@ -11,7 +11,7 @@ import { appError, errorAdvice } from '../../kit/app-error.ts';
 import { mapError } from '../../kit/handlers.ts';
 import { unlessAborted, withinTime } from '../../kit/within-time.ts';
 import type { Engine } from '../feature.ts';
-import { saveAll, type DatabaseStates } from './saving.ts';
+import { runBackupFollowers, type DatabaseBackupStates } from './saving.ts';
 
 /** The longest wait for the last slices, and again for giving the lease back. */
 const LEAVING_MS = 15_000;
@@ -19,7 +19,7 @@ const RECONNECT_MS = 10_000;
 
 export interface BackupLoop {
   /** Empty while it is not this console's turn. */
-  readonly sides: DatabaseStates;
+  readonly sides: DatabaseBackupStates;
   /** Why it can neither connect nor read and write the status file. */
   readonly error: AppError | null;
   stop(why: 'off' | 'leaving'): Promise<void>;
@@ -29,7 +29,7 @@ export function startBackupLoop(engine: Engine, profileId: string): BackupLoop {
   const { fleet, clock, log } = engine;
   const stopping = new AbortController();
   let isOff = false;
-  const work = { sides: {} as DatabaseStates, error: null as AppError | null };
+  const work = { sides: {} as DatabaseBackupStates, error: null as AppError | null };
   const rest = (ms: number, signal: AbortSignal) => clock.sleep(ms, signal).catch(() => undefined);
   const inTime = <Result>(wait: Promise<Result>) => withinTime(wait, { clock, timeoutMs: LEAVING_MS });
   const noteError = (error: unknown): void => void (work.error = mapError(error, 'continuous', log));
@@ -60,7 +60,7 @@ export function startBackupLoop(engine: Engine, profileId: string): BackupLoop {
   ): Promise<void> {
     const deposed = new AbortController();
     const signal = AbortSignal.any([outer, deposed.signal]);
-    const states: DatabaseStates = Object.fromEntries(
+    const states: DatabaseBackupStates = Object.fromEntries(
       Object.entries(before).map(([database, reported]) => [
         database,
         {
@@ -74,7 +74,7 @@ export function startBackupLoop(engine: Engine, profileId: string): BackupLoop {
     );
     work.sides = states;
     log.info('continuous.turn-taken', { profileId });
-    const saving = saveAll({ engine, session, states, signal, isHeld: () => lease.isHeld });
+    const saving = runBackupFollowers({ engine, session, states, signal, isHeld: () => lease.isHeld });
     let beating = Promise.resolve();
     while (!signal.aborted) {
       // A store that does not answer deposes nobody: no other console can write there either.
@@ -130,7 +130,7 @@ async function followedSides({ profile, mongo, redis }: Session): Promise<readon
 }
 
 /** The status file is not encrypted, so beside encrypted backups it gets no error text, which may name data. */
-function reportOf(states: DatabaseStates, { profile }: Session): HeartbeatByDatabase {
+function reportOf(states: DatabaseBackupStates, { profile }: Session): HeartbeatByDatabase {
   return Object.fromEntries(
     Object.entries(states).map(
       ([database, { phase, savedUpToMs, error, gap, forks, unrestorable, unreachableRto }]) => [

@@ -11,10 +11,10 @@ import { readPlain } from '../../kit/files/plain-file.ts';
 import { memoryShareOf, ProcessorMeter } from '../../mongo/reading/machine.ts';
 import { MemberMeter } from '../../mongo/reading/member-figures.ts';
 import { openHistoryFile, type HistoryFile } from '../recorder/history-file.ts';
-import { createRecording } from '../recorder/recording.ts';
-import { metadataOf, readMetrics } from './read-metrics.ts';
+import { createHistoryBatchWriter } from '../recorder/recording.ts';
+import { readFtdcMetadata, readFtdcMetrics } from './read-metrics.ts';
 
-export interface ImportRequest {
+export interface DiagnosticsImportRequest {
   /** `diagnostic.data` of one member. */
   readonly folder: string;
   readonly dataFolder: string;
@@ -46,7 +46,7 @@ export async function importDiagnostics({
   profileId,
   member,
   signal,
-}: ImportRequest): Promise<ImportedDiagnostics> {
+}: DiagnosticsImportRequest): Promise<ImportedDiagnostics> {
   const names = (await readdir(folder).catch(() => [])).filter((name) => name.startsWith('metrics.')).sort(byAge);
   if (names.length === 0) throw appError('not_found', 'diagnostics.no-files', { folder });
   const history = join(dataFolder, 'history');
@@ -54,12 +54,12 @@ export async function importDiagnostics({
   const givePen = await takePen(history, () => undefined);
   try {
     if (givePen === undefined) throw appError('conflict', 'diagnostics.recording');
-    const subject = subjectOf(file, profileId, member, metadataOf(await readPlain(join(folder, names[0]!))));
-    const recording = createRecording(file, profileId);
+    const subject = subjectOf(file, profileId, member, readFtdcMetadata(await readPlain(join(folder, names[0]!))));
+    const recording = createHistoryBatchWriter(file, profileId);
     const [meter, processor] = [new MemberMeter(), new ProcessorMeter()];
     let [readings, fromMs, toMs] = [0, Number.POSITIVE_INFINITY, 0];
     for (const name of names) {
-      for (const { count, columns } of readMetrics(await readPlain(join(folder, name)), (column) =>
+      for (const { count, columns } of readFtdcMetrics(await readPlain(join(folder, name)), (column) =>
         WANTED.test(column),
       )) {
         for (let step = 0; step < count; step += 1) {

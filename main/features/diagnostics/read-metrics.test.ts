@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { deflateSync } from 'node:zlib';
 import { BSON } from 'mongodb';
-import { metadataOf, readMetrics } from './read-metrics.ts';
+import { readFtdcMetadata, readFtdcMetrics } from './read-metrics.ts';
 
 const words = (...numbers: number[]): Buffer => Buffer.from(Uint32Array.from(numbers).buffer);
 
@@ -13,7 +13,7 @@ test('a shard of MongoDB 8.0, which keeps all below `common`, is read like any o
     BSON.serialize({ type: 0, doc: { common: { getCmdLineOpts: {} } } }),
     BSON.serialize({ type: 1, data: Buffer.concat([words(readings.length), deflateSync(readings)]) }),
   ]);
-  assert.deepEqual(BSON.deserialize(metadataOf(file)!), { getCmdLineOpts: {} });
-  const [read] = readMetrics(file, () => true);
+  assert.deepEqual(BSON.deserialize(readFtdcMetadata(file)!), { getCmdLineOpts: {} });
+  const [read] = readFtdcMetrics(file, () => true);
   assert.deepEqual([...read!.columns.keys()], ['start', 'serverStatus.uptimeMillis']);
 });

@@ -7,7 +7,7 @@ import { bsonDocumentLength, eachBsonField, parseBsonFields, type RawBsonField }
 import { damaged } from '../../backup/set/errors.ts';
 
 /** So many readings, each of their numbers a column. */
-export interface DiagnosticReadings {
+export interface FtdcMetricsChunk {
   readonly count: number;
   /** `serverStatus.connections.current` → its values. Dates are ms since 1970. */
   readonly columns: ReadonlyMap<string, Float64Array>;
@@ -32,7 +32,7 @@ const TYPES = {
 };
 
 /** `wanted`: picks columns by name. Ends at a document that was cut off: the server writes the newest file while it runs. Throws `damaged`. */
-export function* readMetrics(file: Buffer, wanted: (name: string) => boolean): Generator<DiagnosticReadings> {
+export function* readFtdcMetrics(file: Buffer, wanted: (name: string) => boolean): Generator<FtdcMetricsChunk> {
   for (const { type, document } of documentsIn(file)) {
     const data = type === METRICS ? parseBsonFields(document).get('data') : undefined;
     if (data !== undefined) yield readingsOf(binaryOf(data), wanted);
@@ -40,7 +40,7 @@ export function* readMetrics(file: Buffer, wanted: (name: string) => boolean): G
 }
 
 /** What the file says of its server: its command line, among other things. Null where it does not. */
-export function metadataOf(file: Buffer): Buffer | null {
+export function readFtdcMetadata(file: Buffer): Buffer | null {
   for (const { type, document } of documentsIn(file)) {
     const about = type === METADATA ? parseBsonFields(document).get('doc')?.bytes : undefined;
     if (about !== undefined) return parseBsonFields(about).get(COMMON)?.bytes ?? about;
@@ -63,7 +63,7 @@ function binaryOf({ bytes }: RawBsonField): Buffer {
   return bytes.subarray(5);
 }
 
-function readingsOf(packed: Buffer, wanted: (name: string) => boolean): DiagnosticReadings {
+function readingsOf(packed: Buffer, wanted: (name: string) => boolean): FtdcMetricsChunk {
   if (packed.length < 4 || packed.readUInt32LE(0) > MAX_BYTES) throw damaged('damage.document-length-wrong');
   const bytes = inflateSync(packed.subarray(4), { maxOutputLength: MAX_BYTES });
   const end = bsonDocumentLength(bytes, 0);

@@ -6,7 +6,7 @@ import type { Feature } from '../feature.ts';
 export const feature: Feature<typeof exposedSecretsContract> = {
   contract: exposedSecretsContract,
   async start({ clock }) {
-    const { lookAround } = await import('./look-around.ts');
-    return { 'secrets.exposed': () => lookAround(clock.now()) };
+    const { scanForExposedSecrets } = await import('./look-around.ts');
+    return { 'secrets.exposed': () => scanForExposedSecrets(clock.now()) };
   },
 };

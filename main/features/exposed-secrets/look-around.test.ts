@@ -1,14 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { secretsIn } from './look-around.ts';
+import { findSecretsInText } from './look-around.ts';
 
 test('addresses, settings and variables are named without their password', () => {
-  assert.deepEqual(secretsIn('node app.js mongodb://shop:hunter2@db-1:27017/shop?x=1'), ['mongodb://shop@db-1:27017']);
-  assert.deepEqual(secretsIn('redis-cli -h x -a hunter2 ping', 'redis-cli'), ['-a']);
-  assert.deepEqual(secretsIn('mongosh -u root -p hunter2', 'mongosh'), ['-p']);
-  assert.deepEqual(secretsIn('redis://:p@ss@cache:6379'), ['redis://@cache:6379']);
-  assert.deepEqual(secretsIn('requirepass hunter2\nport 6379', 'redis.conf'), ['requirepass']);
-  assert.deepEqual(secretsIn('REDIS_PASSWORD=hunter2\nMONGO_ROOT_PASSWORD: "x1"'), [
+  assert.deepEqual(findSecretsInText('node app.js mongodb://shop:hunter2@db-1:27017/shop?x=1'), [
+    'mongodb://shop@db-1:27017',
+  ]);
+  assert.deepEqual(findSecretsInText('redis-cli -h x -a hunter2 ping', 'redis-cli'), ['-a']);
+  assert.deepEqual(findSecretsInText('mongosh -u root -p hunter2', 'mongosh'), ['-p']);
+  assert.deepEqual(findSecretsInText('redis://:p@ss@cache:6379'), ['redis://@cache:6379']);
+  assert.deepEqual(findSecretsInText('requirepass hunter2\nport 6379', 'redis.conf'), ['requirepass']);
+  assert.deepEqual(findSecretsInText('REDIS_PASSWORD=hunter2\nMONGO_ROOT_PASSWORD: "x1"'), [
     'REDIS_PASSWORD',
     'MONGO_ROOT_PASSWORD',
   ]);
@@ -23,5 +25,5 @@ test('what holds no password is no find', () => {
     '# requirepass foobared',
     'redis://:$REDIS_PASSWORD@cache:6379',
   ])
-    assert.deepEqual(secretsIn(text), [], text);
+    assert.deepEqual(findSecretsInText(text), [], text);
 });

@@ -16,7 +16,7 @@ const PLACES = ['/etc', '/etc/redis', '/usr/local/etc', '/opt/homebrew/etc'];
 const READABLE_BY_ALL = 0o004;
 const OPEN_TO_ALL = 0o001;
 
-export async function lookAround(atMs: number): Promise<ExposedSecrets> {
+export async function scanForExposedSecrets(atMs: number): Promise<ExposedSecrets> {
   const [processes, containers, files] = await Promise.all([inProcesses(), inContainers(), inFiles()]);
   return {
     atMs,
@@ -44,7 +44,7 @@ async function inProcesses(): Promise<Looked> {
   const found = lines.flatMap((line) => {
     const [, pid = '', args = ''] = /^\s*(\d+)\s+(.*)$/.exec(line) ?? [];
     const program = basename(args.split(' ', 1)[0]!);
-    return Number(pid) === process.pid ? [] : rows('process', `${program} (${pid})`, secretsIn(args, program));
+    return Number(pid) === process.pid ? [] : rows('process', `${program} (${pid})`, findSecretsInText(args, program));
   });
   return { found, count: lines.length };
 }
@@ -62,8 +62,8 @@ async function inContainers(): Promise<Looked | null> {
     }[];
     const found = containers.flatMap(({ Name: name, Config: { Env: env, Cmd: command } }) =>
       rows('container', name.replace(/^\//, ''), [
-        ...secretsIn((env ?? []).join('\n')),
-        ...secretsIn((command ?? []).join(' '), (command ?? []).join(' ')),
+        ...findSecretsInText((env ?? []).join('\n')),
+        ...findSecretsInText((command ?? []).join(' '), (command ?? []).join(' ')),
       ]),
     );
     return { found, count: containers.length };
@@ -82,7 +82,7 @@ async function inFiles(): Promise<Looked> {
       if (!about?.isFile() || about.size > MAX_FILE_BYTES) continue;
       count += 1;
       if ((about.mode & READABLE_BY_ALL) === 0 || !(await isWayOpen(folder))) continue;
-      found.push(...rows('file', path, secretsIn(await readFile(path, 'utf8').catch(() => ''), name)));
+      found.push(...rows('file', path, findSecretsInText(await readFile(path, 'utf8').catch(() => ''), name)));
     }
   }
   return { found, count };
@@ -108,7 +108,7 @@ const NAMED =
 const PLACE_HOLDER = /^(?:\$|<|%|\*|\{\{|x+$)/i;
 
 /** `program`: of a process, for words that mean a password only there. */
-export function secretsIn(whole: string, program = ''): readonly string[] {
+export function findSecretsInText(whole: string, program = ''): readonly string[] {
   const text = whole.replaceAll(/^\s*#.*$/gm, ''); // comments
   const isOfDatabase = /redis|sentinel|mongo/.test(program);
   const short = /redis/.test(program) ? OF_REDIS : /mongo/.test(program) ? OF_MONGO : null;

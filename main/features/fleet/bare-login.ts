@@ -14,7 +14,7 @@ interface Connection {
  * `from`: an argument is visible to every user of the machine, and may hold no password anyway. `isTested`: the caller stores nothing unless
  * the server accepts the login.
  */
-export async function settleBareLogin(
+export async function resolveAmbiguousUrlLogin(
   { app, signal }: AppSession,
   asUser: Connection,
   from: 'argument' | 'hidden',

@@ -31,7 +31,7 @@ import { stateOf, type AppSession } from '../../terminal/session.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { isCriticalOrUnread, showAllConnections } from './board/all-connections.ts';
-import { nextReading, readAtLine, untilInterrupted } from './board/watch.ts';
+import { awaitNextFleetState, formatLastReadTime, repeatUntilInterrupted } from './board/watch.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -114,14 +114,14 @@ async function boardOf(session: AppSession, fleet: FleetState) {
 
 async function watchBoard(session: AppSession): Promise<ExitCode> {
   let fleet = await readFleet(session, hasProblems);
-  return untilInterrupted(session, async () => {
+  return repeatUntilInterrupted(session, async () => {
     const board = await boardOf(session, fleet);
     const draw = drawIn(spokenLanguage());
     session.printer.frame(shaped(board, SHAPE as AnyShape), () => [
-      readAtLine(fleet.clock.atMs),
+      formatLastReadTime(fleet.clock.atMs),
       ...boardLines(board, draw),
     ]);
-    fleet = await nextReading(session, fleet);
+    fleet = await awaitNextFleetState(session, fleet);
   });
 }
 

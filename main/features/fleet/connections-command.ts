@@ -20,15 +20,21 @@ import {
 } from '../../terminal/session.ts';
 import { table } from '../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { addSignInOptions, confirmSignIns, trust, withSignIns, type SignInOptions } from './sign-in-options.ts';
+import {
+  addSignInOptions,
+  confirmSignIns,
+  trustStoredSignIns,
+  applySignInOptions,
+  type SignInOptions,
+} from './sign-in-options.ts';
 import { addRestartsCommand } from './restarts-command.ts';
 import {
   addKubernetesOptions,
   registerFind,
-  serversAndClusterOf,
+  resolveServerArguments,
   type KubernetesOptions,
 } from './kubernetes-command.ts';
-import { settleBareLogin } from './bare-login.ts';
+import { resolveAmbiguousUrlLogin } from './bare-login.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -85,7 +91,7 @@ export function registerConnections(program: Command): void {
     .description(t('help.connections.trust'))
     .option('--yes', t('help.connections.trust.yes'))
     .action((options: CommonOptions & { readonly yes?: boolean }) =>
-      runWithApp(options, (session) => trust(session, options.yes === true)),
+      runWithApp(options, (session) => trustStoredSignIns(session, options.yes === true)),
     );
   addRestartsCommand(connections);
 }
@@ -132,7 +138,7 @@ async function add(
   const { app, printer, signal } = session;
   const taken = Object.keys((await stateOf(session, 'profiles.watch', {})).profiles);
   const { freeId } = await import('../../../shared/model/profile.ts');
-  const { servers, passwords, unused, bareLogin } = await serversAndClusterOf(session, addresses, options);
+  const { servers, passwords, unused, bareLogin } = await resolveServerArguments(session, addresses, options);
   if (unused.length > 0) printer.note(t('connections.unused', { options: printable(unused.join(', ')) }));
   const named: Profile = {
     id: freeId(name, taken),
@@ -142,8 +148,8 @@ async function add(
     ...servers,
     stores: backups === undefined ? [] : [{ kind: 'local', id: 'local', folder: resolve(backups) }],
   };
-  const typed = await withSecrets(await withSignIns(named, options), passwords, file, signal);
-  const { profile, secrets } = bareLogin ? await settleBareLogin(session, typed, bareLogin, !untested) : typed;
+  const typed = await withSecrets(await applySignInOptions(named, options), passwords, file, signal);
+  const { profile, secrets } = bareLogin ? await resolveAmbiguousUrlLogin(session, typed, bareLogin, !untested) : typed;
   await confirmSignIns(session, profile); // the user has just typed them
   const isNopass = profile.redis?.asksPassword === false;
   const test = untested ? null : await app.call('profiles.test', { profile, secrets }, { signal });

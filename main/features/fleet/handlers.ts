@@ -8,7 +8,7 @@ import type { Engine } from '../feature.ts';
 import { profileChangeToApprove } from '../../approvals/profile-change.ts';
 import { requireUnchanged } from '../../settings/profile-store.ts';
 import type { Handlers } from '../../kit/handlers.ts';
-import { requireConsent } from './loosening.ts';
+import { requireConsentToRelaxRules } from './loosening.ts';
 import { hasSameSeeds, refuseLoginInEndpoints } from '../../fleet/profiles/profile-rules.ts';
 
 export function fleetHandlers({
@@ -29,7 +29,12 @@ export function fleetHandlers({
       const before = await fleet.newestProfile(profile.id);
       requireUnchanged(before, madeFrom);
       refuseLoginInEndpoints(profile, before);
-      const { approvedBy, use } = await requireConsent(approvals, { before, after: profile }, stored(), consent);
+      const { approvedBy, use } = await requireConsentToRelaxRules(
+        approvals,
+        { before, after: profile },
+        stored(),
+        consent,
+      );
       // Its environment decides what is asked before a change: that is what the log must tell.
       const saved = await runAudited(
         log,
@@ -51,7 +56,12 @@ export function fleetHandlers({
     },
     'profiles.remove': async ({ id, consent }) => {
       const before = await fleet.newestProfile(id);
-      const { approvedBy, use } = await requireConsent(approvals, { before, after: null }, stored(), consent);
+      const { approvedBy, use } = await requireConsentToRelaxRules(
+        approvals,
+        { before, after: null },
+        stored(),
+        consent,
+      );
       const about = { profileId: id, subject: 'profiles.remove', why: consent.reason, approvedBy };
       await runAudited(log, { action: 'profile.remove', ...about, ...changedFields(before, null) }, async () => {
         await use();

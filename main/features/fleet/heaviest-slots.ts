@@ -30,13 +30,13 @@ export async function heaviestSlots(
       const command = ['CLUSTER', 'GETKEYSINSLOT', String(slot), String(ASKED_KEYS)];
       // The weight is known all the same where a user may not ask for names.
       const names = owner && (await redis.commandBuffer(owner.id, command, { signal }).catch(() => null));
-      return { slot, weight, times: (weight * known.length) / total, ...tagIn(names ?? null) };
+      return { slot, weight, times: (weight * known.length) / total, ...dominantHashTag(names ?? null) };
     }),
   );
 }
 
 /** The hash tag of most keys, with their share. Null: they have none in common. */
-export function tagIn(names: RedisBufferReply): Pick<HeavySlot, 'tag' | 'tagShare'> {
+export function dominantHashTag(names: RedisBufferReply): Pick<HeavySlot, 'tag' | 'tagShare'> {
   const keys = Array.isArray(names) ? names.filter((name) => Buffer.isBuffer(name)) : [];
   const [tag, tagged = []] =
     [...Map.groupBy(keys, (key) => hashTagOf(key.toString('latin1')))]

@@ -11,7 +11,7 @@ import { printable } from '../../terminal/printable.ts';
 import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
 import { table } from '../../terminal/table.ts';
 import { terminalWords } from '../../terminal/words.ts';
-import { serversOf } from './typed-addresses.ts';
+import { parseServerAddressArgs } from './typed-addresses.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -74,16 +74,16 @@ async function find(session: AppSession, options: KubernetesOptions): Promise<vo
 }
 
 /** Each word is an address, or a name that `connections find` lists. Such a name, or any of the options, means Kubernetes. */
-export async function serversAndClusterOf(
+export async function resolveServerArguments(
   session: AppSession,
   words: readonly string[],
   options: KubernetesOptions,
-): Promise<Awaited<ReturnType<typeof serversOf>> & { servers: Pick<Profile, 'kubernetes'> }> {
+): Promise<Awaited<ReturnType<typeof parseServerAddressArgs>> & { servers: Pick<Profile, 'kubernetes'> }> {
   const { kubeconfig, context, namespace, trustPlugin, useSecrets = false, podCa } = options;
   const names = words.filter((word) => FOUND_NAME.test(word));
   if (names.length === 0 && (useSecrets || podCa !== undefined))
     throw appError('bad_request', 'kubernetes.needs-found');
-  const typed = await serversOf(
+  const typed = await parseServerAddressArgs(
     session,
     words.filter((word) => !names.includes(word)),
   );

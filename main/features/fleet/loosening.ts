@@ -12,22 +12,22 @@ import { serverWording } from '../../../shared/texts/say-server.ts';
 import { joinedWords } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
-export interface AgreedLoosening {
+export interface RuleRelaxationConsent {
   /** Null where nobody had to approve. */
   readonly approvedBy: string | null;
   /** The approval is good for nothing else after this. */
   use(): Promise<void>;
 }
 
-const NOBODY_ASKED: AgreedLoosening = { approvedBy: null, use: () => Promise.resolve() };
+const NOBODY_ASKED: RuleRelaxationConsent = { approvedBy: null, use: () => Promise.resolve() };
 
 /** `before` null: the connection is new. `stored`: all connections. Throws `bad_request` and `denied` with `details.weakened`: what is loosened. */
-export async function requireConsent(
+export async function requireConsentToRelaxRules(
   approvals: Approvals,
   change: { readonly before: Profile | null; readonly after: Profile | null },
   stored: readonly Profile[],
   { confirmation, reason, approval }: LooseningConsent,
-): Promise<AgreedLoosening> {
+): Promise<RuleRelaxationConsent> {
   const loosened = loosenedBy(change, stored);
   if (loosened === null) return NOBODY_ASKED;
   const { of, rules } = loosened;

@@ -35,7 +35,7 @@ export function addSignInOptions(command: Command): Command {
 }
 
 /** Throws `bad_request` for an option that has no server to apply to, or that contradicts another. */
-export async function withSignIns(profile: Profile, options: SignInOptions): Promise<Profile> {
+export async function applySignInOptions(profile: Profile, options: SignInOptions): Promise<Profile> {
   const { MongoSignIn, RedisSignIn } = await import('../../../shared/model/access/sign-in.ts');
   const { wordsOf } = await import('../../fleet/profiles/address/command-lines.ts');
   const { redisCredentials, mongoCredentials, redisCertificateUser, elasticache, serverless, awsProfile } = options;
@@ -67,7 +67,7 @@ export async function confirmSignIns({ host }: AppSession, profile: Profile): Pr
   for (const part of partsToConfirm(profile)) await confirmSignIn(host.paths.data, profile, part);
 }
 
-export async function trust(session: AppSession, isAgreed: boolean): Promise<void> {
+export async function trustStoredSignIns(session: AppSession, isAgreed: boolean): Promise<void> {
   const { printer, signal } = session;
   const { partsToConfirm } = await import('../../fleet/profiles/sign-ins.ts');
   const { profile } = await findProfile(session);

@@ -19,7 +19,7 @@ const MAX_MS = 60_000;
 const counted = new WeakMap<RedisAccess, Map<string, Counted>>();
 
 /** Without the slots that the node has only just got, and those whose count began anew. */
-export async function bytesPerSecond(
+export async function measureSlotBytesPerSecond(
   redis: RedisAccess,
   nodeId: string,
   count: () => Promise<Counts>,

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { slotFigure } from './slot-weights.ts';
+import { parseSlotStatsEntry } from './slot-weights.ts';
 
 test('a slot has the figures that its server counts', () => {
   const entry = [
     7,
     ['key-count', 3, 'memory-bytes', 4096, 'network-bytes-in', 120, 'network-bytes-out', 80].map(asReply),
   ];
-  assert.deepEqual(slotFigure(entry, ['memory-bytes']), [7, 4096]);
-  assert.deepEqual(slotFigure(entry, ['network-bytes-in', 'network-bytes-out']), [7, 200]);
-  assert.deepEqual(slotFigure([7, [asReply('key-count'), 3]], ['memory-bytes']), [7, Number.NaN]);
+  assert.deepEqual(parseSlotStatsEntry(entry, ['memory-bytes']), [7, 4096]);
+  assert.deepEqual(parseSlotStatsEntry(entry, ['network-bytes-in', 'network-bytes-out']), [7, 200]);
+  assert.deepEqual(parseSlotStatsEntry([7, [asReply('key-count'), 3]], ['memory-bytes']), [7, Number.NaN]);
 });
 
 function asReply(value: string | number): Buffer | number {

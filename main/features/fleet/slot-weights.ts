@@ -9,7 +9,7 @@ import { knownRedis, type Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RedisAccess, RedisBufferReply } from '../../redis/redis-access.ts';
 import { heaviestSlots } from './heaviest-slots.ts';
-import { bytesPerSecond } from './slot-traffic.ts';
+import { measureSlotBytesPerSecond } from './slot-traffic.ts';
 import { scannedSlots } from '../../fleet/scanned-slots.ts';
 
 /** So many commands go in one round trip. A node needs about a millisecond for them. */
@@ -93,7 +93,7 @@ async function keysOf(...[redis, node, signal]: Parameters<Read>): ReturnType<Re
 
 async function trafficOf(...[redis, node, signal]: Parameters<Read>): ReturnType<Read> {
   const count = () => slotStats(redis, node, signal, ['network-bytes-in', 'network-bytes-out']);
-  return bytesPerSecond(redis, node.id, count, signal);
+  return measureSlotBytesPerSecond(redis, node.id, count, signal);
 }
 
 async function memoryOf(...[redis, node, signal]: Parameters<Read>): ReturnType<Read> {
@@ -112,7 +112,7 @@ async function slotStats(
     if (error.code !== 'bad_request' && error.code !== 'unsupported') throw error;
     throw notCounted();
   });
-  const counted = (Array.isArray(reply) ? reply : []).map((entry) => slotFigure(entry, names));
+  const counted = (Array.isArray(reply) ? reply : []).map((entry) => parseSlotStatsEntry(entry, names));
   if (counted.length > 0 && counted.every(([, figure]) => Number.isNaN(figure))) throw notCounted();
   return counted;
 }
@@ -122,7 +122,7 @@ function notCounted(): AppError {
 }
 
 /** `[slot, ['key-count', 3, 'network-bytes-in', 120, 'network-bytes-out', 80]]` */
-export function slotFigure(entry: RedisBufferReply, names: readonly string[]): readonly [number, number] {
+export function parseSlotStatsEntry(entry: RedisBufferReply, names: readonly string[]): readonly [number, number] {
   const [slot, figures] = Array.isArray(entry) ? entry : [];
   const list = Array.isArray(figures) ? figures : [];
   const figure = (name: string): number => {

@@ -16,7 +16,7 @@ const t = terminalWords(en, ar);
 
 const MAX_LENGTH = 10_000;
 
-export async function serversOf({ app, signal }: AppSession, words: readonly string[]) {
+export async function parseServerAddressArgs({ app, signal }: AppSession, words: readonly string[]) {
   const unused: string[] = [];
   const servers: { redis?: Profile['redis']; mongo?: Profile['mongo'] } = {};
   const passwords: Secrets = {};

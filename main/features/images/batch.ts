@@ -5,16 +5,16 @@ import type { Clock } from '../../../shared/clock.ts';
 import { allMarkup, isMade, MARKUP_FILE, type ImageResult } from '../../../shared/model/ready/images.ts';
 import type { Progress } from '../../../shared/model/run.ts';
 import { atOnce } from '../../kit/at-once.ts';
-import { convertImage, type OriginalImage, type ImageRecipe } from './convert.ts';
-import { prepareFolder, writeWhole } from './whole-files.ts';
+import { convertImage, type OriginalImage, type ImageConversionOptions } from './convert.ts';
+import { prepareImageOutputFolder, writeImageAtomically } from './whole-files.ts';
 
-export interface Pace {
+export interface ImageProgressMeter {
   count(result: ImageResult): void;
   of(total: number): Progress;
 }
 
 /** Images that needed no work are done, but do not count for the rate: a resumed run would promise too much. */
-export function createPace(clock: Pick<Clock, 'now'>): Pace {
+export function createImageProgressMeter(clock: Pick<Clock, 'now'>): ImageProgressMeter {
   const startedMs = clock.now();
   let done = 0;
   let worked = 0;
@@ -37,7 +37,7 @@ export function createPace(clock: Pick<Clock, 'now'>): Pace {
   };
 }
 
-export interface BatchOptions extends ImageRecipe {
+export interface ImageBatchOptions extends ImageConversionOptions {
   readonly base: string;
   readonly jobs: number;
   readonly clock: Pick<Clock, 'now'>;
@@ -46,13 +46,13 @@ export interface BatchOptions extends ImageRecipe {
 }
 
 /** One bad image stops no other. A folder that takes no more files stops all; what is whole stays for the next run. */
-export async function convertAll(
+export async function convertImageBatch(
   originals: readonly OriginalImage[],
-  options: BatchOptions,
+  options: ImageBatchOptions,
 ): Promise<readonly ImageResult[]> {
   const { folder, base, jobs, clock, signal, onProgress } = options;
-  await prepareFolder(folder);
-  const pace = createPace(clock);
+  await prepareImageOutputFolder(folder);
+  const pace = createImageProgressMeter(clock);
   onProgress(pace.of(originals.length));
   const one = async (original: OriginalImage, stopped: AbortSignal): Promise<ImageResult> => {
     stopped.throwIfAborted();
@@ -63,6 +63,6 @@ export async function convertAll(
   };
   const results = await atOnce(originals, jobs, one, signal);
   const made = results.filter(isMade);
-  if (made.length > 0) await writeWhole(join(folder, MARKUP_FILE), [Buffer.from(allMarkup(made, base))]);
+  if (made.length > 0) await writeImageAtomically(join(folder, MARKUP_FILE), [Buffer.from(allMarkup(made, base))]);
   return results;
 }

@@ -62,7 +62,7 @@ export function registerImages(program: Command): void {
 }
 
 /** The library brings a program for each kind of machine, and an installation may lack the right one. */
-export function loadFault(cause: unknown): never {
+export function throwImageLibraryError(cause: unknown): never {
   throw appError('unsupported', 'images.no-library', { said: String(cause).split('\n')[0] }, { cause });
 }
 
@@ -76,13 +76,21 @@ async function makeImages(session: Session, paths: readonly string[], options: I
   const { printer, signal } = session;
   const quality = wholeNumber('--quality', options.quality, 100);
   const jobs = wholeNumber('--jobs', options.jobs ?? String(Math.min(MAX_JOBS, availableParallelism())), MAX_JOBS);
-  const { findOriginals } = await import('./find-originals.ts');
-  const originals = await findOriginals(paths);
-  const { convertAll } = await import('./batch.ts').catch(loadFault);
+  const { findOriginalImages } = await import('./find-originals.ts');
+  const originals = await findOriginalImages(paths);
+  const { convertImageBatch } = await import('./batch.ts').catch(throwImageLibraryError);
   const { base } = options;
   const folder = resolve(options.out);
   const onProgress = (progress: Progress): void => printer.progress(progressLine(progress));
-  const results = await convertAll(originals, { folder, quality, base, jobs, signal, onProgress, clock: systemClock });
+  const results = await convertImageBatch(originals, {
+    folder,
+    quality,
+    base,
+    jobs,
+    signal,
+    onProgress,
+    clock: systemClock,
+  });
   const report = sizeReport(results.filter(isMade));
   const markupFile = report === null ? null : join(folder, MARKUP_FILE);
   const images = results.map((result) =>

@@ -19,8 +19,8 @@ import { errorWording } from '../../kit/app-error.ts';
 import { readPlain } from '../../kit/files/plain-file.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { kindOf } from './file-kind.ts';
-import { writeWhole } from './whole-files.ts';
+import { detectImageFileKind } from './file-kind.ts';
+import { writeImageAtomically } from './whole-files.ts';
 
 const words = wordingsOf(en, ar);
 
@@ -32,7 +32,7 @@ export interface OriginalImage {
   readonly name: string;
 }
 
-export interface ImageRecipe {
+export interface ImageConversionOptions {
   readonly folder: string;
   readonly quality: number;
 }
@@ -58,13 +58,13 @@ const ENCODERS: Readonly<Record<ImageFormat, (image: Sharp, quality: number) => 
 /** What is wrong with the original is its result. Throws `limited` where the folder takes no more files, and the reason of `signal`. */
 export async function convertImage(
   original: OriginalImage,
-  recipe: ImageRecipe,
+  recipe: ImageConversionOptions,
   signal: AbortSignal,
 ): Promise<ImageResult> {
   const left = (state: LeftImage['state'], why: Wording): LeftImage => ({ state, source: original.name, why });
   try {
     const bytes = await readPlain(original.path, { mayBeLink: true, mostBytes: MAX_BYTES });
-    const kind = kindOf(bytes);
+    const kind = detectImageFileKind(bytes);
     if (kind === 'unknown') return left('failed', words('why.unknown'));
     if (kind !== 'still') return left('skipped', words(`why.${kind}`));
     const { autoOrient: seen, pages = 1 } = await sharp(bytes, { limitInputPixels: false }).metadata();
@@ -115,7 +115,7 @@ async function makeFiles(
   bytes: Buffer,
   stem: string,
   sizes: readonly Size[],
-  { folder, quality }: ImageRecipe,
+  { folder, quality }: ImageConversionOptions,
   signal: AbortSignal,
 ): Promise<{ readonly files: readonly ImageFile[]; readonly kept: number; readonly isTransparent: boolean }> {
   // Read once: upright, in sRGB, and as bare pixels, which carry no location and no other note of the camera.
@@ -144,7 +144,7 @@ async function makeFiles(
       const encoded = await ENCODERS[format](isTransparent ? sized : sized.removeAlpha(), quality)
         .timeout(PATIENCE)
         .toBuffer();
-      await writeWhole(join(folder, name), [encoded]);
+      await writeImageAtomically(join(folder, name), [encoded]);
       files.push({ name, format, ...size, sizeBytes: encoded.length });
     }
   }
@@ -158,7 +158,7 @@ function hasTransparency(pixels: Buffer, channels: number): boolean {
   return false;
 }
 
-export async function previewOf(path: string): Promise<string> {
+export async function createImageThumbnail(path: string): Promise<string> {
   const small = await sharp(path).resize(96, 64, { fit: 'inside' }).webp({ quality: 60 }).toBuffer();
   return `data:image/webp;base64,${small.toString('base64')}`;
 }

@@ -20,10 +20,10 @@ import { appError, errorAdvice } from '../../kit/app-error.ts';
 import { mapError, type Handlers } from '../../kit/handlers.ts';
 import { live } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
-import { createPace } from './batch.ts';
-import { convertImage, previewOf, type OriginalImage } from './convert.ts';
-import { notWritten, partIn, prepareFolder } from './whole-files.ts';
-import { zipOf } from './zip.ts';
+import { createImageProgressMeter } from './batch.ts';
+import { convertImage, createImageThumbnail, type OriginalImage } from './convert.ts';
+import { toImageWriteError, temporaryFilePathIn, prepareImageOutputFolder } from './whole-files.ts';
+import { streamZipArchive } from './zip.ts';
 
 const KEPT_MS = 7 * 86_400_000;
 /** Node has four threads for files and for images together: the console keeps two of them. */
@@ -41,17 +41,17 @@ interface Transfer {
   sizeBytes: number;
 }
 
-export async function openDropArea(engine: Engine): Promise<Handlers<typeof imagesContract>> {
+export async function createImageDropHandlers(engine: Engine): Promise<Handlers<typeof imagesContract>> {
   const { host, clock, lifetime, log, report } = engine;
   const folder = join(host.paths.cache, 'images');
-  await prepareFolder(folder, 0o700);
+  await prepareImageOutputFolder(folder, 0o700);
   await deleteOld(folder, clock.now() - KEPT_MS).catch(report);
   const state = live<DropState>({ images: {}, progress: null }, ['images']);
   const transfers = new Map<string, Transfer>();
   const waiting: Dropped[] = [];
   const lanes = new Set<Promise<void>>();
   let stop = new AbortController();
-  let round = { pace: createPace(clock), total: 0 };
+  let round = { pace: createImageProgressMeter(clock), total: 0 };
 
   const rows = (): readonly DroppedImage[] => Object.values(state.get().state.images);
   const madeOf = (images: readonly DroppedImage[]): readonly MadeImage[] =>
@@ -69,7 +69,7 @@ export async function openDropArea(engine: Engine): Promise<Handlers<typeof imag
     try {
       const result = await convertImage(original, { folder, quality: original.quality }, signal);
       const small = isMade(result) ? result.files.find(({ format }) => format === 'webp') : undefined;
-      return { result, preview: small === undefined ? null : await previewOf(join(folder, small.name)) };
+      return { result, preview: small === undefined ? null : await createImageThumbnail(join(folder, small.name)) };
     } catch (error) {
       const why = errorAdvice(mapError(error, 'images', log));
       return { result: { state: 'failed', source: original.name, why } as const, preview: null };
@@ -99,8 +99,8 @@ export async function openDropArea(engine: Engine): Promise<Handlers<typeof imag
   async function begin(): Promise<readonly [string, Transfer]> {
     const [oldest] = transfers.keys();
     if (oldest !== undefined && transfers.size >= MAX_UNDER_WAY) await end(oldest);
-    await prepareFolder(folder, 0o700); // anybody may empty a cache
-    const begun = [randomUUID(), { path: partIn(folder), sizeBytes: 0 }] as const;
+    await prepareImageOutputFolder(folder, 0o700); // anybody may empty a cache
+    const begun = [randomUUID(), { path: temporaryFilePathIn(folder), sizeBytes: 0 }] as const;
     transfers.set(...begun);
     return begun;
   }
@@ -141,11 +141,11 @@ export async function openDropArea(engine: Engine): Promise<Handlers<typeof imag
       } catch (error) {
         transfers.delete(id);
         await rm(upload.path, { force: true });
-        throw notWritten(folder, error);
+        throw toImageWriteError(folder, error);
       }
       if (upload.sizeBytes === sizeBytes) {
         transfers.delete(id);
-        if (state.get().state.progress === null) round = { pace: createPace(clock), total: 0 };
+        if (state.get().state.progress === null) round = { pace: createImageProgressMeter(clock), total: 0 };
         round.total += 1;
         waiting.push({ id, name, quality, path: upload.path });
         show({ id, name, result: null, preview: null });
@@ -168,11 +168,11 @@ export async function openDropArea(engine: Engine): Promise<Handlers<typeof imag
       ];
       const [archiveId, archive] = await begin();
       try {
-        await writeFile(archive.path, zipOf(entries, new Date(clock.now())), { signal });
+        await writeFile(archive.path, streamZipArchive(entries, new Date(clock.now())), { signal });
         archive.sizeBytes = (await stat(archive.path)).size;
       } catch (error) {
         await end(archiveId);
-        throw notWritten(folder, error);
+        throw toImageWriteError(folder, error);
       }
       return { archiveId, sizeBytes: archive.sizeBytes };
     },

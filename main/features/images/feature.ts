@@ -3,7 +3,7 @@
 import { imagesContract } from '../../../shared/contract/ready/images.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Feature } from '../feature.ts';
-import { loadFault } from './command.ts';
+import { throwImageLibraryError } from './command.ts';
 
 export const feature: Feature<typeof imagesContract> = {
   contract: imagesContract,
@@ -11,7 +11,7 @@ export const feature: Feature<typeof imagesContract> = {
     let opened: Promise<Handlers<typeof imagesContract>> | undefined;
     const area = (): Promise<Handlers<typeof imagesContract>> =>
       (opened ??= import('./drop-area.ts')
-        .then(({ openDropArea }) => openDropArea(engine), loadFault)
+        .then(({ createImageDropHandlers }) => createImageDropHandlers(engine), throwImageLibraryError)
         .catch((error: unknown) => {
           opened = undefined; // a full disk may have room at the next try
           throw error;

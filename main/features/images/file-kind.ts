@@ -1,9 +1,9 @@
 // What a file is, by its first bytes and not by its name. Only formats of photographs and screenshots reach the image library:
 // its reader of SVG, for one, never sees a stranger's file.
 
-export type FileKind = 'still' | 'animated' | 'vector' | 'heic' | 'unknown';
+export type ImageFileKind = 'still' | 'animated' | 'vector' | 'heic' | 'unknown';
 
-export function kindOf(bytes: Buffer): FileKind {
+export function detectImageFileKind(bytes: Buffer): ImageFileKind {
   const head = bytes.toString('latin1', 0, 1024);
   if (head.startsWith('\x89PNG')) return isAnimatedPng(bytes) ? 'animated' : 'still';
   if (['\xFF\xD8\xFF', 'GIF8', 'II*\0', 'MM\0*'].some((mark) => head.startsWith(mark))) return 'still';

@@ -10,7 +10,7 @@ const IMAGE = /\.(?:jpe?g|jfif|png|webp|avif|gif|tiff?|svg|hei[cf])$/i;
 const RESULT = /-[0-9a-f]{10}-\d{1,4}w\.(?:avif|webp|jpg)$/;
 
 /** Each once, in the order of their names. Throws `not_found` for what is not there, or where there is no image. */
-export async function findOriginals(given: readonly string[]): Promise<readonly OriginalImage[]> {
+export async function findOriginalImages(given: readonly string[]): Promise<readonly OriginalImage[]> {
   const found = new Map<string, OriginalImage>();
   const unread = (path: string) => (cause: NodeJS.ErrnoException) => {
     throw appError('not_found', 'images.not-read', { path, code: cause.code }, { cause });

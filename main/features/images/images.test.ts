@@ -11,8 +11,8 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import { isMade, pictureMarkup, sizeReport, type MadeImage } from '../../../shared/model/ready/images.ts';
 import { smallDisk } from '../../../test/fixtures/faults.ts';
 import { systemClock } from '../../kit/system-clock.ts';
-import { convertAll, createPace } from './batch.ts';
-import { findOriginals } from './find-originals.ts';
+import { convertImageBatch, createImageProgressMeter } from './batch.ts';
+import { findOriginalImages } from './find-originals.ts';
 
 const root = await mkdtemp(join(tmpdir(), 'marsad-images-'));
 after(() => rm(root, { recursive: true }));
@@ -31,7 +31,7 @@ async function folderWith(files: Readonly<Record<string, Buffer | string>>): Pro
 
 async function run(from: string, folder = join(from, 'out')) {
   const quiet = { signal: new AbortController().signal, onProgress: () => undefined, clock: systemClock };
-  return convertAll(await findOriginals([from]), { folder, quality: 80, base: '/i', jobs: 2, ...quiet });
+  return convertImageBatch(await findOriginalImages([from]), { folder, quality: 80, base: '/i', jobs: 2, ...quiet });
 }
 
 async function madeOf(name: string, content: Buffer) {
@@ -227,7 +227,7 @@ test('the report keeps fewer pixels apart from a better format, and the markup o
 
 test('images that were kept do not shorten the time left', () => {
   let nowMs = 0;
-  const pace = createPace({ now: () => nowMs });
+  const pace = createImageProgressMeter({ now: () => nowMs });
   pace.count({ ...image, kept: 3 });
   assert.equal(pace.of(4).remainingMs, null);
   nowMs = 5000;

@@ -11,24 +11,27 @@ import { renamePath } from '../../kit/platform/files.ts';
 
 const PART = /^\.marsad-(\d{1,9})-[0-9a-f]{12}\.part$/;
 
-export function partIn(folder: string): string {
+export function temporaryFilePathIn(folder: string): string {
   return join(folder, `.marsad-${process.pid}-${randomBytes(6).toString('hex')}.part`);
 }
 
 /** Throws `limited`. A link of that name is replaced, never followed. */
-export async function writeWhole(path: string, pieces: Iterable<Buffer> | AsyncIterable<Buffer>): Promise<void> {
-  const part = partIn(dirname(path));
+export async function writeImageAtomically(
+  path: string,
+  pieces: Iterable<Buffer> | AsyncIterable<Buffer>,
+): Promise<void> {
+  const part = temporaryFilePathIn(dirname(path));
   try {
     await writeFile(part, pieces, { flag: 'wx', flush: true });
     await renamePath(part, path);
   } catch (error) {
     await rm(part, { force: true }).catch(() => undefined); // the next run sweeps it
-    throw notWritten(dirname(path), error);
+    throw toImageWriteError(dirname(path), error);
   }
 }
 
 /** Makes the folder, and deletes what killed runs left in it. */
-export async function prepareFolder(folder: string, mode = 0o777): Promise<void> {
+export async function prepareImageOutputFolder(folder: string, mode = 0o777): Promise<void> {
   try {
     await mkdir(folder, { recursive: true, mode });
     for (const name of await readdir(folder)) {
@@ -37,11 +40,11 @@ export async function prepareFolder(folder: string, mode = 0o777): Promise<void>
         await rm(join(folder, name), { force: true });
     }
   } catch (error) {
-    throw notWritten(folder, error);
+    throw toImageWriteError(folder, error);
   }
 }
 
-export function notWritten(folder: string, cause: unknown): unknown {
+export function toImageWriteError(folder: string, cause: unknown): unknown {
   if (cause instanceof AppError || isCancelled(cause)) return cause;
   const { code } = cause as NodeJS.ErrnoException;
   const key = code === 'ENOSPC' || code === 'EDQUOT' ? 'images.disk-full' : 'images.not-written';

@@ -18,7 +18,7 @@ function record(...fields: readonly (readonly [bytes: 2 | 4, value: number])[]):
 }
 
 /** For less than 4 GB and 65,536 entries. */
-export async function* zipOf(entries: readonly ZipEntry[], at: Date): AsyncGenerator<Buffer> {
+export async function* streamZipArchive(entries: readonly ZipEntry[], at: Date): AsyncGenerator<Buffer> {
   const time = (at.getHours() << 11) | (at.getMinutes() << 5) | (at.getSeconds() >> 1);
   const day = ((at.getFullYear() - 1980) << 9) | ((at.getMonth() + 1) << 5) | at.getDate();
   const directory: Buffer[] = [];

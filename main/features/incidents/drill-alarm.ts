@@ -13,7 +13,7 @@ import { localZone } from '../../../shared/input/time-zone.ts';
 
 const DRILL = 'backup.drill';
 
-export function watchDrills(incidents: Incidents, engine: Engine): void {
+export function openIncidentOnFailedDrill(incidents: Incidents, engine: Engine): void {
   const { runbooks, lifetime, report } = engine;
   const reported = new Set<string>();
   const telling = new Set<Promise<void>>();

@@ -4,10 +4,10 @@ import type { incidentsContract } from '../../../shared/contract/incidents.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import type { IncidentChanges } from './incident-journal.ts';
-import { incidentsOf } from './start-incidents.ts';
+import { getIncidentService } from './start-incidents.ts';
 
 export async function incidentsHandlers(engine: Engine): Promise<Handlers<typeof incidentsContract>> {
-  const incidents = await incidentsOf(engine);
+  const incidents = await getIncidentService(engine);
   return {
     'incidents.watch': () => ({ live: incidents.all }),
     'incident.watch': ({ incidentId }) => ({ live: incidents.incident(incidentId) }),

@@ -69,10 +69,10 @@ export type IncidentEvent =
   | { readonly type: 'closed'; readonly by: string }
   | { readonly type: 'reopened'; readonly reason: string; readonly by: string };
 
-export type SawEvent = Extract<IncidentEvent, { readonly type: 'saw' }>;
+export type ObservedIncidentEvent = Extract<IncidentEvent, { readonly type: 'saw' }>;
 export type IncidentEntry = IncidentEvent & { readonly atMs: number };
 
-export interface IncidentLines {
+export interface IncidentJournalChunk {
   readonly entries: readonly IncidentEntry[];
   /** Where they end, in bytes: the next `from`. */
   readonly end: number;
@@ -89,19 +89,27 @@ export function incidentFolder(dataFolder: string, incidentId: string): string {
   return join(dataFolder, 'incidents', incidentId);
 }
 
-export function journalOf(dataFolder: string, incidentId: string): string {
+export function incidentJournalPath(dataFolder: string, incidentId: string): string {
   return join(incidentFolder(dataFolder, incidentId), FILE);
 }
 
 /** Resolves when they are on the disk. */
-export function addEntries(dataFolder: string, incidentId: string, entries: readonly IncidentEntry[]): Promise<void> {
+export function appendIncidentEntries(
+  dataFolder: string,
+  incidentId: string,
+  entries: readonly IncidentEntry[],
+): Promise<void> {
   const lines = entries.map((entry) => (entry.type === 'declared' ? { version: VERSION, ...entry } : entry));
-  return appendShared(journalOf(dataFolder, incidentId), errorPart('thing.incident-journal'), lines);
+  return appendShared(incidentJournalPath(dataFolder, incidentId), errorPart('thing.incident-journal'), lines);
 }
 
 /** Throws `damaged` for the journal of a newer version. Such an incident is never listed, so nothing is added to it. */
-export async function readEntries(dataFolder: string, incidentId: string, from: number): Promise<IncidentLines> {
-  const path = journalOf(dataFolder, incidentId);
+export async function readIncidentEntries(
+  dataFolder: string,
+  incidentId: string,
+  from: number,
+): Promise<IncidentJournalChunk> {
+  const path = incidentJournalPath(dataFolder, incidentId);
   const { lines, end, isDamaged } = await readLines(path, from);
   if (isNewerThan(VERSION, lines[0])) throw newerVersionError(path);
   return {
@@ -117,7 +125,10 @@ export async function listIncidents(
 ): Promise<readonly { readonly id: string; readonly bytes: number }[]> {
   const ids = await readdir(join(dataFolder, 'incidents')).catch(noneYet);
   const found = await Promise.all(
-    ids.map(async (id) => ({ id, bytes: await stat(journalOf(dataFolder, id)).then(({ size }) => size, noJournal) })),
+    ids.map(async (id) => ({
+      id,
+      bytes: await stat(incidentJournalPath(dataFolder, id)).then(({ size }) => size, noJournal),
+    })),
   );
   return found.filter(({ bytes }) => bytes > 0).sort((a, b) => (a.id < b.id ? 1 : -1));
 }

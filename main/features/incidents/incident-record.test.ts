@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { inOrder, type IncidentPhase } from '../../../shared/model/alerting/incident.ts';
 import type { IncidentEntry, IncidentEvent } from './incident-journal.ts';
-import { applyEntry, beginRecord, type IncidentRecord } from './incident-record.ts';
+import { applyIncidentEntry, initialIncidentRecord, type IncidentRecord } from './incident-record.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 
 const MINUTE = 60_000;
@@ -25,7 +25,7 @@ const DECLARED: IncidentEntry = {
 function after(...events: readonly IncidentEvent[]): IncidentRecord {
   return events
     .map((event, index): IncidentEntry => ({ ...event, atMs: (5 + index) * MINUTE }))
-    .reduce(applyEntry, beginRecord(DECLARED));
+    .reduce(applyIncidentEntry, initialIncidentRecord(DECLARED));
 }
 
 const phase = (to: IncidentPhase): IncidentEvent => ({ type: 'phase', to, by: 'ada' });
@@ -89,6 +89,6 @@ test('the checklist: ticked by whom and when, and unticked', () => {
 });
 
 test('a journal that does not begin with its declaration is damaged', () => {
-  assert.throws(() => beginRecord({ type: 'closed', by: 'ada', atMs: 1 }), { code: 'damaged' });
-  assert.throws(() => beginRecord(undefined), { code: 'damaged' });
+  assert.throws(() => initialIncidentRecord({ type: 'closed', by: 'ada', atMs: 1 }), { code: 'damaged' });
+  assert.throws(() => initialIncidentRecord(undefined), { code: 'damaged' });
 });

@@ -39,7 +39,7 @@ const SEVERITY_HEALTH: Readonly<Record<Severity, Health>> = {
 };
 
 /** Throws `damaged` where the journal does not begin with the declaration. */
-export function beginRecord(entry: IncidentEntry | undefined): IncidentRecord {
+export function initialIncidentRecord(entry: IncidentEntry | undefined): IncidentRecord {
   if (entry?.type !== 'declared') throw appError('damaged', 'incidents.journal-incident-does-not-begin');
   const { incidentId, profileId, profileName, title, severity, impact, people, startedMs, by, atMs } = entry;
   const incident: IncidentSummary = {
@@ -79,7 +79,7 @@ export function beginRecord(entry: IncidentEntry | undefined): IncidentRecord {
   return counted(withLines(begun, [declared]));
 }
 
-export function applyEntry(record: IncidentRecord, entry: IncidentEntry): IncidentRecord {
+export function applyIncidentEntry(record: IncidentRecord, entry: IncidentEntry): IncidentRecord {
   return counted(apply(record, entry));
 }
 

@@ -16,14 +16,14 @@ import {
 import { live, type Live } from '../../kit/live.ts';
 import { newTimedId } from '../../kit/files/timed-id.ts';
 import {
-  addEntries,
+  appendIncidentEntries,
   listIncidents,
-  readEntries,
+  readIncidentEntries,
   type IncidentChanges,
   type IncidentEvent,
-  type SawEvent,
+  type ObservedIncidentEvent,
 } from './incident-journal.ts';
-import { applyEntry, beginRecord, type IncidentRecord } from './incident-record.ts';
+import { applyIncidentEntry, initialIncidentRecord, type IncidentRecord } from './incident-record.ts';
 import { appError } from '../../kit/app-error.ts';
 
 export interface IncidentDeclaration {
@@ -51,7 +51,7 @@ export interface Incidents {
   close(id: string): Promise<void>;
   reopen(id: string, reason: string): Promise<void>;
   /** What the console saw and did. */
-  saw(id: string, events: readonly SawEvent[]): Promise<void>;
+  saw(id: string, events: readonly ObservedIncidentEvent[]): Promise<void>;
 }
 
 export interface IncidentsOptions {
@@ -92,13 +92,15 @@ export async function createIncidents(options: IncidentsOptions): Promise<Incide
   function catchUp(id: string): Promise<void> {
     const next = reading.then(async () => {
       const before = known.get(id);
-      const { entries, end, damage } = await readEntries(dataFolder, id, before?.end ?? 0);
+      const { entries, end, damage } = await readIncidentEntries(dataFolder, id, before?.end ?? 0);
       if (damage !== null) unreadable.set(id, damage);
       const [first, ...rest] = entries;
       if (first === undefined && damage !== null) throw damage;
       if (damage !== null) report(damage);
       if (first === undefined) return;
-      const record = before ? entries.reduce(applyEntry, before.record) : rest.reduce(applyEntry, beginRecord(first));
+      const record = before
+        ? entries.reduce(applyIncidentEntry, before.record)
+        : rest.reduce(applyIncidentEntry, initialIncidentRecord(first));
       const shown = before?.live ?? live<IncidentState>(record.state, INCIDENT_TABLES);
       known.set(id, { record, live: shown, end });
       shown.update(() => record.state);
@@ -127,7 +129,7 @@ export async function createIncidents(options: IncidentsOptions): Promise<Incide
   async function write(id: string, events: readonly IncidentEvent[], atMs = clock.now()): Promise<void> {
     if (events.length === 0) return;
     if (unreadable.has(id)) throw unreadable.get(id)!;
-    await addEntries(
+    await appendIncidentEntries(
       dataFolder,
       id,
       events.map((event) => ({ ...event, atMs })),

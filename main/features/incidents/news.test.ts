@@ -8,15 +8,15 @@ import { withEvents } from '../../fleet/areas/event.ts';
 import { eventsBetween, withProblems } from '../../fleet/state.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { AuditEntry } from '../../audit/audit-log.ts';
-import type { IncidentEntry, SawEvent } from './incident-journal.ts';
-import { applyEntry, beginRecord, type IncidentRecord } from './incident-record.ts';
-import { MAX_LINES, newsOf, type IncidentObservation } from './news.ts';
+import type { IncidentEntry, ObservedIncidentEvent } from './incident-journal.ts';
+import { applyIncidentEntry, initialIncidentRecord, type IncidentRecord } from './incident-record.ts';
+import { MAX_INCIDENT_TIMELINE_LINES, unrecordedIncidentEvents, type IncidentObservation } from './news.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 
 const NO_BACKUPS = backupsView({ backups: null });
 const healthy = stateAfter(allRead());
 const DECLARED_MS = healthy.clock.atMs;
-const declared = beginRecord({
+const declared = initialIncidentRecord({
   type: 'declared',
   incidentId: 'i',
   profileId: 'shop',
@@ -40,9 +40,9 @@ const nothing: IncidentObservation = {
 
 /** Writes the news down, and tells them. */
 function learn(record: IncidentRecord, seen: Partial<IncidentObservation>): readonly [IncidentRecord, string[]] {
-  const news = newsOf(record, { ...nothing, ...seen });
+  const news = unrecordedIncidentEvents(record, { ...nothing, ...seen });
   const entries = news.map((one): IncidentEntry => ({ ...one, atMs: nothing.nowMs }));
-  return [entries.reduce(applyEntry, record), news.map(({ entry }) => told(entry))];
+  return [entries.reduce(applyIncidentEntry, record), news.map(({ entry }) => told(entry))];
 }
 
 function told({
@@ -159,7 +159,7 @@ test('a run that changes hands is told from the audit log, once; what else is sa
     hash: '',
   };
   const audit = [entry, { ...entry, number: 8, action: 'run.pause', before: null, after: null }];
-  const [{ entry: line }] = newsOf(declared, { ...nothing, audit }) as [SawEvent];
+  const [{ entry: line }] = unrecordedIncidentEvents(declared, { ...nothing, audit }) as [ObservedIncidentEvent];
   assert.deepEqual([line.kind, line.by, line.detail, line.runId], ['run', 'bo', 'watch the lag', 'r1']);
   const [record, news] = learn(declared, { audit });
   assert.deepEqual(news, ['unknown Run handed over to night shift: redis.failover']);
@@ -168,15 +168,16 @@ test('a run that changes hands is told from the audit log, once; what else is sa
 
 test('why a run failed is told in both languages', () => {
   const error = appError('not_found', 'lab.no-lab-running').toData();
-  const [{ entry: line }] = newsOf(declared, { ...nothing, runs: [{ ...run, status: 'failed', error }] }).slice(-1) as [
-    SawEvent,
-  ];
+  const [{ entry: line }] = unrecordedIncidentEvents(declared, {
+    ...nothing,
+    runs: [{ ...run, status: 'failed', error }],
+  }).slice(-1) as [ObservedIncidentEvent];
   assert.equal(sayServer(line.detailText!), 'no lab is running');
   assert.equal(sayServer(line.detailText!, 'ar'), 'لا يوجد مختبر يعمل');
 });
 
 test('servers that flap all night do not fill the disk', () => {
-  const almostFull = { ...declared, count: MAX_LINES - 1 };
+  const almostFull = { ...declared, count: MAX_INCIDENT_TIMELINE_LINES - 1 };
   const [record, news] = learn(almostFull, { runs: [run, { ...run, id: 'r2' }] });
   assert.equal(news.at(-1), 'attention The timeline is full: only manual entries are added from now on');
   assert.deepEqual(learn(record, { runs: [{ ...run, id: 'r3' }] })[1], []);

@@ -9,7 +9,7 @@ import { LOOK_BACK_MS, type TimelineEntry } from '../../../shared/model/alerting
 import { RUN_HEALTH, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
 import { wordsText } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
-import type { SawEvent, IncidentSubject } from './incident-journal.ts';
+import type { ObservedIncidentEvent, IncidentSubject } from './incident-journal.ts';
 import type { IncidentRecord } from './incident-record.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
@@ -24,17 +24,17 @@ export interface IncidentObservation {
 }
 
 /** After so many lines only what people write is added: servers that flap all night must not fill the disk. */
-export const MAX_LINES = 5_000;
+export const MAX_INCIDENT_TIMELINE_LINES = 5_000;
 
 /** Oldest first. */
-export function newsOf(record: IncidentRecord, seen: IncidentObservation): SawEvent[] {
+export function unrecordedIncidentEvents(record: IncidentRecord, seen: IncidentObservation): ObservedIncidentEvent[] {
   if (record.isFull) return [];
   const news = [
     ...(seen.fleet === null ? [] : [...eventNews(record, seen.fleet), ...problemNews(record, seen.fleet, seen.nowMs)]),
     ...seen.runs.flatMap((run) => runNews(record, run, seen)),
     ...auditNews(record, seen.audit),
   ].sort((a, b) => a.entry.atMs - b.entry.atMs);
-  const room = MAX_LINES - record.count;
+  const room = MAX_INCIDENT_TIMELINE_LINES - record.count;
   if (news.length <= room) return news;
   const full = saw({ kind: 'watch', isFull: true }, 'incident', seen.nowMs, 'attention', {
     title: sharedText('incident.full'),
@@ -43,28 +43,28 @@ export function newsOf(record: IncidentRecord, seen: IncidentObservation): SawEv
 }
 
 /** From this moment on things belong to the incident. */
-export function sinceOf({ state }: IncidentRecord): number {
+export function incidentWindowStartMs({ state }: IncidentRecord): number {
   const { startedMs, declaredMs } = state.incident;
   return Math.min(declaredMs - LOOK_BACK_MS, Math.max(startedMs, declaredMs - 24 * 3_600_000));
 }
 
 /** Runs' own events are told from the runs themselves. */
-function eventNews(record: IncidentRecord, { events }: FleetState): SawEvent[] {
-  const fromMs = sinceOf(record);
+function eventNews(record: IncidentRecord, { events }: FleetState): ObservedIncidentEvent[] {
+  const fromMs = incidentWindowStartMs(record);
   return Object.values(events)
     .filter(({ id, atMs, runId }) => runId === undefined && atMs >= fromMs && !record.seen.has(`event:${id}`))
     .map(({ id, atMs, health, title }) => saw({ kind: 'event', id }, 'event', atMs, health, { title }));
 }
 
 /** A problem of an area that cannot be read now has not cleared: nobody can tell. */
-function problemNews(record: IncidentRecord, fleet: FleetState, nowMs: number): SawEvent[] {
+function problemNews(record: IncidentRecord, fleet: FleetState, nowMs: number): ObservedIncidentEvent[] {
   const appeared = Object.values(fleet.problems)
     .filter(({ id }) => !record.openProblems.has(id))
     .map(({ id, area, health, title, cause, sinceMs }) =>
       saw(
         { kind: 'problem', id, open: { area, title, sinceMs } },
         'problem',
-        Math.max(sinceMs, sinceOf(record)),
+        Math.max(sinceMs, incidentWindowStartMs(record)),
         health,
         {
           title,
@@ -87,15 +87,18 @@ function problemNews(record: IncidentRecord, fleet: FleetState, nowMs: number): 
   return [...appeared, ...cleared];
 }
 
-function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservation): SawEvent[] {
+function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservation): ObservedIncidentEvent[] {
   const { incident } = record.state;
-  if (run.incidentId !== incident.id && (run.profileId !== incident.profileId || run.startedMs < sinceOf(record)))
+  if (
+    run.incidentId !== incident.id &&
+    (run.profileId !== incident.profileId || run.startedMs < incidentWindowStartMs(record))
+  )
     return [];
   const known = record.runs.get(run.id);
   if (known === run.status) return [];
   const isDoneBefore = run.status === 'done' && run.endedMs !== null && run.endedMs < incident.declaredMs;
   if (known === undefined && isDoneBefore && run.scheduleId !== null && !seen.changesServers(run.runbookId)) return [];
-  const tell = (status: RunStatus, key: RunStatus | 'started', atMs: number): SawEvent =>
+  const tell = (status: RunStatus, key: RunStatus | 'started', atMs: number): ObservedIncidentEvent =>
     saw({ kind: 'run', id: run.id, status }, 'run', atMs, RUN_HEALTH[status], {
       title: sharedText(`incident.run.${key}`, { runbook: run.runbookId }),
       ...(key === 'started'
@@ -113,7 +116,7 @@ function runNews(record: IncidentRecord, run: RunSummary, seen: IncidentObservat
 const Hands = z.looseObject({ operator: z.string(), note: z.string() });
 
 /** Runs and the incident itself stand in the timeline already; whose hands a run is in now does not. */
-function auditNews(record: IncidentRecord, entries: readonly AuditEntry[]): SawEvent[] {
+function auditNews(record: IncidentRecord, entries: readonly AuditEntry[]): ObservedIncidentEvent[] {
   const { profileId } = record.state.incident;
   return entries.flatMap((entry) => {
     const { number, at, action, target, result } = entry;
@@ -123,7 +126,7 @@ function auditNews(record: IncidentRecord, entries: readonly AuditEntry[]): SawE
     const isOther = target !== profileId || isReported || result === 'started';
     // What was refused before changed nothing, and says nothing of the trouble.
     const isNoise = result !== 'done' && atMs < record.state.incident.declaredMs;
-    if (isOther || isNoise || atMs < sinceOf(record) || record.seen.has(`audit:${number}`)) return [];
+    if (isOther || isNoise || atMs < incidentWindowStartMs(record) || record.seen.has(`audit:${number}`)) return [];
     const subject = { kind: 'audit', id: String(number) } as const;
     return [
       hands === undefined
@@ -154,7 +157,7 @@ function saw(
   atMs: number,
   health: Health,
   more: Said,
-): SawEvent {
+): ObservedIncidentEvent {
   return {
     type: 'saw',
     subject,

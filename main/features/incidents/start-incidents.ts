@@ -6,16 +6,16 @@ import type { Fleet } from '../../fleet/fleet.ts';
 import type { Session } from '../../fleet/session.ts';
 import { findInfo } from '../../runbook/runbook.ts';
 import type { Engine } from '../feature.ts';
-import { watchDrills } from './drill-alarm.ts';
+import { openIncidentOnFailedDrill } from './drill-alarm.ts';
 import { createIncidents, type Incidents } from './incidents.ts';
-import { startTimelineWriter } from './timeline-writer.ts';
+import { startIncidentTimelineWriter } from './timeline-writer.ts';
 
 const MAX_AUDIT_ENTRIES = 500;
 
 const started = new WeakMap<Engine, Promise<Incidents>>();
 
 /** The same for every feature of a console. */
-export function incidentsOf(engine: Engine): Promise<Incidents> {
+export function getIncidentService(engine: Engine): Promise<Incidents> {
   if (!started.has(engine)) started.set(engine, startIncidents(engine));
   return started.get(engine)!;
 }
@@ -34,7 +34,7 @@ async function startIncidents(engine: Engine): Promise<Incidents> {
       await audit.append({ ...about, runId: null, planHash: null, result: 'done' });
     },
   });
-  startTimelineWriter({
+  startIncidentTimelineWriter({
     ...shared,
     incidents,
     sessionOf,
@@ -42,7 +42,7 @@ async function startIncidents(engine: Engine): Promise<Incidents> {
     changesServers: (runbookId) => findInfo(library, runbookId)?.effect !== 'read',
     auditSince: auditSince(audit),
   });
-  watchDrills(incidents, engine);
+  openIncidentOnFailedDrill(incidents, engine);
   return incidents;
 }
 

@@ -9,12 +9,12 @@ import type { AuditEntry } from '../../audit/audit-log.ts';
 import type { Session } from '../../fleet/session.ts';
 import { takePen } from '../../kit/files/file-lock.ts';
 import type { Live } from '../../kit/live.ts';
-import { incidentFolder, type SawEvent } from './incident-journal.ts';
+import { incidentFolder, type ObservedIncidentEvent } from './incident-journal.ts';
 import type { Incidents } from './incidents.ts';
-import { newsOf, sinceOf } from './news.ts';
+import { unrecordedIncidentEvents, incidentWindowStartMs } from './news.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
-export interface TimelineWriterOptions {
+export interface IncidentTimelineOptions {
   readonly incidents: Incidents;
   readonly dataFolder: string;
   readonly clock: Clock;
@@ -39,7 +39,7 @@ interface Recording {
 
 const LOOK_EVERY_MS = 1_000;
 
-export function startTimelineWriter(options: TimelineWriterOptions): void {
+export function startIncidentTimelineWriter(options: IncidentTimelineOptions): void {
   const { incidents, clock, lifetime, report } = options;
   const recordings = new Map<string, Recording>();
   const over = new AbortController();
@@ -71,10 +71,10 @@ export function startTimelineWriter(options: TimelineWriterOptions): void {
     const fleet = readingOf(session);
     const begins = fleet !== null && !recording.isWatching;
     recording.isWatching = fleet !== null;
-    const news = newsOf(known, {
+    const news = unrecordedIncidentEvents(known, {
       fleet,
       runs: Object.values(options.runs.get().state.runs),
-      audit: await options.auditSince(profileId, sinceOf(known)),
+      audit: await options.auditSince(profileId, incidentWindowStartMs(known)),
       nowMs,
       changesServers: options.changesServers,
     });
@@ -123,7 +123,7 @@ function readingOf(session: Session | undefined): FleetState | null {
   return state !== undefined && state.clock.tick > 0 ? state : null;
 }
 
-function beganToWatch(atMs: number): SawEvent {
+function beganToWatch(atMs: number): ObservedIncidentEvent {
   return {
     type: 'saw',
     subject: { kind: 'watch', isFull: false },

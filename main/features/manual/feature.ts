@@ -6,6 +6,6 @@ import type { Feature } from '../feature.ts';
 export const feature: Feature<typeof manualContract> = {
   contract: manualContract,
   start: () => ({
-    'manual.tasks': async () => (await import('./tasks.ts')).allTasks(),
+    'manual.tasks': async () => (await import('./tasks.ts')).loadManualTasks(),
   }),
 };

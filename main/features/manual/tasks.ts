@@ -25,7 +25,7 @@ const TaskFile = z.strictObject({
 let shipped: readonly Task[] | undefined;
 
 /** In the order of the manual. */
-export function allTasks(): readonly Task[] {
+export function loadManualTasks(): readonly Task[] {
   return (shipped ??= readdirSync(FOLDER)
     .filter((name) => name.endsWith('.yaml'))
     .toSorted()

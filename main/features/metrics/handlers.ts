@@ -7,9 +7,9 @@ import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
-import { mongoPage } from './mongo-page.ts';
-import { ownPage } from './own-page.ts';
-import { redisPage } from './redis-page.ts';
+import { mongoMetricsPage } from './mongo-page.ts';
+import { marsadMetricsPage } from './own-page.ts';
+import { redisMetricsPage } from './redis-page.ts';
 
 const targetOf = (scheme: 'redis' | 'mongodb', server: Address): string => `${scheme}://${formatAddress(server)}`;
 
@@ -28,15 +28,15 @@ export function metricsHandlers({ fleet, runbooks, clock }: Engine): Handlers<ty
         runsUnderWay: runs.filter(({ profileId, endedMs }) => profileId === session.profile.id && endedMs === null)
           .length,
       }));
-      return ownPage(watched, clock.now());
+      return marsadMetricsPage(watched, clock.now());
     },
     'metrics.server': ({ target }) => {
       for (const session of open()) {
         const { redis, mongo } = session;
         const node = presentIn(stateOf(session).redisNodes).find((each) => targetOf('redis', each) === target);
-        if (redis !== null && node !== undefined) return redisPage(redis, node.id);
+        if (redis !== null && node !== undefined) return redisMetricsPage(redis, node.id);
         const member = presentIn(stateOf(session).mongoMembers).find((each) => targetOf('mongodb', each) === target);
-        if (mongo !== null && member !== undefined) return mongoPage(mongo.member(member.key));
+        if (mongo !== null && member !== undefined) return mongoMetricsPage(mongo.member(member.key));
       }
       throw appError('not_found', 'metrics.no-such-target', { target });
     },

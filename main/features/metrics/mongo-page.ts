@@ -5,12 +5,12 @@ import type { Document, MongoClient } from 'mongodb';
 import type { MetricsPage } from '../../../shared/contract/metrics.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import { numberOf, readSetStatus, sectionOf } from '../../mongo/reading/set-status.ts';
-import { createPage, type Page } from './page.ts';
+import { createMetricsPageBuilder, type MetricsPageBuilder } from './page.ts';
 
 const TIMEOUT = { maxTimeMS: 5000 };
 
-export async function mongoPage(client: MongoClient): Promise<MetricsPage> {
-  const page = createPage();
+export async function mongoMetricsPage(client: MongoClient): Promise<MetricsPage> {
+  const page = createMetricsPageBuilder();
   const admin = client.db('admin');
   try {
     const status = await admin.command({ serverStatus: 1 }, TIMEOUT);
@@ -126,7 +126,7 @@ function at(status: Document, path: string): unknown {
   return found === undefined && moved !== undefined ? at(status, moved) : found;
 }
 
-function putStatus(page: Page, status: Document): void {
+function putStatus(page: MetricsPageBuilder, status: Document): void {
   for (const [metric, [path, label, fields]] of Object.entries(COUNTS)) {
     const section = (at(status, path) ?? {}) as Document;
     for (const [name, field] of Object.entries(fields)) {
@@ -143,7 +143,7 @@ function putStatus(page: Page, status: Document): void {
   }
 }
 
-function putSet(page: Page, reply: Document): void {
+function putSet(page: MetricsPageBuilder, reply: Document): void {
   const set = String(reply['set'] ?? '');
   const { members } = readSetStatus(reply);
   page.put('mongodb_mongod_replset_my_state', numberOf(reply['myState']), { set });
@@ -172,7 +172,7 @@ function putSet(page: Page, reply: Document): void {
 }
 
 /** Its newest and its oldest entry. Who may not read it has none. */
-async function putOplog(page: Page, client: MongoClient): Promise<void> {
+async function putOplog(page: MetricsPageBuilder, client: MongoClient): Promise<void> {
   const oplog = client.db('local').collection('oplog.rs');
   const ends = { head: -1, tail: 1 } as const;
   for (const [end, $natural] of Object.entries(ends)) {

@@ -4,18 +4,18 @@ import { databaseKindOf, DATABASE_KINDS } from '../../../shared/backups/marks.ts
 import type { MetricsPage } from '../../../shared/contract/metrics.ts';
 import { isAnyServerRead, type FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
-import { createPage } from './page.ts';
+import { createMetricsPageBuilder } from './page.ts';
 
 const HEALTHS: readonly Problem['health'][] = ['critical', 'attention', 'unknown'];
 
-export interface WatchedConnection {
+export interface ConnectionMetricsInput {
   readonly connection: string;
   readonly state: FleetState;
   readonly runsUnderWay: number;
 }
 
-export function ownPage(all: readonly WatchedConnection[], nowMs: number): Promise<MetricsPage> {
-  const page = createPage();
+export function marsadMetricsPage(all: readonly ConnectionMetricsInput[], nowMs: number): Promise<MetricsPage> {
+  const page = createMetricsPageBuilder();
   for (const { connection, state, runsUnderWay } of all) {
     const { clock, redis, mongo, backups, problems } = state;
     const labels = { connection };

@@ -5,13 +5,13 @@ import type { MetricsPage } from '../../../shared/contract/metrics.ts';
 
 type Labels = Readonly<Record<string, string>>;
 
-export interface Page {
+export interface MetricsPageBuilder {
   /** `help`: required of names of our own. What is not known is left out. A name that ends in `_total` counts up. */
   put(metric: string, value: number | null | undefined, labels?: Labels, help?: string): void;
   print(): Promise<MetricsPage>;
 }
 
-export function createPage(): Page {
+export function createMetricsPageBuilder(): MetricsPageBuilder {
   const registry = new Registry();
   const metrics = new Map<string, (labels: Labels, value: number) => void>();
 

@@ -4,13 +4,13 @@ import { AppError } from '../../../shared/errors.ts';
 import type { MetricsPage } from '../../../shared/contract/metrics.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import { attachedReplicas, parseInfo, type RedisInfo } from '../../redis/reading/parse-info.ts';
-import { createPage, type Page } from './page.ts';
+import { createMetricsPageBuilder, type MetricsPageBuilder } from './page.ts';
 import { REDIS_FIELDS, REPLICA_FIELDS, type NamedField } from '../../redis/exporter/exporter-names.ts';
 
 const TIMEOUT_MS = 5000;
 
-export async function redisPage(redis: RedisAccess, nodeId: string): Promise<MetricsPage> {
-  const page = createPage();
+export async function redisMetricsPage(redis: RedisAccess, nodeId: string): Promise<MetricsPage> {
+  const page = createMetricsPageBuilder();
   try {
     const info = parseInfo(String(await redis.command(nodeId, ['INFO', 'everything'], { timeoutMs: TIMEOUT_MS })));
     put(page, info, REDIS_FIELDS);
@@ -31,14 +31,19 @@ export async function redisPage(redis: RedisAccess, nodeId: string): Promise<Met
   return page.print();
 }
 
-function put(page: Page, info: RedisInfo, fields: Readonly<Record<string, NamedField>>, labels = {}): void {
+function put(
+  page: MetricsPageBuilder,
+  info: RedisInfo,
+  fields: Readonly<Record<string, NamedField>>,
+  labels = {},
+): void {
   for (const [field, { metric, of = Number }] of Object.entries(fields)) {
     const value = info.get(field);
     if (value !== undefined) page.put(metric, of(value), labels);
   }
 }
 
-function putIdentity(page: Page, info: RedisInfo): void {
+function putIdentity(page: MetricsPageBuilder, info: RedisInfo): void {
   const names = [
     'role',
     'redis_mode',
@@ -57,7 +62,7 @@ function putIdentity(page: Page, info: RedisInfo): void {
 }
 
 /** `db0:keys=1,expires=0,avg_ttl=0` */
-function putDatabases(page: Page, info: RedisInfo): void {
+function putDatabases(page: MetricsPageBuilder, info: RedisInfo): void {
   for (const [db, value] of info) {
     if (!/^db\d+$/.test(db)) continue;
     page.put('redis_db_keys', partOf(value, 'keys'), { db });
@@ -65,7 +70,7 @@ function putDatabases(page: Page, info: RedisInfo): void {
   }
 }
 
-function putReplicas(page: Page, info: RedisInfo): void {
+function putReplicas(page: MetricsPageBuilder, info: RedisInfo): void {
   for (const { host, port, state, offset } of attachedReplicas(info)) {
     const replica = { slave_ip: host, slave_port: String(port), slave_state: state };
     page.put('redis_connected_slave_offset_bytes', offset, replica);
@@ -73,7 +78,7 @@ function putReplicas(page: Page, info: RedisInfo): void {
 }
 
 /** `cmdstat_get:calls=1,usec=2,…,rejected_calls=0,failed_calls=0` */
-function putCommands(page: Page, info: RedisInfo): void {
+function putCommands(page: MetricsPageBuilder, info: RedisInfo): void {
   for (const [field, value] of info) {
     const cmd = /^cmdstat_(.+)$/.exec(field)?.[1];
     if (cmd === undefined) continue;

@@ -5,13 +5,13 @@ import type { CollectionList, CollectionRow } from '../../../shared/contract/mon
 import type { Session } from '../../fleet/session.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { withinTime } from '../../kit/within-time.ts';
-import { knownMongo } from '../ask-members.ts';
-import { listOf } from '../server-lists.ts';
+import { requireMongoWithState } from '../ask-members.ts';
+import { buildRankedList } from '../server-lists.ts';
 
 const MAX_ROWS = 5_000;
 
 export async function readCollections(session: Session, atMs: number): Promise<CollectionList> {
-  const { mongo } = await knownMongo(session);
+  const { mongo } = await requireMongoWithState(session);
   const then = await backedUp(session, atMs);
   const all = [...Object.values(await mongo.readCollections()), ...(await mongo.readRestored())];
   const rows = all.map(({ indexes, ...collection }): CollectionRow => ({
@@ -21,7 +21,10 @@ export async function readCollections(session: Session, atMs: number): Promise<C
     indexes: indexes.length,
     grown: grownSince(then?.documents.get(collection.namespace), collection.documents),
   }));
-  const list = listOf({ nodes: 1, unread: [] }, rows, ({ storageBytes }) => storageBytes, { atMs, most: MAX_ROWS });
+  const list = buildRankedList({ nodes: 1, unread: [] }, rows, ({ storageBytes }) => storageBytes, {
+    atMs,
+    most: MAX_ROWS,
+  });
   return { ...list, grownSinceMs: then?.atMs ?? null };
 }
 

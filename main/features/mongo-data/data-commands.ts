@@ -13,7 +13,7 @@ import { connectProfile } from '../../terminal/choose-profile.ts';
 import { fields } from '../../terminal/json-shape.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
-import { listShape, listLines, readList } from '../server-lists.ts';
+import { rankedListJsonShape, formatRankedList, fetchRankedList } from '../server-lists.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -24,7 +24,7 @@ export function registerCollections(program: Command): void {
     name: 'collections',
     description: t('help.collections'),
     json: {
-      ...listShape(),
+      ...rankedListJsonShape(),
       rows: [
         {
           ...fields('namespace', 'documents', 'dataBytes', 'meanBytes', 'indexBytes', 'indexes'),
@@ -35,10 +35,10 @@ export function registerCollections(program: Command): void {
       ],
       grownSinceMs: '',
     },
-    read: (session) => readList(session, 'mongo.collections'),
+    read: (session) => fetchRankedList(session, 'mongo.collections'),
     lines: (list, draw) => [
       ...collectionsSummary(list).map(draw.say),
-      ...listLines(
+      ...formatRankedList(
         list,
         { title: 'mongo.collections', columns: COLLECTION_COLUMNS, none: 'mongo.noCollections' },
         draw,

@@ -8,13 +8,13 @@ import type { Session } from '../../fleet/session.ts';
 import { shortened } from '../../runbooks/data-edits/parts.ts';
 import { inTime } from '../../runbooks/mongo/indexes.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import { LOOK } from '../ask-members.ts';
+import { MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { sortsInMemory, winningStages } from '../../mongo/queries/plan-stages.ts';
 import { elementsOf, entriesOf, rawDocument, rawValue, typeName } from '../../mongo/values/documents.ts';
 import { isContainer, versionOf } from '../../mongo/values/edits.ts';
 import { countOtherTypes } from '../../mongo/values/other-types.ts';
 import { jsonLines, jsonText, shellLines, shellText } from '../../mongo/values/print.ts';
-import { explain, FROM_CHOSEN, openCursor, parseQuery, type Query } from './query.ts';
+import { readQueryPlan, DIRECT_READ_PREFERENCE, openCursor, parseMongoQuery, type ParsedMongoQuery } from './query.ts';
 
 const COUNT_MS = 3_000;
 const OTHER_TYPES_MS = 1_000;
@@ -30,13 +30,15 @@ export async function readDocuments(
   atMs: number,
   signal: AbortSignal,
 ): Promise<DocumentPage> {
-  const parsed = await parseQuery(session, typed);
+  const parsed = await parseMongoQuery(session, typed);
   const { collection, filter } = parsed;
   return withMongoErrors(typed.namespace, async () => {
     // Views and time series have no index on `_id`.
     const isUnordered = orderById && typed.sort === '' && entriesOf(filter).length === 0;
-    const query: Query =
-      isUnordered && (await requireThere(collection)) === 'collection' ? { ...parsed, sort: { _id: 1 } } : parsed;
+    const query: ParsedMongoQuery =
+      isUnordered && (await requireCollectionExists(collection)) === 'collection'
+        ? { ...parsed, sort: { _id: 1 } }
+        : parsed;
     const beganMs = performance.now();
     const documents: FoundDocument[] = [];
     let bytes = 0;
@@ -53,34 +55,41 @@ export async function readDocuments(
       const document = Buffer.from(raw as Uint8Array);
       bytes += document.length;
       documents.push({
-        ...foundDocument(document),
+        ...bsonToFoundDocument(document),
         ...(withTrees && document.length <= MAX_SHOWN_BYTES && { tree: treeOf(document) }),
       });
     }
     const tookMs = performance.now() - beganMs;
-    if (documents.length === 0) await requireThere(collection);
+    if (documents.length === 0) await requireCollectionExists(collection);
     const isLastPage = !hasMore && (documents.length > 0 || skip === 0);
     const [count, plan] = await Promise.all([
       isLastPage ? skip + documents.length : countOf(query, counting, signal),
       planOf(query, signal),
     ]);
     // It only explains an empty result, so the page does without it when the server is slow or refuses.
-    const limited = { ...LOOK, maxTimeMS: OTHER_TYPES_MS, signal };
+    const limited = { ...MONGO_INSPECT_READ_OPTIONS, maxTimeMS: OTHER_TYPES_MS, signal };
     const otherTypes = count === 0 ? await countOtherTypes(collection, filter, limited).catch(() => null) : null;
     return { atMs, documents, hasMore, count, plan, tookMs, otherTypes };
   });
 }
 
 /** Returns its type. Throws `not_found` for a name that was mistyped: a server answers as if such a collection were empty. */
-export async function requireThere({ db, collectionName: name, namespace }: Collection): Promise<string | undefined> {
+export async function requireCollectionExists({
+  db,
+  collectionName: name,
+  namespace,
+}: Collection): Promise<string | undefined> {
   const [found] = await db
-    .listCollections({ name }, { ...LOOK, ...FROM_CHOSEN, nameOnly: true, authorizedCollections: true })
+    .listCollections(
+      { name },
+      { ...MONGO_INSPECT_READ_OPTIONS, ...DIRECT_READ_PREFERENCE, nameOnly: true, authorizedCollections: true },
+    )
     .toArray();
   if (!found) throw appError('not_found', 'mongo.no-collection', { name: namespace });
   return found.type;
 }
 
-export function foundDocument(bytes: Buffer): FoundDocument {
+export function bsonToFoundDocument(bytes: Buffer): FoundDocument {
   const element = elementsOf(bytes).find(([name]) => name === '_id')?.[1];
   const id = element && rawValue(element);
   const isShown = bytes.length <= MAX_SHOWN_BYTES;
@@ -102,21 +111,21 @@ function treeOf(document: Buffer): readonly FieldNode[] {
 }
 
 async function countOf(
-  { collection, filter, stages }: Query,
+  { collection, filter, stages }: ParsedMongoQuery,
   counting: 'exact' | 'quick',
   signal: AbortSignal,
 ): Promise<number | null> {
   if (stages !== null || (counting === 'quick' && entriesOf(filter).length > 0)) return null;
-  const options = { ...LOOK, maxTimeMS: COUNT_MS, signal };
+  const options = { ...MONGO_INSPECT_READ_OPTIONS, maxTimeMS: COUNT_MS, signal };
   return inTime({ database: collection.dbName, collection: collection.collectionName }, () =>
     counting === 'quick' ? collection.estimatedDocumentCount(options) : collection.countDocuments(filter, options),
   );
 }
 
 /** Null where the user may not ask, or the server has its own words for it. */
-async function planOf(query: Query, signal: AbortSignal): Promise<DocumentPage['plan']> {
+async function planOf(query: ParsedMongoQuery, signal: AbortSignal): Promise<DocumentPage['plan']> {
   try {
-    const reported = await explain(query, signal);
+    const reported = await readQueryPlan(query, signal);
     const stages = winningStages(reported);
     const names = stages.map((stage) => String(stage['stage']));
     const isById = names.some((stage) => /^(IDHACK|EXPRESS_IXSCAN|(EXPRESS_)?CLUSTERED_IXSCAN)$/.test(stage));

@@ -16,21 +16,21 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export interface ExportOptions {
+export interface DocumentExportOptions {
   readonly csv?: true;
   readonly jsonl?: true;
   readonly out?: string;
 }
 
 /** Without a flag, the ending of the file says it. */
-export function formatOf({ csv, jsonl, out = '' }: ExportOptions): ExportFormat {
+export function chooseExportFormat({ csv, jsonl, out = '' }: DocumentExportOptions): ExportFormat {
   const ending = extname(out).toLowerCase();
   if (csv || (!jsonl && ending === '.csv')) return 'csv';
   if (jsonl || ['.jsonl', '.ndjson', '.json'].includes(ending)) return 'jsonl';
   throw appError('bad_request', 'mongo.export-format');
 }
 
-export async function writeExport(
+export async function writeDocumentExport(
   { app, printer, signal }: AppSession,
   query: RequestOf<'mongo.export'>,
   out: string | undefined,

@@ -11,8 +11,8 @@ import { passedThrough } from '../../kit/garbage.ts';
 import { entriesOf } from '../../mongo/values/documents.ts';
 import { ExportText } from '../../mongo/values/export-text.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import { requireThere } from './documents.ts';
-import { openCursor, parseQuery } from './query.ts';
+import { requireCollectionExists } from './documents.ts';
+import { openCursor, parseMongoQuery } from './query.ts';
 
 /** In characters. Escaped for the wire, a chunk may grow sixfold and must still fit into a frame. */
 const CHUNK_LENGTH = 60_000;
@@ -29,8 +29,8 @@ export async function* exportDocuments(
   { format, skip, limit, ...typed }: z.output<typeof ExportQuery>,
   signal: AbortSignal,
 ): AsyncGenerator<ExportChunk, void> {
-  const query = await parseQuery(session, typed);
-  await withMongoErrors(typed.namespace, () => requireThere(query.collection));
+  const query = await parseMongoQuery(session, typed);
+  await withMongoErrors(typed.namespace, () => requireCollectionExists(query.collection));
   const progress = { documents: 0, hasMore: false };
   const read = (): Batches => {
     // The extra document tells whether more would follow.

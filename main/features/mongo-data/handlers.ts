@@ -5,11 +5,11 @@ import type { Engine } from '../feature.ts';
 import { readCollections } from './collections.ts';
 import { readDocuments } from './documents.ts';
 import { exportDocuments } from './export-documents.ts';
-import { OpenExports } from './open-exports.ts';
-import { parseQuery } from './query.ts';
-import { fieldNames, sampleCollection } from './sample.ts';
+import { ActiveDocumentExports } from './open-exports.ts';
+import { parseMongoQuery } from './query.ts';
+import { sampleFieldNames, sampleCollection } from './sample.ts';
 import { SavedQueries } from './saved-queries.ts';
-import { explainQuery, previewStages } from './stages.ts';
+import { explainQuery, previewPipelineStages } from './stages.ts';
 
 export function mongoDataHandlers({
   fleet,
@@ -18,7 +18,7 @@ export function mongoDataHandlers({
   host,
   reportFile,
 }: Engine): Handlers<typeof mongoDataContract> {
-  const exports = new OpenExports(lifetime);
+  const exports = new ActiveDocumentExports(lifetime);
   const queries = new SavedQueries(host.paths.data, reportFile);
   const imports = new ImportFiles(host);
   return {
@@ -32,11 +32,11 @@ export function mongoDataHandlers({
     'mongo.exportNext': ({ exportId }, { signal }) => exports.next(exportId, signal),
     'mongo.exportClose': ({ exportId }) => exports.close(exportId).then(() => null),
     'mongo.fieldNames': ({ profileId, namespace }, { signal }) =>
-      fieldNames(fleet.session(profileId), namespace, signal),
+      sampleFieldNames(fleet.session(profileId), namespace, signal),
     'mongo.stages': async (query, { signal }) =>
-      previewStages(await parseQuery(fleet.session(query.profileId), query), signal),
+      previewPipelineStages(await parseMongoQuery(fleet.session(query.profileId), query), signal),
     'mongo.queryPlan': async (query, { signal }) =>
-      explainQuery(await parseQuery(fleet.session(query.profileId), query), signal),
+      explainQuery(await parseMongoQuery(fleet.session(query.profileId), query), signal),
     'mongo.savedQueries': ({ profileId }) => queries.list(profileId),
     'mongo.saveQuery': (query) => queries.save(query),
     'mongo.removeQuery': ({ profileId, namespace, name }) => queries.remove(profileId, namespace, name),

@@ -16,7 +16,7 @@ interface OpenExport {
   isReading: boolean;
 }
 
-export class OpenExports {
+export class ActiveDocumentExports {
   readonly #open = new Map<string, OpenExport>();
   readonly #lifetime: Lifetime;
 

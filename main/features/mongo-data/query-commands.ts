@@ -17,7 +17,7 @@ import { style, type Style } from '../../terminal/printer.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { formatOf, writeExport, type ExportOptions } from './export-command.ts';
+import { chooseExportFormat, writeDocumentExport, type DocumentExportOptions } from './export-command.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -26,7 +26,7 @@ const t = terminalWords(en, ar);
 const MAX_SKIP = 10_000_000;
 const MAX_LIMIT = 1e12;
 
-interface QueryOptions extends ViewOptions, ExportOptions, ReadFromOption {
+interface QueryOptions extends ViewOptions, DocumentExportOptions, ReadFromOption {
   readonly filter?: string;
   readonly sort?: string;
   readonly fields?: string;
@@ -90,13 +90,14 @@ function addQuery(program: Command, kind: 'documents' | 'aggregate', own: readon
       if (isPage && (all || jsonl)) throw appError('bad_request', 'mongo.export-format');
       const isAll = all || (out !== undefined && command.getOptionValueSource('limit') === 'default');
       const limit = isAll ? 0 : typedCount('--limit', options.limit, isPage ? [1, 1_000] : [0, MAX_LIMIT]);
-      const format = isPage ? null : formatOf(options);
+      const format = isPage ? null : chooseExportFormat(options);
       const texts = await textsOf(session, kind, { ...options, namespace, pipeline });
       const query = { ...texts, readFrom: options.readFrom };
       let page: DocumentPage | undefined;
       if (options.explain) await printExplanation(session, query);
       else if (options.stages) await printStages(session, query);
-      else if (format !== null) await writeExport(session, { ...query, skip, format, limit: limit || null }, out);
+      else if (format !== null)
+        await writeDocumentExport(session, { ...query, skip, format, limit: limit || null }, out);
       else
         page = await session.app.call(
           'mongo.documents',

@@ -11,9 +11,9 @@ import { isWriting, parsePipeline, type PipelineStage } from '../../mongo/querie
 import { entriesOf } from '../../mongo/values/documents.ts';
 import { parseDocument } from '../../mongo/values/parse.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
-import { knownMongo, LOOK } from '../ask-members.ts';
+import { requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 
-export interface Query {
+export interface ParsedMongoQuery {
   readonly collection: Collection;
   readonly filter: Document;
   readonly sort: Sort;
@@ -28,7 +28,7 @@ export async function openCollection(
   namespace: string,
   readFrom: ReadFrom = 'replica',
 ): Promise<Collection> {
-  const { mongo, fleet } = await knownMongo(session);
+  const { mongo, fleet } = await requireMongoWithState(session);
   const { database, collection } = parseNamespace(namespace);
   const [secondary] = Object.values(readFrom === 'replica' ? fleet.mongoMembers : {})
     .filter(isReadable)
@@ -41,9 +41,9 @@ const isReadable = ({ state, presence, health, hidden, delaySeconds }: MongoMemb
   state === 'SECONDARY' && presence === 'live' && health === 'healthy' && !hidden && delaySeconds === 0;
 
 /** On a connection to one member, this reads from that member. */
-export const FROM_CHOSEN = { readPreference: 'primaryPreferred' } as const;
+export const DIRECT_READ_PREFERENCE = { readPreference: 'primaryPreferred' } as const;
 
-export async function parseQuery(session: Session, typed: z.output<typeof TypedQuery>): Promise<Query> {
+export async function parseMongoQuery(session: Session, typed: z.output<typeof TypedQuery>): Promise<ParsedMongoQuery> {
   const collection = await openCollection(session, typed.namespace, typed.readFrom);
   const isFind = typed.pipeline.trim() === '';
   const other = (['filter', 'sort', 'fields'] as const).find((name) => typed[name] !== '');
@@ -74,10 +74,10 @@ interface CursorOptions {
 
 /** Its documents are the server's bytes. */
 export function openCursor(
-  { collection, filter, stages, sort, projection }: Query,
+  { collection, filter, stages, sort, projection }: ParsedMongoQuery,
   { skip, limit, ...options }: CursorOptions,
 ): AbstractCursor {
-  const common = { ...options, ...FROM_CHOSEN, raw: true };
+  const common = { ...options, ...DIRECT_READ_PREFERENCE, raw: true };
   // With a limit of 0, the driver would ignore the batch size.
   if (stages === null)
     return collection.find(filter, { ...common, sort, projection, skip, ...(limit !== null && { limit }) });
@@ -90,11 +90,11 @@ export function openCursor(
 }
 
 /** The plan only: the query is not run. */
-export function explain(
-  { collection, filter, stages, sort, projection }: Query,
+export function readQueryPlan(
+  { collection, filter, stages, sort, projection }: ParsedMongoQuery,
   signal: AbortSignal,
 ): Promise<Document> {
-  const options = { ...LOOK, ...FROM_CHOSEN, signal };
+  const options = { ...MONGO_INSPECT_READ_OPTIONS, ...DIRECT_READ_PREFERENCE, signal };
   if (stages === null) return collection.find(filter, { ...options, sort, projection }).explain('queryPlanner');
   const reading = stages.filter((stage) => !isWriting(stage)).map(({ document }) => document);
   return collection.aggregate(reading, options).explain('queryPlanner');

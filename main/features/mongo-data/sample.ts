@@ -7,8 +7,8 @@ import type { Session } from '../../fleet/session.ts';
 import { describeFields, type Sampled } from '../../mongo/queries/describe-fields.ts';
 import { decodeDocument } from '../../mongo/values/documents.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import { LOOK } from '../ask-members.ts';
-import { foundDocument, requireThere } from './documents.ts';
+import { MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
+import { bsonToFoundDocument, requireCollectionExists } from './documents.ts';
 import { openCollection } from './query.ts';
 
 const SAMPLE = 1_000;
@@ -26,13 +26,13 @@ export async function sampleCollection(
 ): Promise<CollectionSample> {
   const collection = await openCollection(session, namespace);
   return withMongoErrors(namespace, async () => {
-    const sampled = await takeSample(collection, signal);
-    if (sampled.length === 0) await requireThere(collection);
+    const sampled = await sampleRawDocuments(collection, signal);
+    if (sampled.length === 0) await requireCollectionExists(collection);
     const largest = await largestOf(collection);
     return {
       atMs,
       sampled: sampled.length,
-      ...describeFields(sampled.map(sampledOf)),
+      ...describeFields(sampled.map(summariseSampledDocument)),
       largest:
         largest ??
         sampled
@@ -46,26 +46,32 @@ export async function sampleCollection(
 
 const COMPLETION_SAMPLE = 50;
 
-export async function fieldNames(
+export async function sampleFieldNames(
   session: Session,
   namespace: string,
   signal: AbortSignal,
 ): Promise<readonly Pick<FieldNode, 'name' | 'type'>[]> {
   const collection = await openCollection(session, namespace);
-  const sampled = await withMongoErrors(namespace, () => takeSample(collection, signal, COMPLETION_SAMPLE));
-  const { fields } = describeFields(sampled.map(sampledOf));
+  const sampled = await withMongoErrors(namespace, () => sampleRawDocuments(collection, signal, COMPLETION_SAMPLE));
+  const { fields } = describeFields(sampled.map(summariseSampledDocument));
   return fields
     .filter(({ path }) => !path.endsWith('[]'))
     .map(({ path, types }) => ({ name: path.replaceAll('[]', ''), type: types[0]?.name ?? '' }));
 }
 
-export async function takeSample(
+export async function sampleRawDocuments(
   collection: Collection,
   signal: AbortSignal,
   size = SAMPLE,
 ): Promise<readonly Buffer[]> {
   const stages = [{ $sample: { size } }];
-  const found = collection.aggregate(stages, { ...LOOK, maxTimeMS: ANSWER_MS, raw: true, batchSize: 100, signal });
+  const found = collection.aggregate(stages, {
+    ...MONGO_INSPECT_READ_OPTIONS,
+    maxTimeMS: ANSWER_MS,
+    raw: true,
+    batchSize: 100,
+    signal,
+  });
   const sampled: Buffer[] = [];
   let bytes = 0;
   for await (const raw of found) {
@@ -78,13 +84,13 @@ export async function takeSample(
 
 const OBJECT_ID = 0x07;
 
-export function sampledOf(document: Buffer): Sampled {
+export function summariseSampledDocument(document: Buffer): Sampled {
   const field = [...eachBsonField(document)].find(([name]) => name === '_id')?.[1];
   return { id: field?.type === OBJECT_ID ? new ObjectId(field.bytes) : null, read: () => decodeDocument(document) };
 }
 
 function sizeRow(document: Buffer, bytes: number): CollectionSample['largest'][number] {
-  const { id, shellId } = foundDocument(document);
+  const { id, shellId } = bsonToFoundDocument(document);
   return { id, shellId, bytes };
 }
 
@@ -96,7 +102,9 @@ async function largestOf(collection: Collection): Promise<CollectionSample['larg
     { $limit: LARGEST },
   ];
   try {
-    const rows = await collection.aggregate(stages, { ...LOOK, maxTimeMS: LARGEST_MS, raw: true }).toArray();
+    const rows = await collection
+      .aggregate(stages, { ...MONGO_INSPECT_READ_OPTIONS, maxTimeMS: LARGEST_MS, raw: true })
+      .toArray();
     return rows
       .map((raw) => Buffer.from(raw as unknown as Uint8Array))
       .map((row) => sizeRow(row, Number(decodeDocument(row)['bytes'])));

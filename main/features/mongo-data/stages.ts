@@ -8,19 +8,19 @@ import { rawDocument } from '../../mongo/values/documents.ts';
 import { shellLines } from '../../mongo/values/print.ts';
 import { shortened } from '../../runbooks/data-edits/parts.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import { requireThere } from './documents.ts';
-import { explain, FROM_CHOSEN, type Query } from './query.ts';
+import { requireCollectionExists } from './documents.ts';
+import { readQueryPlan, DIRECT_READ_PREFERENCE, type ParsedMongoQuery } from './query.ts';
 
 const SHOWN_DOCUMENTS = 3;
 /** For all stages together. */
 const PREVIEW_MS = 10_000;
 
 /** Ends at the first stage that fails or writes. */
-export async function previewStages(
-  { collection, stages: typed }: Query,
+export async function previewPipelineStages(
+  { collection, stages: typed }: ParsedMongoQuery,
   signal: AbortSignal,
 ): Promise<readonly StageOutput[]> {
-  await withMongoErrors(collection.namespace, () => requireThere(collection));
+  await withMongoErrors(collection.namespace, () => requireCollectionExists(collection));
   const stages = typed ?? [];
   const endMs = performance.now() + PREVIEW_MS;
   const outputs: StageOutput[] = [];
@@ -29,7 +29,7 @@ export async function previewStages(
     if (output.writes) return [...outputs, output];
     const pipeline = [...onSample(stages.slice(0, index + 1)), { $limit: SHOWN_DOCUMENTS }];
     const options = {
-      ...FROM_CHOSEN,
+      ...DIRECT_READ_PREFERENCE,
       signal,
       raw: true,
       maxTimeMS: Math.max(1, Math.round(endMs - performance.now())),
@@ -47,10 +47,10 @@ export async function previewStages(
   return outputs;
 }
 
-export function explainQuery(query: Query, signal: AbortSignal): Promise<Explanation> {
+export function explainQuery(query: ParsedMongoQuery, signal: AbortSignal): Promise<Explanation> {
   return withMongoErrors(query.collection.namespace, async () => {
-    await requireThere(query.collection);
-    const reply = await explain(query, signal);
+    await requireCollectionExists(query.collection);
+    const reply = await readQueryPlan(query, signal);
     const planned = winningStages(reply).filter(({ stage }) => stage !== undefined);
     const later = ((reply['stages'] ?? []) as readonly object[]).map((stage) => Object.keys(stage)[0]!);
     return {

@@ -4,16 +4,17 @@ import type { Collection, MongoClient } from 'mongodb';
 import { atOnce } from '../../kit/at-once.ts';
 import type { LiveIndex } from '../../mongo/queries/live-index.ts';
 import { numberOf } from '../../mongo/reading/set-status.ts';
-import { LOOK } from '../ask-members.ts';
+import { MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 
 const AT_ONCE = 4;
 /** It looks once a minute. So long after its start, or after its election, a primary has done so. */
 const SURELY_LOOKED_MS = 600_000;
 
 /** The setting or the figure that tells it. Null: the primary looks for what has expired, or nobody may know. */
-export async function stoppedExpiry(client: MongoClient, nowMs: number): Promise<string | null> {
+export async function detectStoppedTtlMonitor(client: MongoClient, nowMs: number): Promise<string | null> {
   const admin = client.db('admin');
-  const ask = (command: object) => admin.command(command, { maxTimeMS: LOOK.maxTimeMS }).catch(() => null);
+  const ask = (command: object) =>
+    admin.command(command, { maxTimeMS: MONGO_INSPECT_READ_OPTIONS.maxTimeMS }).catch(() => null);
   const [parameter, server, set] = await Promise.all([
     ask({ getParameter: 1, ttlMonitorEnabled: 1 }),
     ask({ serverStatus: 1 }),
@@ -33,13 +34,13 @@ export async function stoppedExpiry(client: MongoClient, nowMs: number): Promise
 }
 
 /** Finds TTL indexes on fields without any date, whose documents never expire. The index itself tells it at once. */
-export async function expiringNothing(
+export async function findIneffectiveTtlIndexes(
   collection: Collection,
   indexes: readonly LiveIndex[],
 ): Promise<ReadonlySet<string>> {
   const expiring = indexes.filter(({ ttlSeconds, key }) => ttlSeconds !== null && key.length === 1);
   const idle = await atOnce(expiring, AT_ONCE, async ({ name, key }) => {
-    const one = { projection: { _id: 1 }, ...LOOK };
+    const one = { projection: { _id: 1 }, ...MONGO_INSPECT_READ_OPTIONS };
     try {
       const [dated, any] = await Promise.all([
         collection.findOne({ [key[0]![0]]: { $type: 'date' } }, one),

@@ -8,7 +8,7 @@ import { filledQuery, laterStages, typedShape, unfillable } from '../../mongo/qu
 import { decodeDocument } from '../../mongo/values/documents.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
-import { knownMongo, LOOK } from '../ask-members.ts';
+import { requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { explainedQuery, sortsInMemory, winningStages } from '../../mongo/queries/plan-stages.ts';
 
 export async function explainQuery(
@@ -16,7 +16,7 @@ export async function explainQuery(
   { namespace, shape: query }: { readonly namespace: string; readonly shape: string },
   atMs: number,
 ): Promise<ExplainedQuery> {
-  const { mongo } = await knownMongo(session);
+  const { mongo } = await requireMongoWithState(session);
   const { database, collection: name } = parseNamespace(namespace);
   const collection = mongo.client().db(database).collection(name);
   const operator = unfillable(query);
@@ -24,10 +24,14 @@ export async function explainQuery(
   const shape = typedShape(query);
   if (shape === null) throw appError('bad_request', 'mongo.no-shape', { query });
   return withMongoErrors(namespace, async () => {
-    const [lender] = await collection.aggregate([{ $sample: { size: 1 } }], { ...LOOK, raw: true }).toArray();
+    const [lender] = await collection
+      .aggregate([{ $sample: { size: 1 } }], { ...MONGO_INSPECT_READ_OPTIONS, raw: true })
+      .toArray();
     if (lender === undefined) throw appError('not_found', 'mongo.nothing-to-try', { namespace });
     const { filter, ...options } = filledQuery(shape, decodeDocument(Buffer.from(lender as Uint8Array)));
-    const reported: Document = await collection.find(filter, { ...LOOK, ...options }).explain('executionStats');
+    const reported: Document = await collection
+      .find(filter, { ...MONGO_INSPECT_READ_OPTIONS, ...options })
+      .explain('executionStats');
     const stats = explainedQuery(reported)['executionStats'] as Document;
     const stages = winningStages(reported);
     const reading = stages.filter(({ stage }) => /SCAN|IDHACK/.test(String(stage)));

@@ -3,19 +3,21 @@ import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { explainQuery } from './explain.ts';
 import { readIndexes } from './indexes.ts';
-import { readOperations, readPools } from './operations.ts';
-import { testReads } from './read-test.ts';
-import { readSetEvents } from './set-events.ts';
+import { readRunningOperations, readConnectionPools } from './operations.ts';
+import { testReadPreferences } from './read-test.ts';
+import { readReplicaSetEvents } from './set-events.ts';
 import { readSlowQueries } from './slow-queries.ts';
 
 export function mongoInsightHandlers({ fleet, clock }: Engine): Handlers<typeof mongoInsightContract> {
   return {
     'mongo.slowQueries': ({ profileId }, { signal }) => readSlowQueries(fleet.session(profileId), clock.now(), signal),
     'mongo.explain': ({ profileId, ...query }) => explainQuery(fleet.session(profileId), query, clock.now()),
-    'mongo.operations': ({ profileId }, { signal }) => readOperations(fleet.session(profileId), clock.now(), signal),
-    'mongo.pools': ({ profileId }, { signal }) => readPools(fleet.session(profileId), clock.now(), signal),
+    'mongo.operations': ({ profileId }, { signal }) =>
+      readRunningOperations(fleet.session(profileId), clock.now(), signal),
+    'mongo.pools': ({ profileId }, { signal }) => readConnectionPools(fleet.session(profileId), clock.now(), signal),
     'mongo.indexes': ({ profileId }, { signal }) => readIndexes(fleet.session(profileId), clock.now(), signal),
-    'mongo.readTest': ({ profileId }, { signal }) => testReads(fleet.session(profileId), clock.now(), signal),
-    'mongo.setEvents': ({ profileId }, { signal }) => readSetEvents(fleet.session(profileId), clock.now(), signal),
+    'mongo.readTest': ({ profileId }, { signal }) => testReadPreferences(fleet.session(profileId), clock.now(), signal),
+    'mongo.setEvents': ({ profileId }, { signal }) =>
+      readReplicaSetEvents(fleet.session(profileId), clock.now(), signal),
   };
 }

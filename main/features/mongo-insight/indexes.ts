@@ -34,9 +34,9 @@ import {
 } from '../../mongo/queries/same-index.ts';
 import { numberOf } from '../../mongo/reading/set-status.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import { askEachMember, knownMongo, LOOK } from '../ask-members.ts';
-import { listOf } from '../server-lists.ts';
-import { expiringNothing, stoppedExpiry } from './expiry.ts';
+import { queryEachMongoMember, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
+import { buildRankedList } from '../server-lists.ts';
+import { findIneffectiveTtlIndexes, detectStoppedTtlMonitor } from './expiry.ts';
 import { describeFault } from '../../../shared/input/fault.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
@@ -65,14 +65,14 @@ export async function readIndexes(
   signal: AbortSignal,
   only?: readonly string[],
 ): Promise<IndexList> {
-  const { mongo, fleet } = await knownMongo(session);
+  const { mongo, fleet } = await requireMongoWithState(session);
   const { catalogue, fault } = declaredOf(session);
   const known = Object.keys(fleet.mongoCollections);
   const all = [...new Set([...(only ?? (await listCollections(mongo, known))), ...Object.keys(catalogue)])];
   const namespaces = all.slice(0, MAX_COLLECTIONS);
   const limits = { signal, timeoutMs: LONGEST_MS };
-  const asked = await askEachMember(session, (client) => usesOn(client, namespaces, signal), limits);
-  const stopped = asked.answered.length === 0 ? null : await stoppedExpiry(mongo.client(), atMs);
+  const asked = await queryEachMongoMember(session, (client) => usesOn(client, namespaces, signal), limits);
+  const stopped = asked.answered.length === 0 ? null : await detectStoppedTtlMonitor(mongo.client(), atMs);
   const shardKeys = asked.answered.length === 0 ? new Map() : await shardKeysOf(mongo.client());
   // Who may not read the configuration sees no hidden members, and one of them may be the only one that uses an index.
   const unseen = fleet.mongo?.votersUp === null ? [null] : [];
@@ -81,7 +81,7 @@ export async function readIndexes(
     const specs = await specsOf(collection);
     if (specs === null) return null;
     const [stats] = await collection
-      .aggregate([{ $collStats: { storageStats: {} } }], LOOK)
+      .aggregate([{ $collStats: { storageStats: {} } }], MONGO_INSPECT_READ_OPTIONS)
       .toArray()
       .catch(() => []); // the list stands without sizes
     const uses = asked.answered.map(({ answer }) => answer.get(namespace) ?? null);
@@ -97,7 +97,7 @@ export async function readIndexes(
       sizes: (stats?.['storageStats']?.['indexSizes'] ?? {}) as Document,
       // A member that did not tell may be the one that uses it.
       uses: [...uses, ...asked.unread.map(() => null), ...unseen],
-      idle: await expiringNothing(collection, specs),
+      idle: await findIneffectiveTtlIndexes(collection, specs),
       shardKey: shardKeys.get(namespace) ?? null,
       stopped,
       nowMs: atMs,
@@ -109,7 +109,7 @@ export async function readIndexes(
   const rows = found.flatMap((each) => each ?? []);
   const weight = ({ finding, sizeBytes }: IndexRow): number => RANK.indexOf(finding) * 1e15 + (sizeBytes ?? 0);
   return {
-    ...listOf(asked, rows, weight, { atMs, most: MAX_ROWS }),
+    ...buildRankedList(asked, rows, weight, { atMs, most: MAX_ROWS }),
     declaredFault: fault?.en ?? null,
     ...(fault && { declaredFaultWords: fault }),
     refused: namespaces.filter((_, index) => found[index] === null),
@@ -127,7 +127,7 @@ async function shardKeysOf(client: MongoClient): Promise<ReadonlyMap<string, Liv
   const found = await client
     .db('config')
     .collection<{ _id: string; key: Document }>('cache.collections')
-    .find({}, { projection: { key: 1 }, ...LOOK, readPreference: 'primaryPreferred' })
+    .find({}, { projection: { key: 1 }, ...MONGO_INSPECT_READ_OPTIONS, readPreference: 'primaryPreferred' })
     .toArray()
     .catch(() => []); // where nobody may look there, it is mostly no shard
   return new Map(found.map(({ _id, key }) => [_id, liveIndex({ key }).key]));
@@ -136,7 +136,7 @@ async function shardKeysOf(client: MongoClient): Promise<ReadonlyMap<string, Liv
 /** None for a collection that is declared and not made yet, or is a view. Null: the server refuses to list them. */
 async function specsOf(collection: ReturnType<typeof collectionOf>): Promise<readonly LiveIndex[] | null> {
   try {
-    return await listLiveIndexes(collection, LOOK);
+    return await listLiveIndexes(collection, MONGO_INSPECT_READ_OPTIONS);
   } catch (error) {
     const { code, details } = toMongoError(error, collection.namespace);
     if (code === 'not_found' || details?.['codeName'] === 'CommandNotSupportedOnView') return [];
@@ -158,13 +158,13 @@ async function usesOn(
   namespaces: readonly string[],
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Uses | null>> {
-  await client.db('admin').command({ ping: 1 }, LOOK); // a member that is down is waited for once, not for each collection
+  await client.db('admin').command({ ping: 1 }, MONGO_INSPECT_READ_OPTIONS); // a member that is down is waited for once, not for each collection
   const found = await atOnce(
     namespaces,
     AT_ONCE,
     async (namespace) => {
       const rows = await collectionOf(client, namespace)
-        .aggregate([{ $indexStats: {} }], LOOK)
+        .aggregate([{ $indexStats: {} }], MONGO_INSPECT_READ_OPTIONS)
         .toArray()
         .catch(() => null);
       const uses = rows?.map(({ name, accesses }): [string, IndexUse] => [

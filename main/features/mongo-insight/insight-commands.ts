@@ -16,7 +16,7 @@ import {
   WITHOUT_COLUMNS,
 } from '../../../shared/views/mongo/insight.ts';
 import { viewText } from '../../../shared/views/view.ts';
-import { listShape, listLines, readList } from '../server-lists.ts';
+import { rankedListJsonShape, formatRankedList, fetchRankedList } from '../server-lists.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { fields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
@@ -34,7 +34,7 @@ export function registerQueries(program: Command): void {
     name: 'queries',
     description: t('help.queries'),
     json: {
-      ...listShape(),
+      ...rankedListJsonShape(),
       sinceMs: t('json.since'),
       slowMs: t('json.slow'),
       leastSlowMs: '',
@@ -53,10 +53,10 @@ export function registerQueries(program: Command): void {
         },
       ],
     },
-    read: (session) => readList(session, 'mongo.slowQueries'),
+    read: (session) => fetchRankedList(session, 'mongo.slowQueries'),
     lines: (list, draw) => [
       ...slowQueriesSummary(list).map(draw.say),
-      ...listLines(list, { title: 'mongo.slowQueries', columns: QUERY_LAST, none: 'mongo.noSlow' }, draw),
+      ...formatRankedList(list, { title: 'mongo.slowQueries', columns: QUERY_LAST, none: 'mongo.noSlow' }, draw),
       ...list.rows.flatMap((row) =>
         [suggestionText(row), indexCostText(row), replacedText(row)].flatMap((each) =>
           each === null ? [] : [draw.say(each)],
@@ -71,7 +71,7 @@ export function registerOperations(program: Command): void {
     name: 'operations',
     description: t('help.operations'),
     json: {
-      ...listShape(),
+      ...rankedListJsonShape(),
       rows: [
         {
           opid: t('json.opid'),
@@ -81,9 +81,13 @@ export function registerOperations(program: Command): void {
         },
       ],
     },
-    read: (session) => readList(session, 'mongo.operations'),
+    read: (session) => fetchRankedList(session, 'mongo.operations'),
     lines: (list, draw) =>
-      listLines(list, { title: 'mongo.operations', columns: OPERATION_COLUMNS, none: 'mongo.noOperations' }, draw),
+      formatRankedList(
+        list,
+        { title: 'mongo.operations', columns: OPERATION_COLUMNS, none: 'mongo.noOperations' },
+        draw,
+      ),
   });
 }
 
@@ -92,12 +96,12 @@ export function registerPools(program: Command): void {
     name: 'pools',
     description: t('help.pools'),
     json: {
-      ...listShape(),
+      ...rankedListJsonShape(),
       rows: [fields('application', 'driver', 'server', 'hosts', 'connections', 'pooled', 'active')],
     },
-    read: (session) => readList(session, 'mongo.pools'),
+    read: (session) => fetchRankedList(session, 'mongo.pools'),
     lines: (list, draw) => [
-      ...listLines(list, { title: 'mongo.pools', columns: POOL_COLUMNS }, draw),
+      ...formatRankedList(list, { title: 'mongo.pools', columns: POOL_COLUMNS }, draw),
       draw.say(viewText('mongo.poolsUntold')),
     ],
   });
@@ -108,7 +112,7 @@ export function registerIndexes(program: Command): void {
     name: 'indexes',
     description: t('help.indexes'),
     json: {
-      ...listShape(),
+      ...rankedListJsonShape(),
       declaredFault: '',
       refused: t('json.refused'),
       leftOut: t('json.leftOut'),
@@ -122,10 +126,10 @@ export function registerIndexes(program: Command): void {
         },
       ],
     },
-    read: (session) => readList(session, 'mongo.indexes'),
+    read: (session) => fetchRankedList(session, 'mongo.indexes'),
     lines: (list, draw) => [
       ...indexSummary(list).map(draw.say),
-      ...listLines(list, { title: 'mongo.indexes', columns: INDEX_COLUMNS }, draw),
+      ...formatRankedList(list, { title: 'mongo.indexes', columns: INDEX_COLUMNS }, draw),
     ],
   });
 }
@@ -135,7 +139,7 @@ export function registerElections(program: Command): void {
     name: 'elections',
     description: t('help.elections'),
     json: {
-      ...listShape(),
+      ...rankedListJsonShape(),
       rows: [
         {
           ...fields('atMs', 'server'),
@@ -144,9 +148,9 @@ export function registerElections(program: Command): void {
         },
       ],
     },
-    read: (session) => readList(session, 'mongo.setEvents'),
+    read: (session) => fetchRankedList(session, 'mongo.setEvents'),
     lines: (list, draw) =>
-      listLines(list, { title: 'mongo.events', columns: SET_EVENT_COLUMNS, none: 'mongo.noEvents' }, draw),
+      formatRankedList(list, { title: 'mongo.events', columns: SET_EVENT_COLUMNS, none: 'mongo.noEvents' }, draw),
   });
 }
 

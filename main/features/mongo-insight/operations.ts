@@ -7,15 +7,15 @@ import type { Session } from '../../fleet/session.ts';
 import { CLIENT_HOST, WAITS_FOR_NEWS, WATCHING } from '../../mongo/reading/sign-ins.ts';
 import { shapeOf } from '../../mongo/queries/query-shape.ts';
 import { isOfUser, type RunningEntry } from '../../mongo/queries/slow-log.ts';
-import { askEachMember, LOOK } from '../ask-members.ts';
-import { listOf } from '../server-lists.ts';
+import { queryEachMongoMember, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
+import { buildRankedList } from '../server-lists.ts';
 
 const MAX_ROWS = 500;
 
 /** Lists operations of all users, and no more than a screen can use. */
 function operationsOn(client: MongoClient, idleConnections: boolean, stages: readonly Document[]): Promise<Document[]> {
   const pipeline = [{ $currentOp: { allUsers: true, idleConnections } }, ...stages, { $limit: MAX_ROWS }];
-  return client.db('admin').aggregate(pipeline, LOOK).toArray();
+  return client.db('admin').aggregate(pipeline, MONGO_INSPECT_READ_OPTIONS).toArray();
 }
 
 /** What clients keep a member busy with, the longest first. */
@@ -43,7 +43,7 @@ function commandOf(found: Document): Document {
 }
 
 /** Those that have run for longer than `slowMs` by now. The log has an operation only once it has ended. */
-export async function slowRunningOn(
+export async function readSlowRunningOperations(
   client: MongoClient,
   slowMs: number,
   atMs: number,
@@ -60,12 +60,12 @@ export async function slowRunningOn(
     .filter(({ namespace, tookMs }) => tookMs > slowMs && isOfUser(namespace));
 }
 
-export async function readOperations(
+export async function readRunningOperations(
   session: Session,
   atMs: number,
   signal: AbortSignal,
 ): Promise<ListOf<RunningOperationRow>> {
-  const asked = await askEachMember(session, busyOn, { signal });
+  const asked = await queryEachMongoMember(session, busyOn, { signal });
   const rows = asked.answered.flatMap(({ of: member, server, answer }) =>
     answer.map((found): RunningOperationRow => {
       return {
@@ -85,7 +85,7 @@ export async function readOperations(
       };
     }),
   );
-  return listOf(asked, rows, ({ runningMs }) => runningMs, { atMs, most: MAX_ROWS });
+  return buildRankedList(asked, rows, ({ runningMs }) => runningMs, { atMs, most: MAX_ROWS });
 }
 
 const LONG_MS = 60_000;
@@ -109,8 +109,12 @@ function reasonToEnd(found: Document, all: readonly Document[]): RunningOperatio
   return runningMs(found) >= LONG_MS ? 'long' : null;
 }
 
-export async function readPools(session: Session, atMs: number, signal: AbortSignal): Promise<ListOf<PoolRow>> {
-  const asked = await askEachMember(
+export async function readConnectionPools(
+  session: Session,
+  atMs: number,
+  signal: AbortSignal,
+): Promise<ListOf<PoolRow>> {
+  const asked = await queryEachMongoMember(
     session,
     (client) =>
       operationsOn(client, true, [
@@ -152,5 +156,5 @@ export async function readPools(session: Session, atMs: number, signal: AbortSig
       };
     }),
   );
-  return listOf(asked, rows, ({ connections }) => connections, { atMs, most: MAX_ROWS });
+  return buildRankedList(asked, rows, ({ connections }) => connections, { atMs, most: MAX_ROWS });
 }

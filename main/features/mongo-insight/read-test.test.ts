@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { MongoMember } from '../../../shared/model/mongo.ts';
-import { withoutEach } from './read-test.ts';
+import { simulateEachMemberLoss } from './read-test.ts';
 
 const member = (port: number, more: Partial<MongoMember> = {}): MongoMember =>
   ({
@@ -15,7 +15,7 @@ const member = (port: number, more: Partial<MongoMember> = {}): MongoMember =>
     ...more,
   }) as MongoMember;
 const kept = (members: readonly MongoMember[]) =>
-  withoutEach(members).map(({ keepsPrimary, keepsMajorityWrites }) => [keepsPrimary, keepsMajorityWrites]);
+  simulateEachMemberLoss(members).map(({ keepsPrimary, keepsMajorityWrites }) => [keepsPrimary, keepsMajorityWrites]);
 
 test('three members with data can lose any one', () => {
   const members = [member(1, { state: 'PRIMARY' }), member(2), member(3)];
@@ -45,5 +45,5 @@ test('with an arbiter there is a primary, and writes that want a majority stand 
 });
 
 test('who votes is not known: nothing is said', () => {
-  assert.deepEqual(withoutEach([member(1, { votes: null })]), []);
+  assert.deepEqual(simulateEachMemberLoss([member(1, { votes: null })]), []);
 });

@@ -7,20 +7,20 @@ import type { Session } from '../../fleet/session.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { MONGO_PORT, type MongoAccess, type MongoReading } from '../../mongo/mongo-access.ts';
-import { knownMongo } from '../ask-members.ts';
+import { requireMongoWithState } from '../ask-members.ts';
 
 const WAYS = ['primary', 'primaryPreferred', 'secondary', 'secondaryPreferred', 'nearest'] as const;
 const ASKS = 12;
 const ANSWER_MS = 4_000;
 
-export async function testReads(session: Session, atMs: number, signal: AbortSignal): Promise<ReadTest> {
-  const { mongo } = await knownMongo(session);
+export async function testReadPreferences(session: Session, atMs: number, signal: AbortSignal): Promise<ReadTest> {
+  const { mongo } = await requireMongoWithState(session);
   const reading = await mongo.read();
   const ways = await Promise.all(WAYS.map((way) => tryWay(mongo, reading, way, signal)));
   return {
     atMs,
     ways,
-    without: reading.summary.mode === 'replica-set' ? withoutEach(Object.values(reading.members)) : [],
+    without: reading.summary.mode === 'replica-set' ? simulateEachMemberLoss(Object.values(reading.members)) : [],
   };
 }
 
@@ -68,7 +68,7 @@ function lagOf({ members, figures, summary }: MongoReading, server: string): num
 const SERVING: readonly string[] = ['PRIMARY', 'SECONDARY', 'ARBITER'];
 
 /** By the votes that are up now. Where somebody may not read who votes, nothing is said. */
-export function withoutEach(members: readonly MongoMember[]): readonly WithoutMember[] {
+export function simulateEachMemberLoss(members: readonly MongoMember[]): readonly WithoutMember[] {
   if (members.some(({ votes }) => votes === null)) return [];
   const voters = members.filter(({ votes }) => votes! > 0);
   const majority = Math.floor(voters.length / 2) + 1;

@@ -7,8 +7,8 @@ import type { ListOf } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseServerJson } from '../../mongo/values/extended-json.ts';
 import { jsonText } from '../../mongo/values/print.ts';
-import { askEachMember, LOOK } from '../ask-members.ts';
-import { listOf } from '../server-lists.ts';
+import { queryEachMongoMember, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
+import { buildRankedList } from '../server-lists.ts';
 
 const MAX_ROWS = 200;
 
@@ -26,39 +26,45 @@ const KINDS: Readonly<Record<number, SetEvent['kind']>> = {
 const SLOW_QUERY = 51_803;
 
 /** True for a line that is an event of its own, or a slow query. */
-export function isReportedSeparately(id: number): boolean {
+export function isSetEventOrSlowQueryLogId(id: number): boolean {
   return id in KINDS || id === SLOW_QUERY;
 }
 
 /** Say why the election that follows was held. */
 const REASONS: ReadonlySet<number> = new Set([4615652, 4615655, 4615657, 4615660, 4615661, 4615663]);
 
-export async function readSetEvents(session: Session, atMs: number, signal: AbortSignal): Promise<ListOf<SetEvent>> {
-  const asked = await askEachMember(session, newestLog, { signal });
-  const rows = asked.answered.flatMap(({ server, answer }) => eventsIn(answer.lines, server));
-  return listOf(asked, rows, (event) => event.atMs, { atMs, most: MAX_ROWS });
+export async function readReplicaSetEvents(
+  session: Session,
+  atMs: number,
+  signal: AbortSignal,
+): Promise<ListOf<SetEvent>> {
+  const asked = await queryEachMongoMember(session, readRecentMongoLog, { signal });
+  const rows = asked.answered.flatMap(({ server, answer }) => parseReplicaSetEvents(answer.lines, server));
+  return buildRankedList(asked, rows, (event) => event.atMs, { atMs, most: MAX_ROWS });
 }
 
-export interface NewestLog {
+export interface RecentMongoLog {
   /** About a thousand, the oldest first. */
   readonly lines: readonly string[];
   /** How many the member has written since it was started. */
   readonly total: number;
 }
 
-export async function newestLog(client: MongoClient): Promise<NewestLog> {
-  const { log = [], totalLinesWritten } = await client.db('admin').command({ getLog: 'global' }, LOOK);
+export async function readRecentMongoLog(client: MongoClient): Promise<RecentMongoLog> {
+  const { log = [], totalLinesWritten } = await client
+    .db('admin')
+    .command({ getLog: 'global' }, MONGO_INSPECT_READ_OPTIONS);
   const lines = log as readonly string[];
   return { lines, total: Math.max(lines.length, Number(totalLinesWritten) || 0) };
 }
 
 /** `seen`: its `total` at the last look. After a restart it counts from the beginning. */
-export function lostSince(seen: number | undefined, { lines, total }: NewestLog): number {
+export function countMissedLogLines(seen: number | undefined, { lines, total }: RecentMongoLog): number {
   return seen === undefined || seen > total ? 0 : Math.max(0, total - lines.length - seen);
 }
 
 /** `lines`: of one member, the oldest first. */
-export function eventsIn(lines: readonly string[], server: string): readonly SetEvent[] {
+export function parseReplicaSetEvents(lines: readonly string[], server: string): readonly SetEvent[] {
   const events: SetEvent[] = [];
   let reason = '';
   for (const line of lines) {

@@ -11,10 +11,10 @@ import { collationText, listLiveIndexes } from '../../mongo/queries/live-index.t
 import { shapeOf, type QueryShape } from '../../mongo/queries/query-shape.ts';
 import { defaultCollationIn } from '../../mongo/queries/same-index.ts';
 import { parseDocument } from '../../mongo/values/parse.ts';
-import { askEachMember, knownMongo, LOOK } from '../ask-members.ts';
-import { listOf } from '../server-lists.ts';
+import { queryEachMongoMember, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
+import { buildRankedList } from '../server-lists.ts';
 import { readSlowLog, type RunningEntry, type SlowEntry } from '../../mongo/queries/slow-log.ts';
-import { slowRunningOn } from './operations.ts';
+import { readSlowRunningOperations } from './operations.ts';
 
 /** Beyond it, shapes that cost least are forgotten. */
 const MAX_SHAPES = 2_000;
@@ -43,7 +43,7 @@ interface Group {
 }
 
 /** Adds up entries by shape, in bounded memory. */
-export class SlowQueries {
+export class SlowQueryAggregator {
   readonly #groups = new Map<string, Group>();
 
   add(entry: SlowEntry | RunningEntry, server: string): void {
@@ -94,20 +94,20 @@ export async function readSlowQueries(session: Session, atMs: number, signal: Ab
     // In this order, an operation that ends in between is not counted twice.
     const log = await readSlowLog(client);
     // Who may not see what others run has the log all the same.
-    const running = await slowRunningOn(client, log.slowMs ?? USUAL_SLOW_MS, atMs).catch(() => []);
+    const running = await readSlowRunningOperations(client, log.slowMs ?? USUAL_SLOW_MS, atMs).catch(() => []);
     return { ...log, entries: [...log.entries, ...running] };
   };
-  const asked = await askEachMember(session, ask, { signal });
-  const found = new SlowQueries();
+  const asked = await queryEachMongoMember(session, ask, { signal });
+  const found = new SlowQueryAggregator();
   for (const { server, answer } of asked.answered) for (const entry of answer.entries) found.add(entry, server);
-  const client = (await knownMongo(session)).mongo.client();
+  const client = (await requireMongoWithState(session)).mongo.client();
   const choices = await choicesOf(client, found.groups);
   const advised = await suggestIndexes(client, found.groups, choices);
   const rows = found.groups.map(([id, group]) => rowOf(id, group, advised.get(id) ?? null, choices.get(id)));
   const sinces = asked.answered.flatMap(({ answer: { sinceMs } }) => sinceMs ?? []);
   const limits = asked.answered.flatMap(({ answer: { slowMs } }) => slowMs ?? []);
   return {
-    ...listOf(asked, rows, ({ totalMs }) => totalMs, { atMs, most: MAX_ROWS }),
+    ...buildRankedList(asked, rows, ({ totalMs }) => totalMs, { atMs, most: MAX_ROWS }),
     sinceMs: sinces.length > 0 ? Math.max(...sinces) : null,
     slowMs: limits.length > 0 ? Math.max(...limits) : null,
     leastSlowMs: limits.length > 0 ? Math.min(...limits) : null,
@@ -142,12 +142,12 @@ function rowOf(id: string, { shape, ...group }: Group, index: SuggestedIndex | n
 /** By the ids of the groups. A group has none without the right, or with its collection gone; the list of queries stands by itself. */
 type Choices = ReadonlyMap<string, IndexChoice>;
 
-async function choicesOf(client: MongoClient, groups: SlowQueries['groups']): Promise<Choices> {
+async function choicesOf(client: MongoClient, groups: SlowQueryAggregator['groups']): Promise<Choices> {
   const byNamespace = Map.groupBy(new Map([...worthAdvice(groups), ...groups]), ([, { namespace }]) => namespace);
   const choices = new Map<string, IndexChoice>();
   const look = async (namespace: string): Promise<void> => {
     const collection = collectionAt(client, namespace);
-    const indexes = await listLiveIndexes(collection, LOOK);
+    const indexes = await listLiveIndexes(collection, MONGO_INSPECT_READ_OPTIONS);
     const spelledOut = new Map<string | null, Document | undefined>([[null, defaultCollationIn(indexes)]]);
     for (const [id, { shape, plans }] of byNamespace.get(namespace)!) {
       if (!spelledOut.has(shape.collation)) {
@@ -166,7 +166,7 @@ function collationOption({ collation }: QueryShape): { readonly collation?: Coll
   return collation === null ? {} : { collation: parseDocument(collation, 'collation') as CollationOptions };
 }
 
-function worthAdvice(groups: SlowQueries['groups']): SlowQueries['groups'] {
+function worthAdvice(groups: SlowQueryAggregator['groups']): SlowQueryAggregator['groups'] {
   return groups.filter(([, { count }]) => count >= FEWEST).slice(0, MAX_ADVISED);
 }
 
@@ -178,7 +178,7 @@ function collectionAt(client: MongoClient, namespace: string) {
 /** One for each collection: the next shows itself when that one is there. By the ids of the groups. */
 async function suggestIndexes(
   client: MongoClient,
-  groups: SlowQueries['groups'],
+  groups: SlowQueryAggregator['groups'],
   choices: Choices,
 ): Promise<ReadonlyMap<string, SuggestedIndex>> {
   const worth = worthAdvice(groups).filter(([id]) => choices.has(id));
@@ -210,7 +210,8 @@ async function suggest(
   // Where none has ended, only the plan tells something: without an index, a query reads all there is.
   if (ended === 0 && !group.plans.has('COLLSCAN')) return null;
   const evidence = {
-    examined: ended === 0 ? await collection.estimatedDocumentCount(LOOK) : group.examined / ended,
+    examined:
+      ended === 0 ? await collection.estimatedDocumentCount(MONGO_INSPECT_READ_OPTIONS) : group.examined / ended,
     returned: group.returned / Math.max(ended, 1),
     sortsInMemory: group.sortsInMemory,
     matching: 0,
@@ -232,7 +233,7 @@ async function suggest(
           },
         },
       ],
-      { ...LOOK, ...collationOption(shape) },
+      { ...MONGO_INSPECT_READ_OPTIONS, ...collationOption(shape) },
     )
     .toArray();
   const all = countIn(sample['all']);
@@ -250,7 +251,8 @@ async function suggest(
     replaces: advice.replaces,
     why: advice.why,
     matching,
-    bytes: all === 0 ? null : Math.round(entryBytes * (await collection.estimatedDocumentCount(LOOK))),
+    bytes:
+      all === 0 ? null : Math.round(entryBytes * (await collection.estimatedDocumentCount(MONGO_INSPECT_READ_OPTIONS))),
     indexes: choice.indexes.length + 1 - advice.replaces.length,
   };
 }

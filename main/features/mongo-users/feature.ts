@@ -6,9 +6,9 @@ import type { Feature } from '../feature.ts';
 export const feature: Feature<typeof mongoUsersContract> = {
   contract: mongoUsersContract,
   async start({ fleet, clock }) {
-    const { readUsers } = await import('./users.ts');
+    const { readMongoUserList } = await import('./users.ts');
     return {
-      'mongo.users': ({ profileId }, { signal }) => readUsers(fleet.session(profileId), clock.now(), signal),
+      'mongo.users': ({ profileId }, { signal }) => readMongoUserList(fleet.session(profileId), clock.now(), signal),
     };
   },
 };

@@ -5,7 +5,7 @@ import { USER_COLUMNS, usersSummary } from '../../../shared/views/mongo/users.ts
 import { fields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
-import { listShape, listLines, readList } from '../server-lists.ts';
+import { rankedListJsonShape, formatRankedList, fetchRankedList } from '../server-lists.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -16,7 +16,7 @@ export function registerUsers(program: Command): void {
     name: 'users',
     description: t('help.users'),
     json: {
-      ...listShape(),
+      ...rankedListJsonShape(),
       isOpen: t('json.open'),
       sinceMs: t('json.since'),
       reachesFar: t('json.reachesFar'),
@@ -35,10 +35,10 @@ export function registerUsers(program: Command): void {
         },
       ],
     },
-    read: (session) => readList(session, 'mongo.users'),
+    read: (session) => fetchRankedList(session, 'mongo.users'),
     lines: (list, draw) => [
       ...usersSummary(list).map(draw.say),
-      ...listLines(list, { title: 'mongo.users', columns: USER_COLUMNS, none: 'mongo.noUsers' }, draw),
+      ...formatRankedList(list, { title: 'mongo.users', columns: USER_COLUMNS, none: 'mongo.noUsers' }, draw),
     ],
   });
 }

@@ -7,8 +7,8 @@ import { atOnce } from '../../kit/at-once.ts';
 import { isAdministrator, powersOf } from '../../mongo/queries/user-powers.ts';
 import { signedInAt, signInsIn } from '../../mongo/reading/sign-ins.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import { askEachMember, knownMongo, LOOK } from '../ask-members.ts';
-import { listOf } from '../server-lists.ts';
+import { queryEachMongoMember, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
+import { buildRankedList } from '../server-lists.ts';
 
 const AT_ONCE = 4;
 const MAX_ROWS = 500;
@@ -18,29 +18,34 @@ const TOOLS =
 /** A user that nobody had for so long may be one that nobody needs. */
 const LONG_MS = 7 * 86_400_000;
 
-export async function readUsers(session: Session, atMs: number, signal: AbortSignal): Promise<MongoUserList> {
-  const { mongo } = await knownMongo(session);
+export async function readMongoUserList(session: Session, atMs: number, signal: AbortSignal): Promise<MongoUserList> {
+  const { mongo } = await requireMongoWithState(session);
   const admin = mongo.client().db('admin');
-  const asked = await askEachMember(
+  const asked = await queryEachMongoMember(
     session,
     async (client) => {
       const [now, log] = await Promise.all([
-        signedInAt(client, LOOK),
-        client.db('admin').command({ getLog: 'global' }, LOOK),
+        signedInAt(client, MONGO_INSPECT_READ_OPTIONS),
+        client.db('admin').command({ getLog: 'global' }, MONGO_INSPECT_READ_OPTIONS),
       ]);
       return { now, past: signInsIn((log['log'] ?? []) as readonly string[]) };
     },
     { signal },
   );
   const { users, own } = await withMongoErrors('MongoDB', async () => {
-    const { authInfo } = await admin.command({ connectionStatus: 1 }, LOOK);
-    const list = (await admin.command({ usersInfo: { forAllDBs: true } }, LOOK))['users'] as readonly Document[];
+    const { authInfo } = await admin.command({ connectionStatus: 1 }, MONGO_INSPECT_READ_OPTIONS);
+    const list = (await admin.command({ usersInfo: { forAllDBs: true } }, MONGO_INSPECT_READ_OPTIONS))[
+      'users'
+    ] as readonly Document[];
     const some = list.slice(0, MAX_ROWS);
     const whole = await atOnce(
       some,
       AT_ONCE,
       async ({ user, db }) => {
-        const reported = await admin.command({ usersInfo: { user, db }, showPrivileges: true }, LOOK);
+        const reported = await admin.command(
+          { usersInfo: { user, db }, showPrivileges: true },
+          MONGO_INSPECT_READ_OPTIONS,
+        );
         return (reported['users'] as readonly Document[])[0] ?? null; // it may have gone meanwhile
       },
       signal,
@@ -75,7 +80,7 @@ export async function readUsers(session: Session, atMs: number, signal: AbortSig
   });
   // Without a sign-in the console can do this only where nobody has to sign in.
   const isOpen = own === undefined ? true : null;
-  return { ...listOf(asked, rows, hurts, { atMs, most: MAX_ROWS }), isOpen, sinceMs, reachesFar };
+  return { ...buildRankedList(asked, rows, hurts, { atMs, most: MAX_ROWS }), isOpen, sinceMs, reachesFar };
 }
 
 function findingOf(row: Omit<MongoUserRow, 'finding'>, reachesFar: boolean): MongoUserRow['finding'] {

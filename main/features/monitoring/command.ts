@@ -42,12 +42,12 @@ export function registerMonitoring(program: Command): void {
         const { settings, channels } = await stateOf(session, 'notifications.watch', {});
         const hasSecret = channels['webhook']?.hasSecret === true;
         const { paths } = await session.app.call('app.info', {});
-        const { writeFiles } = await import('./write-files.ts');
-        const { metricsTarget } = await import('./files.ts');
+        const { writeMonitoringFiles } = await import('./write-files.ts');
+        const { parseScrapeTarget } = await import('./files.ts');
         const rows = Object.values((await stateOf(session, 'profiles.watch', {})).profiles);
         const profiles = rows.filter(({ fromLab }) => !fromLab).map(({ profile }) => profile);
         const about = { settings, hasSecret, dataFolder: paths.data, profiles };
-        const { files, checks } = await writeFiles(folder, { ...options, ...about });
+        const { files, checks } = await writeMonitoringFiles(folder, { ...options, ...about });
         const { alertmanagerReceiver } = await import('../../alerting/notifications/alertmanager-receiver.ts');
         const isChatLeftOut = settings.webhook !== null && alertmanagerReceiver(settings.webhook, null) === null;
         const isToldNowhere = settings.webhook === null && settings.email === null;
@@ -64,7 +64,7 @@ export function registerMonitoring(program: Command): void {
             : []),
           ...(settings.email?.username === undefined ? [] : [t('secret.mail')]),
           t('readable', { token: join(paths.data, 'metrics-token') }),
-          t('next', { metrics: metricsTarget(options.metrics).port }),
+          t('next', { metrics: parseScrapeTarget(options.metrics).port }),
         ]);
       }),
     );

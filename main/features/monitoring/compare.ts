@@ -18,7 +18,7 @@ const Rules = z.object({
 });
 
 /** Throws `unreachable` and `unsupported` as every question to a Prometheus does. */
-export async function compareWith(url: string, session: Session): Promise<MonitoringCompared> {
+export async function compareWithPrometheus(url: string, session: Session): Promise<MonitoringCompared> {
   const { groups } = await callPrometheusApi(url, 'rules', {}, Rules);
   const there = new Map(groups.flatMap(({ rules }) => rules.map((rule) => [rule.name, rule] as const)));
   const rules = await Promise.all(

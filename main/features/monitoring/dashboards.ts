@@ -1,7 +1,7 @@
 // Dashboards for Grafana: what public ones leave out, which is the cluster as a whole. Data sources are a variable, because a file that is
 // provisioned cannot be asked for one.
 
-import { toolsAtWork } from './figures-there.ts';
+import { maintenanceTrafficPromql } from './figures-there.ts';
 
 interface Panel {
   readonly title: string;
@@ -22,7 +22,7 @@ interface Dashboard {
 const HERE = 'connection="$connection"';
 const rate = (metric: string, by = 'instance'): string => `sum by (${by}) (rate(${metric}{${HERE}}[$__rate_interval]))`;
 
-export const DASHBOARDS: readonly Dashboard[] = [
+export const GRAFANA_DASHBOARDS: readonly Dashboard[] = [
   {
     name: 'redis-cluster',
     title: 'Redis Cluster, shard by shard',
@@ -47,7 +47,7 @@ export const DASHBOARDS: readonly Dashboard[] = [
         title: 'Hit rate',
         unit: 'percentunit',
         exprs: {
-          'hit rate': `sum(rate(redis_keyspace_hits_total{${HERE}}[$__rate_interval])) / (sum(rate(redis_keyspace_hits_total{${HERE}}[$__rate_interval])) + sum(rate(redis_keyspace_misses_total{${HERE}}[$__rate_interval]))) unless on () ${toolsAtWork(HERE, '$__rate_interval')}`,
+          'hit rate': `sum(rate(redis_keyspace_hits_total{${HERE}}[$__rate_interval])) / (sum(rate(redis_keyspace_hits_total{${HERE}}[$__rate_interval])) + sum(rate(redis_keyspace_misses_total{${HERE}}[$__rate_interval]))) unless on () ${maintenanceTrafficPromql(HERE, '$__rate_interval')}`,
         },
       },
       { title: 'Keys evicted per second', exprs: { '{{instance}}': rate('redis_evicted_keys_total') } },
@@ -122,7 +122,7 @@ const DATASOURCE = { type: 'prometheus', uid: '${datasource}' };
 const WIDTH = 12;
 const HEIGHT = 8;
 
-export function dashboardFile({ name, title, of, panels }: Dashboard): string {
+export function grafanaDashboardFile({ name, title, of, panels }: Dashboard): string {
   const document = {
     uid: `marsad-${name}`,
     title,

@@ -6,9 +6,9 @@ import type { Feature } from '../feature.ts';
 export const feature: Feature<typeof monitoringContract> = {
   contract: monitoringContract,
   async start({ fleet }) {
-    const { compareWith } = await import('./compare.ts');
+    const { compareWithPrometheus } = await import('./compare.ts');
     return {
-      'monitoring.compare': ({ profileId, prometheus }) => compareWith(prometheus, fleet.session(profileId)),
+      'monitoring.compare': ({ profileId, prometheus }) => compareWithPrometheus(prometheus, fleet.session(profileId)),
     };
   },
 };

@@ -22,12 +22,12 @@ const rate =
   (of, window) =>
     `rate(${metric}{${of}${more}}[${window}])`;
 /** Redis counts the lookups of a key scan, a restore or a slot move as hits. While those run, this has a series for the server. */
-export const toolsAtWork: Expression = (of, window) =>
+export const maintenanceTrafficPromql: Expression = (of, window) =>
   `(sum without (cmd) (rate(redis_commands_total{${of},cmd=~"memory.usage|object.*|dump|restore.*|migrate"}[${window}])) > 0)`;
 const lookupRate =
   (metric: string): Expression =>
   (of, window) =>
-    `(${rate(metric)(of, window)} unless ${toolsAtWork(of, window)})`;
+    `(${rate(metric)(of, window)} unless ${maintenanceTrafficPromql(of, window)})`;
 const level =
   (metric: string, more = ''): Expression =>
   (of) =>
@@ -72,7 +72,7 @@ const KNOWN_MS = 300_000;
 const PARTLY_KNOWN_MS = 15_000;
 const TIMEOUT = { timeoutMs: 5000 };
 
-export interface FiguresThere {
+export interface PrometheusHistory {
   /** By the id of the server. A figure that no exporter tells has none. */
   read(
     session: Session,
@@ -81,7 +81,7 @@ export interface FiguresThere {
   ): Promise<ReadonlyMap<string, PrometheusSeries['points']>>;
 }
 
-export function figuresThere(url: string, now: () => number): FiguresThere {
+export function createPrometheusHistory(url: string, now: () => number): PrometheusHistory {
   const known = new WeakMap<Session, { readonly atMs: number; readonly places: Promise<Places> }>();
 
   async function placesOf(session: Session): Promise<Places> {

@@ -5,10 +5,10 @@ import { formatAddress } from '../../../shared/address.ts';
 import { alertmanagerReceiver } from '../../alerting/notifications/alertmanager-receiver.ts';
 import { systemdCommand, systemdPath, systemdWord } from '../../kit/writers/config-text.ts';
 import { yamlText } from '../../kit/writers/yaml-text.ts';
-import type { Program } from '../schedules/units.ts';
+import type { MarsadLaunchConfig } from '../schedules/units.ts';
 import { PROMETHEUS_RULES, type PrometheusRule } from './rules.ts';
 
-export interface KitOptions {
+export interface PrometheusConfigOptions {
   /** Where `marsad serve --metrics` listens, as the Prometheus reaches it: `host:port`, or the `https://…` of a proxy before it. */
   readonly metrics: string;
   /** The file with the token for it. */
@@ -21,15 +21,20 @@ export interface KitOptions {
 const USUAL_PORT = '9713';
 
 /** `port`: where Marsad itself listens. */
-export function metricsTarget(metrics: string) {
+export function parseScrapeTarget(metrics: string) {
   const isTls = metrics.startsWith('https://');
   const address = metrics.replace(/^https?:\/\//, '').replace(/\/$/, '');
   const port = (!isTls && /:(\d+)$/.exec(address)?.[1]) || USUAL_PORT;
   return { scheme: isTls ? 'https' : 'http', address, port } as const;
 }
 
-export function prometheusFile({ metrics, tokenFile, alertmanager, everySeconds = 15 }: KitOptions): string {
-  const { scheme, address } = metricsTarget(metrics);
+export function prometheusFile({
+  metrics,
+  tokenFile,
+  alertmanager,
+  everySeconds = 15,
+}: PrometheusConfigOptions): string {
+  const { scheme, address } = parseScrapeTarget(metrics);
   const authorization = { type: 'Bearer', credentials_file: tokenFile }; // some versions forget the type when they ask for the list
   return yamlText({
     global: { scrape_interval: `${everySeconds}s`, evaluation_interval: `${everySeconds}s` },
@@ -55,7 +60,7 @@ export function prometheusFile({ metrics, tokenFile, alertmanager, everySeconds 
   });
 }
 
-export function rulesFile(): string {
+export function prometheusRulesFile(): string {
   const rules = PROMETHEUS_RULES.map(({ alert, expr, for: lasts, severity, summary, runbook }) => ({
     alert,
     expr,
@@ -70,10 +75,10 @@ export function rulesFile(): string {
 const LOG_NAME = 'marsad-logs';
 
 /** A service of systemd that goes on without a window: the console with its metrics, or the log of all servers in the journal. */
-export function serviceFile(
+export function marsadSystemdUnitFile(
   description: string,
   words: string,
-  { node, marsad, folders, passwordFile }: Program,
+  { node, marsad, folders, passwordFile }: MarsadLaunchConfig,
 ): string {
   return [
     '[Unit]',
@@ -97,7 +102,7 @@ export function serviceFile(
   ].join('\n');
 }
 
-/** For an rsyslog that reads the journal: the lines of `serviceFile`'s logs as they are, which any log shipper takes from the file. */
+/** For an rsyslog that reads the journal: the lines of `marsadSystemdUnitFile`'s logs as they are, which any log shipper takes from the file. */
 export function rsyslogFile(): string {
   return [
     '# The logs of all servers that Marsad follows, one JSON object a line.',
@@ -115,7 +120,7 @@ const STEP_S = 30;
 const STEPS = 240;
 
 /** For `promtool test rules`: each rule once where nothing is wrong, and once where it has to speak. */
-export function ruleTestsFile(): string {
+export function prometheusRuleTestsFile(): string {
   const seriesOf = (situation: PrometheusRule['silent']): object[] =>
     Object.entries(situation).map(([series, value]) => ({
       series,
@@ -146,8 +151,8 @@ export function ruleTestsFile(): string {
 }
 
 /** Files that somebody has to write: no secret leaves Marsad. */
-export const WEBHOOK_SECRET = 'webhook-secret';
-export const MAIL_PASSWORD = 'smtp-password';
+export const WEBHOOK_SECRET_FILE = 'webhook-secret';
+export const SMTP_PASSWORD_FILE = 'smtp-password';
 
 /**
  * One message tells of one cause: what is critical holds back what follows from it, but not what is about other servers.
@@ -159,7 +164,7 @@ export function alertmanagerFile(
 ): string {
   const receiver = {
     name: 'operators',
-    ...(webhook !== null && alertmanagerReceiver(webhook, hasSecret ? WEBHOOK_SECRET : null)),
+    ...(webhook !== null && alertmanagerReceiver(webhook, hasSecret ? WEBHOOK_SECRET_FILE : null)),
     ...(email !== null && {
       email_configs: [
         {
@@ -170,7 +175,7 @@ export function alertmanagerFile(
           ...(email.caFile !== undefined && { tls_config: { ca_file: email.caFile } }),
           ...(email.username !== undefined && {
             auth_username: email.username,
-            auth_password_file: MAIL_PASSWORD,
+            auth_password_file: SMTP_PASSWORD_FILE,
           }),
         },
       ],

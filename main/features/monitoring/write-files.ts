@@ -7,22 +7,22 @@ import { promisify } from 'node:util';
 import type { NotificationSettings } from '../../../shared/model/alerting/notification.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
-import { thisProgram, type Program } from '../schedules/units.ts';
-import { DASHBOARDS, dashboardFile } from './dashboards.ts';
+import { currentLaunchConfig, type MarsadLaunchConfig } from '../schedules/units.ts';
+import { GRAFANA_DASHBOARDS, grafanaDashboardFile } from './dashboards.ts';
 import {
   alertmanagerFile,
   prometheusFile,
   rsyslogFile,
-  rulesFile,
-  ruleTestsFile,
-  serviceFile,
-  type KitOptions,
-  metricsTarget,
+  prometheusRulesFile,
+  prometheusRuleTestsFile,
+  marsadSystemdUnitFile,
+  type PrometheusConfigOptions,
+  parseScrapeTarget,
 } from './files.ts';
 
 const run = promisify(execFile);
 
-export interface WantedMonitoringFiles extends Omit<KitOptions, 'tokenFile'> {
+export interface MonitoringFilesOptions extends Omit<PrometheusConfigOptions, 'tokenFile'> {
   readonly settings: Pick<NotificationSettings, 'webhook' | 'email'>;
   /** The webhook wants one. */
   readonly hasSecret: boolean;
@@ -33,7 +33,7 @@ export interface WantedMonitoringFiles extends Omit<KitOptions, 'tokenFile'> {
   readonly replace?: boolean;
 }
 
-export interface FileCheck {
+export interface MonitoringFileCheck {
   readonly command: string;
   /** Null: the program is not on this machine. */
   readonly ok: boolean | null;
@@ -46,33 +46,42 @@ export function monitoringFiles({
   hasSecret,
   dataFolder,
   profiles,
-  program = thisProgram(),
+  program = currentLaunchConfig(),
   ...kit
-}: Omit<WantedMonitoringFiles, 'replace'> & { readonly program?: Program }): Readonly<Record<string, string>> {
-  const dashboards = DASHBOARDS.map((dashboard) => [`dashboards/${dashboard.name}.json`, dashboardFile(dashboard)]);
-  const { port } = metricsTarget(kit.metrics);
+}: Omit<MonitoringFilesOptions, 'replace'> & { readonly program?: MarsadLaunchConfig }): Readonly<
+  Record<string, string>
+> {
+  const dashboards = GRAFANA_DASHBOARDS.map((dashboard) => [
+    `dashboards/${dashboard.name}.json`,
+    grafanaDashboardFile(dashboard),
+  ]);
+  const { port } = parseScrapeTarget(kit.metrics);
   return {
     'prometheus.yml': prometheusFile({ ...kit, tokenFile: join(dataFolder, 'metrics-token') }),
-    'marsad.rules.yml': rulesFile(),
-    'marsad.rules.test.yml': ruleTestsFile(),
+    'marsad.rules.yml': prometheusRulesFile(),
+    'marsad.rules.test.yml': prometheusRuleTestsFile(),
     'alertmanager.yml': alertmanagerFile(settings, { hasSecret }),
     ...Object.fromEntries(dashboards),
     'rsyslog/marsad.conf': rsyslogFile(),
-    'systemd/marsad.service': serviceFile('Marsad, with metrics for a Prometheus', `serve --metrics ${port}`, program),
+    'systemd/marsad.service': marsadSystemdUnitFile(
+      'Marsad, with metrics for a Prometheus',
+      `serve --metrics ${port}`,
+      program,
+    ),
     ...Object.fromEntries(
       profiles.map(({ id }) => [
         `systemd/marsad-logs-${id}.service`,
-        serviceFile(`The logs of all servers of ${id}`, `logs --follow --json --profile ${id}`, program),
+        marsadSystemdUnitFile(`The logs of all servers of ${id}`, `logs --follow --json --profile ${id}`, program),
       ]),
     ),
   };
 }
 
 /** Throws `conflict` where one of them is there already. */
-export async function writeFiles(
+export async function writeMonitoringFiles(
   folder: string,
-  { replace = false, ...wanted }: WantedMonitoringFiles,
-): Promise<{ readonly files: readonly string[]; readonly checks: readonly FileCheck[] }> {
+  { replace = false, ...wanted }: MonitoringFilesOptions,
+): Promise<{ readonly files: readonly string[]; readonly checks: readonly MonitoringFileCheck[] }> {
   const files = monitoringFiles(wanted);
   for (const name of replace ? [] : Object.keys(files)) {
     const isThere = await access(join(folder, name)).then(
@@ -87,10 +96,10 @@ export async function writeFiles(
     // The other programs run as users of their own. An address of a webhook is a secret in itself.
     await writeFile(path, text, { mode: name === 'alertmanager.yml' ? 0o640 : 0o644 });
   }
-  return { files: Object.keys(files), checks: await checkAll(folder) };
+  return { files: Object.keys(files), checks: await checkMonitoringFiles(folder) };
 }
 
-export const CHECKS: readonly (readonly [program: string, ...words: string[]])[] = [
+export const MONITORING_CHECK_COMMANDS: readonly (readonly [program: string, ...words: string[]])[] = [
   // The token is written by the console that offers the metrics, perhaps later and elsewhere.
   ['promtool', 'check', 'config', '--syntax-only', 'prometheus.yml'],
   ['promtool', 'check', 'rules', 'marsad.rules.yml'],
@@ -101,10 +110,10 @@ export const CHECKS: readonly (readonly [program: string, ...words: string[]])[]
 ];
 
 /** `programs`: a folder to look in first. */
-export async function checkAll(folder: string, programs = ''): Promise<readonly FileCheck[]> {
+export async function checkMonitoringFiles(folder: string, programs = ''): Promise<readonly MonitoringFileCheck[]> {
   const env = { ...process.env, PATH: [programs, process.env['PATH']].filter(Boolean).join(delimiter) };
   return Promise.all(
-    CHECKS.map(async ([program, ...words]): Promise<FileCheck> => {
+    MONITORING_CHECK_COMMANDS.map(async ([program, ...words]): Promise<MonitoringFileCheck> => {
       const command = [program, ...words].join(' ');
       try {
         await run(program, words, { cwd: folder, env, timeout: 300_000 });

@@ -13,7 +13,7 @@ import {
 } from '../../../shared/model/ready/provisioning.ts';
 import { inBoth, isolate, joinedWords, type Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
-import { kitWords } from './words.ts';
+import { provisioningWording } from './words.ts';
 import { parseIn, parseNumber, parseWhole } from '../../../shared/input/numbers.ts';
 import { plainTyped } from '../../../shared/input/typed-text.ts';
 
@@ -23,9 +23,9 @@ export interface HostAndPort {
 }
 
 /** The nodes of a cluster talk to each other on a port that is so much higher. */
-export const BUS_OFFSET = 10_000;
+export const CLUSTER_BUS_PORT_OFFSET = 10_000;
 /** Each kind has so many addresses in the network of the compose file. */
-export const MAX_SERVERS = 60;
+export const MAX_PROVISIONED_SERVERS = 60;
 const HOST = /^[A-Za-z0-9][\w-]{0,62}(?:\.[A-Za-z0-9][\w-]{0,62}){0,9}$/;
 
 /** `read` gives undefined for what it does not take. */
@@ -39,18 +39,21 @@ function answer<Value>(read: (typed: string) => Value | undefined, problem: Word
 }
 
 const like = (form: RegExp, name: AnswerName) =>
-  answer((typed) => (form.test(typed) ? typed : undefined), kitWords('problem.form', { example: USUAL_ANSWERS[name] }));
+  answer(
+    (typed) => (form.test(typed) ? typed : undefined),
+    provisioningWording('problem.form', { example: USUAL_ANSWERS[name] }),
+  );
 
 const oneOf = <Value extends string>(choices: readonly Value[]) =>
   answer(
     (typed) => choices.find((each) => each === typed),
-    kitWords('problem.choice', { choices: choices.join(', ') }),
+    provisioningWording('problem.choice', { choices: choices.join(', ') }),
   );
 
 const yesOrNo = oneOf(['yes', 'no']).transform((typed) => typed === 'yes');
 
 const whole = (least: number, most: number) =>
-  answer((typed) => parseWhole(typed, least, most), kitWords('problem.whole', { least, most }));
+  answer((typed) => parseWhole(typed, least, most), provisioningWording('problem.whole', { least, most }));
 
 /** A number of MB, or a size such as `2 GB`. */
 function megabytesIn(typed: string, least: number): number | undefined {
@@ -59,18 +62,18 @@ function megabytesIn(typed: string, least: number): number | undefined {
 }
 
 const megabytes = (least: number) =>
-  answer((typed) => megabytesIn(typed, least), kitWords('problem.whole', { least, most: MAX_MB }));
+  answer((typed) => megabytesIn(typed, least), provisioningWording('problem.whole', { least, most: MAX_MB }));
 
 const megabytesOrEmpty = (least: number) =>
   answer(
     (typed) => (typed === '' ? null : megabytesIn(typed, least)),
-    kitWords('problem.whole', { least, most: MAX_MB }),
+    provisioningWording('problem.whole', { least, most: MAX_MB }),
   );
 
 const cpus = answer((typed) => {
   const count = parseNumber(typed) ?? 0;
   return count >= 0.1 && count <= 512 && count === Number(count.toFixed(2)) ? count : undefined;
-}, kitWords('problem.cpus'));
+}, provisioningWording('problem.cpus'));
 
 function placeIn(word: string): HostAndPort | undefined {
   const [, inBrackets, plain, digits] = /^(?:\[([0-9a-fA-F:]+)\]|([^:]+)):([1-9]\d{0,4})$/.exec(word) ?? [];
@@ -82,9 +85,9 @@ const places = answer(
   (typed): readonly HostAndPort[] | undefined => {
     const words = typed.split(/[\s,]+/).filter((word) => word !== '');
     const found = words.flatMap((word) => placeIn(word) ?? []);
-    return found.length === words.length && found.length <= MAX_SERVERS ? found : undefined;
+    return found.length === words.length && found.length <= MAX_PROVISIONED_SERVERS ? found : undefined;
   },
-  kitWords('problem.servers', { most: MAX_SERVERS }),
+  provisioningWording('problem.servers', { most: MAX_PROVISIONED_SERVERS }),
 );
 
 const IMAGE = /^[a-z0-9][\w./:@-]{0,199}$/;
@@ -143,7 +146,7 @@ const MAX_OF_MONGO = 0.6;
 type Problems = KitPreview['problems'];
 
 /** Throws `bad_request` for a name that no answer has. */
-export function readAnswers(
+export function parseProvisioningAnswers(
   given: Readonly<Record<string, string>>,
 ): ProvisioningAnswers | { readonly problems: Problems } {
   const odd = Object.keys(given).find((name) => !Object.hasOwn(USUAL_ANSWERS, name));
@@ -164,8 +167,8 @@ export function readAnswers(
 }
 
 /** Throws `bad_request`, which names every wrong answer. */
-export function requireAnswers(given: Readonly<Record<string, string>>): ProvisioningAnswers {
-  const read = readAnswers(given);
+export function requireProvisioningAnswers(given: Readonly<Record<string, string>>): ProvisioningAnswers {
+  const read = parseProvisioningAnswers(given);
   if (!('problems' in read)) return read;
   const lines = Object.entries(read.problems).map(([name, words]) =>
     inBoth((language) => `${isolate(name, language)}: ${words[language].replace(/\.$/, '')}`),
@@ -205,25 +208,26 @@ function contradictions(answers: ProvisioningAnswers): Problems {
   const problems: { [Name in AnswerName]?: Wording } = {};
   const taken = new Set<string>();
   for (const name of ['redisServers', 'sentinels', 'mongoServers', 'arbiter', 'appServers'] as const) {
-    const offsets = name === 'redisServers' && redis === 'cluster' ? [0, BUS_OFFSET] : [0];
+    const offsets = name === 'redisServers' && redis === 'cluster' ? [0, CLUSTER_BUS_PORT_OFFSET] : [0];
     for (const { host, port } of answers[name].flatMap((at) => offsets.map((by) => ({ ...at, port: at.port + by })))) {
       const server = formatAddress({ host, port });
-      if (taken.has(server)) problems[name] = kitWords('problem.twice', { server });
-      if (port > 65_535) problems[name] = kitWords('problem.bus');
+      if (taken.has(server)) problems[name] = provisioningWording('problem.twice', { server });
+      if (port > 65_535) problems[name] = provisioningWording('problem.bus');
       taken.add(server);
     }
   }
-  if (redis === 'standalone' && redisServers.length > 1) problems.redisServers = kitWords('problem.one');
-  if (redis === 'cluster' && redisServers.length < 3) problems.redisServers = kitWords('problem.cluster');
-  if (mongo === 'standalone' && mongoServers.length > 1) problems.mongoServers = kitWords('problem.one');
-  if (arbiter.length > 1) problems.arbiter = kitWords('problem.one');
-  if (mongoServers.length + arbiter.length > 50) problems.mongoServers = kitWords('problem.servers', { most: 50 });
+  if (redis === 'standalone' && redisServers.length > 1) problems.redisServers = provisioningWording('problem.one');
+  if (redis === 'cluster' && redisServers.length < 3) problems.redisServers = provisioningWording('problem.cluster');
+  if (mongo === 'standalone' && mongoServers.length > 1) problems.mongoServers = provisioningWording('problem.one');
+  if (arbiter.length > 1) problems.arbiter = provisioningWording('problem.one');
+  if (mongoServers.length + arbiter.length > 50)
+    problems.mongoServers = provisioningWording('problem.servers', { most: 50 });
   const mostForKeys = Math.floor(answers.redisMemoryMb * MAX_OF_REDIS);
   if (redis !== 'none' && answers.maxMemoryMb > mostForKeys)
-    problems.maxMemoryMb = kitWords('problem.fit', { most: mostForKeys });
+    problems.maxMemoryMb = provisioningWording('problem.fit', { most: mostForKeys });
   const mostForCache = Math.floor(answers.mongoMemoryMb * MAX_OF_MONGO);
   if (mongo !== 'none' && answers.cacheMb > mostForCache)
-    problems.cacheMb = kitWords('problem.fit', { most: mostForCache });
-  if (redis === 'none' && mongo === 'none' && !answers.nginx) problems.redis = kitWords('problem.nothing');
+    problems.cacheMb = provisioningWording('problem.fit', { most: mostForCache });
+  if (redis === 'none' && mongo === 'none' && !answers.nginx) problems.redis = provisioningWording('problem.nothing');
   return problems;
 }

@@ -6,34 +6,38 @@ import type { ExportedDocument } from '../../../shared/model/run.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { Engine } from '../feature.ts';
 import { createScheduleStore } from '../schedules/schedule-store.ts';
-import { thisProgram, type Program } from '../schedules/units.ts';
-import { readAnswers, requireAnswers, type ProvisioningAnswers } from './answers.ts';
-import { checkKit } from './check/check.ts';
-import { compareKit } from './compare/compare.ts';
-import { warningsOf } from './files/warnings.ts';
-import { packKit } from './kit-folder.ts';
-import { kitFiles } from './kit.ts';
-import { answersOf } from './prefill.ts';
+import { currentLaunchConfig, type MarsadLaunchConfig } from '../schedules/units.ts';
+import { parseProvisioningAnswers, requireProvisioningAnswers, type ProvisioningAnswers } from './answers.ts';
+import { checkProvisioningFiles } from './check/check.ts';
+import { compareProvisionedConfig } from './compare/compare.ts';
+import { provisioningWarnings } from './files/warnings.ts';
+import { tarProvisioningFiles } from './kit-folder.ts';
+import { buildProvisioningFiles } from './kit.ts';
+import { prefillProvisioningAnswers } from './prefill.ts';
 
 interface Wanted<Id = string | null> {
   readonly answers: Readonly<Record<string, string>>;
   readonly profileId: Id;
 }
 
-export async function answers(engine: Engine, profileId: string, signal: AbortSignal): Promise<KitAnswers> {
-  return answersOf(await engine.contextOf(profileId, signal));
+export async function suggestProvisioningAnswers(
+  engine: Engine,
+  profileId: string,
+  signal: AbortSignal,
+): Promise<KitAnswers> {
+  return prefillProvisioningAnswers(await engine.contextOf(profileId, signal));
 }
 
-export async function preview(engine: Engine, wanted: Wanted): Promise<KitPreview> {
-  const read = readAnswers(wanted.answers);
+export async function previewProvisioningKit(engine: Engine, wanted: Wanted): Promise<KitPreview> {
+  const read = parseProvisioningAnswers(wanted.answers);
   if ('problems' in read) return { files: [], warnings: [], problems: read.problems };
-  return { files: await filesOf(engine, read, wanted.profileId), warnings: warningsOf(read), problems: {} };
+  return { files: await filesOf(engine, read, wanted.profileId), warnings: provisioningWarnings(read), problems: {} };
 }
 
-export async function archive(engine: Engine, wanted: Wanted): Promise<ExportedDocument> {
-  const read = requireAnswers(wanted.answers);
+export async function archiveProvisioningKit(engine: Engine, wanted: Wanted): Promise<ExportedDocument> {
+  const read = requireProvisioningAnswers(wanted.answers);
   const folder = `${read.name}-kit`;
-  const packed = packKit(folder, await filesOf(engine, read, wanted.profileId), engine.clock.now());
+  const packed = tarProvisioningFiles(folder, await filesOf(engine, read, wanted.profileId), engine.clock.now());
   return {
     fileName: `${folder}.tar.gz`,
     mediaType: 'application/gzip',
@@ -45,12 +49,12 @@ export async function archive(engine: Engine, wanted: Wanted): Promise<ExportedD
 /** The check that is under way. Each starts servers, so the next one waits for it. */
 let checking: Promise<unknown> = Promise.resolve();
 
-export async function check(engine: Engine, wanted: Wanted, signal: AbortSignal) {
-  const read = requireAnswers(wanted.answers);
+export async function checkProvisioningKit(engine: Engine, wanted: Wanted, signal: AbortSignal) {
+  const read = requireProvisioningAnswers(wanted.answers);
   const files = await filesOf(engine, read, wanted.profileId);
   const stop = new AbortController();
   const stopped = AbortSignal.any([signal, stop.signal]);
-  const checks = checking.then(() => checkKit(read, files, stopped));
+  const checks = checking.then(() => checkProvisioningFiles(read, files, stopped));
   const ended = checks.catch(() => undefined); // its caller is told
   checking = ended;
   // A console that ends waits until the servers and the folder of the trial are gone.
@@ -61,9 +65,16 @@ export async function check(engine: Engine, wanted: Wanted, signal: AbortSignal)
   return { checks: await checks.finally(forget) };
 }
 
-export async function compare(engine: Engine, wanted: Wanted<string>, signal: AbortSignal): Promise<KitComparison> {
+export async function compareProvisioningKit(
+  engine: Engine,
+  wanted: Wanted<string>,
+  signal: AbortSignal,
+): Promise<KitComparison> {
   const context = await engine.contextOf(wanted.profileId, signal);
-  return compareKit(context, requireAnswers({ ...(await answersOf(context)).answers, ...wanted.answers }));
+  return compareProvisionedConfig(
+    context,
+    requireProvisioningAnswers({ ...(await prefillProvisioningAnswers(context)).answers, ...wanted.answers }),
+  );
 }
 
 async function filesOf(
@@ -76,15 +87,20 @@ async function filesOf(
   try {
     const all = await createScheduleStore({ folder: host.paths.settings, lifetime, report: reportFile }).read();
     const schedules = all.filter((schedule) => schedule.enabled && schedule.profileId === profileId);
-    return kitFiles(read, { program: programOfTimers(), dataFolder: host.paths.data, profileId, schedules });
+    return buildProvisioningFiles(read, {
+      program: programOfTimers(),
+      dataFolder: host.paths.data,
+      profileId,
+      schedules,
+    });
   } finally {
     await lifetime.dispose();
   }
 }
 
-function programOfTimers(): Program | null {
+function programOfTimers(): MarsadLaunchConfig | null {
   try {
-    return thisProgram();
+    return currentLaunchConfig();
   } catch (error) {
     if (error instanceof AppError) return null; // the README says why the timers are missing
     throw error;

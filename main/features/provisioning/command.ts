@@ -58,9 +58,12 @@ export function registerProvision(program: Command): void {
   command('answers').action((words: string[], options: ProvisionOptions) =>
     runSpeaking(options, async (session) => {
       const { answers } = await wantedOf(session, words, options);
-      const [{ requireAnswers }, { answersFile }] = await Promise.all([import('./answers.ts'), import('./kit.ts')]);
-      const { typed } = requireAnswers(answers);
-      session.printer.result({ answers: typed }, () => answersFile(typed).trimEnd().split('\n'));
+      const [{ requireProvisioningAnswers }, { provisioningAnswersFile }] = await Promise.all([
+        import('./answers.ts'),
+        import('./kit.ts'),
+      ]);
+      const { typed } = requireProvisioningAnswers(answers);
+      session.printer.result({ answers: typed }, () => provisioningAnswersFile(typed).trimEnd().split('\n'));
     }),
   );
   command('write', '<folder> ')
@@ -85,7 +88,7 @@ export function registerProvision(program: Command): void {
 
 /** A kit can be made before there is any server, so only a connection that is named is asked. */
 async function wantedOf(session: AppSession, words: readonly string[], options: ProvisionOptions) {
-  const typed = await (await import('./typed-answers.ts')).typedAnswers(words, options.answers);
+  const typed = await (await import('./typed-answers.ts')).readCliProvisioningAnswers(words, options.answers);
   if (options.profile === undefined) return { answers: typed, profileId: null };
   const profileId = (await connectProfile(session)).profile.id;
   const { answers, notes } = await session.app.call('provision.answers', { profileId }, { signal: session.signal });
@@ -95,10 +98,13 @@ async function wantedOf(session: AppSession, words: readonly string[], options: 
 
 async function write(session: AppSession, folder: string, words: readonly string[], options: ProvisionOptions) {
   const wanted = await wantedOf(session, words, options);
-  const [{ requireAnswers }, { writeKit }] = await Promise.all([import('./answers.ts'), import('./kit-folder.ts')]);
-  requireAnswers(wanted.answers);
+  const [{ requireProvisioningAnswers }, { writeProvisioningFiles }] = await Promise.all([
+    import('./answers.ts'),
+    import('./kit-folder.ts'),
+  ]);
+  requireProvisioningAnswers(wanted.answers);
   const kit = await session.app.call('provision.files', wanted);
-  await writeKit(folder, kit.files, { replace: options.replace === true });
+  await writeProvisioningFiles(folder, kit.files, { replace: options.replace === true });
   const files = kit.files.map(({ path }) => path);
   const checks = options.check ? await check(session, wanted) : [];
   session.printer.result(shaped({ folder, files, checks }, SHAPES.write()), () => [
@@ -129,7 +135,7 @@ function checkLines(checks: readonly KitCheck[]): readonly string[] {
 }
 
 async function compare(session: AppSession, words: readonly string[], options: ProvisionOptions): Promise<ExitCode> {
-  const answers = await (await import('./typed-answers.ts')).typedAnswers(words, options.answers);
+  const answers = await (await import('./typed-answers.ts')).readCliProvisioningAnswers(words, options.answers);
   const profileId = (await connectProfile(session)).profile.id;
   const found = await session.app.call('provision.compare', { profileId, answers }, { signal: session.signal });
   const counts = countLines(found.servers);

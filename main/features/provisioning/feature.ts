@@ -9,10 +9,11 @@ const kit = () => import('./calls.ts');
 export const feature: Feature<typeof provisioningContract> = {
   contract: provisioningContract,
   start: (engine) => ({
-    'provision.answers': async ({ profileId }, { signal }) => (await kit()).answers(engine, profileId, signal),
-    'provision.files': async (wanted) => (await kit()).preview(engine, wanted),
-    'provision.archive': async (wanted) => (await kit()).archive(engine, wanted),
-    'provision.check': async (wanted, { signal }) => (await kit()).check(engine, wanted, signal),
-    'provision.compare': async (wanted, { signal }) => (await kit()).compare(engine, wanted, signal),
+    'provision.answers': async ({ profileId }, { signal }) =>
+      (await kit()).suggestProvisioningAnswers(engine, profileId, signal),
+    'provision.files': async (wanted) => (await kit()).previewProvisioningKit(engine, wanted),
+    'provision.archive': async (wanted) => (await kit()).archiveProvisioningKit(engine, wanted),
+    'provision.check': async (wanted, { signal }) => (await kit()).checkProvisioningKit(engine, wanted, signal),
+    'provision.compare': async (wanted, { signal }) => (await kit()).compareProvisioningKit(engine, wanted, signal),
   }),
 };

@@ -10,7 +10,11 @@ import { appError } from '../../kit/app-error.ts';
 const modeOf = ({ isScript }: KitFile): number => (isScript ? 0o755 : 0o644);
 
 /** Throws `conflict`, before it writes anything, where one of the files is there and may not be replaced. Other files stay. */
-export async function writeKit(folder: string, files: readonly KitFile[], { replace = false } = {}): Promise<void> {
+export async function writeProvisioningFiles(
+  folder: string,
+  files: readonly KitFile[],
+  { replace = false } = {},
+): Promise<void> {
   for (const { path } of replace ? [] : files) {
     const found = await lstat(join(folder, path)).catch(() => null);
     if (found !== null) throw appError('conflict', 'provision.file-there', { name: path, folder });
@@ -31,7 +35,7 @@ export async function writeKit(folder: string, files: readonly KitFile[], { repl
 const BLOCK = 512;
 
 /** In the format ustar of POSIX. */
-export function packKit(folder: string, files: readonly KitFile[], atMs: number): Buffer {
+export function tarProvisioningFiles(folder: string, files: readonly KitFile[], atMs: number): Buffer {
   const entries = files.flatMap((file) => {
     const body = Buffer.from(file.content);
     const path = `${folder}/${file.path}`;

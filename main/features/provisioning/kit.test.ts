@@ -6,23 +6,28 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { parse } from 'yaml';
 import { USUAL_ANSWERS } from '../../../shared/model/ready/provisioning.ts';
-import { readAnswers, requireAnswers } from './answers.ts';
-import { onLoopback } from './check/trial.ts';
-import { upstreamLines } from './compare/compare.ts';
-import { layoutsOf } from './files/layout.ts';
-import { packKit, writeKit } from './kit-folder.ts';
-import { kitFiles, platformFiles } from './kit.ts';
-import { typedAnswers } from './typed-answers.ts';
+import { parseProvisioningAnswers, requireProvisioningAnswers } from './answers.ts';
+import { toLoopbackLayout } from './check/trial.ts';
+import { compareNginxUpstreams } from './compare/compare.ts';
+import { buildDeploymentLayouts } from './files/layout.ts';
+import { tarProvisioningFiles, writeProvisioningFiles } from './kit-folder.ts';
+import { buildProvisioningFiles, deploymentPlatformFiles } from './kit.ts';
+import { readCliProvisioningAnswers } from './typed-answers.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-kit-test-'));
 after(() => rm(folder, { recursive: true }));
 
 type Given = Readonly<Record<string, string>>;
 const filesOf = (given: Given = {}) =>
-  kitFiles(requireAnswers(given), { program: null, dataFolder: '/data', profileId: null, schedules: [] });
+  buildProvisioningFiles(requireProvisioningAnswers(given), {
+    program: null,
+    dataFolder: '/data',
+    profileId: null,
+    schedules: [],
+  });
 const textOf = (path: string, given?: Given): string => filesOf(given).find((file) => file.path === path)!.content;
 const wrongIn = (given: Given): readonly string[] => {
-  const read = readAnswers(given);
+  const read = parseProvisioningAnswers(given);
   return 'problems' in read ? Object.keys(read.problems) : [];
 };
 
@@ -58,7 +63,7 @@ test('no answer can add a line, a word or a command to a file', () => {
     'redisServers',
     'site',
   ]);
-  assert.throws(() => readAnswers({ constructor: 'x' }), { code: 'bad_request' });
+  assert.throws(() => parseProvisioningAnswers({ constructor: 'x' }), { code: 'bad_request' });
 });
 
 test('answers that contradict each other are refused where they are wrong', () => {
@@ -107,9 +112,9 @@ test('what a container mounts is in the kit, and its environment names secrets o
 
 test('a trial has the lines of the real files, and none of their addresses', async () => {
   const given = { redisServers: 'real-1:7001, 10.1.1.2:7002', mongoServers: 'real-3:7003', appServers: 'real-4:7004' };
-  for (const layout of layoutsOf(requireAnswers(given))) {
-    const [real, tried] = [layout, await onLoopback(layout, '/trial')].map((each) =>
-      platformFiles(each).filter(({ path }) => /^(?:redis|mongo)\/.*\.conf$|upstreams/.test(path)),
+  for (const layout of buildDeploymentLayouts(requireProvisioningAnswers(given))) {
+    const [real, tried] = [layout, await toLoopbackLayout(layout, '/trial')].map((each) =>
+      deploymentPlatformFiles(each).filter(({ path }) => /^(?:redis|mongo)\/.*\.conf$|upstreams/.test(path)),
     );
     const names = (files: typeof real) => files!.map(({ content }) => content.match(/^ *[\w-]+/gm));
     assert.deepEqual(names(tried), names(real));
@@ -121,17 +126,17 @@ test('a folder is not overwritten in silence, and never through a link', async (
   const [kit, outside] = [await mkdtemp(join(folder, 'kit-')), join(folder, 'outside')];
   await writeFile(outside, 'mine');
   await symlink(outside, join(kit, 'answers.yaml'));
-  await assert.rejects(writeKit(kit, filesOf()), { code: 'conflict' });
+  await assert.rejects(writeProvisioningFiles(kit, filesOf()), { code: 'conflict' });
   assert.deepEqual(await readdir(kit), ['answers.yaml']);
   const given = { redis: 'cluster', mongoImage: 'mongo:7.0', tls: 'no', mongoServers: '[::1]:1\n b:2' };
-  await writeKit(kit, filesOf(given), { replace: true });
+  await writeProvisioningFiles(kit, filesOf(given), { replace: true });
   assert.equal(await readFile(outside, 'utf8'), 'mine');
-  assert.deepEqual(filesOf(await typedAnswers([], join(kit, 'answers.yaml'))), filesOf(given));
+  assert.deepEqual(filesOf(await readCliProvisioningAnswers([], join(kit, 'answers.yaml'))), filesOf(given));
 });
 
 test('tar unpacks the archive to the same files', { skip: process.platform === 'win32' }, async () => {
   const files = filesOf({ name: 'a'.repeat(30) });
-  execFileSync('tar', ['-xzf', '-', '-C', folder], { input: packKit('packed', files, Date.UTC(2020, 0)) });
+  execFileSync('tar', ['-xzf', '-', '-C', folder], { input: tarProvisioningFiles('packed', files, Date.UTC(2020, 0)) });
   for (const { path, content, isScript = false } of files) {
     assert.equal(await readFile(join(folder, 'packed', path), 'utf8'), content);
     assert.equal(((await stat(join(folder, 'packed', path))).mode & 0o100) > 0, isScript);
@@ -139,11 +144,13 @@ test('tar unpacks the archive to the same files', { skip: process.platform === '
 });
 
 test('an upstream file is compared statement by statement, whatever its units, order and other blocks', () => {
-  const [layout] = layoutsOf(requireAnswers({ appServers: 'a:80, b:1, c:1' }));
+  const [layout] = buildDeploymentLayouts(requireProvisioningAnswers({ appServers: 'a:80, b:1, c:1' }));
   const content = `upstream other { least_conn; server z:1; }
     upstream mine { # least_conn;
       zone any 64k; server a fail_timeout=30 max_fails=3; server b:1 max_fails=3 fail_timeout=30s down; server d:1; keepalive 32; }`;
-  const lines = upstreamLines(layout, content, [{ name: 'web-b', upstream: 'b:1', health: 'http://b:1/health' }]);
+  const lines = compareNginxUpstreams(layout, content, [
+    { name: 'web-b', upstream: 'b:1', health: 'http://b:1/health' },
+  ]);
   assert.deepEqual(
     lines.map(({ setting, state, remedy }) => [setting, state, remedy?.runbookId ?? null]),
     [
@@ -156,7 +163,7 @@ test('an upstream file is compared statement by statement, whatever its units, o
       ['server d:1', 'differs', null],
     ],
   );
-  assert.ok(upstreamLines(layout, 'server b:1;', []).every(({ state }) => state === 'unknown'));
+  assert.ok(compareNginxUpstreams(layout, 'server b:1;', []).every(({ state }) => state === 'unknown'));
 });
 
 test('the README names the weaknesses that a kit has kept, and the usual kit has none', () => {

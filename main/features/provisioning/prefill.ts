@@ -16,9 +16,9 @@ import { nameOf } from '../../mongo/member-name.ts';
 import { memberCommand } from '../../readings/mongo-command.ts';
 import { mongoReading, redisOf, redisReading } from '../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
-import { readAnswers } from './answers.ts';
-import { addressesOf } from './files/layout.ts';
-import { kitWords } from './words.ts';
+import { parseProvisioningAnswers } from './answers.ts';
+import { joinServerAddresses } from './files/layout.ts';
+import { provisioningWording } from './words.ts';
 
 type Found = Partial<TypedAnswers>;
 
@@ -27,12 +27,12 @@ export const MEGABYTE = 1024 * 1024;
 /** As the other nodes reach it. */
 export const announcedAddressOf = (node: RedisNode) => ({ host: machineOf(node), port: node.port });
 
-export async function answersOf(context: RunbookContext): Promise<KitAnswers> {
+export async function prefillProvisioningAnswers(context: RunbookContext): Promise<KitAnswers> {
   const { profile } = context;
   const notes: Wording[] = [];
   const orUsual = (area: string, found: Found) => (error: unknown) => {
     if (!(error instanceof AppError) || context.signal.aborted) throw error;
-    notes.push(kitWords('note.unread', { area, reason: errorWording(error) }));
+    notes.push(provisioningWording('note.unread', { area, reason: errorWording(error) }));
     return found;
   };
   const parts = await Promise.all([
@@ -44,9 +44,9 @@ export async function answersOf(context: RunbookContext): Promise<KitAnswers> {
   const found: Record<string, string> = { ...ofProfile(profile), ...parts[0], ...parts[1] };
   // Servers are not trusted either. The second round finds what contradicts the rest.
   for (let round = 0; round < 2; round += 1) {
-    const read = readAnswers(found);
+    const read = parseProvisioningAnswers(found);
     for (const name of 'problems' in read ? Object.keys(read.problems) : []) {
-      notes.push(kitWords('note.unfit', { name }));
+      notes.push(provisioningWording('note.unfit', { name }));
       delete found[name];
     }
   }
@@ -93,10 +93,10 @@ async function ofRedis(context: RunbookContext): Promise<Found> {
       .then(String, () => ''));
   return {
     redis: isCluster ? 'cluster' : summary.sentinel !== undefined || nodes.length > 1 ? 'sentinel' : 'standalone',
-    redisServers: addressesOf(ordered.map(announcedAddressOf), ', '),
+    redisServers: joinServerAddresses(ordered.map(announcedAddressOf), ', '),
     ...(summary.sentinel && {
       master: summary.sentinel.master,
-      sentinels: addressesOf(membersOf(summary.sentinel), ', '),
+      sentinels: joinServerAddresses(membersOf(summary.sentinel), ', '),
     }),
     redisMemoryMb: String(Math.max(Number(USUAL_ANSWERS.redisMemoryMb), 2 * needed)),
     ...(maxMemoryMb > 0 && { maxMemoryMb: String(maxMemoryMb) }),
@@ -120,11 +120,11 @@ async function ofMongo(context: RunbookContext): Promise<Found> {
     .toSorted((a, b) => Number(b.sizeOnDisk) - Number(a.sizeOnDisk));
   return {
     mongo: summary.mode,
-    mongoServers: addressesOf(
+    mongoServers: joinServerAddresses(
       members.filter(({ arbiter }) => !arbiter),
       ', ',
     ),
-    arbiter: addressesOf(
+    arbiter: joinServerAddresses(
       members.filter(({ arbiter }) => arbiter),
       ', ',
     ),

@@ -13,7 +13,10 @@ const AnswersFile = z.record(
 );
 
 /** Throws `bad_request`. */
-export async function typedAnswers(words: readonly string[], file?: string): Promise<Readonly<Record<string, string>>> {
+export async function readCliProvisioningAnswers(
+  words: readonly string[],
+  file?: string,
+): Promise<Readonly<Record<string, string>>> {
   const pairs = words.map((word) => {
     const at = word.indexOf('=');
     if (at < 1) throw appError('bad_request', 'provision.not-an-answer', { word });

@@ -10,7 +10,7 @@ import type { Engine } from '../feature.ts';
 
 type Figures = readonly RecordedFigure[];
 
-export interface Dashboards {
+export interface DashboardStore {
   of(profileId: string): Promise<Figures>;
   change(profileId: string, next: (figures: Figures) => Figures): Promise<void>;
 }
@@ -21,15 +21,15 @@ const DashboardsFile = z.strictObject({
 });
 type DashboardsFile = z.infer<typeof DashboardsFile>;
 
-const opened = new WeakMap<Engine, Dashboards>();
+const opened = new WeakMap<Engine, DashboardStore>();
 
 /** The same for every feature of a console. */
-export function dashboardsOf(engine: Engine): Dashboards {
+export function getDashboardStore(engine: Engine): DashboardStore {
   if (!opened.has(engine)) opened.set(engine, openDashboards(engine));
   return opened.get(engine)!;
 }
 
-function openDashboards({ host, lifetime, reportFile }: Engine): Dashboards {
+function openDashboards({ host, lifetime, reportFile }: Engine): DashboardStore {
   const file = storedFile<DashboardsFile>({
     path: join(host.paths.settings, 'dashboards.json'),
     schema: DashboardsFile,
@@ -52,7 +52,7 @@ function openDashboards({ host, lifetime, reportFile }: Engine): Dashboards {
 }
 
 /** `place`: how many charts stand before it. Null: it is taken off. */
-export function withChartAt(figures: Figures, figure: RecordedFigure, place: number | null): Figures {
+export function placeDashboardChart(figures: Figures, figure: RecordedFigure, place: number | null): Figures {
   const others = figures.filter((one) => one !== figure);
   return place === null ? others : others.toSpliced(place, 0, figure);
 }

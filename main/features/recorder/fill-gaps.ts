@@ -3,21 +3,21 @@
 import { formatAddress } from '../../../shared/address.ts';
 import type { LinesRequest, RecordedLine, RecordedLines } from '../../../shared/contract/recorder.ts';
 import type { Session } from '../../fleet/session.ts';
-import { highest } from './read-history.ts';
-import type { FiguresThere } from '../monitoring/figures-there.ts';
+import { topSeriesByPeak } from './read-history.ts';
+import type { PrometheusHistory } from '../monitoring/figures-there.ts';
 
 /** Every server has to be asked for: one that was low here may be the highest there. */
-export const ALL_LINES = 1000;
+export const ALL_CHART_SERIES_LIMIT = 1000;
 
 /** So many steps are a gap: the newest one or two are not written yet. */
 const SHORTEST_GAP = 3;
 
 /** `reported`: of all servers. The answer has the highest, as many as were asked for. */
-export async function fillGaps(
+export async function fillGapsFromPrometheus(
   reported: RecordedLines,
   { figure, fromMs, toMs, most }: LinesRequest,
   session: Session,
-  there: FiguresThere,
+  there: PrometheusHistory,
 ): Promise<RecordedLines> {
   const steps = reported.lines[0]?.mean.length ?? Math.ceil((toMs - fromMs) / reported.stepMs);
   const isEmpty = Array.from({ length: steps }, (_, step) => reported.lines.every(({ mean }) => mean[step] === null));
@@ -35,7 +35,7 @@ export async function fillGaps(
 }
 
 function withMost(reported: RecordedLines, most: number): RecordedLines {
-  const lines = highest(reported.lines, most);
+  const lines = topSeriesByPeak(reported.lines, most);
   return { ...reported, lines, left: reported.left + reported.lines.length - lines.length };
 }
 

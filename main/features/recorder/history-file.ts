@@ -6,22 +6,22 @@ import { dirname } from 'node:path';
 import { DatabaseSync } from 'node:sqlite';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import {
-  copyInto,
-  emptySpan,
-  foldInto,
-  knownUntilMs,
-  packSpan,
-  unpackSpan,
+  copyIntoHistorySpan,
+  emptyHistorySpan,
+  downsampleIntoSpan,
+  recordedUntilMs,
+  encodeHistorySpan,
+  decodeHistorySpan,
   type RecordedSpan,
-  type SpanFrame,
+  type HistorySpanRange,
 } from './span.ts';
 import { appError } from '../../kit/app-error.ts';
 import { newerVersionError } from '../../kit/files/stored-version.ts';
 
 const SECOND_MS = 1000;
 const MINUTE_MS = 60 * SECOND_MS;
-export const QUARTER_MS = 15 * MINUTE_MS;
-const DAY_MS = 96 * QUARTER_MS;
+export const QUARTER_HOUR_MS = 15 * MINUTE_MS;
+const DAY_MS = 96 * QUARTER_HOUR_MS;
 
 interface Scale {
   readonly stepMs: number;
@@ -32,31 +32,31 @@ interface Scale {
 }
 
 /** Finest first. Each step is a whole number of the one before. */
-export const SCALES: readonly Scale[] = [
+export const HISTORY_RESOLUTIONS: readonly Scale[] = [
   { stepMs: SECOND_MS, steps: 60, keptMs: DAY_MS, isExact: true },
   { stepMs: MINUTE_MS, steps: 60, keptMs: 90 * DAY_MS, isExact: false },
-  { stepMs: QUARTER_MS, steps: 96, keptMs: 730 * DAY_MS, isExact: false },
+  { stepMs: QUARTER_HOUR_MS, steps: 96, keptMs: 730 * DAY_MS, isExact: false },
 ];
 
 /** Of the finest, the newest hour stays whatever the cap is. */
-const MIN_KEPT_MS = 4 * QUARTER_MS;
+const MIN_KEPT_MS = 4 * QUARTER_HOUR_MS;
 /** Events are small, and are asked for as long as there are any figures. */
 const EVENTS_KEPT_MS = 730 * DAY_MS;
 
 /** `figure`: as in `recorded-figures.ts`. */
-export interface Series {
+export interface HistorySeriesKey {
   readonly profileId: string;
   readonly figure: string;
 }
 
 export interface HistoryFile {
-  /** All or nothing. Each span is a whole row: see {@link rowAt}. */
-  write(rows: readonly (Series & { readonly scale: number; readonly span: RecordedSpan })[]): void;
+  /** All or nothing. Each span is a whole row: see {@link historyRowRangeAt}. */
+  write(rows: readonly (HistorySeriesKey & { readonly scale: number; readonly span: RecordedSpan })[]): void;
   /** What is known between the two moments, on the steps of that scale. */
-  read(series: Series, scale: number, fromMs: number, toMs: number): RecordedSpan;
-  series(): readonly Series[];
+  read(series: HistorySeriesKey, scale: number, fromMs: number, toMs: number): RecordedSpan;
+  series(): readonly HistorySeriesKey[];
   /** The first and the last second of a series that is kept in that scale; null where none is. */
-  reach(series: Series, scale: number): { readonly fromMs: number; readonly toMs: number } | null;
+  reach(series: HistorySeriesKey, scale: number): { readonly fromMs: number; readonly toMs: number } | null;
   /** What people call a server, for when it cannot be asked any more. */
   name(profileId: string, subject: string, name: string): void;
   names(profileId: string): ReadonlyMap<string, string>;
@@ -91,8 +91,8 @@ const BUSY_MS = 2000;
 const DAMAGED = [11, 26];
 
 /** The frame of the row that holds this moment. */
-export function rowAt(scale: number, atMs: number): SpanFrame {
-  const { stepMs, steps, isExact } = SCALES[scale]!;
+export function historyRowRangeAt(scale: number, atMs: number): HistorySpanRange {
+  const { stepMs, steps, isExact } = HISTORY_RESOLUTIONS[scale]!;
   const lengthMs = stepMs * steps;
   return { fromMs: Math.floor(atMs / lengthMs) * lengthMs, stepMs, steps, isExact };
 }
@@ -150,11 +150,11 @@ export function openHistoryFile(path: string): HistoryFile {
     return id;
   }
 
-  const seriesId = ({ profileId, figure }: Series): number =>
+  const seriesId = ({ profileId, figure }: HistorySeriesKey): number =>
     idIn(seriesIds, 'series', ['profile', 'figure'], [profileId, figure]);
 
   /** Whoever only reads must not wait for the one who writes. No series has the id 0. */
-  function knownId({ profileId, figure }: Series): number {
+  function knownId({ profileId, figure }: HistorySeriesKey): number {
     return (prepared.seriesId.get(profileId, figure)?.['id'] as number | undefined) ?? 0;
   }
 
@@ -182,17 +182,17 @@ export function openHistoryFile(path: string): HistoryFile {
           if (span.lines.size === 0) continue;
           const subjects = [...span.lines.keys()].sort();
           const names = idIn(subjectIds, 'subjects', ['names'], [JSON.stringify(subjects)]);
-          prepared.put.run(seriesId(series), scale, span.fromMs, names, packSpan(span, subjects));
+          prepared.put.run(seriesId(series), scale, span.fromMs, names, encodeHistorySpan(span, subjects));
         }
       }),
     read(series, scale, fromMs, toMs) {
-      const { stepMs, steps, isExact } = SCALES[scale]!;
+      const { stepMs, steps, isExact } = HISTORY_RESOLUTIONS[scale]!;
       const startMs = Math.floor(fromMs / stepMs) * stepMs;
-      const span = emptySpan({ fromMs: startMs, stepMs, isExact, steps: Math.ceil((toMs - startMs) / stepMs) });
+      const span = emptyHistorySpan({ fromMs: startMs, stepMs, isExact, steps: Math.ceil((toMs - startMs) / stepMs) });
       const rows = prepared.span.all(knownId(series), scale, startMs - steps * stepMs, toMs);
       for (const row of rows) {
         const { at, data, names } = row as { at: number; data: Uint8Array; names: string };
-        copyInto(span, unpackSpan(rowAt(scale, at), JSON.parse(names) as string[], data));
+        copyIntoHistorySpan(span, decodeHistorySpan(historyRowRangeAt(scale, at), JSON.parse(names) as string[], data));
       }
       return span;
     },
@@ -209,7 +209,7 @@ export function openHistoryFile(path: string): HistoryFile {
         first: number | null;
         last: number | null;
       };
-      const { stepMs, steps } = SCALES[scale]!;
+      const { stepMs, steps } = HISTORY_RESOLUTIONS[scale]!;
       return first === null || last === null ? null : { fromMs: first, toMs: last + steps * stepMs };
     },
     name: (profileId, subject, name) => void prepared.name.run(profileId, subject, name),
@@ -230,13 +230,13 @@ export function openHistoryFile(path: string): HistoryFile {
         .map((row) => JSON.parse((row as { event: string }).event) as FleetEvent),
     bytes,
     forget(nowMs, mostBytes) {
-      for (const [scale, { keptMs }] of SCALES.entries()) prepared.forget.run(scale, nowMs - keptMs);
+      for (const [scale, { keptMs }] of HISTORY_RESOLUTIONS.entries()) prepared.forget.run(scale, nowMs - keptMs);
       prepared.forgetEvents.run(nowMs - EVENTS_KEPT_MS);
-      for (const scale of SCALES.keys()) {
+      for (const scale of HISTORY_RESOLUTIONS.keys()) {
         while (bytes() > mostBytes) {
           const { first } = prepared.oldest.get(scale) as { first: number | null };
           if (first === null || nowMs - first <= MIN_KEPT_MS) break;
-          prepared.forget.run(scale, first + Math.max((nowMs - first) / 20, QUARTER_MS));
+          prepared.forget.run(scale, first + Math.max((nowMs - first) / 20, QUARTER_HOUR_MS));
         }
       }
     },
@@ -247,9 +247,9 @@ export function openHistoryFile(path: string): HistoryFile {
 /**
  * As `read`, and complete to the end: the coarser scales are written every quarter of an hour only, and what they lack is made of the finer one.
  */
-export function readWhole(
+export function readCompleteHistorySpan(
   file: HistoryFile,
-  series: Series,
+  series: HistorySeriesKey,
   scale: number,
   fromMs: number,
   toMs: number,
@@ -257,9 +257,9 @@ export function readWhole(
   const span = file.read(series, scale, fromMs, toMs);
   const reach = scale === 0 ? null : file.reach(series, 0);
   if (reach === null) return span;
-  const restMs = Math.max(knownUntilMs(span) - span.stepMs, reach.toMs - 2 * QUARTER_MS, span.fromMs);
+  const restMs = Math.max(recordedUntilMs(span) - span.stepMs, reach.toMs - 2 * QUARTER_HOUR_MS, span.fromMs);
   const fromStepMs = Math.floor(restMs / span.stepMs) * span.stepMs;
   const endMs = Math.min(toMs, reach.toMs);
-  if (fromStepMs < endMs) foldInto(span, readWhole(file, series, scale - 1, fromStepMs, endMs));
+  if (fromStepMs < endMs) downsampleIntoSpan(span, readCompleteHistorySpan(file, series, scale - 1, fromStepMs, endMs));
   return span;
 }

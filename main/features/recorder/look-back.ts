@@ -4,16 +4,16 @@
 import { setImmediate } from 'node:timers/promises';
 import type { LookBack } from '../../../shared/contract/recorder.ts';
 import { isPastRule, type AlertCondition } from '../../../shared/model/alerting/alert.ts';
-import { readWhole, SCALES, type HistoryFile } from './history-file.ts';
+import { readCompleteHistorySpan, HISTORY_RESOLUTIONS, type HistoryFile } from './history-file.ts';
 
 const DAY_MS = 86_400_000;
 const DAYS = 30;
 /** Minutes: they go back far enough, and no rule is finer. */
 const SCALE = 1;
-const { stepMs } = SCALES[SCALE]!;
+const { stepMs } = HISTORY_RESOLUTIONS[SCALE]!;
 
 /** `isAsked`: false for a server that the rule is not about. */
-export async function lookBack(
+export async function backtestAlertRule(
   file: HistoryFile,
   profileId: string,
   { figure, side, limit, minutes }: AlertCondition,
@@ -28,7 +28,11 @@ export async function lookBack(
   const runs: { fromMs: number; toMs: number }[] = [];
   // Day by day, so that hundreds of servers fit into the memory, and others are answered in between.
   for (let fromMs = firstMs; fromMs < nowMs; fromMs += DAY_MS) {
-    const { lines, steps, fromMs: startMs } = readWhole(file, series, SCALE, fromMs, Math.min(fromMs + DAY_MS, nowMs));
+    const {
+      lines,
+      steps,
+      fromMs: startMs,
+    } = readCompleteHistorySpan(file, series, SCALE, fromMs, Math.min(fromMs + DAY_MS, nowMs));
     const isPast = new Uint8Array(steps);
     for (const [subject, { low, high }] of lines) {
       if (!isAsked(subject)) continue;

@@ -8,7 +8,7 @@ export interface TrendPoint {
 }
 
 /** Leaves out the gaps of a recorded line. */
-export function pointsOf({ mean }: RecordedLine, { fromMs, stepMs }: RecordedLines): readonly TrendPoint[] {
+export function toTrendPoints({ mean }: RecordedLine, { fromMs, stepMs }: RecordedLines): readonly TrendPoint[] {
   return mean.flatMap((value, step) => (value === null ? [] : [{ atMs: fromMs + step * stepMs, value }]));
 }
 
@@ -19,7 +19,7 @@ const MIN_MS = 3 * 3_600_000;
 const STEADY = 0.8;
 
 /** The moment at which `value` reaches `end` if it goes on like this. Null where it does not move there, or not steadily. */
-export function reachesMs(points: readonly TrendPoint[], end: number): number | null {
+export function predictLimitReachedMs(points: readonly TrendPoint[], end: number): number | null {
   const [first, last] = [points[0], points.at(-1)];
   if (points.length < MIN_POINTS || first === undefined || last === undefined) return null;
   if (last.atMs - first.atMs < MIN_MS) return null;

@@ -4,19 +4,24 @@ import type { RecordedEvents, RecordedLines, LinesRequest } from '../../../share
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { CONSOLE } from '../../../shared/readings/recorded-figures.ts';
-import { readWhole, SCALES, type HistoryFile, type Series } from './history-file.ts';
-import { emptySpan, foldInto } from './span.ts';
+import {
+  readCompleteHistorySpan,
+  HISTORY_RESOLUTIONS,
+  type HistoryFile,
+  type HistorySeriesKey,
+} from './history-file.ts';
+import { emptyHistorySpan, downsampleIntoSpan } from './span.ts';
 
 /** The coarsest scale that still has a step for every point, unless a coarser one reaches further back. */
-function scaleFor(file: HistoryFile, series: Series, fromMs: number, pointMs: number): number {
+function scaleFor(file: HistoryFile, series: HistorySeriesKey, fromMs: number, pointMs: number): number {
   let scale = Math.max(
     0,
-    SCALES.findLastIndex(({ stepMs }) => stepMs <= pointMs),
+    HISTORY_RESOLUTIONS.findLastIndex(({ stepMs }) => stepMs <= pointMs),
   );
-  while (scale + 1 < SCALES.length) {
+  while (scale + 1 < HISTORY_RESOLUTIONS.length) {
     const reach = file.reach(series, scale)?.fromMs ?? Number.POSITIVE_INFINITY;
     const further = file.reach(series, scale + 1)?.fromMs ?? Number.POSITIVE_INFINITY;
-    const { stepMs, steps } = SCALES[scale + 1]!;
+    const { stepMs, steps } = HISTORY_RESOLUTIONS[scale + 1]!;
     // A row may begin long before its first reading.
     if (reach <= fromMs || further + stepMs * steps > reach) break;
     scale += 1;
@@ -24,20 +29,20 @@ function scaleFor(file: HistoryFile, series: Series, fromMs: number, pointMs: nu
   return scale;
 }
 
-export function readLines(
+export function readHistorySeries(
   file: HistoryFile,
   { profileId, figure, fromMs, toMs, points, most }: LinesRequest,
 ): RecordedLines {
   const series = { profileId, figure };
   const pointMs = (toMs - fromMs) / points;
   const scale = scaleFor(file, series, fromMs, pointMs);
-  const { stepMs: finestMs } = SCALES[scale]!;
+  const { stepMs: finestMs } = HISTORY_RESOLUTIONS[scale]!;
   const stepMs = Math.max(1, Math.ceil(pointMs / finestMs)) * finestMs;
   const startMs = Math.floor(fromMs / stepMs) * stepMs;
   const steps = Math.ceil((toMs - startMs) / stepMs);
-  const span = emptySpan({ fromMs: startMs, stepMs, steps, isExact: false });
-  foldInto(span, readWhole(file, series, scale, startMs, toMs));
-  const chosen = highest(
+  const span = emptyHistorySpan({ fromMs: startMs, stepMs, steps, isExact: false });
+  downsampleIntoSpan(span, readCompleteHistorySpan(file, series, scale, startMs, toMs));
+  const chosen = topSeriesByPeak(
     [...span.lines].map(([subject, line]) => ({ subject, ...line })),
     most,
   );
@@ -58,7 +63,7 @@ export function readLines(
 }
 
 /** So many lines as a chart has room for. */
-export function highest<Line extends { readonly high: Float32Array | readonly (number | null)[] }>(
+export function topSeriesByPeak<Line extends { readonly high: Float32Array | readonly (number | null)[] }>(
   lines: readonly Line[],
   most: number,
 ): readonly Line[] {
@@ -85,7 +90,7 @@ const SHORTEST_GAP_MS = 20_000;
 const GAP_POINTS = 2000;
 
 /** `search`: words in their titles, in either language; then all of the time is gone through. */
-export function readEvents(
+export function readHistoryEvents(
   file: HistoryFile,
   profileId: string,
   fromMs: number,
@@ -127,16 +132,16 @@ const watched = (profileId: string) => ({ profileId, figure: 'console.tookMs' })
 /** To the step of the finest scale that still has it. */
 function firstReadingMs(file: HistoryFile, profileId: string): number | null {
   const series = watched(profileId);
-  const first = SCALES.map((_, scale) => {
+  const first = HISTORY_RESOLUTIONS.map((_, scale) => {
     const reach = file.reach(series, scale);
     if (reach === null) return Number.POSITIVE_INFINITY;
-    const { stepMs, steps } = SCALES[scale]!;
-    const span = readWhole(file, series, scale, reach.fromMs, reach.fromMs + stepMs * steps);
+    const { stepMs, steps } = HISTORY_RESOLUTIONS[scale]!;
+    const span = readCompleteHistorySpan(file, series, scale, reach.fromMs, reach.fromMs + stepMs * steps);
     const step = span.lines.get(CONSOLE)?.mean.findIndex((value) => !Number.isNaN(value)) ?? -1;
     return step < 0 ? Number.POSITIVE_INFINITY : span.fromMs + step * stepMs;
   });
   // The coarser a scale, the earlier its step begins, and by no more than that step.
-  const found = first.reduce((best, ms, scale) => (ms + SCALES[scale]!.stepMs < best ? ms : best));
+  const found = first.reduce((best, ms, scale) => (ms + HISTORY_RESOLUTIONS[scale]!.stepMs < best ? ms : best));
   return found === Number.POSITIVE_INFINITY ? null : found;
 }
 
@@ -146,7 +151,7 @@ const WRITTEN_MS = 60_000;
 function gapsIn(file: HistoryFile, profileId: string, fromMs: number, toMs: number): RecordedEvents['gaps'] {
   if (toMs <= fromMs) return [];
   const asked = { ...watched(profileId), fromMs, toMs, points: GAP_POINTS, most: 1 };
-  const { fromMs: startMs, stepMs, lines } = readLines(file, asked);
+  const { fromMs: startMs, stepMs, lines } = readHistorySeries(file, asked);
   const gaps: { fromMs: number; toMs: number }[] = [];
   let sinceMs: number | null = null;
   for (const [step, value] of lines[0]?.mean.entries() ?? []) {

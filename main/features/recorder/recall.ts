@@ -3,12 +3,12 @@
 import type { Recall } from '../../fleet/history.ts';
 import { RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { HistoryFile } from './history-file.ts';
-import { readLines } from './read-history.ts';
+import { readHistorySeries } from './read-history.ts';
 
 const EVERYBODY = 1000;
 
 /** A history that cannot be read is told by the recorder; the charts then begin with the session. */
-export function recallFrom(file: () => HistoryFile): Recall {
+export function createChartHistoryLoader(file: () => HistoryFile): Recall {
   return (...asked) => {
     try {
       return recalled(file(), ...asked);
@@ -25,7 +25,7 @@ function recalled(
   const named = columns.map((column) => ({ ...column, name: nameOf(chart, column) as RecordedFigure }));
   const figures = new Set(named.map(({ name }) => name).filter((name) => name in RECORDED));
   return [...figures].flatMap((figure) => {
-    const { fromMs, stepMs, lines } = readLines(file, { profileId, figure, ...span, most: EVERYBODY });
+    const { fromMs, stepMs, lines } = readHistorySeries(file, { profileId, figure, ...span, most: EVERYBODY });
     return named
       .filter(({ name }) => name === figure)
       .flatMap(({ subject, figure: shown }) => {

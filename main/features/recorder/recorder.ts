@@ -12,12 +12,12 @@ import { isLargeFleet } from '../../fleet/state.ts';
 import type { Engine } from '../feature.ts';
 import { figuresOf } from '../../../shared/readings/recorded-figures.ts';
 import { openHistoryFile, type HistoryFile } from './history-file.ts';
-import { outlookOf } from './outlook-of.ts';
-import { createRecording, completeRollups, type Recording } from './recording.ts';
-import { boardNews } from './events/board-news.ts';
-import { logCollector } from './events/log-collector.ts';
-import { ownEvents } from './events/own-events.ts';
-import { watchAll } from './watch-all.ts';
+import { forecastCapacity } from './outlook-of.ts';
+import { createHistoryBatchWriter, completeRollups, type HistoryBatchWriter } from './recording.ts';
+import { createFleetEventRecorder } from './events/board-news.ts';
+import { createServerLogCollector } from './events/log-collector.ts';
+import { createAuditAlertEventReader } from './events/own-events.ts';
+import { watchAllConnections } from './watch-all.ts';
 
 export interface Recorder {
   readonly state: Live<RecorderState>;
@@ -44,7 +44,7 @@ export function createRecorder(engine: Engine): Recorder {
   const { host, fleet, clock, lifetime, log, report, alerts } = engine;
   const folder = join(host.paths.data, 'history');
   const state = live<RecorderState>({ writer: 'none', bytes: 0, mostBytes: MAX_BYTES, trouble: null }, []);
-  const recordings = new Map<string, Recording>();
+  const recordings = new Map<string, HistoryBatchWriter>();
   const over = new AbortController();
   let givePen: (() => Promise<void>) | undefined;
   let flushedMs = 0;
@@ -52,8 +52,8 @@ export function createRecorder(engine: Engine): Recorder {
   let nextLargeTick: PromiseWithResolvers<void> | undefined;
   /** When it was last looked ahead, by connection. */
   const aheadMs = new Map<string, number>();
-  const own = ownEvents(engine);
-  const writeBoardNews = boardNews(fleet);
+  const own = createAuditAlertEventReader(engine);
+  const writeBoardNews = createFleetEventRecorder(fleet);
   const writeNews = (file: HistoryFile): void => writeBoardNews(file, recordings.keys());
 
   let opened: HistoryFile | undefined;
@@ -76,7 +76,7 @@ export function createRecorder(engine: Engine): Recorder {
     }
   }
 
-  function save(write: (recording: Recording) => void): void {
+  function save(write: (recording: HistoryBatchWriter) => void): void {
     flushedMs = clock.now();
     attempt((file) => {
       for (const recording of recordings.values()) write(recording);
@@ -93,7 +93,7 @@ export function createRecorder(engine: Engine): Recorder {
       if (reading.clock.tick === 0 || !isRested((aheadMs.get(profileId) ?? 0) + AHEAD_EVERY_MS, AHEAD_EVERY_MS, nowMs))
         continue;
       aheadMs.set(profileId, nowMs);
-      engine.setOutlook(profileId, outlookOf(file, profileId, reading, nowMs));
+      engine.setOutlook(profileId, forecastCapacity(file, profileId, reading, nowMs));
     }
   }
 
@@ -110,7 +110,7 @@ export function createRecorder(engine: Engine): Recorder {
   }
 
   /** Of all servers of all connections; what one of them lacks is said on its board. */
-  const readLogs = logCollector(over.signal, (profileId, events) => {
+  const readLogs = createServerLogCollector(over.signal, (profileId, events) => {
     if (givePen === undefined) return;
     let news = events;
     attempt((file) => (news = file.addEvents(profileId, events)));
@@ -118,7 +118,7 @@ export function createRecorder(engine: Engine): Recorder {
   });
   const writeServerLogs = (): Promise<void> => readLogs(watching.sessions(), clock.now());
 
-  const watching = watchAll({
+  const watching = watchAllConnections({
     fleet,
     clock,
     onReading(profileId, reading) {
@@ -128,7 +128,7 @@ export function createRecorder(engine: Engine): Recorder {
         nextLargeTick = Promise.withResolvers();
       }
       if (opened === undefined) return;
-      const recording = recordings.get(profileId) ?? createRecording(opened, profileId);
+      const recording = recordings.get(profileId) ?? createHistoryBatchWriter(opened, profileId);
       recordings.set(profileId, recording);
       recording.add(reading.clock.atMs, reading.clock.intervalMs, figuresOf(reading));
     },

@@ -1,11 +1,18 @@
 // Collects the figures of one connection and writes them in batches: seconds every time, minutes and quarter hours when a quarter hour is
 // over. What a dead console had not written yet is made again from its seconds.
 
-import { QUARTER_MS, readWhole, rowAt, SCALES, type HistoryFile, type Series } from './history-file.ts';
+import {
+  QUARTER_HOUR_MS,
+  readCompleteHistorySpan,
+  historyRowRangeAt,
+  HISTORY_RESOLUTIONS,
+  type HistoryFile,
+  type HistorySeriesKey,
+} from './history-file.ts';
 import type { Figures } from '../../../shared/readings/recorded-figures.ts';
-import { foldInto, lineOf, type RecordedSpan } from './span.ts';
+import { downsampleIntoSpan, getOrCreateSpanSeries, type RecordedSpan } from './span.ts';
 
-export interface Recording {
+export interface HistoryBatchWriter {
   add(atMs: number, intervalMs: number, figures: Figures): void;
   /** Throws what the file throws: then the rows are kept, and written the next time. */
   flush(): void;
@@ -13,18 +20,18 @@ export interface Recording {
   end(): void;
 }
 
-interface Row extends Series {
+interface Row extends HistorySeriesKey {
   readonly scale: number;
   readonly span: RecordedSpan;
 }
 
-const SECOND_MS = SCALES[0]!.stepMs;
+const SECOND_MS = HISTORY_RESOLUTIONS[0]!.stepMs;
 /** Two readings are one line up to so many intervals; a longer pause is a gap. */
 const MAX_INTERVALS = 2.5;
 /** Of rows that could not be written. More would fill the memory instead of the disk. */
 const MAX_WAITING = 5000;
 
-export function createRecording(file: HistoryFile, profileId: string): Recording {
+export function createHistoryBatchWriter(file: HistoryFile, profileId: string): HistoryBatchWriter {
   /** By figure, then one for each scale: the rows that time is in now. */
   const current = new Map<string, RecordedSpan[]>();
   let over: Row[] = [];
@@ -35,25 +42,25 @@ export function createRecording(file: HistoryFile, profileId: string): Recording
     const spans = current.get(figure) ?? [];
     current.set(figure, spans);
     const before = spans[scale];
-    const frame = rowAt(scale, atMs);
+    const frame = historyRowRangeAt(scale, atMs);
     if (before?.fromMs === frame.fromMs) return before;
     if (before !== undefined) {
       if (scale === 0) foldUp(figure, before);
       over.push({ profileId, figure, scale, span: before });
     }
     const toMs = frame.fromMs + frame.steps * frame.stepMs;
-    return (spans[scale] = readWhole(file, { profileId, figure }, scale, frame.fromMs, toMs));
+    return (spans[scale] = readCompleteHistorySpan(file, { profileId, figure }, scale, frame.fromMs, toMs));
   }
 
   function foldUp(figure: string, seconds: RecordedSpan): void {
     const minutes = spanAt(figure, 1, seconds.fromMs);
-    foldInto(minutes, seconds);
-    foldInto(spanAt(figure, 2, seconds.fromMs), minutes);
+    downsampleIntoSpan(minutes, seconds);
+    downsampleIntoSpan(spanAt(figure, 2, seconds.fromMs), minutes);
   }
 
   function write(isAll: boolean): void {
-    const quarter = Math.floor(lastMs / QUARTER_MS);
-    const scales = isAll || quarter !== savedQuarter ? SCALES.length : 1;
+    const quarter = Math.floor(lastMs / QUARTER_HOUR_MS);
+    const scales = isAll || quarter !== savedQuarter ? HISTORY_RESOLUTIONS.length : 1;
     const open = [...current].flatMap(([figure, spans]) =>
       spans.slice(0, scales).map((span, scale): Row => ({ profileId, figure, scale, span })),
     );
@@ -77,7 +84,8 @@ export function createRecording(file: HistoryFile, profileId: string): Recording
         for (let at = fromMs; at <= nowMs; at += SECOND_MS) {
           const span = spanAt(figure, 0, at);
           const step = (at - span.fromMs) / SECOND_MS;
-          for (const [subject, value] of values) if (value !== null) lineOf(span, subject).mean[step] = value;
+          for (const [subject, value] of values)
+            if (value !== null) getOrCreateSpanSeries(span, subject).mean[step] = value;
         }
       }
       lastMs = nowMs;
@@ -96,8 +104,8 @@ export function completeRollups(file: HistoryFile): void {
     const reach = file.reach(series, 0);
     if (reach === null) continue;
     const rows = [1, 2].map((scale) => {
-      const { fromMs, steps, stepMs } = rowAt(scale, reach.toMs - 1);
-      return { ...series, scale, span: readWhole(file, series, scale, fromMs, fromMs + steps * stepMs) };
+      const { fromMs, steps, stepMs } = historyRowRangeAt(scale, reach.toMs - 1);
+      return { ...series, scale, span: readCompleteHistorySpan(file, series, scale, fromMs, fromMs + steps * stepMs) };
     });
     file.write(rows);
   }

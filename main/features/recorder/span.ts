@@ -4,7 +4,7 @@
 import { zstdCompressSync, zstdDecompressSync } from 'node:zlib';
 
 /** One value per step; NaN where there is none. */
-export interface RecordedLine {
+export interface RecordedSeriesValues {
   readonly mean: Float32Array;
   readonly low: Float32Array;
   readonly high: Float32Array;
@@ -16,19 +16,19 @@ export interface RecordedSpan {
   readonly stepMs: number;
   readonly steps: number;
   /** By the id of the server. */
-  readonly lines: Map<string, RecordedLine>;
+  readonly lines: Map<string, RecordedSeriesValues>;
   /** A step holds one reading: then lowest, highest and mean are the same array. */
   readonly isExact: boolean;
 }
 
-export type SpanFrame = Omit<RecordedSpan, 'lines'>;
+export type HistorySpanRange = Omit<RecordedSpan, 'lines'>;
 
-export function emptySpan(frame: SpanFrame): RecordedSpan {
+export function emptyHistorySpan(frame: HistorySpanRange): RecordedSpan {
   return { ...frame, lines: new Map() };
 }
 
 /** The line of a server; an empty one is made where there is none. */
-export function lineOf({ lines, steps, isExact }: RecordedSpan, subject: string): RecordedLine {
+export function getOrCreateSpanSeries({ lines, steps, isExact }: RecordedSpan, subject: string): RecordedSeriesValues {
   const known = lines.get(subject);
   if (known !== undefined) return known;
   const empty = (): Float32Array => new Float32Array(steps).fill(Number.NaN);
@@ -39,25 +39,25 @@ export function lineOf({ lines, steps, isExact }: RecordedSpan, subject: string)
 }
 
 /** Puts a part with the same steps into its place. */
-export function copyInto(span: RecordedSpan, part: RecordedSpan): void {
+export function copyIntoHistorySpan(span: RecordedSpan, part: RecordedSpan): void {
   const offset = (part.fromMs - span.fromMs) / span.stepMs;
   const [from, to] = [Math.max(0, -offset), Math.min(part.steps, span.steps - offset)];
   if (from >= to) return;
   for (const [subject, line] of part.lines) {
-    const whole = lineOf(span, subject);
+    const whole = getOrCreateSpanSeries(span, subject);
     for (const name of span.isExact ? (['mean'] as const) : (['mean', 'low', 'high'] as const))
       whole[name].set(line[name].subarray(from, to), from + offset);
   }
 }
 
 /** Writes what `finer` knows over the steps of `span`. A step of which it knows nothing stays as it is. */
-export function foldInto(span: RecordedSpan, finer: RecordedSpan): void {
+export function downsampleIntoSpan(span: RecordedSpan, finer: RecordedSpan): void {
   const ratio = span.stepMs / finer.stepMs;
   const offset = (span.fromMs - finer.fromMs) / finer.stepMs;
   const first = Math.max(0, Math.floor(-offset / ratio));
   const end = Math.min(span.steps, Math.ceil((finer.steps - offset) / ratio));
   for (const [subject, { mean, low, high }] of finer.lines) {
-    let line: RecordedLine | undefined;
+    let line: RecordedSeriesValues | undefined;
     for (let step = first; step < end; step += 1) {
       const from = Math.max(0, offset + step * ratio);
       const to = Math.min(finer.steps, offset + (step + 1) * ratio);
@@ -74,7 +74,7 @@ export function foldInto(span: RecordedSpan, finer: RecordedSpan): void {
         if (high[at]! > highest) highest = high[at]!;
       }
       if (count === 0) continue;
-      line ??= lineOf(span, subject);
+      line ??= getOrCreateSpanSeries(span, subject);
       line.low[step] = lowest;
       line.high[step] = highest;
       line.mean[step] = sum / count;
@@ -83,7 +83,7 @@ export function foldInto(span: RecordedSpan, finer: RecordedSpan): void {
 }
 
 /** After the last step of which anything is known; `fromMs` where that is none. */
-export function knownUntilMs({ fromMs, stepMs, steps, lines }: RecordedSpan): number {
+export function recordedUntilMs({ fromMs, stepMs, steps, lines }: RecordedSpan): number {
   let last = -1;
   for (const { mean } of lines.values())
     for (let step = steps - 1; step > last; step -= 1) if (!Number.isNaN(mean[step]!)) last = step;
@@ -91,7 +91,7 @@ export function knownUntilMs({ fromMs, stepMs, steps, lines }: RecordedSpan): nu
 }
 
 /** The lines as bytes, in the order of `subjects`. */
-export function packSpan({ lines, isExact }: RecordedSpan, subjects: readonly string[]): Uint8Array {
+export function encodeHistorySpan({ lines, isExact }: RecordedSpan, subjects: readonly string[]): Uint8Array {
   const arrays = subjects.flatMap((subject) => {
     const { mean, low, high } = lines.get(subject)!;
     return isExact ? [mean] : [mean, low, high];
@@ -109,7 +109,11 @@ export function packSpan({ lines, isExact }: RecordedSpan, subjects: readonly st
 }
 
 /** Throws where the bytes are not those of such a span. */
-export function unpackSpan(frame: SpanFrame, subjects: readonly string[], packed: Uint8Array): RecordedSpan {
+export function decodeHistorySpan(
+  frame: HistorySpanRange,
+  subjects: readonly string[],
+  packed: Uint8Array,
+): RecordedSpan {
   const { steps, isExact } = frame;
   const count = subjects.length * steps * (isExact ? 1 : 3);
   const bytes = zstdDecompressSync(packed, { maxOutputLength: count * BYTES });
@@ -123,7 +127,7 @@ export function unpackSpan(frame: SpanFrame, subjects: readonly string[], packed
   }
   let place = 0;
   const next = (): Float32Array => all.subarray(place, (place += steps));
-  const lines = subjects.map((subject): [string, RecordedLine] => {
+  const lines = subjects.map((subject): [string, RecordedSeriesValues] => {
     const mean = next();
     return [subject, isExact ? { mean, low: mean, high: mean } : { mean, low: next(), high: next() }];
   });

@@ -9,14 +9,14 @@ import type { Fleet } from '../../fleet/fleet.ts';
 import { BACKUP_SECRETS } from '../../fleet/profiles/profile-secrets.ts';
 import type { Session } from '../../fleet/session.ts';
 
-export interface WatchAllOptions {
+export interface ConnectionsWatcherOptions {
   readonly fleet: Fleet;
   readonly clock: Clock;
   /** Hears of every reading. */
   readonly onReading: (profileId: string, state: FleetState) => void;
 }
 
-export interface WatchAll {
+export interface ConnectionsWatcher {
   /** Looks for connections that came, opened or closed. */
   look(): void;
   /** Those that are open, by the id of their profile. */
@@ -32,7 +32,7 @@ interface Held {
   readonly release: () => void;
 }
 
-export function watchAll({ fleet, clock, onReading }: WatchAllOptions): WatchAll {
+export function watchAllConnections({ fleet, clock, onReading }: ConnectionsWatcherOptions): ConnectionsWatcher {
   const held = new Map<string, Held>();
   /** Closed by the user, as they were then: one that was changed since is opened again. */
   const closed = new Map<string, Profile>();

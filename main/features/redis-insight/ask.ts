@@ -16,7 +16,7 @@ import { troubleError } from '../../../shared/model/fleet.ts';
 const ANSWER_TIMEOUT_MS = 10_000;
 
 /** `node`: id or `host:port`; empty: the one that has the key. Throws `denied` for what may change a server. */
-export async function askTyped(
+export async function runUserRedisCommand(
   session: Session,
   typed: { readonly node: string; readonly command: string; readonly database?: number | undefined },
   signal: AbortSignal,
@@ -59,7 +59,7 @@ export async function askTyped(
 }
 
 /** Asks the first node that answers. */
-export async function helpFor(session: Session, name: string): Promise<CommandHelp | null> {
+export async function readRedisCommandHelp(session: Session, name: string): Promise<CommandHelp | null> {
   if (session.redis === null) throw appError('not_found', 'fleet.profile-no-redis');
   const live = presentIn(session.fleet.get().state.redisNodes).find(({ presence }) => presence === 'live');
   return live ? commandHelp(session.redis, live.id, name) : null;

@@ -3,13 +3,17 @@
 import type { ListOf, RedisClient } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
-import { askEachNode, type NodeReply } from './each-node.ts';
-import { listOf } from '../server-lists.ts';
+import { queryEachRedisNode, type NodeReply } from './each-node.ts';
+import { buildRankedList } from '../server-lists.ts';
 
 const MAX_ROWS = 1000;
 
-export async function readClients(session: Session, atMs: number, signal: AbortSignal): Promise<ListOf<RedisClient>> {
-  const asked = await askEachNode(
+export async function readRedisClients(
+  session: Session,
+  atMs: number,
+  signal: AbortSignal,
+): Promise<ListOf<RedisClient>> {
+  const asked = await queryEachRedisNode(
     session,
     [
       ['CLIENT', 'LIST'],
@@ -18,9 +22,9 @@ export async function readClients(session: Session, atMs: number, signal: AbortS
     signal,
   );
   const rows = asked.answered.flatMap(({ node, server, replies: [list, own] }) =>
-    linesOf(list).map((line) => ({ nodeId: node.id, server, ...clientOf(line, String(own)) })),
+    linesOf(list).map((line) => ({ nodeId: node.id, server, ...parseClientListEntry(line, String(own)) })),
   );
-  return listOf(asked, rows, weightOf, { atMs, most: MAX_ROWS });
+  return buildRankedList(asked, rows, weightOf, { atMs, most: MAX_ROWS });
 }
 
 /** Memory first: it is what takes a server down. Among those who need little, whoever holds it up. */
@@ -28,10 +32,10 @@ function weightOf({ bytes, waitingBytes, isBlocked }: RedisClient): number {
   return waitingBytes * 10 + (bytes ?? 0) + (isBlocked ? 1 : 0);
 }
 
-export type ClientLine = Omit<RedisClient, 'nodeId' | 'server'>;
+export type ClientListEntry = Omit<RedisClient, 'nodeId' | 'server'>;
 
 /** One line of CLIENT LIST: `id=3 addr=127.0.0.1:52555 name= age=8 …`. */
-export function clientOf(line: string, ownId = ''): ClientLine {
+export function parseClientListEntry(line: string, ownId = ''): ClientListEntry {
   const fields = new Map(
     line.split(' ').map((field): [string, string] => {
       const at = field.indexOf('=');

@@ -4,14 +4,14 @@ import type { CommandList, CommandUse, ServerTrouble } from '../../../shared/con
 import type { Session } from '../../fleet/session.ts';
 import { ownErrors, senderOf } from '../../redis/traffic/own-traffic.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
-import { askEachNode, type NodeReplies, type NodeReply } from './each-node.ts';
-import { listOf } from '../server-lists.ts';
+import { queryEachRedisNode, type NodeReplies, type NodeReply } from './each-node.ts';
+import { buildRankedList } from '../server-lists.ts';
 
 const MAX_ROWS = 300;
 const MAX_TROUBLES = 200;
 
-export async function readCommands(session: Session, atMs: number, signal: AbortSignal): Promise<CommandList> {
-  const asked = await askEachNode(
+export async function readCommandStats(session: Session, atMs: number, signal: AbortSignal): Promise<CommandList> {
+  const asked = await queryEachRedisNode(
     session,
     [
       ['INFO', 'commandstats'],
@@ -22,14 +22,16 @@ export async function readCommands(session: Session, atMs: number, signal: Abort
     ],
     signal,
   );
-  const uses = joinUses(asked.answered.map(({ replies: [stats, latency] }) => usesOf(textOf(stats), textOf(latency))));
+  const uses = mergeCommandStats(
+    asked.answered.map(({ replies: [stats, latency] }) => parseCommandStats(textOf(stats), textOf(latency))),
+  );
   const thresholds = asked.answered.flatMap(({ replies }) =>
     Array.isArray(replies[4]) ? [String(replies[4][1])] : [],
   );
   const troubles = joinTroubles(asked.answered.flatMap(troublesOf)).toSorted(byHurt).slice(0, MAX_TROUBLES);
   const isKnown = asked.answered.length > 0 && asked.answered.every(tellsTroubles);
   return {
-    ...listOf(asked, uses, ({ totalMs }) => totalMs, { atMs, most: MAX_ROWS }),
+    ...buildRankedList(asked, uses, ({ totalMs }) => totalMs, { atMs, most: MAX_ROWS }),
     troubles: troubles.length === 0 && !isKnown ? null : troubles,
     unwatched: thresholds.length === 0 ? null : thresholds.filter((threshold) => threshold === '0').length,
   };
@@ -38,7 +40,7 @@ export async function readCommands(session: Session, atMs: number, signal: Abort
 type NodeUse = Omit<CommandUse, 'sender' | 'share' | 'meanMs'>;
 
 /** `cmdstat_get:calls=1,usec=9,usec_per_call=9.00,rejected_calls=0,failed_calls=0`, `latency_percentiles_usec_get:p50=1,p99=2,p99.9=3` */
-export function usesOf(commandStats: string, latencyStats: string): readonly NodeUse[] {
+export function parseCommandStats(commandStats: string, latencyStats: string): readonly NodeUse[] {
   const latencies = parseInfo(latencyStats);
   return [...parseInfo(commandStats)].flatMap(([field, value]) => {
     if (!field.startsWith('cmdstat_')) return [];
@@ -56,7 +58,7 @@ export function usesOf(commandStats: string, latencyStats: string): readonly Nod
   });
 }
 
-export function joinUses(nodes: readonly (readonly NodeUse[])[]): readonly CommandUse[] {
+export function mergeCommandStats(nodes: readonly (readonly NodeUse[])[]): readonly CommandUse[] {
   const byCommand = Map.groupBy(nodes.flat(), ({ command }) => command);
   const allMs = nodes.flat().reduce((sum, { totalMs }) => sum + totalMs, 0);
   return [...byCommand].map(([command, uses]): CommandUse => {

@@ -4,13 +4,13 @@ import type { DatabaseKeys } from '../../../shared/contract/redis/insight.ts';
 import { holdsKeys } from '../../../shared/model/redis.ts';
 import type { Session } from '../../fleet/session.ts';
 import { databasesIn } from '../../redis/keys/databases.ts';
-import { askEachNode, type AskedNodes } from './each-node.ts';
+import { queryEachRedisNode, type RedisFanOutResult } from './each-node.ts';
 
-export async function readDatabases(session: Session, signal: AbortSignal): Promise<readonly DatabaseKeys[]> {
-  return databasesOf(await askEachNode(session, [['INFO', 'keyspace']], signal));
+export async function readDatabaseKeyCounts(session: Session, signal: AbortSignal): Promise<readonly DatabaseKeys[]> {
+  return databaseKeyCountsOfNodes(await queryEachRedisNode(session, [['INFO', 'keyspace']], signal));
 }
 
 /** From nodes whose first reply is that to INFO. */
-export function databasesOf({ answered }: AskedNodes): readonly DatabaseKeys[] {
+export function databaseKeyCountsOfNodes({ answered }: RedisFanOutResult): readonly DatabaseKeys[] {
   return databasesIn(answered.filter(({ node }) => holdsKeys(node)).map(({ replies: [info] }) => String(info)));
 }

@@ -5,7 +5,7 @@ import { presentIn } from '../../../shared/model/health.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { knownRedis, type Session } from '../../fleet/session.ts';
 import type { RedisBufferReply, RedisCommand } from '../../redis/redis-access.ts';
-import { askEach, type AskedServers } from '../server-lists.ts';
+import { queryEachServer, type ServerFanOutResult } from '../server-lists.ts';
 
 /** `error`: the server refused this one; the others count all the same. */
 export type NodeReply = RedisBufferReply | AppError;
@@ -16,25 +16,25 @@ export interface NodeReplies {
   readonly replies: readonly NodeReply[];
 }
 
-export type AskedNodes = Omit<AskedServers<RedisNode, unknown>, 'answered'> & {
+export type RedisFanOutResult = Omit<ServerFanOutResult<RedisNode, unknown>, 'answered'> & {
   readonly answered: readonly NodeReplies[];
 };
 
 const ANSWER_TIMEOUT_MS = 4000;
 
 /** A node counts as unread when it refuses the first of the commands. */
-export async function askEachNode(
+export async function queryEachRedisNode(
   session: Session,
   commands: readonly RedisCommand[],
   signal: AbortSignal,
-): Promise<AskedNodes> {
+): Promise<RedisFanOutResult> {
   const { redis, fleet } = await knownRedis(session);
   const ask = async ({ id }: RedisNode): Promise<readonly NodeReply[]> => {
     const replies = (await redis.pipeline(id, commands, { signal, timeoutMs: ANSWER_TIMEOUT_MS })) as NodeReply[];
     if (replies[0] instanceof AppError) throw replies[0];
     return replies;
   };
-  const asked = await askEach(presentIn(fleet.redisNodes), ask, { signal });
+  const asked = await queryEachServer(presentIn(fleet.redisNodes), ask, { signal });
   return {
     ...asked,
     answered: asked.answered.map(({ of, server, answer }) => ({ node: of, server, replies: answer })),

@@ -6,15 +6,15 @@ import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { mapError, type Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
-import { askTyped, helpFor } from './ask.ts';
+import { runUserRedisCommand, readRedisCommandHelp } from './ask.ts';
 import { readConsumerGroups } from './browse/consumer-groups.ts';
-import { keyspaceOf } from './browse/key-nodes.ts';
+import { createKeyBrowserContext } from './browse/key-nodes.ts';
 import { listKeys } from './browse/list-keys.ts';
 import { readStoredValue } from './browse/stored-value.ts';
-import { readClients } from './clients.ts';
-import { readCommands } from './commands.ts';
-import { readDatabases } from './databases.ts';
-import { readKey } from './key-details.ts';
+import { readRedisClients } from './clients.ts';
+import { readCommandStats } from './commands.ts';
+import { readDatabaseKeyCounts } from './databases.ts';
+import { readKeyDetails } from './key-details.ts';
 import { createKeyScanner, type KeyScanner } from './key-scanner.ts';
 import { readSlowLog } from './slow-log.ts';
 
@@ -31,7 +31,7 @@ export function redisInsightHandlers({ fleet, clock, log }: Engine): Handlers<ty
     return scanner;
   };
   return {
-    'redis.databases': ({ profileId }, { signal }) => readDatabases(fleet.session(profileId), signal),
+    'redis.databases': ({ profileId }, { signal }) => readDatabaseKeyCounts(fleet.session(profileId), signal),
     'redis.keyScan': ({ profileId, database }) => ({
       live: scannerOf(profileId, database).live,
       ended: fleet.session(profileId).ended,
@@ -45,17 +45,21 @@ export function redisInsightHandlers({ fleet, clock, log }: Engine): Handlers<ty
       return null;
     },
     'redis.keys': async (search, { signal }) =>
-      listKeys(await keyspaceOf(fleet.session(search.profileId), search, signal), search),
+      listKeys(await createKeyBrowserContext(fleet.session(search.profileId), search, signal), search),
     'redis.key': async ({ profileId, key, ...wanted }, { signal }) =>
-      readKey(await keyspaceOf(fleet.session(profileId), wanted, signal), {
+      readKeyDetails(await createKeyBrowserContext(fleet.session(profileId), wanted, signal), {
         ...wanted,
         key: Buffer.from(key, 'base64'),
       }),
     'redis.value': async ({ profileId, key, ...wanted }, { signal }) =>
-      readStoredValue(await keyspaceOf(fleet.session(profileId), wanted, signal), Buffer.from(key, 'base64'), wanted),
+      readStoredValue(
+        await createKeyBrowserContext(fleet.session(profileId), wanted, signal),
+        Buffer.from(key, 'base64'),
+        wanted,
+      ),
     'redis.consumerGroups': async ({ profileId, database, key }, { signal }) =>
       readConsumerGroups(
-        await keyspaceOf(fleet.session(profileId), { database, readFrom: 'primary' }, signal),
+        await createKeyBrowserContext(fleet.session(profileId), { database, readFrom: 'primary' }, signal),
         Buffer.from(key, 'base64'),
       ),
     'redis.sentinels': ({ profileId }, { signal }) => {
@@ -64,9 +68,9 @@ export function redisInsightHandlers({ fleet, clock, log }: Engine): Handlers<ty
       return redis.sentinels({ signal });
     },
     'redis.slowLog': ({ profileId }, { signal }) => readSlowLog(fleet.session(profileId), clock.now(), signal),
-    'redis.clients': ({ profileId }, { signal }) => readClients(fleet.session(profileId), clock.now(), signal),
-    'redis.commandHelp': ({ profileId, name }) => helpFor(fleet.session(profileId), name),
-    'redis.ask': ({ profileId, ...typed }, { signal }) => askTyped(fleet.session(profileId), typed, signal),
-    'redis.commands': ({ profileId }, { signal }) => readCommands(fleet.session(profileId), clock.now(), signal),
+    'redis.clients': ({ profileId }, { signal }) => readRedisClients(fleet.session(profileId), clock.now(), signal),
+    'redis.commandHelp': ({ profileId, name }) => readRedisCommandHelp(fleet.session(profileId), name),
+    'redis.ask': ({ profileId, ...typed }, { signal }) => runUserRedisCommand(fleet.session(profileId), typed, signal),
+    'redis.commands': ({ profileId }, { signal }) => readCommandStats(fleet.session(profileId), clock.now(), signal),
   };
 }

@@ -17,7 +17,7 @@ import {
   withKey,
   type AskKey,
 } from '../../redis/values/versions.ts';
-import { readFromOwner, type Ask, type Keyspace } from './browse/key-nodes.ts';
+import { readFromKeyOwner, type SendRedisCommands, type KeyBrowserContext } from './browse/key-nodes.ts';
 
 const PAGE_ELEMENTS = 100;
 const PAGE_BYTES = 1_000_000;
@@ -42,14 +42,14 @@ interface PageRequest {
 type Value = Omit<KeyDetails, 'key' | 'name' | 'version' | 'database' | 'pattern' | 'slot' | 'server'>;
 
 const about =
-  (ask: Ask, key: Buffer): AskKey =>
+  (ask: SendRedisCommands, key: Buffer): AskKey =>
   async (command) =>
     (await ask([withKey(key, command)]))[0]!;
 
 /** Null where the key is not there. */
-export function readKey(keyspace: Keyspace, request: PageRequest): Promise<KeyDetails | null> {
+export function readKeyDetails(keyspace: KeyBrowserContext, request: PageRequest): Promise<KeyDetails | null> {
   const { key } = request;
-  return readFromOwner(keyspace, key, async (ask, node) => {
+  return readFromKeyOwner(keyspace, key, async (ask, node) => {
     // The version comes first: a write in between then refuses an edit, instead of being overwritten unseen.
     const { version } = await observeKey(about(ask, key), String((await ask([['TYPE', key]]))[0]));
     const value = await valueOf(ask, request);
@@ -68,7 +68,7 @@ export function readKey(keyspace: Keyspace, request: PageRequest): Promise<KeyDe
 }
 
 /** Of any server, also one that is not the connection's. Null where the key is not there. */
-export function readValue(
+export function readKeyValuePage(
   redis: RedisAccess,
   nodeId: string,
   request: PageRequest,
@@ -77,7 +77,7 @@ export function readValue(
   return valueOf((commands) => askAll(redis, nodeId, commands, signal), request);
 }
 
-async function valueOf(ask: Ask, { key, from, match = '' }: PageRequest): Promise<Value | null> {
+async function valueOf(ask: SendRedisCommands, { key, from, match = '' }: PageRequest): Promise<Value | null> {
   const [type, ttl, bytes, encoding] = await ask([
     ['TYPE', key],
     ['PTTL', key],
@@ -89,7 +89,7 @@ async function valueOf(ask: Ask, { key, from, match = '' }: PageRequest): Promis
   const lengthOf = LENGTH_OF[typeName];
   const length = lengthOf === undefined ? null : Number((await ask([[lengthOf, key]]))[0]);
   // Of a collection the server looks at the first elements only, unless it is asked for all.
-  const exact = await exactSize(ask, { key, type: typeName });
+  const exact = await readExactKeySize(ask, { key, type: typeName });
   const size = exact ?? (typeof bytes === 'number' ? bytes : null);
   const isLarge = exact === null || exact > LARGE_KEY_BYTES;
   const page = await pageOf(ask, { key, type: typeName, length, bytes: size, isLarge, from, match });
@@ -115,7 +115,10 @@ interface Wanted {
   readonly from: string;
 }
 
-async function pageOf(ask: Ask, { key, type, length, bytes, isLarge, from, match }: Wanted): Promise<Page> {
+async function pageOf(
+  ask: SendRedisCommands,
+  { key, type, length, bytes, isLarge, from, match }: Wanted,
+): Promise<Page> {
   if (type === JSON_TYPE) {
     if ((bytes ?? 0) > PAGE_BYTES) return { elements: [], next: null, hidden: 'too-large' };
     return { elements: [element(null, (await ask([['JSON.GET', key]]))[0])], next: null, hidden: null };
@@ -255,8 +258,8 @@ function bytesOf(reply: RedisBufferReply | undefined): Buffer {
 const MAX_ELEMENTS = 100_000;
 
 /** Null: it has too many elements, or it is of a type that cannot be counted. */
-export async function exactSize(
-  ask: Ask,
+export async function readExactKeySize(
+  ask: SendRedisCommands,
   { key, type }: { readonly key: Buffer; readonly type: string },
 ): Promise<number | null> {
   const length = LENGTH_OF[type];

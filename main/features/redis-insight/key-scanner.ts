@@ -20,9 +20,15 @@ import { hasTableForEachSlot, scanNode, type NodeScan } from '../../redis/keys/s
 import { SlotSizes } from '../../redis/keys/slot-sizes.ts';
 import { estimate, largestFamilies } from '../../redis/keys/summarise.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
-import { nodesToAsk } from './browse/key-nodes.ts';
-import { readDatabases } from './databases.ts';
-import { askAgain, hottestKeys, largestKeys, type AskedAgain, type FoundKey } from './largest-keys.ts';
+import { nodesInReadOrder } from './browse/key-nodes.ts';
+import { readDatabaseKeyCounts } from './databases.ts';
+import {
+  refreshKeyDetails,
+  hottestKeys,
+  largestKeys,
+  type RefreshedKeyDetails,
+  type ScannedKeyOnNode,
+} from './largest-keys.ts';
 import { keepScannedSlots } from '../../fleet/scanned-slots.ts';
 
 export interface KeyScanner {
@@ -106,7 +112,7 @@ export function createKeyScanner(
       const sizes = isCluster ? new SlotSizes() : null;
       const work = { redis: redis.inDatabase(database), clock, mapError, shards, isCluster, share, startedMs };
       // Not awaited before the scan: a node that is down must not hold up the others.
-      const databases = readDatabases(session, session.ended).then((found) =>
+      const databases = readDatabaseKeyCounts(session, session.ended).then((found) =>
         state.update((now) => ({ ...now, scan: { ...now.scan, databases: found } })),
       );
       void scanShards({ ...work, signal, state, sizes, databases: databases.catch(() => undefined) })
@@ -160,7 +166,7 @@ interface Work {
 async function scanShards(work: Work): Promise<void> {
   const { redis, signal, state } = work;
   const scans = work.shards.map((shard): ShardScan => {
-    const [node = shard.primary] = nodesToAsk(shard);
+    const [node = shard.primary] = nodesInReadOrder(shard);
     return { shard, node, tallies: [], status: 'scanning', error: null };
   });
   const tell = (status: KeyScan['status']): void => state.update(() => stateOf(scans, work, status));
@@ -177,8 +183,8 @@ async function scanShards(work: Work): Promise<void> {
   tell('running');
   const limit = AbortSignal.timeout(end === 'done' ? ASK_AGAIN_MS : ASK_STOPPED_MS);
   const [hottest, largest] = await Promise.all([
-    askAgain(foundKeys(scans, USED[useKnown(work.shards)]), redis, { signal: limit, sizes: false }),
-    askAgain(foundKeys(scans, 'largest'), redis, { signal: limit, sizes: end === 'done' }),
+    refreshKeyDetails(foundKeys(scans, USED[useKnown(work.shards)]), redis, { signal: limit, sizes: false }),
+    refreshKeyDetails(foundKeys(scans, 'largest'), redis, { signal: limit, sizes: end === 'done' }),
   ]);
   state.update(() => stateOf(scans, work, end, new Map([...hottest, ...largest])));
 }
@@ -197,7 +203,7 @@ function tellsUse({ primary }: Shard, shards: readonly Shard[]): Pick<NodeScan, 
 
 async function scanShard(scan: ShardScan, work: Work, onPage: () => void): Promise<void> {
   const { redis, clock, isCluster, share, signal, sizes } = work;
-  for (const node of nodesToAsk(scan.shard)) {
+  for (const node of nodesInReadOrder(scan.shard)) {
     scan.node = node;
     scan.tallies = [];
     const { ranges } = scan.shard.primary;
@@ -250,7 +256,12 @@ function totalOf(tallies: readonly KeyTally[]): number {
   return tallies.reduce((sum, { total, groups }) => sum + Math.max(total, groups.seen), 0);
 }
 
-function stateOf(scans: readonly ShardScan[], work: Work, status: KeyScan['status'], asked?: AskedAgain): KeyScanState {
+function stateOf(
+  scans: readonly ShardScan[],
+  work: Work,
+  status: KeyScan['status'],
+  asked?: RefreshedKeyDetails,
+): KeyScanState {
   const readable = scans.filter((scan) => scan.status !== 'failed');
   const tallies = readable.flatMap((scan) => scan.tallies);
   const seen = seenOf(tallies);
@@ -305,11 +316,11 @@ function inOrder<Row>(rows: readonly Row[]): Readonly<Record<string, Row>> {
 const USED = { counted: 'hottest', dated: 'latest' } as const;
 
 /** The first of all shards together. */
-function foundKeys(scans: readonly ShardScan[], which: 'largest' | 'hottest' | 'latest'): readonly FoundKey[] {
+function foundKeys(scans: readonly ShardScan[], which: 'largest' | 'hottest' | 'latest'): readonly ScannedKeyOnNode[] {
   const figures = {
-    largest: ({ bytes }: FoundKey) => bytes,
-    hottest: ({ frequency }: FoundKey) => frequency ?? 0,
-    latest: ({ idleMs }: FoundKey) => -(idleMs ?? Infinity),
+    largest: ({ bytes }: ScannedKeyOnNode) => bytes,
+    hottest: ({ frequency }: ScannedKeyOnNode) => frequency ?? 0,
+    latest: ({ idleMs }: ScannedKeyOnNode) => -(idleMs ?? Infinity),
   };
   const figure = figures[which];
   return scans

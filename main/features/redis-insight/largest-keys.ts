@@ -6,23 +6,29 @@ import { keyName } from '../../redis/keys/key-name.ts';
 import type { SeenKey } from '../../redis/keys/top-keys.ts';
 import { askAll } from '../../redis/keys/scan-node.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
-import { exactSize } from './key-details.ts';
+import { readExactKeySize } from './key-details.ts';
 
-export interface FoundKey extends SeenKey {
+export interface ScannedKeyOnNode extends SeenKey {
   readonly nodeId: string;
   readonly server: string;
 }
 
 /** By its bytes, read as Latin-1. */
-export type AskedAgain = ReadonlyMap<string, Pick<LargeKey, 'type' | 'ttlMs' | 'bytes' | 'isExact'>>;
+export type RefreshedKeyDetails = ReadonlyMap<string, Pick<LargeKey, 'type' | 'ttlMs' | 'bytes' | 'isExact'>>;
 
 const EXACT = 20;
 
-export function largestKeys(found: readonly FoundKey[], asked: AskedAgain = new Map()): readonly LargeKey[] {
+export function largestKeys(
+  found: readonly ScannedKeyOnNode[],
+  asked: RefreshedKeyDetails = new Map(),
+): readonly LargeKey[] {
   return found.map((each) => shown(each, asked)).toSorted((a, b) => b.bytes - a.bytes);
 }
 
-export function hottestKeys(found: readonly FoundKey[], asked: AskedAgain = new Map()): readonly HotKey[] {
+export function hottestKeys(
+  found: readonly ScannedKeyOnNode[],
+  asked: RefreshedKeyDetails = new Map(),
+): readonly HotKey[] {
   return found.map((each) => ({
     ...shown(each, asked),
     frequency: each.frequency ?? null,
@@ -30,21 +36,21 @@ export function hottestKeys(found: readonly FoundKey[], asked: AskedAgain = new 
   }));
 }
 
-function shown({ key, type, ttlMs, bytes, server }: FoundKey, asked: AskedAgain): LargeKey {
+function shown({ key, type, ttlMs, bytes, server }: ScannedKeyOnNode, asked: RefreshedKeyDetails): LargeKey {
   const known = asked.get(key.toString('latin1')) ?? { type, ttlMs, bytes, isExact: type === 'string' };
   return { key: keyName(key), server, ...known };
 }
 
 /** Never rejects: where a node does not answer any more, what is known of a key stays. `sizes`: also asks for the true ones. */
-export async function askAgain(
-  found: readonly FoundKey[],
+export async function refreshKeyDetails(
+  found: readonly ScannedKeyOnNode[],
   redis: RedisAccess,
   { signal, sizes }: { readonly signal: AbortSignal; readonly sizes: boolean },
-): Promise<AskedAgain> {
+): Promise<RefreshedKeyDetails> {
   const asked = new Map<string, Pick<LargeKey, 'type' | 'ttlMs' | 'bytes' | 'isExact'>>();
   const ofNodes = Map.groupBy(found, ({ nodeId }) => nodeId);
   const first = new Set(found.slice(0, EXACT));
-  const askNode = async (nodeId: string, keys: readonly FoundKey[]): Promise<void> => {
+  const askNode = async (nodeId: string, keys: readonly ScannedKeyOnNode[]): Promise<void> => {
     const questions = keys.flatMap(({ key }) => [
       ['TYPE', key],
       ['PTTL', key],
@@ -57,7 +63,7 @@ export async function askAgain(
       if (type === 'none') continue;
       const exact =
         sizes && first.has(each)
-          ? await exactSize((commands) => askAll(redis, nodeId, commands, signal), { key, type })
+          ? await readExactKeySize((commands) => askAll(redis, nodeId, commands, signal), { key, type })
           : null;
       asked.set(key.toString('latin1'), {
         type,

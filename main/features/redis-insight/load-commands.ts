@@ -10,7 +10,7 @@ import {
 } from '../../../shared/views/redis/load.ts';
 import { chosenDatabase, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
 import { fields } from '../../terminal/json-shape.ts';
-import { listShape, listLines, readList } from '../server-lists.ts';
+import { rankedListJsonShape, formatRankedList, fetchRankedList } from '../server-lists.ts';
 import { addView, type ViewOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
@@ -27,9 +27,10 @@ export function registerSlowLog(program: Command): void {
   addView(program, {
     name: 'slowlog',
     description: t('help.slowlog'),
-    json: { ...listShape(), rows: [fields('server', 'atMs', 'tookMs', 'command', 'client', 'clientName')] },
-    read: (session) => readList(session, 'redis.slowLog'),
-    lines: (list, draw) => listLines(list, { title: 'load.slowLog', columns: COMMAND_LAST, none: 'load.noSlow' }, draw),
+    json: { ...rankedListJsonShape(), rows: [fields('server', 'atMs', 'tookMs', 'command', 'client', 'clientName')] },
+    read: (session) => fetchRankedList(session, 'redis.slowLog'),
+    lines: (list, draw) =>
+      formatRankedList(list, { title: 'load.slowLog', columns: COMMAND_LAST, none: 'load.noSlow' }, draw),
   });
 }
 
@@ -38,7 +39,7 @@ export function registerClients(program: Command): void {
     name: 'clients',
     description: t('help.clients'),
     json: {
-      ...listShape(),
+      ...rankedListJsonShape(),
       rows: [
         {
           id: t('json.client'),
@@ -48,8 +49,8 @@ export function registerClients(program: Command): void {
         },
       ],
     },
-    read: (session) => readList(session, 'redis.clients'),
-    lines: (list, draw) => listLines(list, { title: 'load.clients', columns: CLIENT_COLUMNS }, draw),
+    read: (session) => fetchRankedList(session, 'redis.clients'),
+    lines: (list, draw) => formatRankedList(list, { title: 'load.clients', columns: CLIENT_COLUMNS }, draw),
   });
 }
 
@@ -59,7 +60,7 @@ export function registerCommands(program: Command): void {
     alias: 'commands',
     description: t('help.commands'),
     json: {
-      ...listShape(),
+      ...rankedListJsonShape(),
       rows: [
         {
           ...fields('command', 'calls', 'totalMs', 'meanMs', 'p99Ms'),
@@ -71,9 +72,9 @@ export function registerCommands(program: Command): void {
       troubles: [{ kind: 'error, latency', ...fields('name', 'server', 'nodes', 'count', 'worstMs', 'lastMs') }],
       unwatched: t('json.unwatched'),
     },
-    read: (session) => readList(session, 'redis.commands'),
+    read: (session) => fetchRankedList(session, 'redis.commands'),
     lines: (list, draw) => [
-      ...listLines(list, { title: 'load.commands', columns: COMMAND_COLUMNS }, draw),
+      ...formatRankedList(list, { title: 'load.commands', columns: COMMAND_COLUMNS }, draw),
       ...(list.troubles === null
         ? [draw.say('load.troublesUnread')]
         : draw.section('load.troubles', draw.table(TROUBLE_COLUMNS, list.troubles))),

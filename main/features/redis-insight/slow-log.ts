@@ -3,8 +3,8 @@
 import type { ListOf, SlowCommand } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
-import { askEachNode, type NodeReply } from './each-node.ts';
-import { listOf } from '../server-lists.ts';
+import { queryEachRedisNode, type NodeReply } from './each-node.ts';
+import { buildRankedList } from '../server-lists.ts';
 
 const MAX_PER_NODE = 500;
 const MAX_ROWS = 500;
@@ -13,7 +13,7 @@ const SHOWN_BYTES = 500;
 const CUT_OFF = /\.\.\. \(\d+ more bytes\)$/;
 
 export async function readSlowLog(session: Session, atMs: number, signal: AbortSignal): Promise<ListOf<SlowCommand>> {
-  const asked = await askEachNode(session, [['SLOWLOG', 'GET', String(MAX_PER_NODE)]], signal);
+  const asked = await queryEachRedisNode(session, [['SLOWLOG', 'GET', String(MAX_PER_NODE)]], signal);
   const rows = asked.answered.flatMap(({ node, server, replies: [log] }) =>
     entriesOf(log).map((entry): SlowCommand => {
       const [id, at, micros, command, client, clientName] = entry;
@@ -29,7 +29,7 @@ export async function readSlowLog(session: Session, atMs: number, signal: AbortS
       };
     }),
   );
-  return listOf(asked, rows, ({ tookMs }) => tookMs, { atMs, most: MAX_ROWS });
+  return buildRankedList(asked, rows, ({ tookMs }) => tookMs, { atMs, most: MAX_ROWS });
 }
 
 function entriesOf(log: NodeReply | undefined): readonly (readonly NodeReply[])[] {

@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { usersIn } from '../../redis/acl/acl-user.ts';
 import { parseConfigFile } from '../../runbooks/redis/configure/config-file.ts';
 import { comparable, settingName } from '../../runbooks/redis/configure/settings.ts';
-import { compareSettings, type NodeSettings } from './settings.ts';
+import { compareNodeSettings, type NodeSettings } from './settings.ts';
 import { loginOf } from '../../redis/acl/node-logins.ts';
-import { compareUsers, refusedAmong } from './users.ts';
+import { compareAclUsers, nodesFailingReplicationAuth } from './users.ts';
 
 const node = (server: string, settings: Record<string, string>, file?: string): NodeSettings => ({
   server,
@@ -34,7 +34,7 @@ test('values are the same however they are written', () => {
 });
 
 test('settings differ, are each node’s own, or are secret', () => {
-  const rows = compareSettings([
+  const rows = compareNodeSettings([
     node('a', { port: '1', timeout: '0', maxmemory: '64', masterauth: 'sesame', requirepass: '' }),
     node('b', { port: '2', timeout: '0', maxmemory: '64', masterauth: 'sesame', requirepass: '' }),
     node('c', { port: '3', timeout: '0', maxmemory: '32', masterauth: 'other', requirepass: '' }),
@@ -70,7 +70,7 @@ test('settings differ, are each node’s own, or are secret', () => {
 test('what a restart would change is known from the file, and from what every Redis does without one', () => {
   const file =
     'maxmemory 1mb\n# timeout 5\nsave 900 1\nsave 300 10\nrequirepass "a b"\nclient-output-buffer-limit pubsub 1mb 1mb 1';
-  const rows = compareSettings([
+  const rows = compareNodeSettings([
     node(
       'a',
       {
@@ -96,7 +96,7 @@ test('what a restart would change is known from the file, and from what every Re
 });
 
 test('older servers have older names for the same settings', () => {
-  const [row, ...others] = compareSettings([
+  const [row, ...others] = compareNodeSettings([
     node('old', { 'hash-max-ziplist-entries': '512' }),
     node('new', { 'hash-max-ziplist-entries': '128', 'hash-max-listpack-entries': '128' }),
   ]);
@@ -121,8 +121,8 @@ test('users are compared by rules and passwords, and no hash leaves', () => {
     usersOf('c', `app on #${B} ~x +get`, 'default on nopass ~* &* +@all'),
     usersOf('d', 'default on nopass ~* &* +@all'),
   ];
-  assert.deepEqual(refusedAmong(nodes), ['d'], 'a password where none is needed');
-  assert.deepEqual(compareUsers(nodes), [
+  assert.deepEqual(nodesFailingReplicationAuth(nodes), ['d'], 'a password where none is needed');
+  assert.deepEqual(compareAclUsers(nodes), [
     {
       name: 'app',
       versions: [

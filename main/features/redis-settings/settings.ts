@@ -4,15 +4,15 @@ import type { SettingList, SettingRow, SettingValue, UnknownFile } from '../../.
 import type { Session } from '../../fleet/session.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import { kindOf, comparable, settingName } from '../../runbooks/redis/configure/settings.ts';
-import { askEachNode, type NodeReply } from '../redis-insight/each-node.ts';
+import { queryEachRedisNode, type NodeReply } from '../redis-insight/each-node.ts';
 import { settingsInFile, type FileSettings } from '../../runbooks/redis/configure/config-file.ts';
 
-export async function readSettings(session: Session, atMs: number, signal: AbortSignal): Promise<SettingList> {
+export async function readRedisConfigDiff(session: Session, atMs: number, signal: AbortSignal): Promise<SettingList> {
   const questions = [
     ['CONFIG', 'GET', '*'],
     ['INFO', 'server'],
   ];
-  const { answered, unread, nodes } = await askEachNode(session, questions, signal);
+  const { answered, unread, nodes } = await queryEachRedisNode(session, questions, signal);
   const asked = await Promise.all(
     answered.map(async ({ server, replies: [config, info] }) => {
       const file = Buffer.isBuffer(info) ? await settingsInFile(parseInfo(info.toString())) : 'elsewhere';
@@ -22,7 +22,7 @@ export async function readSettings(session: Session, atMs: number, signal: Abort
   const unknownFiles = asked.flatMap(({ server, file }): readonly UnknownFile[] =>
     typeof file === 'string' ? [{ server, why: file }] : [],
   );
-  const rows = compareSettings(
+  const rows = compareNodeSettings(
     asked.map((node) => ({ ...node, file: typeof node.file === 'string' ? null : node.file })),
   );
   return { atMs, rows, more: 0, nodes, unread, unknownFiles };
@@ -41,7 +41,7 @@ export interface NodeSettings {
 }
 
 /** Pure. Leaves out what must differ between nodes: ports, paths, addresses. */
-export function compareSettings(nodes: readonly NodeSettings[]): readonly SettingRow[] {
+export function compareNodeSettings(nodes: readonly NodeSettings[]): readonly SettingRow[] {
   const byName = Map.groupBy(
     nodes.flatMap(({ server, settings, file }) =>
       [...settings].map(([said, value]) => ({ server, said, value, file, name: settingName(said) })),

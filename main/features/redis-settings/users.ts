@@ -7,16 +7,16 @@ import { usersIn, type AclUser } from '../../redis/acl/acl-user.ts';
 import { effectOf, knownToAll, type AclCategories } from '../../redis/acl/effective-rules.ts';
 import { isLetIn, loginOf, type NodeLogin } from '../../redis/acl/node-logins.ts';
 import type { RedisReply } from '../../redis/redis-access.ts';
-import { askEachNode, type NodeReply } from '../redis-insight/each-node.ts';
+import { queryEachRedisNode, type NodeReply } from '../redis-insight/each-node.ts';
 
-export async function readUsers(session: Session, atMs: number, signal: AbortSignal): Promise<UserList> {
+export async function readAclUserList(session: Session, atMs: number, signal: AbortSignal): Promise<UserList> {
   const questions = [
     ['ACL', 'LIST'],
     ['ACL', 'WHOAMI'],
     ['CONFIG', 'GET', 'masteruser'],
     ['CONFIG', 'GET', 'masterauth'],
   ];
-  const { answered, unread, nodes } = await askEachNode(session, questions, signal);
+  const { answered, unread, nodes } = await queryEachRedisNode(session, questions, signal);
   const asked = answered.map(({ server, node, replies: [list, self, user, password] }) => ({
     server,
     nodeId: node.id,
@@ -25,15 +25,15 @@ export async function readUsers(session: Session, atMs: number, signal: AbortSig
     marsad: Buffer.isBuffer(self) ? self.toString() : null,
     login: Array.isArray(user) && Array.isArray(password) ? loginOf(valueIn(user), valueIn(password)) : null,
   }));
-  const rows = compareUsers(asked);
+  const rows = compareAclUsers(asked);
   const isEven = rows.every(({ versions }) => versions.length === 1);
   return {
     atMs,
     more: 0,
     nodes,
     unread,
-    refused: refusedAmong(asked),
-    rows: isEven ? rows : compareUsers(asked, await effects(session, asked, signal)),
+    refused: nodesFailingReplicationAuth(asked),
+    rows: isEven ? rows : compareAclUsers(asked, await effects(session, asked, signal)),
   };
 }
 
@@ -71,7 +71,7 @@ async function effects(
 const valueIn = (pair: readonly NodeReply[]): string => (Buffer.isBuffer(pair[1]) ? pair[1].toString() : '');
 
 /** Pure. Any node may have to copy from any other after a failover. */
-export function refusedAmong(nodes: readonly NodeUsers[]): readonly string[] {
+export function nodesFailingReplicationAuth(nodes: readonly NodeAclUsers[]): readonly string[] {
   return nodes
     .filter(
       ({ server, login }) => login && nodes.some((other) => other.server !== server && !isLetIn(login, other.users)),
@@ -83,7 +83,7 @@ function textOf(reply: NodeReply | undefined): RedisReply {
   return Array.isArray(reply) ? reply.map(String) : null;
 }
 
-export interface NodeUsers {
+export interface NodeAclUsers {
   readonly server: string;
   readonly users: ReadonlyMap<string, AclUser>;
   /** Marsad is signed in there as this user; null where that is not known. */
@@ -92,8 +92,8 @@ export interface NodeUsers {
 }
 
 /** Pure. `effect`: equal for rules that come to the same. */
-export function compareUsers(
-  nodes: readonly NodeUsers[],
+export function compareAclUsers(
+  nodes: readonly NodeAclUsers[],
   effect: SayEffect = (_server, rules) => rules,
 ): readonly UserRow[] {
   const names = [...new Set(nodes.flatMap(({ users }) => [...users.keys()]))].toSorted();

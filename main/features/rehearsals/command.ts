@@ -7,7 +7,7 @@ import { connectProfile } from '../../terminal/choose-profile.ts';
 import { requireAll } from '../../terminal/confirm-target.ts';
 import { EXIT, exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
 import { bytes, count, duration } from '../../terminal/figures.ts';
-import { runbookNamed } from '../runs/known-run.ts';
+import { requireRunbookById } from '../runs/known-run.ts';
 import { missingParameters, parseParameters } from '../../terminal/parameters.ts';
 import { printableText } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
@@ -39,7 +39,7 @@ export function registerRehearse(program: Command): void {
     .action((runbookId: string, words: readonly string[], options: RehearseOptions) =>
       runWithApp(options, async (session) => {
         const { app, printer, signal } = session;
-        const runbook = await runbookNamed(session, runbookId);
+        const runbook = await requireRunbookById(session, runbookId);
         const parameters = parseParameters(words, runbook);
         requireAll(runbookId, missingParameters(parameters, runbook));
         const { profile } = await connectProfile(session);

@@ -7,21 +7,21 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { holdsKeys, shardsOf, type RedisNode } from '../../../shared/model/redis.ts';
 import type { ParameterField } from '../../../shared/model/run.ts';
 import { successorsIn } from '../../../shared/sentinel.ts';
-import { membersInOrder } from './shape.ts';
+import { membersPrimaryFirst } from './shape.ts';
 
 /** What is called `target` there is called `lab` here. */
-export interface Counterpart {
+export interface LabCounterpart {
   readonly kind: 'redis-node' | 'mongo-member' | 'server' | 'name';
   readonly target: string;
   readonly lab: string;
 }
 
 /** Where the lab is smaller, several servers of the target share one of the lab. */
-export function counterparts(target: FleetState, lab: FleetState): Counterpart[] {
+export function findLabCounterparts(target: FleetState, lab: FleetState): LabCounterpart[] {
   return [
-    ...redisPairs(target, lab).flatMap(([there, here]): Counterpart[] => [
+    ...redisPairs(target, lab).flatMap(([there, here]): LabCounterpart[] => [
       { kind: 'redis-node', target: there.id, lab: here.id },
-      ...serverPairs(there, here),
+      ...labAddressCounterparts(there, here),
     ]),
     ...sentinelPairs(target, lab),
     ...memberPairs(target, lab),
@@ -52,21 +52,21 @@ function nextFirst({ redis }: FleetState, replicas: readonly RedisNode[]): reado
   return replicas.toSorted((a, b) => Number(b.id === next) - Number(a.id === next));
 }
 
-function sentinelPairs(target: FleetState, lab: FleetState): Counterpart[] {
+function sentinelPairs(target: FleetState, lab: FleetState): LabCounterpart[] {
   const here = lab.redis?.sentinel?.sentinels ?? [];
   if (here.length === 0) return [];
   return (target.redis?.sentinel?.sentinels ?? []).flatMap((there, index) =>
-    serverPairs(there, here[index % here.length]!),
+    labAddressCounterparts(there, here[index % here.length]!),
   );
 }
 
-function memberPairs(target: FleetState, lab: FleetState): Counterpart[] {
-  const there = membersInOrder(target);
+function memberPairs(target: FleetState, lab: FleetState): LabCounterpart[] {
+  const there = membersPrimaryFirst(target);
   const here = Object.values(lab.mongoMembers).sort((a, b) => a.memberId - b.memberId);
   if (here.length === 0) return [];
-  return there.flatMap((member, index): Counterpart[] => {
+  return there.flatMap((member, index): LabCounterpart[] => {
     const match = here[index % here.length]!;
-    return [{ kind: 'mongo-member', target: member.key, lab: match.key }, ...serverPairs(member, match)];
+    return [{ kind: 'mongo-member', target: member.key, lab: match.key }, ...labAddressCounterparts(member, match)];
   });
 }
 
@@ -76,14 +76,18 @@ interface Endpoint {
 }
 
 /** As labels write a server, and as commands do. */
-export function serverPairs(there: Endpoint, here: Endpoint): Counterpart[] {
+export function labAddressCounterparts(there: Endpoint, here: Endpoint): LabCounterpart[] {
   const label = ({ host, port }: Endpoint): string => formatAddress({ host, port });
   const words = ({ host, port }: Endpoint): string => `-h ${host} -p ${port}`;
   return [label, words].map((written) => ({ kind: 'server', target: written(there), lab: written(here) }));
 }
 
 /** A parameter, a server's id or its host:port, as it is meant on the lab; what has no counterpart stays as it is. */
-export function onLab(field: ParameterField | undefined, value: string, pairs: readonly Counterpart[]): string {
+export function translateParameterForLab(
+  field: ParameterField | undefined,
+  value: string,
+  pairs: readonly LabCounterpart[],
+): string {
   // `host:port=2`, as weights are given.
   if (field?.kind === 'list')
     return value.replace(/[^\s,=]+(?==)/g, (name) => pairs.find(({ target }) => target === name)?.lab ?? name);
@@ -99,7 +103,7 @@ export function onLab(field: ParameterField | undefined, value: string, pairs: r
     : find(value);
 }
 
-function kindOf(field: ParameterField | undefined): Counterpart['kind'] | null {
+function kindOf(field: ParameterField | undefined): LabCounterpart['kind'] | null {
   switch (field?.kind) {
     case 'redis-replica':
     case 'redis-primary':
@@ -114,7 +118,7 @@ function kindOf(field: ParameterField | undefined): Counterpart['kind'] | null {
 }
 
 /** Puts a text of the lab's plan into the target's names. Whole names only: `…:7000` is no part of `…:70001`. */
-export function inTargetsNames(pairs: readonly Counterpart[]): (text: string) => string {
+export function labToTargetNameTranslator(pairs: readonly LabCounterpart[]): (text: string) => string {
   const names = new Map<string, string>();
   for (const { lab, target } of pairs) if (lab !== '' && !names.has(lab)) names.set(lab, target);
   if (names.size === 0) return (text) => text;

@@ -9,10 +9,10 @@ import type { Plan, RunState } from '../../../shared/model/run.ts';
 import { shippedIdOfRun } from '../../../shared/runbook-id.ts';
 import type { HostPaths } from '../../kit/host.ts';
 import { memberCount, redisNodeCount, type LabShape } from '../../lab/lab-shape.ts';
-import type { Console } from '../feature.ts';
+import type { DisposableRpcClient } from '../feature.ts';
 import { firstState } from '../../kit/within-time.ts';
 
-export type OpenConsole = (paths: HostPaths) => Promise<Console>;
+export type ConsoleFactory = (paths: HostPaths) => Promise<DisposableRpcClient>;
 
 export interface LabConsole {
   readonly profileId: string;
@@ -35,7 +35,7 @@ export async function openLabConsole(options: {
   readonly target: Profile;
   /** Null: its servers are empty, and there is no cluster or set to wait for. */
   readonly shape: LabShape | null;
-  readonly open: OpenConsole;
+  readonly open: ConsoleFactory;
   readonly signal: AbortSignal;
   /** Ends a server of the lab and starts it again. */
   restart(port: number): Promise<void>;
@@ -110,7 +110,7 @@ interface Hands {
 }
 
 async function follow(
-  client: Console,
+  client: DisposableRpcClient,
   plan: Plan,
   onState: (state: RunState) => void,
   { signal, restart }: Hands,
@@ -156,7 +156,7 @@ const SKIPPED = ['mongo.resync-member', 'mongo.roll-index', 'mongo.require-login
 
 /** A step done by hand is answered with its first answer that goes on, once. A restart is done before. */
 async function answer(
-  client: Console,
+  client: DisposableRpcClient,
   { run, plan, waitingFor }: RunState,
   { answered, restart }: { readonly answered: Set<string> } & Pick<Hands, 'restart'>,
 ): Promise<void> {

@@ -8,18 +8,18 @@ import { hasSlot } from '../../../shared/slots.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
-import { serverPairs, type Counterpart } from './counterparts.ts';
+import { labAddressCounterparts, type LabCounterpart } from './counterparts.ts';
 import type { RehearsalPreparation } from './preparation.ts';
 
 /** Each takes seconds to join. */
 const MAX_NEWCOMERS = 3;
 
 /** The lab starts with primaries that own slots; newcomers and emptied ones join it as they joined the target. */
-export async function addNewcomers(preparation: RehearsalPreparation): Promise<readonly Counterpart[]> {
+export async function addSlotlessPrimariesToLab(preparation: RehearsalPreparation): Promise<readonly LabCounterpart[]> {
   const { target, lab, console, stage, newNode } = preparation;
   if (target.redis?.mode !== 'cluster' || lab.redis === undefined) return [];
   const empty = shardsOf(target.redisNodes).filter(({ primary }) => primary.ranges.length === 0);
-  const pairs: Counterpart[] = [];
+  const pairs: LabCounterpart[] = [];
   for (const { primary } of empty.slice(0, MAX_NEWCOMERS)) {
     stage.detail('prepare', serverWording(sharedText('rehearsal.joining', { server: formatAddress(primary) })));
     const server = await newNode();
@@ -30,7 +30,7 @@ export async function addNewcomers(preparation: RehearsalPreparation): Promise<r
     }
     const place = parseAddress(server);
     const id = String(await tell(place, ['MYID']));
-    pairs.push(...serverPairs(primary, place), { kind: 'redis-node', target: primary.id, lab: id });
+    pairs.push(...labAddressCounterparts(primary, place), { kind: 'redis-node', target: primary.id, lab: id });
   }
   return pairs;
 }
@@ -38,7 +38,7 @@ export async function addNewcomers(preparation: RehearsalPreparation): Promise<r
 const ignore = (_state: RunState): void => undefined;
 
 /** A new lab has nothing to repair: the slot that is open on the target, or the first one, is opened there between two primaries. */
-export async function openSlot({ target, console, stage }: RehearsalPreparation): Promise<void> {
+export async function reproduceOpenSlotInLab({ target, console, stage }: RehearsalPreparation): Promise<void> {
   const slot = Object.values(target.redisNodes).flatMap(({ open }) => open)[0]?.slot ?? 0;
   const owners = shardsOf(console.fleet.redisNodes).map(({ primary }) => primary);
   const from = owners.find(({ ranges }) => hasSlot(ranges, slot));

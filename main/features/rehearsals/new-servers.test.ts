@@ -2,23 +2,23 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Plan } from '../../../shared/model/run.ts';
 import { library } from '../../runbooks/index.ts';
-import { foundingOf, hasStandIns } from './new-servers.ts';
+import { planBootstrapRehearsal, canSubstituteLabServers } from './new-servers.ts';
 
 test('built-in runbooks have stand-ins for their new servers; the road and a file that calls one have none', () => {
   assert.deepEqual(
-    library.filter((runbook) => !hasStandIns(runbook)).map(({ id }) => id),
+    library.filter((runbook) => !canSubstituteLabServers(runbook)).map(({ id }) => id),
     ['road.grow-set', 'road.grow-cluster'], // the class lab is where the road is practised
   );
   const called = library.find(({ id }) => id === 'mongo.add-member')!;
-  assert.equal(hasStandIns({ ...called, id: 'own.grow' }), false);
+  assert.equal(canSubstituteLabServers({ ...called, id: 'own.grow' }), false);
 });
 
 test('too many servers are refused, or the lab takes fewer and keeps the last, which may be the arbiter', () => {
   const changes = [...'abcdefghi'].map((host) => ({ where: `${host}:1` }));
   const plan = { runbookId: 'mongo.initiate', changes } as unknown as Plan;
-  assert.throws(() => foundingOf(plan, false), { code: 'limited' });
+  assert.throws(() => planBootstrapRehearsal(plan, false), { code: 'limited' });
   assert.deepEqual(
-    foundingOf(plan, true)?.servers,
+    planBootstrapRehearsal(plan, true)?.servers,
     [...'abcdefi'].map((host) => `${host}:1`),
   );
 });

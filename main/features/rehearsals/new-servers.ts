@@ -8,14 +8,14 @@ import { plainId } from '../../../shared/runbook-id.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import type { LabShape } from '../../lab/lab-shape.ts';
 import type { Runbook } from '../../runbook/runbook.ts';
-import { serverPairs, type Counterpart } from './counterparts.ts';
+import { labAddressCounterparts, type LabCounterpart } from './counterparts.ts';
 import type { LabConsole } from './lab-console.ts';
-import { MAX_MEMBERS, MAX_REDIS_NODES } from './shape.ts';
+import { MAX_REHEARSAL_MONGO_MEMBERS, MAX_REHEARSAL_REDIS_NODES } from './shape.ts';
 
 type Parameters = Readonly<Record<string, string>>;
 
 /** Each starts an empty server beside the lab, and returns its address. */
-export interface NewServers {
+export interface EmptyServerFactory {
   /** For a cluster. */
   newNode(): Promise<string>;
   newPrimary(): Promise<string>;
@@ -23,9 +23,9 @@ export interface NewServers {
 }
 
 /** These parameters take the place of the target's. */
-export interface StandIns {
+export interface LabSubstitutes {
   readonly parameters: Parameters;
-  readonly pairs: readonly Counterpart[];
+  readonly pairs: readonly LabCounterpart[];
 }
 
 /** These begin with nothing but empty servers. The lab is as small as one can be: it only keeps their folder. */
@@ -36,12 +36,12 @@ const FOUNDING: Readonly<Record<string, LabShape>> = {
 const JOINING = ['mongo.add-member', 'redis.sentinel-monitor'];
 
 /** False for a runbook file that calls such a runbook: its addresses may stand anywhere in it. False for the road, too. */
-export function hasStandIns({ id, namesNewServers, fields }: Runbook): boolean {
+export function canSubstituteLabServers({ id, namesNewServers, fields }: Runbook): boolean {
   const namesSome = namesNewServers === true || fields.some(({ kind }) => kind === 'redis-servers');
   return !namesSome || Object.hasOwn(FOUNDING, id) || JOINING.includes(id);
 }
 
-export interface Founding {
+export interface BootstrapRehearsal {
   readonly shape: LabShape;
   /** Of the target, in the order of its plan: so each gets the same role on the lab. */
   readonly servers: readonly string[];
@@ -50,13 +50,13 @@ export interface Founding {
 }
 
 /** Null for a runbook that needs a lab like the target. Throws `limited` for too many servers, unless it `mayShrink`. */
-export function foundingOf({ runbookId, changes }: Plan, mayShrink: boolean): Founding | null {
+export function planBootstrapRehearsal({ runbookId, changes }: Plan, mayShrink: boolean): BootstrapRehearsal | null {
   if (!Object.hasOwn(FOUNDING, plainId(runbookId))) return null;
   const shape = FOUNDING[plainId(runbookId)]!;
-  const most = shape.redis === null ? MAX_MEMBERS : MAX_REDIS_NODES;
+  const most = shape.redis === null ? MAX_REHEARSAL_MONGO_MEMBERS : MAX_REHEARSAL_REDIS_NODES;
   if (changes.length > most && !mayShrink) {
     const words = `${most} ${shape.redis === null ? 'MongoDB members' : 'Redis nodes'}`;
-    const values = { mostRedisNodes: MAX_REDIS_NODES, mostMembers: MAX_MEMBERS, words };
+    const values = { mostRedisNodes: MAX_REHEARSAL_REDIS_NODES, mostMembers: MAX_REHEARSAL_MONGO_MEMBERS, words };
     throw appError('limited', 'rehearsals.target-too-large-lab-at', values, { details: { largest: words } });
   }
   // The last one may be the arbiter.
@@ -64,18 +64,18 @@ export function foundingOf({ runbookId, changes }: Plan, mayShrink: boolean): Fo
   return { shape, servers: all.length > most ? [...all.slice(0, most - 1), all.at(-1)!] : all, whole: all.length };
 }
 
-export const foundingNotes = ({ servers, whole }: Founding) => [
+export const bootstrapRehearsalNotes = ({ servers, whole }: BootstrapRehearsal) => [
   sharedText('rehearsal.empty', { servers: servers.length }),
   ...(servers.length < whole ? [sharedText('rehearsal.smaller', { lab: servers.length, target: whole })] : []),
 ];
 
 /** Starts the empty servers. The lab's console connects to them by `profile`. */
-export async function found(
-  { shape, servers }: Founding,
+export async function startBootstrapServers(
+  { shape, servers }: BootstrapRehearsal,
   parameters: Parameters,
   lab: Profile,
-  start: NewServers,
-): Promise<StandIns & { readonly profile: Profile }> {
+  start: EmptyServerFactory,
+): Promise<LabSubstitutes & { readonly profile: Profile }> {
   const name = (parameters['name'] ?? '').trim();
   const seeds: string[] = [];
   // One after the other: none is still starting when a failure takes the others away.
@@ -92,7 +92,7 @@ export async function found(
   };
 }
 
-interface Joining extends NewServers {
+interface Joining extends EmptyServerFactory {
   readonly runbook: Runbook;
   readonly parameters: Parameters;
   readonly lab: Profile;
@@ -100,7 +100,7 @@ interface Joining extends NewServers {
 }
 
 /** For the one server that joins a set, or that Sentinels are to watch. */
-export async function standInFor(joining: Joining): Promise<StandIns> {
+export async function startSubstituteServer(joining: Joining): Promise<LabSubstitutes> {
   const { runbook, parameters, lab } = joining;
   if (!JOINING.includes(plainId(runbook.id)) || runbook.origin === 'own') return { parameters: {}, pairs: [] };
   const address = await (runbook.area === 'mongo'
@@ -124,10 +124,10 @@ async function watch({ console, runbook }: Joining, parameters: Parameters): Pro
 }
 
 /** Also as `CLUSTER MEET` and `SENTINEL MONITOR` write a server. */
-function pairsOf(target: string, lab: string): readonly Counterpart[] {
+function pairsOf(target: string, lab: string): readonly LabCounterpart[] {
   const [there, here] = [parseAddress(target), parseAddress(lab)];
   return [
-    ...serverPairs(there, here),
+    ...labAddressCounterparts(there, here),
     { kind: 'server', target: `${there.host} ${there.port}`, lab: `${here.host} ${here.port}` },
   ];
 }

@@ -3,9 +3,9 @@
 import { MongoClient, type IndexDescription } from 'mongodb';
 import { parseAddress } from '../../../shared/address.ts';
 import type { MongoCollection } from '../../../shared/model/mongo.ts';
-import { onLab, serverPairs, type Counterpart } from './counterparts.ts';
-import { addNewcomers, openSlot } from './lab-likeness.ts';
-import { standInFor } from './new-servers.ts';
+import { translateParameterForLab, labAddressCounterparts, type LabCounterpart } from './counterparts.ts';
+import { addSlotlessPrimariesToLab, reproduceOpenSlotInLab } from './lab-likeness.ts';
+import { startSubstituteServer } from './new-servers.ts';
 import type { RehearsalPreparation } from './preparation.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
@@ -16,16 +16,16 @@ const DOCUMENTS = 100;
 
 export interface PreparedRehearsal {
   readonly parameters: Readonly<Record<string, string>>;
-  readonly pairs: readonly Counterpart[];
+  readonly pairs: readonly LabCounterpart[];
 }
 
 export async function prepareRehearsal(preparation: RehearsalPreparation): Promise<PreparedRehearsal> {
-  const pairs = [...preparation.pairs, ...(await addNewcomers(preparation))];
-  if (exactId(preparation.runbook) === shippedId('redis.repair-slots')) await openSlot(preparation);
+  const pairs = [...preparation.pairs, ...(await addSlotlessPrimariesToLab(preparation))];
+  if (exactId(preparation.runbook) === shippedId('redis.repair-slots')) await reproduceOpenSlotInLab(preparation);
   const parameters: Record<string, string> = {};
   for (const [name, value] of Object.entries(preparation.parameters)) {
     const field = preparation.runbook.fields.find((one) => one.name === name);
-    parameters[name] = onLab(field, value, pairs);
+    parameters[name] = translateParameterForLab(field, value, pairs);
     if (value === '') continue;
     if (field?.kind === 'mongo-collection' || field?.kind === 'mongo-collections')
       for (const namespace of value.split(/[\s,]+/)) await makeCollection(preparation, namespace);
@@ -34,7 +34,7 @@ export async function prepareRehearsal(preparation: RehearsalPreparation): Promi
     if (field?.kind === 'redis-server') {
       const server = await preparation.newNode();
       parameters[name] = server;
-      pairs.push(...serverPairs(parseAddress(value), parseAddress(server)));
+      pairs.push(...labAddressCounterparts(parseAddress(value), parseAddress(server)));
     }
     if (field?.kind === 'backup-set') {
       const set = await takeBackup(preparation, value);
@@ -42,7 +42,7 @@ export async function prepareRehearsal(preparation: RehearsalPreparation): Promi
       pairs.push({ kind: 'name', target: value, lab: set });
     }
   }
-  const standIn = await standInFor(preparation);
+  const standIn = await startSubstituteServer(preparation);
   return { parameters: { ...parameters, ...standIn.parameters }, pairs: [...pairs, ...standIn.pairs] };
 }
 

@@ -13,15 +13,15 @@ import type { Session } from '../../fleet/session.ts';
 import type { Live } from '../../kit/live.ts';
 import type { RunbookEngine } from '../../runbook/runbook-engine.ts';
 import type { RunbookLibrary } from '../../runbook/runbook.ts';
-import type { OpenConsole } from './lab-console.ts';
-import { foundingNotes, foundingOf, hasStandIns } from './new-servers.ts';
-import { rehearse } from './rehearse.ts';
-import { fitting, shapeNotes, shapeOf } from './shape.ts';
-import { createStage, type RehearsalStage } from './stage.ts';
+import type { ConsoleFactory } from './lab-console.ts';
+import { bootstrapRehearsalNotes, planBootstrapRehearsal, canSubstituteLabServers } from './new-servers.ts';
+import { runRehearsal } from './rehearse.ts';
+import { fitLabShapeToLimits, describeLabShape, labShapeForFleet } from './shape.ts';
+import { createRehearsalTracker, type RehearsalTracker } from './stage.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { appError } from '../../kit/app-error.ts';
 
-export interface RehearsalOrder {
+export interface StartRehearsalRequest {
   readonly profileId: string;
   readonly runbookId: string;
   readonly parameters: Readonly<Record<string, string>>;
@@ -31,7 +31,7 @@ export interface RehearsalOrder {
 
 export interface Rehearsals {
   /** Resolves with its id once it is known what to do. Throws what planning on the target throws, `limited` and `conflict`. */
-  start(order: RehearsalOrder): Promise<string>;
+  start(order: StartRehearsalRequest): Promise<string>;
   /** Throws `not_found`. */
   rehearsal(id: string): Live<RehearsalState>;
   cancel(id: string): void;
@@ -45,13 +45,13 @@ export interface RehearsalsOptions {
   sessionOf(profileId: string): Session;
   readonly runbooks: Pick<RunbookEngine, 'plan'>;
   readonly library: RunbookLibrary;
-  readonly open: OpenConsole;
-  audit(order: RehearsalOrder, result: string): Promise<void>;
+  readonly open: ConsoleFactory;
+  audit(order: StartRehearsalRequest, result: string): Promise<void>;
   readonly report: (error: unknown) => void;
 }
 
 interface Known {
-  readonly stage: RehearsalStage;
+  readonly stage: RehearsalTracker;
   readonly controller: AbortController;
 }
 
@@ -70,33 +70,33 @@ export function createRehearsals(options: RehearsalsOptions): Rehearsals {
     throw appError('not_found', 'rehearsals.no-rehearsal', { id });
   }
 
-  async function begin(order: RehearsalOrder): Promise<string> {
+  async function begin(order: StartRehearsalRequest): Promise<string> {
     const runbook = library.get(order.runbookId);
     // It would reach for the real servers: the lab has none that stand for them.
-    if (!hasStandIns(runbook)) throw appError('unsupported', 'rehearsals.needs-new-servers');
+    if (!canSubstituteLabServers(runbook)) throw appError('unsupported', 'rehearsals.needs-new-servers');
     if (runbook.needsApps) throw appError('unsupported', 'apps.no-rehearsal');
     const session = options.sessionOf(order.profileId);
     const targetPlan = await options.runbooks.plan(order.profileId, order.runbookId, order.parameters);
     const fleet = await session.reading();
-    const founding = runbook.origin === 'own' ? null : foundingOf(targetPlan, order.largest);
-    const whole = founding?.shape ?? shapeOf(fleet, runbook.area);
-    const shape = fitting(whole, order.largest);
+    const founding = runbook.origin === 'own' ? null : planBootstrapRehearsal(targetPlan, order.largest);
+    const whole = founding?.shape ?? labShapeForFleet(fleet, runbook.area);
+    const shape = fitLabShapeToLimits(whole, order.largest);
     if (shape.redis === null && shape.mongo === null)
       throw appError('unsupported', 'rehearsals.profile-no-servers-kind-runbook');
     const release = await takeTurn(folder);
     const id = randomUUID();
     const { profileId, runbookId, parameters } = order;
-    const stage = createStage({ id, profileId, runbookId, parameters }, targetPlan, clock);
+    const stage = createRehearsalTracker({ id, profileId, runbookId, parameters }, targetPlan, clock);
     const controller = new AbortController();
     remember(id, { stage, controller });
     await stage.during('shape', () => Promise.resolve());
     stage.note(
-      ...(founding ? foundingNotes(founding) : shapeNotes(shape, whole, fleet)),
+      ...(founding ? bootstrapRehearsalNotes(founding) : describeLabShape(shape, whole, fleet)),
       sharedText('rehearsal.small'),
     );
     if (runbook.guided) stage.note(sharedText('rehearsal.manual'));
     if (runbook.origin !== 'code') stage.note(sharedText('rehearsal.outside'));
-    const play = rehearse({
+    const play = runRehearsal({
       stage,
       runbook,
       parameters,
@@ -121,8 +121,8 @@ export function createRehearsals(options: RehearsalsOptions): Rehearsals {
 
   async function finish(
     play: Promise<void>,
-    order: RehearsalOrder,
-    stage: RehearsalStage,
+    order: StartRehearsalRequest,
+    stage: RehearsalTracker,
     signal: AbortSignal,
   ): Promise<void> {
     const [status, error] = await play.then(

@@ -15,27 +15,27 @@ import type { ServerHandle } from '../../lab/servers/server-process.ts';
 import type { LabShape } from '../../lab/lab-shape.ts';
 import type { Runbook } from '../../runbook/runbook.ts';
 import { comparePlans } from './compare-plans.ts';
-import { counterparts, inTargetsNames } from './counterparts.ts';
-import { openLabConsole, type LabConsole, type OpenConsole } from './lab-console.ts';
-import { found, type Founding, type NewServers } from './new-servers.ts';
+import { findLabCounterparts, labToTargetNameTranslator } from './counterparts.ts';
+import { openLabConsole, type LabConsole, type ConsoleFactory } from './lab-console.ts';
+import { startBootstrapServers, type BootstrapRehearsal, type EmptyServerFactory } from './new-servers.ts';
 import type { RehearsalPreparation } from './preparation.ts';
 import { prepareRehearsal } from './prepare.ts';
-import type { RehearsalStage } from './stage.ts';
+import type { RehearsalTracker } from './stage.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
-export interface RehearsalPlay {
-  readonly stage: RehearsalStage;
+export interface RehearsalContext {
+  readonly stage: RehearsalTracker;
   readonly runbook: Runbook;
   readonly parameters: Readonly<Record<string, string>>;
   readonly target: Profile;
   readonly targetPlan: Plan;
   readonly fleet: FleetState;
   readonly shape: LabShape;
-  readonly founding: Founding | null;
+  readonly founding: BootstrapRehearsal | null;
   /** Of the lab, which is removed with everything in it. */
   readonly folder: string;
   readonly cacheFolder: string;
-  readonly open: OpenConsole;
+  readonly open: ConsoleFactory;
   readonly collections: RehearsalPreparation['collections'];
   readonly signal: AbortSignal;
 }
@@ -46,7 +46,7 @@ const QUIET_MS = 30_000;
 const LOOK_EVERY_MS = 500;
 
 /** Resolves when the lab is gone. */
-export async function rehearse(play: RehearsalPlay): Promise<void> {
+export async function runRehearsal(play: RehearsalContext): Promise<void> {
   const { stage, folder, shape, signal, cacheFolder } = play;
   const lab = await stage
     .during('lab', () =>
@@ -72,10 +72,10 @@ export async function rehearse(play: RehearsalPlay): Promise<void> {
 }
 
 interface Place extends Pick<Lab, 'profile' | 'folder' | 'restart'> {
-  readonly start: NewServers;
+  readonly start: EmptyServerFactory;
 }
 
-async function onLab(play: RehearsalPlay, { profile, folder, restart }: Lab): Promise<void> {
+async function onLab(play: RehearsalContext, { profile, folder, restart }: Lab): Promise<void> {
   const added: ServerHandle[] = [];
   const add = async (begin: (folder: string) => Promise<ServerHandle>): Promise<string> => {
     play.signal.throwIfAborted();
@@ -83,7 +83,7 @@ async function onLab(play: RehearsalPlay, { profile, folder, restart }: Lab): Pr
     added.push(server);
     return formatAddress(server);
   };
-  const start: NewServers = {
+  const start: EmptyServerFactory = {
     newNode: () => add((folder) => startRedisNode({ folder, cluster: {} })),
     newPrimary: () => add((folder) => startRedisNode({ folder })),
     newMember: (replicaSet) => add((folder) => startMongod({ folder, replicaSet })),
@@ -101,16 +101,16 @@ async function onLab(play: RehearsalPlay, { profile, folder, restart }: Lab): Pr
   }
 }
 
-async function withConsole(play: RehearsalPlay, { profile, folder, start, restart }: Place): Promise<void> {
+async function withConsole(play: RehearsalContext, { profile, folder, start, restart }: Place): Promise<void> {
   const { stage, target, founding, open, signal, fleet, runbook, parameters, collections } = play;
   const prepared = await stage.during('prepare', async () => {
-    const empty = founding && (await found(founding, parameters, profile, start));
+    const empty = founding && (await startBootstrapServers(founding, parameters, profile, start));
     const [lab, shape] = empty ? [empty.profile, null] : [profile, play.shape];
     const console = await openLabConsole({ folder, lab, target, shape, open, signal, restart });
     try {
       stage.note(...versionNotes(fleet, console.fleet));
       if (empty) return { console, parameters: { ...parameters, ...empty.parameters }, pairs: empty.pairs };
-      const pairs = counterparts(fleet, console.fleet);
+      const pairs = findLabCounterparts(fleet, console.fleet);
       return {
         console,
         ...(await prepareRehearsal({
@@ -135,7 +135,7 @@ async function withConsole(play: RehearsalPlay, { profile, folder, start, restar
     signal.throwIfAborted();
     const plan = await stage.during('plan', async () => {
       const made = await planWhenQuiet(play, console, prepared.parameters);
-      stage.labPlan(made, comparePlans(play.targetPlan, made, inTargetsNames(pairs)));
+      stage.labPlan(made, comparePlans(play.targetPlan, made, labToTargetNameTranslator(pairs)));
       return made;
     });
     signal.throwIfAborted();
@@ -149,7 +149,7 @@ async function withConsole(play: RehearsalPlay, { profile, folder, start, restar
 
 /** What blocks on the target as well is not waited for. */
 async function planWhenQuiet(
-  { runbook, targetPlan, signal }: RehearsalPlay,
+  { runbook, targetPlan, signal }: RehearsalContext,
   console: LabConsole,
   parameters: Readonly<Record<string, string>>,
 ): Promise<Plan> {

@@ -12,12 +12,12 @@ import { countOf } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { appError } from '../../kit/app-error.ts';
 
-export const MAX_REDIS_NODES = 12;
-export const MAX_MEMBERS = 7;
+export const MAX_REHEARSAL_REDIS_NODES = 12;
+export const MAX_REHEARSAL_MONGO_MEMBERS = 7;
 const MAX_REPLICAS = 3;
 
 /** What runbooks of an area need: those about backups and the whole fleet need both kinds. */
-export function shapeOf(fleet: FleetState, area: RunbookArea): LabShape {
+export function labShapeForFleet(fleet: FleetState, area: RunbookArea): LabShape {
   return {
     redis: area === 'mongo' || fleet.redis === null ? null : redisShape(fleet),
     mongo: area === 'redis' || fleet.mongo === null ? null : mongoShape(fleet),
@@ -25,7 +25,7 @@ export function shapeOf(fleet: FleetState, area: RunbookArea): LabShape {
 }
 
 /** Members in the order the lab starts them: the primary first, for the lab's first member is elected first. */
-export function membersInOrder({ mongo, mongoMembers }: FleetState): MongoMember[] {
+export function membersPrimaryFirst({ mongo, mongoMembers }: FleetState): MongoMember[] {
   const rank = (member: MongoMember): number => (member.key === mongo?.primary ? 0 : isElectable(member) ? 1 : 2);
   return presentIn(mongoMembers).toSorted((a, b) => rank(a) - rank(b) || a.memberId - b.memberId);
 }
@@ -43,7 +43,7 @@ function redisShape(fleet: FleetState): RedisShape {
 
 function mongoShape(fleet: FleetState): LabShape['mongo'] {
   if (fleet.mongo?.mode === 'standalone') return { mode: 'standalone' };
-  const members = membersInOrder(fleet);
+  const members = membersPrimaryFirst(fleet);
   if (members.length === 0) throw appError('unreachable', 'rehearsals.shape-replica-set-cannot-read');
   return { mode: 'set', name: fleet.mongo?.name ?? 'rs', members: members.map(memberShape) };
 }
@@ -54,14 +54,14 @@ function memberShape({ priority, votes, hidden, arbiter }: MongoMember): MemberS
 }
 
 /** The shape itself where it fits; with `mayShrink` the largest that does. Throws `limited` with that one in words. */
-export function fitting(shape: LabShape, mayShrink: boolean): LabShape {
+export function fitLabShapeToLimits(shape: LabShape, mayShrink: boolean): LabShape {
   const largest = largestOf(shape);
   if (mayShrink || serverCount(largest) === serverCount(shape)) return largest;
   const words = describe(largest);
   throw appError(
     'limited',
     'rehearsals.target-too-large-lab-at',
-    { mostRedisNodes: MAX_REDIS_NODES, mostMembers: MAX_MEMBERS, words },
+    { mostRedisNodes: MAX_REHEARSAL_REDIS_NODES, mostMembers: MAX_REHEARSAL_MONGO_MEMBERS, words },
     { details: { largest: words } },
   );
 }
@@ -74,7 +74,7 @@ function largestOf({ redis, mongo }: LabShape): LabShape {
         : redis?.mode === 'sentinel'
           ? { ...redis, replicas: Math.min(redis.replicas, MAX_REPLICAS), sentinels: Math.min(redis.sentinels, 3) }
           : redis,
-    mongo: mongo?.mode === 'set' ? { ...mongo, members: mongo.members.slice(0, MAX_MEMBERS) } : mongo,
+    mongo: mongo?.mode === 'set' ? { ...mongo, members: mongo.members.slice(0, MAX_REHEARSAL_MONGO_MEMBERS) } : mongo,
   };
 }
 
@@ -83,10 +83,10 @@ function largestReplicas(replicas: readonly number[]): number[] {
   const nodes = (counts: readonly number[]): number => counts.reduce((sum, count) => sum + 1 + count, 0);
   for (let most = Math.max(...replicas); most >= 1; most -= 1) {
     const capped = replicas.map((count) => Math.min(count, most));
-    if (nodes(capped) <= MAX_REDIS_NODES) return capped;
+    if (nodes(capped) <= MAX_REHEARSAL_REDIS_NODES) return capped;
   }
   const one = replicas.map((count) => Math.min(count, 1));
-  while (nodes(one) > MAX_REDIS_NODES) one.pop();
+  while (nodes(one) > MAX_REHEARSAL_REDIS_NODES) one.pop();
   return one;
 }
 
@@ -106,7 +106,7 @@ function describe({ redis, mongo }: LabShape): string {
 }
 
 /** The shape in words, and what it leaves out of the target. */
-export function shapeNotes(lab: LabShape, whole: LabShape, fleet: FleetState): Text[] {
+export function describeLabShape(lab: LabShape, whole: LabShape, fleet: FleetState): Text[] {
   const { redis, mongo } = lab;
   return [
     ...(redis === null ? [] : [redisNote(redis)]),

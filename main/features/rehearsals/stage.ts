@@ -15,7 +15,7 @@ import type { Plan, RunState } from '../../../shared/model/run.ts';
 import type { Text, Wording } from '../../../shared/text.ts';
 import { live, type Live } from '../../kit/live.ts';
 
-export interface RehearsalStage {
+export interface RehearsalTracker {
   readonly live: Live<RehearsalState>;
   /** Shows the phase around the work, and how it ended; passes on what the work gives or throws. */
   during<T>(id: RehearsalPhaseId, work: () => Promise<T>): Promise<T>;
@@ -28,7 +28,7 @@ export interface RehearsalStage {
 
 export type RehearsalRequest = Pick<Rehearsal, 'id' | 'profileId' | 'runbookId' | 'parameters'>;
 
-export function createStage(request: RehearsalRequest, targetPlan: Plan, clock: Clock): RehearsalStage {
+export function createRehearsalTracker(request: RehearsalRequest, targetPlan: Plan, clock: Clock): RehearsalTracker {
   const shown = live<RehearsalState>(
     {
       rehearsal: {

@@ -8,8 +8,8 @@ import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import type { HistoryFile } from '../recorder/history-file.ts';
-import { pointsOf, reachesMs, type TrendPoint } from '../recorder/outlook.ts';
-import { readEvents, readLines } from '../recorder/read-history.ts';
+import { toTrendPoints, predictLimitReachedMs, type TrendPoint } from '../recorder/outlook.ts';
+import { readHistoryEvents, readHistorySeries } from '../recorder/read-history.ts';
 
 export interface Outage {
   readonly fromMs: number;
@@ -24,7 +24,7 @@ export interface Availability {
   readonly outages: readonly Outage[];
 }
 
-export interface Growth {
+export interface ReportGrowthRow {
   readonly name: string;
   readonly before: number;
   readonly after: number;
@@ -41,7 +41,7 @@ export interface ReportData {
   readonly slowCommands: readonly { readonly atMs: number; readonly what: Wording; readonly tookMs: number }[];
   /** As the members' logs have them now; null where MongoDB could not be asked. */
   readonly slowQueries: readonly SlowQuery[] | null;
-  readonly growth: readonly Growth[];
+  readonly growth: readonly ReportGrowthRow[];
   readonly full: readonly { readonly name: string; readonly figure: RecordedFigure; readonly inMs: number }[];
   /** Null where the connection has no store. */
   readonly backups: {
@@ -89,12 +89,12 @@ const CHANGES = ['event.redis.failover', 'event.mongo.election'];
 export function gatherReport(sources: ReportSources, fromMs: number, toMs: number): ReportData {
   const { nowMs, file, profileId, connection, areas, slowQueries, sets } = sources;
   const events = [...file.events(profileId, fromMs, toMs, MAX_EVENTS)].reverse();
-  const { gaps, sinceMs } = readEvents(file, profileId, fromMs, toMs, nowMs);
+  const { gaps, sinceMs } = readHistoryEvents(file, profileId, fromMs, toMs, nowMs);
   // An outage may have begun before.
   const earlierMs = fromMs - LONGEST_OUTAGE_MS;
   const seen = {
     events: [...[...file.events(profileId, earlierMs, fromMs, MAX_EVENTS)].reverse(), ...events],
-    gaps: [...readEvents(file, profileId, earlierMs, fromMs, nowMs).gaps, ...gaps],
+    gaps: [...readHistoryEvents(file, profileId, earlierMs, fromMs, nowMs).gaps, ...gaps],
   };
   const unwatchedMs =
     sinceMs === null
@@ -133,7 +133,7 @@ export function gatherReport(sources: ReportSources, fromMs: number, toMs: numbe
   };
 }
 
-export interface Watched {
+export interface MonitoredPeriod {
   /** Times in which nobody watched, oldest first. */
   readonly gaps: RecordedEvents['gaps'];
   readonly watchedMs: number;
@@ -144,7 +144,7 @@ export interface Watched {
 export function availabilityOf(
   area: Availability['area'],
   events: readonly FleetEvent[],
-  { gaps, watchedMs, fromMs, toMs }: Watched,
+  { gaps, watchedMs, fromMs, toMs }: MonitoredPeriod,
 ): Availability {
   const { begins, ends } = OUTAGES[area] as { readonly begins: readonly string[]; readonly ends: readonly string[] };
   const outages: Outage[] = [];
@@ -179,12 +179,12 @@ function linesOf(
   fromMs: number,
   toMs: number,
 ): readonly Line[] {
-  const reported = readLines(file, { profileId, figure, fromMs, toMs, points: POINTS, most: 1000 });
-  return reported.lines.map((line) => ({ name: line.name, points: pointsOf(line, reported) }));
+  const reported = readHistorySeries(file, { profileId, figure, fromMs, toMs, points: POINTS, most: 1000 });
+  return reported.lines.map((line) => ({ name: line.name, points: toTrendPoints(line, reported) }));
 }
 
 /** Collections that grew most. */
-function growthOf(sources: ReportSources, fromMs: number, toMs: number): readonly Growth[] {
+function growthOf(sources: ReportSources, fromMs: number, toMs: number): readonly ReportGrowthRow[] {
   return linesOf(sources, 'data.bytes', fromMs, toMs)
     .flatMap(({ name, points }) => {
       const [first, last] = [points[0], points.at(-1)];
@@ -199,7 +199,7 @@ function fullSoon(sources: ReportSources, fromMs: number, toMs: number): ReportD
   const found = (figure: RecordedFigure, endOf: (name: string) => number | null) =>
     linesOf(sources, figure, fromMs, toMs).flatMap(({ name, points }) => {
       const end = endOf(name);
-      const atMs = end === null ? null : reachesMs(points, end);
+      const atMs = end === null ? null : predictLimitReachedMs(points, end);
       return atMs === null || atMs - toMs > YEAR_MS ? [] : [{ name, figure, inMs: Math.max(0, atMs - toMs) }];
     });
   return [

@@ -2,8 +2,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { availabilityOf, type ReportData } from './gather.ts';
-import { lastPeriod } from './reports.ts';
-import { reportOf } from './write-report.ts';
+import { lastReportPeriod } from './reports.ts';
+import { renderReportMarkdown } from './write-report.ts';
 
 const MINUTE_MS = 60_000;
 const DAY_MS = 1440 * MINUTE_MS;
@@ -38,11 +38,11 @@ test('an outage lasts from its first sign to the recovery, and one that goes on 
 
 test('a week begins on Monday and a month on its first day, in UTC', () => {
   const sunday = Date.parse('2026-12-20T17:00:00Z');
-  const days = ({ fromMs, toMs }: ReturnType<typeof lastPeriod>) =>
+  const days = ({ fromMs, toMs }: ReturnType<typeof lastReportPeriod>) =>
     [fromMs, toMs].map((ms) => new Date(ms).toISOString().slice(0, 10));
-  assert.deepEqual(days(lastPeriod('week', sunday)), ['2026-12-07', '2026-12-14']);
-  assert.deepEqual(days(lastPeriod('week', sunday + DAY_MS)), ['2026-12-14', '2026-12-21']);
-  assert.deepEqual(days(lastPeriod('month', Date.parse('2027-01-01T00:00:00Z'))), ['2026-12-01', '2027-01-01']);
+  assert.deepEqual(days(lastReportPeriod('week', sunday)), ['2026-12-07', '2026-12-14']);
+  assert.deepEqual(days(lastReportPeriod('week', sunday + DAY_MS)), ['2026-12-14', '2026-12-21']);
+  assert.deepEqual(days(lastReportPeriod('month', Date.parse('2027-01-01T00:00:00Z'))), ['2026-12-01', '2027-01-01']);
 });
 
 test('a report says how much it saw, and names of people’s servers are no markup', () => {
@@ -59,10 +59,10 @@ test('a report says how much it saw, and names of people’s servers are no mark
     full: [],
     backups: null,
   };
-  const words = reportOf(data, 'en');
+  const words = renderReportMarkdown(data, 'en');
   for (const part of ['Shop \\*1\\*', 'monitored 50 %', '**99.99 %**', 'a\\|b | 1 B | 2 kB', 'No outage was seen'])
     assert.ok(words.includes(part), `${part} in ${words}`);
-  assert.doesNotMatch(reportOf(data, 'ar'), /\{\w+/);
+  assert.doesNotMatch(renderReportMarkdown(data, 'ar'), /\{\w+/);
 });
 
 test('an outage in which the last console was closed lasts as long as anybody saw it', () => {

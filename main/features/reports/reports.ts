@@ -13,11 +13,11 @@ import type { Engine } from '../feature.ts';
 import type { EmailAttachment } from '../../alerting/notifications/email.ts';
 import { readSlowQueries } from '../mongo-insight/slow-queries.ts';
 import { openHistoryFile } from '../recorder/history-file.ts';
-import { memoryLimitOf } from '../recorder/outlook-of.ts';
+import { noEvictionMemoryLimit } from '../recorder/outlook-of.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { gatherReport, type ReportData } from './gather.ts';
-import { reportOf, reportTitle } from './write-report.ts';
+import { renderReportMarkdown, reportTitle } from './write-report.ts';
 
 const ANSWER_MS = 15_000;
 const ABANDONED_MS = 3_600_000;
@@ -30,7 +30,7 @@ export async function makeReport(
   { profileId, fromMs, toMs, format, language }: ReportRequest,
 ): Promise<ExportedDocument> {
   const data = await dataOf(engine, engine.fleet.profile(profileId), fromMs, toMs);
-  const markdown = reportOf(data, language);
+  const markdown = renderReportMarkdown(data, language);
   const name = `report-${profileId}-${new Date(fromMs).toISOString().slice(0, 10)}`;
   if (format === 'markdown')
     return { fileName: `${name}.md`, mediaType: 'text/markdown', encoding: 'utf8', content: markdown };
@@ -73,14 +73,17 @@ async function dataOf(engine: Engine, profile: Profile, fromMs: number, toMs: nu
 function memoryLimitsOf(state: FleetState | undefined): ReadonlyMap<string, number> {
   return new Map(
     Object.values(state?.redisNodes ?? {}).flatMap((node) => {
-      const limit = memoryLimitOf(state!, node.id);
+      const limit = noEvictionMemoryLimit(state!, node.id);
       return limit === null ? [] : [[formatAddress(node), limit] as const];
     }),
   );
 }
 
 /** The last whole week, from Monday, or the last whole month, in UTC. */
-export function lastPeriod(every: 'week' | 'month', nowMs: number): { readonly fromMs: number; readonly toMs: number } {
+export function lastReportPeriod(
+  every: 'week' | 'month',
+  nowMs: number,
+): { readonly fromMs: number; readonly toMs: number } {
   const now = new Date(nowMs);
   if (every === 'month') {
     const [year, month] = [now.getUTCFullYear(), now.getUTCMonth()];
@@ -108,7 +111,7 @@ export async function sendReports(engine: Engine): Promise<void> {
   while (!over.signal.aborted) {
     const { reports, reportsIn: chosen } = notifier.state.get().state.settings;
     if (reports !== 'never') {
-      const period = lastPeriod(reports, clock.now());
+      const period = lastReportPeriod(reports, clock.now());
       const languages: readonly Language[] =
         chosen === 'both' ? ['en', 'ar'] : [chosen === 'own' ? language() : chosen];
       for (const { profile } of Object.values(fleet.profiles.get().state.profiles))
@@ -121,7 +124,7 @@ export async function sendReports(engine: Engine): Promise<void> {
 async function sendOne(
   engine: Engine,
   profile: Profile,
-  { fromMs, toMs }: ReturnType<typeof lastPeriod>,
+  { fromMs, toMs }: ReturnType<typeof lastReportPeriod>,
   folder: string,
   languages: readonly Language[],
 ): Promise<void> {
@@ -167,7 +170,7 @@ interface Wanted {
 /** One text of all languages, and a PDF of each. */
 async function reportsIn(engine: Engine, { profile, fromMs, toMs, path }: Wanted, languages: readonly Language[]) {
   const data = await dataOf(engine, profile, fromMs, toMs);
-  const texts = languages.map((language) => reportOf(data, language));
+  const texts = languages.map((language) => renderReportMarkdown(data, language));
   const attachments: EmailAttachment[] = [];
   for (const [place, language] of languages.entries()) {
     const ending = languages.length === 1 ? '.pdf' : `-${language}.pdf`;

@@ -13,7 +13,7 @@ export function reportTitle({ connection, fromMs, toMs }: ReportData, language: 
   return say(WORDS[language], { key: 'title', values: { connection, from: day(fromMs), to: day(toMs - 1) } }, language);
 }
 
-export function reportOf(data: ReportData, language: Language): string {
+export function renderReportMarkdown(data: ReportData, language: Language): string {
   const t = (key: keyof typeof en, values: Text['values'] = {}): string =>
     say(WORDS[language], { key, values }, language);
   const rows = (

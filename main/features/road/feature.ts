@@ -7,6 +7,6 @@ export const feature: Feature<typeof roadContract> = {
   contract: roadContract,
   start: (engine) => ({
     'road.read': async ({ profileId }, { signal }) =>
-      (await import('./read-road.ts')).readRoad(engine, profileId, signal),
+      (await import('./read-road.ts')).readScaleOutProgress(engine, profileId, signal),
   }),
 };

@@ -10,9 +10,9 @@ import { appsReading, mongoReading, redisReading } from '../../readings/shared-r
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { freshBackup, usesOf } from '../../runbooks/road/road-parts.ts';
 import type { Engine } from '../feature.ts';
-import { stationsOf, type StationFacts, type ReadOrUnread } from './stations.ts';
+import { evaluateScaleOutSteps, type ScaleOutFacts, type ValueOrReadFailure } from './stations.ts';
 
-async function attempt<T>(work: Promise<T>): Promise<ReadOrUnread<T>> {
+async function attempt<T>(work: Promise<T>): Promise<ValueOrReadFailure<T>> {
   try {
     return await work;
   } catch (error) {
@@ -21,7 +21,7 @@ async function attempt<T>(work: Promise<T>): Promise<ReadOrUnread<T>> {
   }
 }
 
-export async function readRoad(engine: Engine, profileId: string, signal: AbortSignal): Promise<Road> {
+export async function readScaleOutProgress(engine: Engine, profileId: string, signal: AbortSignal): Promise<Road> {
   const context = await engine.contextOf(profileId, signal);
   const { apps: tier, localCommands } = context.profile;
   const sinceMs = engine.labBuiltMs(profileId) ?? 0;
@@ -38,7 +38,7 @@ export async function readRoad(engine: Engine, profileId: string, signal: AbortS
     appFacts(context),
     context.lab?.places(),
   ]);
-  const stations = stationsOf({
+  const stations = evaluateScaleOutSteps({
     mongo,
     redis,
     backup,
@@ -89,7 +89,7 @@ async function backupFacts(context: RunbookContext) {
   };
 }
 
-async function appFacts(context: RunbookContext): Promise<StationFacts['apps']> {
+async function appFacts(context: RunbookContext): Promise<ScaleOutFacts['apps']> {
   const instances = context.profile.apps?.instances ?? [];
   if (instances.length === 0) return [];
   const [servers, uses] = await Promise.all([

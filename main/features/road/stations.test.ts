@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { looksAround } from '../../../shared/model/ready/road.ts';
-import { stationsOf, type StationFacts } from './stations.ts';
+import { evaluateScaleOutSteps, type ScaleOutFacts } from './stations.ts';
 
 const app = (name: string, uses = {}) => ({ name, address: `${name}:3000`, isServing: true, isSilent: false, uses });
-const GROWN: StationFacts = {
+const GROWN: ScaleOutFacts = {
   nginx: 'http://front',
   backup: { atMs: 1 },
   wereSwitched: false,
@@ -15,8 +15,8 @@ const GROWN: StationFacts = {
 };
 
 /** The stations that are not reached, each with its state and its runbook. */
-const ahead = (changes: Partial<StationFacts>): string[] =>
-  stationsOf({ ...GROWN, ...changes })
+const ahead = (changes: Partial<ScaleOutFacts>): string[] =>
+  evaluateScaleOutSteps({ ...GROWN, ...changes })
     .filter(({ state }) => state === 'open' || state === 'unknown')
     .map(({ id, state, offer }) => `${id} ${state} ${offer?.runbookId ?? '-'}`);
 

@@ -8,7 +8,7 @@ import en from './en.json' with { type: 'json' };
 
 const words = wordingsOf(en, ar);
 
-export type ReadOrUnread<T> = T | { readonly unread: Wording };
+export type ValueOrReadFailure<T> = T | { readonly unread: Wording };
 
 interface MongoFacts {
   /** Null: it runs alone. */
@@ -26,13 +26,13 @@ interface RedisFacts {
   readonly owners: number;
 }
 
-export interface StationFacts {
+export interface ScaleOutFacts {
   /** Its address, where Marsad may change it. */
   readonly nginx: string | null;
-  readonly backup: ReadOrUnread<{ readonly atMs: number | null }>;
+  readonly backup: ValueOrReadFailure<{ readonly atMs: number | null }>;
   /** Null: the connection has none. */
-  readonly mongo: ReadOrUnread<MongoFacts> | null;
-  readonly redis: ReadOrUnread<RedisFacts> | null;
+  readonly mongo: ValueOrReadFailure<MongoFacts> | null;
+  readonly redis: ValueOrReadFailure<RedisFacts> | null;
   readonly apps: readonly {
     readonly name: string;
     readonly address: string;
@@ -59,27 +59,27 @@ const open = (seen: Wording, runbookId?: string, parameters = {}): Verdict => ({
   offer: runbookId === undefined ? null : { runbookId, parameters },
 });
 
-function spares({ labPlaces }: StationFacts, kind: string, used: readonly string[]): { readonly servers?: string } {
+function spares({ labPlaces }: ScaleOutFacts, kind: string, used: readonly string[]): { readonly servers?: string } {
   const free = (labPlaces ?? []).filter((place) => place.kind === kind && !used.includes(place.address));
   return free.length === 0 ? {} : { servers: free.map(({ address }) => address).join(',') };
 }
 
 const ofMongo =
-  (judge: (mongo: MongoFacts, facts: StationFacts) => Verdict) =>
-  (facts: StationFacts): Verdict => {
+  (judge: (mongo: MongoFacts, facts: ScaleOutFacts) => Verdict) =>
+  (facts: ScaleOutFacts): Verdict => {
     if (facts.mongo === null) return notUsed(words('no-mongo'));
     return 'unread' in facts.mongo ? unknown(facts.mongo.unread) : judge(facts.mongo, facts);
   };
 
 const ofRedis =
-  (judge: (redis: RedisFacts, facts: StationFacts) => Verdict) =>
-  (facts: StationFacts): Verdict => {
+  (judge: (redis: RedisFacts, facts: ScaleOutFacts) => Verdict) =>
+  (facts: ScaleOutFacts): Verdict => {
     if (facts.redis === null) return notUsed(words('no-redis'));
     if ('unread' in facts.redis) return unknown(facts.redis.unread);
     return facts.redis.mode === 'sentinel' ? notUsed(words('sentinel')) : judge(facts.redis, facts);
   };
 
-const JUDGES: Readonly<Record<StationId, (facts: StationFacts) => Verdict>> = {
+const JUDGES: Readonly<Record<StationId, (facts: ScaleOutFacts) => Verdict>> = {
   nginx: ({ nginx }) => (nginx === null ? open(words('nginx.open')) : done(words('nginx.done', { address: nginx }))),
   backup({ backup }) {
     if ('unread' in backup) return unknown(backup.unread);
@@ -136,7 +136,7 @@ const JUDGES: Readonly<Record<StationId, (facts: StationFacts) => Verdict>> = {
 
 const OF_DATABASES: readonly StationId[] = ['set', 'members', 'cluster', 'nodes', 'slots'];
 
-export function stationsOf(facts: StationFacts): readonly Station[] {
+export function evaluateScaleOutSteps(facts: ScaleOutFacts): readonly Station[] {
   const isOver = OF_DATABASES.every((id) => ['done', 'not-used'].includes(JUDGES[id](facts).state));
   return STATIONS.map((id) => {
     const verdict = JUDGES[id](facts);

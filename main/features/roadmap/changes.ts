@@ -4,15 +4,20 @@ import type { RoadmapChange } from '../../../shared/contract/ready/roadmap.ts';
 import type { Signed } from '../../../shared/model/ready/roadmap.ts';
 import { appError } from '../../kit/app-error.ts';
 import { didYouMean } from '../../runbook-files/lint/findings.ts';
-import { planTasks, type PlanFile, type PlanTask } from './plan-file.ts';
-import { taskNotes, withTask, type PlanNotes } from './stored.ts';
+import { roadmapPlanTasks, type RoadmapPlanFile, type RoadmapPlanTask } from './plan-file.ts';
+import { roadmapTaskNotes, withRoadmapTaskNotes, type RoadmapPlanNotes } from './stored.ts';
 
-export type NoteChange = Exclude<RoadmapChange, { readonly do: 'choose' | 'remove' }>;
+export type RoadmapNoteChange = Exclude<RoadmapChange, { readonly do: 'choose' | 'remove' }>;
 
 /** Throws `not_found` for a task or obstacle that is not there, and `bad_request` for a tick where evidence decides. */
-export function changed(plan: PlanFile, notes: PlanNotes, change: NoteChange, who: Omit<Signed, 'note'>): PlanNotes {
-  const taskOf = (taskId: string): PlanTask => {
-    const tasks = planTasks(plan);
+export function applyRoadmapNoteChange(
+  plan: RoadmapPlanFile,
+  notes: RoadmapPlanNotes,
+  change: RoadmapNoteChange,
+  who: Omit<Signed, 'note'>,
+): RoadmapPlanNotes {
+  const taskOf = (taskId: string): RoadmapPlanTask => {
+    const tasks = roadmapPlanTasks(plan);
     const found = tasks.find(({ id }) => id === taskId);
     if (found !== undefined) return found;
     const ids = tasks.map(({ id }) => id);
@@ -25,20 +30,24 @@ export function changed(plan: PlanFile, notes: PlanNotes, change: NoteChange, wh
       const { id: taskId, evidence } = taskOf(change.taskId);
       if (evidence !== undefined) throw appError('bad_request', 'roadmap.has-evidence', { taskId });
       // The first who ticked it keeps the credit.
-      const tick = taskNotes(notes, taskId).tick ?? { ...who, note: change.note };
-      return withTask(notes, taskId, { tick, aside: undefined });
+      const tick = roadmapTaskNotes(notes, taskId).tick ?? { ...who, note: change.note };
+      return withRoadmapTaskNotes(notes, taskId, { tick, aside: undefined });
     }
     case 'aside':
-      return withTask(notes, taskOf(change.taskId).id, { aside: { ...who, note: change.note } });
+      return withRoadmapTaskNotes(notes, taskOf(change.taskId).id, { aside: { ...who, note: change.note } });
     case 'reopen': {
       const { id } = taskOf(change.taskId);
-      return withTask(notes, id, taskNotes(notes, id).aside ? { aside: undefined } : { tick: undefined });
+      return withRoadmapTaskNotes(
+        notes,
+        id,
+        roadmapTaskNotes(notes, id).aside ? { aside: undefined } : { tick: undefined },
+      );
     }
     case 'owner': {
       const stages = plan.weeks.flatMap((week) => week.stages);
       return change.of
         .flatMap((name) => stages.find(({ id }) => id === name)?.tasks ?? [taskOf(name)])
-        .reduce((soFar, { id }) => withTask(soFar, id, { owner: change.owner }), notes);
+        .reduce((soFar, { id }) => withRoadmapTaskNotes(soFar, id, { owner: change.owner }), notes);
     }
     case 'obstacle': {
       const taskId = change.taskId === null ? null : taskOf(change.taskId).id;

@@ -23,7 +23,13 @@ import { section, table } from '../../terminal/table.ts';
 import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { obstacleWords, reasonsOf, stageWords, stateWords, tallyWords } from './words.ts';
+import {
+  describeRoadmapObstacle,
+  roadmapTaskStateReasons,
+  describeRoadmapStage,
+  describeRoadmapTaskState,
+  describeRoadmapTally,
+} from './words.ts';
 import { readArgumentText } from '../../kit/files/user-file.ts';
 import { parseDay } from '../../../shared/input/date-time.ts';
 import { typedCount } from '../../terminal/parameters.ts';
@@ -130,15 +136,16 @@ async function show(session: AppSession, options: Options): Promise<void> {
   print(session, roadmap, () => [
     ...roadmap.weeks.flatMap(({ stages }) =>
       stages.flatMap((stage) =>
-        section(`${say(stageWords(stage))}  [${stage.id}]`, taskLines(stage.tasks.filter(isShown), options)),
+        section(`${say(describeRoadmapStage(stage))}  [${stage.id}]`, taskLines(stage.tasks.filter(isShown), options)),
       ),
     ),
     ...section(
       t('obstacles'),
-      open.map((each) => say(obstacleWords(each))),
+      open.map((each) => say(describeRoadmapObstacle(each))),
     ),
     ...roadmap.weeks.map(
-      ({ title, tally }, index) => `${t('week', { number: index + 1, title: say(title) })}  ${say(tallyWords(tally))}`,
+      ({ title, tally }, index) =>
+        `${t('week', { number: index + 1, title: say(title) })}  ${say(describeRoadmapTally(tally))}`,
     ),
     ...summary(roadmap),
     roadmap.readAtMs === null ? t('unread') : t('readAt', { atMs: roadmap.readAtMs }),
@@ -147,7 +154,7 @@ async function show(session: AppSession, options: Options): Promise<void> {
 
 function summary({ title, tally, calendar, trouble }: Roadmap): readonly string[] {
   return [
-    `${style('bold', say(title))}  ${say(tallyWords(tally))}`,
+    `${style('bold', say(title))}  ${say(describeRoadmapTally(tally))}`,
     ...(trouble === null ? [] : [say(trouble)]),
     ...(calendar === null ? [t('noStart')] : []),
   ];
@@ -157,14 +164,14 @@ function taskLines(tasks: readonly RoadmapTask[], { evidence = false }: Options)
   const colour = ({ state, isLate }: RoadmapTask) =>
     isSettled(state) ? 'green' : state === 'lost' ? 'red' : isLate ? 'yellow' : 'dim';
   const rows = tasks.map((task) => [
-    ...[style(colour(task), say(stateWords(task))), task.id],
+    ...[style(colour(task), say(describeRoadmapTaskState(task))), task.id],
     `${say(task.title)}${task.owner === '' ? '' : ` (${printable(task.owner)})`}`,
   ]);
   return table([{ title: '' }, { title: '' }, { title: '' }], rows)
     .slice(1)
     .flatMap((line, index) => {
       const task = tasks[index]!;
-      const reasons = evidence || task.state === 'lost' || task.signed !== null ? reasonsOf(task) : [];
+      const reasons = evidence || task.state === 'lost' || task.signed !== null ? roadmapTaskStateReasons(task) : [];
       return [line, ...reasons.map((reason) => `    ${style('dim', say(reason))}`)];
     });
 }
@@ -184,7 +191,7 @@ async function note(session: AppSession, change: RoadmapChange, plan?: string): 
   const due = roadmap.weeks.at(-1)?.stages.at(-1)?.due ?? '';
   print(session, roadmap, () => [
     t('noted'),
-    ...(change.do === 'obstacle' ? [say(obstacleWords(roadmap.obstacles.at(-1)!))] : []),
+    ...(change.do === 'obstacle' ? [say(describeRoadmapObstacle(roadmap.obstacles.at(-1)!))] : []),
     ...(change.do === 'start' ? [t('ends', { due })] : []),
     ...summary(roadmap),
   ]);

@@ -6,9 +6,16 @@ import type { ExportedDocument } from '../../../shared/model/run.ts';
 import { inBoth, type Language, type Wording } from '../../../shared/text.ts';
 import { csvFile } from '../../../shared/writers/csv.ts';
 import * as md from '../../../shared/writers/markdown.ts';
-import { obstacleWords, reasonsOf, stageWords, stateWords, tallyWords, words } from './words.ts';
+import {
+  describeRoadmapObstacle,
+  roadmapTaskStateReasons,
+  describeRoadmapStage,
+  describeRoadmapTaskState,
+  describeRoadmapTally,
+  roadmapWording,
+} from './words.ts';
 
-export function documentOf(
+export function renderRoadmapExport(
   roadmap: Roadmap,
   profile: Pick<Profile, 'id' | 'name'>,
   format: 'csv' | 'markdown',
@@ -28,7 +35,7 @@ export function documentOf(
 
 /** Its reasons are whole sentences, or readings. */
 function inOneLine(task: RoadmapTask): Wording {
-  const reasons = reasonsOf(task);
+  const reasons = roadmapTaskStateReasons(task);
   return inBoth((language) => reasons.map((reason) => reason[language]).join(' · '));
 }
 
@@ -57,30 +64,35 @@ function csvOf({ weeks, obstacles }: Roadmap, language: Language): string {
 function markdownOf(roadmap: Roadmap, name: string, language: Language): string {
   const { title, today, readAtMs, tally, weeks, obstacles } = roadmap;
   const say = (said: Wording): string => said[language];
-  const head = (['task', 'state', 'owner', 'why'] as const).map((column) => say(words(`column.${column}`)));
+  const head = (['task', 'state', 'owner', 'why'] as const).map((column) => say(roadmapWording(`column.${column}`)));
   const tasks = weeks.flatMap(({ stages }) => stages.flatMap((stage) => stage.tasks));
   const titleOf = (taskId: string | null) => tasks.find(({ id }) => id === taskId)?.title;
   return md.markdownOf([
     md.heading(1, say(title)),
     md.paragraph([
-      say(words('asOf', { name, today })),
+      say(roadmapWording('asOf', { name, today })),
       ' ',
-      say(readAtMs === null ? words('unread') : words('readAt', { atMs: readAtMs })),
+      say(readAtMs === null ? roadmapWording('unread') : roadmapWording('readAt', { atMs: readAtMs })),
     ]),
-    md.paragraph(md.strong(say(tallyWords(tally)))),
+    md.paragraph(md.strong(say(describeRoadmapTally(tally)))),
     md.section(
       2,
-      say(words('obstacles')),
-      md.list(obstacles.map((each) => say(obstacleWords(each, titleOf(each.taskId))))),
+      say(roadmapWording('obstacles')),
+      md.list(obstacles.map((each) => say(describeRoadmapObstacle(each, titleOf(each.taskId))))),
     ),
     ...weeks.flatMap((week, index) => [
-      md.heading(2, say(words('week', { number: index + 1, title: week.title }))),
-      md.paragraph(say(tallyWords(week.tally))),
+      md.heading(2, say(roadmapWording('week', { number: index + 1, title: week.title }))),
+      md.paragraph(say(describeRoadmapTally(week.tally))),
       ...week.stages.flatMap((stage) => [
-        md.heading(3, say(stageWords(stage))),
+        md.heading(3, say(describeRoadmapStage(stage))),
         md.table(
           head,
-          stage.tasks.map((task) => [say(task.title), say(stateWords(task)), task.owner, say(inOneLine(task))]),
+          stage.tasks.map((task) => [
+            say(task.title),
+            say(describeRoadmapTaskState(task)),
+            task.owner,
+            say(inOneLine(task)),
+          ]),
         ),
       ]),
     ]),

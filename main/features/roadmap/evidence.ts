@@ -15,14 +15,14 @@ import { compare, comparesWords, comparisonOf, readingTest, readSafely } from '.
 import type { ReadingCondition } from '../../runbook-files/format.ts';
 import { testWords } from '../../runbook-files/test-words.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
-import { latestAudit } from '../cdn/kept-audit.ts';
+import { readLatestCdnAudit } from '../cdn/kept-audit.ts';
 import { findInfo } from '../../runbook/runbook.ts';
 import type { Engine } from '../feature.ts';
-import { earlierFindings } from '../security/probings.ts';
-import { measurementsOf } from '../vitals/kept-measurements.ts';
-import type { Asked, PlanTask } from './plan-file.ts';
-import { auditEvidence, DAY_MS, probeEvidence, vitalsEvidence, type Found } from './reports.ts';
-import { words } from './words.ts';
+import { earlierSecurityFindings } from '../security/probings.ts';
+import { readWebVitalsHistory } from '../vitals/kept-measurements.ts';
+import type { EvidenceRequirement, RoadmapPlanTask } from './plan-file.ts';
+import { cdnAuditEvidence, DAY_MS, securityProbeEvidence, vitalsEvidence, type ExpiringEvidence } from './reports.ts';
+import { roadmapWording } from './words.ts';
 import { exactId, plainId, runbookIdOfRun, shippedId } from '../../../shared/runbook-id.ts';
 
 const PATIENCE_MS = 30_000;
@@ -31,23 +31,23 @@ const RUN_DAYS = 90;
 const REPORT_DAYS = 30;
 const MAX_LINES = 6;
 
-export interface TaskEvidence {
-  readonly task: PlanTask;
+export interface RoadmapTaskWithEvidence {
+  readonly task: RoadmapPlanTask;
   readonly evidence: readonly Evidence[];
   readonly atMs: number;
   readonly untilMs: number;
 }
 
-const unknown = (said: Wording): Found => ({ state: 'unknown', says: [said], place: null });
+const unknown = (said: Wording): ExpiringEvidence => ({ state: 'unknown', says: [said], place: null });
 
 /** Throws where the connection is not open. */
-export async function readEvidence(
+export async function readRoadmapEvidence(
   engine: Engine,
   profileId: string,
-  tasks: readonly PlanTask[],
+  tasks: readonly RoadmapPlanTask[],
   isShippedPlan: boolean,
   signal: AbortSignal,
-): Promise<readonly TaskEvidence[]> {
+): Promise<readonly RoadmapTaskWithEvidence[]> {
   const { clock } = engine;
   const context = await engine.contextOf(profileId, signal);
   const { profile } = context;
@@ -59,7 +59,7 @@ export async function readEvidence(
   const points = [...all.values()].flatMap(({ point }) => point ?? []);
   let judged: Promise<readonly JudgedPoint[]> | undefined;
 
-  async function read(asked: Asked): Promise<Found> {
+  async function read(asked: EvidenceRequirement): Promise<ExpiringEvidence> {
     const { point, reading, run, security, cdn, vitals, kit } = asked;
     const age = { nowMs: atMs, days: asked['within-days'] ?? (run === undefined ? REPORT_DAYS : RUN_DAYS) };
     if (point !== undefined) {
@@ -75,28 +75,30 @@ export async function readEvidence(
         ...(['redis', 'mongo'] as const).filter((kind) => profile[kind] !== undefined),
         ...(origins.length > 0 ? (['site'] as const) : []),
       ];
-      return probeEvidence(security, report, age, {
+      return securityProbeEvidence(security, report, age, {
         kinds,
         loginPaths,
-        earlier: await earlierFindings(engine, profile),
+        earlier: await earlierSecurityFindings(engine, profile),
       });
     }
-    if (cdn !== undefined) return auditEvidence(cdn, await latestAudit(engine, profileId), age);
+    if (cdn !== undefined) return cdnAuditEvidence(cdn, await readLatestCdnAudit(engine, profileId), age);
     const { site } = profile;
-    const measurements = (await measurementsOf(engine, profileId)).filter(
+    const measurements = (await readWebVitalsHistory(engine, profileId)).filter(
       ({ address }) => site && isOnSite(site, new URL(address)),
     );
     return vitalsEvidence(vitals ?? 'measured', measurements, age);
   }
 
-  const readOrSayWhy = async ([key, asked]: readonly [string, Asked]): Promise<readonly [string, Found]> => {
+  const readOrSayWhy = async ([key, asked]: readonly [string, EvidenceRequirement]): Promise<
+    readonly [string, ExpiringEvidence]
+  > => {
     try {
       return [key, await read(asked)];
     } catch (error) {
       signal.throwIfAborted();
       if (error instanceof AppError) return [key, unknown(errorAdvice(error))];
       engine.report(error);
-      return [key, unknown(words('failed'))];
+      return [key, unknown(roadmapWording('failed'))];
     }
   };
   const found = new Map(await atOnce([...all], AT_ONCE, readOrSayWhy, signal));
@@ -113,7 +115,7 @@ export async function readEvidence(
 
 function shortened(says: readonly Wording[]): readonly Wording[] {
   const more = says.length - MAX_LINES;
-  return more > 1 ? [...says.slice(0, MAX_LINES), words('more', { more })] : says;
+  return more > 1 ? [...says.slice(0, MAX_LINES), roadmapWording('more', { more })] : says;
 }
 
 const POINT_STATES: Readonly<Record<JudgedPoint['state'], Evidence['state']>> = {
@@ -124,9 +126,9 @@ const POINT_STATES: Readonly<Record<JudgedPoint['state'], Evidence['state']>> = 
   'not-used': 'not-used',
 };
 
-function pointEvidence(id: string, judged: readonly JudgedPoint[]): Found {
+function pointEvidence(id: string, judged: readonly JudgedPoint[]): ExpiringEvidence {
   const point = judged.find((each) => each.id === id);
-  if (point === undefined) return unknown(words('gone', { name: id }));
+  if (point === undefined) return unknown(roadmapWording('gone', { name: id }));
   const { state, title, evidence, remedy, staleAtMs } = point;
   const earnsIt =
     'place' in remedy
@@ -134,15 +136,19 @@ function pointEvidence(id: string, judged: readonly JudgedPoint[]): Found {
       : `#/runbooks/${remedy.runbookId}?${new URLSearchParams(remedy.parameters)}`.replace(/\?$/, '');
   return {
     state: POINT_STATES[state],
-    says: [words(`point.${state}`, { title }), ...evidence],
+    says: [roadmapWording(`point.${state}`, { title }), ...evidence],
     place: POINT_STATES[state] === 'missing' ? earnsIt : '#/readiness?tab=scorecard',
     ...(staleAtMs !== null && { untilMs: staleAtMs }),
   };
 }
 
-async function kitEvidence(engine: Engine, context: RunbookContext, kind: NonNullable<Asked['kit']>): Promise<Found> {
+async function kitEvidence(
+  engine: Engine,
+  context: RunbookContext,
+  kind: NonNullable<EvidenceRequirement['kit']>,
+): Promise<ExpiringEvidence> {
   const product = kind === 'redis' ? 'redis' : 'mongo';
-  if (!context[product]) return { state: 'not-used', says: [words(`without.${product}`)], place: null };
+  if (!context[product]) return { state: 'not-used', says: [roadmapWording(`without.${product}`)], place: null };
   const { profile, signal } = context;
   const { servers } = await engine.self().call('provision.compare', { profileId: profile.id, answers: {} }, { signal });
   const lines = servers.filter((server) => server.kind === kind).flatMap((server) => server.lines);
@@ -153,16 +159,20 @@ async function kitEvidence(engine: Engine, context: RunbookContext, kind: NonNul
   ] as const) {
     const settings = [...new Set(lines.filter((line) => line.state === state).map(({ setting }) => setting))];
     if (settings.length > 0)
-      return { state: evidence, says: [words(`kit.${state}`, { settings: settings.join(', ') })], place };
+      return { state: evidence, says: [roadmapWording(`kit.${state}`, { settings: settings.join(', ') })], place };
   }
-  return { state: lines.length > 0 ? 'holds' : 'unknown', says: [words('kit.same', { count: lines.length })], place };
+  return {
+    state: lines.length > 0 ? 'holds' : 'unknown',
+    says: [roadmapWording('kit.same', { count: lines.length })],
+    place,
+  };
 }
 
-async function readingEvidence(condition: ReadingCondition, context: RunbookContext): Promise<Found> {
+async function readingEvidence(condition: ReadingCondition, context: RunbookContext): Promise<ExpiringEvidence> {
   const definition = READINGS.get(condition.reading);
-  if (definition === undefined) return unknown(words('gone', { name: condition.reading }));
+  if (definition === undefined) return unknown(roadmapWording('gone', { name: condition.reading }));
   const absent = (['redis', 'mongo'] as const).find((kind) => definition.name.startsWith(`${kind}.`) && !context[kind]);
-  if (absent !== undefined) return { state: 'not-used', says: [words(`without.${absent}`)], place: null };
+  if (absent !== undefined) return { state: 'not-used', says: [roadmapWording(`without.${absent}`)], place: null };
   const test = readingTest(condition, {});
   const { clock, signal } = context;
   const found = await readSafely(() =>
@@ -186,9 +196,9 @@ async function runEvidence(
   engine: Engine,
   { profile, signal }: RunbookContext,
   named: string,
-  asked: Asked,
+  asked: EvidenceRequirement,
   { nowMs, days }: { readonly nowMs: number; readonly days: number },
-): Promise<Found> {
+): Promise<ExpiringEvidence> {
   const found = findInfo(engine.library, named);
   const { id: runbookId = plainId(named), texts } = found ?? {};
   const isOfIt = (run: RunSummary): boolean =>
@@ -217,17 +227,17 @@ async function runEvidence(
   );
   const runbook =
     parameter === undefined || comparison === null
-      ? words('run.name', { title })
-      : words(`run.${comparison.operator}`, { title, parameter, value: [comparison.value].flat().join(', ') });
+      ? roadmapWording('run.name', { title })
+      : roadmapWording(`run.${comparison.operator}`, { title, parameter, value: [comparison.value].flat().join(', ') });
   const place = `#/runbooks/${runbookId}`;
   for (const run of runs) {
     if (!(await fits(run))) continue;
     const about = { runbook, atMs: run.endedMs ?? run.startedMs, by: run.operator, days };
     const untilMs = about.atMs + days * DAY_MS;
     if (run.status !== 'done')
-      return { state: 'missing', says: [words('run.failed', about)], place: `#/runs/${run.id}` };
-    if (untilMs <= nowMs) return { state: 'missing', says: [words('run.old', about)], place };
-    return { state: 'holds', says: [words('run.done', about)], place: `#/runs/${run.id}`, untilMs };
+      return { state: 'missing', says: [roadmapWording('run.failed', about)], place: `#/runs/${run.id}` };
+    if (untilMs <= nowMs) return { state: 'missing', says: [roadmapWording('run.old', about)], place };
+    return { state: 'holds', says: [roadmapWording('run.done', about)], place: `#/runs/${run.id}`, untilMs };
   }
-  return { state: 'missing', says: [words('run.none', { runbook })], place };
+  return { state: 'missing', says: [roadmapWording('run.none', { runbook })], place };
 }

@@ -12,13 +12,13 @@ import { didYouMean, faultIf, finding, type LintFinding } from '../../runbook-fi
 import { lintReading } from '../../runbook-files/lint/lint-steps.ts';
 import type { YamlPath } from '../../runbook-files/placed-steps.ts';
 import { readChecked } from '../../runbook-files/read-file.ts';
-import { POINTS } from '../scorecard/catalogue.ts';
+import { SCORECARD_POINTS } from '../scorecard/catalogue.ts';
 
 const KINDS = ['reading', 'point', 'run', 'security', 'cdn', 'vitals', 'kit'] as const;
 type Kind = (typeof KINDS)[number];
 
 /** One of `KINDS`, and beside it what `MAY_STAND_BESIDE` allows. */
-const Asked = z.strictObject({
+const EvidenceRequirement = z.strictObject({
   ...ReadingCondition.shape,
   reading: Name.optional(),
   point: Name.optional(),
@@ -32,7 +32,7 @@ const Asked = z.strictObject({
   kit: z.enum(['redis', 'mongod']).optional(),
   'within-days': z.int().min(1).max(3650).optional(),
 });
-export type Asked = z.infer<typeof Asked>;
+export type EvidenceRequirement = z.infer<typeof EvidenceRequirement>;
 
 const MAY_STAND_BESIDE: Readonly<Record<Kind, readonly string[]>> = {
   reading: ['of', ...OPERATORS],
@@ -51,10 +51,10 @@ const Task = z.strictObject({
   title: Words,
   owner: Owner,
   /** All of it must hold. A task without it is ticked by hand. */
-  evidence: z.array(Asked).min(1).max(10).optional(),
+  evidence: z.array(EvidenceRequirement).min(1).max(10).optional(),
   runbook: RunbookReference.optional(),
 });
-export type PlanTask = z.infer<typeof Task>;
+export type RoadmapPlanTask = z.infer<typeof Task>;
 
 const Stage = z.strictObject({
   id: Id,
@@ -64,7 +64,7 @@ const Stage = z.strictObject({
   tasks: z.array(Task).min(1).max(50),
 });
 
-const PlanFile = z.strictObject({
+const RoadmapPlanFile = z.strictObject({
   roadmap: Id,
   title: Words,
   weeks: z
@@ -72,9 +72,9 @@ const PlanFile = z.strictObject({
     .min(1)
     .max(52),
 });
-export type PlanFile = z.infer<typeof PlanFile>;
+export type RoadmapPlanFile = z.infer<typeof RoadmapPlanFile>;
 
-export function planTasks({ weeks }: PlanFile): readonly PlanTask[] {
+export function roadmapPlanTasks({ weeks }: RoadmapPlanFile): readonly RoadmapPlanTask[] {
   return weeks.flatMap(({ stages }) => stages.flatMap(({ tasks }) => tasks));
 }
 
@@ -84,29 +84,30 @@ interface Known {
 }
 
 /** `file` is null while there are problems. */
-export function readPlan(source: string, known: Known): ReturnType<typeof readChecked<PlanFile>> {
-  return readChecked(source, PlanFile, (file) => lintPlan(file, known));
+export function parseAndLintRoadmapPlan(source: string, known: Known): ReturnType<typeof readChecked<RoadmapPlanFile>> {
+  return readChecked(source, RoadmapPlanFile, (file) => lintPlan(file, known));
 }
 
 /** Of a plan that was checked when it came. What it names may be gone since: its evidence then says so. */
-export function planIn(source: string): PlanFile | null {
-  return readChecked(source, PlanFile, () => []).file;
+export function parseRoadmapPlan(source: string): RoadmapPlanFile | null {
+  return readChecked(source, RoadmapPlanFile, () => []).file;
 }
 
-export const assetText = (name: string): string =>
+export const readRoadmapAsset = (name: string): string =>
   readFileSync(new URL(`../../../assets/roadmaps/${name}.yaml`, import.meta.url), 'utf8');
 
-let shipped: PlanFile | undefined;
-export const shippedPlan = (): PlanFile => (shipped ??= planIn(assetText(SHIPPED_PLAN))!);
+let shipped: RoadmapPlanFile | undefined;
+export const builtInRoadmapPlan = (): RoadmapPlanFile =>
+  (shipped ??= parseRoadmapPlan(readRoadmapAsset(SHIPPED_PLAN))!);
 
-function lintPlan({ roadmap, weeks }: PlanFile, { runbooks, isOwn }: Known): readonly LintFinding[] {
+function lintPlan({ roadmap, weeks }: RoadmapPlanFile, { runbooks, isOwn }: Known): readonly LintFinding[] {
   const seen = new Set<string>();
   const once = (name: string, path: YamlPath): readonly LintFinding[] => {
     const found = faultIf(seen.has(name), [...path, 'id'], 'twice', { name });
     seen.add(name);
     return found;
   };
-  const lintTask = ({ id, evidence = [], runbook }: PlanTask, path: YamlPath): readonly LintFinding[] => [
+  const lintTask = ({ id, evidence = [], runbook }: RoadmapPlanTask, path: YamlPath): readonly LintFinding[] => [
     ...once(id, path),
     ...among(runbook, runbooks, [...path, 'runbook'], 'no-runbook'),
     ...evidence.flatMap((asked, index) => lintAsked(asked, [...path, 'evidence', index], runbooks)),
@@ -133,7 +134,7 @@ function among(
     : [finding(path, key, { name }, { hint: didYouMean(name, known) })];
 }
 
-function lintAsked(asked: Asked, path: YamlPath, runbooks: readonly string[]): readonly LintFinding[] {
+function lintAsked(asked: EvidenceRequirement, path: YamlPath, runbooks: readonly string[]): readonly LintFinding[] {
   const [kind, second] = KINDS.filter((each) => asked[each] !== undefined);
   if (kind === undefined || second !== undefined) return [finding(path, 'plan-one-kind', { names: KINDS.join(', ') })];
   const strays = Object.keys(asked).filter((name) => name !== kind && !MAY_STAND_BESIDE[kind].includes(name));
@@ -145,7 +146,7 @@ function lintAsked(asked: Asked, path: YamlPath, runbooks: readonly string[]): r
     return hasPlace ? [finding(path, 'plan-no-places')] : lintReading({ ...asked, reading: asked.reading }, path);
   }
   const comparisons = OPERATORS.filter((name) => asked[name] !== undefined).length;
-  const points = POINTS.map(({ id }) => id);
+  const points = SCORECARD_POINTS.map(({ id }) => id);
   return [
     ...among(asked.point, points, [...path, 'point'], 'plan-no-point'),
     ...among(asked.run, runbooks, [...path, 'run'], 'no-runbook'),

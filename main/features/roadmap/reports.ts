@@ -13,8 +13,8 @@ import type { Evidence } from '../../../shared/model/ready/roadmap.ts';
 import { isAtLeast, type Finding, type SecurityReport } from '../../../shared/model/ready/security.ts';
 import { vitalText, type Measurement } from '../../../shared/model/ready/vitals.ts';
 import type { Wording } from '../../../shared/text.ts';
-import type { Asked } from './plan-file.ts';
-import { words } from './words.ts';
+import type { EvidenceRequirement } from './plan-file.ts';
+import { roadmapWording } from './words.ts';
 
 export const DAY_MS = 86_400_000;
 
@@ -25,7 +25,7 @@ const MIN_LOADS = 3;
 const MIN_SERIES_MS = 13 * DAY_MS;
 const MAX_GAP_MS = 8 * DAY_MS;
 
-export interface Found extends Evidence {
+export interface ExpiringEvidence extends Evidence {
   /** When what holds is too old. */
   readonly untilMs?: number;
 }
@@ -44,12 +44,12 @@ function ofReport<Report extends { readonly atMs: number }>(
   report: Report | null | undefined,
   { nowMs, days }: Age,
   judge: (report: Report) => Judged,
-): Found {
+): ExpiringEvidence {
   const place = PLACES[kind];
-  if (!report) return { state: 'missing', says: [words(`${kind}.none`)], place };
+  if (!report) return { state: 'missing', says: [roadmapWording(`${kind}.none`)], place };
   const untilMs = report.atMs + days * DAY_MS;
-  const when = words(`${kind}.at`, { atMs: report.atMs });
-  if (untilMs <= nowMs) return { state: 'missing', says: [when, words('tooOld', { days })], place };
+  const when = roadmapWording(`${kind}.at`, { atMs: report.atMs });
+  if (untilMs <= nowMs) return { state: 'missing', says: [when, roadmapWording('tooOld', { days })], place };
   const [state, ...says] = judge(report);
   return { state, says: [when, ...says], place, untilMs };
 }
@@ -62,12 +62,12 @@ interface Probed {
   readonly earlier: readonly Finding[];
 }
 
-export function probeEvidence(
-  asked: NonNullable<Asked['security']>,
+export function securityProbeEvidence(
+  asked: NonNullable<EvidenceRequirement['security']>,
   last: SecurityReport | null,
   age: Age,
   { kinds = [], loginPaths = [], earlier = [] }: Partial<Probed> = {},
-): Found {
+): ExpiringEvidence {
   const isOfAll = asked === 'no-critical' || asked === 'no-high';
   const isAsked = ({ probe, severity }: Finding): boolean =>
     isOfAll ? isAtLeast(severity, asked === 'no-high' ? 'high' : 'critical') : probe === asked;
@@ -78,48 +78,52 @@ export function probeEvidence(
   };
   return ofReport('security', report, age, ({ findings }) => {
     const about = findings.filter(isAsked);
-    if (about.length === 0) return ['missing', words('security.untried', { probe: asked })];
+    if (about.length === 0) return ['missing', roadmapWording('security.untried', { probe: asked })];
     for (const [state, evidence] of [
       ['failed', 'missing'],
       ['unknown', 'unknown'],
     ] as const) {
       const found = about.filter((finding) => finding.state === state);
       if (found.length > 0)
-        return [evidence, ...found.map(({ title, target }) => words(`security.${state}`, { title, target }))];
+        return [evidence, ...found.map(({ title, target }) => roadmapWording(`security.${state}`, { title, target }))];
     }
     const unprobed = kinds.filter((kind) => !findings.some((each) => each.kind === kind && each.state !== 'unknown'));
     if (isOfAll && unprobed.length > 0)
-      return ['unknown', ...unprobed.map((kind) => words(`security.unprobed.${kind}`))];
+      return ['unknown', ...unprobed.map((kind) => roadmapWording(`security.unprobed.${kind}`))];
     // A report of an older version passes without a private path.
-    if (asked === 'needs-login' && loginPaths.length === 0) return ['unknown', words('security.noPaths')];
-    return ['holds', ...about.map(({ title, target }) => words('security.passed', { title, target }))];
+    if (asked === 'needs-login' && loginPaths.length === 0) return ['unknown', roadmapWording('security.noPaths')];
+    return ['holds', ...about.map(({ title, target }) => roadmapWording('security.passed', { title, target }))];
   });
 }
 
-export function auditEvidence(asked: NonNullable<Asked['cdn']>, audit: CdnAudit | null, age: Age): Found {
+export function cdnAuditEvidence(
+  asked: NonNullable<EvidenceRequirement['cdn']>,
+  audit: CdnAudit | null,
+  age: Age,
+): ExpiringEvidence {
   return ofReport('cdn', audit, age, ({ addresses, log }) => {
     if (asked === 'hit-rate') {
       // Marsad's own requests warm the cache that they measure.
-      if (log === null || log.hitRate === null) return ['unknown', log?.why ?? words('cdn.noLog')];
+      if (log === null || log.hitRate === null) return ['unknown', log?.why ?? roadmapWording('cdn.noLog')];
       const requests = lookupsIn(log.counts);
-      if (requests < MIN_REQUESTS) return ['unknown', words('cdn.few', { requests, least: MIN_REQUESTS })];
+      if (requests < MIN_REQUESTS) return ['unknown', roadmapWording('cdn.few', { requests, least: MIN_REQUESTS })];
       if (log.toMs !== null && log.toMs + age.days * DAY_MS <= age.nowMs)
-        return ['unknown', words('cdn.oldLog', { atMs: log.toMs })];
+        return ['unknown', roadmapWording('cdn.oldLog', { atMs: log.toMs })];
       return [
         log.hitRate >= HIT_RATE_AIM ? 'holds' : 'missing',
-        words('cdn.rate', { rate: log.hitRate, aim: HIT_RATE_AIM }),
+        roadmapWording('cdn.rate', { rate: log.hitRate, aim: HIT_RATE_AIM }),
       ];
     }
     const inState = (...states: readonly string[]) => addresses.filter(({ state }) => states.includes(state));
     const named = (listed: typeof addresses) =>
-      listed.map(({ address, why }) => words('cdn.address', { address, why: why ?? '' }));
+      listed.map(({ address, why }) => roadmapWording('cdn.address', { address, why: why ?? '' }));
     const unknown = inState('unknown');
     if (asked === 'caches') {
       // A cache before one host says nothing of another.
       const originOf = ({ address, leadsTo }: AuditedAddress) => URL.parse(leadsTo ?? address)?.origin;
       const hits = addresses.filter(({ statuses }) => statuses.some(isHit));
       const uncached = addresses.filter((each) => !hits.some((hit) => originOf(hit) === originOf(each)));
-      const said = words('cdn.hits', { hits: hits.length, all: addresses.length });
+      const said = roadmapWording('cdn.hits', { hits: hits.length, all: addresses.length });
       if (hits.length > 0 && uncached.length === 0) return ['holds', said];
       const unread = uncached.filter(({ state }) => state === 'unknown');
       return unread.length > 0 ? ['unknown', ...named(unread)] : ['missing', said];
@@ -128,17 +132,21 @@ export function auditEvidence(asked: NonNullable<Asked['cdn']>, audit: CdnAudit 
     if (wrong.length > 0) return ['missing', ...named(wrong)];
     if (unknown.length > 0) return ['unknown', ...named(unknown)];
     const following = inState('follows');
-    const said = words('cdn.follow', { follow: following.length, all: addresses.length });
+    const said = roadmapWording('cdn.follow', { follow: following.length, all: addresses.length });
     if (following.length === 0) return ['missing', said];
     const untried = CDN_RULES.map(({ path }) => path).filter((path) => !following.some(({ rule }) => rule === path));
     return untried.length === 0
       ? ['holds', said]
-      : ['unknown', said, words('cdn.untried', { rules: untried.join(', ') })];
+      : ['unknown', said, roadmapWording('cdn.untried', { rules: untried.join(', ') })];
   });
 }
 
 /** The newest measurement of each page and device counts, as long as it is not too old. */
-export function vitalsEvidence(asked: NonNullable<Asked['vitals']>, all: readonly Measurement[], age: Age): Found {
+export function vitalsEvidence(
+  asked: NonNullable<EvidenceRequirement['vitals']>,
+  all: readonly Measurement[],
+  age: Age,
+): ExpiringEvidence {
   const oldestFirst = all.toSorted((one, other) => one.atMs - other.atMs);
   const recent = oldestFirst.filter(({ atMs }) => atMs + age.days * DAY_MS > age.nowMs);
   const newest = [...new Map(recent.map((each) => [`${each.device} ${each.address}`, each])).values()];
@@ -148,17 +156,17 @@ export function vitalsEvidence(asked: NonNullable<Asked['vitals']>, all: readonl
       const sinceMs = seriesStartMs(oldestFirst.map(({ atMs }) => atMs));
       const isSeries = oldestFirst.at(-1)!.atMs - sinceMs >= MIN_SERIES_MS;
       return isSeries
-        ? ['holds', words('vitals.weekly', { sinceMs })]
-        : ['unknown', words('vitals.notWeekly', { sinceMs })];
+        ? ['holds', roadmapWording('vitals.weekly', { sinceMs })]
+        : ['unknown', roadmapWording('vitals.notWeekly', { sinceMs })];
     }
     const judged = newest.map(({ address, device, figures, loads }) => {
       const spread = figures[asked];
       const value = spread === null ? '' : vitalText(asked, spread.median);
-      const about = { vital: asked, address, value, device: words(`vitals.${device}`) };
+      const about = { vital: asked, address, value, device: roadmapWording(`vitals.${device}`) };
       const state = spread === null ? 'unknown' : spread.rating === 'good' ? 'holds' : 'missing';
       if (state === 'holds' && loads < MIN_LOADS)
-        return { state: 'unknown', said: words('vitals.few', { ...about, least: MIN_LOADS }) };
-      return { state, said: words(`vitals.${state}`, about) };
+        return { state: 'unknown', said: roadmapWording('vitals.few', { ...about, least: MIN_LOADS }) };
+      return { state, said: roadmapWording(`vitals.${state}`, about) };
     });
     const worst =
       (['missing', 'unknown'] as const).find((state) => judged.some((each) => each.state === state)) ?? 'holds';

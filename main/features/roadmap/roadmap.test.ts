@@ -4,12 +4,24 @@ import { CDN_RULES, type CdnAudit } from '../../../shared/model/ready/cdn.ts';
 import { tasksOf, workingDay, type Evidence } from '../../../shared/model/ready/roadmap.ts';
 import type { Finding, SecurityReport } from '../../../shared/model/ready/security.ts';
 import { spreadOf, type Measurement } from '../../../shared/model/ready/vitals.ts';
-import { changed } from './changes.ts';
-import { documentOf } from './documents.ts';
-import { assetText, planIn, planTasks, readPlan, shippedPlan } from './plan-file.ts';
-import { auditEvidence, DAY_MS, probeEvidence, vitalsEvidence } from './reports.ts';
-import { nextCheck, standingOf } from './standing.ts';
-import { NOTHING_STORED, notesOf, taskNotes, withTask, type PlanNotes } from './stored.ts';
+import { applyRoadmapNoteChange } from './changes.ts';
+import { renderRoadmapExport } from './documents.ts';
+import {
+  readRoadmapAsset,
+  parseRoadmapPlan,
+  roadmapPlanTasks,
+  parseAndLintRoadmapPlan,
+  builtInRoadmapPlan,
+} from './plan-file.ts';
+import { cdnAuditEvidence, DAY_MS, securityProbeEvidence, vitalsEvidence } from './reports.ts';
+import { updateRoadmapCheck, computeRoadmapProgress } from './standing.ts';
+import {
+  EMPTY_STORED_ROADMAP,
+  roadmapPlanNotes,
+  roadmapTaskNotes,
+  withRoadmapTaskNotes,
+  type RoadmapPlanNotes,
+} from './stored.ts';
 
 const planWith = (...tasks: readonly string[]): string =>
   `roadmap: ours
@@ -27,13 +39,13 @@ const SOURCE = planWith(
   '{ id: constructor, title: By hand }',
   '{ id: read, title: Read, evidence: [{ point: data.proven }] }',
 );
-const PLAN = planIn(SOURCE)!;
-const NO_NOTES = notesOf(NOTHING_STORED, 'ours');
+const PLAN = parseRoadmapPlan(SOURCE)!;
+const NO_NOTES = roadmapPlanNotes(EMPTY_STORED_ROADMAP, 'ours');
 const noonOf = (day: string): number => new Date(`${day}T12:00:00`).getTime();
 const WHO = { by: 'dba', atMs: 1 };
 
 test('the shipped plan has 20 working days in four weeks, all of it in both languages', () => {
-  const { weeks } = standingOf(shippedPlan(), NO_NOTES, 0);
+  const { weeks } = computeRoadmapProgress(builtInRoadmapPlan(), NO_NOTES, 0);
   assert.deepEqual(
     weeks.map(({ stages }) => stages.at(-1)!.lastDay),
     [5, 10, 15, 20],
@@ -51,12 +63,18 @@ test('working days leave out the chosen weekend, also at the start and over a ch
 });
 
 test('a task is late from the day after it is due, unless it is done or set aside', () => {
-  const started = changed(PLAN, NO_NOTES, { do: 'start', startDay: '2026-01-15', weekend: 'fri-sat' }, WHO);
-  const late = (notes: PlanNotes, day: string): number => standingOf(PLAN, notes, noonOf(day)).tally.late;
+  const started = applyRoadmapNoteChange(
+    PLAN,
+    NO_NOTES,
+    { do: 'start', startDay: '2026-01-15', weekend: 'fri-sat' },
+    WHO,
+  );
+  const late = (notes: RoadmapPlanNotes, day: string): number =>
+    computeRoadmapProgress(PLAN, notes, noonOf(day)).tally.late;
   assert.deepEqual([late(NO_NOTES, '2030-01-01'), late(started, '2026-01-18'), late(started, '2026-01-19')], [0, 0, 2]);
-  const ticked = changed(PLAN, started, { do: 'tick', taskId: 'constructor', note: '' }, WHO);
-  const aside = changed(PLAN, ticked, { do: 'aside', taskId: 'read', note: 'no backups here' }, WHO);
-  assert.deepEqual(standingOf(PLAN, aside, noonOf('2026-01-19')).tally, {
+  const ticked = applyRoadmapNoteChange(PLAN, started, { do: 'tick', taskId: 'constructor', note: '' }, WHO);
+  const aside = applyRoadmapNoteChange(PLAN, ticked, { do: 'aside', taskId: 'read', note: 'no backups here' }, WHO);
+  assert.deepEqual(computeRoadmapProgress(PLAN, aside, noonOf('2026-01-19')).tally, {
     total: 1,
     proven: 0,
     ticked: 1,
@@ -65,18 +83,29 @@ test('a task is late from the day after it is due, unless it is done or set asid
     late: 0,
     aside: 1,
   });
-  assert.throws(() => changed(PLAN, started, { do: 'tick', taskId: 'read', note: '' }, WHO), /cannot be ticked/);
-  assert.throws(() => changed(PLAN, started, { do: 'reopen', taskId: 'reed' }, WHO), /Did you mean `read`/);
+  assert.throws(
+    () => applyRoadmapNoteChange(PLAN, started, { do: 'tick', taskId: 'read', note: '' }, WHO),
+    /cannot be ticked/,
+  );
+  assert.throws(
+    () => applyRoadmapNoteChange(PLAN, started, { do: 'reopen', taskId: 'reed' }, WHO),
+    /Did you mean `read`/,
+  );
 });
 
 test('evidence is lost when it is missing again, and only then', () => {
-  const task = planTasks(PLAN)[1]!;
+  const task = roadmapPlanTasks(PLAN)[1]!;
   let notes = NO_NOTES;
-  const stateAt = (nowMs: number, plan = PLAN) => tasksOf(standingOf(plan, notes, nowMs).weeks)[1]!.state;
+  const stateAt = (nowMs: number, plan = PLAN) => tasksOf(computeRoadmapProgress(plan, notes, nowMs).weeks)[1]!.state;
   const read = (atMs: number, ...states: readonly Evidence['state'][]) => {
     const evidence = states.map((state) => ({ state, says: [], place: null }));
-    const check = nextCheck(task, taskNotes(notes, task.id).check, { atMs, untilMs: atMs + 100, evidence }, 50);
-    notes = withTask(notes, task.id, { check });
+    const check = updateRoadmapCheck(
+      task,
+      roadmapTaskNotes(notes, task.id).check,
+      { atMs, untilMs: atMs + 100, evidence },
+      50,
+    );
+    notes = withRoadmapTaskNotes(notes, task.id, { check });
     return stateAt(50);
   };
   assert.deepEqual(
@@ -92,7 +121,7 @@ test('evidence is lost when it is missing again, and only then', () => {
   assert.deepEqual([read(6, 'unknown', 'missing'), read(5, 'holds'), read(7, 'holds')], ['lost', 'lost', 'proven']);
   assert.equal(stateAt(107), 'unknown', 'an old reading proves nothing');
   assert.equal(
-    stateAt(50, planIn(SOURCE.replace('data.proven', 'data.encrypted'))!),
+    stateAt(50, parseRoadmapPlan(SOURCE.replace('data.proven', 'data.encrypted'))!),
     'unknown',
     'nor does that of something else',
   );
@@ -111,7 +140,7 @@ for (const [task, said] of [
   ['{ id: a, title: A, evidence: [{ run: backup.take, above: 3 }] }', /needs exactly one comparison/],
 ] as const) {
   test(`a plan is refused with its line: ${task}`, () => {
-    const { file, problems } = readPlan(planWith(task), { runbooks: ['backup.take'], isOwn: true });
+    const { file, problems } = parseAndLintRoadmapPlan(planWith(task), { runbooks: ['backup.take'], isOwn: true });
     assert.deepEqual([file, problems[0]?.line], [null, 10]);
     assert.match(problems.map(({ message, hint }) => `${message} ${hint}`).join(' '), said);
   });
@@ -119,7 +148,7 @@ for (const [task, said] of [
 
 test('an own plan cannot take the name of the shipped one', () => {
   assert.match(
-    readPlan(assetText('production'), { runbooks: [], isOwn: true }).problems[0]!.message,
+    parseAndLintRoadmapPlan(readRoadmapAsset('production'), { runbooks: [], isOwn: true }).problems[0]!.message,
     /comes with Marsad/,
   );
 });
@@ -153,17 +182,17 @@ test('probes prove only what they tried, and not for ever', () => {
   );
   assert.deepEqual(
     (['no-critical', 'no-high', 'login', 'cors', 'rate-limit'] as const).map(
-      (asked) => probeEvidence(asked, mixed, AGE).state,
+      (asked) => securityProbeEvidence(asked, mixed, AGE).state,
     ),
     ['holds', 'missing', 'holds', 'unknown', 'missing'],
   );
   for (const none of [null, report(), { ...report({}), atMs: 0 }]) {
-    assert.equal(probeEvidence('no-critical', none, AGE).state, 'missing');
+    assert.equal(securityProbeEvidence('no-critical', none, AGE).state, 'missing');
   }
-  assert.equal(probeEvidence('no-critical', mixed, AGE, { kinds: ['redis', 'site'] }).state, 'unknown');
-  assert.equal(probeEvidence('needs-login', report({ probe: 'needs-login' }), AGE).state, 'unknown');
+  assert.equal(securityProbeEvidence('no-critical', mixed, AGE, { kinds: ['redis', 'site'] }).state, 'unknown');
+  assert.equal(securityProbeEvidence('needs-login', report({ probe: 'needs-login' }), AGE).state, 'unknown');
   const afterBurst = (atMs: number) =>
-    probeEvidence('rate-limit', mixed, AGE, { earlier: report({ probe: 'rate-limit', atMs }).findings }).state;
+    securityProbeEvidence('rate-limit', mixed, AGE, { earlier: report({ probe: 'rate-limit', atMs }).findings }).state;
   assert.deepEqual([AGE.nowMs - DAY_MS, 0].map(afterBurst), ['holds', 'missing']);
 });
 
@@ -190,7 +219,7 @@ test('the rules of a CDN need an address for each, and its hit rate enough visit
     audit('follows', 'leaks'),
     audit('follows', 'unknown'),
   ];
-  const states = (asked: 'rules' | 'caches') => audits.map((each) => auditEvidence(asked, each, AGE).state);
+  const states = (asked: 'rules' | 'caches') => audits.map((each) => cdnAuditEvidence(asked, each, AGE).state);
   assert.deepEqual(states('rules'), ['holds', 'unknown', 'missing', 'missing', 'unknown']);
   assert.deepEqual(states('caches'), ['holds', 'holds', 'missing', 'holds', 'holds']);
   const logged = (hitRate: number, requests = 1000, toMs = AGE.nowMs) => ({
@@ -206,7 +235,7 @@ test('the rules of a CDN need an address for each, and its hit rate enough visit
   });
   assert.deepEqual(
     [audit('follows'), logged(0.9), logged(0.96), logged(1, 3), logged(1, 1000, 0)].map(
-      (each) => auditEvidence('hit-rate', each, AGE).state,
+      (each) => cdnAuditEvidence('hit-rate', each, AGE).state,
     ),
     ['unknown', 'missing', 'holds', 'unknown', 'unknown'],
   );
@@ -240,9 +269,10 @@ test('the newest measurement of every page counts', () => {
 });
 
 test('what people typed is no formula in a spreadsheet, and breaks no table', () => {
-  const notes = changed(PLAN, NO_NOTES, { do: 'owner', of: ['first'], owner: '=1|<b>,2' }, WHO);
-  const roadmap = { ...standingOf(PLAN, notes, 0), plans: [], trouble: null };
-  const written = (format: 'csv' | 'markdown') => documentOf(roadmap, { id: 'a', name: 'A' }, format, 'en').content;
+  const notes = applyRoadmapNoteChange(PLAN, NO_NOTES, { do: 'owner', of: ['first'], owner: '=1|<b>,2' }, WHO);
+  const roadmap = { ...computeRoadmapProgress(PLAN, notes, 0), plans: [], trouble: null };
+  const written = (format: 'csv' | 'markdown') =>
+    renderRoadmapExport(roadmap, { id: 'a', name: 'A' }, format, 'en').content;
   assert.ok(written('csv').includes(`By hand,hand,open,false,"'=1|<b>,2"`));
   assert.ok(written('markdown').includes(String.raw`| By hand | to tick manually | =1\|\<b\>,2 |`));
 });

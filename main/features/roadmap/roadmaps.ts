@@ -6,24 +6,39 @@ import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { wordingOf } from '../../runbook-files/wording.ts';
 import type { Engine } from '../feature.ts';
-import { changed } from './changes.ts';
-import { documentOf } from './documents.ts';
-import { readEvidence } from './evidence.ts';
-import { assetText, planIn, planTasks, readPlan, shippedPlan, type PlanFile } from './plan-file.ts';
-import { nextCheck, standingOf } from './standing.ts';
-import { notesOf, roadmapFile, sourceOf, taskNotes, withNotes, withTask, type StoredRoadmap } from './stored.ts';
-import { words } from './words.ts';
+import { applyRoadmapNoteChange } from './changes.ts';
+import { renderRoadmapExport } from './documents.ts';
+import { readRoadmapEvidence } from './evidence.ts';
+import {
+  readRoadmapAsset,
+  parseRoadmapPlan,
+  roadmapPlanTasks,
+  parseAndLintRoadmapPlan,
+  builtInRoadmapPlan,
+  type RoadmapPlanFile,
+} from './plan-file.ts';
+import { updateRoadmapCheck, computeRoadmapProgress } from './standing.ts';
+import {
+  roadmapPlanNotes,
+  roadmapFile,
+  roadmapPlanSource,
+  roadmapTaskNotes,
+  withRoadmapPlanNotes,
+  withRoadmapTaskNotes,
+  type StoredRoadmap,
+} from './stored.ts';
+import { roadmapWording } from './words.ts';
 
 const MAX_PLANS = 20;
 
 /** Null where there is none, or where this version cannot read it. */
-function planOf(stored: StoredRoadmap, planId: string): PlanFile | null {
-  const source = sourceOf(stored, planId);
-  if (source !== undefined) return planIn(source);
-  return planId === SHIPPED_PLAN ? shippedPlan() : null;
+function planOf(stored: StoredRoadmap, planId: string): RoadmapPlanFile | null {
+  const source = roadmapPlanSource(stored, planId);
+  if (source !== undefined) return parseRoadmapPlan(source);
+  return planId === SHIPPED_PLAN ? builtInRoadmapPlan() : null;
 }
 
-const chosenPlan = (stored: StoredRoadmap): PlanFile => planOf(stored, stored.chosen) ?? shippedPlan();
+const chosenPlan = (stored: StoredRoadmap): RoadmapPlanFile => planOf(stored, stored.chosen) ?? builtInRoadmapPlan();
 
 const without = <Value>(record: Readonly<Record<string, Value>>, key: string): Record<string, Value> =>
   Object.fromEntries(Object.entries(record).filter(([each]) => each !== key));
@@ -35,9 +50,9 @@ export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract
     const plan = chosenPlan(stored);
     const plans = [SHIPPED_PLAN, ...Object.keys(stored.sources)].flatMap((id) => planOf(stored, id) ?? []);
     return {
-      ...standingOf(plan, notesOf(stored, plan.roadmap), clock.now()),
+      ...computeRoadmapProgress(plan, roadmapPlanNotes(stored, plan.roadmap), clock.now()),
       plans: plans.map(({ roadmap, title }) => ({ id: roadmap, title: wordingOf(title) })),
-      trouble: plan.roadmap === stored.chosen ? null : words('planUnread', { plan: stored.chosen }),
+      trouble: plan.roadmap === stored.chosen ? null : roadmapWording('planUnread', { plan: stored.chosen }),
     };
   }
 
@@ -49,12 +64,18 @@ export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract
     async 'roadmap.check'({ profileId }, { signal }) {
       const file = roadmapFile(engine, profileId);
       const plan = chosenPlan(await file.read());
-      const found = await readEvidence(engine, profileId, planTasks(plan), plan.roadmap === SHIPPED_PLAN, signal);
+      const found = await readRoadmapEvidence(
+        engine,
+        profileId,
+        roadmapPlanTasks(plan),
+        plan.roadmap === SHIPPED_PLAN,
+        signal,
+      );
       const keep = (stored: StoredRoadmap): StoredRoadmap =>
-        withNotes(stored, plan.roadmap, (notes) =>
+        withRoadmapPlanNotes(stored, plan.roadmap, (notes) =>
           found.reduce((soFar, { task, ...read }) => {
-            const check = nextCheck(task, taskNotes(soFar, task.id).check, read, clock.now());
-            return withTask(soFar, task.id, { check });
+            const check = updateRoadmapCheck(task, roadmapTaskNotes(soFar, task.id).check, read, clock.now());
+            return withRoadmapTaskNotes(soFar, task.id, { check });
           }, notes),
         );
       return roadmapOf(await file.change((stored) => (planOf(stored, plan.roadmap) ? keep(stored) : stored)));
@@ -63,7 +84,7 @@ export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract
     async 'roadmap.change'({ profileId, planId, change }) {
       const who = { by: engine.operator(), atMs: clock.now() };
       const after = await roadmapFile(engine, profileId).change((stored) => {
-        if (change.do === 'remove' && sourceOf(stored, planId) !== undefined) {
+        if (change.do === 'remove' && roadmapPlanSource(stored, planId) !== undefined) {
           const chosen = stored.chosen === planId ? SHIPPED_PLAN : stored.chosen;
           return { ...stored, chosen, sources: without(stored.sources, planId), notes: without(stored.notes, planId) };
         }
@@ -72,13 +93,16 @@ export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract
         if (plan === null) throw appError('not_found', 'roadmap.no-plan', { planId, known });
         if (change.do === 'remove') throw appError('bad_request', 'roadmap.shipped');
         if (change.do === 'choose') return { ...stored, chosen: planId };
-        return withNotes(stored, planId, (notes) => changed(plan, notes, change, who));
+        return withRoadmapPlanNotes(stored, planId, (notes) => applyRoadmapNoteChange(plan, notes, change, who));
       });
       return roadmapOf(after);
     },
 
     async 'roadmap.import'({ profileId, source }) {
-      const { file, problems } = readPlan(source, { runbooks: library.infos().map(({ id }) => id), isOwn: true });
+      const { file, problems } = parseAndLintRoadmapPlan(source, {
+        runbooks: library.infos().map(({ id }) => id),
+        isOwn: true,
+      });
       if (file === null) return { problems };
       await roadmapFile(engine, profileId).change((stored) => {
         const sources = { ...stored.sources, [file.roadmap]: source };
@@ -92,10 +116,10 @@ export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract
       fileName: 'roadmap.yaml',
       mediaType: 'application/yaml',
       encoding: 'utf8',
-      content: assetText('template'),
+      content: readRoadmapAsset('template'),
     }),
 
     'roadmap.export': async ({ profileId, format, language }) =>
-      documentOf(await get(profileId), fleet.profile(profileId), format, language),
+      renderRoadmapExport(await get(profileId), fleet.profile(profileId), format, language),
   };
 }

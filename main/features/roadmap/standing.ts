@@ -14,13 +14,13 @@ import {
   type TaskState,
 } from '../../../shared/model/ready/roadmap.ts';
 import { wordingOf } from '../../runbook-files/wording.ts';
-import type { PlanFile, PlanTask } from './plan-file.ts';
-import { taskNotes, type RoadmapCheck, type PlanNotes, type TaskNotes } from './stored.ts';
-import { words } from './words.ts';
+import type { RoadmapPlanFile, RoadmapPlanTask } from './plan-file.ts';
+import { roadmapTaskNotes, type RoadmapCheck, type RoadmapPlanNotes, type RoadmapTaskNotes } from './stored.ts';
+import { roadmapWording } from './words.ts';
 
-export type RoadmapStanding = Omit<Roadmap, 'plans' | 'trouble'>;
+export type RoadmapProgress = Omit<Roadmap, 'plans' | 'trouble'>;
 
-export function standingOf(plan: PlanFile, notes: PlanNotes, nowMs: number): RoadmapStanding {
+export function computeRoadmapProgress(plan: RoadmapPlanFile, notes: RoadmapPlanNotes, nowMs: number): RoadmapProgress {
   const { calendar, obstacles } = notes;
   const today = dayOf(nowMs);
   let lastDay = 0;
@@ -37,7 +37,7 @@ export function standingOf(plan: PlanFile, notes: PlanNotes, nowMs: number): Roa
         due,
         from: calendar && workingDay(calendar, firstDay),
         tasks: tasks.map((task) => {
-          const noted = taskNotes(notes, task.id);
+          const noted = roadmapTaskNotes(notes, task.id);
           const found = stateOf(task, noted, nowMs);
           return {
             id: task.id,
@@ -69,13 +69,13 @@ export function standingOf(plan: PlanFile, notes: PlanNotes, nowMs: number): Roa
 
 type Found = Pick<RoadmapTask, 'state' | 'signed' | 'evidence' | 'readAtMs' | 'provenAtMs'>;
 
-function stateOf(task: PlanTask, { tick, aside, check }: TaskNotes, nowMs: number): Found {
+function stateOf(task: RoadmapPlanTask, { tick, aside, check }: RoadmapTaskNotes, nowMs: number): Found {
   const unread = { signed: null, evidence: [], readAtMs: null, provenAtMs: null };
   if (aside !== undefined) return { ...unread, state: 'aside', signed: aside };
   if (task.evidence === undefined) return { ...unread, state: tick ? 'ticked' : 'open', signed: tick ?? null };
   const unknown = (key: 'unread' | 'readLongAgo'): Pick<Found, 'state' | 'evidence'> => ({
     state: 'unknown',
-    evidence: [{ state: 'unknown', says: [words(key)], place: null }],
+    evidence: [{ state: 'unknown', says: [roadmapWording(key)], place: null }],
   });
   if (check?.asked !== askedOf(task)) return { ...unread, ...unknown('unread') };
   const { evidence, atMs: readAtMs, provenAtMs } = check;
@@ -93,11 +93,11 @@ function verdictOf(evidence: readonly Evidence[]): TaskState {
   return has('holds') ? 'proven' : 'not-used';
 }
 
-const askedOf = ({ evidence }: PlanTask): string => hash('sha256', JSON.stringify(evidence)).slice(0, 16);
+const askedOf = ({ evidence }: RoadmapPlanTask): string => hash('sha256', JSON.stringify(evidence)).slice(0, 16);
 
 /** What is kept of a reading. One that a slow console brings late does not replace a newer one. */
-export function nextCheck(
-  task: PlanTask,
+export function updateRoadmapCheck(
+  task: RoadmapPlanTask,
   before: RoadmapCheck | undefined,
   read: Pick<RoadmapCheck, 'atMs' | 'untilMs' | 'evidence'>,
   nowMs: number,

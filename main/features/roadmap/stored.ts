@@ -27,39 +27,39 @@ const RoadmapCheck = z.object({
 });
 export type RoadmapCheck = z.infer<typeof RoadmapCheck>;
 
-const TaskNotes = z.object({
+const RoadmapTaskNotes = z.object({
   owner: z.string().optional(),
   tick: Signed.optional(),
   aside: Signed.optional(),
   check: RoadmapCheck.optional(),
 });
-export type TaskNotes = z.infer<typeof TaskNotes>;
+export type RoadmapTaskNotes = z.infer<typeof RoadmapTaskNotes>;
 
-const PlanNotes = z.object({
+const RoadmapPlanNotes = z.object({
   calendar: CalendarInput.nullable(),
   /** Also of tasks that the file no longer has: a slip in the file loses nothing. */
-  tasks: z.record(z.string(), TaskNotes),
+  tasks: z.record(z.string(), RoadmapTaskNotes),
   obstacles: z.array(
     z.object({ number: z.number(), taskId: z.string().nullable(), raised: Signed, solved: Signed.nullable() }),
   ),
 });
-export type PlanNotes = z.infer<typeof PlanNotes>;
+export type RoadmapPlanNotes = z.infer<typeof RoadmapPlanNotes>;
 
 const StoredRoadmap = z.object({
   version: z.literal(1),
   chosen: z.string(),
   /** The text of each own plan. */
   sources: z.record(z.string(), z.string()),
-  notes: z.record(z.string(), PlanNotes),
+  notes: z.record(z.string(), RoadmapPlanNotes),
 });
 export type StoredRoadmap = z.infer<typeof StoredRoadmap>;
 
-export const NOTHING_STORED: StoredRoadmap = { version: 1, chosen: SHIPPED_PLAN, sources: {}, notes: {} };
+export const EMPTY_STORED_ROADMAP: StoredRoadmap = { version: 1, chosen: SHIPPED_PLAN, sources: {}, notes: {} };
 
 /** Throws `not_found` for an id that no connection has, so no path is made of a stranger's words. */
 export function roadmapFile({ host, fleet, reportFile }: Engine, profileId: string): StoredFile<StoredRoadmap> {
   const path = join(host.paths.data, 'roadmaps', `${fleet.profile(profileId).id}.json`);
-  return storedFile({ path, schema: StoredRoadmap, initial: NOTHING_STORED, report: reportFile });
+  return storedFile({ path, schema: StoredRoadmap, initial: EMPTY_STORED_ROADMAP, report: reportFile });
 }
 
 /** People name their tasks, and one may be called `constructor`. */
@@ -67,22 +67,28 @@ function entry<Value>(record: Readonly<Record<string, Value>>, key: string): Val
   return Object.hasOwn(record, key) ? record[key] : undefined;
 }
 
-export const sourceOf = (stored: StoredRoadmap, planId: string): string | undefined => entry(stored.sources, planId);
+export const roadmapPlanSource = (stored: StoredRoadmap, planId: string): string | undefined =>
+  entry(stored.sources, planId);
 
-export function notesOf(stored: StoredRoadmap, planId: string): PlanNotes {
+export function roadmapPlanNotes(stored: StoredRoadmap, planId: string): RoadmapPlanNotes {
   return entry(stored.notes, planId) ?? { calendar: null, tasks: {}, obstacles: [] };
 }
 
-export const taskNotes = (notes: PlanNotes, taskId: string): TaskNotes => entry(notes.tasks, taskId) ?? {};
+export const roadmapTaskNotes = (notes: RoadmapPlanNotes, taskId: string): RoadmapTaskNotes =>
+  entry(notes.tasks, taskId) ?? {};
 
-export function withNotes(
+export function withRoadmapPlanNotes(
   stored: StoredRoadmap,
   planId: string,
-  change: (notes: PlanNotes) => PlanNotes,
+  change: (notes: RoadmapPlanNotes) => RoadmapPlanNotes,
 ): StoredRoadmap {
-  return { ...stored, notes: { ...stored.notes, [planId]: change(notesOf(stored, planId)) } };
+  return { ...stored, notes: { ...stored.notes, [planId]: change(roadmapPlanNotes(stored, planId)) } };
 }
 
-export function withTask(notes: PlanNotes, taskId: string, change: TaskNotes): PlanNotes {
-  return { ...notes, tasks: { ...notes.tasks, [taskId]: { ...taskNotes(notes, taskId), ...change } } };
+export function withRoadmapTaskNotes(
+  notes: RoadmapPlanNotes,
+  taskId: string,
+  change: RoadmapTaskNotes,
+): RoadmapPlanNotes {
+  return { ...notes, tasks: { ...notes.tasks, [taskId]: { ...roadmapTaskNotes(notes, taskId), ...change } } };
 }

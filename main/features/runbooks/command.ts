@@ -67,7 +67,7 @@ function check(files: readonly string[], options: CommonOptions): Promise<void> 
       import('../../runbooks/index.ts'),
     ]);
     const given = await Promise.all(
-      files.map(async (path) => sourceFile(path, await readSource(path, 'runbook'), 'own')),
+      files.map(async (path) => sourceFile(path, await readSourceFileArgument(path, 'runbook'), 'own')),
     );
     const names = new Set(given.map(({ fileName }) => basename(fileName)));
     const own = await readFolder(ownFolderIn(host.paths.settings), 'own');
@@ -79,7 +79,7 @@ function check(files: readonly string[], options: CommonOptions): Promise<void> 
     const checked = resolveFiles(library, [...beside, ...given]).slice(beside.length);
     const view = checked.map(({ fileName, id, problems }) => ({ file: fileName, runbookId: id, problems }));
     printer.result(view.map(withPlainProblems), () =>
-      view.flatMap(({ file, problems }) => problems.map((problem) => problemLine(file, problem))),
+      view.flatMap(({ file, problems }) => problems.map((problem) => formatRunbookFileProblem(file, problem))),
     );
     if (view.some(({ problems }) => problems.length > 0)) return EXIT.badInput;
     printer.note(t('noFault', { count: view.length }));
@@ -87,7 +87,7 @@ function check(files: readonly string[], options: CommonOptions): Promise<void> 
   });
 }
 
-export function problemLine(file: string, problem: RunbookFileProblem): string {
+export function formatRunbookFileProblem(file: string, problem: RunbookFileProblem): string {
   const { message, hint } = errorWords(problem, spokenLanguage());
   return `${printable(file)}:${problem.line}:${problem.column}: ${printableText([message, hint ?? ''].join(' ').trimEnd())}`;
 }
@@ -98,7 +98,7 @@ function withPlainProblems<File extends { readonly problems: readonly RunbookFil
   return { ...file, problems };
 }
 
-export function readSource(path: string, kind: FileKind): Promise<Parsed<string>> {
+export function readSourceFileArgument(path: string, kind: FileKind): Promise<Parsed<string>> {
   return readArgumentFile(path, kind, () => appError('not_found', 'runbooks.cannot-read', { path }));
 }
 
@@ -120,7 +120,7 @@ function list(options: CommonOptions): Promise<void> {
     printer.result(view.map(withPlainProblems), () => [
       ...view.flatMap(({ file, runbookId, problems }) => [
         `${printable(runbookId ?? t('noName'))}  ${style(problems.length > 0 ? 'red' : 'dim', problems.length > 0 ? t('faults', { faults: problems.length }) : t('ready'))}  ${style('dim', printable(file))}`,
-        ...problems.map((problem) => `  ${problemLine(basename(file), problem)}`),
+        ...problems.map((problem) => `  ${formatRunbookFileProblem(basename(file), problem)}`),
       ]),
       ...(view.length === 0 ? [t('none', { folder, command: 'marsad runbook new team.my-check' })] : []),
     ]);

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
-import { runbookNamed } from '../runs/known-run.ts';
+import { requireRunbookById } from '../runs/known-run.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { usageOf } from '../../terminal/parameters.ts';
 import { style } from '../../terminal/printer.ts';
@@ -30,7 +30,7 @@ export function registerRunbooks(program: Command): void {
         const infos =
           wanted === undefined
             ? await app.call('runbooks.list', {}, { signal })
-            : [await runbookNamed(session, wanted)];
+            : [await requireRunbookById(session, wanted)];
         const reasons =
           options.available &&
           (await app.call(

@@ -9,8 +9,8 @@ import { requireAll } from '../../terminal/confirm-target.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { connectionsNamed, missingParameters, parseParameters } from '../../terminal/parameters.ts';
 import type { AppSession, CommonOptions } from '../../terminal/session.ts';
-import { runbookNamed } from '../runs/known-run.ts';
-import { planJson, planLines, planView, type PlanView } from './plan-view.ts';
+import { requireRunbookById } from '../runs/known-run.ts';
+import { planJsonHelp, formatPlanLines, planView, type PlanView } from './plan-view.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { addWhereOptions, runWhere } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -23,17 +23,17 @@ export function registerPlan(program: Command): void {
   addWhereOptions(program.command('plan <runbook> [parameters...]'))
     .description(t('help.plan'))
     .option('--from <step>', t('help.plan.from'))
-    .addHelpText('after', `\n${t('help.plan.more')}\n\nJSON (--json):${planJson()}`)
+    .addHelpText('after', `\n${t('help.plan.more')}\n\nJSON (--json):${planJsonHelp()}`)
     .action((runbook: string, parameters: readonly string[], options: CommonOptions & { readonly from?: string }) =>
       runWhere(options, async (session) => {
         const {
           view,
           plan,
           runbook: info,
-        } = await makePlan(session, runbook, parameters, { from: options.from ?? null });
+        } = await planRunbookFromArgs(session, runbook, parameters, { from: options.from ?? null });
         const { preview, lines } = await revertPreviewOf(session, { plan, runbook: info });
         session.printer.result({ ...view, ...(preview && { preview }) }, () => [
-          ...planLines(view),
+          ...formatPlanLines(view),
           ...lines,
           t('nothingChanged'),
         ]);
@@ -42,7 +42,7 @@ export function registerPlan(program: Command): void {
     );
 }
 
-export interface MadePlan {
+export interface CliPlanResult {
   readonly plan: Plan;
   readonly view: PlanView;
   readonly runbook: RunbookInfo;
@@ -52,29 +52,29 @@ export interface MadePlan {
 /** The counts and the sample of a revert. They hold values, so they are no part of its plan. */
 export async function revertPreviewOf(
   session: AppSession,
-  { plan, runbook }: Pick<MadePlan, 'plan' | 'runbook'>,
+  { plan, runbook }: Pick<CliPlanResult, 'plan' | 'runbook'>,
 ): Promise<{ readonly preview?: readonly RevertPreview[]; readonly lines: readonly string[] }> {
   if (runbook.id !== 'backup.revert' || runbook.origin !== 'code' || plan.blocked) return { lines: [] };
-  const { previewOfPlan, previewLines } = await import('../backups/revert-commands.ts');
-  const preview = await previewOfPlan(session, plan);
-  return { preview, lines: previewLines(preview) };
+  const { previewRevertPlan, formatRevertPreviews } = await import('../backups/revert-commands.ts');
+  const preview = await previewRevertPlan(session, plan);
+  return { preview, lines: formatRevertPreviews(preview) };
 }
 
-export interface PlanWords {
+export interface CliPlanOptions {
   readonly from?: string | null;
   /** What else must be given, as it is written. */
   readonly alsoMissing?: (row: ProfileRow, runbook: RunbookInfo) => readonly string[];
 }
 
 /** Everything that can be wrong with the words is found before a server is asked. */
-export async function makePlan(
+export async function planRunbookFromArgs(
   session: AppSession,
   runbookId: string,
   words: readonly string[],
-  { from = null, alsoMissing = () => [] }: PlanWords = {},
-): Promise<MadePlan> {
+  { from = null, alsoMissing = () => [] }: CliPlanOptions = {},
+): Promise<CliPlanResult> {
   const { app, signal } = session;
-  const runbook = await runbookNamed(session, runbookId);
+  const runbook = await requireRunbookById(session, runbookId);
   const parameters = parseParameters(words, runbook);
   const missing = [...missingParameters(parameters, runbook), ...alsoMissing(await findProfile(session), runbook)];
   requireAll(runbookId, missing);

@@ -12,7 +12,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export const planJson = (): string => `
+export const planJsonHelp = (): string => `
   runbookId, profileId, parameters, title, effect, target (${t('json.target')}), planHash, createdMs, blocked
   outcome: null or {sentence, figures[]: {label, value, unit}}
   database (0, 1, … | "all" | null)
@@ -84,7 +84,7 @@ const KIND_STYLES: Readonly<Record<PlanView['steps'][number]['kind'], Style>> = 
   manual: 'bold',
 };
 
-export function planLines(plan: PlanView): string[] {
+export function formatPlanLines(plan: PlanView): string[] {
   return [
     style('bold', printableText(plan.title)),
     printableText(connectionLine(plan)),

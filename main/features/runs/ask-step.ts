@@ -15,19 +15,19 @@ const t = terminalWords(en, ar);
 
 type Guide = NonNullable<RunState['plan']['steps'][number]['guide']>;
 
-export interface StepAnswer {
+export interface ManualStepResponse {
   readonly answer: string;
   readonly note: string;
 }
 
 /** Resolves with null where `signal` ends the question: somebody else answered, or the run is over. Rejects with `cancelled` where nobody answers any more. */
-export async function askStep(
+export async function promptManualStep(
   { printer }: Pick<AppSession, 'printer'>,
   state: RunState,
   runbook: RunbookInfo,
   signal: AbortSignal,
-): Promise<StepAnswer | null> {
-  for (const line of stepLines(state, runbook)) printer.note(line);
+): Promise<ManualStepResponse | null> {
+  for (const line of formatWaitingStep(state, runbook)) printer.note(line);
   const values = answersOf(state).map(({ value }) => value);
   try {
     return await asking(signal, async (ask) => {
@@ -43,7 +43,7 @@ export async function askStep(
 const GUIDE_INDENT = '    ';
 
 /** Title, guide, commands and answers of the step that waits. */
-export function stepLines(state: RunState, { texts }: Pick<RunbookInfo, 'texts'>): string[] {
+export function formatWaitingStep(state: RunState, { texts }: Pick<RunbookInfo, 'texts'>): string[] {
   const say = runbookWords(texts);
   const words = (text: Text): string => printableText(say(text));
   const step = state.plan.steps.find(({ id }) => id === state.waitingFor);
@@ -63,22 +63,22 @@ export function stepLines(state: RunState, { texts }: Pick<RunbookInfo, 'texts'>
 }
 
 /** How it is answered from a script. */
-export function howToAnswer(state: Pick<RunState, 'run' | 'plan' | 'waitingFor'>): string {
+export function answerStepHint(state: Pick<RunState, 'run' | 'plan' | 'waitingFor'>): string {
   const values = answersOf(state).map(({ value }) => value);
   const command = `marsad runs answer ${state.run.id} ${state.waitingFor} ${values.join('|')} [--note …]`;
   return t('toAnswer', { command });
 }
 
 /** What somebody must do for it to go on; empty where it goes on by itself or is over. An interrupted run goes on with an answer too. */
-export function howToGoOn(state: RunState): readonly string[] {
+export function continueRunHints(state: RunState): readonly string[] {
   const { run, plan, steps } = state;
-  if (run.status === 'waiting') return [howToAnswer(state)];
+  if (run.status === 'waiting') return [answerStepHint(state)];
   if (run.status === 'paused') return [t('toContinue', { command: `marsad runs continue ${run.id}` })];
   if (run.status !== 'interrupted') return [];
   const open = plan.steps.find(({ id }) => steps[id]?.status !== 'done' && steps[id]?.status !== 'skipped');
   const asked = open?.kind === 'manual' && steps[open.id]?.answer === null ? open.id : null;
   return [
-    ...(asked === null || !state.canResume ? [] : [howToAnswer({ run, plan, waitingFor: asked })]),
+    ...(asked === null || !state.canResume ? [] : [answerStepHint({ run, plan, waitingFor: asked })]),
     t('toSettle', { command: `marsad runs ways ${run.id}` }),
   ];
 }

@@ -2,13 +2,13 @@
 
 import { Option, type Command } from 'commander';
 import { say, type Language } from '../../../shared/text.ts';
-import { howToGoOn } from './ask-step.ts';
+import { continueRunHints } from './ask-step.ts';
 import { dateTime } from '../../terminal/figures.ts';
-import { runbookNamed, runStateOf, summaryOf, textsOf } from './known-run.ts';
+import { requireRunbookById, runStateOf, requireRunSummary, runbookTextsOfRun } from './known-run.ts';
 import { typedCount } from '../../terminal/parameters.ts';
 import { printable } from '../../terminal/printable.ts';
 import { writeDocument } from '../../terminal/printer.ts';
-import { runJson, runView, wholeRunLines } from './run-view.ts';
+import { runJsonHelp, runView, formatRunDetails } from './run-view.ts';
 import { stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
 import { section, table } from '../../terminal/table.ts';
 import { registerRecovery } from './recovery-commands.ts';
@@ -19,7 +19,7 @@ import { addWhereOptions, runWhere } from '../../worker/where.ts';
 import { runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
-import { addJsonLines, printRun, withJson, type LinesOption } from './print-run.ts';
+import { addJsonLinesOption, printRun, withImpliedJsonFlag, type JsonLinesOption } from './print-run.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -29,7 +29,7 @@ const runsJson = (): string => `
 JSON (--json):
   list, ${t('json.list')}: [].runId, runbookId, profileId, title, status, startedMs, endedMs, operator, dryRun,
                  reason, scheduleId (or null)
-  show, follow, answer, resume, undo, stop:${runJson()}
+  show, follow, answer, resume, undo, stop:${runJsonHelp()}
   ways: runId, readAtMs, serversRead, ways[]: way ("resume" | "undo" | "stop"), possible, reason, hash,
         steps[]: stepId, title, does ("run" | "is-done" | "clean" | "stays" | "unknown"), detail (or null)`;
 
@@ -44,10 +44,10 @@ export function registerRuns(program: Command): void {
   addWhereOptions(runs.command('show <run>'))
     .description(t('help.runs.show'))
     .action((runId: string, options: CommonOptions) => runWhere(options, (session) => showRun(session, runId)));
-  addJsonLines(addWhereOptions(runs.command('follow <run>')))
+  addJsonLinesOption(addWhereOptions(runs.command('follow <run>')))
     .description(t('help.runs.follow'))
-    .action((runId: string, options: LinesOption) =>
-      runWhere(withJson(options), (session) => follow(session, runId, options)),
+    .action((runId: string, options: JsonLinesOption) =>
+      runWhere(withImpliedJsonFlag(options), (session) => follow(session, runId, options)),
     );
   addWhereOptions(runs.command('report <run>'))
     .description(t('help.runs.report'))
@@ -79,7 +79,7 @@ function registerOperatorCommands(runs: Command): void {
     .description(t('help.runs.continue'))
     .action((runId: string, options: CommonOptions) =>
       runWhere(options, async (session) => {
-        const { profileId } = await summaryOf(session, runId);
+        const { profileId } = await requireRunSummary(session, runId);
         await session.app.call('runs.continue', { profileId, runId }, { signal: session.signal });
         session.printer.result({ runId }, () => [t('continued')]);
       }),
@@ -142,20 +142,20 @@ async function listRuns(session: AppSession, most: number): Promise<void> {
               printable(reason),
             ]),
           ),
-          ...section(t('toBeSettled'), states.flatMap(howToGoOn)),
+          ...section(t('toBeSettled'), states.flatMap(continueRunHints)),
         ],
   );
 }
 
 async function showRun(session: AppSession, runId: string): Promise<void> {
   const state = await runStateOf(session, runId);
-  const view = runView(state, await textsOf(session, runId));
-  session.printer.result(view, () => [...wholeRunLines(view), ...howToGoOn(state)]);
+  const view = runView(state, await runbookTextsOfRun(session, runId));
+  session.printer.result(view, () => [...formatRunDetails(view), ...continueRunHints(state)]);
 }
 
 /** Whoever only looks on does not cancel the run by leaving. */
-async function follow(session: AppSession, runId: string, options: LinesOption): Promise<ExitCode> {
-  const runbook = await runbookNamed(session, runbookIdOfRun(await summaryOf(session, runId)));
+async function follow(session: AppSession, runId: string, options: JsonLinesOption): Promise<ExitCode> {
+  const runbook = await requireRunbookById(session, runbookIdOfRun(await requireRunSummary(session, runId)));
   const onlooker = { ...session, signal: new AbortController().signal };
   return exitCodeOfRun((await unlessAborted(session.signal, printRun(onlooker, runId, runbook, options))).status);
 }

@@ -3,7 +3,7 @@
 
 import type { Progress, ProgressPart, RunbookInfo, RunState, RunStep } from '../../../shared/model/run.ts';
 import { AppError, isCancelled } from '../../../shared/errors.ts';
-import { askStep, howToAnswer, stepLines, type StepAnswer } from './ask-step.ts';
+import { promptManualStep, answerStepHint, formatWaitingStep, type ManualStepResponse } from './ask-step.ts';
 import { bytes, count, duration } from '../../terminal/figures.ts';
 import { printable, printableLines, printableText } from '../../terminal/printable.ts';
 import { style, type Printer, type Style } from '../../terminal/printer.ts';
@@ -17,12 +17,12 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 /** For a step whose answer is known before it is asked. */
-export interface GivenAnswer extends StepAnswer {
+export interface PresetStepAnswer extends ManualStepResponse {
   readonly stepId: string;
 }
 
-export interface FollowOptions {
-  readonly given?: GivenAnswer | undefined;
+export interface FollowRunOptions {
+  readonly given?: PresetStepAnswer | undefined;
   /** A step ended, well or not. */
   readonly onStep?: (state: RunState, stepId: string) => void;
 }
@@ -35,7 +35,7 @@ export function followRun(
   { app, printer, signal }: AppSession,
   runId: string,
   runbook: RunbookInfo,
-  { given, onStep = () => undefined }: FollowOptions = {},
+  { given, onStep = () => undefined }: FollowRunOptions = {},
 ): Promise<RunState> {
   return new Promise((resolve, reject) => {
     const tellSteps = createStepTeller(printer, runbook, onStep);
@@ -56,7 +56,8 @@ export function followRun(
     };
 
     async function answer(state: RunState, stepId: string, question: AbortController): Promise<void> {
-      const said = given?.stepId === stepId ? given : await askStep({ printer }, state, runbook, question.signal);
+      const said =
+        given?.stepId === stepId ? given : await promptManualStep({ printer }, state, runbook, question.signal);
       if (said === null) return;
       const { profileId } = state.run;
       await app.call('runs.answer', { profileId, runId, stepId, answer: said.answer, note: said.note });
@@ -71,14 +72,14 @@ export function followRun(
       }
       if (stepId === null || asked !== null || signal.aborted) return false;
       if (given?.stepId !== stepId && !canAsk()) {
-        for (const line of [...stepLines(state, runbook), howToAnswer(state)]) printer.note(line);
+        for (const line of [...formatWaitingStep(state, runbook), answerStepHint(state)]) printer.note(line);
         return true;
       }
       const question = new AbortController();
       asked = { stepId, question };
       answer(state, stepId, question).catch((error: unknown) => {
         if (!isCancelled(error)) return finish(() => reject(error));
-        printer.note(howToAnswer(state)); // the terminal is gone: the run waits for somebody else
+        printer.note(answerStepHint(state)); // the terminal is gone: the run waits for somebody else
         finish(() => resolve(state));
       });
       return false;
@@ -117,7 +118,7 @@ const READING_INDENT = ' '.repeat(12);
 function createStepTeller(
   printer: Printer,
   { texts }: RunbookInfo,
-  onStep: NonNullable<FollowOptions['onStep']>,
+  onStep: NonNullable<FollowRunOptions['onStep']>,
 ): (state: RunState) => void {
   const reported = new Map<string, RunStep['status']>();
   const say = runbookWords(texts);
@@ -139,7 +140,7 @@ function createStepTeller(
         printer.note(`${style(colour, statusWord(step.status), process.stderr)}  ${title}${reading}${took}`);
       }
       if (step.status === 'running' && step.id !== waitingFor)
-        printer.progress(`${statusWord('running')}  ${title}${progressWords(step.progress, say)}`);
+        printer.progress(`${statusWord('running')}  ${title}${formatRunProgress(step.progress, say)}`);
     }
   };
 }
@@ -157,7 +158,7 @@ function partWords({ name, done, total }: ProgressPart): string {
 }
 
 /** `  412 MB of 1.9 GB, 38 MB/s, 40 s left`; with the words of the runbook also what it says beside them. */
-export function progressWords(progress: Progress | null, say?: ReturnType<typeof runbookWords>): string {
+export function formatRunProgress(progress: Progress | null, say?: ReturnType<typeof runbookWords>): string {
   if (progress === null) return '';
   const amount = (value: number): string => (progress.unit === 'bytes' ? bytes(value) : count(Math.round(value)));
   const unit = progress.unit === 'bytes' ? '' : progress.unit === 'percent' ? ' %' : ` ${t(`unit.${progress.unit}`)}`;

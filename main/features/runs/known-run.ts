@@ -14,7 +14,7 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 /** Throws `not_found`, or `bad_request` where the user's file of it has a fault. */
-export async function runbookNamed(session: AppSession, id: string): Promise<RunbookInfo> {
+export async function requireRunbookById(session: AppSession, id: string): Promise<RunbookInfo> {
   const runbooks = await session.app.call('runbooks.list', {}, { signal: session.signal });
   const found = findRunbook(runbooks, id);
   // A command that the board or the manual suggests means the shipped runbook.
@@ -25,7 +25,7 @@ export async function runbookNamed(session: AppSession, id: string): Promise<Run
 }
 
 /** Throws `not_found`. */
-export async function summaryOf(session: AppSession, runId: string): Promise<RunSummary> {
+export async function requireRunSummary(session: AppSession, runId: string): Promise<RunSummary> {
   const run = (await stateOf(session, 'runs.watch', {})).runs[runId];
   if (run) return run;
   throw appError('not_found', 'runs.no-run', { runId });
@@ -36,13 +36,13 @@ export function runStateOf(session: AppSession, runId: string): Promise<RunState
 }
 
 /** Undefined where its runbook is not here any more. */
-export async function runbookOf(session: AppSession, runId: string): Promise<RunbookInfo | undefined> {
-  const runbookId = runbookIdOfRun(await summaryOf(session, runId));
+export async function findRunbookOfRun(session: AppSession, runId: string): Promise<RunbookInfo | undefined> {
+  const runbookId = runbookIdOfRun(await requireRunSummary(session, runId));
   return findRunbook(await session.app.call('runbooks.list', {}, { signal: session.signal }), runbookId);
 }
 
 /** The words of a run, also of one whose runbook is not here any more. */
-export async function textsOf(session: AppSession, runId: string): Promise<RunbookInfo['texts']> {
-  const runbookId = runbookIdOfRun(await summaryOf(session, runId));
+export async function runbookTextsOfRun(session: AppSession, runId: string): Promise<RunbookInfo['texts']> {
+  const runbookId = runbookIdOfRun(await requireRunSummary(session, runId));
   return withRunTexts(textsOfRun(runbookId, await session.app.call('runbooks.list', {}, { signal: session.signal })));
 }

@@ -4,30 +4,30 @@ import type { Command } from 'commander';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { AppSession, CommonOptions } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
-import { followRun, type GivenAnswer } from './follow-run.ts';
-import { runLines, runView, type RunResult } from './run-view.ts';
+import { followRun, type PresetStepAnswer } from './follow-run.ts';
+import { formatRunSummary, runView, type RunResult } from './run-view.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export interface LinesOption extends CommonOptions {
+export interface JsonLinesOption extends CommonOptions {
   readonly jsonLines?: boolean;
 }
 
-export function addJsonLines(command: Command): Command {
+export function addJsonLinesOption(command: Command): Command {
   return command.option('--json-lines', t('help.run.json-lines'));
 }
 
 /** Lines are JSON, too. */
-export function withJson<Options extends LinesOption>(options: Options): Options {
+export function withImpliedJsonFlag<Options extends JsonLinesOption>(options: Options): Options {
   return { ...options, json: options.json === true || options.jsonLines === true };
 }
 
 /** What a command that goes on with a run ends with. */
-export function printEnd(
+export function printRunResult(
   { printer }: AppSession,
-  { jsonLines = false }: LinesOption,
+  { jsonLines = false }: JsonLinesOption,
   value: object,
   human: () => readonly string[],
 ): void {
@@ -40,8 +40,8 @@ export async function printRun(
   session: AppSession,
   runId: string,
   runbook: RunbookInfo,
-  options: LinesOption,
-  given?: GivenAnswer,
+  options: JsonLinesOption,
+  given?: PresetStepAnswer,
 ): Promise<RunResult> {
   const { texts } = runbook;
   const state = await followRun(session, runId, runbook, {
@@ -53,6 +53,8 @@ export async function printRun(
     },
   });
   const view = runView(state, texts);
-  printEnd(session, options, options.jsonLines === true ? { runId, run: view } : view, () => runLines(view));
+  printRunResult(session, options, options.jsonLines === true ? { runId, run: view } : view, () =>
+    formatRunSummary(view),
+  );
   return view;
 }

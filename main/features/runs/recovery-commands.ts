@@ -7,16 +7,22 @@ import type { RunbookInfo, RecoveryOption, RecoveryOptions } from '../../../shar
 import { connectOthers, connectProfile } from '../../terminal/choose-profile.ts';
 import { confirmTarget } from '../../terminal/confirm-target.ts';
 import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
-import type { GivenAnswer } from './follow-run.ts';
-import { runbookOf, runStateOf, summaryOf, textsOf } from './known-run.ts';
+import type { PresetStepAnswer } from './follow-run.ts';
+import { findRunbookOfRun, runStateOf, requireRunSummary, runbookTextsOfRun } from './known-run.ts';
 import { connectionsNamed } from '../../terminal/parameters.ts';
 import { printableText } from '../../terminal/printable.ts';
 import { style } from '../../terminal/printer.ts';
-import { addJsonLines, printEnd, printRun, withJson, type LinesOption } from './print-run.ts';
-import { runLines, runView, type RunResult } from './run-view.ts';
+import {
+  addJsonLinesOption,
+  printRunResult,
+  printRun,
+  withImpliedJsonFlag,
+  type JsonLinesOption,
+} from './print-run.ts';
+import { formatRunSummary, runView, type RunResult } from './run-view.ts';
 import type { AppSession, CommonOptions } from '../../terminal/session.ts';
 import { section } from '../../terminal/table.ts';
-import { addTakeOver, takeOverOf, type TakeOverOption } from './run-command.ts';
+import { addLeaseTakeOverOption, parseLeaseTakeOver, type LeaseTakeOverOption } from './run-command.ts';
 import { runbookWords, terminalWords } from '../../terminal/words.ts';
 import { addWhereOptions, runWhere } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -24,7 +30,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface RecoveryFlags extends LinesOption, TakeOverOption {
+interface RecoveryFlags extends JsonLinesOption, LeaseTakeOverOption {
   readonly reason: string;
   readonly hash?: string;
   readonly confirm?: string;
@@ -42,17 +48,17 @@ export function registerRecovery(runs: Command): void {
     );
   for (const way of ['resume', 'undo', 'stop'] as const) {
     const command = withRecoveryOptions(runs.command(`${way} <run>`));
-    (way === 'stop' ? command : addJsonLines(addTakeOver(command)))
+    (way === 'stop' ? command : addJsonLinesOption(addLeaseTakeOverOption(command)))
       .description(t(`help.runs.${way}`))
       .action((runId: string, options: RecoveryFlags) =>
-        runWhere(withJson(options), (session) => recover(session, runId, way, options)),
+        runWhere(withImpliedJsonFlag(options), (session) => recover(session, runId, way, options)),
       );
   }
-  addJsonLines(addTakeOver(withRecoveryOptions(runs.command('answer <run> <step> <answer>'))))
+  addJsonLinesOption(addLeaseTakeOverOption(withRecoveryOptions(runs.command('answer <run> <step> <answer>'))))
     .description(t('help.runs.answer'))
     .option('--note <text>', t('help.runs.answer.note'), '')
     .action((runId: string, stepId: string, answer: string, options: RecoveryFlags & { readonly note: string }) =>
-      runWhere(withJson(options), (session) =>
+      runWhere(withImpliedJsonFlag(options), (session) =>
         answerRun(session, runId, { stepId, answer, note: options.note }, options),
       ),
     );
@@ -70,22 +76,22 @@ async function recover(
   runId: string,
   way: RecoveryOption['way'],
   options: RecoveryFlags,
-  given?: GivenAnswer,
+  given?: PresetStepAnswer,
 ): Promise<ExitCode> {
   const { app, printer, signal } = session;
-  const { profileId } = await summaryOf(session, runId);
+  const { profileId } = await requireRunSummary(session, runId);
   const { texts, reason } = await connectRun(session, runId, way === 'stop' ? undefined : options);
   const { ways } = waysView(await app.call('runs.ways', { runId }, { signal }), texts);
   const shown = ways.find((candidate) => candidate.way === way)!;
   for (const line of wayLines(shown)) printer.note(line);
   const choice = { profileId, runId, hash: options.hash ?? shown.hash, reason: reason ?? options.reason };
   if (way === 'stop') await app.call('runs.stop', choice, { signal });
-  else await app.call(`runs.${way}`, { ...choice, takeOver: takeOverOf(options) }, { signal });
+  else await app.call(`runs.${way}`, { ...choice, takeOver: parseLeaseTakeOver(options) }, { signal });
   if (shown.isOfDamagedRun) {
-    printEnd(session, options, { runId, status: 'stopped' }, () => [t('damagedAside')]);
+    printRunResult(session, options, { runId, status: 'stopped' }, () => [t('damagedAside')]);
     return exitCodeOfRun('done');
   }
-  const runbook = await runbookOf(session, runId);
+  const runbook = await findRunbookOfRun(session, runId);
   const view =
     way === 'stop' || runbook === undefined
       ? await printStopped(session, runId, options)
@@ -94,9 +100,11 @@ async function recover(
   return exitCodeOfRun(isAsWanted ? 'done' : view.status);
 }
 
-async function printStopped(session: AppSession, runId: string, options: LinesOption): Promise<RunResult> {
-  const view = runView(await runStateOf(session, runId), await textsOf(session, runId));
-  printEnd(session, options, options.jsonLines === true ? { runId, run: view } : view, () => runLines(view));
+async function printStopped(session: AppSession, runId: string, options: JsonLinesOption): Promise<RunResult> {
+  const view = runView(await runStateOf(session, runId), await runbookTextsOfRun(session, runId));
+  printRunResult(session, options, options.jsonLines === true ? { runId, run: view } : view, () =>
+    formatRunSummary(view),
+  );
   return view;
 }
 
@@ -104,14 +112,14 @@ async function printStopped(session: AppSession, runId: string, options: LinesOp
 async function answerRun(
   session: AppSession,
   runId: string,
-  given: GivenAnswer,
+  given: PresetStepAnswer,
   options: RecoveryFlags,
 ): Promise<ExitCode> {
-  const { profileId, status } = await summaryOf(session, runId);
+  const { profileId, status } = await requireRunSummary(session, runId);
   if (status === 'interrupted') return recover(session, runId, 'resume', options, given);
   const { stepId, answer, note } = given;
   await session.app.call('runs.answer', { profileId, runId, stepId, answer, note }, { signal: session.signal });
-  printEnd(session, options, { runId, stepId, answer }, () => [t('answered')]);
+  printRunResult(session, options, { runId, stepId, answer }, () => [t('answered')]);
   return exitCodeOfRun('done');
 }
 
@@ -121,8 +129,8 @@ async function connectRun(
   runId: string,
   options?: RecoveryFlags,
 ): Promise<{ readonly texts: RunbookInfo['texts']; readonly reason?: string }> {
-  const { profileId } = await summaryOf(session, runId);
-  const runbook = await runbookOf(session, runId);
+  const { profileId } = await requireRunSummary(session, runId);
+  const runbook = await findRunbookOfRun(session, runId);
   let reason: string | undefined;
   try {
     const chosen = await connectProfile({ ...session, options: { ...session.options, profile: profileId } });
@@ -133,7 +141,7 @@ async function connectRun(
     const isGone = error instanceof AppError && (error.code === 'not_found' || error.code === 'unreachable');
     if (options || !isGone) throw error; // a run can be looked at and stopped although its servers are gone
   }
-  return { texts: await textsOf(session, runId), ...(reason !== undefined && { reason }) };
+  return { texts: await runbookTextsOfRun(session, runId), ...(reason !== undefined && { reason }) };
 }
 
 function effectOf(runbook: RunbookInfo | undefined): RunbookInfo['effect'] {

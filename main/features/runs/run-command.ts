@@ -3,10 +3,16 @@
 import type { Command } from 'commander';
 import { confirmTarget, missingOptions, requireAll } from '../../terminal/confirm-target.ts';
 import { exitCodeOfRun } from '../../terminal/exit-codes.ts';
-import { addJsonLines, printEnd, printRun, withJson, type LinesOption } from './print-run.ts';
-import { makePlan, revertPreviewOf, type MadePlan } from '../runbooks/plan-command.ts';
-import { planLines } from '../runbooks/plan-view.ts';
-import { runJson } from './run-view.ts';
+import {
+  addJsonLinesOption,
+  printRunResult,
+  printRun,
+  withImpliedJsonFlag,
+  type JsonLinesOption,
+} from './print-run.ts';
+import { planRunbookFromArgs, revertPreviewOf, type CliPlanResult } from '../runbooks/plan-command.ts';
+import { formatPlanLines } from '../runbooks/plan-view.ts';
+import { runJsonHelp } from './run-view.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import { canAsk } from '../../terminal/terminal.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -20,9 +26,9 @@ const t = terminalWords(en, ar);
 
 const resultJson = (): string => `
 JSON lines (--json-lines): ${t('json.lines')}
-JSON (--json):${runJson()}`;
+JSON (--json):${runJsonHelp()}`;
 
-interface RunOptions extends LinesOption, TakeOverOption, WhereOptions {
+interface RunOptions extends JsonLinesOption, LeaseTakeOverOption, WhereOptions {
   readonly confirm?: string;
   readonly reason: string;
   readonly planHash?: string;
@@ -34,7 +40,7 @@ interface RunOptions extends LinesOption, TakeOverOption, WhereOptions {
 }
 
 export function registerRun(program: Command): void {
-  addJsonLines(addTakeOver(addWhereOptions(program.command('run <runbook> [parameters...]'))))
+  addJsonLinesOption(addLeaseTakeOverOption(addWhereOptions(program.command('run <runbook> [parameters...]'))))
     .description(t('help.run'))
     .option('--confirm <target>', t('help.run.confirm'))
     .option('--reason <text>', t('help.run.reason'), '')
@@ -46,26 +52,26 @@ export function registerRun(program: Command): void {
     .option('--detach', t('help.run.detach'))
     .addHelpText('after', `\n${t('help.run.more')}\n${resultJson()}`)
     .action((runbookId: string, parameters: readonly string[], options: RunOptions) =>
-      runWhere(withJson(options), async (session) => {
+      runWhere(withImpliedJsonFlag(options), async (session) => {
         if (options.detach && options.on === undefined) requireAll('--detach', ['--on <place>']);
-        const made = await makePlan(session, runbookId, parameters, {
+        const made = await planRunbookFromArgs(session, runbookId, parameters, {
           from: options.from ?? null,
           alsoMissing: (row, runbook) => missingOptions(row, runbook, options),
         });
         if (!session.printer.isJson || made.view.blocked || canAsk())
-          for (const line of planLines(made.view)) session.printer.note(line);
+          for (const line of formatPlanLines(made.view)) session.printer.note(line);
         refuseWhatCannotRun(made, options);
         // Only for somebody who reads it: the output of a script often ends in a log.
         if (canAsk()) for (const line of (await revertPreviewOf(session, made)).lines) session.printer.note(line);
         const runId = await start(session, made, options);
         const command = `marsad runs follow ${runId} --on ${options.on} --profile ${made.chosen.profile.id}`;
-        if (options.detach) return printEnd(session, options, { runId }, () => [t('detached', { command })]);
+        if (options.detach) return printRunResult(session, options, { runId }, () => [t('detached', { command })]);
         return exitCodeOfRun((await printRun(session, runId, made.runbook, options)).status);
       }),
     );
 }
 
-function refuseWhatCannotRun({ view }: MadePlan, { planHash }: RunOptions): void {
+function refuseWhatCannotRun({ view }: CliPlanResult, { planHash }: RunOptions): void {
   const failing = view.steps.filter(({ reading }) => reading?.ok === false);
   if (view.blocked) {
     const reasons = failing.map(({ title, reading }) => `${title}: ${reading?.text}`);
@@ -76,7 +82,7 @@ function refuseWhatCannotRun({ view }: MadePlan, { planHash }: RunOptions): void
   }
 }
 
-async function start(session: AppSession, { plan, chosen }: MadePlan, options: RunOptions): Promise<string> {
+async function start(session: AppSession, { plan, chosen }: CliPlanResult, options: RunOptions): Promise<string> {
   const { app, signal } = session;
   const dryRun = options.dryRun ?? false;
   const approval = options.approval === undefined ? null : await readApproval(options.approval);
@@ -92,7 +98,7 @@ async function start(session: AppSession, { plan, chosen }: MadePlan, options: R
       ...confirmed,
       approval,
       dryRun,
-      takeOver: takeOverOf(options),
+      takeOver: parseLeaseTakeOver(options),
     },
     { signal },
   );
@@ -104,14 +110,14 @@ function readApproval(file: string): Promise<string> {
 }
 
 /** `--take-over <reason>`: for commands that may find the target held by a console that is dead or cut off. */
-export interface TakeOverOption {
+export interface LeaseTakeOverOption {
   readonly takeOver?: string;
 }
 
-export function addTakeOver(command: Command): Command {
+export function addLeaseTakeOverOption(command: Command): Command {
   return command.option('--take-over <reason>', t('help.run.take-over'));
 }
 
-export function takeOverOf({ takeOver }: TakeOverOption): { readonly reason: string } | null {
+export function parseLeaseTakeOver({ takeOver }: LeaseTakeOverOption): { readonly reason: string } | null {
   return takeOver === undefined ? null : { reason: takeOver };
 }

@@ -13,7 +13,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export const runJson = (): string => `
+export const runJsonHelp = (): string => `
   runId, runbookId, profileId, title, startedMs, endedMs, tookMs, operator, reason, planHash, dryRun, approvedBy (or null),
   status ("running" | "waiting" | "paused" | "done" | "incomplete" | "blocked" | "failed" | "cancelled" | "stopped" | "interrupted"),
   waitingFor: ${t('json.waitingFor')}
@@ -90,7 +90,7 @@ export function runView(
   };
 }
 
-export function runLines(view: RunResult): string[] {
+export function formatRunSummary(view: RunResult): string[] {
   const words = { ms: duration, bytes, count } as const;
   const status =
     view.status === 'done'
@@ -130,7 +130,7 @@ export function runLines(view: RunResult): string[] {
 const READING_INDENT = ' '.repeat(12);
 
 /** With every step and note: for a run that is looked at afterwards. */
-export function wholeRunLines(view: RunResult): string[] {
+export function formatRunDetails(view: RunResult): string[] {
   return [
     ...section(
       t('steps'),
@@ -143,7 +143,7 @@ export function wholeRunLines(view: RunResult): string[] {
       t('notes'),
       view.notes.map(({ by, text }) => printable(`${by}: ${text}`)),
     ),
-    ...runLines(view),
+    ...formatRunSummary(view),
   ];
 }
 

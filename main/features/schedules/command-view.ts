@@ -32,7 +32,7 @@ export function scheduleView({ schedule, inWords, nextMs, last }: ScheduleRow) {
   };
 }
 
-export function rowLines(rows: readonly ScheduleRow[]): string[] {
+export function formatScheduleTable(rows: readonly ScheduleRow[]): string[] {
   if (rows.length === 0) return [t('none')];
   return table(
     headings('schedule', 'runs', 'profile', 'when', 'next', 'last'),
@@ -62,7 +62,7 @@ function lastWord(outcome: ScheduleOutcome): string {
   return `${style(tone, formatScheduleOutcome(outcome, spokenLanguage()))} ${dateTime(outcome.dueMs)}`;
 }
 
-export function outcomeLines(outcomes: readonly ScheduleOutcome[]): string[] {
+export function formatScheduleOutcomeTable(outcomes: readonly ScheduleOutcome[]): string[] {
   return table(
     [...headings('due', 'schedule', 'result', 'run'), { title: '' }],
     outcomes.map(({ dueMs, scheduleId, runId, kind, missedBefore, error, ...outcome }) => [

@@ -6,10 +6,10 @@ import type { Channel, ScheduleRow, SchedulesState } from '../../../shared/model
 import { chooseProfile } from '../../terminal/choose-profile.ts';
 import { dateTime } from '../../terminal/figures.ts';
 import { requireAll } from '../../terminal/confirm-target.ts';
-import { runbookNamed } from '../runs/known-run.ts';
+import { requireRunbookById } from '../runs/known-run.ts';
 import { missingParameters, parseParameters, typedCount } from '../../terminal/parameters.ts';
 import { style } from '../../terminal/printer.ts';
-import { outcomeLines, rowLines, scheduleView } from './command-view.ts';
+import { formatScheduleOutcomeTable, formatScheduleTable, scheduleView } from './command-view.ts';
 import {
   addCommonOptions,
   runWithApp,
@@ -19,7 +19,7 @@ import {
   type CommonOptions,
 } from '../../terminal/session.ts';
 import { runSchedules } from './run-command.ts';
-import { printUnits, type UnitsOptions } from './units-command.ts';
+import { printSchedulerFiles, type SchedulerFilesOptions } from './units-command.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { localZone } from '../../../shared/input/time-zone.ts';
@@ -108,7 +108,9 @@ export function registerSchedule(program: Command): void {
     .option('--systemd', t('help.schedule.units.systemd'))
     .option('--cron', t('help.schedule.units.cron'))
     .option('--folder <folder>', t('help.schedule.units.folder'))
-    .action((options: UnitsOptions) => runWithApp(options, (session) => printUnits(session, options)));
+    .action((options: SchedulerFilesOptions) =>
+      runWithApp(options, (session) => printSchedulerFiles(session, options)),
+    );
 }
 
 async function known(session: AppSession): Promise<SchedulesState> {
@@ -134,7 +136,7 @@ function oneOf({ schedules }: SchedulesState, wanted: string): ScheduleRow {
 }
 
 function printRows({ printer }: AppSession, rows: readonly ScheduleRow[]): void {
-  printer.result({ schedules: rows.map(scheduleView) }, () => rowLines(rows));
+  printer.result({ schedules: rows.map(scheduleView) }, () => formatScheduleTable(rows));
 }
 
 async function printNext(
@@ -167,7 +169,9 @@ async function printHistory(session: AppSession, name: string | undefined, optio
   const outcomes = Object.values(state.outcomes)
     .filter(({ scheduleId }) => wanted.has(scheduleId))
     .sort((a, b) => b.dueMs - a.dueMs);
-  session.printer.result({ outcomes }, () => (outcomes.length === 0 ? [t('nothingDue')] : outcomeLines(outcomes)));
+  session.printer.result({ outcomes }, () =>
+    outcomes.length === 0 ? [t('nothingDue')] : formatScheduleOutcomeTable(outcomes),
+  );
 }
 
 async function add(
@@ -177,7 +181,7 @@ async function add(
   options: AddOptions,
 ): Promise<void> {
   const { app, printer } = session;
-  const runbook = await runbookNamed(session, runbookId);
+  const runbook = await requireRunbookById(session, runbookId);
   const parameters = parseParameters(words, runbook);
   requireAll(runbookId, missingParameters(parameters, runbook));
   const { profile } = chooseProfile(await profileRows(session), options.profile);

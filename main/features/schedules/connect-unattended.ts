@@ -5,7 +5,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import { readSecrets } from '../../terminal/passwords.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
-import type { TimerPasswords } from './timer-passwords.ts';
+import type { SchedulePasswords } from './timer-passwords.ts';
 import { describeFault } from '../../../shared/input/fault.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -15,7 +15,7 @@ const t = terminalWords(en, ar);
 /** Says why one cannot be opened, and goes on with the others. */
 export async function connectUnattended(
   { app, printer, options, signal }: AppSession,
-  { of, file, fault, textFaults }: TimerPasswords,
+  { of, file, fault, textFaults }: SchedulePasswords,
   rows: readonly ProfileRow[],
 ): Promise<void> {
   if (fault === 'open') printer.note(t('passwords.open', { file }));

@@ -8,7 +8,7 @@ import { findInfo } from '../../runbook/runbook.ts';
 import type { Engine } from '../feature.ts';
 import { startSchedules } from './start-schedules.ts';
 import { appError } from '../../kit/app-error.ts';
-import { kindsOf, unitsOf } from './units.ts';
+import { availableSystemSchedulers, buildSchedulerFiles } from './units.ts';
 
 export async function schedulesHandlers(engine: Engine): Promise<Handlers<typeof schedulesContract>> {
   const schedules = await startSchedules(engine);
@@ -48,11 +48,11 @@ export async function schedulesHandlers(engine: Engine): Promise<Handlers<typeof
       return outcomes;
     },
     'schedules.units': async ({ kind: wanted }) => {
-      const kinds = kindsOf();
+      const kinds = availableSystemSchedulers();
       const kind = wanted ?? kinds[0];
       if (!kinds.includes(kind)) throw appError('unsupported', 'schedules.system-has-no-such', { kind });
       const enabled = (await schedules.list()).filter((schedule) => schedule.enabled);
-      return { kind, kinds, ...unitsOf(kind, enabled) };
+      return { kind, kinds, ...buildSchedulerFiles(kind, enabled) };
     },
   };
 }

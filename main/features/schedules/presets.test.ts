@@ -2,10 +2,10 @@
 
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { presetsOf } from './presets.ts';
+import { schedulePresetsFor } from './presets.ts';
 
 test('what a restore has set aside is not offered to be rebuilt every week', () => {
-  const offered = presetsOf(
+  const offered = schedulePresetsFor(
     ['shop.__before_1ab.orders', 'shop__restore_1ab.orders', 'shop.orders', 'shop.__before_1ab.products'],
     false,
   );
@@ -17,7 +17,7 @@ test('what a restore has set aside is not offered to be rebuilt every week', () 
 
 test('removing old backups is offered where a store keeps sets for a time only', () => {
   const offered = (hasRetention: boolean): boolean =>
-    presetsOf([], hasRetention).some(({ runbookId }) => runbookId === 'backup.retain');
+    schedulePresetsFor([], hasRetention).some(({ runbookId }) => runbookId === 'backup.retain');
   assert.ok(offered(true));
   assert.ok(!offered(false));
 });

@@ -18,7 +18,7 @@ const OLD = {
  * some store of the profile keeps sets for a time only. One after the other on
  * Sundays: only one run at a time may change a replica set, and none while a backup is taken.
  */
-export function presetsOf(collections: readonly string[], hasRetention: boolean): readonly SchedulePreset[] {
+export function schedulePresetsFor(collections: readonly string[], hasRetention: boolean): readonly SchedulePreset[] {
   const find = (collection: string): string =>
     collections.find((name) => name.endsWith(`.${collection}`) && !isSetAside(name)) ?? '';
   const old = (collection: keyof typeof OLD, cron: string, missed: SchedulePreset['missed']): SchedulePreset =>

@@ -4,23 +4,23 @@ import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { ScheduleOutcome } from '../../../shared/model/schedule.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
 import { EXIT, exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
-import { outcomeLines } from './command-view.ts';
+import { formatScheduleOutcomeTable } from './command-view.ts';
 import { runWithApp, requireReadable, stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { connectUnattended } from './connect-unattended.ts';
-import { readTimerPasswords, type TimerPasswords } from './timer-passwords.ts';
+import { readSchedulePasswords, type SchedulePasswords } from './timer-passwords.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
 export async function runSchedules(options: CommonOptions): Promise<void> {
-  const passwords = await readTimerPasswords();
+  const passwords = await readSchedulePasswords();
   await runWithApp(options, (session) => runDue(session, passwords));
 }
 
 /** Connects first what needs a password; one that cannot be connected fails as a run, with its reason, not as a command. */
-async function runDue(session: AppSession, passwords: TimerPasswords): Promise<ExitCode> {
+async function runDue(session: AppSession, passwords: SchedulePasswords): Promise<ExitCode> {
   const { app, printer, options, signal } = session;
   const rows: ProfileRow[] = Object.values((await stateOf(session, 'profiles.watch', {})).profiles);
   const only = options.profile === undefined ? null : chooseProfile(rows, options.profile).profile.id;
@@ -33,7 +33,9 @@ async function runDue(session: AppSession, passwords: TimerPasswords): Promise<E
     rows.filter(({ profile }) => wanted.has(profile.id)),
   );
   const outcomes = await app.call('schedules.runDue', { onProfile: only }, { signal });
-  printer.result({ outcomes }, () => (outcomes.length === 0 ? [t('nothingDueNow')] : outcomeLines(outcomes)));
+  printer.result({ outcomes }, () =>
+    outcomes.length === 0 ? [t('nothingDueNow')] : formatScheduleOutcomeTable(outcomes),
+  );
   return exitCodeOf(outcomes);
 }
 

@@ -7,7 +7,7 @@ import { ENGLISH } from '../../../shared/texts/texts.ts';
 import { allRead, backupsView, stateAfter, TEST_PROFILE } from '../../../test/fixtures/fleet-rows.ts';
 import { withProblems } from '../../fleet/state.ts';
 import { scheduleTroubles } from './schedule-rules.ts';
-import { outcomeOf } from './schedule-view.ts';
+import { scheduleOutcomeOfClaim } from './schedule-view.ts';
 
 const info = (id: string, area: RunbookInfo['area'], more: Partial<RunbookInfo> = {}): RunbookInfo => ({
   id,
@@ -63,7 +63,8 @@ test('a schedule that failed or cannot run is a problem of the fleet, in words',
     assert.deepEqual(sentences(schedules('backup.take', { result, error: null })), []);
 });
 
-const resultOf = (claim, run) => outcomeOf({ runId: 'r', ...claim }, { r: { error: null, ...run } }).result;
+const resultOf = (claim, run) =>
+  scheduleOutcomeOfClaim({ runId: 'r', ...claim }, { r: { error: null, ...run } }).result;
 
 test('of a claim and its run, the one that knows more gives the result', () => {
   const running = { status: 'running', endedMs: null };

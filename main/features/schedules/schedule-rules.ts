@@ -16,7 +16,7 @@ import { appError } from '../../kit/app-error.ts';
 
 type Facts = Pick<RunbookInfo, 'effect' | 'guided' | 'asksApproval' | 'area' | 'fields'>;
 
-export function refusalOf(runbook: Facts, profile: Profile): Unschedulable | null {
+export function unschedulableReason(runbook: Facts, profile: Profile): Unschedulable | null {
   if (runbook.guided) return 'guided';
   return needsApproval(profile, runbook) ? 'asks-approval' : lackingFor(runbook, profile);
 }
@@ -29,11 +29,11 @@ function lackingFor({ area, fields }: Facts, { redis, mongo, stores }: Profile):
   return area === 'mongo' && mongo === undefined ? 'no-mongo' : null;
 }
 
-export function asksName(runbook: Pick<RunbookInfo, 'effect'>, profile: Profile): boolean {
+export function scheduleNeedsConfirmation(runbook: Pick<RunbookInfo, 'effect'>, profile: Profile): boolean {
   return runbook.effect !== 'read' && profile.environment === 'production';
 }
 
-export function refusalError(refusal: Unschedulable, runbookId: string): AppError {
+export function unschedulableError(refusal: Unschedulable, runbookId: string): AppError {
   switch (refusal) {
     case 'guided':
       return appError('unsupported', 'schedules.steps-done-by-hand-cannot', { runbookId });
@@ -63,7 +63,7 @@ export function scheduleTroubles(
   return Object.values(schedules).flatMap(({ id, schedule, last }) => {
     if (schedule.profileId !== profile.id || !schedule.enabled) return [];
     const runbook = findRunbook(runbooks(), schedule.runbookId);
-    const refusal = runbook === undefined ? 'unknown' : refusalOf(runbook, profile);
+    const refusal = runbook === undefined ? 'unknown' : unschedulableReason(runbook, profile);
     const hasFailed = last !== null && FAILED.has(last.result);
     if (refusal === null && !hasFailed) return [];
     return [{ id, name: schedule.name, refusal, error: refusal === null ? last!.error : null }];

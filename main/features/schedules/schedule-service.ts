@@ -11,9 +11,14 @@ import type { Fleet } from '../../fleet/fleet.ts';
 import type { Session } from '../../fleet/session.ts';
 import type { RunbookEngine } from '../../runbook/runbook-engine.ts';
 import type { ScheduleClaims } from './due/claims.ts';
-import { nextTimes, typedTimes } from './times/due-times.ts';
-import { presetsOf } from './presets.ts';
-import { asksName, refusalError, refusalOf, scheduleTroubles } from './schedule-rules.ts';
+import { nextCronTimes, normaliseCronSchedule } from './times/due-times.ts';
+import { schedulePresetsFor } from './presets.ts';
+import {
+  scheduleNeedsConfirmation,
+  unschedulableError,
+  unschedulableReason,
+  scheduleTroubles,
+} from './schedule-rules.ts';
 import type { ScheduleOrigins } from './schedule-origins.ts';
 import type { ScheduleStore } from './schedule-store.ts';
 import type { Scheduler } from './due/scheduler.ts';
@@ -59,7 +64,7 @@ export function createScheduleService(options: ScheduleServiceOptions): Schedule
   /** The name typed now; a schedule that asks for none has none. */
   function confirmedBy(draft: ScheduleDraft, runbook: RunbookInfo, confirmation: string): Schedule['confirmed'] {
     const profile = fleet.profile(draft.profileId);
-    if (!asksName(runbook, profile)) return null;
+    if (!scheduleNeedsConfirmation(runbook, profile)) return null;
     if (confirmation === profile.name) return { by: operator(), atMs: clock.now() };
     throw appError('bad_request', 'schedules.would-change-production-profile-unattended', {
       runbookId: draft.runbookId,
@@ -75,8 +80,8 @@ export function createScheduleService(options: ScheduleServiceOptions): Schedule
     preview(cron, timeZone, count) {
       const nowMs = clock.now();
       try {
-        const times = typedTimes({ cron, timeZone }, nowMs);
-        return { problem: null, inWords: cronInWords(times.cron), nextMs: nextTimes(times, nowMs, count) };
+        const times = normaliseCronSchedule({ cron, timeZone }, nowMs);
+        return { problem: null, inWords: cronInWords(times.cron), nextMs: nextCronTimes(times, nowMs, count) };
       } catch (error) {
         if (!(error instanceof AppError)) throw error;
         return { problem: error.message, inWords: { en: '', ar: '' }, nextMs: [] };
@@ -86,22 +91,22 @@ export function createScheduleService(options: ScheduleServiceOptions): Schedule
       const profile = fleet.profile(profileId);
       const known = runbooks.list().map((runbook) => ({
         id: runbook.id,
-        refusal: refusalOf(runbook, profile),
-        asksName: asksName(runbook, profile),
+        refusal: unschedulableReason(runbook, profile),
+        asksName: scheduleNeedsConfirmation(runbook, profile),
       }));
       const mayRun = new Set(known.filter(({ refusal }) => refusal === null).map(({ id }) => id));
       const hasRetention = fleet.profile(profileId).stores.some(({ keep }) => keep !== undefined);
-      const presets = presetsOf(collectionsOf(sessionOf(fleet, profileId)), hasRetention).filter(({ runbookId }) =>
-        mayRun.has(runbookId),
+      const presets = schedulePresetsFor(collectionsOf(sessionOf(fleet, profileId)), hasRetention).filter(
+        ({ runbookId }) => mayRun.has(runbookId),
       );
       return { runbooks: known, presets, timeZone: localZone() };
     },
     async save(id, draft, confirmation) {
       const before = id === null ? null : await find(id);
       const runbook = runbooks.info(draft.runbookId);
-      const refusal = refusalOf(runbook, fleet.profile(draft.profileId));
-      if (refusal !== null) throw refusalError(refusal, draft.runbookId);
-      const times = typedTimes(draft, clock.now());
+      const refusal = unschedulableReason(runbook, fleet.profile(draft.profileId));
+      if (refusal !== null) throw unschedulableError(refusal, draft.runbookId);
+      const times = normaliseCronSchedule(draft, clock.now());
       checkParameters(runbook, draft.parameters);
       const goesOn =
         before?.enabled === true && before.cron === times.cron && before.timeZone === times.timeZone && draft.enabled;

@@ -7,7 +7,7 @@ import { Schedule } from '../../../shared/model/schedule.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
 import type { StoreOptions } from '../../settings/settings-store.ts';
 import { storedFile } from '../../settings/stored-file.ts';
-import { checkTimes } from './times/due-times.ts';
+import { validateCronSchedule } from './times/due-times.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { canonicalZone } from '../../../shared/input/time-zone.ts';
 import { plainTyped } from '../../../shared/input/typed-text.ts';
@@ -36,7 +36,7 @@ const StoredSchedule = Schedule.overwrite((schedule) => ({
   timeZone: canonicalZone(schedule.timeZone) ?? schedule.timeZone,
 })).superRefine((schedule, context) => {
   try {
-    checkTimes(schedule);
+    validateCronSchedule(schedule);
   } catch (error) {
     context.addIssue({
       code: 'custom',

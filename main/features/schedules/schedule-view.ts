@@ -9,7 +9,7 @@ import {
   type SchedulesState,
 } from '../../../shared/model/schedule.ts';
 import type { ScheduleClaim } from './due/claims.ts';
-import { nextTimes } from './times/due-times.ts';
+import { nextCronTimes } from './times/due-times.ts';
 import { cronInWords } from './times/cron-in-words.ts';
 
 const WEEK_MS = 7 * 86_400_000;
@@ -18,7 +18,7 @@ const RENEWED_MS = 3_600_000;
 /** Outcomes shown per schedule. */
 const SHOWN = 30;
 
-export interface Known {
+export interface ScheduleWithClaims {
   readonly schedule: Schedule;
   readonly runbookId: string;
   /** Newest first. */
@@ -27,7 +27,7 @@ export interface Known {
 
 /** Keeps what is costly to compute between two calls. */
 export function createScheduleView(): (
-  all: readonly Known[],
+  all: readonly ScheduleWithClaims[],
   runs: Readonly<Record<string, RunSummary>>,
   nowMs: number,
 ) => SchedulesState {
@@ -43,11 +43,11 @@ export function createScheduleView(): (
     const known = computed.get(id);
     const isFresh = known?.times === times && known.atMs <= nowMs && nowMs < known.atMs + RENEWED_MS;
     if (known && isFresh && (known.nextMs[0] ?? Infinity) > nowMs) return known.nextMs;
-    const nextMs = nextTimes({ cron, timeZone }, nowMs, MAX_NEXT_TIMES, nowMs + WEEK_MS);
+    const nextMs = nextCronTimes({ cron, timeZone }, nowMs, MAX_NEXT_TIMES, nowMs + WEEK_MS);
     computed.set(id, {
       times,
       atMs: nowMs,
-      nextMs: nextMs.length > 0 ? nextMs : nextTimes({ cron, timeZone }, nowMs, 1),
+      nextMs: nextMs.length > 0 ? nextMs : nextCronTimes({ cron, timeZone }, nowMs, 1),
     });
     return computed.get(id)!.nextMs;
   }
@@ -60,7 +60,7 @@ export function createScheduleView(): (
 
   return (all, runs, nowMs) => {
     const rows = all.map(({ schedule, runbookId, claims }): [ScheduleRow, readonly ScheduleOutcome[]] => {
-      const outcomes = claims.slice(0, SHOWN).map((claim) => outcomeOf(claim, runs));
+      const outcomes = claims.slice(0, SHOWN).map((claim) => scheduleOutcomeOfClaim(claim, runs));
       const row = {
         id: schedule.id,
         schedule,
@@ -80,7 +80,10 @@ export function createScheduleView(): (
 }
 
 /** An interrupted run may have been resumed, undone or stopped since: its own record knows. */
-export function outcomeOf(claim: ScheduleClaim, runs: Readonly<Record<string, RunSummary>>): ScheduleOutcome {
+export function scheduleOutcomeOfClaim(
+  claim: ScheduleClaim,
+  runs: Readonly<Record<string, RunSummary>>,
+): ScheduleOutcome {
   const { process: _own, ...outcome } = claim;
   const run = claim.runId === null ? undefined : runs[claim.runId];
   if (run === undefined || claim.result === 'claimed' || claim.result === 'skipped') return outcome;

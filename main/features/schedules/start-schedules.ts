@@ -7,7 +7,7 @@ import { runAudited } from '../../audit/audited.ts';
 import { mapError } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import type { ScheduleResult } from '../../alerting/notifications/message.ts';
-import { createClaims } from './due/claims.ts';
+import { createScheduleClaims } from './due/claims.ts';
 import { createScheduleOrigins } from './schedule-origins.ts';
 import { createScheduleService, type ScheduleService } from './schedule-service.ts';
 import { createScheduleStore } from './schedule-store.ts';
@@ -20,7 +20,7 @@ export async function startSchedules(engine: Engine): Promise<ScheduleService> {
   const inSettings = { folder: host.paths.settings, lifetime, report: engine.reportFile };
   const store = createScheduleStore(inSettings);
   const origins = createScheduleOrigins(inSettings, engine.library);
-  const claims = createClaims(host.paths.data);
+  const claims = createScheduleClaims(host.paths.data);
   const scheduler = createScheduler({
     store,
     claims,

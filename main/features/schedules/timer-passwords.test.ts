@@ -5,22 +5,22 @@ import assert from 'node:assert/strict';
 import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { readTimerPasswords } from './timer-passwords.ts';
+import { readSchedulePasswords } from './timer-passwords.ts';
 
 test('timers find passwords in their file, for all profiles or for one, and nothing they start inherits them', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'marsad-passwords-'));
   context.after(() => rm(folder, { recursive: true }));
   const file = join(folder, 'schedule.env');
-  assert.equal((await readTimerPasswords(file)).fault, null, 'without a file nothing is wrong');
+  assert.equal((await readSchedulePasswords(file)).fault, null, 'without a file nothing is wrong');
 
   await writeFile(file, 'MARSAD_REDIS_PASSWORD=for-all\nMARSAD_REDIS_PASSWORD_SHOP_EU="for #1"\n', { mode: 0o644 });
-  const passwords = await readTimerPasswords(file);
+  const passwords = await readSchedulePasswords(file);
   assert.deepEqual(passwords.of('shop-eu'), { redisPassword: 'for #1' });
   assert.deepEqual(passwords.of('other'), { redisPassword: 'for-all' });
   assert.equal(process.env['MARSAD_REDIS_PASSWORD'], undefined);
   assert.equal(passwords.fault, 'open', 'others can read it');
   await chmod(file, 0o600);
-  assert.equal((await readTimerPasswords(file)).fault, null);
+  assert.equal((await readSchedulePasswords(file)).fault, null);
 });
 
 test('a file from Windows gives the same passwords, and a line that loses its password is named', async (context) => {
@@ -38,7 +38,7 @@ test('a file from Windows gives the same passwords, and a line that loses its pa
     'MARSAD_REDIS_PASSWORD_E="hush',
   ];
   await writeFile(file, lines.join('\r\n'), 'utf16le');
-  const { of, textFaults } = await readTimerPasswords(file);
+  const { of, textFaults } = await readSchedulePasswords(file);
   assert.deepEqual(of('shop'), { redisPassword: 'a #1', mongoPassword: 'سر' });
   assert.deepEqual(
     textFaults.map(({ kind, place }) => `${place?.line} ${kind}`),

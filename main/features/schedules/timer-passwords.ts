@@ -11,11 +11,11 @@ import type { Fault } from '../../../shared/input/fault.ts';
 import { readUserFile } from '../../kit/files/user-file.ts';
 import { parseEnvFile } from '../../kit/files/env-text.ts';
 
-export function passwordFileOfTimers(): string {
+export function schedulePasswordFilePath(): string {
   return join(createNodeHost('command-line').paths.settings, 'schedule.env');
 }
 
-export interface TimerPasswords {
+export interface SchedulePasswords {
   readonly of: (profileId: string) => Secrets;
   readonly file: string;
   /** `open`: other users of this machine can read it. A code such as EACCES: it is there and cannot be read. */
@@ -25,13 +25,13 @@ export interface TimerPasswords {
 }
 
 /** Call it before the engine starts, which takes what it needs itself (for mail, webhooks and buckets) from the environment. */
-export async function readTimerPasswords(file = passwordFileOfTimers()): Promise<TimerPasswords> {
+export async function readSchedulePasswords(file = schedulePasswordFilePath()): Promise<SchedulePasswords> {
   const faults = await load(file);
   const inFile = secretsFromEnvironment();
   return { of: (profileId) => ({ ...inFile(profileId), ...secretsOf(profileId) }), file, ...faults };
 }
 
-async function load(file: string): Promise<Pick<TimerPasswords, 'fault' | 'textFaults'>> {
+async function load(file: string): Promise<Pick<SchedulePasswords, 'fault' | 'textFaults'>> {
   try {
     const text = await readUserFile(file, 'secrets');
     const { variables, faults } = text.fault ? { variables: {}, faults: [text.fault] } : parseEnvFile(text.value);

@@ -10,13 +10,13 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export interface UnitsOptions extends CommonOptions {
+export interface SchedulerFilesOptions extends CommonOptions {
   readonly systemd?: boolean;
   readonly cron?: boolean;
   readonly folder?: string;
 }
 
-export async function printUnits({ app, printer }: AppSession, options: UnitsOptions): Promise<void> {
+export async function printSchedulerFiles({ app, printer }: AppSession, options: SchedulerFilesOptions): Promise<void> {
   const { systemd, cron, folder } = options;
   if (systemd && cron) throw appError('bad_request', 'schedules.name-one-kind-units');
   const units = await app.call('schedules.units', { kind: systemd ? 'systemd' : cron ? 'cron' : null });

@@ -6,8 +6,8 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { systemdAnalyze } from '../../../test/fixtures/ready/kit.ts';
 import { parseCron } from './times/cron-fields.ts';
-import { nextTimes } from './times/due-times.ts';
-import { kindsOf, onCalendar, thisProgram, unitsOf } from './units.ts';
+import { nextCronTimes } from './times/due-times.ts';
+import { availableSystemSchedulers, cronToSystemdCalendar, currentLaunchConfig, buildSchedulerFiles } from './units.ts';
 
 const program = {
   node: process.execPath,
@@ -21,20 +21,20 @@ const sundays = { name: 'Reindex', cron: '20 1 * * 0', timeZone: 'Asia/Damascus'
 const monthly = { name: 'Monthly', cron: '15 3 1,15 * 5', timeZone: 'Asia/Kathmandu' };
 
 test('without an enabled schedule there is nothing to install', () => {
-  assert.deepEqual(unitsOf('systemd', [], program), { files: [], install: [], notes: ['none'] });
+  assert.deepEqual(buildSchedulerFiles('systemd', [], program), { files: [], install: [], notes: ['none'] });
 });
 
 test('a system is offered only what it has, first what it uses', () => {
-  assert.deepEqual(kindsOf('linux', true), ['systemd', 'cron']);
-  assert.deepEqual(kindsOf('linux', false), ['cron']);
-  assert.deepEqual(kindsOf('darwin', false), ['cron']);
-  assert.deepEqual(kindsOf('win32', false), ['tasks']);
+  assert.deepEqual(availableSystemSchedulers('linux', true), ['systemd', 'cron']);
+  assert.deepEqual(availableSystemSchedulers('linux', false), ['cron']);
+  assert.deepEqual(availableSystemSchedulers('darwin', false), ['cron']);
+  assert.deepEqual(availableSystemSchedulers('win32', false), ['tasks']);
 });
 
 test('the task of Windows names the program with its whole path: it is not in the PATH', () => {
   const engine = 'C:\\Users\\me\\Programs\\My Marsad\\engine';
   const installed = { ...program, node: `${engine}\\node.exe`, marsad: `${engine}\\main\\cli\\marsad.mjs` };
-  const { files, install, notes } = unitsOf('tasks', [nightly], installed);
+  const { files, install, notes } = buildSchedulerFiles('tasks', [nightly], installed);
   assert.deepEqual(files, []);
   assert.equal(
     install.at(-1),
@@ -46,7 +46,7 @@ test('the task of Windows names the program with its whole path: it is not in th
 test('units are what systemd itself accepts', async (context) => {
   const folder = await mkdtemp(join(tmpdir(), 'marsad-units-'));
   context.after(() => rm(folder, { recursive: true }));
-  const { files } = unitsOf('systemd', [nightly, sundays, monthly], program);
+  const { files } = buildSchedulerFiles('systemd', [nightly, sundays, monthly], program);
   for (const { name, content } of files) await writeFile(join(folder, name), content);
   const checked = await systemdAnalyze(
     ['verify', '--user', '--man=no', ...files.map(({ name }) => join(folder, name))],
@@ -62,9 +62,9 @@ test('units are what systemd itself accepts', async (context) => {
 
 test('folders of its own are found by the system’s scheduler as well', () => {
   const own = { ...program, folders: { XDG_CONFIG_HOME: '/srv/my 100% $5' } };
-  const service = unitsOf('systemd', [nightly], own).files[0]!.content;
+  const service = buildSchedulerFiles('systemd', [nightly], own).files[0]!.content;
   assert.match(service, /^Environment="XDG_CONFIG_HOME=\/srv\/my 100%% \$5"$/m);
-  const crontab = unitsOf('cron', [nightly], own).files[0]!.content;
+  const crontab = buildSchedulerFiles('cron', [nightly], own).files[0]!.content;
   assert.match(crontab, / XDG_CONFIG_HOME='\/srv\/my 100\\% \$5' /);
 });
 
@@ -78,10 +78,10 @@ test('systemd and the console agree on the times', async () => {
     { cron: '7 */6 */10 1-6/2 *', timeZone: 'America/New_York' },
     monthly,
   ]) {
-    const expressions = onCalendar(parseCron(cron), timeZone);
+    const expressions = cronToSystemdCalendar(parseCron(cron), timeZone);
     const times = await Promise.all(expressions.map((expression) => iterations(expression, from)));
     const theirs = [...new Set(times.flat())].sort((a, b) => a - b);
-    assert.deepEqual(theirs.slice(0, 6), nextTimes({ cron, timeZone }, from, 6), `${cron} in ${timeZone}`);
+    assert.deepEqual(theirs.slice(0, 6), nextCronTimes({ cron, timeZone }, from, 6), `${cron} in ${timeZone}`);
   }
 });
 
@@ -95,7 +95,7 @@ async function iterations(expression: string, fromMs: number): Promise<number[]>
 }
 
 test('a crontab holds the same five fields, or looser ones where cron does not know the zone', () => {
-  const { files, notes } = unitsOf('cron', [nightly, sundays, monthly], program);
+  const { files, notes } = buildSchedulerFiles('cron', [nightly, sundays, monthly], program);
   const lines = files[0]!.content.split('\n').filter((line) => line !== '' && !line.startsWith('#'));
   const command = `${process.execPath} '/opt/Marsad $5 100\\%/main/cli/marsad.mjs' schedule run --once`;
   assert.deepEqual(lines, [`0 2 * * * ${command}`, `20 * * * * ${command}`, `* * * * * ${command}`]);
@@ -105,12 +105,12 @@ test('a crontab holds the same five fields, or looser ones where cron does not k
 
 test('no unit is written for files that are gone when the console closes', () => {
   const image = '/tmp/.mount_MarsadAbC123';
-  assert.throws(() => thisProgram(`${image}/resources/engine/main/cli/marsad.mjs`, image), {
+  assert.throws(() => currentLaunchConfig(`${image}/resources/engine/main/cli/marsad.mjs`, image), {
     code: 'unsupported',
     message: /only while it is open/,
   });
   const installed = '/opt/marsad/resources/engine/main/cli/marsad.mjs';
-  assert.equal(thisProgram(installed, image).marsad, installed);
+  assert.equal(currentLaunchConfig(installed, image).marsad, installed);
 });
 
 test('a crontab that is installed again takes the place of the older one, and leaves other lines alone', async (context) => {
@@ -123,7 +123,7 @@ test('a crontab that is installed again takes the place of the older one, and le
     `#!/bin/sh\n[ "$1" = -l ] && exec cat ${table}\ncat > ${table}.new && mv ${table}.new ${table}\n`,
   );
   await chmod(join(folder, 'crontab'), 0o755);
-  const { files, install } = unitsOf('cron', [nightly], { ...program, marsad });
+  const { files, install } = buildSchedulerFiles('cron', [nightly], { ...program, marsad });
   await writeFile(marsad, `process.stdout.write(${JSON.stringify(files[0]!.content)})`);
   for (const _time of ['first', 'second'])
     execFileSync('sh', ['-c', install.join('\n')], { env: { PATH: `${folder}:/usr/bin:/bin` } });

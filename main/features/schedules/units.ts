@@ -6,7 +6,7 @@ import { fileURLToPath } from 'node:url';
 import type { ScheduleUnits, UnitKind } from '../../../shared/contract/schedules.ts';
 import type { Schedule } from '../../../shared/model/schedule.ts';
 import { parseCron, type CronFields } from './times/cron-fields.ts';
-import { passwordFileOfTimers } from './timer-passwords.ts';
+import { schedulePasswordFilePath } from './timer-passwords.ts';
 import { appError } from '../../kit/app-error.ts';
 import { shellWord } from '../../kit/process/shell-words.ts';
 import { PLATFORM, system, systemOf } from '../../kit/platform/system.ts';
@@ -16,7 +16,7 @@ import { commentLine, cronLine, systemdCommand, systemdWord } from '../../kit/wr
 type Times = Pick<Schedule, 'name' | 'cron' | 'timeZone'>;
 
 /** The program as it is called now; absolute, since neither cron nor systemd have the user's PATH. */
-export interface Program {
+export interface MarsadLaunchConfig {
   readonly node: string;
   readonly marsad: string;
   readonly timeZone: string;
@@ -40,7 +40,7 @@ const OWN = fileURLToPath(new URL('../../cli/marsad.mjs', import.meta.url));
  * Throws `unsupported` where Marsad lies in a place that is there only while it is open: an AppImage (`APPDIR`), or what macOS makes of a
  * download that was not moved.
  */
-export function thisProgram(marsad = OWN, appDir = process.env['APPDIR']): Program {
+export function currentLaunchConfig(marsad = OWN, appDir = process.env['APPDIR']): MarsadLaunchConfig {
   if ((appDir && marsad.startsWith(appDir)) || marsad.includes('/AppTranslocation/'))
     throw appError(
       'unsupported',
@@ -57,12 +57,12 @@ export function thisProgram(marsad = OWN, appDir = process.env['APPDIR']): Progr
     folders: Object.fromEntries(
       FOLDERS.flatMap((name) => (process.env[name] ? [[name, process.env[name]] as const] : [])),
     ),
-    passwordFile: passwordFileOfTimers(),
+    passwordFile: schedulePasswordFilePath(),
   };
 }
 
 /** What this system has, the one it uses first. */
-export function kindsOf(
+export function availableSystemSchedulers(
   platform = PLATFORM,
   runsSystemd = existsSync('/run/systemd/system'), // sd_booted(3)
 ): readonly [UnitKind, ...UnitKind[]] {
@@ -71,12 +71,16 @@ export function kindsOf(
   return isLinux && runsSystemd ? ['systemd', 'cron'] : ['cron'];
 }
 
-export function unitsOf(kind: UnitKind, schedules: readonly Times[], program = thisProgram()): ScheduleUnits {
+export function buildSchedulerFiles(
+  kind: UnitKind,
+  schedules: readonly Times[],
+  program = currentLaunchConfig(),
+): ScheduleUnits {
   if (schedules.length === 0) return { files: [], install: [], notes: ['none'] };
   return { systemd: systemdUnits, cron: crontab, tasks: windowsTask }[kind](schedules, program);
 }
 
-function systemdUnits(schedules: readonly Times[], program: Program): ScheduleUnits {
+function systemdUnits(schedules: readonly Times[], program: MarsadLaunchConfig): ScheduleUnits {
   const service = [
     '# Made by `marsad schedule units --systemd`.',
     '[Unit]',
@@ -103,7 +107,7 @@ function systemdUnits(schedules: readonly Times[], program: Program): ScheduleUn
     '[Timer]',
     ...schedules.flatMap(({ name, cron, timeZone }) => [
       commentLine(`${name}: ${cron}`),
-      ...onCalendar(parseCron(cron), timeZone).map((when) => `OnCalendar=${when}`),
+      ...cronToSystemdCalendar(parseCron(cron), timeZone).map((when) => `OnCalendar=${when}`),
     ]),
     'AccuracySec=1s',
     'Persistent=true',
@@ -130,7 +134,7 @@ function systemdUnits(schedules: readonly Times[], program: Program): ScheduleUn
 const CONTINUOUS = ['backups', 'continuous'];
 
 /** The service of `marsad backups continuous run`. */
-export function continuousUnit(program = thisProgram()) {
+export function continuousBackupSystemdUnit(program = currentLaunchConfig()) {
   const name = 'marsad-continuous.service';
   const lines = [
     '# Made by `marsad backups continuous unit`.',
@@ -162,11 +166,11 @@ export function continuousUnit(program = thisProgram()) {
   return { name, content: lines.join('\n'), install };
 }
 
-function environmentLines({ folders }: Program): readonly string[] {
+function environmentLines({ folders }: MarsadLaunchConfig): readonly string[] {
   return Object.entries(folders).map(([name, folder]) => `Environment=${systemdWord(`${name}=${folder}`)}`);
 }
 
-function crontab(schedules: readonly Times[], program: Program): ScheduleUnits {
+function crontab(schedules: readonly Times[], program: MarsadLaunchConfig): ScheduleUnits {
   const isElsewhere = schedules.some(({ timeZone }) => timeZone !== program.timeZone);
   const command = `${commandOf(program)} schedule run --once`;
   const lines = [
@@ -196,7 +200,7 @@ function crontab(schedules: readonly Times[], program: Program): ScheduleUnits {
 }
 
 /** Looks every minute: `schedule run` knows what is due. The words are for cmd.exe, and one of them holds quotes. */
-function windowsTask(_schedules: readonly Times[], program: Program): ScheduleUnits {
+function windowsTask(_schedules: readonly Times[], program: MarsadLaunchConfig): ScheduleUnits {
   const command = `\\"${program.node}\\" \\"${program.marsad}\\" schedule run --once`;
   return {
     files: [],
@@ -206,12 +210,12 @@ function windowsTask(_schedules: readonly Times[], program: Program): ScheduleUn
 }
 
 /** As a shell takes it. */
-function commandOf({ folders, node, marsad }: Program): string {
+function commandOf({ folders, node, marsad }: MarsadLaunchConfig): string {
   const own = Object.entries(folders).map(([name, folder]) => `${name}=${shellWord(folder)}`);
   return [...own, shellWord(node), shellWord(marsad)].join(' ');
 }
 
-function passwordsLine({ passwordFile }: Program): string {
+function passwordsLine({ passwordFile }: MarsadLaunchConfig): string {
   return commentLine(
     `Passwords are read from ${passwordFile}: lines such as MARSAD_REDIS_PASSWORD=… and MARSAD_MONGO_PASSWORD=…, for its user alone to read.`,
   );
@@ -237,7 +241,7 @@ function isWholeHours(zone: string, here: string): boolean {
 const DAYS = ['Sun', 'Mon', 'Tue', 'Wed', 'Thu', 'Fri', 'Sat'];
 
 /** The same due times in the words of systemd (`OnCalendar=`, systemd.time(7)): one expression, or two where cron means "either day"; systemd means both. */
-export function onCalendar(fields: CronFields, timeZone: string): readonly string[] {
+export function cronToSystemdCalendar(fields: CronFields, timeZone: string): readonly string[] {
   const { hasDayOfMonth, hasDayOfWeek, dayOfMonth, dayOfWeek, month, hour, minute } = fields;
   const months = list(month, 1, 12);
   const time = `${list(hour, 0, 23)}:${list(minute, 0, 59)}:00 ${timeZone}`;

@@ -10,7 +10,7 @@ import { firstState, withinTime } from '../../kit/within-time.ts';
 import type { Engine } from '../feature.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { notUsed, pointUnknown, type ScorecardPoint, type PointContext } from './point.ts';
+import { pointNotApplicable, pointUnknown, type ScorecardPoint, type ScorecardContext } from './point.ts';
 
 const w = wordingsOf(en, ar);
 
@@ -19,7 +19,7 @@ const AT_ONCE = 4;
 /** A cluster may have a hundred nodes with the same fault. */
 const MAX_EVIDENCE = 8;
 
-export async function judgePoints(
+export async function evaluateScorecardPoints(
   engine: Engine,
   profileId: string,
   points: readonly ScorecardPoint[],
@@ -40,14 +40,14 @@ export async function judgePoints(
   }
 }
 
-async function contextOf(engine: Engine, profileId: string, signal: AbortSignal): Promise<PointContext> {
+async function contextOf(engine: Engine, profileId: string, signal: AbortSignal): Promise<ScorecardContext> {
   const session = engine.fleet.session(profileId);
   const asked = new Map<unknown, Promise<unknown>>();
   const shared = <Read>(key: unknown, ask: () => Promise<Read>): Promise<Read> => {
     if (!asked.has(key)) asked.set(key, ask());
     return asked.get(key) as Promise<Read>;
   };
-  const context: PointContext = {
+  const context: ScorecardContext = {
     engine,
     session,
     profileId,
@@ -73,13 +73,13 @@ async function contextOf(engine: Engine, profileId: string, signal: AbortSignal)
   return context;
 }
 
-async function read(point: ScorecardPoint, context: PointContext): Promise<Verdict> {
+async function read(point: ScorecardPoint, context: ScorecardContext): Promise<Verdict> {
   const { engine, signal, session, fleet } = context;
   if (point.needs !== undefined) {
     const kinds = (point.needs === 'servers' ? (['redis', 'mongo'] as const) : [point.needs]).filter(
       (kind) => session[kind] !== null,
     );
-    if (kinds.length === 0) return notUsed(w(`without.${point.needs}`));
+    if (kinds.length === 0) return pointNotApplicable(w(`without.${point.needs}`));
     const troubles = kinds.flatMap((kind) => fleet.trouble[kind] ?? []);
     if (troubles.length > 0) return pointUnknown(...troubles.map((trouble) => errorAdvice(troubleError(trouble))));
     if (kinds.some((kind) => fleet[kind] === null)) return pointUnknown(w('unread'));

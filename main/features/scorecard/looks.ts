@@ -41,7 +41,7 @@ const StoredLook = z.object({
   ),
 });
 
-export interface ScorecardReadings {
+export interface ScorecardHistoryStore {
   /** Oldest first. */
   history(): Promise<readonly PastLook[]>;
   /** Throws `not_found`, `damaged`. */
@@ -51,7 +51,11 @@ export interface ScorecardReadings {
   keep(look: ScorecardReading): Promise<void>;
 }
 
-export function openLooks(dataFolder: string, profileId: string, report: (error: unknown) => void): ScorecardReadings {
+export function openScorecardHistoryStore(
+  dataFolder: string,
+  profileId: string,
+  report: (error: unknown) => void,
+): ScorecardHistoryStore {
   const folder = join(dataFolder, 'scorecard', profileId);
   const pathOf = ({ atMs, score, atMost }: PastLook): string =>
     join(folder, `${atMs}-${Math.round(score * 10)}-${Math.round(atMost * 10)}.json`);

@@ -38,7 +38,7 @@ const TONES = {
 } as const;
 const LISTED = 3;
 
-export interface ManagersPage {
+export interface ScorecardSummaryPdfOptions {
   readonly look: ScorecardReading;
   readonly before: PastLook | undefined;
   readonly connection: string;
@@ -68,7 +68,13 @@ interface Pen {
   box(place: Place, height: number, ink: string): void;
 }
 
-export async function managersPage({ look, before, connection, language, createdMs }: ManagersPage): Promise<Buffer> {
+export async function renderScorecardSummaryPdf({
+  look,
+  before,
+  connection,
+  language,
+  createdMs,
+}: ScorecardSummaryPdfOptions): Promise<Buffer> {
   const title = `${w('page.title')[language]}: ${connection}`;
   const direction = language === 'ar' ? 'rtl' : 'ltr';
   const page = await createPdfPage({ faces: await loadFontFaces(), direction, title, language, createdMs });

@@ -11,7 +11,7 @@ import type { Engine } from '../feature.ts';
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;
 
-export const KINDS = [
+export const SCORECARD_DATABASE_KINDS = [
   { id: 'mongo', name: 'MongoDB' },
   { id: 'redis', name: 'Redis' },
 ] as const;
@@ -38,11 +38,11 @@ export interface ScorecardPoint {
    */
   readonly needs?: 'redis' | 'mongo' | 'servers';
   /** Whatever it throws makes the point `unknown`, with the error as its evidence. So does taking too long. */
-  read(context: PointContext): Promise<Verdict> | Verdict;
+  read(context: ScorecardContext): Promise<Verdict> | Verdict;
 }
 
 /** One look has one context: what one point has read, the others get without asking the servers again. */
-export interface PointContext {
+export interface ScorecardContext {
   readonly profile: Profile;
   readonly profileId: string;
   /** When the look began. */
@@ -59,16 +59,16 @@ export interface PointContext {
   /** The present state of a stream, such as `runs.watch` or `schedules.watch`. Asked once for each input. */
   state<Name extends StreamName>(name: Name, input: RequestOf<Name>): Promise<StateOf<Name>>;
   /** Runs `read` once in this look, however many points ask. The function itself is the key: define it at the top of a file. */
-  once<Read>(read: (context: PointContext) => Promise<Read>): Promise<Read>;
+  once<Read>(read: (context: ScorecardContext) => Promise<Read>): Promise<Read>;
 }
 
 export const pointEarned = (...evidence: readonly Wording[]): Verdict => ({ state: 'earned', evidence });
 export const pointMissing = (...evidence: readonly Wording[]): Verdict => ({ state: 'missing', evidence });
 export const pointUnknown = (...evidence: readonly Wording[]): Verdict => ({ state: 'unknown', evidence });
-export const notUsed = (...evidence: readonly Wording[]): Verdict => ({ state: 'not-used', evidence });
+export const pointNotApplicable = (...evidence: readonly Wording[]): Verdict => ({ state: 'not-used', evidence });
 
 /** One verdict of several, such as one for each server. What is missing anywhere is missing; else what is not known is not known. */
-export function allOf(verdicts: readonly Verdict[]): Verdict {
+export function combineVerdicts(verdicts: readonly Verdict[]): Verdict {
   for (const state of ['missing', 'unknown', 'earned'] as const) {
     const found = verdicts.filter((verdict) => verdict.state === state);
     if (found.length === 0) continue;
@@ -80,5 +80,5 @@ export function allOf(verdicts: readonly Verdict[]): Verdict {
     const evidence = new Map(found.flatMap((each) => each.evidence).map((line) => [line.en, line]));
     return { ...found[0], ...helping, ...oldest, state, evidence: [...evidence.values()] };
   }
-  return notUsed(...verdicts.flatMap(({ evidence }) => evidence));
+  return pointNotApplicable(...verdicts.flatMap(({ evidence }) => evidence));
 }

@@ -6,19 +6,23 @@ import { agedLook, baselineOf } from '../../../shared/views/ready/scorecard.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
-import { openLooks } from './looks.ts';
+import { openScorecardHistoryStore } from './looks.ts';
 
 export function scorecardHandlers(engine: Engine): Handlers<typeof scorecardContract> {
   const { fleet, host, clock, report } = engine;
   /** The id becomes the name of a folder, so it must be that of a connection. */
-  const looksOf = (profileId: string) => openLooks(host.paths.data, fleet.profile(profileId).id, report);
+  const looksOf = (profileId: string) =>
+    openScorecardHistoryStore(host.paths.data, fleet.profile(profileId).id, report);
 
   async function judge(profileId: string, ids: readonly string[] | null, signal: AbortSignal) {
-    const [{ POINTS }, { judgePoints }] = await Promise.all([import('./catalogue.ts'), import('./judge.ts')]);
-    return judgePoints(
+    const [{ SCORECARD_POINTS }, { evaluateScorecardPoints }] = await Promise.all([
+      import('./catalogue.ts'),
+      import('./judge.ts'),
+    ]);
+    return evaluateScorecardPoints(
       engine,
       profileId,
-      POINTS.filter(({ id }) => ids?.includes(id) ?? true),
+      SCORECARD_POINTS.filter(({ id }) => ids?.includes(id) ?? true),
       signal,
     );
   }
@@ -47,9 +51,9 @@ export function scorecardHandlers(engine: Engine): Handlers<typeof scorecardCont
       const look = await latest(profileId);
       if (look === null) throw appError('not_found', 'scorecard.no-look');
       const before = baselineOf(await looksOf(profileId).history(), look.atMs);
-      const { managersPage } = await import('./managers-page.ts');
+      const { renderScorecardSummaryPdf } = await import('./managers-page.ts');
       const connection = fleet.profile(profileId).name;
-      const bytes = await managersPage({ look, before, connection, language, createdMs: clock.now() });
+      const bytes = await renderScorecardSummaryPdf({ look, before, connection, language, createdMs: clock.now() });
       return {
         fileName: `readiness-${profileId}-${new Date(look.atMs).toISOString().slice(0, 10)}-${language}.pdf`,
         mediaType: 'application/pdf',

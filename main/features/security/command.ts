@@ -71,7 +71,7 @@ async function read(session: AppSession, options: SecurityOptions) {
   const { only, needsLogin, burst, failOn, last, all, output } = options;
   if (output !== undefined && !['.md', '.pdf'].includes(extname(output)))
     throw appError('bad_request', 'reports.format', { output });
-  const [{ countsOf, groupsOf, isAtLeast, SitePath }, { commandOf }] = await Promise.all([
+  const [{ countsOf, groupsOf, isAtLeast, SitePath }, { securityFixCommandLine }] = await Promise.all([
     import('../../../shared/model/ready/security.ts'),
     import('./document.ts'),
   ]);
@@ -103,7 +103,11 @@ async function read(session: AppSession, options: SecurityOptions) {
   const lines = (draw: Draw): readonly string[] => [
     ...groupsOf(report.findings.filter(({ state }) => all || state !== 'passed')).flatMap((group) => {
       const runbook = group[0]!.fix?.runbook;
-      return [...linesOf(group, draw), ...(runbook ? [draw.command(printable(commandOf(runbook)))] : []), ''];
+      return [
+        ...linesOf(group, draw),
+        ...(runbook ? [draw.command(printable(securityFixCommandLine(runbook)))] : []),
+        '',
+      ];
     }),
     ...draw.section(
       t('limits'),

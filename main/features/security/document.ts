@@ -12,11 +12,14 @@ import en from './en.json' with { type: 'json' };
 const w = wordingsOf(en, ar);
 
 /** To be copied into a shell, which must run nothing that stands in the name of a user. */
-export function commandOf({ id, parameters }: NonNullable<NonNullable<Finding['fix']>['runbook']>): string {
+export function securityFixCommandLine({
+  id,
+  parameters,
+}: NonNullable<NonNullable<Finding['fix']>['runbook']>): string {
   return ['run', id, ...Object.entries(parameters).map(([name, value]) => `${name}=${shellWord(value)}`)].join(' ');
 }
 
-export async function documentOf(
+export async function renderSecurityReport(
   { id, name }: Profile,
   report: SecurityReport,
   format: 'markdown' | 'pdf',
@@ -73,6 +76,9 @@ function blocksOf(group: readonly Finding[], language: Language): readonly md.Bl
     ...says.map((line) => md.paragraph(line[language])),
     md.codeBlock(evidence),
     ...(fix === null ? [] : [md.paragraph([md.strong(w('fix')[language]), ' ', fix.says[language]])]),
-    md.codeBlock([...(fix?.lines?.split('\n') ?? []), ...(fix?.runbook ? [`marsad ${commandOf(fix.runbook)}`] : [])]),
+    md.codeBlock([
+      ...(fix?.lines?.split('\n') ?? []),
+      ...(fix?.runbook ? [`marsad ${securityFixCommandLine(fix.runbook)}`] : []),
+    ]),
   ];
 }

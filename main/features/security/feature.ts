@@ -9,13 +9,13 @@ const probings = () => import('./probings.ts');
 export const feature: Feature<typeof securityContract> = {
   contract: securityContract,
   start: (engine) => ({
-    'security.last': async ({ profileId }) => (await probings()).stateOf(engine, profileId),
-    'security.probe': async (request, { signal }) => (await probings()).probeAndKeep(engine, request, signal),
+    'security.last': async ({ profileId }) => (await probings()).readSecurityState(engine, profileId),
+    'security.probe': async (request, { signal }) => (await probings()).runAndSaveSecurityScan(engine, request, signal),
     async 'security.export'({ profileId, format, language }) {
-      const { report } = await (await probings()).stateOf(engine, profileId);
+      const { report } = await (await probings()).readSecurityState(engine, profileId);
       if (report === null) throw appError('not_found', 'security.no-report');
-      const { documentOf } = await import('./document.ts');
-      return documentOf(engine.fleet.profile(profileId), report, format, language);
+      const { renderSecurityReport } = await import('./document.ts');
+      return renderSecurityReport(engine.fleet.profile(profileId), report, format, language);
     },
   }),
 };

@@ -39,21 +39,30 @@ type Says = Wording | readonly Wording[];
 const MAX_CHARACTERS = 400;
 const MAX_LINES = 24;
 
-export const passed = (says: Says, evidence: readonly Exchange[]): ProbeOutcome => ({
+export const probePassed = (says: Says, evidence: readonly Exchange[]): ProbeOutcome => ({
   state: 'passed',
   says: [says].flat(),
   evidence,
   fix: null,
 });
 
-export const unknown = (says: Says, evidence: readonly Exchange[] = [], fix: Fix | null = null): ProbeOutcome => ({
+export const probeInconclusive = (
+  says: Says,
+  evidence: readonly Exchange[] = [],
+  fix: Fix | null = null,
+): ProbeOutcome => ({
   state: 'unknown',
   says: [says].flat(),
   evidence,
   fix,
 });
 
-export const failed = (says: Says, evidence: readonly Exchange[], fix: Fix, severity?: Severity): ProbeOutcome => ({
+export const probeFailed = (
+  says: Says,
+  evidence: readonly Exchange[],
+  fix: Fix,
+  severity?: Severity,
+): ProbeOutcome => ({
   state: 'failed',
   says: [says].flat(),
   evidence,
@@ -70,7 +79,7 @@ export interface ProbeContext {
 }
 
 /** One after the other, so that a server has one more connection at a time. An AppError makes that probe unknown. */
-export async function runProbes(
+export async function runSecurityProbes(
   about: Pick<Finding, 'kind' | 'target'>,
   probes: SecurityProbes,
   { signal, now }: ProbeContext,
@@ -79,7 +88,7 @@ export async function runProbes(
   for (const probe of Object.keys(probes) as ProbeId[]) {
     const outcome = await (async () => probes[probe]!())().catch((error: unknown) => {
       signal.throwIfAborted();
-      if (error instanceof AppError) return unknown(errorAdvice(error));
+      if (error instanceof AppError) return probeInconclusive(errorAdvice(error));
       throw error;
     });
     signal.throwIfAborted();
@@ -93,19 +102,21 @@ export async function runProbes(
       severity,
       atMs: now(),
       says: says.slice(0, MAX_LINES),
-      evidence: evidence.slice(0, MAX_LINES).map(({ sent, got }) => ({ sent: short(sent), got: short(got) })),
+      evidence: evidence
+        .slice(0, MAX_LINES)
+        .map(({ sent, got }) => ({ sent: truncateProbeText(sent), got: truncateProbeText(got) })),
     });
   }
   return findings;
 }
 
-export function short(text: string, most = MAX_CHARACTERS): string {
+export function truncateProbeText(text: string, most = MAX_CHARACTERS): string {
   const line = text.replaceAll(/[\p{Cc}\p{Cf}]+/gu, ' ').trim();
   return line.length > most ? `${line.slice(0, most)}…` : line;
 }
 
 /** Asks when it is first needed, and never twice. */
-export function lazily<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
+export function memoiseAsync<Answer>(ask: () => Promise<Answer>): () => Promise<Answer> {
   let answer: Promise<Answer> | undefined;
   return () => (answer ??= ask());
 }

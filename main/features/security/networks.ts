@@ -13,6 +13,6 @@ function familyOf(address: string): 'ipv4' | 'ipv6' {
   return isIP(address) === 6 ? 'ipv6' : 'ipv4';
 }
 
-export function isPrivate(address: string): boolean {
+export function isPrivateAddress(address: string): boolean {
   return isIP(address) !== 0 && PRIVATE.check(address, familyOf(address)) && !isLinkLocal(address);
 }

@@ -7,18 +7,18 @@ import { Socket, createServer, type AddressInfo, type Server } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import { openRawSocket } from '../../connect/endpoint.ts';
 import { aclUser } from '../../redis/acl/acl-user.ts';
-import { mayRun } from './databases/redis-rights.ts';
-import { runProbes } from './finding.ts';
-import { isPrivate } from './networks.ts';
+import { canAclUserRun } from './databases/redis-rights.ts';
+import { runSecurityProbes } from './finding.ts';
+import { isPrivateAddress } from './networks.ts';
 import { probeSite } from './site/probe-site.ts';
 import { tlsProbes } from './tls-probes.ts';
 import {
   compareVersions,
   VULNERABILITIES,
-  holesOf,
-  LIST_DATE,
-  supportOf,
-  type Product,
+  vulnerabilitiesOfVersion,
+  VULNERABILITY_LIST_DATE,
+  versionSupportStatus,
+  type DatabaseProduct,
 } from './versions/known-holes.ts';
 import { versionProbes } from './versions/version-probes.ts';
 
@@ -31,8 +31,8 @@ async function portOf(server: Server, context: TestContext): Promise<number> {
 }
 
 test('a hole ends with the version that fixes it, and Valkey has its own numbers', () => {
-  const has = (product: Product, version: string, id: string): boolean =>
-    holesOf(product, version).some((hole) => hole.id === id);
+  const has = (product: DatabaseProduct, version: string, id: string): boolean =>
+    vulnerabilitiesOfVersion(product, version).some((hole) => hole.id === id);
   assert.deepEqual(
     ['8.0.9', '8.0.16', '8.0.17-rc1', '8.0.17', '8.0.17-6'].map((each) => has('mongodb', each, 'CVE-2025-14847')),
     [true, true, true, false, false],
@@ -46,8 +46,8 @@ test('an old list still finds its holes, and clears no version', async () => {
   const stateOf = async (version: string, days: number) => {
     const running = async () => ({ product: 'valkey', version, told: { sent: 'INFO', got: version } }) as const;
     const source = { running, holds: async () => true, upgrade: undefined };
-    const probes = versionProbes(source, Date.parse(LIST_DATE) + days * 86_400_000);
-    const findings = await runProbes({ kind: 'redis', target: '' }, probes, probing);
+    const probes = versionProbes(source, Date.parse(VULNERABILITY_LIST_DATE) + days * 86_400_000);
+    const findings = await runSecurityProbes({ kind: 'redis', target: '' }, probes, probing);
     return findings.find(({ probe }) => probe === 'holes')!.state;
   };
   assert.deepEqual(
@@ -66,7 +66,7 @@ test('every hole has a source, and ranges that follow each other', () => {
 });
 
 test('support ends after its last day, and a version newer than the list is not known', () => {
-  const on = (version: string, day: string) => supportOf('mongodb', version, Date.parse(day)).state;
+  const on = (version: string, day: string) => versionSupportStatus('mongodb', version, Date.parse(day)).state;
   assert.deepEqual(
     [on('7.0.1', '2027-08-31'), on('7.0.1', '2027-09-01'), on('3.6.23', '2026-01-01'), on('12.0.0', '2026-01-01')],
     ['supported', 'ended', 'ended', 'unlisted'],
@@ -75,7 +75,7 @@ test('support ends after its last day, and a version newer than the list is not 
 
 test('only this machine and private networks need no proof', () => {
   for (const address of ['127.0.0.1', '10.1.2.3', '172.31.0.1', '192.168.0.9', '::1', 'fd12::1'])
-    assert.ok(isPrivate(address), address);
+    assert.ok(isPrivateAddress(address), address);
   for (const address of [
     '172.32.0.1',
     '8.8.8.8',
@@ -85,12 +85,12 @@ test('only this machine and private networks need no proof', () => {
     'fd00:ec2::254',
     'localhost',
   ])
-    assert.ok(!isPrivate(address), address);
+    assert.ok(!isPrivateAddress(address), address);
 });
 
 test('the last rule about a command counts, and a selector gives it back', () => {
   const info = { flags: new Set<string>(), categories: new Set(['@write', '@dangerous']), subcommands: new Map() };
-  const may = (...rules: string[]): boolean => mayRun(aclUser('shop', ['on', ...rules]), 'flushall', info);
+  const may = (...rules: string[]): boolean => canAclUserRun(aclUser('shop', ['on', ...rules]), 'flushall', info);
   assert.deepEqual(
     [may('+@all'), may('+@all', '-@dangerous'), may('-@dangerous', '+@write'), may('-@all', '(~a:* +flushall)'), may()],
     [true, false, true, true, false],
@@ -109,7 +109,7 @@ test('a server that hangs up on everybody has not refused old TLS', async (conte
   };
   const fix = { says: { en: '', ar: '' } };
   const probes = tlsProbes(endpoint, { protocols: fix, ciphers: fix, certificate: fix }, probing);
-  const findings = await runProbes({ kind: 'redis', target: '' }, probes, probing);
+  const findings = await runSecurityProbes({ kind: 'redis', target: '' }, probes, probing);
   assert.deepEqual(
     findings.map(({ state }) => state),
     ['unknown', 'unknown', 'unknown'],

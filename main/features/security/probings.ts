@@ -13,7 +13,7 @@ import { storedFile } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { LIST_DATE } from './versions/known-holes.ts';
+import { VULNERABILITY_LIST_DATE } from './versions/known-holes.ts';
 
 const w = wordingsOf(en, ar);
 
@@ -26,13 +26,13 @@ const Kept = z.object({
   last: z.object({ of: z.string(), report: SecurityReport, earlier: z.array(Finding).default([]) }).nullable(),
 });
 
-export const addressesOf = ({ site, apps }: Profile): readonly string[] => [
+export const siteUrlsToProbe = ({ site, apps }: Profile): readonly string[] => [
   ...(site?.addresses ?? []),
   ...(apps?.balancer === undefined ? [] : [apps.balancer]),
 ];
 
 const originsOf = (profile: Profile): readonly string[] => [
-  ...new Set(addressesOf(profile).map((address) => new URL(address).origin)),
+  ...new Set(siteUrlsToProbe(profile).map((address) => new URL(address).origin)),
 ];
 
 function markOf(profile: Profile): string {
@@ -50,7 +50,7 @@ function fileOf({ host, reportFile }: Engine, { id }: Profile) {
   });
 }
 
-export async function stateOf(engine: Engine, profileId: string): Promise<SecurityState> {
+export async function readSecurityState(engine: Engine, profileId: string): Promise<SecurityState> {
   const profile = engine.fleet.profile(profileId);
   const file = fileOf(engine, profile);
   let kept = await file.read();
@@ -68,10 +68,14 @@ export async function stateOf(engine: Engine, profileId: string): Promise<Securi
 }
 
 /** Keeps nothing but its entries in the audit log. */
-export async function probe(engine: Engine, request: ProbeRequest, signal: AbortSignal): Promise<SecurityReport> {
+export async function runSecurityScan(
+  engine: Engine,
+  request: ProbeRequest,
+  signal: AbortSignal,
+): Promise<SecurityReport> {
   const { profileId, only, burstPath } = request;
   const profile = engine.fleet.profile(profileId);
-  const addresses = only === 'databases' ? [] : addressesOf(profile);
+  const addresses = only === 'databases' ? [] : siteUrlsToProbe(profile);
   const seeds = only === 'site' ? [] : [...(profile.redis?.seeds ?? []), ...(profile.mongo?.seeds ?? [])];
   if (addresses.length === 0 && (seeds.length === 0 || burstPath !== undefined))
     throw appError(
@@ -79,7 +83,7 @@ export async function probe(engine: Engine, request: ProbeRequest, signal: Abort
       only === 'databases' && seeds.length === 0 ? 'security.no-servers' : 'security.no-site',
     );
   const session = seeds.length === 0 ? null : engine.fleet.session(profileId);
-  const { proofToken, loginPaths: remembered } = await stateOf(engine, profileId);
+  const { proofToken, loginPaths: remembered } = await readSecurityState(engine, profileId);
   const { loginPaths = remembered } = request;
   const origins = addresses.length === 0 ? [] : originsOf(profile);
   const subject = [...seeds, ...origins].join(', ');
@@ -98,24 +102,24 @@ export async function probe(engine: Engine, request: ProbeRequest, signal: Abort
             probeSite(addresses, { ...probing, proofToken, loginPaths, burstPath }),
           ),
     ]);
-    const days = Math.max(0, Math.floor((atMs - Date.parse(LIST_DATE)) / DAY_MS));
+    const days = Math.max(0, Math.floor((atMs - Date.parse(VULNERABILITY_LIST_DATE)) / DAY_MS));
     const limits = [
-      ...(ofServers === null ? [] : [w('limit.list', { date: LIST_DATE, days }), w('limit.passwords')]),
+      ...(ofServers === null ? [] : [w('limit.list', { date: VULNERABILITY_LIST_DATE, days }), w('limit.passwords')]),
       ...(ofServers === null && (profile.redis ?? profile.mongo) ? [w('limit.no-databases')] : []),
       ...(ofSite?.limits ?? [w(only === 'databases' ? 'limit.site-left-out' : 'limit.no-site')]),
     ];
     const findings = worstFirst([...(ofServers ?? []), ...(ofSite?.findings ?? [])]);
-    return { atMs, findings, limits, listDate: LIST_DATE };
+    return { atMs, findings, limits, listDate: VULNERABILITY_LIST_DATE };
   });
 }
 
-export async function probeAndKeep(
+export async function runAndSaveSecurityScan(
   engine: Engine,
   request: ProbeRequest,
   signal: AbortSignal,
 ): Promise<SecurityReport> {
   const profile = engine.fleet.profile(request.profileId);
-  const report = await probe(engine, request, signal);
+  const report = await runSecurityScan(engine, request, signal);
   const of = markOf(profile);
   const isLeftOut = ({ kind, probe: id }: Finding): boolean =>
     request.only === (kind === 'site' ? 'databases' : 'site') ||
@@ -129,7 +133,7 @@ export async function probeAndKeep(
 }
 
 /** A probing of the site alone, or one without a burst, takes back nothing of what it did not try. */
-export async function earlierFindings(engine: Engine, profile: Profile): Promise<readonly Finding[]> {
+export async function earlierSecurityFindings(engine: Engine, profile: Profile): Promise<readonly Finding[]> {
   const { last } = await fileOf(engine, profile).read();
   return last?.of === markOf(profile) ? last.earlier : [];
 }

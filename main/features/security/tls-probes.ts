@@ -7,7 +7,15 @@ import { certificateRemainingMs } from '../../connect/tls-files.ts';
 import type { ProbeEndpoint } from '../../connect/endpoint.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { failed, lazily, passed, short, unknown, type ProbeOutcome, type ProbeContext } from './finding.ts';
+import {
+  probeFailed,
+  memoiseAsync,
+  probePassed,
+  truncateProbeText,
+  probeInconclusive,
+  type ProbeOutcome,
+  type ProbeContext,
+} from './finding.ts';
 import { probeTlsHandshake, type ProbeHandshake, type ProbeResult } from '../../connect/probe.ts';
 
 const w = wordingsOf(en, ar);
@@ -22,11 +30,13 @@ const WEAK_CIPHERS = ['aNULL', 'eNULL', '3DES', 'RC4'];
 export type TlsFixes = Readonly<Record<'protocols' | 'ciphers' | 'certificate', Fix>>;
 
 export function tlsProbes(endpoint: ProbeEndpoint, fixes: TlsFixes, { signal, now }: ProbeContext) {
-  const usual = lazily(() => probeTlsHandshake(endpoint, { minVersion: 'TLSv1', ciphers: ANY_CIPHER }, signal));
+  const usual = memoiseAsync(() => probeTlsHandshake(endpoint, { minVersion: 'TLSv1', ciphers: ANY_CIPHER }, signal));
   const afterUsual =
     (probe: (first: ProbeHandshake) => Promise<ProbeOutcome> | ProbeOutcome) => async (): Promise<ProbeOutcome> => {
       const first = await usual();
-      return first.how === 'answered' ? probe(first.answer) : unknown(w('tls.silent'), [reported('TLS', first)]);
+      return first.how === 'answered'
+        ? probe(first.answer)
+        : probeInconclusive(w('tls.silent'), [reported('TLS', first)]);
     };
 
   async function offer(offers: Readonly<Record<string, ConnectionOptions>>, what: 'protocols' | 'ciphers') {
@@ -37,11 +47,11 @@ export function tlsProbes(endpoint: ProbeEndpoint, fixes: TlsFixes, { signal, no
       tries.flatMap(([name, { how }]) => (hows.includes(how) ? [name] : [])).join(', ');
     const evidence = tries.map(([name, probed]) => reported(name, probed));
     const [accepted, open] = [names('answered'), names('silent', 'unoffered')];
-    if (accepted !== '') return failed(w(`tls.${what}.accepted`, { names: accepted }), evidence, fixes[what]);
-    if (open !== '' || tries.length === 0) return unknown(w('tls.untried', { names: open }), evidence);
+    if (accepted !== '') return probeFailed(w(`tls.${what}.accepted`, { names: accepted }), evidence, fixes[what]);
+    if (open !== '' || tries.length === 0) return probeInconclusive(w('tls.untried', { names: open }), evidence);
     const lacking = what === 'protocols' ? ['SSLv2', 'SSLv3'] : WEAK_CIPHERS.filter((name) => !(name in offers));
     const limit = lacking.length === 0 ? [] : [w('tls.unoffered', { names: lacking.join(', ') })];
-    return passed([w('tls.refused', { names: names('refused') }), ...limit], evidence);
+    return probePassed([w('tls.refused', { names: names('refused') }), ...limit], evidence);
   }
 
   const only = (version: 'TLSv1' | 'TLSv1.1') => ({ minVersion: version, maxVersion: version, ciphers: ANY_CIPHER });
@@ -72,22 +82,25 @@ function reported(offer: string, probed: ProbeResult<ProbeHandshake>): Exchange 
 
 function judgeCertificate({ certificate, distrust, protocol }: ProbeHandshake, nowMs: number, fix: Fix): ProbeOutcome {
   const sent = 'ClientHello TLS';
-  if (certificate === undefined) return failed(w('certificate.none'), [{ sent, got: protocol }], fix);
+  if (certificate === undefined) return probeFailed(w('certificate.none'), [{ sent, got: protocol }], fix);
   const life = { fromMs: certificate.validFromDate.getTime(), toMs: certificate.validToDate.getTime() };
   const { asymmetricKeyType: type, asymmetricKeyDetails: details } = certificate.publicKey;
   const got = [
-    ...[protocol, `subject=${short(certificate.subjectAltName ?? certificate.subject ?? '', 120)}`],
-    ...[`issuer=${short(certificate.issuer ?? '', 80)}`, `notAfter=${certificate.validToDate.toISOString()}`],
+    ...[protocol, `subject=${truncateProbeText(certificate.subjectAltName ?? certificate.subject ?? '', 120)}`],
+    ...[
+      `issuer=${truncateProbeText(certificate.issuer ?? '', 80)}`,
+      `notAfter=${certificate.validToDate.toISOString()}`,
+    ],
     ...[`key=${type} ${details?.modulusLength ?? details?.namedCurve ?? ''}`, `verify=${distrust ?? 'OK'}`],
   ];
   const evidence = [{ sent, got: got.join('; ') }];
   const atMs = life.toMs;
-  if (atMs <= nowMs) return failed(w('certificate.expired', { atMs }), evidence, fix);
-  if (distrust !== null) return failed(w('certificate.untrusted', { why: distrust }), evidence, fix);
+  if (atMs <= nowMs) return probeFailed(w('certificate.expired', { atMs }), evidence, fix);
+  if (distrust !== null) return probeFailed(w('certificate.untrusted', { why: distrust }), evidence, fix);
   const bits = type === 'rsa' ? (details?.modulusLength ?? 0) : Infinity;
-  if (bits < MIN_RSA_BITS) return failed(w('certificate.short-key', { bits }), evidence, fix);
+  if (bits < MIN_RSA_BITS) return probeFailed(w('certificate.short-key', { bits }), evidence, fix);
   // Not by days alone: a certificate that a machine renews every week would never pass.
   const isEnding = (certificateRemainingMs(life, nowMs) ?? Infinity) < RENEW_MS;
-  if (isEnding) return failed(w('certificate.ending', { atMs }), evidence, fix, 'medium');
-  return passed(w('certificate.good', { atMs }), evidence);
+  if (isEnding) return probeFailed(w('certificate.ending', { atMs }), evidence, fix, 'medium');
+  return probePassed(w('certificate.good', { atMs }), evidence);
 }

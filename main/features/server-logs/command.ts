@@ -105,10 +105,10 @@ function silentLine(server: string, text: string): LogLine {
 }
 
 async function showFile(printer: Printer, { file = '', search, all }: LogsOptions, signal: AbortSignal): Promise<void> {
-  const { linesOfFile } = await import('./file-log.ts');
+  const { readServerLogFile } = await import('./file-log.ts');
   const wanted = search.toLowerCase();
   let shown = 0;
-  for await (const lines of linesOfFile(file, AbortSignal.any([signal, unread]))) {
+  for await (const lines of readServerLogFile(file, AbortSignal.any([signal, unread]))) {
     for (const line of lines) {
       if ((!all && line.health === 'unknown') || !line.text.toLowerCase().includes(wanted)) continue;
       print(printer, line);

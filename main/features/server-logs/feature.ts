@@ -6,10 +6,10 @@ import type { Feature } from '../feature.ts';
 export const feature: Feature<typeof serverLogsContract> = {
   contract: serverLogsContract,
   async start({ fleet, clock }) {
-    const { readLogs } = await import('./read-logs.ts');
+    const { readServerLogs } = await import('./read-logs.ts');
     return {
       'logs.read': ({ profileId, ...asked }, { signal }) =>
-        readLogs(fleet.session(profileId), asked, clock.now(), signal),
+        readServerLogs(fleet.session(profileId), asked, clock.now(), signal),
     };
   },
 };

@@ -6,9 +6,9 @@ import { setTimeout } from 'node:timers/promises';
 import { appError } from '../../kit/app-error.ts';
 import { streamPlain } from '../../kit/files/plain-file.ts';
 import type { LogLine } from '../../../shared/contract/recorder.ts';
-import { folded, Spans } from './lines.ts';
-import { mongoLines } from './mongo-log.ts';
-import { redisFileLines } from './redis-log.ts';
+import { collapseRepeatedLogLines, LogDurationTracker } from './lines.ts';
+import { parseMongoLogLines } from './mongo-log.ts';
+import { parseRedisLogLines } from './redis-log.ts';
 import { encodingOf } from '../../../shared/input/decode-text.ts';
 import { refuse } from '../../../shared/input/fault.ts';
 import { fileError } from '../../kit/files/user-file.ts';
@@ -22,23 +22,23 @@ const MAX_LINE_BYTES = 20_000_000;
 const STANDARD_INPUT = '-';
 
 /** In portions, the oldest first. Throws `bad_request` where no line of it is one of Redis or MongoDB. */
-export async function* linesOfFile(path: string, signal: AbortSignal): AsyncGenerator<readonly LogLine[]> {
+export async function* readServerLogFile(path: string, signal: AbortSignal): AsyncGenerator<readonly LogLine[]> {
   const isPiped = path === STANDARD_INPUT;
   const server = isPiped ? 'stdin' : basename(path);
   if (!isPiped)
     await access(path).catch((cause: NodeJS.ErrnoException) => {
       throw appError('not_found', 'logs.no-file', { path, code: cause.code ?? 'unknown reason' });
     });
-  const spans = new Spans();
+  const spans = new LogDurationTracker();
   let decoder: InstanceType<typeof TextDecoder> | undefined;
   let [read, found] = [0, 0];
   let portion: string[] = [];
   let rest = '';
   function* take(): Generator<readonly LogLine[]> {
-    const linesOf = portion[0]?.startsWith('{') ? mongoLines : redisFileLines;
+    const linesOf = portion[0]?.startsWith('{') ? parseMongoLogLines : parseRedisLogLines;
     const lines = linesOf(portion, server, read, spans);
     [read, found, portion] = [read + portion.length, found + lines.length, []];
-    if (lines.length > 0) yield folded(lines);
+    if (lines.length > 0) yield collapseRepeatedLogLines(lines);
   }
   const input = isPiped ? process.stdin : streamPlain(path, { mayBeLink: true });
   for await (const part of withPauses(input, signal)) {

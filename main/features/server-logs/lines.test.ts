@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { eventsIn } from '../mongo-insight/set-events.ts';
-import { folded, Spans } from './lines.ts';
-import { mongoLines } from './mongo-log.ts';
-import { errorLines, redisFileLines, redisLines } from './redis-log.ts';
+import { parseReplicaSetEvents } from '../mongo-insight/set-events.ts';
+import { collapseRepeatedLogLines, LogDurationTracker } from './lines.ts';
+import { parseMongoLogLines } from './mongo-log.ts';
+import { logLinesFromErrorStats, parseRedisLogLines, logLinesFromRedisReplies } from './redis-log.ts';
 
 const at = (second: number, id: number, s = 'I', attr: object = {}): string =>
   JSON.stringify({
@@ -16,7 +16,9 @@ const at = (second: number, id: number, s = 'I', attr: object = {}): string =>
   });
 
 test('MongoDB: a rollback is critical whatever its letter says, and what repeats is one line with its time', () => {
-  const lines = folded(mongoLines([at(1, 23974), at(3, 23974), at(5, 23974), at(6, 21612), 'cut off {"t":'], 'a:1'));
+  const lines = collapseRepeatedLogLines(
+    parseMongoLogLines([at(1, 23974), at(3, 23974), at(5, 23974), at(6, 21612), 'cut off {"t":'], 'a:1'),
+  );
   assert.deepEqual(
     lines.map(({ code, health, count, untilMs }) => [code, health, count, untilMs && new Date(untilMs).getSeconds()]),
     [
@@ -28,7 +30,7 @@ test('MongoDB: a rollback is critical whatever its letter says, and what repeats
 
 test('MongoDB: an election lasts until writes are taken again; values of a slow query are not told', () => {
   const slow = { ns: 'shop.people', durationMillis: 812, command: { filter: { mail: 'secret@example.org' } } };
-  const lines = mongoLines([at(1, 4615652), at(3, 21450), at(4, 21331), at(9, 51803, 'I', slow)], 'a:1');
+  const lines = parseMongoLogLines([at(1, 4615652), at(3, 21450), at(4, 21331), at(9, 51803, 'I', slow)], 'a:1');
   assert.deepEqual(
     lines.map(({ tookMs }) => tookMs),
     [null, null, 3000, 812],
@@ -37,17 +39,22 @@ test('MongoDB: an election lasts until writes are taken again; values of a slow 
 });
 
 test('MongoDB: an election that one look saw begin and the next one end has its length', () => {
-  const first = new Spans({}, 'a:1');
-  mongoLines([at(1, 4615652)], 'a:1', 0, first);
-  const [, again] = mongoLines([at(3, 21450), at(4, 21331)], 'a:1', 1, new Spans(first.begun(), 'a:1'));
+  const first = new LogDurationTracker({}, 'a:1');
+  parseMongoLogLines([at(1, 4615652)], 'a:1', 0, first);
+  const [, again] = parseMongoLogLines(
+    [at(3, 21450), at(4, 21331)],
+    'a:1',
+    1,
+    new LogDurationTracker(first.begun(), 'a:1'),
+  );
   assert.equal(again!.tookMs, 3000);
-  const other = mongoLines([at(4, 21331)], 'b:1', 1, new Spans(first.begun(), 'b:1'));
+  const other = parseMongoLogLines([at(4, 21331)], 'b:1', 1, new LogDurationTracker(first.begun(), 'b:1'));
   assert.equal(other[0]!.tookMs, null);
 });
 
 test('Redis: a kind of error is told when a server answers with it for the first time', () => {
   const look = (text: string, before: Readonly<Record<string, number>>) =>
-    errorLines([[], [], [], Buffer.from(`# Errorstats\r\n${text}`)], 'a:1', before, 5000);
+    logLinesFromErrorStats([[], [], [], Buffer.from(`# Errorstats\r\n${text}`)], 'a:1', before, 5000);
   const first = look('errorstat_ERR:count=9\r\n', {});
   assert.deepEqual(first.lines, []);
   const second = look('errorstat_ERR:count=12\r\nerrorstat_OOM:count=2\r\n', first.seen);
@@ -58,7 +65,7 @@ test('Redis: a kind of error is told when a server answers with it for the first
 });
 
 test('Redis: the file tells how long the cluster refused requests', () => {
-  const lines = redisFileLines(
+  const lines = parseRedisLogLines(
     [
       '12:M 20 Dec 2026 03:12:01.500 # Cluster state changed: fail',
       '12:M 20 Dec 2026 03:12:09.000 * Background saving started by pid 5',
@@ -79,7 +86,7 @@ test('Redis: the file tells how long the cluster refused requests', () => {
 
 test('Redis: of a slow command its name and key are told, never its value', () => {
   const bytes = (...words: string[]): Buffer[] => words.map((word) => Buffer.from(word));
-  const [slow, refused] = redisLines(
+  const [slow, refused] = logLinesFromRedisReplies(
     [
       [[7, 1_790_000_000, 15_000, bytes('SET', 'user:1', 'secret')]],
       [
@@ -110,7 +117,7 @@ test('Redis: of a slow command its name and key are told, never its value', () =
 
 test('a rollback is no loss of writes only where the member says that it touched nothing', () => {
   const told = (attr: object): number =>
-    eventsIn([JSON.stringify({ t: { $date: '2026-01-05T03:12:00Z' }, id: 21612, attr })], 'a:1').length;
+    parseReplicaSetEvents([JSON.stringify({ t: { $date: '2026-01-05T03:12:00Z' }, id: 21612, attr })], 'a:1').length;
   assert.equal(told({ affectedNamespaces: [], rollbackCommandCounts: {} }), 0);
   assert.equal(told({ affectedNamespaces: ['shop.orders'], rollbackCommandCounts: {} }), 1);
   assert.equal(told({ affectedNamespaces: [], rollbackCommandCounts: { insert: 1 } }), 1);

@@ -3,13 +3,13 @@
 import type { LogLine } from '../../../shared/contract/recorder.ts';
 
 /** A line as its server has it; `at`: of the first of several that say the same. */
-export type RawLine = Omit<LogLine, 'count' | 'untilMs'>;
+export type RawLogLine = Omit<LogLine, 'count' | 'untilMs'>;
 
 /** Lines that a server repeats all the time while one thing lasts. */
 const REPEATED: ReadonlySet<string> = new Set(['23974', '22943', '22944', '51800', '6723801', '20883']);
 
 /** Makes one line of those that only repeat each other, with how many there were and until when. Oldest first. */
-export function folded(lines: readonly RawLine[]): readonly LogLine[] {
+export function collapseRepeatedLogLines(lines: readonly RawLogLine[]): readonly LogLine[] {
   const last = new Map<string, number>();
   const out: LogLine[] = [];
   for (const line of lines) {
@@ -28,7 +28,7 @@ export function folded(lines: readonly RawLine[]): readonly LogLine[] {
 }
 
 /** How long something of one server lasted that one line begins and another ends. */
-export class Spans {
+export class LogDurationTracker {
   readonly #begun: Map<string, number>;
   readonly #server: string;
 

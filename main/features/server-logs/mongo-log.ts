@@ -4,7 +4,7 @@ import type { Document } from 'mongodb';
 import type { Health } from '../../../shared/model/health.ts';
 import { parseServerJson } from '../../mongo/values/extended-json.ts';
 import { jsonText } from '../../mongo/values/print.ts';
-import { Spans, type RawLine } from './lines.ts';
+import { LogDurationTracker, type RawLogLine } from './lines.ts';
 
 /** All others are as bad as their server says. */
 const HEALTHS: Readonly<Record<number, Health>> = {
@@ -28,7 +28,7 @@ const HEALTHS: Readonly<Record<number, Health>> = {
 };
 
 /** True for a line whose meaning is known. Others a server may call an error at every start. */
-export function isRated(id: number): boolean {
+export function isKnownMongoLogId(id: number): boolean {
   return id in HEALTHS;
 }
 
@@ -47,13 +47,13 @@ const TOLD = [
 const MAX_LETTERS = 400;
 
 /** `first`: the number of the first line, as the server counts them. Lines that no server wrote whole are left out. */
-export function mongoLines(
+export function parseMongoLogLines(
   lines: readonly string[],
   server: string,
   first = 0,
-  spans = new Spans(),
-): readonly RawLine[] {
-  return lines.flatMap((text, place): RawLine[] => {
+  spans = new LogDurationTracker(),
+): readonly RawLogLine[] {
+  return lines.flatMap((text, place): RawLogLine[] => {
     const entry = parsed(text);
     const atMs = entry === null ? Number.NaN : new Date(entry['t'] as Date).getTime();
     if (entry === null || Number.isNaN(atMs)) return [];

@@ -8,17 +8,17 @@ import { sharedText } from '../../../shared/texts/texts.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import type { Session } from '../../fleet/session.ts';
 import { errorWording } from '../../kit/app-error.ts';
-import { askEachMember } from '../ask-members.ts';
-import { lostSince, newestLog, type NewestLog } from '../mongo-insight/set-events.ts';
-import { askEachNode } from '../redis-insight/each-node.ts';
-import { folded, Spans, type RawLine } from './lines.ts';
-import { mongoLines } from './mongo-log.ts';
-import { errorLines, REDIS_QUESTIONS, redisLines } from './redis-log.ts';
+import { queryEachMongoMember } from '../ask-members.ts';
+import { countMissedLogLines, readRecentMongoLog, type RecentMongoLog } from '../mongo-insight/set-events.ts';
+import { queryEachRedisNode } from '../redis-insight/each-node.ts';
+import { collapseRepeatedLogLines, LogDurationTracker, type RawLogLine } from './lines.ts';
+import { parseMongoLogLines } from './mongo-log.ts';
+import { logLinesFromErrorStats, REDIS_LOG_COMMANDS, logLinesFromRedisReplies } from './redis-log.ts';
 
 type Seen = LogsRequest['seen'];
 
 interface Part {
-  readonly lines: readonly RawLine[];
+  readonly lines: readonly RawLogLine[];
   /** Of the servers that answered. */
   readonly seen: Seen;
   readonly answered: readonly string[];
@@ -28,7 +28,7 @@ interface Part {
 
 const NOTHING: Part = { lines: [], seen: {}, answered: [], unread: [], heldSinceMs: 0 };
 
-export async function readLogs(
+export async function readServerLogs(
   session: Session,
   { sinceMs, untilMs, seen, search, isTrouble, most }: LogsRequest,
   nowMs: number,
@@ -39,7 +39,7 @@ export async function readLogs(
     session.mongo === null ? NOTHING : ofMongo(session, seen, nowMs, signal),
   ]);
   const wanted = search.toLowerCase();
-  const lines = folded(
+  const lines = collapseRepeatedLogLines(
     [...redis.lines, ...mongo.lines]
       .filter(
         ({ atMs, text, server, code, health }) =>
@@ -74,17 +74,17 @@ function unreadIn(
 }
 
 async function ofRedis(session: Session, before: Seen, nowMs: number, signal: AbortSignal): Promise<Part> {
-  const asked = await askEachNode(session, REDIS_QUESTIONS, signal);
+  const asked = await queryEachRedisNode(session, REDIS_LOG_COMMANDS, signal);
   const { answered } = asked;
   /** A server may show its slow log, and not whom it has turned away. */
   const refused = answered.flatMap(({ server, replies }) => {
     const error = replies.find((reply) => reply instanceof AppError);
     return error === undefined ? [] : [{ server, error: error.toData(), why: errorWording(error) }];
   });
-  const errors = answered.map(({ server, replies }) => errorLines(replies, server, before, nowMs));
+  const errors = answered.map(({ server, replies }) => logLinesFromErrorStats(replies, server, before, nowMs));
   return {
     lines: [
-      ...answered.flatMap(({ server, replies }) => redisLines(replies, server, nowMs)),
+      ...answered.flatMap(({ server, replies }) => logLinesFromRedisReplies(replies, server, nowMs)),
       ...errors.flatMap(({ lines }) => lines),
     ],
     seen: Object.assign({}, ...errors.map(({ seen }) => seen)) as Seen,
@@ -96,7 +96,7 @@ async function ofRedis(session: Session, before: Seen, nowMs: number, signal: Ab
 
 /** A member keeps its newest lines, and says how many it has written in all. */
 async function ofMongo(session: Session, before: Seen, nowMs: number, signal: AbortSignal): Promise<Part> {
-  const asked = await askEachMember(session, newestLog, { signal });
+  const asked = await queryEachMongoMember(session, readRecentMongoLog, { signal });
   const { answered } = asked;
   const parts = answered.map(({ server, answer }) => newLines(server, answer, before, nowMs));
   return {
@@ -107,27 +107,27 @@ async function ofMongo(session: Session, before: Seen, nowMs: number, signal: Ab
     heldSinceMs: Math.max(
       0,
       ...answered.map(({ server, answer: { lines, total } }) =>
-        total > lines.length ? (mongoLines(lines.slice(0, 1), server)[0]?.atMs ?? 0) : 0,
+        total > lines.length ? (parseMongoLogLines(lines.slice(0, 1), server)[0]?.atMs ?? 0) : 0,
       ),
     ),
   };
 }
 
-function newLines(server: string, log: NewestLog, before: Seen, nowMs: number): Pick<Part, 'lines' | 'seen'> {
+function newLines(server: string, log: RecentMongoLog, before: Seen, nowMs: number): Pick<Part, 'lines' | 'seen'> {
   const first = log.total - log.lines.length;
   const last = before[server];
   // After a restart it counts from the beginning.
   const from = last === undefined || last > log.total ? first : Math.max(last, first);
-  const spans = new Spans(before, server);
-  const news = mongoLines(log.lines.slice(from - first), server, from, spans);
-  const lost = lostSince(last, log);
+  const spans = new LogDurationTracker(before, server);
+  const news = parseMongoLogLines(log.lines.slice(from - first), server, from, spans);
+  const lost = countMissedLogLines(last, log);
   return {
     lines: lost === 0 ? news : [lostLine(server, lost, news[0]?.atMs ?? nowMs), ...news],
     seen: { [server]: log.total, ...spans.begun() },
   };
 }
 
-function lostLine(server: string, count: number, atMs: number): RawLine {
+function lostLine(server: string, count: number, atMs: number): RawLogLine {
   const health: Health = 'unknown';
   const text = sayServer(sharedText('log.lost', { count }));
   return { id: `${server} lost ${atMs}`, atMs, server, code: 'lost', health, text, tookMs: null };

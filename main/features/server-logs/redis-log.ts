@@ -3,7 +3,7 @@
 import type { Health } from '../../../shared/model/health.ts';
 import type { NodeReply } from '../redis-insight/each-node.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
-import { Spans, type RawLine } from './lines.ts';
+import { LogDurationTracker, type RawLogLine } from './lines.ts';
 
 /** Begins or contains → how bad it is, as read in the sources of 7.0. */
 const HEALTHS: readonly (readonly [words: RegExp, health: Health])[] = [
@@ -26,13 +26,13 @@ const SPANS: readonly (readonly [name: string, begins: RegExp, ends: RegExp])[] 
 
 const LINE = /^(\d+):([A-Z]) (\d{1,2} \w{3} \d{4} \d\d:\d\d:\d\d\.\d{3}) ([.\-*#]) (.*)$/;
 
-export function redisFileLines(
+export function parseRedisLogLines(
   lines: readonly string[],
   server: string,
   first = 0,
-  spans = new Spans(),
-): readonly RawLine[] {
-  return lines.flatMap((line, place): RawLine[] => {
+  spans = new LogDurationTracker(),
+): readonly RawLogLine[] {
+  return lines.flatMap((line, place): RawLogLine[] => {
     const [, , , time = '', mark, text = ''] = LINE.exec(line) ?? [];
     const atMs = Date.parse(time);
     if (Number.isNaN(atMs)) return [];
@@ -57,7 +57,7 @@ export function redisFileLines(
 }
 
 /** Asked in this order, in one round trip. */
-export const REDIS_QUESTIONS = [
+export const REDIS_LOG_COMMANDS = [
   ['SLOWLOG', 'GET', '128'],
   ['ACL', 'LOG', '128'],
   ['LATENCY', 'LATEST'],
@@ -67,13 +67,13 @@ export const REDIS_QUESTIONS = [
 const MAX_BYTES = 60;
 
 /** Values belong to the user's customers: of a command only its name and its key are told. */
-export function redisLines(
+export function logLinesFromRedisReplies(
   [slow, refused, latency]: readonly NodeReply[],
   server: string,
   nowMs: number,
-): readonly RawLine[] {
+): readonly RawLogLine[] {
   return [
-    ...rowsOf(slow).map(([id, at, micros, command]): RawLine => {
+    ...redisReplyRows(slow).map(([id, at, micros, command]): RawLogLine => {
       const [name, key] = Array.isArray(command) ? command : [];
       const tookMs = Number(micros) / 1000;
       return {
@@ -86,7 +86,7 @@ export function redisLines(
         text: [wordOf(name), wordOf(key)].filter(Boolean).join(' '),
       };
     }),
-    ...rowsOf(refused).map((row): RawLine => {
+    ...redisReplyRows(refused).map((row): RawLogLine => {
       const about = new Map(pairs(row));
       const reported = Number(wordOf(about.get('timestamp-created')));
       const atMs = reported > 0 ? reported : nowMs - Number(wordOf(about.get('age-seconds'))) * 1000;
@@ -103,7 +103,7 @@ export function redisLines(
         tookMs: null,
       };
     }),
-    ...rowsOf(latency).map(([event, at, lastMs]): RawLine => ({
+    ...redisReplyRows(latency).map(([event, at, lastMs]): RawLogLine => ({
       id: `${server} latency ${wordOf(event)} ${String(at)}`,
       atMs: Number(at) * 1000,
       server,
@@ -116,12 +116,12 @@ export function redisLines(
 }
 
 /** A kind of error that this server had not answered with before the last look. How often each comes is in its figures. */
-export function errorLines(
+export function logLinesFromErrorStats(
   replies: readonly NodeReply[],
   server: string,
   before: Readonly<Record<string, number>>,
   nowMs: number,
-): { readonly lines: readonly RawLine[]; readonly seen: Readonly<Record<string, number>> } {
+): { readonly lines: readonly RawLogLine[]; readonly seen: Readonly<Record<string, number>> } {
   const reported = Buffer.isBuffer(replies[3]) ? replies[3].toString('latin1') : '';
   const counts = [...reported.matchAll(/^errorstat_(\S+):count=(\d+)/gm)].map(
     ([, kind, count]) => [kind!, Number(count)] as const,
@@ -141,7 +141,7 @@ export function errorLines(
   };
 }
 
-export function rowsOf(reply: NodeReply | undefined): readonly (readonly NodeReply[])[] {
+export function redisReplyRows(reply: NodeReply | undefined): readonly (readonly NodeReply[])[] {
   return Array.isArray(reply) ? reply.filter((row) => Array.isArray(row)) : [];
 }
 

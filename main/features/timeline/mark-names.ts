@@ -30,7 +30,7 @@ type Found = readonly { readonly mark: ActivityMark; readonly counts: Map<string
 
 type Namer = (marks: readonly TimelineMark[], source: Source, patienceMs: number) => Promise<readonly TimelineMark[]>;
 
-export function markNamer(clock: Clock, lifetime: Lifetime): Namer {
+export function createTimelineMarkLabeller(clock: Clock, lifetime: Lifetime): Namer {
   const [known, failedMs] = [new Map<string, Found>(), new Map<string, number>()];
   const ofBulk = new Map<string, Partial<TimelineMark>>();
   const stop = new AbortController();

@@ -13,16 +13,16 @@ import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
 import type { RestoreData } from '../../runbooks/backup/restore/choice.ts';
 import { restoreWork } from '../../runbooks/backup/restore/mongo.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
-import type { Report } from './preview.ts';
+import type { PreviewProgressCallback } from './preview.ts';
 import { withMongoRestored } from '../../runbooks/backup/restore/on-scratch.ts';
 
 const SHOWN_CHARACTERS = 20_000;
 const BATCH_DOCUMENTS = 500;
 
-export async function previewMongo(
+export async function previewMongoAtTime(
   context: RunbookContext,
   asked: PreviewRequest,
-  report: Report,
+  report: PreviewProgressCallback,
 ): Promise<PreviewResult> {
   const { signal, mongo } = context;
   if (mongo === null) throw appError('not_found', 'readings.profile-no-mongodb', { name: context.profile.name });

@@ -10,13 +10,13 @@ import { SlotOwners } from '../../backup/redis/restore/slot-owners.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { changesAt, keyAt } from '../../runbooks/backup/restore/redis-state.ts';
-import { readValue } from '../redis-insight/key-details.ts';
-import type { Report } from './preview.ts';
+import { readKeyValuePage } from '../redis-insight/key-details.ts';
+import type { PreviewProgressCallback } from './preview.ts';
 
-export async function previewRedis(
+export async function previewRedisAtTime(
   context: RunbookContext,
   asked: PreviewRequest,
-  report: Report,
+  report: PreviewProgressCallback,
 ): Promise<PreviewResult> {
   const { redis, profile, signal } = context;
   if (redis === null) throw appError('not_found', 'readings.profile-no-redis', { name: profile.name });
@@ -32,11 +32,11 @@ export async function previewRedis(
   }
   const [key, database] = [Buffer.from(asked.key), databaseOf(profile, asked.redisDatabase)];
   const past = await keyAt(context, time, { key, database }, (scratch, node) =>
-    readValue(scratch.inDatabase(database), node, { key, from: '' }, signal),
+    readKeyValuePage(scratch.inDatabase(database), node, { key, from: '' }, signal),
   );
   const owners = new SlotOwners(redis);
   await owners.refresh();
-  const now = await readValue(redis.inDatabase(database), owners.of(key), { key, from: '' }, signal);
+  const now = await readKeyValuePage(redis.inDatabase(database), owners.of(key), { key, from: '' }, signal);
   const hasExpired = time.atMs + (past?.ttlMs ?? Infinity) <= context.clock.now();
   return { value: { past: past && { ...previewed(past), hasExpired }, now: now && previewed(now) } };
 }

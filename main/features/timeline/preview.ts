@@ -6,17 +6,17 @@ import { live } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 
-export type Report = (stage: PreviewState['stage'], share?: number | null) => void;
+export type PreviewProgressCallback = (stage: PreviewState['stage'], share?: number | null) => void;
 
-export async function openPreview<Result>(
+export async function openBackupPreviewStream<Result>(
   engine: Engine,
   request: { readonly profileId: string },
-  look: (context: RunbookContext, report: Report) => Promise<Result>,
+  look: (context: RunbookContext, report: PreviewProgressCallback) => Promise<Result>,
 ): Promise<OpenedStream<PreviewState<Result>>> {
   const [work, failed] = [new AbortController(), new AbortController()];
   const context = await engine.contextOf(request.profileId, work.signal);
   const state = live<PreviewState<Result>>({ stage: 'starting', share: null, result: null }, []);
-  const report: Report = (stage, share = null) =>
+  const report: PreviewProgressCallback = (stage, share = null) =>
     state.update(() => ({ stage, share: share && Math.round(share * 100) / 100, result: null }));
   const ended = look(context, report).then(
     (result) => state.update(() => ({ stage: 'done', share: null, result })),

@@ -21,7 +21,7 @@ import type { BackupCatalogue } from '../../backup/catalogue.ts';
 import { readOplogBackupStatus, readOplogSlices } from '../../backup/read-coverage.ts';
 import { readRedisSlices } from '../../backup/redis/stream/read-stream.ts';
 import type { Engine } from '../feature.ts';
-import { markNamer } from './mark-names.ts';
+import { createTimelineMarkLabeller } from './mark-names.ts';
 import { chainsOf } from '../../../shared/backups/branches.ts';
 import { mongoLane, redisLane, proofsOf } from '../../../shared/timeline/lanes.ts';
 
@@ -44,8 +44,8 @@ interface Saved extends LaneCoverage {
 
 type Reader = (backups: BackupCatalogue, asked: Asked) => Promise<Timeline>;
 
-export function timelineReader({ clock, lifetime }: Pick<Engine, 'clock' | 'lifetime'>): Reader {
-  const withNames = markNamer(clock, lifetime);
+export function createBackupTimelineReader({ clock, lifetime }: Pick<Engine, 'clock' | 'lifetime'>): Reader {
+  const withNames = createTimelineMarkLabeller(clock, lifetime);
   return async (backups, { profileId, lengthMs, toMs = clock.now(), patienceMs = PATIENCE_MS }) => {
     const [all, oplog, stream] = await Promise.all([
       backups.list(),
@@ -87,7 +87,7 @@ export function timelineReader({ clock, lifetime }: Pick<Engine, 'clock' | 'life
 }
 
 /** Joining a month of slices takes too long to do it every few seconds for nothing, so their headers are looked at first. */
-export async function recentLosses(
+export async function recentDataLossEvents(
   backups: BackupCatalogue,
   profileId: string,
   read: Reader,

@@ -1,7 +1,7 @@
 // The parts of a revert that show values: its preview, and the conflicts that a run has saved.
 
 import { parseParameters } from '../../runbook/planning.ts';
-import type { Report } from './preview.ts';
+import type { PreviewProgressCallback } from './preview.ts';
 import { DATABASE_KINDS } from '../../../shared/backups/marks.ts';
 import type { RevertPreview, RevertRow } from '../../../shared/model/revert.ts';
 import type { BackupCatalogue } from '../../backup/catalogue.ts';
@@ -15,7 +15,7 @@ import { databasesAsked } from '../../runbooks/backup/revert/selections.ts';
 export async function previewOfRevert(
   context: RunbookContext,
   parameters: Readonly<Record<string, string>>,
-  report: Report,
+  report: PreviewProgressCallback,
 ): Promise<readonly RevertPreview[]> {
   const asked = parseParameters(context.runbook('backup.revert'), parameters) as AskedRevert;
   const previews: RevertPreview[] = [];
@@ -30,7 +30,7 @@ export async function previewOfRevert(
   return previews;
 }
 
-export async function readConflicts(
+export async function readRevertConflicts(
   backups: BackupCatalogue,
   { profileId, runId, page }: Omit<UndoLogName, 'database'> & { readonly page: number },
 ): Promise<readonly RevertRow[]> {

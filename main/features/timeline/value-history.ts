@@ -2,7 +2,7 @@
 
 import { parseValue } from '../../mongo/values/parse.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
-import type { Report } from './preview.ts';
+import type { PreviewProgressCallback } from './preview.ts';
 import { DATABASE_NAMES } from '../../../shared/backups/marks.ts';
 import { earlier, later, momentOfMs, msOfMoment } from '../../../shared/backups/moment.ts';
 import type { HistoryTarget, ValueHistoryRequest } from '../../../shared/contract/timeline.ts';
@@ -32,7 +32,7 @@ const ANY_WRITE = { fromMs: 0, toMs: Infinity, kinds: WRITE_KINDS };
 export function valueHistory(
   context: RunbookContext,
   { of, days = 7, limit = 100 }: ValueHistoryRequest,
-  report: Report,
+  report: PreviewProgressCallback,
 ): Promise<ValueHistory> {
   const sinceMs = Math.max(0, Math.floor(context.clock.now() - days * DAY_MS));
   report('replaying');

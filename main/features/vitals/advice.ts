@@ -2,13 +2,16 @@
 
 import { VITALS, type Measurement, type Vital } from '../../../shared/model/ready/vitals.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
-import type { PageLoad, PageObservation } from './page-script.ts';
+import type { PageLoadMetrics, WebVitalObservation } from './page-script.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const words = wordingsOf(en, ar);
 
-export function adviceOf(loads: readonly PageLoad[], figures: Measurement['figures']): Measurement['advice'] {
+export function webVitalsAdvice(
+  loads: readonly PageLoadMetrics[],
+  figures: Measurement['figures'],
+): Measurement['advice'] {
   return VITALS.flatMap((vital) => {
     if (figures[vital]?.rating === 'good') return [];
     const sorted = loads
@@ -21,20 +24,20 @@ export function adviceOf(loads: readonly PageLoad[], figures: Measurement['figur
 }
 
 /** The part that took longest. */
-function longest({ parts }: PageObservation): readonly [part: string, tookMs: number] {
+function longest({ parts }: WebVitalObservation): readonly [part: string, tookMs: number] {
   return Object.entries(parts).toSorted(([, a], [, b]) => b - a)[0] ?? ['', 0];
 }
 
-const elementOf = ({ element }: PageObservation): string | Wording => element ?? words('unnamed');
+const elementOf = ({ element }: WebVitalObservation): string | Wording => element ?? words('unnamed');
 
 /** A file that was there long before the paint is not its cause. */
-function beforePaint(tookMs: number, { blocking, blockedMs = 0 }: PageLoad): Wording {
+function beforePaint(tookMs: number, { blocking, blockedMs = 0 }: PageLoadMetrics): Wording {
   return blocking === undefined || blockedMs < tookMs / 2
     ? words('paint.scripts', { tookMs })
     : words('paint.blocked', { tookMs, blocking });
 }
 
-const ADVICE: Readonly<Record<Vital, (seen: PageObservation, load: PageLoad) => Wording>> = {
+const ADVICE: Readonly<Record<Vital, (seen: WebVitalObservation, load: PageLoadMetrics) => Wording>> = {
   TTFB: ({ value }) => words('server', { tookMs: value }),
   FCP(seen, load) {
     const [part, tookMs] = longest(seen);

@@ -21,7 +21,7 @@ export const feature: Feature<typeof vitalsContract> = {
         const own = new AbortController();
         const tell = (running: VitalsProgress['running']): void => progress.update(() => ({ running }));
         const measured = import('./kept-measurements.ts')
-          .then((kept) => kept.measureAndKeep(engine, order, tell, AbortSignal.any([signal, own.signal])))
+          .then((kept) => kept.measureAndSaveWebVitals(engine, order, tell, AbortSignal.any([signal, own.signal])))
           .finally(() => {
             current = null;
             tell(null);
@@ -32,7 +32,7 @@ export const feature: Feature<typeof vitalsContract> = {
       'vitals.progress': () => ({ live: progress }),
       'vitals.stop': () => stop().then(() => null),
       'vitals.history': async ({ profileId }) =>
-        (await import('./kept-measurements.ts')).measurementsOf(engine, profileId),
+        (await import('./kept-measurements.ts')).readWebVitalsHistory(engine, profileId),
     };
   },
 };

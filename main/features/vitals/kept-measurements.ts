@@ -21,11 +21,11 @@ const fileOf = ({ host, fleet, reportFile }: Engine, profileId: string) =>
   });
 
 /** The oldest first. */
-export function measurementsOf(engine: Engine, profileId: string): Promise<readonly Measurement[]> {
+export function readWebVitalsHistory(engine: Engine, profileId: string): Promise<readonly Measurement[]> {
   return fileOf(engine, profileId).read();
 }
 
-export async function measureAndKeep(
+export async function measureAndSaveWebVitals(
   engine: Engine,
   { profileId, address: named, device, loads }: z.output<(typeof vitalsContract)['vitals.measure']['input']>,
   tell: (running: VitalsProgress['running']) => void,
@@ -38,8 +38,8 @@ export async function measureAndKeep(
   const address = url.href;
   const onLoad = (done: number): void => tell({ address, done, loads });
   onLoad(0);
-  const { measure } = await import('./measure.ts');
-  const measurement = await measure({ site, address, device, loads, onLoad, clock: engine.clock, signal });
+  const { measureWebVitals } = await import('./measure.ts');
+  const measurement = await measureWebVitals({ site, address, device, loads, onLoad, clock: engine.clock, signal });
   await fileOf(engine, profileId).change((kept) => [...kept, measurement].slice(-MAX_KEPT));
   return measurement;
 }

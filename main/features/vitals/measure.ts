@@ -11,11 +11,19 @@ import { isOnSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { USER_AGENTS } from '../../kit/user-agents.ts';
-import { adviceOf } from './advice.ts';
+import { webVitalsAdvice } from './advice.ts';
 import { findBrowser } from './find-browser.ts';
-import { HAS_INP, HAS_LCP, IDLE_POINT, listeningScript, PageLoad, PAINTED, REPORT } from './page-script.ts';
+import {
+  HAS_INP_SCRIPT,
+  HAS_LCP_SCRIPT,
+  SAFE_CLICK_POINT_SCRIPT,
+  webVitalsObserverScript,
+  PageLoadMetrics,
+  WAIT_FOR_PAINT_SCRIPT,
+  WEB_VITALS_REPORT_SCRIPT,
+} from './page-script.ts';
 
-export interface MeasureOrder {
+export interface MeasureWebVitalsOptions {
   readonly site: SiteTarget;
   readonly address: string;
   readonly device: Device;
@@ -43,12 +51,12 @@ const AFTER_CLICK_MS = 400;
 
 const Point = z.object({ x: z.number(), y: z.number() }).nullable();
 
-export async function measure(order: MeasureOrder): Promise<Measurement> {
+export async function measureWebVitals(order: MeasureWebVitalsOptions): Promise<Measurement> {
   const { address, device, loads, clock, signal } = order;
-  const script = await listeningScript();
+  const script = await webVitalsObserverScript();
   const browser = await launch();
   try {
-    const all: PageLoad[] = [];
+    const all: PageLoadMetrics[] = [];
     while (all.length < loads) {
       const late = (): AppError => appError('timeout', 'edge.page-late', { address, waitedMs: LOAD_MS });
       all.push(await withinTime(loadOnce(browser, script, order), { clock, timeoutMs: LOAD_MS, signal, late }));
@@ -63,7 +71,7 @@ export async function measure(order: MeasureOrder): Promise<Measurement> {
         ),
       ]),
     ) as Measurement['figures'];
-    const advice = adviceOf(all, figures);
+    const advice = webVitalsAdvice(all, figures);
     return { atMs: clock.now(), address, device, browser: browser.version(), loads, figures, advice };
   } catch (error) {
     throw error instanceof AppError ? error : appError('unreachable', 'edge.page-failed', { address, ...said(error) });
@@ -106,7 +114,7 @@ async function userAgentOf(browser: Browser): Promise<string> {
   return `${userAgent} ${USER_AGENTS.vitals}`;
 }
 
-async function loadOnce(browser: Browser, script: string, order: MeasureOrder): Promise<PageLoad> {
+async function loadOnce(browser: Browser, script: string, order: MeasureWebVitalsOptions): Promise<PageLoadMetrics> {
   const { site, address, device, clock, signal } = order;
   const context = await browser.newContext({
     ...SCREENS[device],
@@ -127,25 +135,25 @@ async function loadOnce(browser: Browser, script: string, order: MeasureOrder): 
   await page.waitForLoadState('networkidle', { timeout: QUIET_MS }).catch(() => undefined);
   const reached = new URL(page.url());
   if (!isOnSite(site, reached)) throw appError('bad_request', 'edge.not-on-site', { address: reached.origin });
-  await until(page, HAS_LCP, order);
-  await page.evaluate(PAINTED);
+  await until(page, HAS_LCP_SCRIPT, order);
+  await page.evaluate(WAIT_FOR_PAINT_SCRIPT);
   await clock.sleep(LINGER_MS, signal);
 
-  const point = Point.parse(await page.evaluate(IDLE_POINT));
+  const point = Point.parse(await page.evaluate(SAFE_CLICK_POINT_SCRIPT));
   if (point !== null) {
     // Aborted so, a navigation leaves the page as it is.
     await context.route('**', (route) => route.abort('aborted'));
     await (device === 'phone' ? page.touchscreen.tap(point.x, point.y) : page.mouse.click(point.x, point.y));
-    await until(page, HAS_INP, order);
+    await until(page, HAS_INP_SCRIPT, order);
     await clock.sleep(AFTER_CLICK_MS, signal);
   }
-  const load = PageLoad.parse(await page.evaluate(REPORT));
+  const load = PageLoadMetrics.parse(await page.evaluate(WEB_VITALS_REPORT_SCRIPT));
   await context.close();
   return load;
 }
 
 /** Not `waitForFunction`: it evaluates its text inside the page, which a content security policy forbids. */
-async function until(page: Page, condition: string, { clock, signal }: MeasureOrder): Promise<void> {
+async function until(page: Page, condition: string, { clock, signal }: MeasureWebVitalsOptions): Promise<void> {
   const endMs = clock.now() + QUIET_MS;
   while (!(await page.evaluate(condition)) && clock.now() < endMs) await clock.sleep(100, signal);
 }

@@ -7,7 +7,7 @@ const Name = z.string().transform((name) => name.slice(0, 300));
 const Amount = z.number().min(0);
 
 /** What web-vitals attributes a figure to. */
-const PageObservation = z.object({
+const WebVitalObservation = z.object({
   value: Amount,
   /** A selector. */
   element: Name.optional(),
@@ -16,10 +16,10 @@ const PageObservation = z.object({
   /** How the time is shared out, by the names of web-vitals. */
   parts: z.record(z.string(), Amount),
 });
-export type PageObservation = z.infer<typeof PageObservation>;
+export type WebVitalObservation = z.infer<typeof WebVitalObservation>;
 
-export const PageLoad = z.object({
-  seen: z.partialRecord(z.enum(['LCP', 'CLS', 'INP', 'FCP', 'TTFB']), PageObservation),
+export const PageLoadMetrics = z.object({
+  seen: z.partialRecord(z.enum(['LCP', 'CLS', 'INP', 'FCP', 'TTFB']), WebVitalObservation),
   /** The slowest of the files that the first paint had to wait for. */
   blocking: Name.optional(),
   /** From the first byte of the page to the last of that file. */
@@ -27,7 +27,7 @@ export const PageLoad = z.object({
   /** An image that reserves no room. */
   unsized: Name.optional(),
 });
-export type PageLoad = z.infer<typeof PageLoad>;
+export type PageLoadMetrics = z.infer<typeof PageLoadMetrics>;
 
 const LISTEN = `
 const seen = {};
@@ -49,13 +49,13 @@ const keep = ({ name, value, attribution: of }) => {
   webVitals['on' + name](keep, { reportAllChanges: true, durationThreshold: 16 }));`;
 
 /** Runs before the page's own scripts, and in no frame of it. */
-export async function listeningScript(): Promise<string> {
+export async function webVitalsObserverScript(): Promise<string> {
   const library = new URL('web-vitals.attribution.iife.js', import.meta.resolve('web-vitals'));
   return `if (window === top) (() => {\n${await readFile(library, 'utf8')}\n${LISTEN}\n})();`;
 }
 
 /** A point in sight where a click means nothing: no link, control or frame, and nothing that looks like one. */
-export const IDLE_POINT = `(() => {
+export const SAFE_CLICK_POINT_SCRIPT = `(() => {
   const ACTIVE = 'a,button,input,select,textarea,label,summary,form,iframe,embed,object,video,audio,canvas,' +
     '[onclick],[tabindex],[contenteditable],[role=button],[role=link],[role=tab],[role=menuitem],[role=checkbox],[role=switch]';
   for (let row = 1; row < 10; row += 1) for (let column = 1; column < 10; column += 1) {
@@ -67,13 +67,13 @@ export const IDLE_POINT = `(() => {
   return null;
 })()`;
 
-export const PAINTED = 'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))';
-export const HAS_LCP = 'window.__marsadVitals?.LCP !== undefined';
+export const WAIT_FOR_PAINT_SCRIPT = 'new Promise((done) => requestAnimationFrame(() => requestAnimationFrame(done)))';
+export const HAS_LCP_SCRIPT = 'window.__marsadVitals?.LCP !== undefined';
 /** A click is several events, and the first to be reported need not be the slow one. The page's own rough timing tells what is to come. */
-export const HAS_INP = 'window.__marsadVitals?.INP?.value >= window.__marsadClickMs / 2 - 20';
+export const HAS_INP_SCRIPT = 'window.__marsadVitals?.INP?.value >= window.__marsadClickMs / 2 - 20';
 
 /** The long frame of a click may be told only after web-vitals has reported it, so its script is looked for once more. */
-export const REPORT = `(() => {
+export const WEB_VITALS_REPORT_SCRIPT = `(() => {
   const seen = window.__marsadVitals ?? {};
   const { INP: click } = seen;
   if (click) click.resource ??= performance.getEntriesByType('long-animation-frame').flatMap((frame) => frame.scripts)

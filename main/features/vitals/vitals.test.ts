@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { spreadOf } from '../../../shared/model/ready/vitals.ts';
-import { adviceOf } from './advice.ts';
+import { webVitalsAdvice } from './advice.ts';
 import { findBrowser } from './find-browser.ts';
 import { browserPaths } from '../../kit/platform/browser-paths.ts';
 
@@ -25,7 +25,7 @@ test('advice names the longest part of the load in the middle, and says where a 
   });
   const loads = [load(9000, 'resourceLoadDuration'), load(3000, 'elementRenderDelay'), load(4100, 'resourceLoadDelay')];
   const good = spreadOf('FCP', [1]);
-  const advice = adviceOf(loads, { LCP: spreadOf('LCP', [4100]), INP: null, CLS: good, FCP: good, TTFB: good });
+  const advice = webVitalsAdvice(loads, { LCP: spreadOf('LCP', [4100]), INP: null, CLS: good, FCP: good, TTFB: good });
   assert.deepEqual(
     advice.map(({ vital }) => vital),
     ['LCP', 'INP'],
@@ -48,7 +48,7 @@ test('a file is blamed for a late paint only where it came late', () => {
   const said = (blockedMs: number) => {
     const seen = { FCP: { value: 2200, parts: { timeToFirstByte: 100, firstByteToFCP: 2100 } } };
     const figures = { LCP: good, INP: good, CLS: good, FCP: spreadOf('FCP', [2200]), TTFB: good };
-    return adviceOf([{ seen, blocking: '/a.css', blockedMs }], figures)[0]!.says.en;
+    return webVitalsAdvice([{ seen, blocking: '/a.css', blockedMs }], figures)[0]!.says.en;
   };
   assert.match(said(2000), /a\.css/);
   assert.doesNotMatch(said(40), /a\.css/);

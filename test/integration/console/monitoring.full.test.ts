@@ -7,9 +7,9 @@ import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
-import { writeFiles } from '../../../main/features/monitoring/write-files.ts';
-import { DASHBOARDS, dashboardFile } from '../../../main/features/monitoring/dashboards.ts';
-import { alertmanagerFile, rulesFile } from '../../../main/features/monitoring/files.ts';
+import { writeMonitoringFiles } from '../../../main/features/monitoring/write-files.ts';
+import { GRAFANA_DASHBOARDS, grafanaDashboardFile } from '../../../main/features/monitoring/dashboards.ts';
+import { alertmanagerFile, prometheusRulesFile } from '../../../main/features/monitoring/files.ts';
 import { queryPrometheusInstant } from '../../../main/connect/prometheus.ts';
 import { createAlertSilences } from '../../../main/alerting/alerts/silences.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
@@ -70,13 +70,13 @@ test('the programs that read the files find nothing wrong, and each rule is sile
     dataFolder: host.paths.data,
     profiles: [{ id: profileId }],
   };
-  const { checks } = await writeFiles(folder, wanted);
+  const { checks } = await writeMonitoringFiles(folder, wanted);
   for (const { command, ok, said } of checks) assert.notEqual(ok, false, `${command}: ${said}`);
   assert.deepEqual(
     checks.slice(0, 4).map(({ ok }) => ok),
     [true, true, true, true],
   ); // the others are not on every machine
-  await assert.rejects(writeFiles(folder, wanted), { code: 'conflict' });
+  await assert.rejects(writeMonitoringFiles(folder, wanted), { code: 'conflict' });
 });
 
 test('what was slow is kept with its cause and without its values', async () => {
@@ -117,7 +117,7 @@ test('a Prometheus reads all servers, every panel and rule finds its figures, an
     async () => (await queryPrometheusInstant(prometheus, 'redis_up == 1 or mongodb_up == 1')).length === 8,
   );
 
-  const asked = [rulesFile(), ...DASHBOARDS.map(dashboardFile)]
+  const asked = [prometheusRulesFile(), ...GRAFANA_DASHBOARDS.map(grafanaDashboardFile)]
     .join('\n')
     .match(/\b(redis|mongodb|marsad)_[a-z_]+\b/g)!;
   const isMetric = (name: string): boolean => !/^marsad_(redis|mongodb)$|backup_newest/.test(name); // there is no backup here
@@ -132,7 +132,9 @@ test('a Prometheus reads all servers, every panel and rule finds its figures, an
   assert.deepEqual(missing, []);
 
   // A name alone is no line in a panel: its labels have to fit, too.
-  const panels = DASHBOARDS.flatMap((dashboard) => dashboard.panels.flatMap(({ exprs }) => Object.values(exprs)));
+  const panels = GRAFANA_DASHBOARDS.flatMap((dashboard) =>
+    dashboard.panels.flatMap(({ exprs }) => Object.values(exprs)),
+  );
   for (const expr of panels.filter(isMetric)) {
     const filled = expr.replaceAll('$connection', 'Test').replaceAll('$__rate_interval', '1m');
     await waitFor(async () => (await queryPrometheusInstant(prometheus, filled)).length > 0, { what: filled });

@@ -10,7 +10,7 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import type { HistoryState } from '../../../shared/model/fleet.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { openHistoryFile } from '../../../main/features/recorder/history-file.ts';
-import { readLines } from '../../../main/features/recorder/read-history.ts';
+import { readHistorySeries } from '../../../main/features/recorder/read-history.ts';
 import { startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { clockAhead } from '../../fixtures/clocks/clock-ahead.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -130,7 +130,7 @@ test('a recorder that is killed with -9 loses no more than its last batch @full'
   const onDisk = (): number[] => {
     const file = openHistoryFile(path);
     const asked = { profileId: 'killed', figure: 'redis.clients', fromMs: startMs, toMs: Date.now() + 5000 } as const;
-    const { lines, fromMs, stepMs } = readLines(file, { ...asked, points: 2000, most: 1 });
+    const { lines, fromMs, stepMs } = readHistorySeries(file, { ...asked, points: 2000, most: 1 });
     file.close();
     return (lines[0]?.mean ?? []).flatMap((value, step) => (value === null ? [] : [fromMs + step * stepMs]));
   };

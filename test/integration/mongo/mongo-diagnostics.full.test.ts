@@ -5,9 +5,9 @@ import { cp, readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { importDiagnostics } from '../../../main/features/diagnostics/import-diagnostics.ts';
-import { readMetrics } from '../../../main/features/diagnostics/read-metrics.ts';
+import { readFtdcMetrics } from '../../../main/features/diagnostics/read-metrics.ts';
 import { openHistoryFile } from '../../../main/features/recorder/history-file.ts';
-import { readLines } from '../../../main/features/recorder/read-history.ts';
+import { readHistorySeries } from '../../../main/features/recorder/read-history.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -35,7 +35,7 @@ test('the files tell second by second what the member told then, and become its 
   const names = (await readdir(diagnostics)).filter((name) => name.startsWith('metrics.'));
   const files = await Promise.all(names.map((name) => readFile(join(diagnostics, name))));
   const seen = files.flatMap((file) =>
-    [...readMetrics(file, (name) => /^serverStatus\.(localTime|opcounters\.insert)$/.test(name))].flatMap(
+    [...readFtdcMetrics(file, (name) => /^serverStatus\.(localTime|opcounters\.insert)$/.test(name))].flatMap(
       ({ count, columns }) =>
         Array.from(
           { length: count },
@@ -70,7 +70,7 @@ test('the files tell second by second what the member told then, and become its 
     points: 1000,
     most: 10,
   } as const;
-  const [line] = readLines(file, asked).lines;
+  const [line] = readHistorySeries(file, asked).lines;
   assert.ok(Math.max(...line!.mean.map((value) => value ?? 0)) >= 0.5);
   file.close();
 });

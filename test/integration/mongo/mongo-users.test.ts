@@ -7,7 +7,7 @@ import { chmod, mkdtemp, readFile, realpath, rm, stat, writeFile } from 'node:fs
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
-import { lookAround } from '../../../main/features/exposed-secrets/look-around.ts';
+import { scanForExposedSecrets } from '../../../main/features/exposed-secrets/look-around.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
@@ -141,7 +141,7 @@ test(
     const careless = spawn('sh', ['-c', 'read line', `mongodb://shop_app:${password}@db-1/shop`], { cwd: folder });
     context.after(() => void careless.kill());
     await once(careless, 'spawn');
-    const { found } = await lookAround(Date.now());
+    const { found } = await scanForExposedSecrets(Date.now());
     assert.deepEqual(
       found
         .filter(({ where }) => where.startsWith(folder) || where === `sh (${careless.pid})`)

@@ -4,14 +4,14 @@ import assert from 'node:assert/strict';
 import { cp } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { requireAnswers } from '../../../main/features/provisioning/answers.ts';
-import { checkServer } from '../../../main/features/provisioning/check/check-server.ts';
-import { checkKit } from '../../../main/features/provisioning/check/check.ts';
-import { runTool } from '../../../main/features/provisioning/check/tools.ts';
-import { install, onLoopback } from '../../../main/features/provisioning/check/trial.ts';
-import { homeOf, layoutsOf } from '../../../main/features/provisioning/files/layout.ts';
-import { writeKit } from '../../../main/features/provisioning/kit-folder.ts';
-import { platformFiles } from '../../../main/features/provisioning/kit.ts';
+import { requireProvisioningAnswers } from '../../../main/features/provisioning/answers.ts';
+import { checkServerConfig } from '../../../main/features/provisioning/check/check-server.ts';
+import { checkProvisioningFiles } from '../../../main/features/provisioning/check/check.ts';
+import { runConfigCheckTool } from '../../../main/features/provisioning/check/tools.ts';
+import { installTrialDeployment, toLoopbackLayout } from '../../../main/features/provisioning/check/trial.ts';
+import { deploymentInstallPath, buildDeploymentLayouts } from '../../../main/features/provisioning/files/layout.ts';
+import { writeProvisioningFiles } from '../../../main/features/provisioning/kit-folder.ts';
+import { deploymentPlatformFiles } from '../../../main/features/provisioning/kit.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { startConsole } from '../../fixtures/console.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
@@ -55,34 +55,42 @@ test('each program accepts its file', async () => {
 });
 
 test('a program refuses a file that is wrong, and one that is absent is named with its command', async () => {
-  const answers = requireAnswers({ platform: 'compose', redis: 'standalone', mongo: 'none', nginx: 'no', tls: 'no' });
+  const answers = requireProvisioningAnswers({
+    platform: 'compose',
+    redis: 'standalone',
+    mongo: 'none',
+    nginx: 'no',
+    tls: 'no',
+  });
   const wrong = [
     { path: 'machines/cron/late', content: '61 * * * * root true\n' },
     { path: 'machines/systemd/odd.service', content: '[Service]\nExecStart=/bin/sh\nMemoryMux=1G\n' },
     ...(compose ? [{ path: 'compose/compose.yaml', content: 'services: { a: { image: a, secrets: [none] } }\n' }] : []),
   ];
-  const checks = await checkKit(answers, wrong, signal);
+  const checks = await checkProvisioningFiles(answers, wrong, signal);
   assert.deepEqual(
     checks.map(({ state }) => state),
     wrong.map(() => 'refused'),
   );
 
-  const layout = await onLoopback(layoutsOf(answers)[0], await servers.newFolder('trial'));
-  await install(layout);
-  await runTool({ words: ['sh', 'make-secrets.sh'], folder: homeOf(layout) }, signal);
-  const file = platformFiles(layout).find(({ path }) => path === 'redis/redis-1.conf')!;
+  const layout = await toLoopbackLayout(buildDeploymentLayouts(answers)[0], await servers.newFolder('trial'));
+  await installTrialDeployment(layout);
+  await runConfigCheckTool({ words: ['sh', 'make-secrets.sh'], folder: deploymentInstallPath(layout) }, signal);
+  const file = deploymentPlatformFiles(layout).find(({ path }) => path === 'redis/redis-1.conf')!;
   for (const [line, said] of [
     ['maxmemory 1gb', /runs with: maxmemory 1024mb/],
     ['no-such-line 1', /did not start.*no-such-line/],
   ] as const) {
-    await writeKit(homeOf(layout), [{ ...file, content: `${file.content}${line}\n` }], { replace: true });
-    const outcome = await checkServer(layout, layout.servers[0]!, signal);
+    await writeProvisioningFiles(deploymentInstallPath(layout), [{ ...file, content: `${file.content}${line}\n` }], {
+      replace: true,
+    });
+    const outcome = await checkServerConfig(layout, layout.servers[0]!, signal);
     assert.equal(outcome.state, 'refused');
     assert.match(outcome.said.en, said);
-    await writeKit(layout.root, [{ path: 'redis-1/data/redis-1.conf', content: '' }], { replace: true });
+    await writeProvisioningFiles(layout.root, [{ path: 'redis-1/data/redis-1.conf', content: '' }], { replace: true });
   }
 
-  const absent = await runTool({ words: ['no-such-program', '-t'], folder: layout.root }, signal);
+  const absent = await runConfigCheckTool({ words: ['no-such-program', '-t'], folder: layout.root }, signal);
   assert.deepEqual([absent.state, /Run: no-such-program -t$/.test(absent.said.en)], ['unchecked', true]);
 });
 

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { assetText, readPlan } from '../../../main/features/roadmap/plan-file.ts';
+import { readRoadmapAsset, parseAndLintRoadmapPlan } from '../../../main/features/roadmap/plan-file.ts';
 import type { RoadmapChange } from '../../../shared/contract/ready/roadmap.ts';
 import { tasksOf, type Roadmap } from '../../../shared/model/ready/roadmap.ts';
 import { PROFILE_ID as profileId, runRunbook, startConsole } from '../../fixtures/console.ts';
@@ -43,8 +43,8 @@ const setPolicy = (policy: string) => withRedis(node.port, (redis) => redis.conf
 
 test('the shipped plan and the template name only what exists, and a bare server proves next to nothing', async () => {
   const runbooks = (await one.app.call('runbooks.list', {})).map(({ id }) => id);
-  assert.deepEqual(readPlan(assetText('production'), { runbooks, isOwn: false }).problems, []);
-  assert.deepEqual(readPlan(assetText('template'), { runbooks, isOwn: true }).problems, []);
+  assert.deepEqual(parseAndLintRoadmapPlan(readRoadmapAsset('production'), { runbooks, isOwn: false }).problems, []);
+  assert.deepEqual(parseAndLintRoadmapPlan(readRoadmapAsset('template'), { runbooks, isOwn: true }).problems, []);
   const roadmap = await one.app.call('roadmap.check', { profileId });
   const states = statesOf(roadmap);
   assert.deepEqual(

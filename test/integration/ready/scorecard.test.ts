@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { readdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { POINTS } from '../../../main/features/scorecard/catalogue.ts';
-import { openLooks } from '../../../main/features/scorecard/looks.ts';
-import { managersPage } from '../../../main/features/scorecard/managers-page.ts';
+import { SCORECARD_POINTS } from '../../../main/features/scorecard/catalogue.ts';
+import { openScorecardHistoryStore } from '../../../main/features/scorecard/looks.ts';
+import { renderScorecardSummaryPdf } from '../../../main/features/scorecard/managers-page.ts';
 import { DAY_MS } from '../../../main/features/scorecard/point.ts';
 import { AREAS, type ScorecardReading } from '../../../shared/model/ready/scorecard.ts';
 import { changesBetween, scoreOf } from '../../../shared/views/ready/scorecard.ts';
@@ -30,13 +30,13 @@ const pagesOf = (pdf: Buffer): number => pdf.toString('latin1').match(/\/Type \/
 
 test('every area is worth 10, and every point has a trial that earns and loses it', () => {
   const worthOf = (area: string): number =>
-    POINTS.filter(({ id }) => id.startsWith(`${area}.`)).reduce((sum, { worth }) => sum + worth, 0);
+    SCORECARD_POINTS.filter(({ id }) => id.startsWith(`${area}.`)).reduce((sum, { worth }) => sum + worth, 0);
   assert.deepEqual(
     AREAS.filter((area) => worthOf(area) !== 10),
     [],
   );
   const tried = new Set(TRIALS.flatMap(({ points }) => points));
-  assert.deepEqual(POINTS.map(({ id }) => id).toSorted(), [...tried].toSorted());
+  assert.deepEqual(SCORECARD_POINTS.map(({ id }) => id).toSorted(), [...tried].toSorted());
 });
 
 test('every runbook and every place that a point can name exists', async () => {
@@ -47,7 +47,7 @@ test('every runbook and every place that a point can name exists', async () => {
   const folder = join(root, 'main/features/scorecard/areas');
   const files = (await readdir(folder, { recursive: true })).filter((file) => /(\.ts|en\.json)$/.test(file));
   const sources = await Promise.all(files.map((file) => readFile(join(folder, file), 'utf8')));
-  const all = [...sources, JSON.stringify(POINTS.map(({ remedy }) => remedy))].join('\n');
+  const all = [...sources, JSON.stringify(SCORECARD_POINTS.map(({ remedy }) => remedy))].join('\n');
   const named = (pattern: RegExp): readonly string[] => Array.from(all.matchAll(pattern), ([, name]) => name!);
   const wrong = [
     ...named(/(?:runbookId"?: ?['"]|the runbook )(\w+\.[\w-]+)/g).filter(
@@ -96,7 +96,13 @@ test('the page for managers is one page in each language, however long its words
   const { points, atMs } = await app.call('scorecard.read', { profileId });
   const long = { en: 'word '.repeat(80), ar: 'كلمة '.repeat(80) };
   const look = { atMs, points: points.map((point) => ({ ...point, title: long, risk: long })) };
-  const wordy = await managersPage({ look, before: undefined, connection: long.en, language: 'en', createdMs: atMs });
+  const wordy = await renderScorecardSummaryPdf({
+    look,
+    before: undefined,
+    connection: long.en,
+    language: 'en',
+    createdMs: atMs,
+  });
   const { content } = await app.call('scorecard.pdf', { profileId, language: 'ar' });
   assert.deepEqual([pagesOf(wordy), pagesOf(Buffer.from(content, 'base64'))], [1, 1]);
 });
@@ -104,7 +110,7 @@ test('the page for managers is one page in each language, however long its words
 test('old looks are thinned to one a day, the first stays, and a damaged one is passed over', async () => {
   const folder = await servers.newFolder('looks');
   const troubles: unknown[] = [];
-  const looks = openLooks(folder, 'shop', (error) => troubles.push(error));
+  const looks = openScorecardHistoryStore(folder, 'shop', (error) => troubles.push(error));
   const times = [1, 2, 3, DAY_MS + 1, DAY_MS + 2, ...Array.from({ length: 50 }, (_, at) => 2 * DAY_MS + at)];
   for (const atMs of times) await looks.keep({ atMs, points: [] } satisfies ScorecardReading);
   const kept = (await looks.history()).map(({ atMs }) => atMs);

@@ -12,7 +12,7 @@ import { OPLOG_SLICE_ADAPTER } from '../../../main/backup/mongo/oplog/oplog-slic
 import { readMongoPitrCoverage } from '../../../main/backup/read-coverage.ts';
 import { RESTORE_GUIDE_FILE } from '../../../main/backup/recovery/restore-guide.ts';
 import { serialiseManifest, parseManifestJson } from '../../../main/backup/set/manifest.ts';
-import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { restoreBefore } from '../../../shared/timeline/marks.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -172,7 +172,7 @@ test('an index that was only being built is not restored, and a TTL that caused 
   await invoices.deleteMany({});
   await slice(own);
   const asked = { profileId: 'bench', lengthMs: 3_600_000, patienceMs: 60_000 };
-  const { marks } = await timelineReader({ clock: own.context.clock, lifetime })(own.catalogue, asked);
+  const { marks } = await createBackupTimelineReader({ clock: own.context.clock, lifetime })(own.catalogue, asked);
   const offered = restoreBefore(marks);
   const { blocked, steps } = await own.engine.plan('bench', 'backup.restore', { ...offered, mongoTtl: 'stop' });
   assert.ok(blocked);

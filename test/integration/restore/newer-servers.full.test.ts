@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { before, test } from 'node:test';
 import type { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
-import { mongoPage } from '../../../main/features/metrics/mongo-page.ts';
+import { mongoMetricsPage } from '../../../main/features/metrics/mongo-page.ts';
 import { runRunbook, startConsole, type TestConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { findTestServer, lacksTestServer } from '../../fixtures/test-servers.ts';
@@ -125,7 +125,7 @@ test('MongoDB 8: the writes of bulkWrite are among the slow queries', { skip: la
 });
 
 test('MongoDB 8: figures that have moved keep their metrics', { skip: lacksMongo }, async () => {
-  const { text } = await mongoPage(client);
+  const { text } = await mongoMetricsPage(client);
   assert.match(text, /available_tickets\{txn_rw="write"\} \d/);
   assert.match(text, /repl_buffer_size_bytes \d/);
 });

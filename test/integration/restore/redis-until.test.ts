@@ -4,9 +4,9 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { test } from 'node:test';
 import { Cluster, Redis } from 'ioredis';
-import { previewMongo } from '../../../main/features/timeline/preview-mongo.ts';
-import { previewRedis } from '../../../main/features/timeline/preview-redis.ts';
-import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import { previewMongoAtTime } from '../../../main/features/timeline/preview-mongo.ts';
+import { previewRedisAtTime } from '../../../main/features/timeline/preview-redis.ts';
+import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { Timeline } from '../../../shared/model/timeline.ts';
 import { restoreBefore, timeBefore } from '../../../shared/timeline/marks.ts';
@@ -30,12 +30,16 @@ function connect(port: number): Redis {
 
 function timelineOf({ context }: BackupBench): Promise<Timeline> {
   const asked = { profileId: 'bench', lengthMs: 3_600_000, patienceMs: 60_000 };
-  return timelineReader({ clock: context.clock, lifetime })(context.backups, asked);
+  return createBackupTimelineReader({ clock: context.clock, lifetime })(context.backups, asked);
 }
 
 async function preview({ context }: BackupBench, request: Omit<PreviewRequest, 'profileId'>) {
   const asked = { ...request, profileId: 'bench' };
-  const result = await (asked.database === 'redis' ? previewRedis : previewMongo)(context, asked, () => undefined);
+  const result = await (asked.database === 'redis' ? previewRedisAtTime : previewMongoAtTime)(
+    context,
+    asked,
+    () => undefined,
+  );
   return { ...result, restore: restorePreviewed(asked, result) };
 }
 

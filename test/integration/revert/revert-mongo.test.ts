@@ -7,8 +7,8 @@ import { test } from 'node:test';
 import { zstdDecompressSync } from 'node:zlib';
 import { BSON, Decimal128, Long, Timestamp, type Document } from 'mongodb';
 import { createLiveDocumentAccess } from '../../../main/backup/revert/mongo/live-documents.ts';
-import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
-import { previewOfRevert, readConflicts } from '../../../main/features/timeline/revert.ts';
+import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import { previewOfRevert, readRevertConflicts } from '../../../main/features/timeline/revert.ts';
 import { valueHistory } from '../../../main/features/timeline/value-history.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { revertOf } from '../../../shared/timeline/marks.ts';
@@ -31,7 +31,7 @@ const named = (name: string, database = 'shop') => client.db(database).collectio
 const all = (name: string, database?: string) => named(name, database).find().sort('_id').toArray();
 const quiet = (): void => undefined;
 const conflictsOf = ({ run }: RunState) =>
-  readConflicts(bench.catalogue, { profileId: 'bench', runId: run.id, page: 1 });
+  readRevertConflicts(bench.catalogue, { profileId: 'bench', runId: run.id, page: 1 });
 
 async function now(): Promise<string> {
   const { operationTime } = await client
@@ -65,7 +65,7 @@ test('a bulk update is marked, and its revert keeps later writes, lists them, an
   await products.deleteOne({ _id: 3 });
   const spoilt = await all('products');
 
-  const { marks } = await timelineReader({ ...bench.context, lifetime })(bench.catalogue, {
+  const { marks } = await createBackupTimelineReader({ ...bench.context, lifetime })(bench.catalogue, {
     profileId: 'bench',
     lengthMs: 3_600_000,
     patienceMs: 60_000,
@@ -146,7 +146,7 @@ test('a dropped database comes back into the new collections, without what would
   assert.deepEqual((await users.options())['validator'], { mail: { $type: 'string' } });
   assert.equal((await db.collection('notes').options())['collation'].strength, 2);
   assert.equal((await all('mails', 'crm')).length, 3);
-  const refused = await readConflicts(bench.catalogue, { profileId: 'bench', runId: run.run.id, page: 2 });
+  const refused = await readRevertConflicts(bench.catalogue, { profileId: 'bench', runId: run.run.id, page: 2 });
   assert.deepEqual(
     [...(await conflictsOf(run)), ...refused].map(({ id, outcome, reason }) => [id, reason ?? outcome]),
     [

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Redis } from 'ioredis';
 import { createLiveKeyAccess } from '../../../main/backup/revert/redis/live-keys.ts';
-import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
-import { readConflicts } from '../../../main/features/timeline/revert.ts';
+import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import { readRevertConflicts } from '../../../main/features/timeline/revert.ts';
 import { valueHistory } from '../../../main/features/timeline/value-history.ts';
 import { revertOf } from '../../../shared/timeline/marks.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
@@ -40,7 +40,7 @@ async function windowOf(mistake: () => Promise<unknown>): Promise<{ from: string
 
 test('a bulk write is marked, and its revert keeps a good write in the middle of it', async () => {
   await redis.multi(prices.map((key, index) => ['set', key, index === 250 ? 'good' : '0'])).exec();
-  const read = timelineReader({ ...bench.context, lifetime });
+  const read = createBackupTimelineReader({ ...bench.context, lifetime });
   const mark = await waitFor(async () =>
     (await read(bench.catalogue, { profileId: 'bench', lengthMs: 3_600_000 })).marks.find(({ families }) => families),
   );
@@ -85,7 +85,7 @@ test('members are merged, and an expiry comes back unless it would take later wr
   assert.equal(run.status, 'incomplete', run.error?.message);
   assert.deepEqual(await state(), [['1', '20', '30'], -1, ['x', null, null], ['a'], ['a', '-inf', 'b', '6']]);
   assert.deepEqual([(await redis.ttl('session')) > 8000, await redis.ttl('tags')], [true, -1]);
-  const conflicts = await readConflicts(bench.catalogue, { profileId: 'bench', runId: run.id, page: 1 });
+  const conflicts = await readRevertConflicts(bench.catalogue, { profileId: 'bench', runId: run.id, page: 1 });
   assert.deepEqual(
     conflicts.map(({ id, field, outcome }) => `${id} ${field} ${outcome}`),
     ['cart b conflict', 'cart (TTL) conflict', 'gone  deleted', 'ranks b conflict'],

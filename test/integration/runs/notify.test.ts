@@ -25,8 +25,8 @@ import { createUrlCredentialStore } from '../../../main/alerting/notifications/u
 import { memoryKeystore } from '../../../main/settings/secret-scopes.ts';
 import { postWebhook } from '../../../main/alerting/notifications/webhook.ts';
 import { openHistoryFile } from '../../../main/features/recorder/history-file.ts';
-import { createRecording } from '../../../main/features/recorder/recording.ts';
-import { lastPeriod } from '../../../main/features/reports/reports.ts';
+import { createHistoryBatchWriter } from '../../../main/features/recorder/recording.ts';
+import { lastReportPeriod } from '../../../main/features/reports/reports.ts';
 import { appError } from '../../../main/kit/app-error.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
@@ -362,8 +362,8 @@ test('the report of the week that is over is mailed once, as a PDF in each langu
   });
   await first.own.dispose();
   const file = openHistoryFile(join(home, 'data', 'history', 'history.db'));
-  const recording = createRecording(file, first.console.profileId);
-  const { fromMs } = lastPeriod('week', Date.now());
+  const recording = createHistoryBatchWriter(file, first.console.profileId);
+  const { fromMs } = lastReportPeriod('week', Date.now());
   for (let second = 0; second < 120; second += 1)
     recording.add(fromMs + second * 1000, 1000, [['console.tookMs', [['console', 5]]]]);
   recording.end();

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { createS3Client } from '../../../main/backup/stores/bucket/s3-client.ts';
 import { awsCredentialsProvider } from '../../../main/connect/sign-in/aws.ts';
-import { settleBareLogin } from '../../../main/features/fleet/bare-login.ts';
+import { resolveAmbiguousUrlLogin } from '../../../main/features/fleet/bare-login.ts';
 import { followPrompts, signInPrompts } from '../../../main/kit/sign-in-prompts.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { askServer } from '../../../main/kubernetes/ask-servers.ts';
@@ -75,7 +75,7 @@ test('the server says whether the word before the @ is a user or a password', as
       stores: [],
       redis: { seeds: [`127.0.0.1:${node.port}`], username, asksPassword: false },
     };
-    return settleBareLogin({ app }, { profile, secrets }, from).then(
+    return resolveAmbiguousUrlLogin({ app }, { profile, secrets }, from).then(
       (settled) => settled.profile.redis.username,
       ({ text }) => text.key,
     );

@@ -3,7 +3,7 @@
 import { runSliceHousekeeping } from '../../../main/backup/continuous/housekeeping.ts';
 import type { BackupSliceAdapter } from '../../../main/backup/continuous/slice-kind.ts';
 import { withWorkerPool } from '../../../main/backup/workers/worker-pool.ts';
-import { timelineReader } from '../../../main/features/timeline/read-timeline.ts';
+import { createBackupTimelineReader } from '../../../main/features/timeline/read-timeline.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { restoreBefore } from '../../../shared/timeline/marks.ts';
 import type { BackupBench, Parameters } from '../../integration/backup-bench.ts';
@@ -77,7 +77,7 @@ export async function offeredRestore(
   lifetime: Lifetime,
 ): Promise<Parameters> {
   const asked = { profileId: 'bench', lengthMs: 3_600_000, patienceMs: 60_000 };
-  const [mark] = (await timelineReader({ clock, lifetime })(catalogue, asked)).marks;
+  const [mark] = (await createBackupTimelineReader({ clock, lifetime })(catalogue, asked)).marks;
   if (!mark?.isRestorable) throw new Error('the timeline offers no restore');
   return restoreBefore([mark]);
 }

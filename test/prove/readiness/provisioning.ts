@@ -5,17 +5,22 @@ import assert from 'node:assert/strict';
 import { randomInt } from 'node:crypto';
 import { readFile } from 'node:fs/promises';
 import { Redis } from 'ioredis';
-import { requireAnswers } from '../../../main/features/provisioning/answers.ts';
-import { checkKit } from '../../../main/features/provisioning/check/check.ts';
-import { mongoClient, passwordOf, redisClient, secretOf } from '../../../main/features/provisioning/check/trial.ts';
+import { requireProvisioningAnswers } from '../../../main/features/provisioning/answers.ts';
+import { checkProvisioningFiles } from '../../../main/features/provisioning/check/check.ts';
 import {
-  addressesOf,
-  serversOf,
+  connectProvisionedMongo,
+  readProvisionedPassword,
+  connectProvisionedRedis,
+  provisionedSecretPath,
+} from '../../../main/features/provisioning/check/trial.ts';
+import {
+  joinServerAddresses,
+  provisionedServersOfKind,
   type DeploymentLayout,
   type ProvisionedServer,
 } from '../../../main/features/provisioning/files/layout.ts';
-import { kitFiles } from '../../../main/features/provisioning/kit.ts';
-import { thisProgram } from '../../../main/features/schedules/units.ts';
+import { buildProvisioningFiles } from '../../../main/features/provisioning/kit.ts';
+import { currentLaunchConfig } from '../../../main/features/schedules/units.ts';
 import { firstState } from '../../../main/kit/within-time.ts';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
 import { findMonitoring } from '../../../main/lab/servers/monitoring.ts';
@@ -48,7 +53,7 @@ async function say(
   words: string,
   username?: string,
 ): Promise<unknown> {
-  const client = await redisClient(layout, server, username);
+  const client = await connectProvisionedRedis(layout, server, username);
   const [name, ...rest] = words.split(' ');
   return client.call(name!, ...rest).finally(() => client.disconnect());
 }
@@ -67,9 +72,9 @@ async function isAsTheKitSays({ app, profileId }: TestConsole, layout: Deploymen
 const cluster: Trial = async (servers, tell) => {
   const deployed = await deploy(servers, { ...inContainers(), redis: 'cluster', mongo: 'none' });
   const { layout } = deployed;
-  const nodes = serversOf(layout, 'redis');
+  const nodes = provisionedServersOfKind(layout, 'redis');
   const marsad = await consoleOn(servers, layout);
-  await runRunbook(marsad, 'redis.create-cluster', { servers: addressesOf(nodes), replicas: '1' });
+  await runRunbook(marsad, 'redis.create-cluster', { servers: joinServerAddresses(nodes), replicas: '1' });
   const copies = async () => (await Promise.all(nodes.map((node) => say(layout, node, 'INFO replication')))).join();
   await soon('three replicas copy', async () => (await copies()).match(/master_link_status:up/g)?.length === 3);
   assert.match(String(await say(layout, nodes[0]!, 'CLUSTER INFO')), /cluster_state:ok/);
@@ -104,7 +109,7 @@ const watched: Trial = async (servers, tell) => {
     sentinels: places.slice(3).join(),
   });
   const { layout, running } = deployed;
-  const [nodes, sentinels] = [serversOf(layout, 'redis'), serversOf(layout, 'sentinel')];
+  const [nodes, sentinels] = [provisionedServersOfKind(layout, 'redis'), provisionedServersOfKind(layout, 'sentinel')];
   for (const sentinel of sentinels) {
     const known = async () => String(await say(layout, sentinel, 'SENTINEL MASTER mymaster'));
     await soon('the Sentinels know all', async () => /num-slaves,2,num-other-sentinels,2/.test(await known()));
@@ -122,8 +127,8 @@ const watched: Trial = async (servers, tell) => {
     `a gap on one Sentinel, closed by redis.sentinel-set; none of ${await searchSecrets(deployed)} passwords in a file or process`,
   );
 
-  const tls = { ca: await readFile(secretOf(layout, 'ca.pem')) };
-  const sentinelPassword = await passwordOf(layout, 'sentinel-app');
+  const tls = { ca: await readFile(provisionedSecretPath(layout, 'ca.pem')) };
+  const sentinelPassword = await readProvisionedPassword(layout, 'sentinel-app');
   const application = new Redis({
     name: 'mymaster',
     sentinels: sentinels.map(({ host, port }) => ({ host, port })),
@@ -133,7 +138,7 @@ const watched: Trial = async (servers, tell) => {
     sentinelTLS: tls,
     enableTLSForSentinelMode: true,
     username: 'app',
-    password: await passwordOf(layout, 'redis-app'),
+    password: await readProvisionedPassword(layout, 'redis-app'),
     tls,
     commandTimeout: 2000,
   }).on('error', () => undefined);
@@ -154,11 +159,14 @@ const watched: Trial = async (servers, tell) => {
 const replicaSet: Trial = async (servers, tell) => {
   const deployed = await deploy(servers, { ...inContainers(), redis: 'none' });
   const { layout } = deployed;
-  const members = serversOf(layout, 'mongod');
+  const members = provisionedServersOfKind(layout, 'mongod');
   await firstStart(layout);
   await firstStart(layout);
   const signedIn = async (key: string, username: string, member = members[0]!) => {
-    const client = await mongoClient(layout, member, { username, password: await passwordOf(layout, `mongo-${key}`) });
+    const client = await connectProvisionedMongo(layout, member, {
+      username,
+      password: await readProvisionedPassword(layout, `mongo-${key}`),
+    });
     servers.lifetime.add(() => client.close());
     return client;
   };
@@ -229,9 +237,14 @@ const strangers: Trial = async (servers, tell) => {
 const programs: Trial = async (_, tell) => {
   await Promise.all([findLogrotate(), findSystemd(), findCompose(), findMonitoring()]);
   const check = async (given: Readonly<Record<string, string>>): Promise<string> => {
-    const answers = requireAnswers(given);
-    const files = kitFiles(answers, { program: thisProgram(), dataFolder: '/data', profileId: 'shop', schedules: [] });
-    const checks = await checkKit(answers, files, new AbortController().signal);
+    const answers = requireProvisioningAnswers(given);
+    const files = buildProvisioningFiles(answers, {
+      program: currentLaunchConfig(),
+      dataFolder: '/data',
+      profileId: 'shop',
+      schedules: [],
+    });
+    const checks = await checkProvisioningFiles(answers, files, new AbortController().signal);
     assert.deepEqual(
       checks.filter(({ state }) => state === 'refused'),
       [],

@@ -1,7 +1,7 @@
 // Proof: for each point of the scorecard, one state of real servers earns it and another loses it.
 // `--only scorecard/backup` runs the trials whose name or points match.
 
-import { POINTS } from '../../../main/features/scorecard/catalogue.ts';
+import { SCORECARD_POINTS } from '../../../main/features/scorecard/catalogue.ts';
 import { evidenceOf, runTrial } from '../../fixtures/point-trials.ts';
 import { Unavailable } from '../../runner/unavailable.ts';
 import { verdictOf, type Prove } from '../proof.ts';
@@ -27,10 +27,11 @@ export const prove: Prove = async (_count, { only } = {}) => {
       rows.push([`FAILED: ${trial.name}: ${error instanceof Error ? error.stack : String(error)}`]);
     }
   }
-  const unshown = only === undefined && notRun.length === 0 ? POINTS.filter(({ id }) => !shown.has(id)).length : 0;
+  const unshown =
+    only === undefined && notRun.length === 0 ? SCORECARD_POINTS.filter(({ id }) => !shown.has(id)).length : 0;
   return {
     rows,
-    closing: `${shown.size} of ${POINTS.length} points were earned and lost; ${failed} of ${chosen.length} trials failed.`,
+    closing: `${shown.size} of ${SCORECARD_POINTS.length} points were earned and lost; ${failed} of ${chosen.length} trials failed.`,
     ...verdictOf(chosen.length - notRun.length, failed + unshown, notRun),
   };
 };

@@ -10,7 +10,7 @@ import { runSession, type AppSession } from '../../../terminal/session.ts';
 import { table } from '../../../terminal/table.ts';
 import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
 import { terminalWords } from '../../../terminal/words.ts';
-import { problemLine, readSource } from '../../../features/runbooks/command.ts';
+import { formatRunbookFileProblem, readSourceFileArgument } from '../../../features/runbooks/command.ts';
 import ar from './ar.json' with { type: 'json' };
 import { formatExerciseAttempt, localiseExerciseText, schoolStateJsonShape } from './attempt-lines.ts';
 import { valueOf } from '../../../kit/files/user-file.ts';
@@ -85,7 +85,7 @@ async function answer({ app }: AppSession, { file }: Options, ids: readonly stri
   if (stepId === undefined) throw appError('not_found', 'school.no-attempt');
   return app.call('school.answer', {
     stepId,
-    answer: file === undefined ? [...ids] : valueOf(await readSource(file, 'code'), file),
+    answer: file === undefined ? [...ids] : valueOf(await readSourceFileArgument(file, 'code'), file),
   });
 }
 
@@ -113,7 +113,9 @@ function addList(school: Command): void {
           [session ?? '', id, minutes, best ?? '', localiseExerciseText(title)].map(String),
         ),
       ),
-      ...broken.flatMap(({ fileName, problems }) => problems.map((problem) => problemLine(fileName, problem))),
+      ...broken.flatMap(({ fileName, problems }) =>
+        problems.map((problem) => formatRunbookFileProblem(fileName, problem)),
+      ),
       ...['', t('ownFolder', { folder })],
     ],
   });
@@ -132,7 +134,7 @@ function addCheck(school: Command): void {
     async read({ app, signal }, _, paths) {
       const files = await Promise.all(
         paths.map(async (file) => {
-          const { value: source, fault } = await readSource(file, 'runbook');
+          const { value: source, fault } = await readSourceFileArgument(file, 'runbook');
           if (fault === undefined) return { file, ...(await app.call('school.checkFile', { source })) };
           const { problemOf } = await import('../../../runbook-files/read-file.ts');
           return { file, problems: [problemOf(fault)] };
@@ -145,7 +147,9 @@ function addCheck(school: Command): void {
     lines: ({ files, state }) =>
       state === null
         ? files.flatMap(({ file, problems }) =>
-            problems.length === 0 ? [t('noFault', { file })] : problems.map((problem) => problemLine(file, problem)),
+            problems.length === 0
+              ? [t('noFault', { file })]
+              : problems.map((problem) => formatRunbookFileProblem(file, problem)),
           )
         : formatExerciseAttempt(state),
     exitCode: ({ files, state }) =>

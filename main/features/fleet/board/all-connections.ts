@@ -15,7 +15,7 @@ import { EXIT, type ExitCode } from '../../../terminal/exit-codes.ts';
 import { secretsOf } from '../../../terminal/passwords.ts';
 import { requireReadable, stateOf, type AppSession } from '../../../terminal/session.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
-import { nextReading, readAtLine, untilInterrupted } from './watch.ts';
+import { awaitNextFleetState, formatLastReadTime, repeatUntilInterrupted } from './watch.ts';
 import ar from '../ar.json' with { type: 'json' };
 import en from '../en.json' with { type: 'json' };
 
@@ -62,10 +62,10 @@ export async function showAllConnections(session: AppSession, keepsWatching: boo
     session.printer.result(jsonOf(readings), () => linesOf(readings));
     return readings.some(({ fleet }) => fleet === null || isCriticalOrUnread(fleet)) ? EXIT.critical : EXIT.done;
   }
-  return untilInterrupted(session, async () => {
-    session.printer.frame(jsonOf(readings), () => [readAtLine(Date.now()), ...linesOf(readings)]);
+  return repeatUntilInterrupted(session, async () => {
+    session.printer.frame(jsonOf(readings), () => [formatLastReadTime(Date.now()), ...linesOf(readings)]);
     const next = readings.map(({ row, fleet }) =>
-      read(row, () => (fleet ? nextReading(session, fleet) : firstReading(session, row))),
+      read(row, () => (fleet ? awaitNextFleetState(session, fleet) : firstReading(session, row))),
     );
     // Connections that fail at once must not make it spin.
     [readings] = await Promise.all([Promise.all(next), delay(MIN_FRAME_MS, undefined, { signal: session.signal })]);

@@ -15,7 +15,7 @@ const t = terminalWords(en, ar);
 const NEXT_READING_MS = 300_000;
 
 /** Ctrl-C is how it is meant to end, and so is a reader that went away, as `head` does. */
-export async function untilInterrupted({ signal }: AppSession, frame: () => Promise<void>): Promise<ExitCode> {
+export async function repeatUntilInterrupted({ signal }: AppSession, frame: () => Promise<void>): Promise<ExitCode> {
   try {
     while (!signal.aborted && !unread.aborted) await frame();
   } catch (error) {
@@ -24,7 +24,7 @@ export async function untilInterrupted({ signal }: AppSession, frame: () => Prom
   return EXIT.done;
 }
 
-export function nextReading(session: AppSession, { profile, clock }: FleetState): Promise<FleetState> {
+export function awaitNextFleetState(session: AppSession, { profile, clock }: FleetState): Promise<FleetState> {
   return stateOf(
     session,
     'fleet.watch',
@@ -35,6 +35,6 @@ export function nextReading(session: AppSession, { profile, clock }: FleetState)
 }
 
 /** A frame that stands still must not pass for the present. */
-export function readAtLine(atMs: number): string {
+export function formatLastReadTime(atMs: number): string {
   return style('dim', t('watch.readAt', { atMs }));
 }

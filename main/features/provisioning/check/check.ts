@@ -10,21 +10,27 @@ import { inBoth } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import { system } from '../../../kit/platform/system.ts';
-import { CHECKS } from '../../monitoring/write-files.ts';
+import { MONITORING_CHECK_COMMANDS } from '../../monitoring/write-files.ts';
 import type { ProvisioningAnswers } from '../answers.ts';
-import { configOf, homeOf, layoutsOf, serversOf, type DeploymentLayout } from '../files/layout.ts';
-import { UPSTREAM_FILE } from '../files/nginx-conf.ts';
+import {
+  serverConfigPath,
+  deploymentInstallPath,
+  buildDeploymentLayouts,
+  provisionedServersOfKind,
+  type DeploymentLayout,
+} from '../files/layout.ts';
+import { NGINX_UPSTREAM_PATH } from '../files/nginx-conf.ts';
 import { logrotateFile } from '../files/units.ts';
-import { writeKit } from '../kit-folder.ts';
-import { kitWords } from '../words.ts';
-import { checkServer, programHere, type ServerCheckOutcome } from './check-server.ts';
-import { checkCompose, checkCron, runTool, unchecked } from './tools.ts';
-import { handSecrets, install, onLoopback } from './trial.ts';
+import { writeProvisioningFiles } from '../kit-folder.ts';
+import { provisioningWording } from '../words.ts';
+import { checkServerConfig, findInstalledProgram, type ConfigCheckOutcome } from './check-server.ts';
+import { checkComposeFile, checkCronFile, runConfigCheckTool, skippedConfigCheck } from './tools.ts';
+import { stageServerSecrets, installTrialDeployment, toLoopbackLayout } from './trial.ts';
 
 const AT_ONCE = 2;
 
 /** In the order of `files`. What no program reads, such as the README, is left out. */
-export async function checkKit(
+export async function checkProvisioningFiles(
   answers: ProvisioningAnswers,
   files: readonly KitFile[],
   signal: AbortSignal,
@@ -33,10 +39,10 @@ export async function checkKit(
   const root = await realpath(await mkdtemp(join(tmpdir(), 'marsad-kit-')));
   try {
     const kit = join(root, 'kit');
-    await writeKit(kit, files);
-    const outcomes = new Map<string, ServerCheckOutcome>();
-    for (const layout of layoutsOf(answers)) {
-      const tried = await tryPlatform(await onLoopback(layout, join(root, layout.platform)), signal);
+    await writeProvisioningFiles(kit, files);
+    const outcomes = new Map<string, ConfigCheckOutcome>();
+    for (const layout of buildDeploymentLayouts(answers)) {
+      const tried = await tryPlatform(await toLoopbackLayout(layout, join(root, layout.platform)), signal);
       for (const [file, outcome] of tried) outcomes.set(`${layout.platform}/${file}`, outcome);
     }
     const checks = await atOnce(
@@ -58,28 +64,29 @@ export async function checkKit(
 async function tryPlatform(
   layout: DeploymentLayout,
   signal: AbortSignal,
-): Promise<ReadonlyMap<string, ServerCheckOutcome>> {
-  const folder = homeOf(layout);
-  await install(layout);
-  const hasOpenssl = (await runTool({ words: ['openssl', 'version'], folder }, signal)).state !== 'unchecked';
+): Promise<ReadonlyMap<string, ConfigCheckOutcome>> {
+  const folder = deploymentInstallPath(layout);
+  await installTrialDeployment(layout);
+  const hasOpenssl =
+    (await runConfigCheckTool({ words: ['openssl', 'version'], folder }, signal)).state !== 'unchecked';
   const secrets = hasOpenssl
-    ? await runTool({ words: ['sh', 'make-secrets.sh'], folder }, signal)
-    : unchecked('openssl', 'sh make-secrets.sh');
-  const withoutSecrets: ServerCheckOutcome = {
+    ? await runConfigCheckTool({ words: ['sh', 'make-secrets.sh'], folder }, signal)
+    : skippedConfigCheck('openssl', 'sh make-secrets.sh');
+  const withoutSecrets: ConfigCheckOutcome = {
     program: 'openssl',
     state: 'unchecked',
-    said: kitWords('check.noSecrets'),
+    said: provisioningWording('check.noSecrets'),
   };
   const outcomes = new Map([['make-secrets.sh', secrets]]);
-  const servers = serversOf(layout, 'redis', 'sentinel', 'mongod', 'nginx');
+  const servers = provisionedServersOfKind(layout, 'redis', 'sentinel', 'mongod', 'nginx');
   await atOnce(
     servers,
     AT_ONCE,
     async (server) => {
-      const check = server.kind === 'nginx' ? checkNginx : checkServer;
+      const check = server.kind === 'nginx' ? checkNginx : checkServerConfig;
       const outcome = secrets.state === 'accepted' ? await check(layout, server, signal) : withoutSecrets;
-      outcomes.set(configOf(server), outcome);
-      if (server.kind === 'nginx') outcomes.set(UPSTREAM_FILE, outcome);
+      outcomes.set(serverConfigPath(server), outcome);
+      if (server.kind === 'nginx') outcomes.set(NGINX_UPSTREAM_PATH, outcome);
     },
     signal,
   );
@@ -89,18 +96,21 @@ async function tryPlatform(
     await writeFile(join(folder, file), logrotateFile(layout, `${uid} ${gid}`));
     const words = ['logrotate', '--debug', '--state', join(layout.root, 'state'), file];
     const shown = `logrotate --debug ${file}`;
-    outcomes.set(file, await runTool({ words, folder, shown, complaint: /^(?:error|warning): \S+:\d+ / }, signal));
+    outcomes.set(
+      file,
+      await runConfigCheckTool({ words, folder, shown, complaint: /^(?:error|warning): \S+:\d+ / }, signal),
+    );
   }
   return outcomes;
 }
 
-const checkNginx: typeof checkServer = async (layout, server, signal) => {
-  const shown = `nginx -t -c ${homeOf({ ...layout, root: '' })}/${configOf(server)}`;
-  const found = await programHere('nginx');
-  await handSecrets(layout, server);
-  const folder = homeOf(layout);
-  const words = [found?.path ?? 'nginx', '-t', '-e', 'stderr', '-c', join(folder, configOf(server))];
-  return runTool({ words, folder, shown }, signal);
+const checkNginx: typeof checkServerConfig = async (layout, server, signal) => {
+  const shown = `nginx -t -c ${deploymentInstallPath({ ...layout, root: '' })}/${serverConfigPath(server)}`;
+  const found = await findInstalledProgram('nginx');
+  await stageServerSecrets(layout, server);
+  const folder = deploymentInstallPath(layout);
+  const words = [found?.path ?? 'nginx', '-t', '-e', 'stderr', '-c', join(folder, serverConfigPath(server))];
+  return runConfigCheckTool({ words, folder, shown }, signal);
 };
 
 /** The files that are read as they are. Null: no program reads it. */
@@ -108,29 +118,32 @@ async function checkFile(
   kit: string,
   { path, content }: KitFile,
   signal: AbortSignal,
-): Promise<ServerCheckOutcome | null> {
+): Promise<ConfigCheckOutcome | null> {
   const [top = '', ...rest] = path.split('/');
   const [folder, inside] = [join(kit, top), rest.join('/')];
   if (/\.(?:service|timer)$/.test(path)) {
     // A line that it does not know is only a warning to it.
     const complaint = new RegExp(`${inside}:\\d+: `);
-    return runTool({ words: ['systemd-analyze', 'verify', '--man=no', `./${inside}`], folder, complaint }, signal);
+    return runConfigCheckTool(
+      { words: ['systemd-analyze', 'verify', '--man=no', `./${inside}`], folder, complaint },
+      signal,
+    );
   }
-  if (inside === 'compose.yaml') return checkCompose(folder, signal);
-  if (inside.startsWith('cron/') || inside.endsWith('.crontab')) return checkCron(content);
-  if (inside.endsWith('.sh')) return runTool({ words: ['sh', '-n', inside], folder }, signal);
+  if (inside === 'compose.yaml') return checkComposeFile(folder, signal);
+  if (inside.startsWith('cron/') || inside.endsWith('.crontab')) return checkCronFile(content);
+  if (inside.endsWith('.sh')) return runConfigCheckTool({ words: ['sh', '-n', inside], folder }, signal);
   if (inside.endsWith('.js')) return checkScript(content);
   if (inside.startsWith('dashboards/'))
-    return { program: 'Grafana', state: 'unchecked', said: kitWords('check.grafana') };
-  const words = top === 'monitoring' ? CHECKS.find((each) => each.at(-1) === inside) : undefined;
-  return words === undefined ? null : runTool({ words, folder }, signal);
+    return { program: 'Grafana', state: 'unchecked', said: provisioningWording('check.grafana') };
+  const words = top === 'monitoring' ? MONITORING_CHECK_COMMANDS.find((each) => each.at(-1) === inside) : undefined;
+  return words === undefined ? null : runConfigCheckTool({ words, folder }, signal);
 }
 
 /** Only its syntax can be told without mongosh, and that is less than "accepted". */
-function checkScript(content: string): ServerCheckOutcome {
+function checkScript(content: string): ConfigCheckOutcome {
   try {
     void new Script(content);
-    return { program: 'mongosh', state: 'unchecked', said: kitWords('check.script') };
+    return { program: 'mongosh', state: 'unchecked', said: provisioningWording('check.script') };
   } catch (error) {
     return { program: 'mongosh', state: 'refused', said: inBoth(() => String(error)) };
   }

@@ -8,15 +8,15 @@ import { inBoth } from '../../../../shared/text.ts';
 import { shellLine } from '../../../kit/process/shell-words.ts';
 import type { CondaPackage } from '../../../lab/programs/conda-forge.ts';
 import { programsFolder } from '../../../lab/programs/programs.ts';
-import { kitWords } from '../words.ts';
-import type { ServerCheckOutcome } from './check-server.ts';
+import { provisioningWording } from '../words.ts';
+import type { ConfigCheckOutcome } from './check-server.ts';
 
 const run = promisify(execFile);
 
 /** The one that the tests bring. */
-export const COMPOSE_PACKAGE: CondaPackage = { name: 'docker-compose', version: '5.5.1' };
+export const COMPOSE_CONDA_PACKAGE: CondaPackage = { name: 'docker-compose', version: '5.5.1' };
 
-export interface CheckTool {
+export interface ConfigCheckTool {
   readonly words: readonly string[];
   readonly folder: string;
   /** What a person types, where that is another command. */
@@ -26,13 +26,13 @@ export interface CheckTool {
 }
 
 /** Also where only root looks, and where the lab and the tests keep what they have fetched. */
-export function toolEnvironment(): NodeJS.ProcessEnv {
+export function configCheckToolEnvironment(): NodeJS.ProcessEnv {
   const own = programsFolder();
   const [logrotate, systemd] = [join(own, 'unpacked/logrotate'), join(own, 'unpacked/systemd')];
   const folders = [
     ...(process.env['PATH'] ?? '').split(delimiter).filter((folder) => folder.startsWith('/')),
     ...['/usr/sbin', join(own, 'unpacked/monitoring/usr/bin'), join(logrotate, 'usr/sbin'), join(systemd, 'usr/bin')],
-    join(own, 'conda-forge', `${COMPOSE_PACKAGE.name}-${COMPOSE_PACKAGE.version}`, 'bin'),
+    join(own, 'conda-forge', `${COMPOSE_CONDA_PACKAGE.name}-${COMPOSE_CONDA_PACKAGE.version}`, 'bin'),
   ];
   const inLib = (root: string, folder: string): string[] => [join(root, 'usr/lib', folder), join(root, 'lib', folder)];
   const triplet = `${process.arch === 'arm64' ? 'aarch64' : 'x86_64'}-linux-gnu`;
@@ -47,27 +47,32 @@ export function toolEnvironment(): NodeJS.ProcessEnv {
   };
 }
 
-export function unchecked(program: string, command: string): ServerCheckOutcome {
-  return { program, state: 'unchecked', said: kitWords('check.run', { command }) };
+export function skippedConfigCheck(program: string, command: string): ConfigCheckOutcome {
+  return { program, state: 'unchecked', said: provisioningWording('check.run', { command }) };
 }
 
-export async function runTool(
-  { words, folder, shown, complaint }: CheckTool,
+export async function runConfigCheckTool(
+  { words, folder, shown, complaint }: ConfigCheckTool,
   signal: AbortSignal,
-): Promise<ServerCheckOutcome> {
+): Promise<ConfigCheckOutcome> {
   const [path = '', ...rest] = words;
   const [program, command] = [basename(path), shown ?? shellLine(words)];
-  const refused = (lines: readonly string[]): ServerCheckOutcome => ({
+  const refused = (lines: readonly string[]): ConfigCheckOutcome => ({
     program,
     state: 'refused',
     said: inBoth(() => lines.slice(-5).join('\n')),
   });
   try {
-    const { stdout, stderr } = await run(path, rest, { cwd: folder, env: toolEnvironment(), timeout: 300_000, signal });
+    const { stdout, stderr } = await run(path, rest, {
+      cwd: folder,
+      env: configCheckToolEnvironment(),
+      timeout: 300_000,
+      signal,
+    });
     const faults = `${stdout}${stderr}`.split('\n').filter((line) => complaint?.test(line));
     return faults.length > 0
       ? refused(faults)
-      : { program, state: 'accepted', said: kitWords('check.ran', { command }) };
+      : { program, state: 'accepted', said: provisioningWording('check.ran', { command }) };
   } catch (error) {
     signal.throwIfAborted();
     const {
@@ -77,21 +82,22 @@ export async function runTool(
       stderr = '',
     } = error as Error & Partial<Record<'code' | 'stdout' | 'stderr', string>>;
     return code === 'ENOENT'
-      ? unchecked(program, command)
+      ? skippedConfigCheck(program, command)
       : refused((`${stdout}${stderr}`.trim() || message).split('\n'));
   }
 }
 
 /** Compose is a part of Docker's client, or a program of its own. Neither needs an engine for this. */
-export async function checkCompose(folder: string, signal: AbortSignal): Promise<ServerCheckOutcome> {
-  const isPart = (await runTool({ words: ['docker', 'compose', 'version'], folder }, signal)).state === 'accepted';
+export async function checkComposeFile(folder: string, signal: AbortSignal): Promise<ConfigCheckOutcome> {
+  const isPart =
+    (await runConfigCheckTool({ words: ['docker', 'compose', 'version'], folder }, signal)).state === 'accepted';
   const usual = ['docker', 'compose', 'config', '--quiet'];
   const words = isPart ? usual : ['docker-compose', ...usual.slice(2)];
-  return runTool({ words, folder, shown: shellLine(usual) }, signal);
+  return runConfigCheckTool({ words, folder, shown: shellLine(usual) }, signal);
 }
 
 /** Each line has five fields of time that come again, and a command. */
-export function checkCron(content: string): ServerCheckOutcome {
+export function checkCronFile(content: string): ConfigCheckOutcome {
   const lines = content.split('\n').filter((line) => line.trim() !== '' && !line.startsWith('#'));
   const wrong = lines.filter((line) => {
     const words = line.split(/\s+/);
@@ -103,5 +109,5 @@ export function checkCron(content: string): ServerCheckOutcome {
   });
   return wrong.length > 0
     ? { program: 'croner', state: 'refused', said: inBoth(() => wrong.join('\n')) }
-    : { program: 'croner', state: 'accepted', said: kitWords('check.cron', { lines: lines.length }) };
+    : { program: 'croner', state: 'accepted', said: provisioningWording('check.cron', { lines: lines.length }) };
 }

@@ -9,20 +9,20 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { freePorts } from '../../../lab/servers/free-ports.ts';
 import { isListening, SMALL_JOURNAL } from '../../../lab/servers/mongod.ts';
 import { startServer, type ServerHandle } from '../../../lab/servers/server-process.ts';
-import { SECRETS_IN_CONTAINER } from '../files/compose.ts';
+import { CONTAINER_SECRETS_PATH } from '../files/compose.ts';
 import {
-  foldersOf,
-  homeOf,
-  secretsOf,
-  startWords,
+  provisionedServerFolders,
+  deploymentInstallPath,
+  serverSecretFiles,
+  serverStartArgv,
   type DeploymentLayout,
   type ProvisionedServer,
 } from '../files/layout.ts';
-import { writeKit } from '../kit-folder.ts';
-import { platformFiles } from '../kit.ts';
+import { writeProvisioningFiles } from '../kit-folder.ts';
+import { deploymentPlatformFiles } from '../kit.ts';
 
 /** The same files with other paths and addresses, and no others: a trial must never call a real server. A name stays a name. */
-export async function onLoopback(layout: DeploymentLayout, root: string): Promise<DeploymentLayout> {
+export async function toLoopbackLayout(layout: DeploymentLayout, root: string): Promise<DeploymentLayout> {
   const ports = await freePorts(layout.servers.length * 2);
   const servers = layout.servers.map((server, index) => ({
     ...server,
@@ -34,54 +34,60 @@ export async function onLoopback(layout: DeploymentLayout, root: string): Promis
 }
 
 /** All but the secrets, which make-secrets.sh is to make. */
-export async function install(layout: DeploymentLayout): Promise<void> {
-  await writeKit(homeOf(layout), platformFiles(layout));
-  const folders = layout.servers.flatMap((server) => Object.values(foldersOf(layout, server)));
+export async function installTrialDeployment(layout: DeploymentLayout): Promise<void> {
+  await writeProvisioningFiles(deploymentInstallPath(layout), deploymentPlatformFiles(layout));
+  const folders = layout.servers.flatMap((server) => Object.values(provisionedServerFolders(layout, server)));
   for (const folder of folders) if (folder !== null) await mkdir(folder, { recursive: true });
 }
 
-export const secretOf = (layout: DeploymentLayout, file: string): string => join(homeOf(layout), 'secrets', file);
+export const provisionedSecretPath = (layout: DeploymentLayout, file: string): string =>
+  join(deploymentInstallPath(layout), 'secrets', file);
 
-export async function passwordOf(layout: DeploymentLayout, name: string): Promise<string> {
-  return (await readFile(secretOf(layout, `${name}.password`), 'utf8')).trim();
+export async function readProvisionedPassword(layout: DeploymentLayout, name: string): Promise<string> {
+  return (await readFile(provisionedSecretPath(layout, `${name}.password`), 'utf8')).trim();
 }
 
 /** As systemd and Docker do it: a folder with this server's secrets alone. */
-export async function handSecrets(layout: DeploymentLayout, server: ProvisionedServer): Promise<string> {
-  const folder = `${layout.root}${server.kind === 'nginx' ? SECRETS_IN_CONTAINER : `/credentials/${server.name}`}`;
+export async function stageServerSecrets(layout: DeploymentLayout, server: ProvisionedServer): Promise<string> {
+  const folder = `${layout.root}${server.kind === 'nginx' ? CONTAINER_SECRETS_PATH : `/credentials/${server.name}`}`;
   await mkdir(folder, { recursive: true });
-  for (const file of secretsOf(layout, server)) await copyFile(secretOf(layout, file), join(folder, file));
+  for (const file of serverSecretFiles(layout, server))
+    await copyFile(provisionedSecretPath(layout, file), join(folder, file));
   return folder;
 }
 
-export const outputOf = (layout: DeploymentLayout, { name }: ProvisionedServer): string =>
+export const trialServerOutputPath = (layout: DeploymentLayout, { name }: ProvisionedServer): string =>
   join(layout.root, 'output', name);
 
 /** Where it says why it does not start. */
-export function logsOf(layout: DeploymentLayout, server: ProvisionedServer): readonly string[] {
-  const { log } = foldersOf(layout, server);
-  return [...(log === null ? [] : [`${log}/${server.name}.log`]), join(outputOf(layout, server), 'server.log')];
+export function trialServerLogPaths(layout: DeploymentLayout, server: ProvisionedServer): readonly string[] {
+  const { log } = provisionedServerFolders(layout, server);
+  return [
+    ...(log === null ? [] : [`${log}/${server.name}.log`]),
+    join(trialServerOutputPath(layout, server), 'server.log'),
+  ];
 }
 
 /** Resolves when this very process answers. The caller stops it. */
-export async function startFromKit(
+export async function startProvisionedServer(
   layout: DeploymentLayout,
   server: ProvisionedServer,
   program: string,
 ): Promise<ServerHandle<string>> {
   const words = server.kind === 'mongod' ? [program, ...SMALL_JOURNAL] : [program];
-  const [shell, ...args] = startWords(layout, server, await handSecrets(layout, server), words);
+  const [shell, ...args] = serverStartArgv(layout, server, await stageServerSecrets(layout, server), words);
   return startServer({
     kind: server.kind,
     name: server.name,
     port: server.port,
-    folder: outputOf(layout, server),
+    folder: trialServerOutputPath(layout, server),
     program: shell!,
     args,
     readyTimeoutMs: 60_000,
     async answers(pid) {
-      if (server.kind === 'mongod') return isListening(await readFile(logsOf(layout, server)[0]!, 'utf8'), pid);
-      const client = await redisClient(layout, server);
+      if (server.kind === 'mongod')
+        return isListening(await readFile(trialServerLogPaths(layout, server)[0]!, 'utf8'), pid);
+      const client = await connectProvisionedRedis(layout, server);
       try {
         return (await client.info('server')).includes(`process_id:${pid}\r`);
       } finally {
@@ -92,7 +98,7 @@ export async function startFromKit(
 }
 
 /** As its administrator, or as `username`. The caller disconnects it. */
-export async function redisClient(
+export async function connectProvisionedRedis(
   layout: DeploymentLayout,
   { kind, host, port }: ProvisionedServer,
   username?: string,
@@ -101,9 +107,9 @@ export async function redisClient(
     host,
     port,
     family: 4,
-    password: await passwordOf(layout, `${kind}-${username ?? 'admin'}`),
+    password: await readProvisionedPassword(layout, `${kind}-${username ?? 'admin'}`),
     ...(username !== undefined && { username }),
-    ...(layout.answers.tls && { tls: { ca: await readFile(secretOf(layout, 'ca.pem')) } }),
+    ...(layout.answers.tls && { tls: { ca: await readFile(provisionedSecretPath(layout, 'ca.pem')) } }),
     retryStrategy: null,
     maxRetriesPerRequest: 0,
     enableReadyCheck: false,
@@ -113,7 +119,7 @@ export async function redisClient(
 }
 
 /** The caller closes it. */
-export async function mongoClient(
+export async function connectProvisionedMongo(
   layout: DeploymentLayout,
   server: ProvisionedServer,
   auth?: { username: string; password: string },
@@ -123,6 +129,6 @@ export async function mongoClient(
     family: 4,
     socketTimeoutMS: 60_000,
     ...(auth && { auth, authSource: 'admin' }),
-    ...(layout.answers.tls && { tls: true, ca: await readFile(secretOf(layout, 'ca.pem')) }),
+    ...(layout.answers.tls && { tls: true, ca: await readFile(provisionedSecretPath(layout, 'ca.pem')) }),
   }).connect();
 }

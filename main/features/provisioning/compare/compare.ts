@@ -7,18 +7,34 @@ import type { Wording } from '../../../../shared/text.ts';
 import { readUpstreamFile } from '../../../fleet/areas/apps/upstream-file.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ProvisioningAnswers } from '../answers.ts';
-import { layoutsOf, limitsOf, serversOf, type DeploymentLayout } from '../files/layout.ts';
-import { UPSTREAM_FILE, upstreamStatements } from '../files/nginx-conf.ts';
-import { kitWords } from '../words.ts';
-import { byHand, isReason, layoutFor, lineOf, runbook, unknownLine, whyNot } from './lines.ts';
-import { compareMongo } from './mongo.ts';
-import { compareRedis } from './redis.ts';
+import {
+  buildDeploymentLayouts,
+  serverResourceLimits,
+  provisionedServersOfKind,
+  type DeploymentLayout,
+} from '../files/layout.ts';
+import { NGINX_UPSTREAM_PATH, nginxUpstreamDirectives } from '../files/nginx-conf.ts';
+import { provisioningWording } from '../words.ts';
+import {
+  manualRemedy,
+  isUnavailableReason,
+  layoutOfRunningServers,
+  compareConfigSetting,
+  remedyByRunbook,
+  unknownSettingComparison,
+  toUnavailableReason,
+} from './lines.ts';
+import { compareMongoConfig } from './mongo.ts';
+import { compareRedisConfig } from './redis.ts';
 
-export async function compareKit(context: RunbookContext, answers: ProvisioningAnswers): Promise<KitComparison> {
-  const layouts = layoutsOf(answers);
+export async function compareProvisionedConfig(
+  context: RunbookContext,
+  answers: ProvisioningAnswers,
+): Promise<KitComparison> {
+  const layouts = buildDeploymentLayouts(answers);
   const parts = await Promise.all([
-    answers.redis === 'none' ? [] : compareRedis(context, layouts),
-    answers.mongo === 'none' ? [] : compareMongo(context, layouts),
+    answers.redis === 'none' ? [] : compareRedisConfig(context, layouts),
+    answers.mongo === 'none' ? [] : compareMongoConfig(context, layouts),
     answers.nginx ? compareNginx(context.profile.apps, layouts) : [],
   ]);
   return { atMs: context.clock.now(), servers: [...parts.flat(), unseenLimits(layouts[0])] };
@@ -29,16 +45,17 @@ async function compareNginx(
   layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
 ): Promise<readonly ComparedServer[]> {
   const file = apps?.nginx?.upstreamFile;
-  const content = file === undefined ? kitWords('unknown.nginx') : await readUpstreamFile(file).catch(whyNot);
+  const content =
+    file === undefined ? provisioningWording('unknown.nginx') : await readUpstreamFile(file).catch(toUnavailableReason);
   const places = (apps?.instances ?? []).flatMap(({ upstream }) => (upstream ? [parseAddress(upstream)] : []));
-  const layout = layoutFor(layouts, 'app', places);
-  const rest = unknownLine('nginx.conf', 'expires, add_header', kitWords('unknown.headers'));
-  const lines = [...upstreamLines(layout, content, apps?.instances ?? []), rest];
-  return [{ kind: 'nginx', server: '', file: `${layout.platform}/${UPSTREAM_FILE}`, lines }];
+  const layout = layoutOfRunningServers(layouts, 'app', places);
+  const rest = unknownSettingComparison('nginx.conf', 'expires, add_header', provisioningWording('unknown.headers'));
+  const lines = [...compareNginxUpstreams(layout, content, apps?.instances ?? []), rest];
+  return [{ kind: 'nginx', server: '', file: `${layout.platform}/${NGINX_UPSTREAM_PATH}`, lines }];
 }
 
 /** Pure. `content`: of the connection's file. Of several blocks, the one counts that names most of the kit's servers. */
-export function upstreamLines(
+export function compareNginxUpstreams(
   layout: DeploymentLayout,
   content: string | Wording,
   instances: AppsTarget['instances'],
@@ -48,8 +65,9 @@ export function upstreamLines(
   const valueOf = (words: readonly string[]): string =>
     // The name of a zone is nobody's concern.
     words.slice(words[0] === 'server' || words[0] === 'zone' ? 2 : 1).join(' ') || 'on';
-  const wanted = new Map(upstreamStatements(layout).map((words) => [keyOf(words), valueOf(words)]));
-  if (isReason(content)) return [...wanted].map(([key, value]) => unknownLine(key, value, content));
+  const wanted = new Map(nginxUpstreamDirectives(layout).map((words) => [keyOf(words), valueOf(words)]));
+  if (isUnavailableReason(content))
+    return [...wanted].map(([key, value]) => unknownSettingComparison(key, value, content));
   const blocks = [...content.replaceAll(/#.*/g, '').matchAll(/\bupstream\s+[^\s{]+\s*\{([^{}]*)\}/g)].map(
     ([, block]) => {
       const statements = block!.split(';').map((statement) => statement.trim().split(/\s+/));
@@ -60,15 +78,19 @@ export function upstreamLines(
     [...block.keys()].filter((key) => key.startsWith('server ') && wanted.has(key)).length;
   const [running] = blocks.toSorted((a, b) => shared(b) - shared(a));
   if (running === undefined)
-    return [...wanted].map(([key, value]) => unknownLine(key, value, kitWords('unknown.block')));
+    return [...wanted].map(([key, value]) =>
+      unknownSettingComparison(key, value, provisioningWording('unknown.block')),
+    );
   const others = [...running.keys()].filter((key) => key.startsWith('server ') && !wanted.has(key));
   return [...wanted, ...others.map((key) => [key, ''] as const)].map(([key, value]) => {
     const found = running.get(key) ?? '';
     const instance = instances.find(({ upstream }) => `server ${upstream}` === key)?.name;
     const isDrained = instance !== undefined && value !== '' && found.split(' ').includes('down');
-    return lineOf(key, value, found, {
+    return compareConfigSetting(key, value, found, {
       isSame: () => plainWords(found) === plainWords(value),
-      remedy: isDrained ? runbook('apps.undrain', { instance }) : byHand(kitWords('hand.nginx')),
+      remedy: isDrained
+        ? remedyByRunbook('apps.undrain', { instance })
+        : manualRemedy(provisioningWording('hand.nginx')),
     });
   });
 }
@@ -88,18 +110,18 @@ function plainWords(words: string): string {
 /** A console has no hands on the machines: it says so, where silence would read as "the same". */
 function unseenLimits(layout: DeploymentLayout): ComparedServer {
   const { logMb, logFiles } = layout.answers;
-  const why = kitWords('unknown.machine');
+  const why = provisioningWording('unknown.machine');
   const limits = (['redis', 'mongod', 'app'] as const).flatMap((kind) =>
-    serversOf(layout, kind)
+    provisionedServersOfKind(layout, kind)
       .slice(0, 1)
-      .map((server) => limitsOf(layout, server))
-      .map(({ cpus, memoryMb }) => unknownLine(kind, `${cpus} CPU, ${memoryMb} MB`, why)),
+      .map((server) => serverResourceLimits(layout, server))
+      .map(({ cpus, memoryMb }) => unknownSettingComparison(kind, `${cpus} CPU, ${memoryMb} MB`, why)),
   );
   const file = layout.platform === 'compose' ? 'compose/compose.yaml' : 'machines/systemd';
   return {
     kind: 'limits',
     server: '',
     file,
-    lines: [...limits, unknownLine('logs', `${logMb} MB × ${logFiles}`, why)],
+    lines: [...limits, unknownSettingComparison('logs', `${logMb} MB × ${logFiles}`, why)],
   };
 }

@@ -7,8 +7,8 @@ import type { Wording } from '../../../../shared/text.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
 import type { HostAndPort } from '../answers.ts';
 import {
-  configOf,
-  serversOf,
+  serverConfigPath,
+  provisionedServersOfKind,
   type ServerKind,
   type DeploymentLayout,
   type ProvisionedServer,
@@ -16,25 +16,30 @@ import {
 } from '../files/layout.ts';
 
 /** A value, or why there is none. */
-export type Read = string | Wording;
+export type SettingValueOrReason = string | Wording;
 
-export interface ConfigGap {
+export interface ConfigDriftRule {
   /** Default: letter by letter. */
   readonly isSame?: (running: string) => boolean;
   readonly remedy: GapRemedy;
 }
 
-export function lineOf(setting: string, wanted: string, running: Read, { isSame, remedy }: ConfigGap): ComparedLine {
-  if (typeof running !== 'string') return unknownLine(setting, wanted, running);
+export function compareConfigSetting(
+  setting: string,
+  wanted: string,
+  running: SettingValueOrReason,
+  { isSame, remedy }: ConfigDriftRule,
+): ComparedLine {
+  if (typeof running !== 'string') return unknownSettingComparison(setting, wanted, running);
   const state = (isSame?.(running) ?? running === wanted) ? 'same' : 'differs';
   return { setting, wanted, running, state, why: null, remedy: state === 'same' ? null : remedy };
 }
 
-export function unknownLine(setting: string, wanted: string, why: Wording): ComparedLine {
+export function unknownSettingComparison(setting: string, wanted: string, why: Wording): ComparedLine {
   return { setting, wanted, running: null, state: 'unknown', why, remedy: null };
 }
 
-export function runbook(
+export function remedyByRunbook(
   runbookId: string,
   parameters: GapRemedy['parameters'],
   words: Wording | null = null,
@@ -42,22 +47,22 @@ export function runbook(
   return { runbookId, parameters, byHand: words };
 }
 
-export function byHand(words: Wording): GapRemedy {
+export function manualRemedy(words: Wording): GapRemedy {
   return { runbookId: null, parameters: {}, byHand: words };
 }
 
 /** For `catch`: a server that is down, late or refuses is a reason. A fault of Marsad's own is none. */
-export function whyNot(error: unknown): Wording {
+export function toUnavailableReason(error: unknown): Wording {
   if (error instanceof AppError && error.code !== 'internal' && error.code !== 'cancelled') return errorAdvice(error);
   throw error;
 }
 
-export function isReason(read: unknown): read is Wording {
+export function isUnavailableReason(read: unknown): read is Wording {
   return typeof read === 'object' && read !== null && 'en' in read && 'ar' in read;
 }
 
 /** The order of addresses says nothing. */
-export function hasSameWords(wanted: string): (running: string) => boolean {
+export function unorderedListMatcher(wanted: string): (running: string) => boolean {
   const sorted = (words: string): string =>
     words
       .split(/[\s,]+/)
@@ -66,7 +71,7 @@ export function hasSameWords(wanted: string): (running: string) => boolean {
   return (running) => sorted(running) === sorted(wanted);
 }
 
-export interface ConfigMatch {
+export interface ServerConfigMatch {
   readonly layout: DeploymentLayout;
   readonly server: ProvisionedServer;
   readonly file: string;
@@ -75,33 +80,39 @@ export interface ConfigMatch {
 }
 
 /** The file for a running server. One that the kit does not name is compared with the lines that all files of its kind share. */
-export function matchOf(layout: DeploymentLayout, kind: ServerKind, place: HostAndPort | null): ConfigMatch {
-  const all = serversOf(layout, kind);
+export function matchServerToConfig(
+  layout: DeploymentLayout,
+  kind: ServerKind,
+  place: HostAndPort | null,
+): ServerConfigMatch {
+  const all = provisionedServersOfKind(layout, kind);
   const own = all.find((server) => place !== null && formatAddress(server) === formatAddress(place));
   const server = own ?? all[0]!;
   return {
     layout,
     server,
-    file: `${layout.platform}/${configOf(server)}`,
+    file: `${layout.platform}/${serverConfigPath(server)}`,
     holds: (setting) => setting.own === undefined || (setting.own === 'address' && own !== undefined),
   };
 }
 
 /** The kit's servers of that kind that are not among the running ones. */
-export function missingOf(
+export function missingProvisionedServers(
   layout: DeploymentLayout,
   kind: ServerKind,
   running: readonly HostAndPort[],
 ): readonly ProvisionedServer[] {
   const addresses = new Set(running.map(({ host, port }) => formatAddress({ host, port })));
-  return serversOf(layout, kind).filter((server) => !addresses.has(formatAddress(server)));
+  return provisionedServersOfKind(layout, kind).filter((server) => !addresses.has(formatAddress(server)));
 }
 
 /** Of two platforms, the one whose addresses are in use. */
-export function layoutFor(
+export function layoutOfRunningServers(
   layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
   kind: ServerKind,
   running: readonly HostAndPort[],
 ): DeploymentLayout {
-  return layouts.toSorted((a, b) => missingOf(a, kind, running).length - missingOf(b, kind, running).length)[0]!;
+  return layouts.toSorted(
+    (a, b) => missingProvisionedServers(a, kind, running).length - missingProvisionedServers(b, kind, running).length,
+  )[0]!;
 }

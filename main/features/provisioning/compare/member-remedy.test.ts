@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { memberRemedy } from './member-remedy.ts';
+import { mongoConfigDriftRemedy } from './member-remedy.ts';
 
 const DOORS = ['disabled', 'transitionToAuth', 'enabled'];
 const WITHOUT_CERTIFICATES = { name: 'net.tls.allowConnectionsWithoutCertificates', value: 'true' };
@@ -15,7 +15,7 @@ const running = (door: string, mode: string) => ({
 test('a member with TLS of its own gets the rule for certificates of clients by its file and a restart', () => {
   for (const door of DOORS)
     for (const mode of ['allowTLS', 'preferTLS', 'requireTLS']) {
-      const { runbookId, parameters, byHand } = memberRemedy(WITHOUT_CERTIFICATES, running(door, mode));
+      const { runbookId, parameters, byHand } = mongoConfigDriftRemedy(WITHOUT_CERTIFICATES, running(door, mode));
       assert.deepEqual([runbookId, parameters], ['mongo.restart-members', { members: 'db-1:27017' }]);
       assert.match(byHand!.en, /put the line into the member's file/);
     }
@@ -24,12 +24,15 @@ test('a member with TLS of its own gets the rule for certificates of clients by 
 test('a member without TLS begins with the step that brings its certificates', () => {
   for (const door of DOORS)
     for (const setting of [WITHOUT_CERTIFICATES, ONLY_TLS]) {
-      const { runbookId, parameters } = memberRemedy(setting, running(door, 'disabled'));
+      const { runbookId, parameters } = mongoConfigDriftRemedy(setting, running(door, 'disabled'));
       assert.deepEqual([runbookId, parameters], ['mongo.require-login', { step: 'prepare', tls: 'yes' }]);
     }
 });
 
 test('a member that takes logins and TLS already is told to require them', () => {
   for (const door of ['transitionToAuth', 'enabled'])
-    assert.deepEqual(memberRemedy(ONLY_TLS, running(door, 'allowTLS')).parameters, { step: 'enforce', tls: 'yes' });
+    assert.deepEqual(mongoConfigDriftRemedy(ONLY_TLS, running(door, 'allowTLS')).parameters, {
+      step: 'enforce',
+      tls: 'yes',
+    });
 });

@@ -2,38 +2,43 @@
 
 import type { GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
 import type { ServerSetting } from '../files/layout.ts';
-import { kitWords } from '../words.ts';
-import { runbook, type Read } from './lines.ts';
+import { provisioningWording } from '../words.ts';
+import { remedyByRunbook, type SettingValueOrReason } from './lines.ts';
 
 interface Running {
   readonly member: string;
   readonly wantsTls: boolean;
-  readonly valueOf: (setting: string) => Read;
+  readonly valueOf: (setting: string) => SettingValueOrReason;
 }
 
 const LOGIN = 'security.authorization';
 const TLS = 'net.tls.mode';
 const WITHOUT_CERTIFICATES = 'net.tls.allowConnectionsWithoutCertificates';
 
-export function memberRemedy(
+export function mongoConfigDriftRemedy(
   { name, value }: Pick<ServerSetting, 'name' | 'value'>,
   { member, wantsTls, valueOf }: Running,
 ): GapRemedy {
-  const restart = (words: GapRemedy['byHand']) => runbook('mongo.restart-members', { members: member }, words);
+  const restart = (words: GapRemedy['byHand']) => remedyByRunbook('mongo.restart-members', { members: member }, words);
   const door = valueOf(LOGIN);
   const lacksTls = wantsTls && valueOf(TLS) === 'disabled';
   // mongo.require-login names this line only where it brings TLS. A member with TLS of its own keeps its rule for clients.
-  if (name === WITHOUT_CERTIFICATES && !lacksTls) return restart(kitWords('hand.clientCertificates'));
-  if (![LOGIN, TLS, WITHOUT_CERTIFICATES].includes(name)) return restart(kitWords('hand.restart'));
+  if (name === WITHOUT_CERTIFICATES && !lacksTls) return restart(provisioningWording('hand.clientCertificates'));
+  if (![LOGIN, TLS, WITHOUT_CERTIFICATES].includes(name)) return restart(provisioningWording('hand.restart'));
   if (door === 'disabled' || door === 'transitionToAuth') {
     const tls = wantsTls ? 'yes' : 'no';
     return door === 'disabled' || lacksTls
-      ? runbook('mongo.require-login', { step: 'prepare', tls }, kitWords('hand.enforce'))
-      : runbook('mongo.require-login', { step: 'enforce', tls });
+      ? remedyByRunbook('mongo.require-login', { step: 'prepare', tls }, provisioningWording('hand.enforce'))
+      : remedyByRunbook('mongo.require-login', { step: 'enforce', tls });
   }
-  if (name === LOGIN) return restart(kitWords('hand.restart'));
-  if (lacksTls) return runbook('mongo.require-login', { step: 'prepare', tls: 'yes' }, kitWords('hand.tlsSteps'));
+  if (name === LOGIN) return restart(provisioningWording('hand.restart'));
+  if (lacksTls)
+    return remedyByRunbook(
+      'mongo.require-login',
+      { step: 'prepare', tls: 'yes' },
+      provisioningWording('hand.tlsSteps'),
+    );
   return value === 'requireTLS'
-    ? runbook('mongo.require-login', { step: 'enforce', tls: 'yes' })
-    : restart(kitWords('hand.tlsSteps'));
+    ? remedyByRunbook('mongo.require-login', { step: 'enforce', tls: 'yes' })
+    : restart(provisioningWording('hand.tlsSteps'));
 }

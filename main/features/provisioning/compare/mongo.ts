@@ -10,57 +10,65 @@ import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { DeploymentLayout, ServerSetting } from '../files/layout.ts';
 import { mongodSettings } from '../files/mongod-conf.ts';
-import { kitWords } from '../words.ts';
+import { provisioningWording } from '../words.ts';
 import {
-  byHand,
-  hasSameWords,
-  isReason,
-  layoutFor,
-  lineOf,
-  matchOf,
-  missingOf,
-  runbook,
-  unknownLine,
-  whyNot,
+  manualRemedy,
+  unorderedListMatcher,
+  isUnavailableReason,
+  layoutOfRunningServers,
+  compareConfigSetting,
+  matchServerToConfig,
+  missingProvisionedServers,
+  remedyByRunbook,
+  unknownSettingComparison,
+  toUnavailableReason,
 } from './lines.ts';
-import { memberRemedy } from './member-remedy.ts';
-import { mongodValues } from './mongod-values.ts';
+import { mongoConfigDriftRemedy } from './member-remedy.ts';
+import { readRunningMongodSettings } from './mongod-values.ts';
 
 const ANSWER_MS = 5000;
 const OPLOG = 'replication.oplogSizeMB';
 
-export async function compareMongo(
+export async function compareMongoConfig(
   context: RunbookContext,
   layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
 ): Promise<readonly ComparedServer[]> {
-  const reading = context.mongo === null ? kitWords('unknown.absent') : await mongoReading(context).catch(whyNot);
-  if (isReason(reading)) {
-    const { file, server, holds } = matchOf(layouts[0], 'mongod', null);
+  const reading =
+    context.mongo === null
+      ? provisioningWording('unknown.absent')
+      : await mongoReading(context).catch(toUnavailableReason);
+  if (isUnavailableReason(reading)) {
+    const { file, server, holds } = matchServerToConfig(layouts[0], 'mongod', null);
     const lines = mongodSettings(layouts[0], server).filter(holds);
     return [
-      { kind: 'mongod', server: '', file, lines: lines.map(({ name, value }) => unknownLine(name, value, reading)) },
+      {
+        kind: 'mongod',
+        server: '',
+        file,
+        lines: lines.map(({ name, value }) => unknownSettingComparison(name, value, reading)),
+      },
     ];
   }
   const { summary } = reading;
   const members = presentIn(reading.members).toSorted((a, b) => a.memberId - b.memberId);
-  const layout = layoutFor(layouts, 'mongod', members);
+  const layout = layoutOfRunningServers(layouts, 'mongod', members);
   const { mongo, mongoServers, arbiter } = layout.answers;
   const wanted = mongoServers.length + arbiter.length;
-  const [next] = missingOf(layout, 'mongod', members);
+  const [next] = missingProvisionedServers(layout, 'mongod', members);
   const address = next === undefined ? '' : formatAddress(next);
-  const added = runbook(
+  const added = remedyByRunbook(
     'mongo.add-member',
     { address, kind: next?.isArbiter ? 'arbiter' : 'data' },
-    kitWords('hand.startFirst', { server: address }),
+    provisioningWording('hand.startFirst', { server: address }),
   );
-  const road = kitWords('hand.shape');
+  const road = provisioningWording('hand.shape');
   const name = layout.answers.replicaSet;
-  const reshaped = mongo === 'replica-set' ? runbook('road.replica-set', { name }, road) : byHand(road);
+  const reshaped = mongo === 'replica-set' ? remedyByRunbook('road.replica-set', { name }, road) : manualRemedy(road);
   const grows = wanted > members.length && summary.mode === 'replica-set';
   const lines = [
-    lineOf('mongo', mongo, summary.mode, { remedy: reshaped }),
-    lineOf('mongoServers', String(wanted), String(members.length), {
-      remedy: grows ? added : byHand(kitWords('hand.count')),
+    compareConfigSetting('mongo', mongo, summary.mode, { remedy: reshaped }),
+    compareConfigSetting('mongoServers', String(wanted), String(members.length), {
+      remedy: grows ? added : manualRemedy(provisioningWording('hand.count')),
     }),
   ];
   return [
@@ -76,16 +84,19 @@ async function compareMember(
   { mode }: MongoSummary,
 ): Promise<ComparedServer> {
   const name = nameOf(member);
-  const { server, file, holds } = matchOf(layout, 'mongod', member);
-  const valueOf = await mongodValues((command, database = 'admin') =>
+  const { server, file, holds } = matchServerToConfig(layout, 'mongod', member);
+  const valueOf = await readRunningMongodSettings((command, database = 'admin') =>
     memberCommand(context, name, command, { database, signal: context.signal, timeoutMs: ANSWER_MS }),
   );
   const remedyOf = ({ name: setting, value }: ServerSetting): GapRemedy => {
     if (setting === 'replication.replSetName')
-      return byHand(kitWords(mode === 'standalone' ? 'hand.shape' : 'hand.setName'));
-    if (mode === 'standalone') return byHand(kitWords('hand.file'));
-    if (setting === OPLOG) return runbook('mongo.resize-oplog', { sizeMb: value, member: name.label });
-    return memberRemedy({ name: setting, value }, { member: name.label, wantsTls: layout.answers.tls, valueOf });
+      return manualRemedy(provisioningWording(mode === 'standalone' ? 'hand.shape' : 'hand.setName'));
+    if (mode === 'standalone') return manualRemedy(provisioningWording('hand.file'));
+    if (setting === OPLOG) return remedyByRunbook('mongo.resize-oplog', { sizeMb: value, member: name.label });
+    return mongoConfigDriftRemedy(
+      { name: setting, value },
+      { member: name.label, wantsTls: layout.answers.tls, valueOf },
+    );
   };
   const lines = mongodSettings(layout, server)
     .filter(holds)
@@ -93,10 +104,10 @@ async function compareMember(
     .map((setting) => {
       const read = valueOf(setting.name);
       // An arbiter has no users, so no role would help.
-      const isShut = member.arbiter && member.presence === 'live' && isReason(read);
-      const running = isShut ? kitWords('unknown.arbiter') : read;
-      return lineOf(setting.name, setting.value, running, {
-        isSame: hasSameWords(setting.value),
+      const isShut = member.arbiter && member.presence === 'live' && isUnavailableReason(read);
+      const running = isShut ? provisioningWording('unknown.arbiter') : read;
+      return compareConfigSetting(setting.name, setting.value, running, {
+        isSame: unorderedListMatcher(setting.value),
         remedy: remedyOf(setting),
       });
     });

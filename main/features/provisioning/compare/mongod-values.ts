@@ -2,13 +2,13 @@
 
 import type { Document } from 'mongodb';
 import type { Wording } from '../../../../shared/text.ts';
-import { gigabytes } from '../files/mongod-conf.ts';
+import { formatMbAsGb } from '../files/mongod-conf.ts';
 import { MEGABYTE } from '../prefill.ts';
-import { kitWords } from '../words.ts';
-import { isReason, whyNot, type Read } from './lines.ts';
+import { provisioningWording } from '../words.ts';
+import { isUnavailableReason, toUnavailableReason, type SettingValueOrReason } from './lines.ts';
 
 /** Rejects with an AppError. */
-export type AskMongod = (command: Document, database?: string) => Promise<Document>;
+export type MongodCommandRunner = (command: Document, database?: string) => Promise<Document>;
 
 /** Where a server was started without the option. */
 const USUAL: Readonly<Record<string, string>> = {
@@ -20,23 +20,25 @@ const USUAL: Readonly<Record<string, string>> = {
   'security.javascriptEnabled': 'true',
 };
 
-export async function mongodValues(ask: AskMongod): Promise<(setting: string) => Read> {
+export async function readRunningMongodSettings(
+  ask: MongodCommandRunner,
+): Promise<(setting: string) => SettingValueOrReason> {
   const [options, parameters, status, profiler, oplog] = await Promise.all([
-    ask({ getCmdLineOpts: 1 }).catch(whyNot),
-    ask({ getParameter: 1, tlsMode: 1, authenticationMechanisms: 1 }).catch(whyNot),
-    ask({ serverStatus: 1, metrics: 0, locks: 0 }).catch(whyNot),
-    ask({ profile: -1 }).catch(whyNot),
-    ask({ collStats: 'oplog.rs' }, 'local').catch(whyNot),
+    ask({ getCmdLineOpts: 1 }).catch(toUnavailableReason),
+    ask({ getParameter: 1, tlsMode: 1, authenticationMechanisms: 1 }).catch(toUnavailableReason),
+    ask({ serverStatus: 1, metrics: 0, locks: 0 }).catch(toUnavailableReason),
+    ask({ profile: -1 }).catch(toUnavailableReason),
+    ask({ collStats: 'oplog.rs' }, 'local').catch(toUnavailableReason),
   ]);
-  const from = (answer: Document | Wording, read: (answer: Document) => unknown): Read =>
-    isReason(answer) ? answer : (read(answer)?.toString() ?? kitWords('unknown.setting'));
+  const from = (answer: Document | Wording, read: (answer: Document) => unknown): SettingValueOrReason =>
+    isUnavailableReason(answer) ? answer : (read(answer)?.toString() ?? provisioningWording('unknown.setting'));
   const inMegabytes = (bytes: unknown, write: (megabytes: number) => string) =>
     bytes === undefined ? undefined : write(Number(bytes) / MEGABYTE);
   return (setting) => {
     switch (setting) {
       case 'storage.wiredTiger.engineConfig.cacheSizeGB':
         return from(status, ({ wiredTiger }) =>
-          inMegabytes(wiredTiger?.cache?.['maximum bytes configured'], gigabytes),
+          inMegabytes(wiredTiger?.cache?.['maximum bytes configured'], formatMbAsGb),
         );
       case 'replication.oplogSizeMB':
         return from(oplog, ({ maxSize }) => inMegabytes(maxSize, (size) => size.toFixed(0)));

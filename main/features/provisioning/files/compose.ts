@@ -2,27 +2,30 @@
 
 import { yamlText } from '../../../kit/writers/yaml-text.ts';
 import {
-  addressesOf,
-  configOf,
-  foldersOf,
-  homeOf,
-  limitsOf,
-  MADE_BY,
-  secretsOf,
-  serversOf,
-  startWords,
-  userOf,
+  joinServerAddresses,
+  serverConfigPath,
+  provisionedServerFolders,
+  deploymentInstallPath,
+  serverResourceLimits,
+  GENERATED_FILE_NOTICE,
+  serverSecretFiles,
+  provisionedServersOfKind,
+  serverStartArgv,
+  serverOsUser,
   type DeploymentLayout,
   type ProvisionedServer,
 } from './layout.ts';
-import { mongoUsers } from './mongod-conf.ts';
+import { provisionedMongoUsers } from './mongod-conf.ts';
 
-export const SECRETS_IN_CONTAINER = '/run/secrets';
+export const CONTAINER_SECRETS_PATH = '/run/secrets';
 
 export function composeFile(layout: DeploymentLayout): string {
   const { name, network } = layout.answers;
   const secrets = [...new Set(layout.servers.flatMap((server) => secretsFor(layout, server)))];
-  const volumes = serversOf(layout, 'redis', 'sentinel', 'mongod').map((server) => [`${server.name}-data`, {}]);
+  const volumes = provisionedServersOfKind(layout, 'redis', 'sentinel', 'mongod').map((server) => [
+    `${server.name}-data`,
+    {},
+  ]);
   return yamlText(
     {
       name,
@@ -35,7 +38,7 @@ export function composeFile(layout: DeploymentLayout): string {
     },
     {
       comment: [
-        `${MADE_BY} Run make-secrets.sh first.`,
+        `${GENERATED_FILE_NOTICE} Run make-secrets.sh first.`,
         'Only nginx publishes ports. A Linux host reaches the other containers at their fixed addresses, and so does Marsad on it.',
         'No secret stands here, in an environment or in an image: each container gets its own files in /run/secrets.',
         'All containers share one machine, and fail with it. Use machines/ to survive that.',
@@ -46,16 +49,16 @@ export function composeFile(layout: DeploymentLayout): string {
 
 /** The first member also makes the users. */
 function secretsFor(layout: DeploymentLayout, server: ProvisionedServer): readonly string[] {
-  const isFirst = server === serversOf(layout, 'mongod')[0];
+  const isFirst = server === provisionedServersOfKind(layout, 'mongod')[0];
   return [
-    ...secretsOf(layout, server),
-    ...(isFirst ? mongoUsers(layout) : []).map(({ key }) => `mongo-${key}.password`),
+    ...serverSecretFiles(layout, server),
+    ...(isFirst ? provisionedMongoUsers(layout) : []).map(({ key }) => `mongo-${key}.password`),
   ];
 }
 
 function serviceOf(layout: DeploymentLayout, server: ProvisionedServer): object {
   const { logMb, logFiles } = layout.answers;
-  const { cpus, memoryMb } = limitsOf(layout, server);
+  const { cpus, memoryMb } = serverResourceLimits(layout, server);
   const secrets = secretsFor(layout, server);
   const own = server.kind === 'app' ? application : server.kind === 'nginx' ? balancer : database;
   return {
@@ -77,17 +80,17 @@ function serviceOf(layout: DeploymentLayout, server: ProvisionedServer): object 
 function database(layout: DeploymentLayout, server: ProvisionedServer): object {
   const { tls, mongoImage, redisImage } = layout.answers;
   const isMongo = server.kind === 'mongod';
-  const [home, { data, run }] = [homeOf(layout), foldersOf(layout, server)];
+  const [home, { data, run }] = [deploymentInstallPath(layout), provisionedServerFolders(layout, server)];
   const program = ['docker-entrypoint.sh', isMongo ? 'mongod' : 'redis-server'];
   // Neither signs in. A Redis that asks for a password is up.
   const asks = isMongo
     ? `mongosh --quiet --port ${server.port}${tls ? ` --tls --tlsCAFile ${run}/ca.pem` : ''} --eval 'db.hello()'`
     : `redis-cli -p ${server.port}${tls ? ` --tls --cacert ${run}/ca.pem` : ''} ping | grep -qE 'PONG|NOAUTH'`;
-  const folder = configOf(server).split('/')[0]!;
+  const folder = serverConfigPath(server).split('/')[0]!;
   return {
     image: isMongo ? mongoImage : redisImage,
-    entrypoint: startWords(layout, server, SECRETS_IN_CONTAINER, program),
-    environment: { SERVER_USER: userOf(layout, server) },
+    entrypoint: serverStartArgv(layout, server, CONTAINER_SECRETS_PATH, program),
+    environment: { SERVER_USER: serverOsUser(layout, server) },
     volumes: [`./start.sh:${home}/start.sh:ro`, `./${folder}:${home}/${folder}:ro`, `${server.name}-data:${data}`],
     tmpfs: [run],
     ulimits: { nofile: 64_000 },
@@ -99,8 +102,8 @@ function database(layout: DeploymentLayout, server: ProvisionedServer): object {
 /** Says where the databases and the passwords are. An application reads what it knows of it. */
 function application(layout: DeploymentLayout, server: ProvisionedServer): object {
   const { appImage, mongo, redis, tls, database: name, replicaSet, master } = layout.answers;
-  const file = (secret: string): string => `${SECRETS_IN_CONTAINER}/${secret}`;
-  const members = serversOf(layout, 'mongod').filter(({ isArbiter }) => !isArbiter);
+  const file = (secret: string): string => `${CONTAINER_SECRETS_PATH}/${secret}`;
+  const members = provisionedServersOfKind(layout, 'mongod').filter(({ isArbiter }) => !isArbiter);
   const options = [
     'authSource=admin',
     ...(mongo === 'replica-set' ? [`replicaSet=${replicaSet}`] : []),
@@ -112,17 +115,17 @@ function application(layout: DeploymentLayout, server: ProvisionedServer): objec
       NODE_ENV: 'production',
       PORT: String(server.port),
       ...(mongo !== 'none' && {
-        MONGODB_URI: `mongodb://${addressesOf(members)}/${name}?${options.join('&')}`,
+        MONGODB_URI: `mongodb://${joinServerAddresses(members)}/${name}?${options.join('&')}`,
         MONGODB_USER: `${name}_app`,
         MONGODB_PASSWORD_FILE: file('mongo-app.password'),
       }),
       ...(redis === 'sentinel' && {
-        REDIS_SENTINELS: addressesOf(serversOf(layout, 'sentinel')),
+        REDIS_SENTINELS: joinServerAddresses(provisionedServersOfKind(layout, 'sentinel')),
         REDIS_MASTER: master,
         REDIS_SENTINEL_PASSWORD_FILE: file('sentinel-app.password'),
       }),
       ...((redis === 'cluster' || redis === 'standalone') && {
-        REDIS_SERVERS: addressesOf(serversOf(layout, 'redis')),
+        REDIS_SERVERS: joinServerAddresses(provisionedServersOfKind(layout, 'redis')),
       }),
       ...(redis !== 'none' && { REDIS_USER: 'app', REDIS_PASSWORD_FILE: file('redis-app.password') }),
       ...(tls && { CA_FILE: file('ca.pem') }),
@@ -131,13 +134,13 @@ function application(layout: DeploymentLayout, server: ProvisionedServer): objec
 }
 
 function balancer(layout: DeploymentLayout, server: ProvisionedServer): object {
-  const home = homeOf(layout);
+  const home = deploymentInstallPath(layout);
   return {
     image: 'nginx:stable',
-    command: ['nginx', '-c', `${home}/${configOf(server)}`, '-g', 'daemon off;'],
+    command: ['nginx', '-c', `${home}/${serverConfigPath(server)}`, '-g', 'daemon off;'],
     ports: layout.answers.tls ? ['80:80', '443:443'] : ['80:80'],
     volumes: [`./nginx:${home}/nginx:ro`],
-    tmpfs: [foldersOf(layout, server).run],
-    depends_on: serversOf(layout, 'app').map(({ name }) => name),
+    tmpfs: [provisionedServerFolders(layout, server).run],
+    depends_on: provisionedServersOfKind(layout, 'app').map(({ name }) => name),
   };
 }

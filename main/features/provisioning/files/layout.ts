@@ -1,9 +1,14 @@
 // Which servers there are, and where each keeps what. Every file of the kit takes its addresses and paths from here, so they agree.
 
 import { formatAddress, isLoopback } from '../../../../shared/address.ts';
-import { BUS_OFFSET, MAX_SERVERS, type ProvisioningAnswers, type HostAndPort } from '../answers.ts';
+import {
+  CLUSTER_BUS_PORT_OFFSET,
+  MAX_PROVISIONED_SERVERS,
+  type ProvisioningAnswers,
+  type HostAndPort,
+} from '../answers.ts';
 
-export type Platform = 'machines' | 'compose';
+export type DeploymentPlatform = 'machines' | 'compose';
 export type ServerKind = 'redis' | 'sentinel' | 'mongod' | 'app' | 'nginx';
 
 export interface ProvisionedServer extends HostAndPort {
@@ -16,7 +21,7 @@ export interface ProvisionedServer extends HostAndPort {
 }
 
 export interface DeploymentLayout {
-  readonly platform: Platform;
+  readonly platform: DeploymentPlatform;
   readonly answers: ProvisioningAnswers;
   readonly servers: readonly ProvisionedServer[];
   /** Stands before every path. Empty, but for a trial on this machine. */
@@ -33,7 +38,7 @@ export interface ServerSetting {
   readonly own?: 'address' | 'path';
 }
 
-export interface ServerLimits {
+export interface ServerResourceLimits {
   readonly cpus: number;
   readonly memoryMb: number;
 }
@@ -41,7 +46,9 @@ export interface ServerLimits {
 /** The last number of each kind's first address in the network of the compose file. */
 const FIRST = 11;
 
-export function layoutsOf(answers: ProvisioningAnswers): readonly [DeploymentLayout, ...DeploymentLayout[]] {
+export function buildDeploymentLayouts(
+  answers: ProvisioningAnswers,
+): readonly [DeploymentLayout, ...DeploymentLayout[]] {
   const { platform } = answers;
   return platform === 'both'
     ? [layoutOf(answers, 'machines'), layoutOf(answers, 'compose')]
@@ -49,7 +56,7 @@ export function layoutsOf(answers: ProvisioningAnswers): readonly [DeploymentLay
 }
 
 /** Containers get fixed addresses: Sentinel stalls on the name of a stopped container, and a cluster remembers addresses, not names. */
-function layoutOf(answers: ProvisioningAnswers, platform: Platform): DeploymentLayout {
+function layoutOf(answers: ProvisioningAnswers, platform: DeploymentPlatform): DeploymentLayout {
   const lists = [
     ['redis', 'redis', answers.redisServers],
     ['sentinel', 'sentinel', answers.sentinels],
@@ -63,9 +70,9 @@ function layoutOf(answers: ProvisioningAnswers, platform: Platform): DeploymentL
       kind,
       name: `${name}-${index + 1}`,
       isArbiter: answers.arbiter.includes(place),
-      host: hostOf(place.host, FIRST + block * MAX_SERVERS + index),
+      host: hostOf(place.host, FIRST + block * MAX_PROVISIONED_SERVERS + index),
       port: place.port,
-      busPort: place.port + BUS_OFFSET,
+      busPort: place.port + CLUSTER_BUS_PORT_OFFSET,
     })),
   );
   const nginx: ProvisionedServer = {
@@ -79,29 +86,29 @@ function layoutOf(answers: ProvisioningAnswers, platform: Platform): DeploymentL
   return { platform, answers, servers: answers.nginx ? [...servers, nginx] : servers, root: '' };
 }
 
-export function serversOf(
+export function provisionedServersOfKind(
   { servers }: DeploymentLayout,
   ...kinds: readonly ServerKind[]
 ): readonly ProvisionedServer[] {
   return servers.filter(({ kind }) => kinds.includes(kind));
 }
 
-export function addressesOf(servers: readonly HostAndPort[], between = ','): string {
+export function joinServerAddresses(servers: readonly HostAndPort[], between = ','): string {
   return servers.map(formatAddress).join(between);
 }
 
 /** Where the kit's folder lies when it is installed. */
-export function homeOf({ root, answers }: DeploymentLayout): string {
+export function deploymentInstallPath({ root, answers }: DeploymentLayout): string {
   return `${root}/etc/opt/${answers.name}`;
 }
 
 /** Of its unit, and of its folders. */
-export function unitOf({ answers }: DeploymentLayout, { name }: ProvisionedServer): string {
+export function systemdUnitName({ answers }: DeploymentLayout, { name }: ProvisionedServer): string {
   return `${answers.name}-${name}`;
 }
 
 /** Inside the platform's folder. */
-export function configOf({ kind, name }: ProvisionedServer): string {
+export function serverConfigPath({ kind, name }: ProvisionedServer): string {
   return `${kind === 'sentinel' ? 'redis' : kind === 'mongod' ? 'mongo' : kind}/${name}.conf`;
 }
 
@@ -113,8 +120,8 @@ export interface ServerFolders {
   readonly log: string | null;
 }
 
-export function foldersOf(layout: DeploymentLayout, server: ProvisionedServer): ServerFolders {
-  const [root, unit] = [layout.root, unitOf(layout, server)];
+export function provisionedServerFolders(layout: DeploymentLayout, server: ProvisionedServer): ServerFolders {
+  const [root, unit] = [layout.root, systemdUnitName(layout, server)];
   const run = `${root}/run/${unit}`;
   if (layout.platform === 'machines') return { data: `${root}/var/lib/${unit}`, run, log: `${root}/var/log/${unit}` };
   const data = server.kind === 'mongod' ? '/data/db' : server.kind === 'nginx' ? '/var/cache/nginx' : '/data';
@@ -123,18 +130,18 @@ export function foldersOf(layout: DeploymentLayout, server: ProvisionedServer): 
 }
 
 /** As the packages of Debian and Ubuntu, and the official images, call them. */
-export function userOf({ platform }: DeploymentLayout, { kind }: ProvisionedServer): string {
+export function serverOsUser({ platform }: DeploymentLayout, { kind }: ProvisionedServer): string {
   if (kind === 'nginx') return platform === 'compose' ? 'nginx' : 'www-data';
   return kind === 'mongod' ? 'mongodb' : 'redis';
 }
 
 /** Its own address, and loopback for whoever works on the machine. Servers that are all on loopback cannot share a second address. */
-export function listensOn({ host }: ProvisionedServer): readonly string[] {
+export function serverBindAddresses({ host }: ProvisionedServer): readonly string[] {
   if (host === 'localhost') return ['127.0.0.1'];
   return isLoopback(host) ? [host] : ['127.0.0.1', host];
 }
 
-export function limitsOf({ answers }: DeploymentLayout, { kind }: ProvisionedServer): ServerLimits {
+export function serverResourceLimits({ answers }: DeploymentLayout, { kind }: ProvisionedServer): ServerResourceLimits {
   switch (kind) {
     case 'redis':
       return { cpus: answers.redisCpus, memoryMb: answers.redisMemoryMb };
@@ -150,7 +157,7 @@ export function limitsOf({ answers }: DeploymentLayout, { kind }: ProvisionedSer
 }
 
 /** The files of `secrets/` that this server needs, and no others. */
-export function secretsOf({ answers }: DeploymentLayout, { kind, name }: ProvisionedServer): readonly string[] {
+export function serverSecretFiles({ answers }: DeploymentLayout, { kind, name }: ProvisionedServer): readonly string[] {
   const tls = (...files: readonly string[]): readonly string[] => (answers.tls ? files : []);
   switch (kind) {
     case 'redis':
@@ -171,14 +178,23 @@ export function secretsOf({ answers }: DeploymentLayout, { kind, name }: Provisi
 }
 
 /** The words that start a database server; `secrets` is the folder in which systemd or Docker hands them over. */
-export function startWords(
+export function serverStartArgv(
   layout: DeploymentLayout,
   server: ProvisionedServer,
   secrets: string,
   program: readonly string[],
 ): string[] {
-  const [home, { data, run }] = [homeOf(layout), foldersOf(layout, server)];
-  return ['/bin/sh', `${home}/start.sh`, server.kind, `${home}/${configOf(server)}`, secrets, run, data, ...program];
+  const [home, { data, run }] = [deploymentInstallPath(layout), provisionedServerFolders(layout, server)];
+  return [
+    '/bin/sh',
+    `${home}/start.sh`,
+    server.kind,
+    `${home}/${serverConfigPath(server)}`,
+    secrets,
+    run,
+    data,
+    ...program,
+  ];
 }
 
-export const MADE_BY = 'Made by `marsad provision` from answers.yaml.';
+export const GENERATED_FILE_NOTICE = 'Made by `marsad provision` from answers.yaml.';

@@ -3,10 +3,10 @@
 import { isIPv6 } from 'node:net';
 import { formatAddress } from '../../../../shared/address.ts';
 import {
-  foldersOf,
-  listensOn,
-  MADE_BY,
-  serversOf,
+  provisionedServerFolders,
+  serverBindAddresses,
+  GENERATED_FILE_NOTICE,
+  provisionedServersOfKind,
   type DeploymentLayout,
   type ProvisionedServer,
   type ServerSetting,
@@ -18,14 +18,14 @@ const MAX_VOTERS = 7;
 /** By their paths in the file, those of one section together. */
 export function mongodSettings(layout: DeploymentLayout, server: ProvisionedServer): readonly ServerSetting[] {
   const { mongo, tls, cacheMb, mongoMemoryMb, replicaSet, oplogMb } = layout.answers;
-  const { data, run, log } = foldersOf(layout, server);
+  const { data, run, log } = provisionedServerFolders(layout, server);
   const path = (name: string, value: string): ServerSetting => ({ name, value, own: 'path' });
   const only = (isWanted: boolean, ...settings: readonly ServerSetting[]) => (isWanted ? settings : []);
   return [
     path('storage.dbPath', data),
     {
       name: 'storage.wiredTiger.engineConfig.cacheSizeGB',
-      value: gigabytes(cacheMb),
+      value: formatMbAsGb(cacheMb),
       why: `The limit of the process is ${mongoMemoryMb} MB. The rest is for connections, sorts and the file cache.`,
     },
     ...only(
@@ -36,9 +36,9 @@ export function mongodSettings(layout: DeploymentLayout, server: ProvisionedServ
       { ...path('systemLog.logRotate', 'reopen'), why: 'logrotate moves the file, then sends SIGUSR1.' },
     ),
     { name: 'net.port', value: String(server.port), own: 'address' },
-    { name: 'net.bindIp', value: listensOn(server).join(','), own: 'address', why: 'Never every interface.' },
+    { name: 'net.bindIp', value: serverBindAddresses(server).join(','), own: 'address', why: 'Never every interface.' },
     ...only(
-      serversOf(layout, 'mongod').some(({ host }) => isIPv6(host)),
+      provisionedServersOfKind(layout, 'mongod').some(({ host }) => isIPv6(host)),
       { name: 'net.ipv6', value: 'true' },
     ),
     path('net.unixDomainSocket.enabled', 'false'),
@@ -83,12 +83,14 @@ export function mongodSettings(layout: DeploymentLayout, server: ProvisionedServ
   ];
 }
 
-export function gigabytes(megabytes: number): string {
+export function formatMbAsGb(megabytes: number): string {
   return String(Number((megabytes / 1024).toFixed(2)));
 }
 
-export function mongodFile(layout: DeploymentLayout, server: ProvisionedServer): string {
-  const lines = [`# ${server.name} at ${formatAddress(server)}${server.isArbiter ? ', the arbiter' : ''}. ${MADE_BY}`];
+export function mongodConfigFile(layout: DeploymentLayout, server: ProvisionedServer): string {
+  const lines = [
+    `# ${server.name} at ${formatAddress(server)}${server.isArbiter ? ', the arbiter' : ''}. ${GENERATED_FILE_NOTICE}`,
+  ];
   let open: readonly string[] = [];
   for (const { name, value, why } of mongodSettings(layout, server)) {
     const sections = name.split('.');
@@ -109,7 +111,7 @@ export function mongodFile(layout: DeploymentLayout, server: ProvisionedServer):
 }
 
 /** Each has a file `mongo-<key>.password`. `admin` comes first: it makes the others. Those of Marsad are as in docs/connecting.md. */
-export function mongoUsers({ answers: { database } }: DeploymentLayout) {
+export function provisionedMongoUsers({ answers: { database } }: DeploymentLayout) {
   const on = (db: string, ...roles: readonly string[]) => roles.map((role) => ({ role, db }));
   const ofMarsad = ['clusterMonitor', 'clusterManager', 'hostManager', 'readWriteAnyDatabase', 'dbAdminAnyDatabase'];
   return [
@@ -121,9 +123,9 @@ export function mongoUsers({ answers: { database } }: DeploymentLayout) {
   ];
 }
 
-export function firstStartFile(layout: DeploymentLayout, secrets: string): string {
+export function mongoInitScript(layout: DeploymentLayout, secrets: string): string {
   const { mongo, replicaSet } = layout.answers;
-  const all = serversOf(layout, 'mongod');
+  const all = provisionedServersOfKind(layout, 'mongod');
   const voters = all.toSorted((a, b) => Number(b.isArbiter) - Number(a.isArbiter)).slice(0, MAX_VOTERS);
   const members = all.map((member, _id) => ({
     _id,
@@ -147,13 +149,13 @@ for (let waited = 0; !admin.runCommand({ hello: 1 }).isWritablePrimary; waited +
 
 `;
   return `// For mongosh, on the machine of mongo-1 and by its address 127.0.0.1: there MongoDB lets you in until it has a user.
-// You can run it again: it makes what is missing. ${MADE_BY}
+// You can run it again: it makes what is missing. ${GENERATED_FILE_NOTICE}
 
 const admin = db.getSiblingDB('admin');
 const passwordOf = (key) => require('fs').readFileSync(\`${secrets}/mongo-\${key}.password\`, 'utf8').trim();
 
 ${mongo === 'replica-set' ? initiate : ''}const users = [
-${mongoUsers(layout)
+${provisionedMongoUsers(layout)
   .map((user) => `  ${JSON.stringify(user)},`)
   .join('\n')}
 ];

@@ -2,35 +2,40 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { CDN_RULES, type CdnRule } from '../../../../shared/model/ready/cdn.ts';
-import { nginxLocationOf, PRIVACY_MAPS } from '../../cdn/rule-files.ts';
+import { nginxLocationOf, NGINX_CACHE_PRIVACY_MAPS } from '../../cdn/rule-files.ts';
 import {
-  foldersOf,
-  homeOf,
-  MADE_BY,
-  serversOf,
-  userOf,
+  provisionedServerFolders,
+  deploymentInstallPath,
+  GENERATED_FILE_NOTICE,
+  provisionedServersOfKind,
+  serverOsUser,
   type DeploymentLayout,
   type ProvisionedServer,
 } from './layout.ts';
 
-export const UPSTREAM_FILE = 'nginx/upstreams.conf';
+export const NGINX_UPSTREAM_PATH = 'nginx/upstreams.conf';
 
 /** The statements of the upstream block, each as its words. */
-export function upstreamStatements(layout: DeploymentLayout): readonly (readonly string[])[] {
+export function nginxUpstreamDirectives(layout: DeploymentLayout): readonly (readonly string[])[] {
   return [
     ['least_conn'],
     ['zone', 'application', '64k'],
-    ...serversOf(layout, 'app').map((app) => ['server', formatAddress(app), 'max_fails=3', 'fail_timeout=30s']),
+    ...provisionedServersOfKind(layout, 'app').map((app) => [
+      'server',
+      formatAddress(app),
+      'max_fails=3',
+      'fail_timeout=30s',
+    ]),
     ['keepalive', '32'],
   ];
 }
 
-export function upstreamFile(layout: DeploymentLayout): string {
-  return `# ${MADE_BY}
+export function nginxUpstreamFile(layout: DeploymentLayout): string {
+  return `# ${GENERATED_FILE_NOTICE}
 # A request goes to the server with the fewest open ones; the zone lets all workers count together. After three failures a server
 # gets none for 30 s. Name this file in Marsad's connection: the runbooks apps.drain and apps.deploy write "down" into it.
 upstream application {
-${upstreamStatements(layout)
+${nginxUpstreamDirectives(layout)
   .map((words) => `    ${words.join(' ')};`)
   .join('\n')}
 }
@@ -39,11 +44,11 @@ ${upstreamStatements(layout)
 
 export function nginxFile(layout: DeploymentLayout, server: ProvisionedServer): string {
   const { site, tls, healthPath, rateLimit } = layout.answers;
-  const { data, run, log } = foldersOf(layout, server);
+  const { data, run, log } = provisionedServerFolders(layout, server);
   // `nginx -t` binds the ports, so a trial has its own, and runs as whoever tries it.
   const isTrial = layout.root !== '';
   const [own, plain] = [server.port, server.busPort].map((port) => `127.0.0.1:${port}`);
-  const certificate = `${layout.platform === 'compose' ? `${layout.root}/run/secrets` : `${homeOf(layout)}/secrets`}/nginx.pem`;
+  const certificate = `${layout.platform === 'compose' ? `${layout.root}/run/secrets` : `${deploymentInstallPath(layout)}/secrets`}/nginx.pem`;
   const redirect = `    server {
         listen ${isTrial ? plain : 80};
         server_name ${site};
@@ -68,8 +73,8 @@ export function nginxFile(layout: DeploymentLayout, server: ProvisionedServer): 
 `;
   // Not for cached files, of which one page asks for many at once.
   const limited = rateLimit > 0 ? `            limit_req zone=visitors burst=${3 * rateLimit} nodelay;\n` : '';
-  return `# nginx before the application servers of ${site}. ${MADE_BY}
-${isTrial ? '# ' : ''}user ${userOf(layout, server)};
+  return `# nginx before the application servers of ${site}. ${GENERATED_FILE_NOTICE}
+${isTrial ? '# ' : ''}user ${serverOsUser(layout, server)};
 worker_processes 2;
 worker_rlimit_nofile 16384;
 worker_shutdown_timeout 30s;
@@ -99,7 +104,7 @@ ${rateLimit > 0 ? zone : ''}    gzip on;
     gzip_types text/css text/javascript application/javascript application/json image/svg+xml;
 
     # How long browsers and a CDN may keep an answer. What the application calls private stays so.
-${PRIVACY_MAPS.replaceAll(/^(?=.)/gm, '    ')}
+${NGINX_CACHE_PRIVACY_MAPS.replaceAll(/^(?=.)/gm, '    ')}
     map $upstream_cache_status $cache_status { "" DYNAMIC; default $upstream_cache_status; }
 
     include upstreams.conf;

@@ -2,39 +2,39 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import type { Language } from '../../../../shared/text.ts';
-import { kitWords } from '../words.ts';
-import { SECRETS_IN_CONTAINER } from './compose.ts';
+import { provisioningWording } from '../words.ts';
+import { CONTAINER_SECRETS_PATH } from './compose.ts';
 import {
-  addressesOf,
-  configOf,
-  homeOf,
-  limitsOf,
-  secretsOf,
-  serversOf,
-  unitOf,
+  joinServerAddresses,
+  serverConfigPath,
+  deploymentInstallPath,
+  serverResourceLimits,
+  serverSecretFiles,
+  provisionedServersOfKind,
+  systemdUnitName,
   type DeploymentLayout,
   type ProvisionedServer,
 } from './layout.ts';
-import { warningsOf } from './warnings.ts';
+import { provisioningWarnings } from './warnings.ts';
 
-type Key = Parameters<typeof kitWords>[0];
-type Say = (key: Key, values?: Parameters<typeof kitWords>[1]) => string;
+type Key = Parameters<typeof provisioningWording>[0];
+type Say = (key: Key, values?: Parameters<typeof provisioningWording>[1]) => string;
 /** What to do, and the commands for it. */
 type Step = readonly [words: string, ...commands: string[]];
 
-export interface ReadmeFacts {
+export interface ProvisioningReadmeOptions {
   /** `presets`: the connection has no schedules, or there is no connection. `none`: this Marsad cannot be started by a timer. */
   readonly schedules: 'own' | 'presets' | 'none';
 }
 
-export function readmeFile(
+export function provisioningReadme(
   layouts: readonly [DeploymentLayout, ...DeploymentLayout[]],
-  facts: ReadmeFacts,
+  facts: ProvisioningReadmeOptions,
   language: Language,
 ): string {
-  const say: Say = (key, values) => kitWords(key, values)[language];
+  const say: Say = (key, values) => provisioningWording(key, values)[language];
   const { answers } = layouts[0];
-  const warnings = warningsOf(answers).map((words) => `- ${words[language]}`);
+  const warnings = provisioningWarnings(answers).map((words) => `- ${words[language]}`);
   const marsad: readonly Step[] = [
     [say('readme.connect')],
     ...(facts.schedules === 'none' ? [] : [[say(`readme.schedules.${facts.schedules}`)] as const]),
@@ -64,14 +64,14 @@ export function readmeFile(
 function tableOf(layout: DeploymentLayout, say: Say): string {
   const code = (words: readonly string[]): string => words.map((word) => `\`${word}\``).join(', ');
   const row = (server: ProvisionedServer): readonly string[] => {
-    const { cpus, memoryMb } = limitsOf(layout, server);
-    const file = server.kind === 'app' ? [] : [configOf(server)];
+    const { cpus, memoryMb } = serverResourceLimits(layout, server);
+    const file = server.kind === 'app' ? [] : [serverConfigPath(server)];
     return [
       server.name,
       code([formatAddress(server)]),
       `${cpus} CPU, ${memoryMb} MB`,
       code(file),
-      code(secretsOf(layout, server)),
+      code(serverSecretFiles(layout, server)),
     ];
   };
   const head = (['server', 'address', 'limits', 'file', 'secrets'] as const).map((name) =>
@@ -83,8 +83,8 @@ function tableOf(layout: DeploymentLayout, say: Say): string {
 }
 
 function onMachines(layout: DeploymentLayout, say: Say): readonly Step[] {
-  const [home, { name, redis, nginx, appCpus, appMemoryMb }] = [homeOf(layout), layout.answers];
-  const started = serversOf(layout, 'redis', 'sentinel', 'mongod', 'nginx');
+  const [home, { name, redis, nginx, appCpus, appMemoryMb }] = [deploymentInstallPath(layout), layout.answers];
+  const started = provisionedServersOfKind(layout, 'redis', 'sentinel', 'mongod', 'nginx');
   const limits = `CPUQuota=${Math.round(appCpus * 100)}% MemoryMax=${appMemoryMb}M`;
   const overcommit = `echo vm.overcommit_memory=1 >/etc/sysctl.d/60-${name}.conf && sysctl --system`;
   return [
@@ -99,7 +99,7 @@ function onMachines(layout: DeploymentLayout, say: Say): readonly Step[] {
     [say('readme.secrets.machines'), `sh ${home}/make-secrets.sh`],
     [
       say('readme.start'),
-      ...started.map((server) => `systemctl enable --now ${unitOf(layout, server)}  # ${server.host}`),
+      ...started.map((server) => `systemctl enable --now ${systemdUnitName(layout, server)}  # ${server.host}`),
     ],
     ...joining(layout, say, { secrets: `${home}/secrets`, within: '', forMarsad: `${home}/secrets` }),
     ...(nginx ? [[say('readme.app.machines'), `systemctl set-property APPLICATION.service ${limits}`] as const] : []),
@@ -107,7 +107,7 @@ function onMachines(layout: DeploymentLayout, say: Say): readonly Step[] {
 }
 
 function inContainers(layout: DeploymentLayout, say: Say): readonly Step[] {
-  const place = { secrets: SECRETS_IN_CONTAINER, within: 'docker compose exec mongo-1 ', forMarsad: 'secrets' };
+  const place = { secrets: CONTAINER_SECRETS_PATH, within: 'docker compose exec mongo-1 ', forMarsad: 'secrets' };
   return [
     [say('readme.secrets.compose'), 'cd compose && sh make-secrets.sh', 'docker compose up --detach'],
     ...joining(layout, say, place),
@@ -122,12 +122,12 @@ function joining(
   { secrets, within, forMarsad }: Readonly<Record<'secrets' | 'within' | 'forMarsad', string>>,
 ): readonly Step[] {
   const { tls, redis, nginx } = layout.answers;
-  const [first] = serversOf(layout, 'mongod');
-  const nodes = serversOf(layout, 'redis');
+  const [first] = provisionedServersOfKind(layout, 'mongod');
+  const nodes = provisionedServersOfKind(layout, 'redis');
   const encrypted = tls ? ` --tls --tlsCAFile ${secrets}/ca.pem` : '';
-  const mongosh = `${within}mongosh --port ${first?.port}${encrypted} ${homeOf(layout)}/mongo/first-start.js`;
+  const mongosh = `${within}mongosh --port ${first?.port}${encrypted} ${deploymentInstallPath(layout)}/mongo/first-start.js`;
   const replicas = Math.min(2, Math.floor(nodes.length / 3) - 1);
-  const cluster = `marsad run redis.create-cluster servers=${addressesOf(nodes)} replicas=${replicas}`;
+  const cluster = `marsad run redis.create-cluster servers=${joinServerAddresses(nodes)} replicas=${replicas}`;
   return [
     ...(first === undefined ? [] : [[say('readme.mongo'), mongosh] as const]),
     ...(redis === 'cluster' ? [[say('readme.cluster'), cluster] as const] : []),

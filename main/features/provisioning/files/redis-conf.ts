@@ -4,10 +4,10 @@ import { isIP } from 'node:net';
 import { formatAddress } from '../../../../shared/address.ts';
 import { redisWord } from '../../../../shared/writers/redis-conf.ts';
 import {
-  foldersOf,
-  listensOn,
-  MADE_BY,
-  serversOf,
+  provisionedServerFolders,
+  serverBindAddresses,
+  GENERATED_FILE_NOTICE,
+  provisionedServersOfKind,
   type DeploymentLayout,
   type ProvisionedServer,
   type ServerSetting,
@@ -46,7 +46,7 @@ export function redisSettings(layout: DeploymentLayout, server: ProvisionedServe
 
 function commonSettings(layout: DeploymentLayout, server: ProvisionedServer): readonly ServerSetting[] {
   const { tls, redis } = layout.answers;
-  const { data, run, log } = foldersOf(layout, server);
+  const { data, run, log } = provisionedServerFolders(layout, server);
   const path = (name: string, value: string): ServerSetting => ({ name, value, own: 'path' });
   const port = String(server.port);
   const encrypted: readonly ServerSetting[] = [
@@ -61,7 +61,7 @@ function commonSettings(layout: DeploymentLayout, server: ProvisionedServer): re
     ...(redis === 'cluster' ? [{ name: 'tls-cluster', value: 'yes' }] : []),
   ];
   return [
-    { name: 'bind', value: listensOn(server).join(' '), own: 'address', why: 'Never every interface.' },
+    { name: 'bind', value: serverBindAddresses(server).join(' '), own: 'address', why: 'Never every interface.' },
     { name: 'protected-mode', value: 'yes' },
     ...(tls ? encrypted : [{ name: 'port', value: port, own: 'address' } as const]),
     { ...path('dir', data), why: log === null ? 'The log goes to Docker.' : 'logrotate takes care of the log.' },
@@ -78,7 +78,7 @@ function replicationSettings(layout: DeploymentLayout, server: ProvisionedServer
     why: 'A replica that was away for a moment goes on from here, and need not copy everything.',
   };
   if (redis === 'cluster') return [backlog, ...clusterSettings(server)];
-  const nodes = serversOf(layout, 'redis');
+  const nodes = provisionedServersOfKind(layout, 'redis');
   const follows: ServerSetting = {
     // A failover changes it, so it is as little to be compared as a path.
     name: 'replicaof',
@@ -122,7 +122,7 @@ function clusterSettings({ host, busPort }: ProvisionedServer): readonly ServerS
 
 /** By the names of SENTINEL SET. */
 export function sentinelOptions(layout: DeploymentLayout): readonly ServerSetting[] {
-  const quorum = Math.floor(serversOf(layout, 'sentinel').length / 2) + 1;
+  const quorum = Math.floor(provisionedServersOfKind(layout, 'sentinel').length / 2) + 1;
   return [
     { name: 'quorum', value: String(quorum) },
     { name: 'down-after-milliseconds', value: '5000', why: 'A primary that is silent for 5 s counts as down.' },
@@ -131,15 +131,15 @@ export function sentinelOptions(layout: DeploymentLayout): readonly ServerSettin
   ];
 }
 
-export function redisFile(layout: DeploymentLayout, server: ProvisionedServer): string {
+export function redisConfigFile(layout: DeploymentLayout, server: ProvisionedServer): string {
   return [...head(layout, server), ...redisSettings(layout, server).flatMap(linesOf), ''].join('\n');
 }
 
-export function sentinelFile(layout: DeploymentLayout, server: ProvisionedServer): string {
+export function sentinelConfigFile(layout: DeploymentLayout, server: ProvisionedServer): string {
   const { master } = layout.answers;
-  const [primary] = serversOf(layout, 'redis');
+  const [primary] = provisionedServersOfKind(layout, 'redis');
   const [quorum, ...options] = sentinelOptions(layout);
-  const byName = serversOf(layout, 'redis', 'sentinel').some(({ host }) => !isIP(host)) ? 'yes' : 'no';
+  const byName = provisionedServersOfKind(layout, 'redis', 'sentinel').some(({ host }) => !isIP(host)) ? 'yes' : 'no';
   const settings: readonly ServerSetting[] = [
     ...commonSettings(layout, server),
     { name: 'sentinel resolve-hostnames', value: byName, why: 'Clients are told the addresses of this kit.' },
@@ -157,8 +157,8 @@ export function sentinelFile(layout: DeploymentLayout, server: ProvisionedServer
 
 function head(layout: DeploymentLayout, server: ProvisionedServer): readonly string[] {
   return [
-    `# ${server.name} at ${formatAddress(server)}. ${MADE_BY}`,
-    `# The server rewrites its file. So start.sh copies this one to ${foldersOf(layout, server).data} at the first start,`,
+    `# ${server.name} at ${formatAddress(server)}. ${GENERATED_FILE_NOTICE}`,
+    `# The server rewrites its file. So start.sh copies this one to ${provisionedServerFolders(layout, server).data} at the first start,`,
     '# and adds the logins from secrets/. Change a running server with a runbook: `marsad provision compare` names it.',
   ];
 }

@@ -2,8 +2,13 @@
 // program or an exported variable: it goes from file to file, through what is built into the shell.
 
 import { isIP } from 'node:net';
-import { MADE_BY, serversOf, type DeploymentLayout, type ProvisionedServer } from './layout.ts';
-import { mongoUsers } from './mongod-conf.ts';
+import {
+  GENERATED_FILE_NOTICE,
+  provisionedServersOfKind,
+  type DeploymentLayout,
+  type ProvisionedServer,
+} from './layout.ts';
+import { provisionedMongoUsers } from './mongod-conf.ts';
 
 /** The rules of Marsad are those of docs/connecting.md, and those of Sentinel are from the manual of Redis. */
 const REDIS_USERS = {
@@ -18,11 +23,11 @@ const REDIS_USERS = {
 const AT_SENTINELS =
   '&* +auth +hello +ping +role +subscribe +client|setname +client|id +sentinel|get-master-addr-by-name +sentinel|master +sentinel|masters +sentinel|replicas +sentinel|slaves +sentinel|sentinels';
 
-export function secretsScript(layout: DeploymentLayout): string {
+export function secretGenerationScript(layout: DeploymentLayout): string {
   const { answers } = layout;
   return `#!/bin/sh
 # Makes the passwords, keys and certificates in secrets/, beside this file. Run it once, as root, on the target.
-# It keeps every file that is there: put your own passwords and certificates there first. ${MADE_BY}
+# It keeps every file that is there: put your own passwords and certificates there first. ${GENERATED_FILE_NOTICE}
 set -eu
 umask 077
 cd "$(dirname "$0")"
@@ -93,7 +98,7 @@ ${redis === 'sentinel' ? sentinel : ''}`;
 function mongoPart(layout: DeploymentLayout): string {
   return `
 # MongoDB. mongo/first-start.js makes the users.
-${mongoUsers(layout)
+${provisionedMongoUsers(layout)
   .map(({ key }) => `password mongo-${key}`)
   .join('\n')}
 ${layout.answers.mongo === 'replica-set' ? 'keep mongo.key openssl rand -base64 756\n' : ''}`;
@@ -124,14 +129,14 @@ certificate() {
   rm "$1.key" "$1.cnf" "$1.csr"
 }
 keep ca.pem authority
-${serversOf(layout, 'redis', 'sentinel', 'mongod', 'nginx')
+${provisionedServersOfKind(layout, 'redis', 'sentinel', 'mongod', 'nginx')
   .map((server) => `keep ${server.name}.pem certificate ${server.name} ${namesOf(server)}`)
   .join('\n')}
 `;
 }
 
-export const START_SCRIPT = `#!/bin/sh
-# Hands a server its secrets, then becomes that server. The units and the compose file call it. ${MADE_BY}
+export const SERVER_START_SCRIPT = `#!/bin/sh
+# Hands a server its secrets, then becomes that server. The units and the compose file call it. ${GENERATED_FILE_NOTICE}
 #   start.sh redis|sentinel|mongod CONFIGURATION SECRETS RUN DATA PROGRAM…
 set -eu
 umask 077

@@ -2,34 +2,34 @@
 
 import type { KitFile } from '../../../../shared/model/ready/provisioning.ts';
 import {
-  configOf,
-  foldersOf,
-  homeOf,
-  limitsOf,
-  MADE_BY,
-  secretsOf,
-  serversOf,
-  startWords,
-  unitOf,
-  userOf,
+  serverConfigPath,
+  provisionedServerFolders,
+  deploymentInstallPath,
+  serverResourceLimits,
+  GENERATED_FILE_NOTICE,
+  serverSecretFiles,
+  provisionedServersOfKind,
+  serverStartArgv,
+  systemdUnitName,
+  serverOsUser,
   type DeploymentLayout,
   type ProvisionedServer,
 } from './layout.ts';
 
 const RUN_BY_UNITS = ['redis', 'sentinel', 'mongod', 'nginx'] as const;
 
-export function machineFiles(layout: DeploymentLayout): readonly KitFile[] {
+export function systemdDeploymentFiles(layout: DeploymentLayout): readonly KitFile[] {
   const { name } = layout.answers;
   return [
-    ...serversOf(layout, ...RUN_BY_UNITS).map((server) => ({
-      path: `systemd/${unitOf(layout, server)}.service`,
+    ...provisionedServersOfKind(layout, ...RUN_BY_UNITS).map((server) => ({
+      path: `systemd/${systemdUnitName(layout, server)}.service`,
       content: unitFile(layout, server),
     })),
     { path: `logrotate/${name}-servers`, content: logrotateFile(layout) },
     {
       path: `cron/${name}-logrotate`,
       content: [
-        `# For /etc/cron.d. ${MADE_BY}`,
+        `# For /etc/cron.d. ${GENERATED_FILE_NOTICE}`,
         '# The system rotates once a day, and a log can outgrow its size long before that.',
         `17 * * * * root /usr/sbin/logrotate /etc/logrotate.d/${name}-servers`,
         '',
@@ -39,10 +39,10 @@ export function machineFiles(layout: DeploymentLayout): readonly KitFile[] {
 }
 
 function unitFile(layout: DeploymentLayout, server: ProvisionedServer): string {
-  const unit = unitOf(layout, server);
-  const { cpus, memoryMb } = limitsOf(layout, server);
+  const unit = systemdUnitName(layout, server);
+  const { cpus, memoryMb } = serverResourceLimits(layout, server);
   return [
-    `# For /etc/systemd/system, from systemd 247 on. ${MADE_BY}`,
+    `# For /etc/systemd/system, from systemd 247 on. ${GENERATED_FILE_NOTICE}`,
     '[Unit]',
     `Description=${server.name} of ${layout.answers.name}`,
     'After=network-online.target',
@@ -77,10 +77,12 @@ function databaseLines(layout: DeploymentLayout, server: ProvisionedServer): rea
   const program = server.kind === 'mongod' ? '/usr/bin/mongod' : '/usr/bin/redis-server';
   return [
     'Type=exec',
-    `User=${userOf(layout, server)}`,
+    `User=${serverOsUser(layout, server)}`,
     '# Only root can read secrets/. systemd shows this server its own files, and no others.',
-    ...secretsOf(layout, server).map((file) => `LoadCredential=${file}:${homeOf(layout)}/secrets/${file}`),
-    `ExecStart=${startWords(layout, server, '${CREDENTIALS_DIRECTORY}', [program]).join(' ')}`,
+    ...serverSecretFiles(layout, server).map(
+      (file) => `LoadCredential=${file}:${deploymentInstallPath(layout)}/secrets/${file}`,
+    ),
+    `ExecStart=${serverStartArgv(layout, server, '${CREDENTIALS_DIRECTORY}', [program]).join(' ')}`,
     '# It writes its data to disk before it ends.',
     'TimeoutStopSec=10min',
     ...['State', 'Runtime', 'Logs'].map((folder) => `${folder}DirectoryMode=0750`),
@@ -88,7 +90,7 @@ function databaseLines(layout: DeploymentLayout, server: ProvisionedServer): rea
 }
 
 function nginxLines(layout: DeploymentLayout, server: ProvisionedServer): readonly string[] {
-  const nginx = `/usr/bin/env nginx -c ${homeOf(layout)}/${configOf(server)}`;
+  const nginx = `/usr/bin/env nginx -c ${deploymentInstallPath(layout)}/${serverConfigPath(server)}`;
   return [
     'Type=exec',
     `ExecStart=${nginx} -g "daemon off;"`,
@@ -103,16 +105,16 @@ function nginxLines(layout: DeploymentLayout, server: ProvisionedServer): readon
 /** `owner`: user and group in place of the servers' own, for a trial on a machine that lacks those. */
 export function logrotateFile(layout: DeploymentLayout, owner?: string): string {
   const { logMb, logFiles } = layout.answers;
-  const blocks = serversOf(layout, ...RUN_BY_UNITS).map((server) => {
-    const user = userOf(layout, server);
+  const blocks = provisionedServersOfKind(layout, ...RUN_BY_UNITS).map((server) => {
+    const user = serverOsUser(layout, server);
     const reopen = [
       '    sharedscripts',
       '    postrotate',
-      `        systemctl kill --kill-who=main --signal=USR1 ${unitOf(layout, server)}.service || true`,
+      `        systemctl kill --kill-who=main --signal=USR1 ${systemdUnitName(layout, server)}.service || true`,
       '    endscript',
     ];
     return [
-      `${foldersOf(layout, server).log}/*.log {`,
+      `${provisionedServerFolders(layout, server).log}/*.log {`,
       ...(server.kind === 'nginx' ? [] : [`    su ${owner ?? `${user} ${user}`}`]),
       ...[`size ${logMb}M`, `rotate ${logFiles}`, 'missingok', 'nocreate', 'compress', 'delaycompress'].map(
         (line) => `    ${line}`,
@@ -123,7 +125,7 @@ export function logrotateFile(layout: DeploymentLayout, owner?: string): string 
     ].join('\n');
   });
   return [
-    `# For /etc/logrotate.d. ${MADE_BY}`,
+    `# For /etc/logrotate.d. ${GENERATED_FILE_NOTICE}`,
     '# Redis opens its log for each line, so it needs no signal.',
     '# Delete the blocks of programs that a machine does not have: logrotate refuses a user that it does not know.',
     '',

@@ -1,11 +1,15 @@
 // What is allowed in a kit, and still weak in production. A kit keeps much of what is running, so it also keeps its weaknesses.
 
 import type { Wording } from '../../../../shared/text.ts';
-import { LIST_DATE, supportOf, type Product } from '../../security/versions/known-holes.ts';
+import {
+  VULNERABILITY_LIST_DATE,
+  versionSupportStatus,
+  type DatabaseProduct,
+} from '../../security/versions/known-holes.ts';
 import type { ProvisioningAnswers } from '../answers.ts';
-import { kitWords } from '../words.ts';
+import { provisioningWording } from '../words.ts';
 
-export function warningsOf(answers: ProvisioningAnswers): readonly Wording[] {
+export function provisioningWarnings(answers: ProvisioningAnswers): readonly Wording[] {
   const { redis, mongo, tls, redisServers, sentinels, mongoServers, arbiter, platform } = answers;
   const fewNodes = { none: 0, standalone: 2, sentinel: 2, cluster: 6 }[redis] > redisServers.length;
   const isLocal = [...redisServers, ...mongoServers].some(({ host }) => /^(?:localhost$|127\.|::1$)/.test(host));
@@ -19,16 +23,21 @@ export function warningsOf(answers: ProvisioningAnswers): readonly Wording[] {
   ] as const;
   const images = [...(redis === 'none' ? [] : [answers.redisImage]), ...(mongo === 'none' ? [] : [answers.mongoImage])];
   return [
-    ...found.flatMap(([holds, key]) => (holds ? [kitWords(key)] : [])),
-    ...(platform === 'machines' ? [] : images).filter(isRetired).map((image) => kitWords('warning.retired', { image })),
+    ...found.flatMap(([holds, key]) => (holds ? [provisioningWording(key)] : [])),
+    ...(platform === 'machines' ? [] : images)
+      .filter(isRetired)
+      .map((image) => provisioningWording('warning.retired', { image })),
   ];
 }
 
-const PRODUCTS: Readonly<Record<string, Product | undefined>> = { redis: 'redis', mongo: 'mongodb' };
+const PRODUCTS: Readonly<Record<string, DatabaseProduct | undefined>> = { redis: 'redis', mongo: 'mongodb' };
 
 /** On the day of Marsad's list, and not today: the same answers give the same files. */
 function isRetired(image: string): boolean {
   const [, name = '', version = ''] = /^(redis|mongo):(\d+\.\d+)/.exec(image) ?? [];
   const product = PRODUCTS[name];
-  return product !== undefined && supportOf(product, version, Date.parse(LIST_DATE)).state === 'ended';
+  return (
+    product !== undefined &&
+    versionSupportStatus(product, version, Date.parse(VULNERABILITY_LIST_DATE)).state === 'ended'
+  );
 }

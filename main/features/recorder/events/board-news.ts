@@ -5,7 +5,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import type { Fleet } from '../../../fleet/fleet.ts';
 import type { HistoryFile } from '../history-file.ts';
 
-export function boardNews(fleet: Fleet): (file: HistoryFile, profileIds: Iterable<string>) => void {
+export function createFleetEventRecorder(fleet: Fleet): (file: HistoryFile, profileIds: Iterable<string>) => void {
   /** The newest event of each connection that is on disk. */
   const writtenMs = new Map<string, number>();
   /** As on disk. */

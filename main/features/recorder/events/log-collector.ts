@@ -2,19 +2,19 @@
 
 import { isRested } from '../../../../shared/clock.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
-import type { WatchAll } from '../watch-all.ts';
-import { logReader } from './log-events.ts';
+import type { ConnectionsWatcher } from '../watch-all.ts';
+import { createServerLogEventReader } from './log-events.ts';
 
 interface Cursor {
-  readonly read: ReturnType<typeof logReader>;
+  readonly read: ReturnType<typeof createServerLogEventReader>;
   readonly atMs: number;
   readonly restMs: number;
 }
 
-export function logCollector(
+export function createServerLogCollector(
   signal: AbortSignal,
   onEvents: (profileId: string, events: readonly FleetEvent[]) => void,
-): (sessions: ReturnType<WatchAll['sessions']>, nowMs: number) => Promise<void> {
+): (sessions: ReturnType<ConnectionsWatcher['sessions']>, nowMs: number) => Promise<void> {
   const cursors = new Map<string, Cursor>();
   return async (sessions, nowMs) => {
     const due = sessions.filter(([profileId]) => {
@@ -23,7 +23,7 @@ export function logCollector(
     });
     await Promise.all(
       due.map(async ([profileId, session]) => {
-        const read = cursors.get(profileId)?.read ?? logReader();
+        const read = cursors.get(profileId)?.read ?? createServerLogEventReader();
         const { events, restMs } = await read(session, nowMs, AbortSignal.any([signal, session.ended]));
         cursors.set(profileId, { read, atMs: nowMs, restMs });
         if (events.length > 0) onEvents(profileId, events);

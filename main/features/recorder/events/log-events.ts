@@ -5,19 +5,19 @@ import type { FleetEvent, Health } from '../../../../shared/model/health.ts';
 import type { SetEvent } from '../../../../shared/contract/mongo/insight.ts';
 import { sharedText } from '../../../../shared/texts/texts.ts';
 import type { Session } from '../../../fleet/session.ts';
-import { askEachMember } from '../../ask-members.ts';
+import { queryEachMongoMember } from '../../ask-members.ts';
 import {
-  eventsIn,
-  isReportedSeparately,
-  lostSince,
-  newestLog,
-  type NewestLog,
+  parseReplicaSetEvents,
+  isSetEventOrSlowQueryLogId,
+  countMissedLogLines,
+  readRecentMongoLog,
+  type RecentMongoLog,
 } from '../../mongo-insight/set-events.ts';
-import { folded } from '../../server-logs/lines.ts';
-import { isRated, mongoLines } from '../../server-logs/mongo-log.ts';
-import { askEachNode } from '../../redis-insight/each-node.ts';
+import { collapseRepeatedLogLines } from '../../server-logs/lines.ts';
+import { isKnownMongoLogId, parseMongoLogLines } from '../../server-logs/mongo-log.ts';
+import { queryEachRedisNode } from '../../redis-insight/each-node.ts';
 import { readSlowLog } from '../../redis-insight/slow-log.ts';
-import { cut, heldUp, slowCommand, slowQueries } from './slow-events.ts';
+import { truncateEventText, latencySpikeEvents, slowCommandEvents, slowQueryEvents } from './slow-events.ts';
 
 const HEALTH: Readonly<Record<SetEvent['kind'], Health>> = {
   rollback: 'critical',
@@ -44,7 +44,7 @@ interface Seen {
   readonly toldMs: number;
 }
 
-export interface LogNews {
+export interface ServerLogPollResult {
   /** Servers that do not answer tell nothing; whoever was asked before is told again, with the same ids. */
   readonly events: readonly FleetEvent[];
   /** How long these logs may be left alone. */
@@ -52,7 +52,7 @@ export interface LogNews {
 }
 
 /** A log may rest until half of the lines that its member keeps are new ones. */
-function restOf(before: Pick<Seen, 'total' | 'atMs'> | undefined, { lines, total }: NewestLog, nowMs: number) {
+function restOf(before: Pick<Seen, 'total' | 'atMs'> | undefined, { lines, total }: RecentMongoLog, nowMs: number) {
   if (before === undefined) return SOON_MS; // nobody knows yet how much it writes
   const written = total < before.total ? total : total - before.total;
   const restMs = ((lines.length / 2) * (nowMs - before.atMs)) / Math.max(1, written);
@@ -60,14 +60,18 @@ function restOf(before: Pick<Seen, 'total' | 'atMs'> | undefined, { lines, total
 }
 
 /** Each connection has its own reader, which knows how far each log was read. */
-export function logReader(): (session: Session, nowMs: number, signal: AbortSignal) => Promise<LogNews> {
+export function createServerLogEventReader(): (
+  session: Session,
+  nowMs: number,
+  signal: AbortSignal,
+) => Promise<ServerLogPollResult> {
   const seen = new Map<string, Seen>();
   /** When a kind of line was told last, by server. */
   const toldMs = new Map<string, number>();
 
-  function lostLines(server: string, log: NewestLog, nowMs: number): FleetEvent[] {
+  function lostLines(server: string, log: RecentMongoLog, nowMs: number): FleetEvent[] {
     const before = seen.get(server);
-    const lost = (before?.lost ?? 0) + lostSince(before?.total, log);
+    const lost = (before?.lost ?? 0) + countMissedLogLines(before?.total, log);
     const isReported = lost > 0 && nowMs - (before?.toldMs ?? 0) >= AGAIN_MS;
     const toldMs = isReported ? nowMs : (before?.toldMs ?? 0);
     seen.set(server, { total: log.total, atMs: nowMs, lost: isReported ? 0 : lost, toldMs });
@@ -77,7 +81,7 @@ export function logReader(): (session: Session, nowMs: number, signal: AbortSign
   }
 
   /** The lines that were not read yet, and the number of the first. */
-  function unread(server: string, { lines, total }: NewestLog): readonly [lines: readonly string[], from: number] {
+  function unread(server: string, { lines, total }: RecentMongoLog): readonly [lines: readonly string[], from: number] {
     const first = total - lines.length;
     const read = seen.get(server)?.total ?? 0;
     const from = read > total ? first : Math.max(first, read); // after a restart it counts from the beginning
@@ -85,41 +89,44 @@ export function logReader(): (session: Session, nowMs: number, signal: AbortSign
   }
 
   /** It keeps known trouble, which can be found when the member's buffer has long turned over. Nobody is called for it. */
-  function troubleLines(server: string, log: NewestLog, nowMs: number): FleetEvent[] {
+  function troubleLines(server: string, log: RecentMongoLog, nowMs: number): FleetEvent[] {
     const [lines, from] = unread(server, log);
-    return folded(mongoLines(lines, server, from)).flatMap(({ id, atMs, code, health, text, count }) => {
-      const kind = `${server} ${code}`;
-      const isNews = isRated(Number(code)) && !isReportedSeparately(Number(code)) && health !== 'healthy';
-      if (!isNews || nowMs - (toldMs.get(kind) ?? 0) < AGAIN_MS) return [];
-      toldMs.set(kind, nowMs);
-      const title = sharedText('event.log.line', {
-        server,
-        words: count === 1 ? cut(text) : `${cut(text)} · ${count}×`,
-      });
-      return [{ id: `line ${id}`, atMs, area: 'mongo', health, title }];
-    });
+    return collapseRepeatedLogLines(parseMongoLogLines(lines, server, from)).flatMap(
+      ({ id, atMs, code, health, text, count }) => {
+        const kind = `${server} ${code}`;
+        const isNews =
+          isKnownMongoLogId(Number(code)) && !isSetEventOrSlowQueryLogId(Number(code)) && health !== 'healthy';
+        if (!isNews || nowMs - (toldMs.get(kind) ?? 0) < AGAIN_MS) return [];
+        toldMs.set(kind, nowMs);
+        const title = sharedText('event.log.line', {
+          server,
+          words: count === 1 ? truncateEventText(text) : `${truncateEventText(text)} · ${count}×`,
+        });
+        return [{ id: `line ${id}`, atMs, area: 'mongo', health, title }];
+      },
+    );
   }
 
-  async function memberNews(session: Session, nowMs: number, signal: AbortSignal): Promise<LogNews> {
-    const { answered } = await askEachMember(session, newestLog, { signal });
+  async function memberNews(session: Session, nowMs: number, signal: AbortSignal): Promise<ServerLogPollResult> {
+    const { answered } = await queryEachMongoMember(session, readRecentMongoLog, { signal });
     const rests = answered.map(({ server, answer }) => restOf(seen.get(server), answer, nowMs));
     const events = answered.flatMap(({ server, answer }) => [
-      ...slowQueries(unread(server, answer)[0], server),
+      ...slowQueryEvents(unread(server, answer)[0], server),
       ...troubleLines(server, answer, nowMs), // before the next one notes how far it was read
       ...lostLines(server, answer, nowMs),
-      ...eventsIn(answer.lines, server).map(({ id, atMs, kind, reason }): FleetEvent => ({
+      ...parseReplicaSetEvents(answer.lines, server).map(({ id, atMs, kind, reason }): FleetEvent => ({
         id: `log ${id}`,
         atMs,
         area: 'mongo',
         health: HEALTH[kind],
-        title: sharedText(`event.log.${kind}`, { server, reason: cut(reason) }),
+        title: sharedText(`event.log.${kind}`, { server, reason: truncateEventText(reason) }),
       })),
     ]);
     return { events, restMs: Math.min(LOOK_EVERY_MS, ...rests) };
   }
 
   return async (session, nowMs, signal) => {
-    const nothing: LogNews = { events: [], restMs: LOOK_EVERY_MS };
+    const nothing: ServerLogPollResult = { events: [], restMs: LOOK_EVERY_MS };
     const [ofMembers, ofNodes] = await Promise.all([
       session.mongo === null ? nothing : memberNews(session, nowMs, signal).catch(() => nothing),
       session.redis === null ? [] : nodeNews(session, nowMs, signal).catch(() => []),
@@ -131,7 +138,7 @@ export function logReader(): (session: Session, nowMs: number, signal: AbortSign
 async function nodeNews(session: Session, nowMs: number, signal: AbortSignal): Promise<readonly FleetEvent[]> {
   const [{ rows }, latest] = await Promise.all([
     readSlowLog(session, nowMs, signal),
-    askEachNode(session, [['LATENCY', 'LATEST']], signal).catch(() => null), // a user may see the one and not the other
+    queryEachRedisNode(session, [['LATENCY', 'LATEST']], signal).catch(() => null), // a user may see the one and not the other
   ]);
-  return [...rows.flatMap(slowCommand), ...(latest?.answered.flatMap(heldUp) ?? [])];
+  return [...rows.flatMap(slowCommandEvents), ...(latest?.answered.flatMap(latencySpikeEvents) ?? [])];
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import type { OpenAlert } from '../../../../shared/model/alerting/alert.ts';
 import { sayServer } from '../../../../shared/texts/say-server.ts';
 import { sharedText } from '../../../../shared/texts/texts.ts';
-import { alertEvents } from './own-events.ts';
+import { historyEventsFromAlerts } from './own-events.ts';
 
 const alert: OpenAlert = {
   profileId: 'p',
@@ -34,7 +34,7 @@ test('an alert is told when it begins, when somebody answers and when it is over
     { p: alert },
     {}, // nobody watches any more
   ];
-  const told = looks.slice(1).map((now, place) => alertEvents(looks[place]!, now, 181_000));
+  const told = looks.slice(1).map((now, place) => historyEventsFromAlerts(looks[place]!, now, 181_000));
   assert.deepEqual(
     told.map((news) => news.map(([profileId, { atMs, title }]) => [profileId, atMs, sayServer(title, 'en')])),
     [

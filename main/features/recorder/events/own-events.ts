@@ -11,7 +11,7 @@ import type { Engine } from '../../feature.ts';
 
 type News = readonly (readonly [profileId: string, event: FleetEvent])[];
 
-export interface OwnEvents {
+export interface AuditAlertEventReader {
   /** Some may have been told before, with the same ids. */
   read(): Promise<News>;
 }
@@ -22,7 +22,11 @@ const LOOK_BACK_MS = 86_400_000;
 const LATE_MS = 60_000;
 const MAX_ENTRIES = 500;
 
-export function ownEvents({ audit, alerts, clock }: Pick<Engine, 'audit' | 'alerts' | 'clock'>): OwnEvents {
+export function createAuditAlertEventReader({
+  audit,
+  alerts,
+  clock,
+}: Pick<Engine, 'audit' | 'alerts' | 'clock'>): AuditAlertEventReader {
   let fromMs = clock.now() - LOOK_BACK_MS;
   let open: AlertsState['open'] = {};
   return {
@@ -30,16 +34,16 @@ export function ownEvents({ audit, alerts, clock }: Pick<Engine, 'audit' | 'aler
       const nowMs = clock.now();
       const before = open;
       open = alerts.state.get().state.open;
-      const reported = alertEvents(before, open, nowMs);
+      const reported = historyEventsFromAlerts(before, open, nowMs);
       const { entries } = await audit.search({ fromMs }, { limit: MAX_ENTRIES, cursor: null });
       fromMs = nowMs - LATE_MS;
-      return [...reported, ...entries.flatMap(auditEvent)];
+      return [...reported, ...entries.flatMap(historyEventsFromAudit)];
     },
   };
 }
 
 /** Runs tell of themselves. What was refused changed nothing. */
-export function auditEvent(entry: AuditEntry): News {
+export function historyEventsFromAudit(entry: AuditEntry): News {
   const { action, target, result, at, hash, who, subject, before, after } = entry;
   if (target === '' || result !== 'done' || action.startsWith('run.')) return [];
   const [area, id] = [action === 'profile.save' && before === null ? 'profile.add' : action, `audit ${hash}`];
@@ -63,7 +67,7 @@ function healthOf({ action, subject }: AuditEntry): Health {
 }
 
 /** What changed between two looks at what people were told of and is not over. */
-export function alertEvents(before: AlertsState['open'], now: AlertsState['open'], nowMs: number): News {
+export function historyEventsFromAlerts(before: AlertsState['open'], now: AlertsState['open'], nowMs: number): News {
   const event = (atMs: number, health: Health, key: TextKey, values: Readonly<Record<string, TextValue>>) =>
     ({ id: `${key} ${atMs}`, atMs, area: 'operations', health, title: sharedText(key, values) }) as const;
   const reported = Object.values(now).flatMap(({ profileId, cause, toldMs, answeredBy }): News => {

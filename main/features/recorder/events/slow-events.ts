@@ -9,7 +9,7 @@ import { sharedText } from '../../../../shared/texts/texts.ts';
 import { shapeOf } from '../../../mongo/queries/query-shape.ts';
 import { entryOfLine } from '../../../mongo/queries/slow-log.ts';
 import type { NodeReplies } from '../../redis-insight/each-node.ts';
-import { rowsOf } from '../../server-logs/redis-log.ts';
+import { redisReplyRows } from '../../server-logs/redis-log.ts';
 import type { HistoryFile } from '../history-file.ts';
 
 /** A slow command counts from this time on: Redis does nothing else meanwhile. */
@@ -23,7 +23,7 @@ const MAX_KINDS = 5;
 const MAX_READ = 10_000;
 
 /** Of a member that has hundreds of them, the slowest. `lines`: new ones only, or old queries would keep their places from them. */
-export function slowQueries(lines: readonly string[], server: string): FleetEvent[] {
+export function slowQueryEvents(lines: readonly string[], server: string): FleetEvent[] {
   return lines
     .flatMap((line) => entryOfLine(line) ?? [])
     .filter(({ tookMs }) => tookMs >= SLOW_QUERY_MS)
@@ -32,29 +32,44 @@ export function slowQueries(lines: readonly string[], server: string): FleetEven
     .map(({ atMs, tookMs, namespace, command, plan, examined, returned, application }): FleetEvent => {
       const shape = shapeOf(command);
       const operation = shape?.operation ?? Object.keys(command)[0] ?? '';
-      const more = [shape && cut(shape.text), plan === 'COLLSCAN' && plan].filter(Boolean).map((each) => ` · ${each}`);
+      const more = [shape && truncateEventText(shape.text), plan === 'COLLSCAN' && plan]
+        .filter(Boolean)
+        .map((each) => ` · ${each}`);
       const about = { server, tookMs, namespace, operation, plan: more.join('') };
       return {
         id: `slow ${server} ${atMs} ${namespace}`,
         atMs,
         area: 'mongo',
         health: 'attention',
-        title: sharedText('event.log.slow-query', { ...about, examined, returned, sender: cut(application) }),
+        title: sharedText('event.log.slow-query', {
+          ...about,
+          examined,
+          returned,
+          sender: truncateEventText(application),
+        }),
       };
     });
 }
 
-export function slowCommand({ id, atMs, server, tookMs, command, client, clientName }: SlowCommand): FleetEvent[] {
+export function slowCommandEvents({
+  id,
+  atMs,
+  server,
+  tookMs,
+  command,
+  client,
+  clientName,
+}: SlowCommand): FleetEvent[] {
   if (tookMs < SLOW_MS) return [];
-  const sender = cut(clientName || client);
+  const sender = truncateEventText(clientName || client);
   const title = sharedText('event.log.slow', { server, tookMs, command: nameAndKey(command), sender });
   return [{ id: `slow ${id}`, atMs, area: 'redis', health: 'attention', title }];
 }
 
 /** What stopped a node and was no command: a fork, a slow disk, many keys that expire at once. Redis tells only the last of each kind. */
-export function heldUp({ server, replies: [latest] }: NodeReplies): FleetEvent[] {
-  return rowsOf(latest).flatMap(([name, at, lastMs]): FleetEvent[] => {
-    const [command, tookMs] = [cut(String(name)), Number(lastMs)];
+export function latencySpikeEvents({ server, replies: [latest] }: NodeReplies): FleetEvent[] {
+  return redisReplyRows(latest).flatMap(([name, at, lastMs]): FleetEvent[] => {
+    const [command, tookMs] = [truncateEventText(String(name)), Number(lastMs)];
     if (tookMs < SLOW_MS || command.endsWith('command')) return []; // the slow log says which
     const title = sharedText('event.log.slow', { server, tookMs, command });
     return [{ id: `slow ${server} ${command}`, atMs: Number(at) * 1000, area: 'redis', health: 'attention', title }];
@@ -63,15 +78,20 @@ export function heldUp({ server, replies: [latest] }: NodeReplies): FleetEvent[]
 
 function nameAndKey(command: string): string {
   const [name = '', key, ...rest] = command.split(' ');
-  return cut([name, key, rest.length > 0 ? '…' : undefined].filter(Boolean).join(' '));
+  return truncateEventText([name, key, rest.length > 0 ? '…' : undefined].filter(Boolean).join(' '));
 }
 
-export function cut(words: string): string {
+export function truncateEventText(words: string): string {
   return words.length <= MAX_LETTERS ? words : `${words.slice(0, MAX_LETTERS - 1)}…`;
 }
 
 /** One query that ran all night is one line, and does not hide the others. */
-export function readSlow(file: HistoryFile, profileId: string, fromMs: number, toMs: number): RecordedSlow {
+export function readRecordedSlowOperations(
+  file: HistoryFile,
+  profileId: string,
+  fromMs: number,
+  toMs: number,
+): RecordedSlow {
   const events = file.events(profileId, fromMs, toMs, MAX_READ);
   const slow = events.filter(({ id }) => id.startsWith('slow '));
   const kinds = [...Map.groupBy(slow, kindOf).values()].map((same): SlowKind => {

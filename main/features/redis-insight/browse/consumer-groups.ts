@@ -3,7 +3,7 @@
 import type { ConsumerGroup } from '../../../../shared/contract/redis/browse.ts';
 import { keyName } from '../../../redis/keys/key-name.ts';
 import type { RedisBufferReply } from '../../../redis/redis-access.ts';
-import { readFromOwner, type Keyspace } from './key-nodes.ts';
+import { readFromKeyOwner, type KeyBrowserContext } from './key-nodes.ts';
 
 const MAX_ROWS = 20;
 /** Further groups are listed without their consumers and entries. */
@@ -14,8 +14,8 @@ const MAX_CONSUMERS = 10_000;
 type Rows = readonly (readonly RedisBufferReply[])[];
 
 /** Read it from a primary: replicas do not learn of reads that deliver nothing, so their idle times and lag differ. */
-export async function readConsumerGroups(keyspace: Keyspace, key: Buffer): Promise<readonly ConsumerGroup[]> {
-  const found = await readFromOwner(keyspace, key, async (ask) => {
+export async function readConsumerGroups(keyspace: KeyBrowserContext, key: Buffer): Promise<readonly ConsumerGroup[]> {
+  const found = await readFromKeyOwner(keyspace, key, async (ask) => {
     const rowsOf = async (...command: readonly (string | Buffer)[]): Promise<Rows> => (await ask([command]))[0] as Rows;
     const groups: ConsumerGroup[] = [];
     for (const group of (await rowsOf('XINFO', 'GROUPS', key)).map(fieldsOf)) {

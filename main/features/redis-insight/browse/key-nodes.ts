@@ -11,9 +11,9 @@ import { askAll } from '../../../redis/keys/scan-node.ts';
 import type { RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
 import { askNode, isElsewhere } from '../../../runbooks/redis/matching-keys/where-keys-are.ts';
 
-export type Ask = (commands: readonly RedisCommand[]) => Promise<readonly RedisBufferReply[]>;
+export type SendRedisCommands = (commands: readonly RedisCommand[]) => Promise<readonly RedisBufferReply[]>;
 
-export interface Keyspace {
+export interface KeyBrowserContext {
   readonly redis: RedisAccess;
   readonly database: number;
   readonly shards: readonly Shard[];
@@ -23,11 +23,11 @@ export interface Keyspace {
   readonly signal: AbortSignal;
 }
 
-export async function keyspaceOf(
+export async function createKeyBrowserContext(
   session: Session,
   wanted: { readonly database?: number | undefined; readonly readFrom: ReadFrom },
   signal: AbortSignal,
-): Promise<Keyspace> {
+): Promise<KeyBrowserContext> {
   const database = databaseOf(session.profile, wanted.database);
   const { redis, fleet } = await knownRedis(session);
   const shards = fleet.redis === null ? [] : shardsInUse({ summary: fleet.redis, nodes: fleet.redisNodes });
@@ -38,22 +38,22 @@ export async function keyspaceOf(
 }
 
 /** Replicas that have caught up first: whoever looks shall not slow down those who write. */
-export function nodesToAsk({ primary, replicas }: Shard, readFrom: ReadFrom = 'replica'): readonly RedisNode[] {
+export function nodesInReadOrder({ primary, replicas }: Shard, readFrom: ReadFrom = 'replica'): readonly RedisNode[] {
   const ready = readFrom === 'replica' ? replicas.filter(isInTouch) : [];
   return [...ready, ...(primary.presence === 'live' || ready.length === 0 ? [primary] : [])];
 }
 
-export function shardOfSlot({ shards, isCluster }: Keyspace, slot: number): Shard {
+export function shardOfSlot({ shards, isCluster }: KeyBrowserContext, slot: number): Shard {
   const shard = isCluster ? shards.find(({ primary }) => hasSlot(primary.ranges, slot)) : shards[0];
   if (shard === undefined) throw appError('not_found', 'fleet.no-node-owns-slot-now', { slot });
   return shard;
 }
 
 /** The first result that is not null. If the last node fails, its error is thrown. */
-export async function firstAnswer<Result>(
-  { redis, signal }: Keyspace,
+export async function firstResultFromNodes<Result>(
+  { redis, signal }: KeyBrowserContext,
   nodes: readonly RedisNode[],
-  read: (ask: Ask, node: RedisNode) => Promise<Result | null>,
+  read: (ask: SendRedisCommands, node: RedisNode) => Promise<Result | null>,
 ): Promise<Result | null> {
   for (const node of nodes) {
     try {
@@ -67,15 +67,15 @@ export async function firstAnswer<Result>(
 }
 
 /** A key that a replica lacks may be new, so the primary is asked, too. While its slot migrates, it may be on the importing node. */
-export async function readFromOwner<Result>(
-  keyspace: Keyspace,
+export async function readFromKeyOwner<Result>(
+  keyspace: KeyBrowserContext,
   key: Buffer,
-  read: (ask: Ask, node: RedisNode) => Promise<Result | null>,
+  read: (ask: SendRedisCommands, node: RedisNode) => Promise<Result | null>,
 ): Promise<Result | null> {
   const { redis, nodes, readFrom, signal } = keyspace;
   const slot = slotOfKey(key);
   try {
-    return await firstAnswer(keyspace, nodesToAsk(shardOfSlot(keyspace, slot), readFrom), read);
+    return await firstResultFromNodes(keyspace, nodesInReadOrder(shardOfSlot(keyspace, slot), readFrom), read);
   } catch (error) {
     const importing = nodes.find(({ open }) => open.some((each) => each.kind === 'importing' && each.slot === slot));
     if (importing === undefined || !isElsewhere(error as Error, ['ASK'])) throw error;

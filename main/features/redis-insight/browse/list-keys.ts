@@ -9,7 +9,14 @@ import { slotOfKey } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { keyName } from '../../../redis/keys/key-name.ts';
 import { compilePattern, keyOfPattern, patternBytes } from '../../../redis/keys/key-pattern.ts';
-import { firstAnswer, nodesToAsk, readFromOwner, shardOfSlot, type Ask, type Keyspace } from './key-nodes.ts';
+import {
+  firstResultFromNodes,
+  nodesInReadOrder,
+  readFromKeyOwner,
+  shardOfSlot,
+  type SendRedisCommands,
+  type KeyBrowserContext,
+} from './key-nodes.ts';
 
 interface KeySearch {
   readonly pattern: string;
@@ -39,10 +46,10 @@ const STAGGER = { ms: 4, shards: 8 } as const;
 /** GETKEYSINSLOT has no cursor, so a larger slot is found by a scan of its shard. */
 const MAX_SLOT_KEYS = 2000;
 
-export async function listKeys(keyspace: Keyspace, search: KeySearch): Promise<KeyList> {
+export async function listKeys(keyspace: KeyBrowserContext, search: KeySearch): Promise<KeyList> {
   const exact = search.slot === null ? keyOfPattern(search.pattern) : null;
   if (exact !== null) {
-    const found = await readFromOwner(keyspace, exact, async (ask) => {
+    const found = await readFromKeyOwner(keyspace, exact, async (ask) => {
       const type = String((await ask([['TYPE', exact]]))[0]);
       return type === 'none' ? null : { key: keyName(exact), type };
     });
@@ -66,7 +73,7 @@ export async function listKeys(keyspace: Keyspace, search: KeySearch): Promise<K
 
 const hasType = (key: ListedKey, { type }: KeySearch): boolean => type === '' || key.type === type;
 
-function positionsOf(keyspace: Keyspace, { from, slot }: KeySearch): readonly Position[] {
+function positionsOf(keyspace: KeyBrowserContext, { from, slot }: KeySearch): readonly Position[] {
   const shards = slot === null ? keyspace.shards : [shardOfSlot(keyspace, slot)];
   if (from === '') return shards.map((shard) => ({ shard, cursor: '0' }));
   return from.split(',').map((part) => {
@@ -78,12 +85,16 @@ function positionsOf(keyspace: Keyspace, { from, slot }: KeySearch): readonly Po
 }
 
 /** If the node of the last page is gone, another one starts over: keys come twice rather than not at all. */
-async function scanShard(keyspace: Keyspace, { shard, nodeId, cursor }: Position, search: KeySearch): Promise<KeyList> {
-  const nodes = nodesToAsk(shard, keyspace.readFrom).toSorted(
+async function scanShard(
+  keyspace: KeyBrowserContext,
+  { shard, nodeId, cursor }: Position,
+  search: KeySearch,
+): Promise<KeyList> {
+  const nodes = nodesInReadOrder(shard, keyspace.readFrom).toSorted(
     (a, b) => Number(b.id === nodeId) - Number(a.id === nodeId),
   );
   try {
-    return (await firstAnswer(keyspace, nodes, async (ask, node) => {
+    return (await firstResultFromNodes(keyspace, nodes, async (ask, node) => {
       const ofSlot = keyspace.isCluster ? await smallSlot(ask, search) : null;
       const page = ofSlot ?? (await scanNames(ask, node, node.id === nodeId ? cursor : '0', search));
       const keys = (await withTypes(keyspace, node, page.names)).filter((key) => hasType(key, search));
@@ -111,7 +122,7 @@ interface Names {
   readonly scanned: number;
 }
 
-async function smallSlot(ask: Ask, { slot, pattern }: KeySearch): Promise<Names | null> {
+async function smallSlot(ask: SendRedisCommands, { slot, pattern }: KeySearch): Promise<Names | null> {
   if (slot === null) return null;
   const [names] = (await ask([['CLUSTER', 'GETKEYSINSLOT', String(slot), String(MAX_SLOT_KEYS + 1)]])) as [Buffer[]];
   if (names.length > MAX_SLOT_KEYS) return null;
@@ -119,7 +130,7 @@ async function smallSlot(ask: Ask, { slot, pattern }: KeySearch): Promise<Names 
 }
 
 async function scanNames(
-  ask: Ask,
+  ask: SendRedisCommands,
   node: RedisNode,
   from: string,
   { pattern, type, slot, count }: KeySearch,
@@ -147,7 +158,7 @@ async function scanNames(
 
 /** SCAN also names keys that the user's ACL does not cover. Their type is unknown. */
 async function withTypes(
-  { redis, signal }: Keyspace,
+  { redis, signal }: KeyBrowserContext,
   node: RedisNode,
   names: readonly Buffer[],
 ): Promise<readonly ListedKey[]> {

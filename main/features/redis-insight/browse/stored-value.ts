@@ -6,15 +6,15 @@ import { appError } from '../../../kit/app-error.ts';
 import { bytesOfName } from '../../../redis/keys/key-name.ts';
 import { asHex, decodeValue } from '../../../redis/values/formats.ts';
 import { observeValue, withKey, type AskKey } from '../../../redis/values/versions.ts';
-import { readFromOwner, type Keyspace } from './key-nodes.ts';
+import { readFromKeyOwner, type KeyBrowserContext } from './key-nodes.ts';
 
 /** Null: there is no such key or element. */
 export function readStoredValue(
-  keyspace: Keyspace,
+  keyspace: KeyBrowserContext,
   key: Buffer,
   { element, hex }: { readonly element: string; readonly hex: boolean },
 ): Promise<StoredValue | null> {
-  return readFromOwner(keyspace, key, async (ask) => {
+  return readFromKeyOwner(keyspace, key, async (ask) => {
     const askKey: AskKey = async (command) => (await ask([withKey(key, command)]))[0]!;
     const type = String(await askKey(['TYPE']));
     if (type === 'none' || (isSingleValue(type) && element !== '')) return null;

@@ -6,11 +6,11 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { mayBeAlive, ownIdentity } from '../../../kit/process/process-identity.ts';
-import { createClaims, outcomeId, type ScheduleClaim } from './claims.ts';
+import { createScheduleClaims, scheduleOutcomeId, type ScheduleClaim } from './claims.ts';
 
 function claim(dueMs: number, part: Partial<ScheduleClaim> = {}): ScheduleClaim {
   return {
-    id: outcomeId('nightly', dueMs),
+    id: scheduleOutcomeId('nightly', dueMs),
     scheduleId: 'nightly',
     dueMs,
     claimedMs: dueMs,
@@ -34,7 +34,7 @@ async function dataFolder(context: TestContext): Promise<string> {
 
 test('a due time is taken once, and known to everybody afterwards', async (context) => {
   const folder = await dataFolder(context);
-  const [one, two] = [createClaims(folder), createClaims(folder)];
+  const [one, two] = [createScheduleClaims(folder), createScheduleClaims(folder)];
   assert.equal(await one.take(claim(1_000)), true);
   assert.equal(await two.take(claim(1_000)), false);
   assert.equal(await one.take(claim(1_000)), false);
@@ -69,10 +69,10 @@ test('processes that race for the same times: each time has one winner', async (
 
 test('a claim torn by a power cut still holds its time, for nobody who lives', async (context) => {
   const folder = await dataFolder(context);
-  const claims = createClaims(folder);
+  const claims = createScheduleClaims(folder);
   await claims.take(claim(1_000));
   await truncate(join(folder, 'schedules', 'nightly', '1000.json'), 20);
-  const [left] = await createClaims(folder).of('nightly');
+  const [left] = await createScheduleClaims(folder).of('nightly');
   assert.equal(left?.endedMs, null);
   assert.equal(mayBeAlive(left!.process), false);
   assert.equal(await claims.take(claim(1_000)), false);
@@ -80,7 +80,7 @@ test('a claim torn by a power cut still holds its time, for nobody who lives', a
 
 test('a hundred outcomes are kept, the newest', async (context) => {
   const folder = await dataFolder(context);
-  const claims = createClaims(folder);
+  const claims = createScheduleClaims(folder);
   for (let dueMs = 1; dueMs <= 105; dueMs += 1) await claims.take(claim(dueMs, { endedMs: dueMs }));
   await claims.exclusively('nightly', async () => {});
   const kept = await claims.of('nightly');
@@ -89,7 +89,7 @@ test('a hundred outcomes are kept, the newest', async (context) => {
 });
 
 test('the outcome of a schedule that was removed meanwhile is let go', async (context) => {
-  const claims = createClaims(await dataFolder(context));
+  const claims = createScheduleClaims(await dataFolder(context));
   await claims.take(claim(1_000));
   await claims.forget('nightly');
   await claims.write(claim(1_000, { endedMs: 2_000 }));

@@ -48,7 +48,7 @@ const StoredClaim = z.object({
   process: ProcessIdentity,
 });
 
-export function createClaims(dataFolder: string): ScheduleClaims {
+export function createScheduleClaims(dataFolder: string): ScheduleClaims {
   const root = join(dataFolder, 'schedules');
   const folderOf = (scheduleId: string): string => join(root, scheduleId);
   const fileOf = ({ scheduleId, dueMs }: ScheduleClaim): string => join(folderOf(scheduleId), `${dueMs}.json`);
@@ -57,7 +57,7 @@ export function createClaims(dataFolder: string): ScheduleClaims {
   const ended = new Map<string, ScheduleClaim>();
 
   async function readClaim(scheduleId: string, dueMs: number): Promise<ScheduleClaim> {
-    const known = ended.get(outcomeId(scheduleId, dueMs));
+    const known = ended.get(scheduleOutcomeId(scheduleId, dueMs));
     if (known) return known;
     const path = join(folderOf(scheduleId), `${dueMs}.json`);
     const bytes = await readPlain(path).catch(missingIs(Buffer.alloc(0)));
@@ -106,7 +106,7 @@ export function createClaims(dataFolder: string): ScheduleClaims {
       return withLock(folder, async () => {
         const result = await work();
         for (const dueMs of (await dueTimes(scheduleId)).slice(KEPT)) {
-          ended.delete(outcomeId(scheduleId, dueMs));
+          ended.delete(scheduleOutcomeId(scheduleId, dueMs));
           await rm(join(folder, `${dueMs}.json`), { force: true });
         }
         return result;
@@ -118,7 +118,7 @@ export function createClaims(dataFolder: string): ScheduleClaims {
 
 /** A file torn by a power cut still says that its time was taken: by nobody who lives. */
 function parse(text: string, scheduleId: string, dueMs: number): ScheduleClaim {
-  const id = outcomeId(scheduleId, dueMs);
+  const id = scheduleOutcomeId(scheduleId, dueMs);
   try {
     return { ...(StoredClaim.parse(JSON.parse(text)) as Omit<ScheduleClaim, 'id' | 'scheduleId'>), id, scheduleId };
   } catch {
@@ -149,7 +149,7 @@ function ofNewerVersion(path: string, scheduleId: string, dueMs: number): Schedu
   };
 }
 
-export function outcomeId(scheduleId: string, dueMs: number): string {
+export function scheduleOutcomeId(scheduleId: string, dueMs: number): string {
   return `${scheduleId}@${dueMs}`;
 }
 

@@ -1,12 +1,12 @@
 // Decides what to do about a schedule now. It is pure: the same schedule, claims and time give the same answer in every console.
 
 import type { Schedule, ScheduleOutcome } from '../../../../shared/model/schedule.ts';
-import { countDue, latestDue } from '../times/due-times.ts';
+import { countCronTimes, latestCronTime } from '../times/due-times.ts';
 
 /** A due time is on time so long: timers are armed anew from the wall clock well within it. Later it was missed. */
 const ON_TIME_MS = 120_000;
 
-export type DueDecision = Pick<ScheduleOutcome, 'dueMs' | 'missedBefore'> &
+export type ScheduleDueDecision = Pick<ScheduleOutcome, 'dueMs' | 'missedBefore'> &
   (
     | { readonly does: 'run'; readonly kind: 'due' | 'catch-up' }
     | { readonly does: 'skip'; readonly why: 'missed' | 'still-running' }
@@ -20,16 +20,16 @@ export interface ScheduleHistory {
 }
 
 /** Null: nothing is due, or it is taken. Of several that were missed only the latest counts; the others are only told. */
-export function decideDue(
+export function decideScheduleDue(
   schedule: Schedule,
   { claims, isRunning }: ScheduleHistory,
   nowMs: number,
-): DueDecision | null {
+): ScheduleDueDecision | null {
   if (!schedule.enabled) return null;
   const sinceMs = lookBackTo(schedule, claims, nowMs);
-  const dueMs = latestDue(schedule, sinceMs, nowMs);
+  const dueMs = latestCronTime(schedule, sinceMs, nowMs);
   if (dueMs === null) return null;
-  const due = { dueMs, missedBefore: countDue(schedule, sinceMs, dueMs) };
+  const due = { dueMs, missedBefore: countCronTimes(schedule, sinceMs, dueMs) };
   if (nowMs - dueMs <= ON_TIME_MS)
     return isRunning ? { ...due, does: 'skip', why: 'still-running' } : { ...due, does: 'run', kind: 'due' };
   if (schedule.missed === 'skip') return { ...due, does: 'skip', why: 'missed' };

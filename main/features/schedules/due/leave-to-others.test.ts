@@ -2,12 +2,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Schedule } from '../../../../shared/model/schedule.ts';
 import { manualClock } from '../../../../test/fixtures/manual-clock.ts';
-import { createPatience } from './leave-to-others.ts';
+import { createScheduleDeferral } from './leave-to-others.ts';
 
 test('without passwords a due time is left to others, but not for ever', async () => {
   const clock = manualClock();
   let hasPasswords = false;
-  const leaves = createPatience(clock, () => hasPasswords);
+  const leaves = createScheduleDeferral(clock, () => hasPasswords);
   const schedule = { id: 'nightly', profileId: 'shop', missed: 'catch-up' } as Schedule;
   const due = () => Promise.resolve(true);
   assert.equal(await leaves(schedule, () => Promise.resolve(false)), false);

@@ -11,7 +11,7 @@ const LONGEST_MS: Readonly<Record<Schedule['missed'], number>> = {
 };
 
 /** `isDue`: now, and nobody has taken it. Asked only where passwords are missing. */
-export function createPatience(
+export function createScheduleDeferral(
   clock: Clock,
   hasPasswords: (profileId: string) => boolean,
 ): (schedule: Schedule, isDue: () => Promise<boolean>) => Promise<boolean> {

@@ -11,10 +11,10 @@ import type { Fleet } from '../../../fleet/fleet.ts';
 import type { RunbookEngine } from '../../../runbook/runbook-engine.ts';
 import type { ScheduleClaim } from './claims.ts';
 import type { ScheduleOrigins } from '../schedule-origins.ts';
-import { asksName, refusalError, refusalOf } from '../schedule-rules.ts';
+import { scheduleNeedsConfirmation, unschedulableError, unschedulableReason } from '../schedule-rules.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export interface RunClaimOptions {
+export interface RunClaimedScheduleOptions {
   readonly fleet: Pick<Fleet, 'profile' | 'connect'>;
   /** Told to the audit log, with why. */
   readonly setReadOnly: (profileId: string, readOnly: boolean, why: string) => Promise<void>;
@@ -30,10 +30,10 @@ const PATIENCE_MS = 10 * 60_000;
 const PAUSE_MS = 5_000;
 
 /** `tell` hears of every change of the claim, and must have it on disk when it resolves. Aborting `signal` ends the waiting only. */
-export async function runClaim(
+export async function runClaimedSchedule(
   schedule: Schedule,
   claim: ScheduleClaim,
-  { fleet, setReadOnly, runbooks, runbookOf, clock, toError }: RunClaimOptions,
+  { fleet, setReadOnly, runbooks, runbookOf, clock, toError }: RunClaimedScheduleOptions,
   tell: (claim: ScheduleClaim) => Promise<void>,
   signal: AbortSignal,
 ): Promise<ScheduleClaim> {
@@ -42,8 +42,8 @@ export async function runClaim(
   try {
     const runbook = await runbookOf(schedule);
     const profile = fleet.profile(schedule.profileId);
-    const refusal = refusalOf(runbook, profile);
-    if (refusal !== null) throw refusalError(refusal, schedule.runbookId);
+    const refusal = unschedulableReason(runbook, profile);
+    if (refusal !== null) throw unschedulableError(refusal, schedule.runbookId);
     const session = await fleet.connect(schedule.profileId, {});
     const begun = await whilePatient(clock, signal, async () => {
       // Each time: somebody may have allowed changes before, and that ends by itself.
@@ -94,10 +94,10 @@ function reasonOf({ name, confirmed }: Schedule): string {
 async function allowChanges(
   schedule: Schedule,
   session: Session,
-  setReadOnly: RunClaimOptions['setReadOnly'],
+  setReadOnly: RunClaimedScheduleOptions['setReadOnly'],
 ): Promise<(() => Promise<void>) | null> {
   const { profile } = session;
-  if (asksName({ effect: 'write' }, profile) && schedule.confirmed === null) {
+  if (scheduleNeedsConfirmation({ effect: 'write' }, profile) && schedule.confirmed === null) {
     throw appError('denied', 'schedules.nobody-confirmed-schedule-may-change', { name: profile.name });
   }
   if (!session.isReadOnly()) return null;

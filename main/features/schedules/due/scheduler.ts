@@ -12,27 +12,27 @@ import {
 import { live, type Live } from '../../../kit/live.ts';
 import type { RunbookEngine } from '../../../runbook/runbook-engine.ts';
 import type { ScheduleClaim, ScheduleClaims } from './claims.ts';
-import { decideDue } from './decide.ts';
-import { createPatience } from './leave-to-others.ts';
-import { runClaim, type RunClaimOptions } from './run-claim.ts';
+import { decideScheduleDue } from './decide.ts';
+import { createScheduleDeferral } from './leave-to-others.ts';
+import { runClaimedSchedule, type RunClaimedScheduleOptions } from './run-claim.ts';
 import type { ScheduleStore } from '../schedule-store.ts';
-import { createScheduleView, outcomeOf } from '../schedule-view.ts';
-import { takeDue, takeNow, type Taken } from './take-due.ts';
+import { createScheduleView, scheduleOutcomeOfClaim } from '../schedule-view.ts';
+import { claimDueSchedule, claimScheduleNow, type ScheduleClaimResult } from './take-due.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export interface SchedulerOptions {
   readonly store: ScheduleStore;
   readonly claims: ScheduleClaims;
-  readonly fleet: RunClaimOptions['fleet'];
-  readonly setReadOnly: RunClaimOptions['setReadOnly'];
-  readonly runbookOf: RunClaimOptions['runbookOf'];
+  readonly fleet: RunClaimedScheduleOptions['fleet'];
+  readonly setReadOnly: RunClaimedScheduleOptions['setReadOnly'];
+  readonly runbookOf: RunClaimedScheduleOptions['runbookOf'];
   listedIdOf(schedule: Schedule): Promise<string>;
   /** This console can connect without asking anybody. */
   readonly hasPasswords: (profileId: string) => boolean;
-  readonly runbooks: RunClaimOptions['runbooks'] & Pick<RunbookEngine, 'runs' | 'cancel'>;
+  readonly runbooks: RunClaimedScheduleOptions['runbooks'] & Pick<RunbookEngine, 'runs' | 'cancel'>;
   readonly clock: Clock;
   readonly lifetime: Lifetime;
-  readonly toError: RunClaimOptions['toError'];
+  readonly toError: RunClaimedScheduleOptions['toError'];
   readonly report: (error: unknown) => void;
   /** An outcome is final. Must not throw. */
   readonly onOutcome: (schedule: Schedule, outcome: ScheduleOutcome) => void;
@@ -67,7 +67,7 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
   let nap = new AbortController();
   let shows = 0;
 
-  const isLeftToOthers = createPatience(clock, options.hasPasswords);
+  const isLeftToOthers = createScheduleDeferral(clock, options.hasPasswords);
   const take = { claims, clock, runs: () => Object.values(runbooks.runs.get().state.runs) };
 
   lifetime.add(
@@ -111,9 +111,9 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
       if (now.runId !== null) onBegun(now);
     };
     const turn = (lastOn.get(schedule.profileId) ?? Promise.resolve()).then(async () => {
-      const ended = await runClaim(schedule, claim, options, tell, ending.signal);
+      const ended = await runClaimedSchedule(schedule, claim, options, tell, ending.signal);
       if (ended.runId !== null) runIds.delete(ended.runId);
-      options.onOutcome(schedule, outcomeOf(ended, {}));
+      options.onOutcome(schedule, scheduleOutcomeOfClaim(ended, {}));
       return ended;
     });
     lastOn.set(schedule.profileId, turn);
@@ -124,16 +124,16 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
 
   function accept(
     schedule: Schedule,
-    { over, toRun }: Taken,
+    { over, toRun }: ScheduleClaimResult,
     onBegun: (claim: ScheduleClaim) => void = () => {},
   ): Promise<ScheduleClaim>[] {
-    for (const claim of over) options.onOutcome(schedule, outcomeOf(claim, {}));
+    for (const claim of over) options.onOutcome(schedule, scheduleOutcomeOfClaim(claim, {}));
     return [...over.map((claim) => Promise.resolve(claim)), ...(toRun === null ? [] : [run(schedule, toRun, onBegun)])];
   }
 
   async function isDue(schedule: Schedule): Promise<boolean> {
     const known = { claims: await claims.of(schedule.id), isRunning: false };
-    return decideDue(schedule, known, clock.now())?.does === 'run';
+    return decideScheduleDue(schedule, known, clock.now())?.does === 'run';
   }
 
   /** One look at a time: takes what is due, and gives what became or will become of it. `isReported`: somebody wants it now. */
@@ -145,7 +145,7 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
         if (profileId !== null && schedule.profileId !== profileId) continue;
         try {
           if (!isReported && (await isLeftToOthers(schedule, () => isDue(schedule)))) continue;
-          found.push(...accept(schedule, await takeDue(schedule, take)));
+          found.push(...accept(schedule, await claimDueSchedule(schedule, take)));
         } catch (error) {
           report(error); // a disk that is full must not keep the others from running
         }
@@ -183,14 +183,14 @@ export function createScheduler(options: SchedulerOptions): Scheduler {
     },
     async runDue(profileId) {
       const ended = await Promise.all(await lookOnce(profileId, true));
-      return ended.map((claim) => outcomeOf(claim, {}));
+      return ended.map((claim) => scheduleOutcomeOfClaim(claim, {}));
     },
     async runNow(schedule) {
-      const taken = await takeNow(schedule, take);
+      const taken = await claimScheduleNow(schedule, take);
       const { promise: begun, resolve } = Promise.withResolvers<ScheduleClaim>();
       const ended = accept(schedule, taken, resolve).at(-1)!;
       await show();
-      return outcomeOf(await Promise.race([ended, begun]), {});
+      return scheduleOutcomeOfClaim(await Promise.race([ended, begun]), {});
     },
   };
 }

@@ -5,29 +5,29 @@ import type { Clock } from '../../../../shared/clock.ts';
 import { isGoingOn, type RunSummary } from '../../../../shared/model/run.ts';
 import type { Schedule } from '../../../../shared/model/schedule.ts';
 import { mayBeAlive, ownIdentity } from '../../../kit/process/process-identity.ts';
-import { outcomeId, type ScheduleClaim, type ScheduleClaims } from './claims.ts';
-import { decideDue } from './decide.ts';
+import { scheduleOutcomeId, type ScheduleClaim, type ScheduleClaims } from './claims.ts';
+import { decideScheduleDue } from './decide.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export interface TakeOptions {
+export interface ScheduleClaimOptions {
   readonly claims: ScheduleClaims;
   readonly clock: Clock;
   /** The runs every console of this machine knows of. */
   readonly runs: () => readonly RunSummary[];
 }
 
-export interface Taken {
+export interface ScheduleClaimResult {
   /** Ours to run. */
   readonly toRun: ScheduleClaim | null;
   /** Became known just now and is over: skipped, or left by a console that ended. */
   readonly over: readonly ScheduleClaim[];
 }
 
-export function takeDue(schedule: Schedule, options: TakeOptions): Promise<Taken> {
+export function claimDueSchedule(schedule: Schedule, options: ScheduleClaimOptions): Promise<ScheduleClaimResult> {
   const { claims, clock } = options;
   return claims.exclusively(schedule.id, async () => {
     const { over, known, isRunning } = await closeLeft(schedule, options);
-    const decision = decideDue(schedule, { claims: known, isRunning }, clock.now());
+    const decision = decideScheduleDue(schedule, { claims: known, isRunning }, clock.now());
     if (decision === null) return { toRun: null, over };
     const nowMs = clock.now();
     const { dueMs, missedBefore } = decision;
@@ -47,7 +47,10 @@ export function takeDue(schedule: Schedule, options: TakeOptions): Promise<Taken
 }
 
 /** Takes this moment. Throws `conflict` while a run of the schedule goes on. */
-export function takeNow(schedule: Schedule, options: TakeOptions): Promise<Taken & { readonly toRun: ScheduleClaim }> {
+export function claimScheduleNow(
+  schedule: Schedule,
+  options: ScheduleClaimOptions,
+): Promise<ScheduleClaimResult & { readonly toRun: ScheduleClaim }> {
   const { claims, clock } = options;
   return claims.exclusively(schedule.id, async () => {
     const { over, isRunning } = await closeLeft(schedule, options);
@@ -63,7 +66,7 @@ export function takeNow(schedule: Schedule, options: TakeOptions): Promise<Taken
 /** What a console that has ended left open is over: its run says how, or it never began. */
 async function closeLeft(
   { id }: Schedule,
-  { claims, clock, runs }: TakeOptions,
+  { claims, clock, runs }: ScheduleClaimOptions,
 ): Promise<{ readonly over: ScheduleClaim[]; readonly known: readonly ScheduleClaim[]; readonly isRunning: boolean }> {
   const known = await claims.of(id);
   const ours = runs().filter(({ scheduleId }) => scheduleId === id);
@@ -90,7 +93,7 @@ function closed(claim: ScheduleClaim, run: RunSummary | undefined, nowMs: number
 
 function newClaim({ id }: Schedule, dueMs: number, nowMs: number): ScheduleClaim {
   return {
-    id: outcomeId(id, dueMs),
+    id: scheduleOutcomeId(id, dueMs),
     scheduleId: id,
     dueMs,
     claimedMs: nowMs,

@@ -9,28 +9,28 @@ import { canonicalZone, parseTimeZone } from '../../../../shared/input/time-zone
 import { plainTyped } from '../../../../shared/input/typed-text.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 
-export interface DueTimes {
+export interface CronSchedule {
   readonly cron: string;
   readonly timeZone: string;
 }
 
 const HOUR_MS = 3_600_000;
 
-/** The times as they are stored: Latin digits, single spaces, and the zone's canonical name. Throws as `checkTimes` does. */
-export function typedTimes(typed: DueTimes, nowMs: number): DueTimes {
+/** The times as they are stored: Latin digits, single spaces, and the zone's canonical name. Throws as `validateCronSchedule` does. */
+export function normaliseCronSchedule(typed: CronSchedule, nowMs: number): CronSchedule {
   const timeZone = parseTimeZone(typed.timeZone);
   if (timeZone === undefined) throw noTimeZone(typed);
   const times = { cron: plainTyped(typed.cron), timeZone };
-  checkTimes(times, nowMs);
+  validateCronSchedule(times, nowMs);
   return times;
 }
 
-function noTimeZone({ timeZone }: DueTimes): AppError {
+function noTimeZone({ timeZone }: CronSchedule): AppError {
   return appError('bad_request', 'schedules.no-time-zone', { timeZone: timeZone.slice(0, 60) });
 }
 
 /** Throws `bad_request` where the expression or the zone is wrong, or where it would never be due. */
-export function checkTimes(times: DueTimes, nowMs = 0): void {
+export function validateCronSchedule(times: CronSchedule, nowMs = 0): void {
   parseCron(times.cron);
   if (canonicalZone(times.timeZone) === undefined) throw noTimeZone(times);
   if (nextTime(times, nowMs) === null) {
@@ -39,12 +39,12 @@ export function checkTimes(times: DueTimes, nowMs = 0): void {
 }
 
 /** The first due time after `afterMs`; null where there is none. */
-function nextTime(times: DueTimes, afterMs: number): number | null {
+function nextTime(times: CronSchedule, afterMs: number): number | null {
   return cronOf(times).nextRun(new Date(afterMs))?.getTime() ?? null;
 }
 
 /** At most `count`, after `afterMs` and not after `untilMs`. */
-export function nextTimes(times: DueTimes, afterMs: number, count: number, untilMs = Infinity): number[] {
+export function nextCronTimes(times: CronSchedule, afterMs: number, count: number, untilMs = Infinity): number[] {
   const found: number[] = [];
   for (let next = nextTime(times, afterMs); next !== null && next <= untilMs; next = nextTime(times, next)) {
     found.push(next);
@@ -54,7 +54,7 @@ export function nextTimes(times: DueTimes, afterMs: number, count: number, until
 }
 
 /** The latest due time after `sinceMs` and not after `nowMs`; null where there is none. */
-export function latestDue(times: DueTimes, sinceMs: number, nowMs: number): number | null {
+export function latestCronTime(times: CronSchedule, sinceMs: number, nowMs: number): number | null {
   for (let backMs = HOUR_MS; ; backMs *= 2) {
     const startMs = Math.max(sinceMs, nowMs - backMs);
     let latest: number | null = null;
@@ -65,13 +65,13 @@ export function latestDue(times: DueTimes, sinceMs: number, nowMs: number): numb
 }
 
 /** How many due times lie between the two, both left out; counted no further than `most`. */
-export function countDue(times: DueTimes, afterMs: number, beforeMs: number, most = 1000): number {
-  return nextTimes(times, afterMs, most, beforeMs - 1).length;
+export function countCronTimes(times: CronSchedule, afterMs: number, beforeMs: number, most = 1000): number {
+  return nextCronTimes(times, afterMs, most, beforeMs - 1).length;
 }
 
 const made = new Map<string, Cron>();
 
-function cronOf({ cron, timeZone }: DueTimes): Cron {
+function cronOf({ cron, timeZone }: CronSchedule): Cron {
   const key = `${timeZone} ${cron}`;
   let one = made.get(key);
   if (!one) {

@@ -10,16 +10,16 @@ import { opinionsIn, type SentinelGroup } from '../../../../shared/sentinel.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { shippedIdOfRun } from '../../../../shared/runbook-id.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
-import { LOOK } from '../../ask-members.ts';
+import { MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
 import {
-  allOf,
+  combineVerdicts,
   DAY_MS,
   pointEarned,
-  KINDS,
+  SCORECARD_DATABASE_KINDS,
   pointMissing,
   pointUnknown,
   type ScorecardPoint,
-  type PointContext,
+  type ScorecardContext,
 } from '../point.ts';
 import ar from './availability.ar.json' with { type: 'json' };
 import en from './availability.en.json' with { type: 'json' };
@@ -85,7 +85,7 @@ function redisCopiesOf(fleet: FleetState): Verdict {
     const add = { runbookId: 'redis.add-node', parameters: { role: 'replica', primary: server } };
     return { ...pointMissing(w('redis-copies.none', { server })), remedy: isCluster ? add : TO_CLUSTER };
   });
-  return allOf([...copies, isCluster ? electors(voters, shards.length) : sentinels(sentinel)]);
+  return combineVerdicts([...copies, isCluster ? electors(voters, shards.length) : sentinels(sentinel)]);
 }
 
 function electors(voters: number, shards: number): Verdict {
@@ -183,7 +183,7 @@ const separateHosts: ScorecardPoint = {
   freshMs: DAY_MS,
   needs: 'servers',
   read: ({ fleet }) =>
-    allOf([...(fleet.mongo ? [mongoHosts(fleet)] : []), ...(fleet.redis ? [redisHosts(fleet)] : [])]),
+    combineVerdicts([...(fleet.mongo ? [mongoHosts(fleet)] : []), ...(fleet.redis ? [redisHosts(fleet)] : [])]),
 };
 
 /** Redis is not asked for `min-replicas-to-write`: with one replica a shard, it would refuse all writes after a failover. */
@@ -202,7 +202,7 @@ const safeWrites: ScorecardPoint = {
     if (voters === null) return pointUnknown(w('mongo.votes-unread'));
     const more = { remedy: ADD_MEMBER, effort: 'day' } as const;
     if (voters.filter(({ arbiter }) => !arbiter).length < 2) return { ...pointMissing(w('safe-writes.one')), ...more };
-    const asked = session.mongo!.client().db('admin').command({ getDefaultRWConcern: 1 }, LOOK);
+    const asked = session.mongo!.client().db('admin').command({ getDefaultRWConcern: 1 }, MONGO_INSPECT_READ_OPTIONS);
     const reply = await asked.catch((error: unknown) => {
       throw toMongoError(error, fleet.mongo!.name);
     });
@@ -229,12 +229,12 @@ function wayToFailOver(kind: 'redis' | 'mongo', fleet: FleetState): Pick<Verdict
   return { remedy: { runbookId: 'redis.failover', ...(replica && { parameters: { replica: replica.id } }) } };
 }
 
-async function readFailovers({ state, profileId, fleet }: PointContext): Promise<Verdict> {
+async function readFailovers({ state, profileId, fleet }: ScorecardContext): Promise<Verdict> {
   const done = Object.values((await state('runs.watch', {})).runs)
     .filter((run) => run.profileId === profileId && run.status === 'done' && !run.dryRun)
     .toSorted((a, b) => b.startedMs - a.startedMs);
-  return allOf(
-    KINDS.filter(({ id }) => fleet[id] !== null).map(({ id, name: kind }) => {
+  return combineVerdicts(
+    SCORECARD_DATABASE_KINDS.filter(({ id }) => fleet[id] !== null).map(({ id, name: kind }) => {
       const run = done.find((each) => FAILOVERS[id].includes(shippedIdOfRun(each)));
       const way = wayToFailOver(id, fleet);
       if (run === undefined) return { ...pointMissing(w('drill.never', { kind })), ...way };
@@ -258,4 +258,10 @@ const failoverDrill: ScorecardPoint = {
   read: readFailovers,
 };
 
-export const points: readonly ScorecardPoint[] = [mongoCopies, redisCopies, separateHosts, safeWrites, failoverDrill];
+export const availabilityScorecardPoints: readonly ScorecardPoint[] = [
+  mongoCopies,
+  redisCopies,
+  separateHosts,
+  safeWrites,
+  failoverDrill,
+];

@@ -9,10 +9,30 @@ import { wordingsOf } from '../../../../shared/text.ts';
 import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
 import { lookupsSinceStart } from '../../../redis/traffic/own-traffic.ts';
 import { keyspaceOf, numberOf, type RedisInfo } from '../../../redis/reading/parse-info.ts';
-import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint, type PointContext } from '../point.ts';
+import {
+  DAY_MS,
+  pointEarned,
+  pointMissing,
+  pointUnknown,
+  type ScorecardPoint,
+  type ScorecardContext,
+} from '../point.ts';
 import { keySample } from '../reads/keys.ts';
-import { isClearOf, isWatchedEnough, lastWeek, runsOf, type WatchedLine } from '../reads/past.ts';
-import { highestBy, nodeInfos, ofAll, redisTraffic, sum, tooQuiet } from '../reads/servers.ts';
+import {
+  isTimeClearOfRuns,
+  hasEnoughHistory,
+  readLastWeekSeries,
+  readRunsOfRunbooks,
+  type MonitoredSeries,
+} from '../reads/past.ts';
+import {
+  highestBy,
+  readRedisNodeInfos,
+  combineServerVerdicts,
+  redisTraffic,
+  sum,
+  lowTrafficVerdicts,
+} from '../reads/servers.ts';
 import ar from './caching.ar.json' with { type: 'json' };
 import en from './caching.en.json' with { type: 'json' };
 
@@ -29,16 +49,16 @@ const hitRate: ScorecardPoint = {
   effort: 'day',
   remedy: { runbookId: 'redis.watch-misses' },
   async read(context) {
-    const infos = await context.once(nodeInfos);
-    if (infos.gaps.length > 0) return ofAll(infos.gaps);
+    const infos = await context.once(readRedisNodeInfos);
+    if (infos.gaps.length > 0) return combineServerVerdicts(infos.gaps);
     const ofNodes = infos.answered.map(({ answer }) => lookupsSinceStart(answer));
     const total = (name: 'hits' | 'misses' | 'doubtful'): number => sum(ofNodes.map((each) => each[name]));
     const [hits, doubtful] = [total('hits'), total('doubtful')];
     const lookups = hits + total('misses');
     const counted = { operations: lookups, spanMs: redisTraffic(infos).spanMs };
-    const [quiet] = tooQuiet(counted);
+    const [quiet] = lowTrafficVerdicts(counted);
     if (quiet !== undefined) return quiet;
-    const loads = await runsOf(context, 'apps.load');
+    const loads = await readRunsOfRunbooks(context, 'apps.load');
     const week = await recordedHits(context, loads);
     const upMs = Math.max(...infos.answered.map(({ answer }) => (numberOf(answer, 'uptime_in_seconds') ?? 0) * 1000));
     const load = loads.find(({ endedMs }) => (endedMs ?? context.nowMs) >= context.nowMs - upMs);
@@ -59,13 +79,13 @@ const hitRate: ScorecardPoint = {
 };
 
 /** The counters of a server that has run for a year would hide this week. Null: too little of it was recorded. */
-async function recordedHits(context: PointContext, loads: readonly RunSummary[]) {
+async function recordedHits(context: ScorecardContext, loads: readonly RunSummary[]) {
   const lineOf = async (name: 'hitsPerSecond' | 'missesPerSecond') =>
-    (await lastWeek(context, `cluster.${name}`)).get(CLUSTER);
+    (await readLastWeekSeries(context, `cluster.${name}`)).get(CLUSTER);
   const [hits, misses] = await Promise.all([lineOf('hitsPerSecond'), lineOf('missesPerSecond')]);
-  if (!isWatchedEnough(hits) || !isWatchedEnough(misses)) return null;
-  const usual = ({ samples }: WatchedLine): number =>
-    sum(samples.filter(({ atMs }) => isClearOf(loads, atMs)).map(({ value }) => value));
+  if (!hasEnoughHistory(hits) || !hasEnoughHistory(misses)) return null;
+  const usual = ({ samples }: MonitoredSeries): number =>
+    sum(samples.filter(({ atMs }) => isTimeClearOfRuns(loads, atMs)).map(({ value }) => value));
   const [found, lost] = [usual(hits), usual(misses)];
   return found + lost < hits.samples.length ? null : { rate: found / (found + lost), watchedMs: hits.watchedMs };
 }
@@ -84,8 +104,8 @@ const eviction: ScorecardPoint = {
   effort: 'minutes',
   remedy: { runbookId: 'redis.configure', parameters: { setting: 'maxmemory-policy' } },
   async read(context) {
-    const { answered, gaps } = await context.once(nodeInfos);
-    return ofAll(
+    const { answered, gaps } = await context.once(readRedisNodeInfos);
+    return combineServerVerdicts(
       answered.filter(({ of }) => holdsKeys(of)).map(({ server, answer }) => evictionOf(server, answer)),
       gaps,
     );
@@ -129,7 +149,7 @@ const expiry: ScorecardPoint = {
   effort: 'hour',
   remedy: { runbookId: 'redis.expire-keys' },
   async read(context) {
-    const { answered, gaps } = await context.once(nodeInfos);
+    const { answered, gaps } = await context.once(readRedisNodeInfos);
     const primaries = answered.filter(({ of }) => holdsKeys(of));
     // The keys of a replica are those of its primary, so only a silent primary leaves the share open.
     if (
@@ -137,7 +157,7 @@ const expiry: ScorecardPoint = {
         Object.values(context.fleet.redisNodes).filter((node) => node.presence !== 'gone' && holdsKeys(node)).length ||
       primaries.length === 0
     )
-      return ofAll(gaps);
+      return combineServerVerdicts(gaps);
     const spaces = primaries.map(({ answer }) => keyspaceOf(answer));
     const keys = sum(spaces.map((space) => space.keys));
     if (keys === 0) return pointUnknown(w('expiry.no-keys'));
@@ -173,10 +193,10 @@ const largeKeys: ScorecardPoint = {
   async read(context) {
     const { report, extent, keyGaps } = await context.once(keySample);
     const { largestKey, seen, total } = report;
-    if (largestKey === null) return ofAll(keyGaps);
+    if (largestKey === null) return combineServerVerdicts(keyGaps);
     const line = w('large-keys.largest', { ...largestKey });
     if (largestKey.bytes >= LARGE_KEY_BYTES) return pointMissing(line, extent);
-    return ofAll(
+    return combineServerVerdicts(
       [
         seen >= total
           ? pointEarned(line, extent)
@@ -190,7 +210,7 @@ const largeKeys: ScorecardPoint = {
 const SCAN_HOLDS_MS = 7 * DAY_MS;
 
 /** One key among millions is in no sample. Only a scan of all keys can say that there is none, and a person starts that. */
-async function wholeScan({ state, profileId, nowMs }: PointContext, otherwise: Verdict): Promise<Verdict> {
+async function wholeScan({ state, profileId, nowMs }: ScorecardContext, otherwise: Verdict): Promise<Verdict> {
   const { scan, largest } = await state('redis.keyScan', { profileId });
   const bytes = highestBy(Object.values(largest), (key) => key.bytes)?.bytes;
   if (scan.endedMs === null || bytes === undefined || nowMs - scan.endedMs > SCAN_HOLDS_MS) return otherwise;
@@ -200,4 +220,4 @@ async function wholeScan({ state, profileId, nowMs }: PointContext, otherwise: V
   return isWhole ? { ...pointEarned(line), happenedAtMs: scan.endedMs } : otherwise;
 }
 
-export const points: readonly ScorecardPoint[] = [hitRate, eviction, expiry, largeKeys];
+export const cachingScorecardPoints: readonly ScorecardPoint[] = [hitRate, eviction, expiry, largeKeys];

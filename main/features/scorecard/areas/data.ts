@@ -11,15 +11,15 @@ import { restorability, restorableFacts } from '../../../../shared/backups/resto
 import { MAX_NEXT_TIMES } from '../../../../shared/model/schedule.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import {
-  allOf,
+  combineVerdicts,
   DAY_MS,
   pointEarned,
   HOUR_MS,
-  KINDS,
+  SCORECARD_DATABASE_KINDS,
   pointMissing,
   pointUnknown,
   type ScorecardPoint,
-  type PointContext,
+  type ScorecardContext,
 } from '../point.ts';
 import ar from './data.ar.json' with { type: 'json' };
 import en from './data.en.json' with { type: 'json' };
@@ -42,28 +42,30 @@ interface Kept {
   readonly stores: Readonly<Record<string, BackupStoreState>>;
 }
 
-const readStores = ({ session }: PointContext) => session.backups.read();
+const readStores = ({ session }: ScorecardContext) => session.backups.read();
 
 /** Judges the backups of each kind of server. A store that cannot be read may hold what seems to be missing. */
 const ofBackups =
-  (judge: (kept: Kept, context: PointContext) => Verdict | Promise<Verdict>) =>
-  async (context: PointContext): Promise<Verdict> => {
+  (judge: (kept: Kept, context: ScorecardContext) => Verdict | Promise<Verdict>) =>
+  async (context: ScorecardContext): Promise<Verdict> => {
     const { profile, session, nowMs, engine } = context;
-    if (profile.stores.length === 0 && KINDS.some(({ id }) => session[id] !== null))
+    if (profile.stores.length === 0 && SCORECARD_DATABASE_KINDS.some(({ id }) => session[id] !== null))
       return { ...pointMissing(w('no-store')), remedy: { place: '#/backups', says: w('add-store') }, effort: 'hour' };
     const { stores, sets: found } = await context.once(readStores);
     // Staging may write into the same store: its backups bring nothing back here.
     const own = newestFirst(Object.values(found)).filter(({ profileId }) => profileId === profile.id);
     const { proofDays } = engine.settings.get();
-    const verdicts = KINDS.filter(({ id }) => session[id] !== null).map(async ({ id, name: kind }) => {
-      const all = own.filter((set) => set[id] !== null && (id === 'redis' || holdsAll(set)));
-      const sets = all.filter((set) => restorability(restorableFacts(set), nowMs, proofDays) !== 'failed');
-      const [newest] = sets;
-      if (newest === undefined)
-        return { ...pointMissing(w(all.length > 0 ? 'all-bad' : 'none', { kind })), remedy: TAKE };
-      return judge({ side: id, kind, sets, newest, all, stores }, context);
-    });
-    const verdict = allOf(await Promise.all(verdicts));
+    const verdicts = SCORECARD_DATABASE_KINDS.filter(({ id }) => session[id] !== null).map(
+      async ({ id, name: kind }) => {
+        const all = own.filter((set) => set[id] !== null && (id === 'redis' || holdsAll(set)));
+        const sets = all.filter((set) => restorability(restorableFacts(set), nowMs, proofDays) !== 'failed');
+        const [newest] = sets;
+        if (newest === undefined)
+          return { ...pointMissing(w(all.length > 0 ? 'all-bad' : 'none', { kind })), remedy: TAKE };
+        return judge({ side: id, kind, sets, newest, all, stores }, context);
+      },
+    );
+    const verdict = combineVerdicts(await Promise.all(verdicts));
     const unread = Object.values(stores).flatMap(({ place, trouble }) =>
       trouble === null ? [] : [w('unread-store', { place, trouble })],
     );
@@ -78,18 +80,18 @@ function inconsistencyEvidence(set: BackupSet, { side, kind }: Kept): readonly W
 }
 
 /** A set that is not consistent earns a point only where these servers can give no better one. */
-function isBestPossible(set: BackupSet, { side }: Kept, { fleet }: PointContext): boolean {
+function isBestPossible(set: BackupSet, { side }: Kept, { fleet }: ScorecardContext): boolean {
   const reason = inconsistencyOf(set, side);
   if (reason === undefined || (side === 'mongo' && fleet.mongo?.mode === 'standalone')) return true;
   return isInherent(reason) && (reason !== 'standalone' || fleet.mongo === null);
 }
 
 /** Null unless continuous backup is on and has saved something. */
-function rpoIn({ fleet }: PointContext, side: DatabaseKind): number | null {
+function rpoIn({ fleet }: ScorecardContext, side: DatabaseKind): number | null {
   return fleet.backups?.continuous?.find((each) => each.side === side)?.rpoMs ?? null;
 }
 
-function rpoEvidence(context: PointContext, side: DatabaseKind, kind: string): readonly Wording[] {
+function rpoEvidence(context: ScorecardContext, side: DatabaseKind, kind: string): readonly Wording[] {
   const rpoMs = rpoIn(context, side);
   if (rpoMs === null) return [];
   return [w(isRpoLate(rpoMs) ? 'continuous.behind' : 'continuous.current', { kind })];
@@ -168,8 +170,8 @@ const scheduled: ScorecardPoint = {
     const backups = Object.values(schedules)
       .map(({ schedule }) => schedule)
       .filter((each) => each.enabled && each.profileId === profileId && each.runbookId === 'backup.take');
-    return allOf(
-      KINDS.filter(({ id }) => session[id] !== null).map(({ id, name: kind }) => {
+    return combineVerdicts(
+      SCORECARD_DATABASE_KINDS.filter(({ id }) => session[id] !== null).map(({ id, name: kind }) => {
         // Continuous backup takes a full backup every day by itself.
         if (!isRpoLate(rpoIn(context, id) ?? Infinity))
           return { ...pointEarned(w('continuous.current', { kind })), happenedAtMs: nowMs };
@@ -260,4 +262,10 @@ const encrypted: ScorecardPoint = {
   }),
 };
 
-export const points: readonly ScorecardPoint[] = [recentBackup, proven, scheduled, secondStore, encrypted];
+export const backupScorecardPoints: readonly ScorecardPoint[] = [
+  recentBackup,
+  proven,
+  scheduled,
+  secondStore,
+  encrypted,
+];

@@ -5,22 +5,30 @@ import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.t
 import { wordingsOf } from '../../../../shared/text.ts';
 import { suggestedParameters } from '../../../../shared/views/mongo/insight.ts';
 import { COUNTED_FOR_MS } from '../../../mongo/queries/live-index.ts';
-import { LOOK } from '../../ask-members.ts';
-import { stoppedExpiry } from '../../mongo-insight/expiry.ts';
+import { MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
+import { detectStoppedTtlMonitor } from '../../mongo-insight/expiry.ts';
 import { readIndexes } from '../../mongo-insight/indexes.ts';
 import {
   DAY_MS,
   pointEarned,
   HOUR_MS,
   pointMissing,
-  notUsed,
+  pointNotApplicable,
   pointUnknown,
   type ScorecardPoint,
-  type PointContext,
+  type ScorecardContext,
 } from '../point.ts';
-import { askCollections, largestCollections, type MeasuredCollection } from '../reads/collections.ts';
-import { lastDoneMs, runsOf, WEEK_MS } from '../reads/past.ts';
-import { gapsOf, highestBy, logTooShort, memberStatuses, mongoTraffic, ofAll, tooQuiet } from '../reads/servers.ts';
+import { queryEachCollection, largestCollections, type MeasuredCollection } from '../reads/collections.ts';
+import { lastSuccessfulRunMs, readRunsOfRunbooks, WEEK_MS } from '../reads/past.ts';
+import {
+  unreadServerVerdicts,
+  highestBy,
+  logTooShortVerdicts,
+  memberStatuses,
+  mongoTraffic,
+  combineServerVerdicts,
+  lowTrafficVerdicts,
+} from '../reads/servers.ts';
 import ar from './indexes.ar.json' with { type: 'json' };
 import en from './indexes.en.json' with { type: 'json' };
 
@@ -35,7 +43,7 @@ interface Indexes {
   readonly leftOut: readonly Verdict[];
 }
 
-async function allIndexes({ session, nowMs, signal, once }: PointContext): Promise<Indexes> {
+async function allIndexes({ session, nowMs, signal, once }: ScorecardContext): Promise<Indexes> {
   const { measured, gapsAmong, gaps } = await once(largestCollections);
   const list = await readIndexes(
     session,
@@ -45,7 +53,7 @@ async function allIndexes({ session, nowMs, signal, once }: PointContext): Promi
   );
   const refused = list.refused.map((namespace) => pointUnknown(w('refused', { namespace })));
   // A member that is down has the same indexes as the others. Only its counters are missed.
-  const silent = list.unread.length === list.nodes ? gapsOf(list.unread) : [];
+  const silent = list.unread.length === list.nodes ? unreadServerVerdicts(list.unread) : [];
   const leftOut = gapsAmong(({ indexes }) => indexes.length > 1);
   return { list, gaps: [...gaps, ...refused, ...silent], leftOut };
 }
@@ -79,13 +87,13 @@ const declared: ScorecardPoint = {
     const { list, gaps } = await context.once(allIndexes);
     if (list.declaredFault !== null) return pointMissing(w('declared.fault', { fault: list.declaredFault }));
     const wanted = list.rows.filter(({ kinds }) => kinds.includes('declared'));
-    if (wanted.length === 0) return gaps.length > 0 ? ofAll(gaps) : pointMissing(w('declared.none'));
+    if (wanted.length === 0) return gaps.length > 0 ? combineServerVerdicts(gaps) : pointMissing(w('declared.none'));
     const faults = wanted.flatMap((row): Verdict[] => {
       if (row.finding !== 'missing' && row.finding !== 'differs') return [];
       const remedy = row.build ? { runbookId: 'mongo.create-index', parameters: row.build } : dropping(row);
       return [{ ...pointMissing(w(`declared.${row.finding}`, about(row))), remedy }];
     });
-    return ofAll([...faults, pointEarned(w('declared.all', { wanted: wanted.length }))], gaps);
+    return combineServerVerdicts([...faults, pointEarned(w('declared.all', { wanted: wanted.length }))], gaps);
   },
 };
 
@@ -117,7 +125,7 @@ const noScans: ScorecardPoint = {
         .map(scanning),
       ...(await recordedScans(context, new Set(scans.map(({ namespace }) => namespace)))),
     ];
-    if (faults.length > 0) return ofAll(faults);
+    if (faults.length > 0) return combineServerVerdicts(faults);
     const { slowMs, sinceMs } = slow;
     if (slowMs !== null && slowMs > HIGHEST_SLOW_MS) {
       const remedy = { runbookId: 'mongo.profiler', parameters: { level: 'off', slowMs: '100' } };
@@ -125,13 +133,13 @@ const noScans: ScorecardPoint = {
     }
     const traffic = mongoTraffic(statuses);
     const spanMs = Math.min(WEEK_MS, traffic.spanMs, sinceMs === null ? Infinity : Math.max(0, nowMs - sinceMs));
-    const gaps = slow.unread.length > 0 ? gapsOf(slow.unread) : statuses.gaps;
+    const gaps = slow.unread.length > 0 ? unreadServerVerdicts(slow.unread) : statuses.gaps;
     const unread = slowMs === null && gaps.length === 0 ? [pointUnknown(w('no-scans.threshold'))] : [];
-    return ofAll(
+    return combineServerVerdicts(
       [pointEarned(w('no-scans.none', { spanMs }))],
       gaps,
-      tooQuiet(traffic),
-      logTooShort(spanMs, traffic),
+      lowTrafficVerdicts(traffic),
+      logTooShortVerdicts(spanMs, traffic),
       unread,
     );
   },
@@ -145,16 +153,18 @@ function scanning({ namespace, shape, count, meanMs, index }: SlowQuery): Verdic
 }
 
 /** The log of a busy member turns over within minutes. `inLog`: of these collections it still tells, and tells more. */
-async function recordedScans(context: PointContext, inLog: ReadonlySet<string>): Promise<readonly Verdict[]> {
+async function recordedScans(context: ScorecardContext, inLog: ReadonlySet<string>): Promise<readonly Verdict[]> {
   const { call, profileId, nowMs } = context;
   const [{ events }, builds] = await Promise.all([
     call('recorder.events', { profileId, fromMs: nowMs - WEEK_MS, toMs: nowMs, search: 'COLLSCAN' }),
-    runsOf(context, 'mongo.create-index', 'mongo.roll-index'),
+    readRunsOfRunbooks(context, 'mongo.create-index', 'mongo.roll-index'),
   ]);
   const scans = events.flatMap(({ atMs, title: { values = {} } }) => {
     const namespace = String(values['namespace']);
     const counts = Number(values['examined']) >= MIN_EXAMINED && values['sender'] !== 'marsad';
-    return counts && !inLog.has(namespace) && atMs > lastDoneMs(builds, namespace) ? [{ namespace, atMs }] : [];
+    return counts && !inLog.has(namespace) && atMs > lastSuccessfulRunMs(builds, namespace)
+      ? [{ namespace, atMs }]
+      : [];
   });
   return [...Map.groupBy(scans, ({ namespace }) => namespace)]
     .filter(([, same]) => same.length >= FEWEST_SCANS)
@@ -184,7 +194,7 @@ const noDuplicates: ScorecardPoint = {
       return key === null ? [] : [{ ...pointMissing(w(`no-duplicates.${key}`, about(row))), remedy: dropping(row) }];
     });
     const indexes = list.rows.filter(({ finding }) => finding !== 'missing').length;
-    return ofAll([...faults, pointEarned(w('no-duplicates.none', { indexes }))], gaps, leftOut);
+    return combineServerVerdicts([...faults, pointEarned(w('no-duplicates.none', { indexes }))], gaps, leftOut);
   },
 };
 
@@ -199,8 +209,8 @@ const used: ScorecardPoint = {
   async read(context) {
     const { list, gaps, leftOut } = await context.once(allIndexes);
     const rows = list.rows.filter(onlyFinds);
-    if (rows.length === 0) return ofAll([notUsed(w('used.none'))], gaps, leftOut);
-    if (list.unread.length > 0) return ofAll(gapsOf(list.unread));
+    if (rows.length === 0) return combineServerVerdicts([pointNotApplicable(w('used.none'))], gaps, leftOut);
+    if (list.unread.length > 0) return combineServerVerdicts(unreadServerVerdicts(list.unread));
     const faults = rows.flatMap((row): Verdict[] => {
       if (row.uses === null || row.sinceMs === null) return [pointUnknown(w('used.uncounted', about(row)))];
       const values = { ...about(row), spanMs: Math.max(0, context.nowMs - row.sinceMs) };
@@ -213,7 +223,7 @@ const used: ScorecardPoint = {
       context.nowMs - (highestBy(rows, ({ sinceMs }) => -(sinceMs ?? Infinity))?.sinceMs ?? 0),
     );
     const inUse = rows.filter(({ uses }) => (uses ?? 0) > 0).length;
-    return ofAll([...faults, pointEarned(w('used.all', { inUse, spanMs }))], gaps, leftOut);
+    return combineServerVerdicts([...faults, pointEarned(w('used.all', { inUse, spanMs }))], gaps, leftOut);
   },
 };
 
@@ -232,13 +242,13 @@ const expiry: ScorecardPoint = {
     const { measured, gapsAmong, gaps } = await context.once(largestCollections);
     const leftOut = gapsAmong(({ indexes }) => indexes.length > 1);
     const expiring = measured.filter(({ indexes }) => indexes.some(({ ttlSeconds }) => ttlSeconds !== null));
-    if (expiring.length === 0) return ofAll([notUsed(w('expiry.none'))], gaps, leftOut);
-    const because = await stoppedExpiry(context.session.mongo!.client(), context.nowMs);
+    if (expiring.length === 0) return combineServerVerdicts([pointNotApplicable(w('expiry.none'))], gaps, leftOut);
+    const because = await detectStoppedTtlMonitor(context.session.mongo!.client(), context.nowMs);
     if (because !== null) return pointMissing(w('expiry.stopped', { because }));
-    const asked = await askCollections(context, expiring, (each) => expiryOf(each, context.nowMs));
+    const asked = await queryEachCollection(context, expiring, (each) => expiryOf(each, context.nowMs));
     const verdicts = asked.found.flat();
     if (verdicts.length + asked.gaps.length === 0) return pointUnknown(w('expiry.empty'));
-    return ofAll(verdicts, gaps, asked.gaps, leftOut);
+    return combineServerVerdicts(verdicts, gaps, asked.gaps, leftOut);
   },
 };
 
@@ -251,7 +261,7 @@ async function expiryOf(
   for (const { name, key, ttlSeconds, isHidden, isPartial, isSparse } of indexes) {
     if (ttlSeconds === null || isHidden || documents === 0) continue;
     const field = key[0]![0];
-    const options = { ...LOOK, hint: name, returnKey: true, sort: { [field]: 1 } } as const;
+    const options = { ...MONGO_INSPECT_READ_OPTIONS, hint: name, returnKey: true, sort: { [field]: 1 } } as const;
     const oldest: unknown = (await collection.findOne({ [field]: { $type: 'date' } }, options))?.[field];
     if (oldest instanceof Date) {
       const lateMs = nowMs - oldest.getTime() - ttlSeconds * 1000;
@@ -265,4 +275,4 @@ async function expiryOf(
   return verdicts;
 }
 
-export const points: readonly ScorecardPoint[] = [noScans, declared, noDuplicates, used, expiry];
+export const indexScorecardPoints: readonly ScorecardPoint[] = [noScans, declared, noDuplicates, used, expiry];

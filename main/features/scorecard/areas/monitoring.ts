@@ -8,7 +8,15 @@ import { problemsInOrder } from '../../../../shared/texts/problem-order.ts';
 import { serverWording } from '../../../../shared/texts/say-server.ts';
 import { findScrapeTargets } from '../../monitoring/figures-there.ts';
 import { openNotificationDeliveryLog } from '../../../alerting/notifications/deliveries.ts';
-import { DAY_MS, pointEarned, HOUR_MS, pointMissing, notUsed, pointUnknown, type ScorecardPoint } from '../point.ts';
+import {
+  DAY_MS,
+  pointEarned,
+  HOUR_MS,
+  pointMissing,
+  pointNotApplicable,
+  pointUnknown,
+  type ScorecardPoint,
+} from '../point.ts';
 import ar from './monitoring.ar.json' with { type: 'json' };
 import en from './monitoring.en.json' with { type: 'json' };
 
@@ -124,9 +132,9 @@ const noCritical: ScorecardPoint = {
     }
     const unread = problems.filter(({ health }) => health === 'unknown');
     if (unread.length > 0) return pointUnknown(...unread.map(({ title }) => serverWording(title)));
-    if (session.redis === null && session.mongo === null) return notUsed(w('no-critical.no-servers'));
+    if (session.redis === null && session.mongo === null) return pointNotApplicable(w('no-critical.no-servers'));
     return pointEarned(w('no-critical.none', { lesser: problems.length }));
   },
 };
 
-export const points: readonly ScorecardPoint[] = [watched, channel, prometheus, noCritical];
+export const monitoringScorecardPoints: readonly ScorecardPoint[] = [watched, channel, prometheus, noCritical];

@@ -7,21 +7,28 @@ import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { isOwnClientName } from '../../../redis/wire/work-mark.ts';
-import { askEachNode } from '../../redis-insight/each-node.ts';
-import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint, type PointContext } from '../point.ts';
-import { isWatchedEnough, lastWeek, tooShort, WEEK_MS } from '../reads/past.ts';
+import { queryEachRedisNode } from '../../redis-insight/each-node.ts';
 import {
-  applicationReads,
-  gapsOf,
-  logTooShort,
+  DAY_MS,
+  pointEarned,
+  pointMissing,
+  pointUnknown,
+  type ScorecardPoint,
+  type ScorecardContext,
+} from '../point.ts';
+import { hasEnoughHistory, readLastWeekSeries, historyTooShortVerdict, WEEK_MS } from '../reads/past.ts';
+import {
+  countApplicationReads,
+  unreadServerVerdicts,
+  logTooShortVerdicts,
   memberStatuses,
   mongoTraffic,
-  nodeInfos,
-  ofAll,
+  readRedisNodeInfos,
+  combineServerVerdicts,
   redisTraffic,
   sum,
-  tooQuiet,
-  upMsOf,
+  lowTrafficVerdicts,
+  mongoUptimeMs,
 } from '../reads/servers.ts';
 import ar from './performance.ar.json' with { type: 'json' };
 import en from './performance.en.json' with { type: 'json' };
@@ -45,11 +52,12 @@ const mongoLatency: ScorecardPoint = {
   needs: 'mongo',
   async read(context) {
     const statuses = await context.once(memberStatuses);
-    const quiet = tooQuiet(mongoTraffic(statuses));
-    if (quiet.length > 0) return ofAll(quiet, statuses.gaps);
+    const quiet = lowTrafficVerdicts(mongoTraffic(statuses));
+    if (quiet.length > 0) return combineServerVerdicts(quiet, statuses.gaps);
     // A secondary from which no application reads only serves backups, and Marsad itself.
     const serving = statuses.answered.filter(
-      (each) => each.of.state !== 'SECONDARY' || tooQuiet(mongoTraffic({ answered: [each], gaps: [] })).length === 0,
+      (each) =>
+        each.of.state !== 'SECONDARY' || lowTrafficVerdicts(mongoTraffic({ answered: [each], gaps: [] })).length === 0,
     );
     const verdicts = serving.flatMap(({ server, answer }) =>
       (['reads', 'writes'] as const).flatMap((kind): Verdict[] => {
@@ -63,18 +71,18 @@ const mongoLatency: ScorecardPoint = {
           server,
           all,
           share: Math.floor((1 - slow) * 1000) / 1000,
-          spanMs: upMsOf(answer),
+          spanMs: mongoUptimeMs(answer),
         });
         if (slow > MAX_SLOW) return [pointMissing(line)];
         // The quick reads of monitoring must not outweigh the slow ones of an application.
-        const reads = kind === 'reads' ? Math.min(all, applicationReads(answer)) : all;
+        const reads = kind === 'reads' ? Math.min(all, countApplicationReads(answer)) : all;
         if (reads < FEWEST) return [];
         return [
           slow * all > reads * MAX_SLOW ? pointUnknown(line, w('mongo-latency.mixed', { reads })) : pointEarned(line),
         ];
       }),
     );
-    return ofAll(verdicts, statuses.gaps);
+    return combineServerVerdicts(verdicts, statuses.gaps);
   },
 };
 
@@ -94,7 +102,7 @@ const redisCommands: ScorecardPoint = {
   needs: 'redis',
   async read(context) {
     const { call, once, profileId, nowMs } = context;
-    const [slow, infos] = await Promise.all([call('redis.slowLog', { profileId }), once(nodeInfos)]);
+    const [slow, infos] = await Promise.all([call('redis.slowLog', { profileId }), once(readRedisNodeInfos)]);
     const blocking = slow.rows.filter(
       ({ tookMs, atMs, clientName }) => tookMs >= BLOCKS_MS && nowMs - atMs < WEEK_MS && !isOwnClientName(clientName),
     );
@@ -106,24 +114,24 @@ const redisCommands: ScorecardPoint = {
           w('redis-commands.found', { command, times: same.length, server: same[0]!.server, tookMs: same[0]!.tookMs }),
         ),
       );
-    if (faults.length > 0) return ofAll(faults);
-    if (slow.unread.length > 0) return ofAll(gapsOf(slow.unread));
+    if (faults.length > 0) return combineServerVerdicts(faults);
+    if (slow.unread.length > 0) return combineServerVerdicts(unreadServerVerdicts(slow.unread));
     const traffic = redisTraffic(infos);
     const { gaps, reachesMs } = await slowLogLimits(context);
     const spanMs = Math.min(WEEK_MS, traffic.spanMs, Math.max(0, nowMs - reachesMs));
-    return ofAll(
+    return combineServerVerdicts(
       [pointEarned(w('redis-commands.none', { spanMs, blocksMs: BLOCKS_MS }))],
       infos.gaps,
       gaps,
-      tooQuiet(traffic),
-      logTooShort(spanMs, traffic),
+      lowTrafficVerdicts(traffic),
+      logTooShortVerdicts(spanMs, traffic),
     );
   },
 };
 
 /** An empty slow log says nothing where it is switched off, and a full one only reaches back to its oldest entry. */
-async function slowLogLimits({ session, signal }: PointContext) {
-  const { answered, unread } = await askEachNode(
+async function slowLogLimits({ session, signal }: ScorecardContext) {
+  const { answered, unread } = await queryEachRedisNode(
     session,
     [
       ['CONFIG', 'GET', 'slowlog-*'],
@@ -155,7 +163,10 @@ async function slowLogLimits({ session, signal }: PointContext) {
           },
         ],
   );
-  return { gaps: [...blind, ...gapsOf(unread)], reachesMs: Math.max(0, ...nodes.map(({ reachesMs }) => reachesMs)) };
+  return {
+    gaps: [...blind, ...unreadServerVerdicts(unread)],
+    reachesMs: Math.max(0, ...nodes.map(({ reachesMs }) => reachesMs)),
+  };
 }
 
 /** Of the quarter hours, so many may have a queue: a backup, an index build. */
@@ -172,19 +183,19 @@ const noQueues: ScorecardPoint = {
   needs: 'mongo',
   async read(context) {
     const [lines, statuses] = await Promise.all([
-      lastWeek(context, 'mongo.queuedOperations'),
+      readLastWeekSeries(context, 'mongo.queuedOperations'),
       context.once(memberStatuses),
     ]);
-    if (statuses.answered.length === 0) return ofAll(statuses.gaps);
+    if (statuses.answered.length === 0) return combineServerVerdicts(statuses.gaps);
     const members = presentIn(context.fleet.mongoMembers).filter(({ arbiter }) => !arbiter);
     const verdicts = members.map((member): Verdict => {
       const [server, line] = [formatAddress(member), lines.get(member.key)];
-      if (!isWatchedEnough(line)) return tooShort(server, line);
+      if (!hasEnoughHistory(line)) return historyTooShortVerdict(server, line);
       const share = line.samples.filter(({ value }) => value >= 1).length / line.samples.length;
       const said = w('no-queues.share', { server, share, watchedMs: line.watchedMs, most: MAX_QUEUED });
       return share > MAX_QUEUED ? pointMissing(said) : pointEarned(said);
     });
-    return ofAll(verdicts, tooQuiet(mongoTraffic(statuses)));
+    return combineServerVerdicts(verdicts, lowTrafficVerdicts(mongoTraffic(statuses)));
   },
 };
 
@@ -203,8 +214,8 @@ const mongoCache: ScorecardPoint = {
   needs: 'mongo',
   async read(context) {
     const statuses = await context.once(memberStatuses);
-    const quiet = tooQuiet(mongoTraffic(statuses));
-    if (quiet.length > 0) return ofAll(quiet, statuses.gaps);
+    const quiet = lowTrafficVerdicts(mongoTraffic(statuses));
+    if (quiet.length > 0) return combineServerVerdicts(quiet, statuses.gaps);
     // On a secondary those threads are the ones that replicate, and no client has waited.
     const leading = statuses.answered.filter(({ of }) => of.state !== 'SECONDARY');
     const verdicts = leading.map(({ server, answer }): Verdict => {
@@ -218,11 +229,16 @@ const mongoCache: ScorecardPoint = {
       );
       if (times.length === 0 || workMicros === 0) return pointUnknown(w('untold', { server, figure: 'wiredTiger' }));
       const share = Math.min(1, sum(times.map(([, micros]) => numberOf(micros) ?? 0)) / workMicros);
-      const line = w('mongo-cache.share', { server, share, spanMs: upMsOf(answer), most: MAX_HELD_UP });
+      const line = w('mongo-cache.share', { server, share, spanMs: mongoUptimeMs(answer), most: MAX_HELD_UP });
       return share > MAX_HELD_UP ? pointMissing(line) : pointEarned(line);
     });
-    return ofAll(verdicts, statuses.gaps);
+    return combineServerVerdicts(verdicts, statuses.gaps);
   },
 };
 
-export const points: readonly ScorecardPoint[] = [mongoLatency, redisCommands, noQueues, mongoCache];
+export const performanceScorecardPoints: readonly ScorecardPoint[] = [
+  mongoLatency,
+  redisCommands,
+  noQueues,
+  mongoCache,
+];

@@ -8,27 +8,35 @@ import type { RunSummary } from '../../../../shared/model/run.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn, keyspaceOf } from '../../../redis/reading/parse-info.ts';
-import { memoryLimitOf } from '../../recorder/outlook-of.ts';
-import { reachesMs } from '../../recorder/outlook.ts';
+import { noEvictionMemoryLimit } from '../../recorder/outlook-of.ts';
+import { predictLimitReachedMs } from '../../recorder/outlook.ts';
 import {
   DAY_MS,
   pointEarned,
   pointMissing,
-  notUsed,
+  pointNotApplicable,
   pointUnknown,
   type ScorecardPoint,
-  type PointContext,
+  type ScorecardContext,
 } from '../point.ts';
 import {
-  isClearOf,
-  isWatchedEnough,
-  lastWeek,
-  runsOf,
-  tooShort,
-  watchedLines,
-  type WatchedLine,
+  isTimeClearOfRuns,
+  hasEnoughHistory,
+  readLastWeekSeries,
+  readRunsOfRunbooks,
+  historyTooShortVerdict,
+  toMonitoredSeries,
+  type MonitoredSeries,
 } from '../reads/past.ts';
-import { adminCommand, askMembers, highestBy, memberStatuses, nodeInfos, ofAll, sum } from '../reads/servers.ts';
+import {
+  adminCommand,
+  queryMembersForScorecard,
+  highestBy,
+  memberStatuses,
+  readRedisNodeInfos,
+  combineServerVerdicts,
+  sum,
+} from '../reads/servers.ts';
 import ar from './scalability.ar.json' with { type: 'json' };
 import en from './scalability.en.json' with { type: 'json' };
 
@@ -76,15 +84,15 @@ const headroom: ScorecardPoint = {
           ? { ...pointMissing(line), remedy: REMEDIES[kind] }
           : pointEarned(w('headroom.fullest'), line);
       });
-    return ofAll(verdicts, gaps, untold);
+    return combineServerVerdicts(verdicts, gaps, untold);
   },
 };
 
-async function resourcesOf(context: PointContext) {
+async function resourcesOf(context: ScorecardContext) {
   const [statuses, disks, infos] = await Promise.all([
     context.once(memberStatuses),
-    askMembers(context, (client) => adminCommand(client, { dbStats: 1 })),
-    context.once(nodeInfos),
+    queryMembersForScorecard(context, (client) => adminCommand(client, { dbStats: 1 })),
+    context.once(readRedisNodeInfos),
   ]);
   const resources = [
     ...disks.answered.map(({ server, answer }): Resource => ({
@@ -133,14 +141,19 @@ const outlook: ScorecardPoint = {
   async read(context) {
     const { fleet, nowMs, once } = context;
     const [disks, memories, infos, statuses] = await Promise.all([
-      lastWeek(context, 'mongo.diskFreeBytes'),
-      lastWeek(context, 'redis.usedMemoryBytes'),
-      once(nodeInfos),
+      readLastWeekSeries(context, 'mongo.diskFreeBytes'),
+      readLastWeekSeries(context, 'redis.usedMemoryBytes'),
+      once(readRedisNodeInfos),
       once(memberStatuses),
     ]);
-    const judge = (kind: 'disk' | 'memory', server: string, line: WatchedLine | undefined, end: number): Verdict => {
-      if (!isWatchedEnough(line)) return tooShort(server, line);
-      const leftMs = (reachesMs(line.samples, end) ?? Infinity) - nowMs;
+    const judge = (
+      kind: 'disk' | 'memory',
+      server: string,
+      line: MonitoredSeries | undefined,
+      end: number,
+    ): Verdict => {
+      if (!hasEnoughHistory(line)) return historyTooShortVerdict(server, line);
+      const leftMs = (predictLimitReachedMs(line.samples, end) ?? Infinity) - nowMs;
       const values = { server, what: w(`resource.${kind}`), watchedMs: line.watchedMs };
       if (leftMs === Infinity) return pointEarned(w('outlook.steady', values));
       const said = w('outlook.full', { ...values, leftMs: Math.max(0, leftMs) });
@@ -152,11 +165,15 @@ const outlook: ScorecardPoint = {
         .filter(({ of }) => holdsKeys(of))
         .map(({ of, server, answer }) => {
           const end =
-            figureIn(answer, 'maxmemory') === 0 ? figureIn(answer, 'total_system_memory') : memoryLimitOf(fleet, of.id);
-          return end ? judge('memory', server, memories.get(of.id), end) : notUsed(w('outlook.evicts', { server }));
+            figureIn(answer, 'maxmemory') === 0
+              ? figureIn(answer, 'total_system_memory')
+              : noEvictionMemoryLimit(fleet, of.id);
+          return end
+            ? judge('memory', server, memories.get(of.id), end)
+            : pointNotApplicable(w('outlook.evicts', { server }));
         }),
     ];
-    return ofAll(verdicts, statuses.gaps, infos.gaps);
+    return combineServerVerdicts(verdicts, statuses.gaps, infos.gaps);
   },
 };
 
@@ -182,7 +199,7 @@ const evenShards: ScorecardPoint = {
       };
     if (primaries.length < 2)
       return { ...pointMissing(w('even-shards.alone')), remedy: { runbookId: 'redis.add-node' } };
-    const { answered, gaps } = await once(nodeInfos);
+    const { answered, gaps } = await once(readRedisNodeInfos);
     const shards = primaries.flatMap((node) => {
       const info = answered.find(({ of }) => of.id === node.id)?.answer;
       if (info === undefined) return [];
@@ -196,7 +213,7 @@ const evenShards: ScorecardPoint = {
         },
       ];
     });
-    if (shards.length < primaries.length) return ofAll(gaps);
+    if (shards.length < primaries.length) return combineServerVerdicts(gaps);
     // Slots are only a stand-in: a cluster that was balanced by its keys has uneven slots, and rightly so.
     const meanOf = (by: keyof typeof LEAST): number => sum(shards.map((shard) => shard[by])) / shards.length;
     const by = (['memory', 'keys'] as const).find((each) => meanOf(each) >= LEAST[each]) ?? 'slots';
@@ -233,7 +250,7 @@ const loadTest: ScorecardPoint = {
   holdsMs: TESTED_MS,
   needs: 'servers',
   async read(context) {
-    const runs = await runsOf(context, 'apps.load');
+    const runs = await readRunsOfRunbooks(context, 'apps.load');
     const passed = runs.filter(({ status }) => status === 'done');
     if (passed[0] === undefined) {
       if (context.profile.apps?.balancer !== undefined) return pointMissing(w('load-test.never'));
@@ -262,36 +279,41 @@ const loadTest: ScorecardPoint = {
 };
 
 /** Marsad cannot count the requests of an application, so it compares what arrives at the busier of its databases. */
-async function peakOf(context: PointContext, loads: readonly RunSummary[]) {
+async function peakOf(context: ScorecardContext, loads: readonly RunSummary[]) {
   const kinds = [
     { product: 'Redis', figure: 'cluster.opsPerSecond' },
     { product: 'MongoDB', figure: 'mongo.opsPerSecond' },
   ] as const;
   const weeks = await Promise.all(
-    kinds.map(async (kind) => [...(await lastWeek(context, kind.figure)).values()].map((line) => ({ ...kind, line }))),
+    kinds.map(async (kind) =>
+      [...(await readLastWeekSeries(context, kind.figure)).values()].map((line) => ({ ...kind, line })),
+    ),
   );
   const peaks = weeks
     .flat()
-    .filter(({ line }) => isWatchedEnough(line))
+    .filter(({ line }) => hasEnoughHistory(line))
     .map(({ line, ...kind }) => ({
       ...kind,
-      value: Math.max(0, ...line.samples.filter(({ atMs }) => isClearOf(loads, atMs)).map(({ value }) => value)),
+      value: Math.max(
+        0,
+        ...line.samples.filter(({ atMs }) => isTimeClearOfRuns(loads, atMs)).map(({ value }) => value),
+      ),
     }));
   const longest = highestBy(weeks.flat(), ({ line }) => line.watchedMs);
-  return highestBy(peaks, ({ value }) => value) ?? tooShort(context.profile.name, longest?.line);
+  return highestBy(peaks, ({ value }) => value) ?? historyTooShortVerdict(context.profile.name, longest?.line);
 }
 
 /** Empty where nobody recorded the run. */
 async function loadOf(
-  { call, profileId }: PointContext,
+  { call, profileId }: ScorecardContext,
   { startedMs, endedMs }: RunSummary,
   figure: 'cluster.opsPerSecond' | 'mongo.opsPerSecond',
 ) {
   const toMs = Math.max(endedMs ?? 0, startedMs + 1000);
   const points = Math.min(200, Math.ceil((toMs - startedMs) / LOAD_STEP_MS));
-  const lines = watchedLines(await call('recorder.lines', { profileId, figure, fromMs: startedMs, toMs, points }));
+  const lines = toMonitoredSeries(await call('recorder.lines', { profileId, figure, fromMs: startedMs, toMs, points }));
   const values = lines.flatMap(({ samples }) => samples.map(({ value }) => value));
   return values.length === 0 ? [] : [{ atMs: toMs, reached: Math.max(...values) }];
 }
 
-export const points: readonly ScorecardPoint[] = [headroom, outlook, evenShards, loadTest];
+export const scalabilityScorecardPoints: readonly ScorecardPoint[] = [headroom, outlook, evenShards, loadTest];

@@ -3,12 +3,19 @@
 import type { Document } from 'mongodb';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { LOOK } from '../../ask-members.ts';
+import { MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
 import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint } from '../point.ts';
-import { askCollections, largestCollections, type MeasuredCollection } from '../reads/collections.ts';
+import { queryEachCollection, largestCollections, type MeasuredCollection } from '../reads/collections.ts';
 import { keySample } from '../reads/keys.ts';
-import { isWatchedEnough, lastDoneMs, lastWeek, runsOf, tooShort, type WatchedLine } from '../reads/past.ts';
-import { highestBy, ofAll, sum } from '../reads/servers.ts';
+import {
+  hasEnoughHistory,
+  lastSuccessfulRunMs,
+  readLastWeekSeries,
+  readRunsOfRunbooks,
+  historyTooShortVerdict,
+  type MonitoredSeries,
+} from '../reads/past.ts';
+import { highestBy, combineServerVerdicts, sum } from '../reads/servers.ts';
 import ar from './schema.ar.json' with { type: 'json' };
 import en from './schema.en.json' with { type: 'json' };
 
@@ -30,10 +37,12 @@ const validators: ScorecardPoint = {
     const { measured, limits, gaps, gapsAmong } = await context.once(largestCollections);
     const large = measured.filter(({ documents }) => documents >= MIN_DOCUMENTS);
     if (large.length === 0)
-      return ofAll(gaps.length > 0 ? gaps : [pointUnknown(w('validators.small', { least: MIN_DOCUMENTS }))]);
+      return combineServerVerdicts(
+        gaps.length > 0 ? gaps : [pointUnknown(w('validators.small', { least: MIN_DOCUMENTS }))],
+      );
     const open = large.filter((each) => guardOf(each) !== 'refuses');
     if (open.length === 0)
-      return ofAll(
+      return combineServerVerdicts(
         [pointEarned(w('validators.all', { large: large.length, least: MIN_DOCUMENTS }), ...limits)],
         gaps,
         gapsAmong(({ documents }) => documents >= MIN_DOCUMENTS),
@@ -47,7 +56,7 @@ const validators: ScorecardPoint = {
     // A validator that is there stays as it is: the runbook switches it on. Without the right to read there is no suggestion.
     const first = open[0]!;
     const [validator] =
-      guardOf(first) === 'none' ? (await askCollections(context, [first], suggestedValidator)).found : [];
+      guardOf(first) === 'none' ? (await queryEachCollection(context, [first], suggestedValidator)).found : [];
     const parameters = { namespace: first.namespace, ...(validator && { validator }) };
     return { ...pointMissing(...lines), remedy: { runbookId: 'mongo.set-validator', parameters } };
   },
@@ -71,7 +80,9 @@ async function suggestedValidator({ collection }: MeasuredCollection): Promise<s
     { $limit: NEWEST },
     { $project: { _id: 0, fields: { $slice: [{ $map: named }, 100] } } },
   ];
-  const rows = await collection.aggregate<{ fields: [name: string, type: string][] }>(stages, LOOK).toArray();
+  const rows = await collection
+    .aggregate<{ fields: [name: string, type: string][] }>(stages, MONGO_INSPECT_READ_OPTIONS)
+    .toArray();
   const typed = rows.flatMap(({ fields }) =>
     fields.map(([name, type]) => ({ name, type: NUMBERS.has(type) ? 'number' : type })),
   );
@@ -104,7 +115,7 @@ const documentSize: ScorecardPoint = {
   async read(context) {
     const { measured, limits, gaps } = await context.once(largestCollections);
     const opened = measured.filter(({ documents }) => documents > 0).slice(0, MAX_OPENED);
-    const asked = await askCollections(context, opened, largestDocument);
+    const asked = await queryEachCollection(context, opened, largestDocument);
     const large = asked.found
       .filter(({ bytes }) => bytes >= LARGE_DOCUMENT_BYTES)
       .toSorted((a, b) => b.bytes - a.bytes);
@@ -115,7 +126,7 @@ const documentSize: ScorecardPoint = {
     }
     const largest = highestBy(asked.found, ({ bytes }) => bytes);
     if (largest === undefined)
-      return ofAll(
+      return combineServerVerdicts(
         gaps.length + asked.gaps.length > 0 ? [] : [pointUnknown(w('document-size.none'))],
         gaps,
         asked.gaps,
@@ -125,7 +136,7 @@ const documentSize: ScorecardPoint = {
       all: sum(measured.map(({ documents }) => documents)),
       opened: opened.length,
     };
-    return ofAll(
+    return combineServerVerdicts(
       [pointEarned(w('document-size.largest', largest), w('document-size.seen', extent), ...limits)],
       gaps,
       asked.gaps,
@@ -140,7 +151,9 @@ async function largestDocument({ namespace, collection, documents, dataBytes }: 
   const size = Math.min(affordable, Math.floor(documents / 25));
   const part = isSmall ? { $limit: MAX_READ } : documents > 100 ? { $sample: { size } } : { $limit: affordable };
   const group = { $group: { _id: null, bytes: { $max: { $bsonSize: '$$ROOT' } }, seen: { $sum: 1 } } };
-  const [found] = await collection.aggregate<{ bytes: number; seen: number }>([part, group], LOOK).toArray();
+  const [found] = await collection
+    .aggregate<{ bytes: number; seen: number }>([part, group], MONGO_INSPECT_READ_OPTIONS)
+    .toArray();
   return { namespace, bytes: found?.bytes ?? 0, seen: found?.seen ?? 0 };
 }
 
@@ -161,10 +174,13 @@ const growth: ScorecardPoint = {
   needs: 'mongo',
   async read(context) {
     const { measured, limits, gaps, gapsAmong } = await context.once(largestCollections);
-    if (measured.length === 0) return ofAll(gaps);
-    const [lines, archives] = await Promise.all([lastWeek(context, 'data.bytes'), runsOf(context, 'mongo.archive')]);
+    if (measured.length === 0) return combineServerVerdicts(gaps);
+    const [lines, archives] = await Promise.all([
+      readLastWeekSeries(context, 'data.bytes'),
+      readRunsOfRunbooks(context, 'mongo.archive'),
+    ]);
     const longest = highestBy([...lines.values()], ({ watchedMs }) => watchedMs);
-    if (!isWatchedEnough(longest)) return tooShort('MongoDB', longest);
+    if (!hasEnoughHistory(longest)) return historyTooShortVerdict('MongoDB', longest);
     const unbounded = measured
       .filter(({ dataBytes }) => dataBytes >= MIN_GROWING_BYTES)
       .filter(
@@ -173,9 +189,9 @@ const growth: ScorecardPoint = {
           options['expireAfterSeconds'] === undefined &&
           indexes.every(({ ttlSeconds }) => ttlSeconds === null),
       )
-      .filter(({ namespace }) => context.nowMs - lastDoneMs(archives, namespace) > ARCHIVED_MS);
+      .filter(({ namespace }) => context.nowMs - lastSuccessfulRunMs(archives, namespace) > ARCHIVED_MS);
     const faults = unbounded.flatMap((each) => growthOf(each, lines.get(each.namespace)) ?? []);
-    return ofAll(
+    return combineServerVerdicts(
       [...faults, pointEarned(w('growth.none', { watchedMs: longest.watchedMs, least: MIN_GROWING_BYTES }), ...limits)],
       gaps,
       gapsAmong(({ dataBytes }) => dataBytes >= MIN_GROWING_BYTES),
@@ -184,8 +200,8 @@ const growth: ScorecardPoint = {
 };
 
 /** Null: it grows slowly, or not at all. */
-function growthOf({ namespace, dataBytes }: MeasuredCollection, line: WatchedLine | undefined): Verdict | null {
-  if (!isWatchedEnough(line)) return tooShort(namespace, line);
+function growthOf({ namespace, dataBytes }: MeasuredCollection, line: MonitoredSeries | undefined): Verdict | null {
+  if (!hasEnoughHistory(line)) return historyTooShortVerdict(namespace, line);
   const [first, last] = [line.samples[0]!, line.samples.at(-1)!];
   const [grown, spanMs] = [last.value - first.value, last.atMs - first.atMs];
   const doublesMs = (dataBytes * spanMs) / grown;
@@ -211,7 +227,7 @@ const keyNames: ScorecardPoint = {
   async read(context) {
     const { report, extent, keyGaps } = await context.once(keySample);
     const { families, moreFamilies, seen } = report;
-    if (seen === 0) return ofAll(keyGaps);
+    if (seen === 0) return combineServerVerdicts(keyGaps);
     // The id stands where the name should: `1047`, or a bare hash.
     const nameless = families.filter(({ pattern }) => !/\p{L}/u.test(pattern));
     const share = sum(nameless.map((family) => family.seen)) / seen;
@@ -220,11 +236,11 @@ const keyNames: ScorecardPoint = {
     // Names that have nothing in common are each a family of their own.
     if (unlisted > 0.5)
       return pointMissing(w('key-names.scattered', { share: unlisted, families: moreFamilies }), extent);
-    return ofAll(
+    return combineServerVerdicts(
       [pointEarned(w('key-names.named', { share: 1 - share, families: families.length + moreFamilies }), extent)],
       keyGaps,
     );
   },
 };
 
-export const points: readonly ScorecardPoint[] = [validators, documentSize, growth, keyNames];
+export const schemaScorecardPoints: readonly ScorecardPoint[] = [validators, documentSize, growth, keyNames];

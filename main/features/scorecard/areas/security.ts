@@ -3,8 +3,16 @@
 import { groupsOf, type Finding, type ProbeId } from '../../../../shared/model/ready/security.ts';
 import type { Effort, Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { addressesOf, probe } from '../../security/probings.ts';
-import { allOf, DAY_MS, pointEarned, pointMissing, notUsed, type ScorecardPoint, type PointContext } from '../point.ts';
+import { siteUrlsToProbe, runSecurityScan } from '../../security/probings.ts';
+import {
+  combineVerdicts,
+  DAY_MS,
+  pointEarned,
+  pointMissing,
+  pointNotApplicable,
+  type ScorecardPoint,
+  type ScorecardContext,
+} from '../point.ts';
 import ar from './security.ar.json' with { type: 'json' };
 import en from './security.en.json' with { type: 'json' };
 
@@ -13,12 +21,13 @@ const w = wordingsOf(en, ar);
 const TAB: Remedy = { place: '#/readiness?tab=security', says: w('open-tab') };
 const STATES = { passed: 'earned', failed: 'missing', unknown: 'unknown' } as const;
 
-const ofServers = ({ engine, profileId, signal }: PointContext) =>
-  probe(engine, { profileId, only: 'databases' }, signal);
-const ofSite = ({ engine, profileId, signal }: PointContext) => probe(engine, { profileId, only: 'site' }, signal);
+const ofServers = ({ engine, profileId, signal }: ScorecardContext) =>
+  runSecurityScan(engine, { profileId, only: 'databases' }, signal);
+const ofSite = ({ engine, profileId, signal }: ScorecardContext) =>
+  runSecurityScan(engine, { profileId, only: 'site' }, signal);
 
 function verdictOf(findings: readonly Finding[]): Verdict {
-  return allOf(
+  return combineVerdicts(
     groupsOf(findings).map((group) => {
       const { state, says, fix } = group[0]!;
       const targets = group.map(({ target }) => target).join(', ');
@@ -66,7 +75,7 @@ const of =
   (finding: Finding): boolean =>
     ids.includes(finding.probe);
 
-export const points: readonly ScorecardPoint[] = [
+export const securityScorecardPoints: readonly ScorecardPoint[] = [
   probed('login', 2, 'hour', of('login')),
   probed('tls', 1, 'day', of('encryption', 'old-protocols', 'weak-ciphers')),
   {
@@ -84,7 +93,7 @@ export const points: readonly ScorecardPoint[] = [
   probed('dangerous-commands', 1, 'hour', of('dangerous-commands')),
   probed('holes', 1, 'day', of('holes')),
   point('site', 1, 'hour', async ({ once, profile }) => {
-    if (addressesOf(profile).length === 0) return notUsed(w('site.none'));
+    if (siteUrlsToProbe(profile).length === 0) return pointNotApplicable(w('site.none'));
     // Many sites set no cookie before a login, which Marsad never has.
     const counts = ({ probe: id, state, severity }: Finding): boolean =>
       severity !== 'low' && !(id === 'cookies' && state === 'unknown');

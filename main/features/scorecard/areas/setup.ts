@@ -7,16 +7,31 @@ import { machineOf } from '../../../../shared/model/redis.ts';
 import { someOf, wordingsOf } from '../../../../shared/text.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn } from '../../../redis/reading/parse-info.ts';
-import { askEachNode } from '../../redis-insight/each-node.ts';
+import { queryEachRedisNode } from '../../redis-insight/each-node.ts';
 import {
   compareVersions,
-  LIST_DATE,
-  PRODUCT_NAMES,
-  supportOf,
-  type Product,
+  VULNERABILITY_LIST_DATE,
+  DATABASE_PRODUCT_NAMES,
+  versionSupportStatus,
+  type DatabaseProduct,
 } from '../../security/versions/known-holes.ts';
-import { DAY_MS, pointEarned, pointMissing, pointUnknown, type ScorecardPoint, type PointContext } from '../point.ts';
-import { adminCommand, askMembers, gapsOf, memberStatuses, nodeInfos, ofAll, sum } from '../reads/servers.ts';
+import {
+  DAY_MS,
+  pointEarned,
+  pointMissing,
+  pointUnknown,
+  type ScorecardPoint,
+  type ScorecardContext,
+} from '../point.ts';
+import {
+  adminCommand,
+  queryMembersForScorecard,
+  unreadServerVerdicts,
+  memberStatuses,
+  readRedisNodeInfos,
+  combineServerVerdicts,
+  sum,
+} from '../reads/servers.ts';
 import ar from './setup.ar.json' with { type: 'json' };
 import en from './setup.en.json' with { type: 'json' };
 
@@ -38,7 +53,7 @@ const startupWarnings: ScorecardPoint = {
   freshMs: DAY_MS,
   needs: 'mongo',
   async read(context) {
-    const { answered, gaps } = await askMembers(context, (client) =>
+    const { answered, gaps } = await queryMembersForScorecard(context, (client) =>
       adminCommand(client, { getLog: 'startupWarnings' }),
     );
     const warnings = answered.flatMap(({ server, answer }) =>
@@ -52,7 +67,10 @@ const startupWarnings: ScorecardPoint = {
         w('startup-warnings.found', { servers: someOf([...new Set(same.map(({ server }) => server))], 3), words }),
       ),
     );
-    return ofAll([...faults, pointEarned(w('startup-warnings.none', { members: answered.length }))], gaps);
+    return combineServerVerdicts(
+      [...faults, pointEarned(w('startup-warnings.none', { members: answered.length }))],
+      gaps,
+    );
   },
 };
 
@@ -76,7 +94,7 @@ const mongoMemory: ScorecardPoint = {
   async read(context) {
     const [statuses, hosts] = await Promise.all([
       context.once(memberStatuses),
-      askMembers(context, (client) => adminCommand(client, { hostInfo: 1 })),
+      queryMembersForScorecard(context, (client) => adminCommand(client, { hostInfo: 1 })),
     ]);
     const members = statuses.answered.flatMap(({ server, answer }) => {
       const host = hosts.answered.find((each) => each.server === server)?.answer;
@@ -91,7 +109,7 @@ const mongoMemory: ScorecardPoint = {
       const line = w('mongo-memory.share', { servers, needed, limit, share: needed / limit, most: MAX_OF_MONGO });
       return needed > limit * MAX_OF_MONGO ? pointMissing(line) : pointEarned(line);
     });
-    return ofAll(verdicts, hosts.gaps.length > 0 ? hosts.gaps : statuses.gaps);
+    return combineServerVerdicts(verdicts, hosts.gaps.length > 0 ? hosts.gaps : statuses.gaps);
   },
 };
 
@@ -118,7 +136,7 @@ const redisMemory: ScorecardPoint = {
   freshMs: DAY_MS,
   needs: 'redis',
   async read(context) {
-    const { answered, gaps } = await context.once(nodeInfos);
+    const { answered, gaps } = await context.once(readRedisNodeInfos);
     const nodes = answered.map(({ of, server, answer }) => ({
       server,
       machine: machineOf(of),
@@ -151,7 +169,7 @@ const redisMemory: ScorecardPoint = {
       });
       return limit > whole * MAX_OF_REDIS ? { ...pointMissing(line), remedy } : pointEarned(line);
     });
-    return ofAll(verdicts, gaps);
+    return combineServerVerdicts(verdicts, gaps);
   },
 };
 
@@ -172,7 +190,7 @@ const versions: ScorecardPoint = {
   freshMs: DAY_MS,
   needs: 'servers',
   async read({ once, nowMs }) {
-    const [statuses, infos] = await Promise.all([once(memberStatuses), once(nodeInfos)]);
+    const [statuses, infos] = await Promise.all([once(memberStatuses), once(readRedisNodeInfos)]);
     const members = statuses.answered.map(({ answer }): Running => ({
       product: 'mongodb',
       version: String(answer['version']),
@@ -184,7 +202,7 @@ const versions: ScorecardPoint = {
     });
     const isAlone = ({ answered, gaps }: typeof statuses | typeof infos): boolean =>
       answered.length === 1 && gaps.length === 0;
-    return ofAll(
+    return combineServerVerdicts(
       [...versionOf(members, isAlone(statuses), nowMs), ...versionOf(nodes, isAlone(infos), nowMs)],
       statuses.gaps,
       infos.gaps,
@@ -193,7 +211,7 @@ const versions: ScorecardPoint = {
 };
 
 interface Running {
-  readonly product: Product;
+  readonly product: DatabaseProduct;
   readonly version: string;
 }
 
@@ -201,15 +219,15 @@ function versionOf(servers: readonly Running[], isAlone: boolean, nowMs: number)
   const sorted = servers.toSorted((a, b) => compareVersions(a.version, b.version));
   const newest = sorted.at(-1);
   if (newest === undefined) return [];
-  const names = [...new Set(sorted.map(({ product, version }) => `${PRODUCT_NAMES[product]} ${version}`))];
+  const names = [...new Set(sorted.map(({ product, version }) => `${DATABASE_PRODUCT_NAMES[product]} ${version}`))];
   const name = names.join(', ');
   const runbookId = newest.product === 'mongodb' ? 'mongo.restart-members' : 'redis.restart-nodes';
   if (names.length > 1) {
     const parameters = newest.product === 'mongodb' ? { version: newest.version } : {};
     return [{ ...pointMissing(w('versions.mixed', { name })), remedy: { runbookId, parameters } }];
   }
-  const { state, lastDay: date } = supportOf(newest.product, newest.version, nowMs);
-  if (state === 'unlisted') return [pointUnknown(w('versions.unlisted', { name, date: LIST_DATE }))];
+  const { state, lastDay: date } = versionSupportStatus(newest.product, newest.version, nowMs);
+  if (state === 'unlisted') return [pointUnknown(w('versions.unlisted', { name, date: VULNERABILITY_LIST_DATE }))];
   if (state === 'supported')
     return [pointEarned(date === null ? w('versions.open', { name }) : w('versions.supported', { name, date }))];
   return [
@@ -242,7 +260,7 @@ const redisSettings: ScorecardPoint = {
   freshMs: DAY_MS,
   needs: 'redis',
   async read(context) {
-    const infos = await context.once(nodeInfos);
+    const infos = await context.once(readRedisNodeInfos);
     const fileless = infos.answered.filter(({ answer }) => answer.get('config_file') === '');
     const { differing, gaps } = await differingSettings(context);
     const faults = [
@@ -259,13 +277,13 @@ const redisSettings: ScorecardPoint = {
       nodes: infos.answered.length,
       settings: SHARED_SETTINGS.join(', '),
     });
-    return ofAll([...faults, ...untold, pointEarned(alike)], infos.gaps.length > 0 ? infos.gaps : gaps);
+    return combineServerVerdicts([...faults, ...untold, pointEarned(alike)], infos.gaps.length > 0 ? infos.gaps : gaps);
   },
 };
 
-async function differingSettings({ session, signal, fleet }: PointContext) {
+async function differingSettings({ session, signal, fleet }: ScorecardContext) {
   if (presentIn(fleet.redisNodes).length === 1) return { differing: [], gaps: [] };
-  const { answered, unread } = await askEachNode(
+  const { answered, unread } = await queryEachRedisNode(
     session,
     SHARED_SETTINGS.map((name) => ['CONFIG', 'GET', name]),
     signal,
@@ -280,7 +298,16 @@ async function differingSettings({ session, signal, fleet }: PointContext) {
   const hiding = answered
     .filter(({ replies }) => replies.slice(0, -1).some((reply) => !Array.isArray(reply) || reply.length < 2))
     .map(({ server }) => pointUnknown(w('redis-settings.untold', { server })));
-  return { differing: settings.filter(({ values }) => values.length > 1), gaps: [...gapsOf(unread), ...hiding] };
+  return {
+    differing: settings.filter(({ values }) => values.length > 1),
+    gaps: [...unreadServerVerdicts(unread), ...hiding],
+  };
 }
 
-export const points: readonly ScorecardPoint[] = [redisMemory, mongoMemory, startupWarnings, versions, redisSettings];
+export const setupScorecardPoints: readonly ScorecardPoint[] = [
+  redisMemory,
+  mongoMemory,
+  startupWarnings,
+  versions,
+  redisSettings,
+];

@@ -12,8 +12,8 @@ import { readOwnNames } from '../../../mongo/own-names.ts';
 import { liveIndex, type LiveIndex } from '../../../mongo/queries/live-index.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { withMongoErrors } from '../../../runbooks/mongo/primary.ts';
-import { knownMongo, LOOK } from '../../ask-members.ts';
-import { pointUnknown, type PointContext } from '../point.ts';
+import { requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
+import { pointUnknown, type ScorecardContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { adminCommand } from './servers.ts';
@@ -34,7 +34,7 @@ export interface MeasuredCollection {
   readonly indexes: readonly LiveIndex[];
 }
 
-export interface Collections {
+export interface MeasuredCollections {
   /** The largest first. */
   readonly measured: readonly MeasuredCollection[];
   /** Says how many were left out; empty where none was. */
@@ -47,20 +47,20 @@ export interface Collections {
 
 type Listed = Pick<MeasuredCollection, 'namespace' | 'collection' | 'options'>;
 
-const nothing = (why: Wording): Collections => ({
+const nothing = (why: Wording): MeasuredCollections => ({
   measured: [],
   limits: [],
   gaps: [pointUnknown(why)],
   gapsAmong: () => [],
 });
 
-export async function largestCollections(context: PointContext): Promise<Collections> {
+export async function largestCollections(context: ScorecardContext): Promise<MeasuredCollections> {
   const all = await withMongoErrors(errorPart('server.primary'), () => listAll(context));
   if (all === null) return nothing(w('no-listing'));
   if (all.length === 0) return nothing(w('no-collections'));
   const chosen = all.length <= MAX_COLLECTIONS ? all : await largestOf(all, context);
   if (chosen === null) return nothing(w('not-measured', { all: all.length }));
-  const { found, gaps } = await askCollections(context, chosen, measure);
+  const { found, gaps } = await queryEachCollection(context, chosen, measure);
   const limits = chosen.length === all.length ? [] : [w('largest-only', { looked: chosen.length, all: all.length })];
   const board = context.session.fleet.get().state.mongoCollections;
   const leftOut = all.filter((each) => !chosen.includes(each)).map(({ namespace }) => board[namespace]);
@@ -74,8 +74,8 @@ export async function largestCollections(context: PointContext): Promise<Collect
 }
 
 /** A few at a time. After a refusal or a timeout no further one is asked: the others would only say the same. */
-export async function askCollections<Each extends Listed, Answer>(
-  { signal }: PointContext,
+export async function queryEachCollection<Each extends Listed, Answer>(
+  { signal }: ScorecardContext,
   collections: readonly Each[],
   ask: (each: Each) => Promise<Answer>,
 ): Promise<{ readonly found: readonly Answer[]; readonly gaps: readonly Verdict[] }> {
@@ -94,8 +94,8 @@ export async function askCollections<Each extends Listed, Answer>(
 }
 
 /** Null: this user may not list the databases. */
-async function listAll({ session, signal }: PointContext): Promise<readonly Listed[] | null> {
-  const client = (await knownMongo(session)).mongo.client();
+async function listAll({ session, signal }: ScorecardContext): Promise<readonly Listed[] | null> {
+  const client = (await requireMongoWithState(session)).mongo.client();
   // Without the right the server would list some databases in silence, and a point would be earned on those alone.
   const listing = { listDatabases: 1, nameOnly: true, authorizedDatabases: false };
   const reply = await adminCommand(client, listing).catch((error: unknown) => {
@@ -110,7 +110,7 @@ async function listAll({ session, signal }: PointContext): Promise<readonly List
   const listOne = async (database: string): Promise<Listed[]> => {
     const listed = await client
       .db(database)
-      .listCollections({ type: 'collection' }, { ...LOOK, nameOnly: false })
+      .listCollections({ type: 'collection' }, { ...MONGO_INSPECT_READ_OPTIONS, nameOnly: false })
       .toArray();
     return listed
       .filter(({ name }) => !name.startsWith('system.') && !own.hasCollection(name))
@@ -126,7 +126,7 @@ async function listAll({ session, signal }: PointContext): Promise<readonly List
 /** By the sizes that the board has. A console that has just connected is measuring them: that is waited for, not done twice. Null: it takes too long. */
 async function largestOf(
   all: readonly Listed[],
-  { fleet, session, signal }: PointContext,
+  { fleet, session, signal }: ScorecardContext,
 ): Promise<readonly Listed[] | null> {
   const endsMs = performance.now() + MEASURED_MS;
   let sizes = fleet.mongoCollections;
@@ -139,12 +139,14 @@ async function largestOf(
 }
 
 async function measure(listed: Listed): Promise<MeasuredCollection> {
-  const [stats = {}] = await listed.collection.aggregate([{ $collStats: { storageStats: {} } }], LOOK).toArray();
+  const [stats = {}] = await listed.collection
+    .aggregate([{ $collStats: { storageStats: {} } }], MONGO_INSPECT_READ_OPTIONS)
+    .toArray();
   const storage = sectionOf(stats, 'storageStats');
   return {
     ...listed,
     documents: numberOf(storage['count']) ?? 0,
     dataBytes: numberOf(storage['size']) ?? 0,
-    indexes: (await listed.collection.listIndexes(LOOK).toArray()).map(liveIndex),
+    indexes: (await listed.collection.listIndexes(MONGO_INSPECT_READ_OPTIONS).toArray()).map(liveIndex),
   };
 }

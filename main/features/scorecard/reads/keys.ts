@@ -4,10 +4,10 @@ import type { CacheReport } from '../../../../shared/contract/redis/cache-advice
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { someOf, wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
-import { pointUnknown, type PointContext } from '../point.ts';
+import { pointUnknown, type ScorecardContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { gapsOf } from './servers.ts';
+import { unreadServerVerdicts } from './servers.ts';
 
 const w = wordingsOf(en, ar);
 
@@ -21,10 +21,10 @@ export interface KeySample {
   readonly keyGaps: readonly Verdict[];
 }
 
-export async function keySample({ call, profileId }: PointContext): Promise<KeySample> {
+export async function keySample({ call, profileId }: ScorecardContext): Promise<KeySample> {
   const report = await call('redis.cacheReport', { profileId, isBrief: true });
   const { seen, total, unread } = report;
-  const gaps = gapsOf(unread);
+  const gaps = unreadServerVerdicts(unread);
   const databases = otherDatabases(report).map(({ database }) => database);
   const others = databases.length > 0 ? [pointUnknown(w('keys.databases', { databases: someOf(databases) }))] : [];
   return {

@@ -7,8 +7,8 @@ import type { RunSummary } from '../../../../shared/model/run.ts';
 import type { RecordedFigure } from '../../../../shared/readings/recorded.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { shippedIdOfRun } from '../../../../shared/runbook-id.ts';
-import { pointsOf, type TrendPoint as Sample } from '../../recorder/outlook.ts';
-import { DAY_MS, HOUR_MS, pointUnknown, type PointContext } from '../point.ts';
+import { toTrendPoints, type TrendPoint as Sample } from '../../recorder/outlook.ts';
+import { DAY_MS, HOUR_MS, pointUnknown, type ScorecardContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -17,7 +17,7 @@ const w = wordingsOf(en, ar);
 export const WEEK_MS = 7 * DAY_MS;
 const QUARTER_HOURS = 7 * 96;
 
-export interface WatchedLine {
+export interface MonitoredSeries {
   /** Node id, member key or namespace. */
   readonly subject: string;
   /** The mean of each quarter of an hour that was watched, oldest first. */
@@ -25,29 +25,29 @@ export interface WatchedLine {
   readonly watchedMs: number;
 }
 
-export function watchedLines(recorded: RecordedLines): readonly WatchedLine[] {
+export function toMonitoredSeries(recorded: RecordedLines): readonly MonitoredSeries[] {
   return recorded.lines.map((line) => {
-    const samples = pointsOf(line, recorded);
+    const samples = toTrendPoints(line, recorded);
     return { subject: line.subject, samples, watchedMs: samples.length * recorded.stepMs };
   });
 }
 
 /** By subject. */
-export async function lastWeek(
-  { call, profileId, nowMs }: PointContext,
+export async function readLastWeekSeries(
+  { call, profileId, nowMs }: ScorecardContext,
   figure: RecordedFigure,
-): Promise<ReadonlyMap<string, WatchedLine>> {
+): Promise<ReadonlyMap<string, MonitoredSeries>> {
   const span = { fromMs: nowMs - WEEK_MS, toMs: nowMs };
   const recorded = await call('recorder.lines', { profileId, figure, ...span, points: QUARTER_HOURS });
-  return new Map(watchedLines(recorded).map((line) => [line.subject, line]));
+  return new Map(toMonitoredSeries(recorded).map((line) => [line.subject, line]));
 }
 
-export function isWatchedEnough(line: WatchedLine | undefined): line is WatchedLine {
+export function hasEnoughHistory(line: MonitoredSeries | undefined): line is MonitoredSeries {
   return line !== undefined && line.watchedMs >= DAY_MS;
 }
 
 /** `name`: a server, a collection, or all of Redis. */
-export function tooShort(name: string, line: WatchedLine | undefined): Verdict {
+export function historyTooShortVerdict(name: string, line: MonitoredSeries | undefined): Verdict {
   const watchedMs = line?.watchedMs ?? 0;
   return {
     ...pointUnknown(watchedMs === 0 ? w('not-watched', { name }) : w('watched-briefly', { name, watchedMs })),
@@ -56,7 +56,10 @@ export function tooShort(name: string, line: WatchedLine | undefined): Verdict {
 }
 
 /** Real runs of these runbooks on this connection, the newest first. */
-export async function runsOf({ state, profileId }: PointContext, ...ids: readonly string[]): Promise<RunSummary[]> {
+export async function readRunsOfRunbooks(
+  { state, profileId }: ScorecardContext,
+  ...ids: readonly string[]
+): Promise<RunSummary[]> {
   const { runs } = await state('runs.watch', {});
   return Object.values(runs)
     .filter((run) => run.profileId === profileId && ids.includes(shippedIdOfRun(run)) && !run.dryRun)
@@ -64,12 +67,12 @@ export async function runsOf({ state, profileId }: PointContext, ...ids: readonl
 }
 
 /** When such a run on this collection last ended well; 0 if none did. */
-export function lastDoneMs(runs: readonly RunSummary[], namespace: string): number {
+export function lastSuccessfulRunMs(runs: readonly RunSummary[], namespace: string): number {
   return runs.find(({ status, title }) => status === 'done' && title.values?.['namespace'] === namespace)?.endedMs ?? 0;
 }
 
 /** Whether the quarter of an hour that begins at `atMs` is clear of these runs. */
-export function isClearOf(runs: readonly RunSummary[], atMs: number): boolean {
+export function isTimeClearOfRuns(runs: readonly RunSummary[], atMs: number): boolean {
   return runs.every(
     ({ startedMs, endedMs }) => atMs + HOUR_MS / 2 < startedMs || atMs > (endedMs ?? startedMs + HOUR_MS),
   );

@@ -14,78 +14,81 @@ import { isOfUser } from '../../../mongo/queries/slow-log.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import { withMongoErrors } from '../../../runbooks/mongo/primary.ts';
-import { LOOK } from '../../ask-members.ts';
-import { askEachNode } from '../../redis-insight/each-node.ts';
-import { askEach } from '../../server-lists.ts';
-import { allOf, pointUnknown, type PointContext } from '../point.ts';
+import { MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
+import { queryEachRedisNode } from '../../redis-insight/each-node.ts';
+import { queryEachServer } from '../../server-lists.ts';
+import { combineVerdicts, pointUnknown, type ScorecardContext } from '../point.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const w = wordingsOf(en, ar);
 
-export interface ServerReply<Server, Answer> {
+export interface ScorecardServerReplies<Server, Answer> {
   readonly answered: readonly { readonly of: Server; readonly server: string; readonly answer: Answer }[];
   /** One for each server that did not tell. */
   readonly gaps: readonly Verdict[];
 }
 
-export function gapsOf(unread: readonly UnreadNode[]): readonly Verdict[] {
+export function unreadServerVerdicts(unread: readonly UnreadNode[]): readonly Verdict[] {
   return unread.map(({ server, error }) => pointUnknown(w('unread', { server, why: errorAdvice(error) })));
 }
 
 /** The verdict of all servers: one is enough to lose the point, and it takes all to earn it. */
-export function ofAll(verdicts: readonly Verdict[], ...gaps: readonly (readonly Verdict[])[]): Verdict {
+export function combineServerVerdicts(verdicts: readonly Verdict[], ...gaps: readonly (readonly Verdict[])[]): Verdict {
   const all = [...verdicts, ...gaps.flat()];
-  return all.length === 0 ? pointUnknown(w('nobody')) : allOf(all);
+  return all.length === 0 ? pointUnknown(w('nobody')) : combineVerdicts(all);
 }
 
 export const adminCommand = (client: MongoClient, command: Document): Promise<Document> =>
-  client.db('admin').command(command, LOOK);
+  client.db('admin').command(command, MONGO_INSPECT_READ_OPTIONS);
 
 /** Asks the members that hold data. One that is down is not waited for. */
-export async function askMembers<Answer>(
-  { session, fleet, signal }: PointContext,
+export async function queryMembersForScorecard<Answer>(
+  { session, fleet, signal }: ScorecardContext,
   ask: (client: MongoClient) => Promise<Answer>,
-): Promise<ServerReply<MongoMember, Answer>> {
+): Promise<ScorecardServerReplies<MongoMember, Answer>> {
   const { mongo } = session;
   if (mongo === null) return { answered: [], gaps: [] };
   const members = presentIn(fleet.mongoMembers).filter(({ arbiter }) => !arbiter);
   const { down = [], up = [] } = Object.groupBy(members, ({ presence }) => (presence === 'down' ? 'down' : 'up'));
   const askOne = (member: MongoMember) => withMongoErrors(formatAddress(member), () => ask(mongo.member(member.key)));
-  const { answered, unread } = await askEach(up, askOne, { signal });
-  return { answered, gaps: [...gapsOf(unread), ...down.map(silent)] };
+  const { answered, unread } = await queryEachServer(up, askOne, { signal });
+  return { answered, gaps: [...unreadServerVerdicts(unread), ...down.map(silent)] };
 }
 
 const silent = (server: MongoMember): Verdict => pointUnknown(w('silent', { server: formatAddress(server) }));
 
 /** With `totals` of the command `top`, where the user may run it. */
-export const memberStatuses = (context: PointContext): Promise<ServerReply<MongoMember, Document>> =>
-  askMembers(context, async (client) => {
+export const memberStatuses = (context: ScorecardContext): Promise<ScorecardServerReplies<MongoMember, Document>> =>
+  queryMembersForScorecard(context, async (client) => {
     const { totals } = await adminCommand(client, { top: 1 }).catch((): Document => ({}));
     return { ...(await adminCommand(client, { serverStatus: 1, opLatencies: { histograms: true } })), totals };
   });
 
-export async function nodeInfos({ session, signal }: PointContext): Promise<ServerReply<RedisNode, RedisInfo>> {
+export async function readRedisNodeInfos({
+  session,
+  signal,
+}: ScorecardContext): Promise<ScorecardServerReplies<RedisNode, RedisInfo>> {
   if (session.redis === null) return { answered: [], gaps: [] };
-  const { answered, unread } = await askEachNode(session, [['INFO', 'all']], signal);
+  const { answered, unread } = await queryEachRedisNode(session, [['INFO', 'all']], signal);
   return {
     answered: answered.map(({ node, server, replies }) => ({
       of: node,
       server,
       answer: parseInfo(String(replies[0])),
     })),
-    gaps: gapsOf(unread),
+    gaps: unreadServerVerdicts(unread),
   };
 }
 
 /** What applications asked, by the servers' own counters. */
-export interface Traffic {
+export interface ApplicationTraffic {
   readonly operations: number;
   /** The server that started last has counted for so long. */
   readonly spanMs: number;
 }
 
-export const upMsOf = (status: Document): number => numberOf(status['uptimeMillis']) ?? 0;
+export const mongoUptimeMs = (status: Document): number => numberOf(status['uptimeMillis']) ?? 0;
 
 const callsOf = (status: Document, ...names: readonly string[]): number =>
   sum(
@@ -106,7 +109,7 @@ function internalCalls(status: Document, ...kinds: readonly string[]): number {
 const MONITORING_STAGES = ['$collStats', '$indexStats', '$currentOp'];
 
 /** At least so many of the reads in `opLatencies` are of applications. The rest includes monitoring, replication and backups. */
-export function applicationReads(status: Document): number {
+export function countApplicationReads(status: Document): number {
   const stages = sectionOf(sectionOf(status, 'metrics'), 'aggStageCounters');
   const monitoring = sum(MONITORING_STAGES.map((stage) => numberOf(stages[stage]) ?? 0));
   return (
@@ -117,12 +120,12 @@ export function applicationReads(status: Document): number {
 const findsOf = (status: Document): number => Math.max(0, callsOf(status, 'find') - internalCalls(status, 'queries'));
 
 /** Marsad measures and copies collections by aggregations, so those are left out. */
-export function mongoTraffic({ answered }: ServerReply<MongoMember, Document>): Traffic {
+export function mongoTraffic({ answered }: ScorecardServerReplies<MongoMember, Document>): ApplicationTraffic {
   const counts = answered.map(({ answer }) => {
     const writes = callsOf(answer, 'insert', 'update', 'delete', 'findAndModify');
     return findsOf(answer) + Math.max(0, writes - internalCalls(answer, 'insert', 'update', 'remove'));
   });
-  return { operations: sum(counts), spanMs: Math.min(...answered.map(({ answer }) => upMsOf(answer))) };
+  return { operations: sum(counts), spanMs: Math.min(...answered.map(({ answer }) => mongoUptimeMs(answer))) };
 }
 
 /** What consoles, Sentinels and replicas send while no application is there, and what Marsad sends to scan, move and restore keys. */
@@ -135,7 +138,7 @@ function callsIn(info: RedisInfo, commands: (name: string) => boolean): number {
   return sum(lines.map(([, figures]) => Number(/^calls=(\d+)/.exec(figures)?.[1] ?? 0)));
 }
 
-export function redisTraffic({ answered }: ServerReply<RedisNode, RedisInfo>): Traffic {
+export function redisTraffic({ answered }: ScorecardServerReplies<RedisNode, RedisInfo>): ApplicationTraffic {
   return {
     operations: sum(answered.map(({ answer }) => callsIn(answer, (name) => !WATCHING.test(name)))),
     spanMs: Math.min(...answered.map(({ answer }) => (figureIn(answer, 'uptime_in_seconds') ?? 0) * 1000)),
@@ -145,7 +148,7 @@ export function redisTraffic({ answered }: ServerReply<RedisNode, RedisInfo>): T
 const MIN_OPERATIONS = 1000;
 
 /** Servers that nobody uses are never slow. Empty where there was enough to judge by, or where nobody answered. */
-export function tooQuiet({ operations, spanMs }: Traffic): readonly Verdict[] {
+export function lowTrafficVerdicts({ operations, spanMs }: ApplicationTraffic): readonly Verdict[] {
   const needed = Math.max(MIN_OPERATIONS, Math.round(spanMs / 1000));
   if (!Number.isFinite(spanMs) || operations >= needed) return [];
   return [pointUnknown(w('quiet', { operations, spanMs, least: MIN_OPERATIONS }))];
@@ -154,7 +157,7 @@ export function tooQuiet({ operations, spanMs }: Traffic): readonly Verdict[] {
 const MIN_LOG_MS = 10 * 60_000;
 
 /** A log that has turned over within minutes does not show that something never happens. */
-export function logTooShort(reachesMs: number, { spanMs }: Traffic): readonly Verdict[] {
+export function logTooShortVerdicts(reachesMs: number, { spanMs }: ApplicationTraffic): readonly Verdict[] {
   return Number.isFinite(spanMs) && reachesMs < Math.min(MIN_LOG_MS, spanMs / 2)
     ? [pointUnknown(w('short-log', { reachesMs }))]
     : [];

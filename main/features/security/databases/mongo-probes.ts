@@ -8,12 +8,12 @@ import { toMongoError } from '../../../mongo/errors.ts';
 import { nameOf } from '../../../mongo/member-name.ts';
 import type { MongoAccess } from '../../../mongo/mongo-access.ts';
 import { bareCommand } from '../../../mongo/wire/bare-command.ts';
-import { readUsers } from '../../mongo-users/users.ts';
+import { readMongoUserList } from '../../mongo-users/users.ts';
 import {
-  failed,
-  lazily,
-  passed,
-  unknown,
+  probeFailed,
+  memoiseAsync,
+  probePassed,
+  probeInconclusive,
   type ProbeOutcome,
   type SecurityProbes,
   type ProbeContext,
@@ -21,13 +21,21 @@ import {
 import { tlsProbes } from '../tls-probes.ts';
 import type { Vulnerability } from '../versions/known-holes.ts';
 import { versionProbes, type RunningVersion } from '../versions/version-probes.ts';
-import { askUnauthenticated, exchangeOf, judgeBind, probeLogin, probePlainText, w, type Asking } from './doors.ts';
+import {
+  sendUnauthenticatedProbe,
+  toProbeEvidence,
+  evaluateBindAddresses,
+  probeLogin,
+  probePlainText,
+  databaseProbeWording,
+  type DatabaseProbeRequest,
+} from './doors.ts';
 
 const UNAUTHORIZED = 13;
 const NO_SET = [76, 94];
 const ANSWER_MS = 5000;
 
-const asking = (command: Document): Asking<Document> => ({
+const asking = (command: Document): DatabaseProbeRequest<Document> => ({
   ...bareCommand(command),
   sent: JSON.stringify(command),
   told: ({ ok, code, codeName }) => JSON.stringify({ ok, code, codeName }),
@@ -45,7 +53,7 @@ function optionEvidence(name: string, given: unknown, byDefault: unknown): Excha
   return { sent: 'getCmdLineOpts', got };
 }
 
-export function memberProbes(
+export function mongoMemberSecurityProbes(
   mongo: MongoAccess,
   member: MongoMember,
   isInSet: boolean,
@@ -60,7 +68,7 @@ export function memberProbes(
       throw toMongoError(error, nameOf(member).label);
     }
   };
-  const started = lazily(async (): Promise<Document> => (await send({ getCmdLineOpts: 1 }))['parsed'] ?? {});
+  const started = memoiseAsync(async (): Promise<Document> => (await send({ getCmdLineOpts: 1 }))['parsed'] ?? {});
   /** The runbooks restart members one by one, which a single server cannot do. */
   const rolling = (id: string, parameters = {}): Pick<Fix, 'runbook'> =>
     isInSet ? { runbook: { id, parameters } } : {};
@@ -69,19 +77,19 @@ export function memberProbes(
   async function judgeReply({ ok, code }: Document, evidence: readonly Exchange[]): Promise<ProbeOutcome> {
     const lines = isInSet ? 'security:\n  keyFile: /etc/mongodb.key' : 'security:\n  authorization: enabled';
     if (ok === 1)
-      return failed(w('login.open'), evidence, {
-        says: w('fix.mongo.login'),
+      return probeFailed(databaseProbeWording('login.open'), evidence, {
+        says: databaseProbeWording('fix.mongo.login'),
         lines,
         ...rolling('mongo.require-login'),
       });
-    if (code !== UNAUTHORIZED) return unknown(w('login.odd'), evidence);
-    if (member.arbiter) return passed(w('login.refused'), evidence);
+    if (code !== UNAUTHORIZED) return probeInconclusive(databaseProbeWording('login.odd'), evidence);
+    if (member.arbiter) return probePassed(databaseProbeWording('login.refused'), evidence);
     // Until it has a user, it lets its own machine make one; and then it also answers this.
-    const status = await askUnauthenticated(way, STATUS, signal);
+    const status = await sendUnauthenticatedProbe(way, STATUS, signal);
     const isEmpty = status.how === 'answered' && (status.answer['ok'] === 1 || NO_SET.includes(status.answer['code']));
-    if (!isEmpty) return passed(w('login.refused'), evidence);
-    const fix = { says: w('fix.mongo.users'), runbook: FIRST_USERS };
-    return failed(w('login.first-user'), [...evidence, exchangeOf(STATUS, status)], fix);
+    if (!isEmpty) return probePassed(databaseProbeWording('login.refused'), evidence);
+    const fix = { says: databaseProbeWording('fix.mongo.users'), runbook: FIRST_USERS };
+    return probeFailed(databaseProbeWording('login.first-user'), [...evidence, toProbeEvidence(STATUS, status)], fix);
   }
 
   async function running(): Promise<RunningVersion> {
@@ -99,7 +107,7 @@ export function memberProbes(
 
   const tls = (line: string): string => `net:\n  tls:\n    ${line}`;
   const encrypt: Fix = {
-    says: w('fix.mongo.encrypt'),
+    says: databaseProbeWording('fix.mongo.encrypt'),
     lines: tls(
       'mode: requireTLS\n    certificateKeyFile: /etc/mongodb.pem\n    CAFile: /etc/mongodb-ca.pem\n    allowConnectionsWithoutCertificates: true',
     ),
@@ -107,15 +115,26 @@ export function memberProbes(
     ...rolling('mongo.require-login', { step: way.tls === null ? 'prepare' : 'enforce', tls: 'yes' }),
   };
   const fixes = {
-    protocols: { says: w('fix.protocols'), lines: tls('disabledProtocols: TLS1_0,TLS1_1'), ...restart },
-    ciphers: { says: w('fix.ciphers'), lines: 'setParameter:\n  opensslCipherConfig: ECDHE+AESGCM', ...restart },
-    certificate: { says: w('fix.mongo.certificate'), runbook: { id: 'mongo.renew-certificates', parameters: {} } },
+    protocols: {
+      says: databaseProbeWording('fix.protocols'),
+      lines: tls('disabledProtocols: TLS1_0,TLS1_1'),
+      ...restart,
+    },
+    ciphers: {
+      says: databaseProbeWording('fix.ciphers'),
+      lines: 'setParameter:\n  opensslCipherConfig: ECDHE+AESGCM',
+      ...restart,
+    },
+    certificate: {
+      says: databaseProbeWording('fix.mongo.certificate'),
+      runbook: { id: 'mongo.renew-certificates', parameters: {} },
+    },
   };
   return {
     login: () => probeLogin(way, HOST, judgeReply, signal),
     encryption: () => probePlainText(way, HOST, encrypt, signal),
     ...(way.tls !== null && tlsProbes(way, fixes, probing)),
-    ...versionProbes({ running: lazily(running), holds, upgrade: restart.runbook }, probing.now()),
+    ...versionProbes({ running: memoiseAsync(running), holds, upgrade: restart.runbook }, probing.now()),
     async bind() {
       const { bindIp, bindIpAll } = (await started())['net'] ?? {};
       const addresses = bindIpAll === true ? ['*'] : String(bindIp ?? 'localhost').split(/\s*,\s*/);
@@ -124,11 +143,11 @@ export function memberProbes(
           ? optionEvidence('net.bindIpAll', true, false)
           : optionEvidence('net.bindIp', bindIp, 'localhost');
       const fix = {
-        says: w('fix.bind'),
+        says: databaseProbeWording('fix.bind'),
         lines: 'net:\n  bindIp: localhost,<private-address>',
         ...rolling('mongo.require-login', { listen: 'own' }),
       };
-      return judgeBind(addresses, evidence, fix);
+      return evaluateBindAddresses(addresses, evidence, fix);
     },
     async 'server-scripts'() {
       if (member.arbiter) return null;
@@ -136,39 +155,52 @@ export function memberProbes(
       const evidence = [
         optionEvidence('security.javascriptEnabled', (await started())['security']?.javascriptEnabled, true),
       ];
-      const fix = { says: w('fix.mongo.scripts'), lines: 'security:\n  javascriptEnabled: false', ...restart };
-      return isOn ? failed(w('scripts.on'), evidence, fix) : passed(w('scripts.off'), evidence);
+      const fix = {
+        says: databaseProbeWording('fix.mongo.scripts'),
+        lines: 'security:\n  javascriptEnabled: false',
+        ...restart,
+      };
+      return isOn
+        ? probeFailed(databaseProbeWording('scripts.on'), evidence, fix)
+        : probePassed(databaseProbeWording('scripts.off'), evidence);
     },
   };
 }
 
 /** MongoDB comes with no user, so what is left as it came is having none. */
-export function userProbes(session: Session, { signal, now }: ProbeContext): SecurityProbes {
-  const read = lazily(() => readUsers(session, now(), signal));
-  const create: Fix = { says: w('fix.mongo.users'), runbook: FIRST_USERS };
+export function mongoUserSecurityProbes(session: Session, { signal, now }: ProbeContext): SecurityProbes {
+  const read = memoiseAsync(() => readMongoUserList(session, now(), signal));
+  const create: Fix = { says: databaseProbeWording('fix.mongo.users'), runbook: FIRST_USERS };
   return {
     async 'default-users'() {
       const { rows } = await read();
       const evidence = [{ sent: 'usersInfo', got: `[${rows.map(({ id }) => id).join(', ')}]` }];
       return rows.length === 0
-        ? failed(w('users.none'), evidence, create)
-        : passed(w('users.named', { count: rows.length }), evidence);
+        ? probeFailed(databaseProbeWording('users.none'), evidence, create)
+        : probePassed(databaseProbeWording('users.named', { count: rows.length }), evidence);
     },
     async 'dangerous-commands'() {
       const { rows, unread, isOpen } = await read();
       if (isOpen)
-        return failed(w('commands.everybody'), [{ sent: 'connectionStatus', got: 'authenticatedUsers: []' }], create);
+        return probeFailed(
+          databaseProbeWording('commands.everybody'),
+          [{ sent: 'connectionStatus', got: 'authenticatedUsers: []' }],
+          create,
+        );
       const wrong = rows.filter(({ finding }) => finding === 'admin-application');
       const evidence = (wrong.length === 0 ? rows : wrong).map(({ id, roles, applications }) => ({
         sent: 'usersInfo, $currentOp',
         got: `${id}: ${roles.join(', ')}; [${applications.join(', ')}]`,
       }));
       if (wrong.length > 0) {
-        const says = w('commands.administrator', { users: wrong.map(({ id }) => id).join(', ') });
-        return failed(says, evidence, { says: w('fix.mongo.administrator'), runbook: FIRST_USERS });
+        const says = databaseProbeWording('commands.administrator', { users: wrong.map(({ id }) => id).join(', ') });
+        return probeFailed(says, evidence, {
+          says: databaseProbeWording('fix.mongo.administrator'),
+          runbook: FIRST_USERS,
+        });
       }
-      if (unread.length === 0) return passed(w('commands.no-administrator'), evidence);
-      return unknown(
+      if (unread.length === 0) return probePassed(databaseProbeWording('commands.no-administrator'), evidence);
+      return probeInconclusive(
         unread.map(({ why }) => why),
         evidence,
       );

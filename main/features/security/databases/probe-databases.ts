@@ -9,10 +9,10 @@ import type { Wording } from '../../../../shared/text.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
-import { runProbes, unknown, type SecurityProbes, type ProbeContext } from '../finding.ts';
-import { w } from './doors.ts';
-import { memberProbes, userProbes } from './mongo-probes.ts';
-import { redisProbes } from './redis-probes.ts';
+import { runSecurityProbes, probeInconclusive, type SecurityProbes, type ProbeContext } from '../finding.ts';
+import { databaseProbeWording } from './doors.ts';
+import { mongoMemberSecurityProbes, mongoUserSecurityProbes } from './mongo-probes.ts';
+import { redisSecurityProbes } from './redis-probes.ts';
 
 const AT_ONCE = 8;
 
@@ -31,13 +31,18 @@ export async function probeDatabases(
   probing: ProbeContext,
 ): Promise<readonly Finding[]> {
   const jobs = [...redisJobs(session, fleet, probing), ...mongoJobs(session, fleet, probing)];
-  const run = ({ probes, ...about }: Job) => runProbes(about, probes, probing);
+  const run = ({ probes, ...about }: Job) => runSecurityProbes(about, probes, probing);
   return (await atOnce(jobs, AT_ONCE, run, probing.signal)).flat();
 }
 
 /** Asking a server that is known to be silent would cost each probe its whole patience. */
 function unreadable(ids: readonly ProbeId[], hasTls: boolean, why: Wording | null): SecurityProbes {
-  return Object.fromEntries([...ids, ...(hasTls ? OF_TLS : [])].map((id) => [id, () => unknown(why ?? w('silent'))]));
+  return Object.fromEntries(
+    [...ids, ...(hasTls ? OF_TLS : [])].map((id) => [
+      id,
+      () => probeInconclusive(why ?? databaseProbeWording('silent')),
+    ]),
+  );
 }
 
 function whyNot({ trouble }: FleetState, kind: 'redis' | 'mongo'): Wording | null {
@@ -59,7 +64,7 @@ function redisJobs({ redis, profile }: Session, fleet: FleetState, probing: Prob
   return servers.map(({ id, ids, presence, trouble, troubleCode, host, port }) => {
     // One that refuses Marsad's login may well let a stranger in.
     const answers = presence === 'live' || presence === 'late' || troubleCode === 'denied';
-    const probes = answers ? redisProbes(redis, id, canRoll, probing) : unreadable(ids, hasTls, trouble);
+    const probes = answers ? redisSecurityProbes(redis, id, canRoll, probing) : unreadable(ids, hasTls, trouble);
     return { kind, target: formatAddress({ host, port }), probes };
   });
 }
@@ -77,8 +82,8 @@ function mongoJobs(session: Session, fleet: FleetState, probing: ProbeContext): 
     probes:
       member.presence === 'down'
         ? unreadable(OF_MEMBERS, hasTls, member.trouble)
-        : memberProbes(mongo, member, isInSet, probing),
+        : mongoMemberSecurityProbes(mongo, member, isInSet, probing),
   }));
   const target = fleet.mongo.name || (members[0]?.target ?? '');
-  return [...members, { kind, target, probes: userProbes(session, probing) }];
+  return [...members, { kind, target, probes: mongoUserSecurityProbes(session, probing) }];
 }

@@ -7,10 +7,10 @@ import { parseCommandInfo } from '../../../redis/guard.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import { sentinelIn, type RedisAccess, type RedisReply } from '../../../redis/redis-access.ts';
 import {
-  failed,
-  lazily,
-  passed,
-  unknown,
+  probeFailed,
+  memoiseAsync,
+  probePassed,
+  probeInconclusive,
   type ProbeOutcome,
   type SecurityProbes,
   type ProbeContext,
@@ -18,10 +18,21 @@ import {
 import { tlsProbes, type TlsFixes } from '../tls-probes.ts';
 import type { Vulnerability } from '../versions/known-holes.ts';
 import { versionProbes, type RunningVersion } from '../versions/version-probes.ts';
-import { judgeBind, probeLogin, probePlainText, w, type Asking } from './doors.ts';
-import { applicationsIn, containerOf, DANGEROUS, mayRun } from './redis-rights.ts';
+import {
+  evaluateBindAddresses,
+  probeLogin,
+  probePlainText,
+  databaseProbeWording,
+  type DatabaseProbeRequest,
+} from './doors.ts';
+import {
+  applicationUsersInClientList,
+  parentCommandName,
+  DANGEROUS_REDIS_COMMANDS,
+  canAclUserRun,
+} from './redis-rights.ts';
 
-const PING: Asking<string> = {
+const PING: DatabaseProbeRequest<string> = {
   sent: 'PING',
   bytes: Buffer.from('*1\r\n$4\r\nPING\r\n'),
   read(received) {
@@ -44,14 +55,14 @@ function tlsFixes(isSentinel: boolean): TlsFixes {
     ...(!isSentinel && { runbook: { id: 'redis.configure', parameters: { setting, value } } }),
   });
   return {
-    protocols: { says: w('fix.protocols'), ...configure('tls-protocols', 'TLSv1.2 TLSv1.3') },
-    ciphers: { says: w('fix.ciphers'), ...configure('tls-ciphers', 'ECDHE+AESGCM:ECDHE+CHACHA20') },
-    certificate: { says: w('fix.redis.certificate'), lines: 'tls-cert-file /etc/redis/server.crt' },
+    protocols: { says: databaseProbeWording('fix.protocols'), ...configure('tls-protocols', 'TLSv1.2 TLSv1.3') },
+    ciphers: { says: databaseProbeWording('fix.ciphers'), ...configure('tls-ciphers', 'ECDHE+AESGCM:ECDHE+CHACHA20') },
+    certificate: { says: databaseProbeWording('fix.redis.certificate'), lines: 'tls-cert-file /etc/redis/server.crt' },
   };
 }
 
 const ENCRYPT: Fix = {
-  says: w('fix.redis.encrypt'),
+  says: databaseProbeWording('fix.redis.encrypt'),
   lines: [
     ...['port 0', 'tls-port 6379', 'tls-cert-file /etc/redis/server.crt', 'tls-key-file /etc/redis/server.key'],
     ...['tls-ca-cert-file /etc/redis/ca.crt', 'tls-auth-clients no', 'tls-replication yes', 'tls-cluster yes'],
@@ -63,8 +74,8 @@ function readingsOf(redis: RedisAccess, nodeId: string, signal: AbortSignal) {
   const send = (...command: readonly string[]): Promise<RedisReply> => redis.command(nodeId, command, { signal });
   return {
     send,
-    info: lazily(async () => parseInfo(String(await send('INFO', 'server')))),
-    users: lazily(async () => [...usersIn(await send('ACL', 'LIST')).values()]),
+    info: memoiseAsync(async () => parseInfo(String(await send('INFO', 'server')))),
+    users: memoiseAsync(async () => [...usersIn(await send('ACL', 'LIST')).values()]),
     /** Null: this version has no such setting. */
     async setting(name: string): Promise<string | null> {
       const pair = await send('CONFIG', 'GET', name);
@@ -72,16 +83,18 @@ function readingsOf(redis: RedisAccess, nodeId: string, signal: AbortSignal) {
     },
     /** Which of these commands a user may run. */
     async allowed(commands: readonly string[]): Promise<(user: AclUser) => readonly string[]> {
-      const table = await redis.commandBuffer(nodeId, ['COMMAND', 'INFO', ...commands.map(containerOf)], { signal });
+      const table = await redis.commandBuffer(nodeId, ['COMMAND', 'INFO', ...commands.map(parentCommandName)], {
+        signal,
+      });
       const infos = (Array.isArray(table) ? table : []).map(parseCommandInfo);
-      return (user) => commands.filter((command, index) => mayRun(user, command, infos[index]));
+      return (user) => commands.filter((command, index) => canAclUserRun(user, command, infos[index]));
     },
   };
 }
 type Readings = ReturnType<typeof readingsOf>;
 
 /** `canRoll`: its nodes can be restarted one by one. */
-export function redisProbes(
+export function redisSecurityProbes(
   redis: RedisAccess,
   nodeId: string,
   canRoll: boolean,
@@ -93,23 +106,25 @@ export function redisProbes(
   const isSentinel = sentinelIn(nodeId) !== undefined;
   const upgrade = canRoll && !isSentinel ? { id: 'redis.restart-nodes', parameters: {} } : undefined;
   const password: Fix = isSentinel
-    ? { says: w('fix.sentinel.login'), lines: 'requirepass <password>' }
+    ? { says: databaseProbeWording('fix.sentinel.login'), lines: 'requirepass <password>' }
     : {
-        says: w('fix.redis.login'),
+        says: databaseProbeWording('fix.redis.login'),
         lines: 'requirepass <password>\nmasterauth <password>',
         runbook: changeUser('default'),
       };
 
   async function judgeReply(line: string, evidence: readonly Exchange[]): Promise<ProbeOutcome> {
-    if (line.startsWith('-NOAUTH')) return passed(w('login.refused'), evidence);
-    if (line.startsWith('-DENIED')) return failed(w('login.protected'), evidence, password, 'high');
+    if (line.startsWith('-NOAUTH')) return probePassed(databaseProbeWording('login.refused'), evidence);
+    if (line.startsWith('-DENIED'))
+      return probeFailed(databaseProbeWording('login.protected'), evidence, password, 'high');
     // Redis asks for the login before it says any of these.
     if (/^(?:\+PONG|-LOADING|-BUSY|-MISCONF|-MASTERDOWN)/.test(line))
-      return failed(w('login.open'), evidence, password);
-    if (!line.startsWith('-NOPERM')) return unknown(w('login.odd'), evidence);
+      return probeFailed(databaseProbeWording('login.open'), evidence, password);
+    if (!line.startsWith('-NOPERM')) return probeInconclusive(databaseProbeWording('login.odd'), evidence);
     const stranger = (await node.users()).find(({ name }) => name === 'default');
-    if (stranger === undefined || grantsAny(stranger)) return failed(w('login.limited'), evidence, password, 'high');
-    return passed(w('login.powerless'), [...evidence, userLine(stranger)]);
+    if (stranger === undefined || grantsAny(stranger))
+      return probeFailed(databaseProbeWording('login.limited'), evidence, password, 'high');
+    return probePassed(databaseProbeWording('login.powerless'), [...evidence, userLine(stranger)]);
   }
 
   async function encryption(): Promise<ProbeOutcome> {
@@ -118,7 +133,10 @@ export function redisProbes(
     const port = await node.setting('port');
     const evidence = [...tried.evidence, { sent: 'CONFIG GET port', got: port ?? '' }];
     if (port === null || port === '0') return { ...tried, evidence };
-    return failed(w('encryption.second-port', { port }), evidence, { says: w('fix.redis.port'), lines: 'port 0' });
+    return probeFailed(databaseProbeWording('encryption.second-port', { port }), evidence, {
+      says: databaseProbeWording('fix.redis.port'),
+      lines: 'port 0',
+    });
   }
 
   const holds = async ({ when, commands = [] }: Vulnerability): Promise<boolean> => {
@@ -160,9 +178,13 @@ async function runningOn(node: Readings): Promise<RunningVersion> {
 async function probeUsers(node: Readings): Promise<ProbeOutcome> {
   const users = await node.users();
   const open = users.filter((user) => user.isOn && user.isOpen && grantsAny(user));
-  if (open.length === 0) return passed(w('users.closed'), users.map(userLine));
-  const fix = { says: w('fix.redis.users'), runbook: changeUser(open[0]!.name) };
-  return failed(w('users.open', { users: open.map(({ name }) => name).join(', ') }), open.map(userLine), fix);
+  if (open.length === 0) return probePassed(databaseProbeWording('users.closed'), users.map(userLine));
+  const fix = { says: databaseProbeWording('fix.redis.users'), runbook: changeUser(open[0]!.name) };
+  return probeFailed(
+    databaseProbeWording('users.open', { users: open.map(({ name }) => name).join(', ') }),
+    open.map(userLine),
+    fix,
+  );
 }
 
 /** Somebody must be able to look after the server, so a strong user counts only where applications work with it, or it is `default`. */
@@ -170,23 +192,27 @@ async function probeCommands(node: Readings): Promise<ProbeOutcome> {
   const users = await node.users();
   const [debug, modules] = [await node.setting('enable-debug-command'), await node.setting('enable-module-command')];
   const allowed = await node.allowed(
-    DANGEROUS.filter((name) => !(name === 'debug' && debug === 'no') && !(name === 'module|load' && modules === 'no')),
+    DANGEROUS_REDIS_COMMANDS.filter(
+      (name) => !(name === 'debug' && debug === 'no') && !(name === 'module|load' && modules === 'no'),
+    ),
   );
   const strong = users.filter((user) => allowed(user).length > 0);
   const own = String(await node.send('ACL', 'WHOAMI'));
-  const working = applicationsIn(String(await node.send('CLIENT', 'LIST')));
+  const working = applicationUsersInClientList(String(await node.send('CLIENT', 'LIST')));
   const wrong = strong.filter(({ name }) => name === 'default' || (name !== own && working.has(name)));
   const [first] = wrong;
   if (first === undefined) {
     // Without the right to name its connections, Marsad cannot tell them from those of an application.
     const shared = strong.filter(({ name }) => name === own && working.has(name));
-    if (shared.length > 0) return unknown(w('commands.shared', { own }), shared.map(userLine));
+    if (shared.length > 0)
+      return probeInconclusive(databaseProbeWording('commands.shared', { own }), shared.map(userLine));
     const names = strong.map(({ name }) => name).join(', ');
-    const says = names === '' ? w('commands.nobody') : w('commands.idle', { users: names });
-    return passed(says, (names === '' ? users : strong).map(userLine));
+    const says =
+      names === '' ? databaseProbeWording('commands.nobody') : databaseProbeWording('commands.idle', { users: names });
+    return probePassed(says, (names === '' ? users : strong).map(userLine));
   }
   const says = wrong.map((user) =>
-    w(user.name === 'default' ? 'commands.default' : 'commands.application', {
+    databaseProbeWording(user.name === 'default' ? 'commands.default' : 'commands.application', {
       user: user.name,
       commands: allowed(user).join(', ').replaceAll('|', ' ').toUpperCase(),
     }),
@@ -194,15 +220,18 @@ async function probeCommands(node: Readings): Promise<ProbeOutcome> {
   // Replicas and Marsad itself may depend on `default`: they need users of their own first.
   const fix: Fix =
     first.name === 'default'
-      ? { says: w('fix.redis.default'), runbook: { id: 'redis.acl-user', parameters: {} } }
-      : { says: w('fix.redis.commands'), runbook: changeUser(first.name, `${first.rules} -@dangerous +info`) };
-  return failed(says, wrong.map(userLine), fix);
+      ? { says: databaseProbeWording('fix.redis.default'), runbook: { id: 'redis.acl-user', parameters: {} } }
+      : {
+          says: databaseProbeWording('fix.redis.commands'),
+          runbook: changeUser(first.name, `${first.rules} -@dangerous +info`),
+        };
+  return probeFailed(says, wrong.map(userLine), fix);
 }
 
 async function probeBind(node: Readings): Promise<ProbeOutcome> {
   const bind = await node.setting('bind');
-  if (bind === null) return unknown(w('bind.untold'));
+  if (bind === null) return probeInconclusive(databaseProbeWording('bind.untold'));
   const addresses = bind.split(' ').flatMap((word) => (word === '' ? [] : [word.replace(/^-/, '')]));
-  const fix = { says: w('fix.bind'), lines: 'bind 127.0.0.1 <private-address>' };
-  return judgeBind(addresses, { sent: 'CONFIG GET bind', got: bind === '' ? '""' : bind }, fix);
+  const fix = { says: databaseProbeWording('fix.bind'), lines: 'bind 127.0.0.1 <private-address>' };
+  return evaluateBindAddresses(addresses, { sent: 'CONFIG GET bind', got: bind === '' ? '""' : bind }, fix);
 }

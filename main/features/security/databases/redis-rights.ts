@@ -5,15 +5,15 @@ import type { AclUser } from '../../../redis/acl/acl-user.ts';
 import type { CommandInfo } from '../../../redis/guard.ts';
 
 /** Each empties the server, stops it, blocks it, or takes it over. */
-export const DANGEROUS = [
+export const DANGEROUS_REDIS_COMMANDS = [
   ...['flushall', 'flushdb', 'keys', 'shutdown', 'debug'],
   ...['config|set', 'acl|setuser', 'module|load', 'replicaof', 'slaveof'],
 ];
 
-export const containerOf = (command: string): string => command.split('|')[0]!;
+export const parentCommandName = (command: string): string => command.split('|')[0]!;
 
 /** `info`: of the command, or of its container; undefined where the server does not know it, as after `rename-command`. */
-export function mayRun({ isOn, words }: AclUser, command: string, info: CommandInfo | undefined): boolean {
+export function canAclUserRun({ isOn, words }: AclUser, command: string, info: CommandInfo | undefined): boolean {
   if (!isOn || info === undefined) return false;
   const [container, sub = ''] = command.split('|');
   const { categories } = info.subcommands.get(sub) ?? info;
@@ -25,7 +25,7 @@ export function mayRun({ isOn, words }: AclUser, command: string, info: CommandI
 }
 
 /** The users of CLIENT LIST, but for replication, Sentinels, consoles, and people at a prompt. */
-export function applicationsIn(list: string): ReadonlySet<string> {
+export function applicationUsersInClientList(list: string): ReadonlySet<string> {
   const users = list.split('\n').flatMap((line) => {
     const field = (name: string): string => new RegExp(`(?:^| )${name}=(\\S*)`).exec(line)?.[1] ?? '';
     const isOwn = /[SM]/.test(field('flags')) || /^(?:sentinel-|marsad)/.test(field('name'));

@@ -3,9 +3,9 @@
 import { randomBytes } from 'node:crypto';
 import { AppError } from '../../../../shared/errors.ts';
 import { BURST_REQUESTS, type Exchange } from '../../../../shared/model/ready/security.ts';
-import { failed, passed, unknown, type ProbeOutcome } from '../finding.ts';
-import { headerLines, headerOf, w } from './page-probes.ts';
-import { seen, shown, type VisitedPage, type SiteVisitor } from './visitor.ts';
+import { probeFailed, probePassed, probeInconclusive, type ProbeOutcome } from '../finding.ts';
+import { formatResponseHeaders, responseHeaderValue, siteProbeWording } from './page-probes.ts';
+import { pageProbeEvidence, redactUrlQuery, type VisitedPage, type SiteProbeClient } from './visitor.ts';
 
 /** This ending is reserved: nobody can own the name. */
 const FOREIGN = 'marsad-probe.invalid';
@@ -14,10 +14,10 @@ const BURST_AT_ONCE = 6;
 const BURST_MS = 10_000;
 
 const isOk = ({ status }: VisitedPage): boolean => status >= 200 && status < 300;
-export const missingPage = (visitor: SiteVisitor, { origin }: URL): Promise<VisitedPage> =>
+export const fetchNonexistentPage = (visitor: SiteProbeClient, { origin }: URL): Promise<VisitedPage> =>
   visitor.get(new URL(`${origin}/marsad-probe-${randomBytes(4).toString('hex')}`));
 
-export async function probeCors(visitor: SiteVisitor, pages: readonly VisitedPage[]): Promise<ProbeOutcome> {
+export async function probeCors(visitor: SiteProbeClient, pages: readonly VisitedPage[]): Promise<ProbeOutcome> {
   const tries: {
     readonly told: Exchange;
     readonly status: number;
@@ -25,20 +25,20 @@ export async function probeCors(visitor: SiteVisitor, pages: readonly VisitedPag
     readonly withLogin: boolean;
   }[] = [];
   // Rules for other sites are mostly on an API.
-  const rank = (page: VisitedPage): number => Number(!/json/.test(headerOf(page, 'content-type')));
+  const rank = (page: VisitedPage): number => Number(!/json/.test(responseHeaderValue(page, 'content-type')));
   for (const { url } of pages.toSorted((a, b) => rank(a) - rank(b)).slice(0, CORS_ADDRESSES)) {
     // The second finds a rule that only looks at how a name begins.
     for (const origin of [`https://${FOREIGN}`, `${url.protocol}//${url.hostname}.${FOREIGN}`, 'null']) {
       const page = await visitor.get(url, { origin });
-      const { sent, got } = seen(
+      const { sent, got } = pageProbeEvidence(
         page,
-        ...headerLines(page, 'access-control-allow-origin', 'access-control-allow-credentials'),
+        ...formatResponseHeaders(page, 'access-control-allow-origin', 'access-control-allow-credentials'),
       );
       tries.push({
         told: { sent: `${sent}; origin: ${origin}`, got },
         status: page.status,
-        isTrusted: headerOf(page, 'access-control-allow-origin') === origin,
-        withLogin: headerOf(page, 'access-control-allow-credentials') === 'true',
+        isTrusted: responseHeaderValue(page, 'access-control-allow-origin') === origin,
+        withLogin: responseHeaderValue(page, 'access-control-allow-credentials') === 'true',
       });
     }
   }
@@ -47,10 +47,16 @@ export async function probeCors(visitor: SiteVisitor, pages: readonly VisitedPag
   // A limit or a gateway answered in the place of the application. (Many applications refuse a foreign origin with 500.)
   const isUnasked =
     tries.some(({ status }) => status === 429 || status > 500) || tries.every(({ status }) => status === 404);
-  if (trusted.length === 0) return isUnasked ? unknown(w('failing'), evidence) : passed(w('cors.good'), evidence);
-  const fix = { says: w('fix.cors'), lines: 'add_header Access-Control-Allow-Origin "https://<your-site>" always;' };
-  if (trusted.some(({ withLogin }) => withLogin)) return failed(w('cors.login'), evidence, fix);
-  return failed(w('cors.open'), evidence, fix, 'low');
+  if (trusted.length === 0)
+    return isUnasked
+      ? probeInconclusive(siteProbeWording('failing'), evidence)
+      : probePassed(siteProbeWording('cors.good'), evidence);
+  const fix = {
+    says: siteProbeWording('fix.cors'),
+    lines: 'add_header Access-Control-Allow-Origin "https://<your-site>" always;',
+  };
+  if (trusted.some(({ withLogin }) => withLogin)) return probeFailed(siteProbeWording('cors.login'), evidence, fix);
+  return probeFailed(siteProbeWording('cors.open'), evidence, fix, 'low');
 }
 
 /** Only the kind is kept: a stack or a driver's error may hold a password. */
@@ -63,7 +69,7 @@ const LEAKS = {
 } as const;
 
 export async function probeErrorPages(
-  visitor: SiteVisitor,
+  visitor: SiteProbeClient,
   missing: VisitedPage,
   listed: readonly VisitedPage[],
 ): Promise<ProbeOutcome> {
@@ -73,17 +79,17 @@ export async function probeErrorPages(
   for (const path of ['/%', '/%E0%A4']) pages.push(await visitor.get(new URL(origin + path)));
   const kindsOf = ({ body }: VisitedPage) =>
     (Object.keys(LEAKS) as (keyof typeof LEAKS)[]).filter((kind) => LEAKS[kind].test(body));
-  const evidence = pages.map((page) => seen(page, ...kindsOf(page).map((kind) => `body: ${kind}`)));
+  const evidence = pages.map((page) => pageProbeEvidence(page, ...kindsOf(page).map((kind) => `body: ${kind}`)));
   const kinds = [...new Set(pages.flatMap(kindsOf))];
   if (kinds.length === 0)
     return pages.some(({ status }) => status === 429)
-      ? unknown(w('failing'), evidence)
-      : passed(w('errors.quiet'), evidence);
-  const says = kinds.map((kind) => w(`errors.${kind}`));
+      ? probeInconclusive(siteProbeWording('failing'), evidence)
+      : probePassed(siteProbeWording('errors.quiet'), evidence);
+  const says = kinds.map((kind) => siteProbeWording(`errors.${kind}`));
   if (kinds.every((kind) => kind === 'version'))
-    return failed(says, evidence, { says: w('fix.nginx'), lines: 'server_tokens off;' }, 'low');
-  return failed(says, evidence, {
-    says: w('fix.errors'),
+    return probeFailed(says, evidence, { says: siteProbeWording('fix.nginx'), lines: 'server_tokens off;' }, 'low');
+  return probeFailed(says, evidence, {
+    says: siteProbeWording('fix.errors'),
     lines: 'proxy_intercept_errors on;\nerror_page 400 500 /error.html;',
   });
 }
@@ -106,8 +112,8 @@ const hintsAtLogin = ({ status, body }: VisitedPage): boolean =>
   status === 403 || /<input[^<>]{0,300}type=["']?password/i.test(body);
 
 /** Only a path that the user calls private can pass the probe. The usual paths can only fail it: most sites do not have them. */
-export async function probeLogins(
-  visitor: SiteVisitor,
+export async function probeProtectedPaths(
+  visitor: SiteProbeClient,
   front: VisitedPage,
   missing: VisitedPage,
   own: readonly string[],
@@ -117,14 +123,15 @@ export async function probeLogins(
     const way = await visitor.follow(new URL(missing.url.origin + path));
     const page = way.at(-1)!;
     const isElsewhere = page.url.pathname.replace(/\/$/, '') !== way[0]!.url.pathname.replace(/\/$/, '');
-    const isAnyPage = isOk(missing) && headerOf(page, 'content-type') === headerOf(missing, 'content-type');
+    const isAnyPage =
+      isOk(missing) && responseHeaderValue(page, 'content-type') === responseHeaderValue(missing, 'content-type');
     const isShown = isOk(page) && !isElsewhere && (USUAL_PATHS[path]?.test(page.body) ?? !isAnyPage);
     const isOpenQuestion = own.includes(path) || page.status === 429 || page.status >= 500;
     const isUnclearHint = own.includes(path) && hintsAtLogin(front) && front.status === page.status && !isElsewhere;
     const ofHint = isUnclearHint ? 'unknown' : 'passed';
     const withoutHint = isShown ? 'failed' : isOpenQuestion ? 'unknown' : 'passed';
     const state = way.some(demandsLogin) ? 'passed' : way.some(hintsAtLogin) ? ofHint : withoutHint;
-    tries.push({ path, state, told: seen(page) });
+    tries.push({ path, state, told: pageProbeEvidence(page) });
   }
   const those = (wanted: ProbeOutcome['state']) => tries.filter(({ state }) => state === wanted);
   const paths = (wanted: ProbeOutcome['state']): string =>
@@ -134,19 +141,21 @@ export async function probeLogins(
   const evidence = [...those('failed'), ...those('unknown'), ...those('passed')].map(({ told: reported }) => reported);
   if (those('failed').length > 0) {
     const lines = those('failed').map(({ path }) => `location ^~ ${path} { deny all; }`);
-    return failed(w('logins.open', { paths: paths('failed') }), evidence, {
-      says: w('fix.logins'),
+    return probeFailed(siteProbeWording('logins.open', { paths: paths('failed') }), evidence, {
+      says: siteProbeWording('fix.logins'),
       lines: lines.join('\n'),
     });
   }
-  if (those('unknown').length > 0) return unknown(w('logins.unclear', { paths: paths('unknown') }), evidence);
+  if (those('unknown').length > 0)
+    return probeInconclusive(siteProbeWording('logins.unclear', { paths: paths('unknown') }), evidence);
   // The usual paths are closed, so this alone does not stop a pipeline that fails on `high`.
-  if (own.length === 0) return { ...unknown(w('logins.unnamed'), evidence), severity: 'medium' };
-  return passed(w('logins.closed', { paths: own.join(', ') }), evidence);
+  if (own.length === 0)
+    return { ...probeInconclusive(siteProbeWording('logins.unnamed'), evidence), severity: 'medium' };
+  return probePassed(siteProbeWording('logins.closed', { paths: own.join(', ') }), evidence);
 }
 
 /** Ends with the first sign of a limit or of trouble. */
-export async function probeRateLimit(visitor: SiteVisitor, url: URL): Promise<ProbeOutcome> {
+export async function probeRateLimit(visitor: SiteProbeClient, url: URL): Promise<ProbeOutcome> {
   const beganMs = performance.now();
   const answers: string[] = [];
   let sent = 0;
@@ -164,14 +173,19 @@ export async function probeRateLimit(visitor: SiteVisitor, url: URL): Promise<Pr
   await Promise.all(Array.from({ length: BURST_AT_ONCE }, lane));
   const tookMs = Math.round(performance.now() - beganMs);
   const got = [...Map.groupBy(answers, String)].map(([status, all]) => `${all.length} × ${status}`).join(', ');
-  const evidence = [{ sent: `${sent} × GET ${shown(url)} (${tookMs} ms)`, got }];
+  const evidence = [{ sent: `${sent} × GET ${redactUrlQuery(url)} (${tookMs} ms)`, got }];
   const lines = [
     'limit_req_zone $binary_remote_addr zone=visitors:10m rate=5r/s;',
     ...['limit_req zone=visitors burst=30 nodelay;', 'limit_req_status 429;'],
   ].join('\n');
-  if (answers.includes('429')) return passed(w('rate.limited'), evidence);
-  if (isHalted()) return unknown(w('rate.trouble'), evidence, { says: w('fix.nginx'), lines });
-  if (answers.includes('403') && new Set(answers).size > 1) return passed(w('rate.blocked'), evidence);
-  if (sent < BURST_REQUESTS) return unknown(w('rate.slow'), evidence);
-  return failed(w('rate.none', { sent }), evidence, { says: w('fix.rate'), lines });
+  if (answers.includes('429')) return probePassed(siteProbeWording('rate.limited'), evidence);
+  if (isHalted())
+    return probeInconclusive(siteProbeWording('rate.trouble'), evidence, {
+      says: siteProbeWording('fix.nginx'),
+      lines,
+    });
+  if (answers.includes('403') && new Set(answers).size > 1)
+    return probePassed(siteProbeWording('rate.blocked'), evidence);
+  if (sent < BURST_REQUESTS) return probeInconclusive(siteProbeWording('rate.slow'), evidence);
+  return probeFailed(siteProbeWording('rate.none', { sent }), evidence, { says: siteProbeWording('fix.rate'), lines });
 }

@@ -4,21 +4,22 @@ import { CspEvaluator } from 'csp_evaluator/dist/evaluator.js';
 import { Severity as CspSeverity } from 'csp_evaluator/dist/finding.js';
 import { CspParser } from 'csp_evaluator/dist/parser.js';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { failed, passed, short, unknown, type ProbeOutcome } from '../finding.ts';
+import { probeFailed, probePassed, truncateProbeText, probeInconclusive, type ProbeOutcome } from '../finding.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { seen, type VisitedPage } from './visitor.ts';
+import { pageProbeEvidence, type VisitedPage } from './visitor.ts';
 
-export const w = wordingsOf(en, ar);
+export const siteProbeWording = wordingsOf(en, ar);
 
 const HALF_YEAR_SECONDS = 15_552_000;
 
-export const headerOf = ({ headers }: VisitedPage, name: string): string => [headers[name] ?? []].flat().join(', ');
-const isHtml = (page: VisitedPage): boolean => /html/i.test(headerOf(page, 'content-type'));
+export const responseHeaderValue = ({ headers }: VisitedPage, name: string): string =>
+  [headers[name] ?? []].flat().join(', ');
+const isHtml = (page: VisitedPage): boolean => /html/i.test(responseHeaderValue(page, 'content-type'));
 const withoutNonce = (policy: string): string => policy.replaceAll(/'nonce-[^']*'/g, "'nonce-…'");
 
-export function headerLines(page: VisitedPage, ...names: readonly string[]): readonly string[] {
-  return names.map((name) => `${name}: ${headerOf(page, name) || '–'}`);
+export function formatResponseHeaders(page: VisitedPage, ...names: readonly string[]): readonly string[] {
+  return names.map((name) => `${name}: ${responseHeaderValue(page, name) || '–'}`);
 }
 
 interface HeaderRule {
@@ -43,7 +44,7 @@ const HEADER_RULES: readonly HeaderRule[] = [
     isKept(value, page) {
       if (!isHtml(page)) return true;
       // Where the policy has this, browsers ignore the header.
-      const ancestors = /frame-ancestors([^;,]*)/i.exec(headerOf(page, 'content-security-policy'))?.[1];
+      const ancestors = /frame-ancestors([^;,]*)/i.exec(responseHeaderValue(page, 'content-security-policy'))?.[1];
       return ancestors === undefined
         ? /^(?:deny|sameorigin)\b/i.test(value)
         : !/\s(?:\*|https?:)(?:\s|$)/.test(ancestors);
@@ -57,17 +58,19 @@ const HEADER_RULES: readonly HeaderRule[] = [
   },
 ];
 
-export function probeHeaders(pages: readonly VisitedPage[]): ProbeOutcome {
+export function probeSecurityHeaders(pages: readonly VisitedPage[]): ProbeOutcome {
   const broken = (page: VisitedPage) =>
-    HEADER_RULES.filter(({ name, isKept }) => !isKept(headerOf(page, name.toLowerCase()), page));
+    HEADER_RULES.filter(({ name, isKept }) => !isKept(responseHeaderValue(page, name.toLowerCase()), page));
   const names = HEADER_RULES.map(({ name }) => name.toLowerCase());
   const wrong = pages.filter((page) => broken(page).length > 0);
-  const evidence = (wrong.length > 0 ? wrong : pages).map((page) => seen(page, ...headerLines(page, ...names)));
-  if (wrong.length === 0) return passed(w('headers.good'), evidence);
+  const evidence = (wrong.length > 0 ? wrong : pages).map((page) =>
+    pageProbeEvidence(page, ...formatResponseHeaders(page, ...names)),
+  );
+  if (wrong.length === 0) return probePassed(siteProbeWording('headers.good'), evidence);
   const rules = [...new Set(wrong.flatMap(broken))];
   const lines = rules.map(({ name, value }) => `add_header ${name} "${value}" always;`).join('\n');
-  const says = w('headers.weak', { names: rules.map(({ name }) => name).join(', ') });
-  return failed(says, evidence, { says: w('fix.headers'), lines });
+  const says = siteProbeWording('headers.weak', { names: rules.map(({ name }) => name).join(', ') });
+  return probeFailed(says, evidence, { says: siteProbeWording('fix.headers'), lines });
 }
 
 function policiesOf(page: VisitedPage): readonly string[] {
@@ -75,30 +78,32 @@ function policiesOf(page: VisitedPage): readonly string[] {
   const inPage = tags
     .filter((tag) => /http-equiv=["']?content-security-policy["'\s>]/i.test(tag))
     .map((tag) => /content="([^"]*)"/i.exec(tag)?.[1]?.replaceAll(/&#(?:39|x27);/g, "'") ?? '');
-  return [...headerOf(page, 'content-security-policy').split(','), ...inPage].filter((policy) => policy.trim() !== '');
+  return [...responseHeaderValue(page, 'content-security-policy').split(','), ...inPage].filter(
+    (policy) => policy.trim() !== '',
+  );
 }
 
 function weaknessesOf(policy: string): readonly string[] {
   return new CspEvaluator(new CspParser(policy).csp)
     .evaluate()
     .filter(({ severity }) => severity === CspSeverity.HIGH)
-    .map(({ directive, value }) => short(`${directive} ${withoutNonce(value ?? '')}`, 80));
+    .map(({ directive, value }) => truncateProbeText(`${directive} ${withoutNonce(value ?? '')}`, 80));
 }
 
-export function probePolicy(all: readonly VisitedPage[]): ProbeOutcome | null {
+export function probeContentSecurityPolicy(all: readonly VisitedPage[]): ProbeOutcome | null {
   const pages = all.filter(isHtml);
   if (pages.length === 0) return null;
   const policy = "default-src 'self'; object-src 'none'; base-uri 'none'; frame-ancestors 'self'";
-  const fix = { says: w('fix.policy'), lines: `add_header Content-Security-Policy "${policy}" always;` };
+  const fix = { says: siteProbeWording('fix.policy'), lines: `add_header Content-Security-Policy "${policy}" always;` };
   const reported = (page: VisitedPage) =>
-    seen(page, `content-security-policy: ${withoutNonce(policiesOf(page).join(', ')) || '–'}`);
+    pageProbeEvidence(page, `content-security-policy: ${withoutNonce(policiesOf(page).join(', ')) || '–'}`);
   const without = pages.filter((page) => policiesOf(page).length === 0);
-  if (without.length > 0) return failed(w('policy.none'), without.map(reported), fix);
+  if (without.length > 0) return probeFailed(siteProbeWording('policy.none'), without.map(reported), fix);
   // A browser obeys all policies of a page, so one strong one is enough.
   const weak = pages.filter((page) => policiesOf(page).every((each) => weaknessesOf(each).length > 0));
-  if (weak.length === 0) return passed(w('policy.good'), pages.map(reported));
+  if (weak.length === 0) return probePassed(siteProbeWording('policy.good'), pages.map(reported));
   const parts = [...new Set(weak.flatMap(policiesOf).flatMap(weaknessesOf))].slice(0, 10).join(', ');
-  return failed(w('policy.weak', { parts }), weak.map(reported), fix);
+  return probeFailed(siteProbeWording('policy.weak', { parts }), weak.map(reported), fix);
 }
 
 /** `pages`: redirects too, which often set the first cookie. */
@@ -106,40 +111,40 @@ export function probeCookies(pages: readonly VisitedPage[]): ProbeOutcome {
   const cookies = pages.flatMap((page) =>
     (page.headers['set-cookie'] ?? []).map((line) => {
       const [pair = '', ...rest] = line.split(';').map((part) => part.trim());
-      const name = short(pair.slice(0, Math.max(0, pair.indexOf('='))), 60);
+      const name = truncateProbeText(pair.slice(0, Math.max(0, pair.indexOf('='))), 60);
       // Only what is known to be an attribute: a careless value may hold a semicolon.
       const flags = rest.filter((part) => /^(?:secure|httponly|samesite=(?:lax|strict|none))$/i.test(part));
       const needed = /[cx]srf/i.test(name) ? ['Secure', 'SameSite'] : ['Secure', 'HttpOnly', 'SameSite']; // scripts must read that one
       const lacks = needed.filter((flag) => !flags.some((part) => part.toLowerCase().startsWith(flag.toLowerCase())));
-      return { name, lacks, told: seen(page, `set-cookie: ${[`${name}=…`, ...flags].join('; ')}`) };
+      return { name, lacks, told: pageProbeEvidence(page, `set-cookie: ${[`${name}=…`, ...flags].join('; ')}`) };
     }),
   );
   if (cookies.length === 0)
-    return unknown(
-      w('cookies.none'),
-      pages.map((page) => seen(page, 'set-cookie: –')),
+    return probeInconclusive(
+      siteProbeWording('cookies.none'),
+      pages.map((page) => pageProbeEvidence(page, 'set-cookie: –')),
     );
   const weak = [...new Map(cookies.filter(({ lacks }) => lacks.length > 0).map((each) => [each.name, each])).values()];
   if (weak.length === 0)
-    return passed(
-      w('cookies.good'),
+    return probePassed(
+      siteProbeWording('cookies.good'),
       cookies.map(({ told: reported }) => reported),
     );
-  return failed(
-    weak.map(({ name, lacks }) => w('cookies.weak', { name, flags: lacks.join(', ') })),
+  return probeFailed(
+    weak.map(({ name, lacks }) => siteProbeWording('cookies.weak', { name, flags: lacks.join(', ') })),
     weak.map(({ told: reported }) => reported),
-    { says: w('fix.cookies'), lines: 'proxy_cookie_flags ~ Secure HttpOnly SameSite=Lax;' },
+    { says: siteProbeWording('fix.cookies'), lines: 'proxy_cookie_flags ~ Secure HttpOnly SameSite=Lax;' },
     weak.some(({ name }) => /sess|sid|auth|token|jwt|login/i.test(name)) ? 'high' : 'low',
   );
 }
 
-export function probeBanner(pages: readonly VisitedPage[]): ProbeOutcome {
+export function probeServerBanner(pages: readonly VisitedPage[]): ProbeOutcome {
   const telling = pages.find(
-    (page) => /\d\.\d/.test(headerOf(page, 'server')) || headerOf(page, 'x-powered-by') !== '',
+    (page) => /\d\.\d/.test(responseHeaderValue(page, 'server')) || responseHeaderValue(page, 'x-powered-by') !== '',
   );
   const page = telling ?? pages[0]!;
-  const evidence = [seen(page, ...headerLines(page, 'server', 'x-powered-by'))];
-  if (telling === undefined) return passed(w('banner.quiet'), evidence);
+  const evidence = [pageProbeEvidence(page, ...formatResponseHeaders(page, 'server', 'x-powered-by'))];
+  if (telling === undefined) return probePassed(siteProbeWording('banner.quiet'), evidence);
   const lines = 'server_tokens off;\nproxy_hide_header X-Powered-By;';
-  return failed(w('banner.telling'), evidence, { says: w('fix.nginx'), lines });
+  return probeFailed(siteProbeWording('banner.telling'), evidence, { says: siteProbeWording('fix.nginx'), lines });
 }

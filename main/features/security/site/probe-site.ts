@@ -7,26 +7,44 @@ import type { Wording } from '../../../../shared/text.ts';
 import { errorAdvice } from '../../../kit/app-error.ts';
 import { atOnce } from '../../../kit/at-once.ts';
 import {
-  failed,
-  lazily,
-  passed,
-  runProbes,
-  unknown,
+  probeFailed,
+  memoiseAsync,
+  probePassed,
+  runSecurityProbes,
+  probeInconclusive,
   type ProbeOutcome,
   type SecurityProbes,
   type ProbeContext,
 } from '../finding.ts';
-import { isPrivate } from '../networks.ts';
+import { isPrivateAddress } from '../networks.ts';
 import { tlsProbes, type TlsFixes } from '../tls-probes.ts';
-import { missingPage, probeCors, probeErrorPages, probeLogins, probeRateLimit } from './own-site-probes.ts';
-import { probeBanner, probeCookies, probeHeaders, probePolicy, w } from './page-probes.ts';
-import { seen, shown, visitorOf, type VisitedPage, type SiteVisitor } from './visitor.ts';
+import {
+  fetchNonexistentPage,
+  probeCors,
+  probeErrorPages,
+  probeProtectedPaths,
+  probeRateLimit,
+} from './own-site-probes.ts';
+import {
+  probeServerBanner,
+  probeCookies,
+  probeSecurityHeaders,
+  probeContentSecurityPolicy,
+  siteProbeWording,
+} from './page-probes.ts';
+import {
+  pageProbeEvidence,
+  redactUrlQuery,
+  createSiteProbeClient,
+  type VisitedPage,
+  type SiteProbeClient,
+} from './visitor.ts';
 
 const MAX_ORIGINS = 10;
 const MAX_ADDRESSES = 10;
 const AT_ONCE = 3;
 
-export interface SiteProbing extends ProbeContext {
+export interface SiteProbeContext extends ProbeContext {
   readonly proofToken: string;
   readonly loginPaths: readonly string[];
   readonly burstPath?: string | undefined;
@@ -35,18 +53,18 @@ export interface SiteProbing extends ProbeContext {
 }
 
 const TLS_FIXES: TlsFixes = {
-  protocols: { says: w('fix.nginx'), lines: 'ssl_protocols TLSv1.2 TLSv1.3;' },
-  ciphers: { says: w('fix.nginx'), lines: 'ssl_ciphers ECDHE+AESGCM:ECDHE+CHACHA20;' },
-  certificate: { says: w('fix.certificate'), lines: 'ssl_certificate /etc/nginx/fullchain.pem;' },
+  protocols: { says: siteProbeWording('fix.nginx'), lines: 'ssl_protocols TLSv1.2 TLSv1.3;' },
+  ciphers: { says: siteProbeWording('fix.nginx'), lines: 'ssl_ciphers ECDHE+AESGCM:ECDHE+CHACHA20;' },
+  certificate: { says: siteProbeWording('fix.certificate'), lines: 'ssl_certificate /etc/nginx/fullchain.pem;' },
 };
 const TO_HTTPS = {
-  says: w('fix.https'),
+  says: siteProbeWording('fix.https'),
   lines: 'server {\n    listen 80;\n    return 301 https://$host$request_uri;\n}',
 };
 
 export async function probeSite(
   addresses: readonly string[],
-  probing: SiteProbing,
+  probing: SiteProbeContext,
 ): Promise<{ readonly findings: readonly Finding[]; readonly limits: readonly Wording[] }> {
   const urls = [...new Set(addresses.map((address) => new URL(address).href))].map((href) => new URL(href));
   const origins = Map.groupBy(urls, ({ origin }) => origin);
@@ -57,7 +75,7 @@ export async function probeSite(
       if (!(error instanceof AppError)) throw error;
       return allUnknown(own, errorAdvice(error));
     });
-    return runProbes({ kind: 'site', target: some[0]!.origin }, probes, probing);
+    return runSecurityProbes({ kind: 'site', target: some[0]!.origin }, probes, probing);
   };
   const left = urls.length - chosen.flat().length;
   // A burst would make the probes beside it meet the limit, so its origin has the site to itself, and comes last.
@@ -65,26 +83,30 @@ export async function probeSite(
   return {
     findings: [...others.flat(), ...(await probeOne(chosen[0]!))],
     limits: [
-      ...(left > 0 ? [w('limit.addresses', { left, origins: MAX_ORIGINS, each: MAX_ADDRESSES })] : []),
-      ...(probing.burstPath === undefined ? [w('limit.burst')] : []),
-      w('limit.code'),
+      ...(left > 0 ? [siteProbeWording('limit.addresses', { left, origins: MAX_ORIGINS, each: MAX_ADDRESSES })] : []),
+      ...(probing.burstPath === undefined ? [siteProbeWording('limit.burst')] : []),
+      siteProbeWording('limit.code'),
     ],
   };
 }
 
-function allUnknown({ burstPath }: SiteProbing, why: Wording, evidence: ProbeOutcome['evidence'] = []): SecurityProbes {
+function allUnknown(
+  { burstPath }: SiteProbeContext,
+  why: Wording,
+  evidence: ProbeOutcome['evidence'] = [],
+): SecurityProbes {
   const ids: readonly ProbeId[] = ['https', 'headers', 'cookies', 'cors', 'error-pages', 'needs-login'];
   const asked = burstPath === undefined ? ids : [...ids, 'rate-limit'];
-  return Object.fromEntries(asked.map((id) => [id, () => unknown(why, evidence)]));
+  return Object.fromEntries(asked.map((id) => [id, () => probeInconclusive(why, evidence)]));
 }
 
 async function probesOf(
   urls: readonly URL[],
   listed: readonly string[],
-  probing: SiteProbing,
+  probing: SiteProbeContext,
 ): Promise<SecurityProbes> {
   const { burstPath, loginPaths, signal } = probing;
-  const visitor = await visitorOf(urls[0]!, listed, signal);
+  const visitor = await createSiteProbeClient(urls[0]!, listed, signal);
   const ways: (readonly VisitedPage[])[] = [];
   for (const url of urls) ways.push(await visitor.follow(url));
   const pages = ways.map((way) => way.at(-1)!).filter(({ next }) => next === null);
@@ -95,33 +117,38 @@ async function probesOf(
     // Its findings stand under the origin that it leads to.
     const isListed = last.next!.origin !== last.url.origin && listed.includes(last.next!.origin);
     if (isListed && burstPath === undefined) return { https };
-    return { ...allUnknown(probing, w('elsewhere', { address: shown(last.next!) }), [seen(last)]), https };
+    return {
+      ...allUnknown(probing, siteProbeWording('elsewhere', { address: redactUrlQuery(last.next!) }), [
+        pageProbeEvidence(last),
+      ]),
+      https,
+    };
   }
   const { url } = front;
   const here = pages.filter((page) => page.url.origin === url.origin);
-  const refusal = lazily(() => lacksProof(visitor, url, probing));
+  const refusal = memoiseAsync(() => lacksProof(visitor, url, probing));
   const ifOwn = (probe: () => Promise<ProbeOutcome>) => async () => (await refusal()) ?? probe();
-  const missing = lazily(() => missingPage(visitor, url));
+  const missing = memoiseAsync(() => fetchNonexistentPage(visitor, url));
   const tls = url.protocol === 'https:' ? tlsProbes(visitor.probeEndpoint(url), TLS_FIXES, probing) : null;
   // An error page may be of a proxy or a firewall, and says nothing of the headers of the site.
   const served = pages.filter(({ status }) => status < 400 || status === 401);
   const ofPages = (probe: (all: readonly VisitedPage[]) => ProbeOutcome | null) => () =>
     served.length > 0
       ? probe(served)
-      : unknown(
-          w('failing'),
-          pages.map((page) => seen(page)),
+      : probeInconclusive(
+          siteProbeWording('failing'),
+          pages.map((page) => pageProbeEvidence(page)),
         );
   return {
     https,
-    headers: ofPages(probeHeaders),
-    'content-policy': ofPages(probePolicy),
-    banner: () => probeBanner(pages),
+    headers: ofPages(probeSecurityHeaders),
+    'content-policy': ofPages(probeContentSecurityPolicy),
+    banner: () => probeServerBanner(pages),
     cookies: () => probeCookies(ways.flat()),
     ...(tls && { ...tls, 'old-protocols': ifOwn(tls['old-protocols']), 'weak-ciphers': ifOwn(tls['weak-ciphers']) }),
     cors: ifOwn(() => probeCors(visitor, here)),
     'error-pages': ifOwn(async () => probeErrorPages(visitor, await missing(), here)),
-    'needs-login': ifOwn(async () => probeLogins(visitor, front, await missing(), loginPaths)),
+    'needs-login': ifOwn(async () => probeProtectedPaths(visitor, front, await missing(), loginPaths)),
     ...(burstPath !== undefined && {
       'rate-limit': ifOwn(() => probeRateLimit(visitor, new URL(url.origin + burstPath))),
     }),
@@ -129,17 +156,24 @@ async function probesOf(
 }
 
 /** Null where the site is the user's. The token is in no request, so a site that repeats what it is asked cannot show it. */
-async function lacksProof(visitor: SiteVisitor, { origin }: URL, probing: SiteProbing): Promise<ProbeOutcome | null> {
-  const { proofToken, isOwn = isPrivate } = probing;
+async function lacksProof(
+  visitor: SiteProbeClient,
+  { origin }: URL,
+  probing: SiteProbeContext,
+): Promise<ProbeOutcome | null> {
+  const { proofToken, isOwn = isPrivateAddress } = probing;
   if (visitor.addresses.every(isOwn)) return null;
   const page = await visitor.get(new URL(origin + PROOF_PATH));
   if (page.status === 200 && page.body.match(/\S+/g)?.includes(proofToken)) return null;
   const lines = `location = ${PROOF_PATH} { return 200 "${proofToken}"; }`;
-  return unknown(w('proof.missing'), [seen(page)], { says: w('fix.proof', { address: origin + PROOF_PATH }), lines });
+  return probeInconclusive(siteProbeWording('proof.missing'), [pageProbeEvidence(page)], {
+    says: siteProbeWording('fix.proof', { address: origin + PROOF_PATH }),
+    lines,
+  });
 }
 
 async function probeHttps(
-  visitor: SiteVisitor,
+  visitor: SiteProbeClient,
   ways: readonly (readonly VisitedPage[])[],
   listed: readonly string[],
 ): Promise<ProbeOutcome> {
@@ -147,23 +181,25 @@ async function probeHttps(
     (way.at(-1)!.next ?? way.at(-1)!.url).protocol !== 'https:';
   const plain = ways.filter(endsPlain);
   if (plain.length > 0)
-    return failed(
-      w('https.plain'),
-      plain.flat().map((page) => seen(page)),
+    return probeFailed(
+      siteProbeWording('https.plain'),
+      plain.flat().map((page) => pageProbeEvidence(page)),
       TO_HTTPS,
     );
-  const evidence = ways.flat().map((page) => seen(page));
+  const evidence = ways.flat().map((page) => pageProbeEvidence(page));
   const { url } = ways[0]![0]!;
-  if (url.protocol === 'http:') return passed(w('https.redirects'), evidence);
+  if (url.protocol === 'http:') return probePassed(siteProbeWording('https.redirects'), evidence);
   const twin = new URL(`http://${url.hostname}/`);
   // Beside another port, port 80 may be another site's.
-  if (url.port !== '' || listed.includes(twin.origin)) return passed(w('https.secure'), evidence);
+  if (url.port !== '' || listed.includes(twin.origin)) return probePassed(siteProbeWording('https.secure'), evidence);
   const way = await visitor.follow(twin).catch((error: unknown) => {
     if (error instanceof AppError) return null;
     throw error;
   });
-  if (way === null) return passed(w('https.alone'), evidence);
-  const reported = way.map((page) => seen(page));
-  if (!endsPlain(way)) return passed(w('https.redirects'), reported);
-  return way.at(-1)!.status >= 400 ? passed(w('https.alone'), reported) : failed(w('https.plain'), reported, TO_HTTPS);
+  if (way === null) return probePassed(siteProbeWording('https.alone'), evidence);
+  const reported = way.map((page) => pageProbeEvidence(page));
+  if (!endsPlain(way)) return probePassed(siteProbeWording('https.redirects'), reported);
+  return way.at(-1)!.status >= 400
+    ? probePassed(siteProbeWording('https.alone'), reported)
+    : probeFailed(siteProbeWording('https.plain'), reported, TO_HTTPS);
 }

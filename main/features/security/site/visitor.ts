@@ -27,7 +27,7 @@ export interface VisitedPage {
   readonly next: URL | null;
 }
 
-export interface SiteVisitor {
+export interface SiteProbeClient {
   /** What the name led to. It is looked up once, so that it cannot lead elsewhere after it was judged. */
   readonly addresses: readonly string[];
   /** Throws an AppError where no answer comes. */
@@ -38,21 +38,25 @@ export interface SiteVisitor {
 }
 
 /** A query may hold a token, and so may `;jsessionid=`. */
-export function shown({ origin, pathname, search }: URL): string {
+export function redactUrlQuery({ origin, pathname, search }: URL): string {
   return `${origin}${pathname.replace(/;.*/, ';…')}${search === '' ? '' : '?…'}`;
 }
 
-export function seen({ url, status, next }: VisitedPage, ...more: readonly string[]): Exchange {
-  const location = next === null ? [] : [`location: ${shown(next)}`];
-  return { sent: `GET ${shown(url)}`, got: [String(status), ...location, ...more].join('; ') };
+export function pageProbeEvidence({ url, status, next }: VisitedPage, ...more: readonly string[]): Exchange {
+  const location = next === null ? [] : [`location: ${redactUrlQuery(next)}`];
+  return { sent: `GET ${redactUrlQuery(url)}`, got: [String(status), ...location, ...more].join('; ') };
 }
 
 function unreachable(url: URL, error: unknown): AppError {
-  return appError('unreachable', 'security.no-answer', { address: shown(url), code: probeErrorCode(error) });
+  return appError('unreachable', 'security.no-answer', { address: redactUrlQuery(url), code: probeErrorCode(error) });
 }
 
 /** `listed`: the origins of the profile. */
-export async function visitorOf(home: URL, listed: readonly string[], signal: AbortSignal): Promise<SiteVisitor> {
+export async function createSiteProbeClient(
+  home: URL,
+  listed: readonly string[],
+  signal: AbortSignal,
+): Promise<SiteProbeClient> {
   const host = home.hostname.replace(/^\[|\]$/g, '');
   const found = await withinTime(lookup(host, { all: true }), {
     clock: systemClock,

@@ -3,15 +3,16 @@
 import type { Severity } from '../../../../shared/model/ready/security.ts';
 import list from './known-holes.json' with { type: 'json' };
 
-export type Product = 'redis' | 'valkey' | 'mongodb';
+export type DatabaseProduct = 'redis' | 'valkey' | 'mongodb';
 
-export const PRODUCT_NAMES = { redis: 'Redis', valkey: 'Valkey', mongodb: 'MongoDB' } as const;
+export const DATABASE_PRODUCT_NAMES = { redis: 'Redis', valkey: 'Valkey', mongodb: 'MongoDB' } as const;
 
 /** The advisories were read up to this day. Of later ones the list has only some. */
-export const LIST_DATE: string = list.knownUntil;
+export const VULNERABILITY_LIST_DATE: string = list.knownUntil;
 
 /** Serious holes come every few months. After half a year, finding none in the list says nothing. */
-export const isListTooOld = (nowMs: number): boolean => nowMs - Date.parse(LIST_DATE) > 183 * 86_400_000;
+export const isVulnerabilityListStale = (nowMs: number): boolean =>
+  nowMs - Date.parse(VULNERABILITY_LIST_DATE) > 183 * 86_400_000;
 
 /** What an attacker needs. `commands`: some user may run one of the hole's commands. */
 export type VulnerabilityCondition = 'commands' | 'tls' | 'cluster' | 'zlib' | 'javascript' | 'oidc';
@@ -24,7 +25,7 @@ export interface Vulnerability {
   readonly when?: VulnerabilityCondition;
   readonly commands?: readonly string[];
   /** From the first version that has it, up to the one that fixes it. A line that got no fix lies inside the range of the next. */
-  readonly affected: Readonly<Partial<Record<Product, readonly (readonly string[])[]>>>;
+  readonly affected: Readonly<Partial<Record<DatabaseProduct, readonly (readonly string[])[]>>>;
   readonly source: string;
 }
 
@@ -35,7 +36,7 @@ interface Lines {
 }
 
 export const VULNERABILITIES = list.holes as readonly Vulnerability[];
-const SUPPORT: Readonly<Record<Product, Lines>> = list.support;
+const SUPPORT: Readonly<Record<DatabaseProduct, Lines>> = list.support;
 
 /** Negative where `a` is older. A release candidate comes before its release. */
 export function compareVersions(a: string, b: string): number {
@@ -48,7 +49,10 @@ export function compareVersions(a: string, b: string): number {
 }
 
 /** By the version alone. Whether a hole's condition holds is for whoever can ask the server. */
-export function holesOf(product: Product, version: string): readonly (Vulnerability & { readonly fixedIn: string })[] {
+export function vulnerabilitiesOfVersion(
+  product: DatabaseProduct,
+  version: string,
+): readonly (Vulnerability & { readonly fixedIn: string })[] {
   return VULNERABILITIES.flatMap((hole) =>
     (hole.affected[product] ?? []).flatMap(([from = '', fixedIn = '']) =>
       compareVersions(version, `${from}-rc`) >= 0 && compareVersions(version, fixedIn) < 0
@@ -66,7 +70,7 @@ export interface VersionSupport {
   readonly source: string;
 }
 
-export function supportOf(product: Product, version: string, nowMs: number): VersionSupport {
+export function versionSupportStatus(product: DatabaseProduct, version: string, nowMs: number): VersionSupport {
   const { source, lines } = SUPPORT[product];
   const line = /^\d+\.\d+/.exec(version)?.[0];
   const lastDay = line === undefined ? undefined : lines[line];

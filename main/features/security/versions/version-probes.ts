@@ -3,36 +3,46 @@
 import { AppError } from '../../../../shared/errors.ts';
 import { SEVERITIES, type Exchange, type Fix } from '../../../../shared/model/ready/security.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
-import { failed, passed, unknown, type ProbeOutcome, type SecurityProbes } from '../finding.ts';
+import { probeFailed, probePassed, probeInconclusive, type ProbeOutcome, type SecurityProbes } from '../finding.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { compareVersions, holesOf, isListTooOld, LIST_DATE, PRODUCT_NAMES, supportOf } from './known-holes.ts';
-import type { Vulnerability, Product } from './known-holes.ts';
+import {
+  compareVersions,
+  vulnerabilitiesOfVersion,
+  isVulnerabilityListStale,
+  VULNERABILITY_LIST_DATE,
+  DATABASE_PRODUCT_NAMES,
+  versionSupportStatus,
+} from './known-holes.ts';
+import type { Vulnerability, DatabaseProduct } from './known-holes.ts';
 
 const w = wordingsOf(en, ar);
 
 export interface RunningVersion {
-  readonly product: Product;
+  readonly product: DatabaseProduct;
   readonly version: string;
   readonly told: Exchange;
 }
 
-export interface VersionSource {
+export interface VersionProbeSource {
   running(): Promise<RunningVersion>;
   /** Whether the condition of a hole holds. Throws an AppError where that cannot be read. */
   holds(hole: Vulnerability): Promise<boolean>;
   readonly upgrade: Fix['runbook'];
 }
 
-export function versionProbes(source: VersionSource, nowMs: number): SecurityProbes {
+export function versionProbes(source: VersionProbeSource, nowMs: number): SecurityProbes {
   const fix = (says: Wording): Fix => ({ says, ...(source.upgrade && { runbook: source.upgrade }) });
-  const date = LIST_DATE;
+  const date = VULNERABILITY_LIST_DATE;
   return {
     async holes(): Promise<ProbeOutcome> {
       const { product, version, told: reported } = await source.running();
-      const name = `${PRODUCT_NAMES[product]} ${version}`;
+      const name = `${DATABASE_PRODUCT_NAMES[product]} ${version}`;
       const holes = await Promise.all(
-        holesOf(product, version).map(async (hole) => ({ ...hole, applies: await applies(hole, source) })),
+        vulnerabilitiesOfVersion(product, version).map(async (hole) => ({
+          ...hole,
+          applies: await applies(hole, source),
+        })),
       );
       const evidence = [reported];
       const lines = (wanted: boolean | null) =>
@@ -47,34 +57,34 @@ export function versionProbes(source: VersionSource, nowMs: number): SecurityPro
           .at(-1)!;
         const says = [w('holes.found', { name, count: open.length }), ...lines(true), ...lines(null)];
         const severity = SEVERITIES.find((each) => open.some((hole) => hole.severity === each));
-        return failed(says, evidence, fix(w('holes.fix', { fixedIn })), severity);
+        return probeFailed(says, evidence, fix(w('holes.fix', { fixedIn })), severity);
       }
-      if (lines(null).length > 0) return unknown([w('holes.maybe', { name }), ...lines(null)], evidence);
-      if (supportOf(product, version, nowMs).state === 'unlisted')
-        return unknown(w('unlisted', { name, date }), evidence);
-      if (isListTooOld(nowMs)) return unknown(w('holes.old', { name, date }), evidence);
-      return passed([w('holes.none', { name, date }), ...lines(false)], evidence);
+      if (lines(null).length > 0) return probeInconclusive([w('holes.maybe', { name }), ...lines(null)], evidence);
+      if (versionSupportStatus(product, version, nowMs).state === 'unlisted')
+        return probeInconclusive(w('unlisted', { name, date }), evidence);
+      if (isVulnerabilityListStale(nowMs)) return probeInconclusive(w('holes.old', { name, date }), evidence);
+      return probePassed([w('holes.none', { name, date }), ...lines(false)], evidence);
     },
     async support(): Promise<ProbeOutcome> {
       const { product, version, told: reported } = await source.running();
-      const name = `${PRODUCT_NAMES[product]} ${version}`;
-      const { state, lastDay: day, source: address } = supportOf(product, version, nowMs);
+      const name = `${DATABASE_PRODUCT_NAMES[product]} ${version}`;
+      const { state, lastDay: day, source: address } = versionSupportStatus(product, version, nowMs);
       const evidence = [reported];
       const from = w('source', { address });
-      if (state === 'unlisted') return unknown(w('unlisted', { name, date }), evidence);
+      if (state === 'unlisted') return probeInconclusive(w('unlisted', { name, date }), evidence);
       if (state === 'supported')
-        return passed(
+        return probePassed(
           [day === null ? w('support.open', { name, date }) : w('support.until', { name, day }), from],
           evidence,
         );
       const says = day === null ? w('support.long-ended', { name }) : w('support.ended', { name, day });
-      return failed([says, from], evidence, fix(w('support.fix')));
+      return probeFailed([says, from], evidence, fix(w('support.fix')));
     },
   };
 }
 
 /** Null: its condition cannot be read. */
-async function applies(hole: Vulnerability, source: VersionSource): Promise<boolean | null> {
+async function applies(hole: Vulnerability, source: VersionProbeSource): Promise<boolean | null> {
   try {
     return hole.when === undefined || (await source.holds(hole));
   } catch (error) {

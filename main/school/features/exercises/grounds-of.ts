@@ -7,8 +7,8 @@ import { shippedId } from '../../../../shared/runbook-id.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { Grounds } from '../../exercises/grounds.ts';
 import type { SchoolEngine } from '../school-engine.ts';
-import { incidentsOf } from '../../../features/incidents/start-incidents.ts';
-import { dashboardsOf } from '../../../features/recorder/dashboards.ts';
+import { getIncidentService } from '../../../features/incidents/start-incidents.ts';
+import { getDashboardStore } from '../../../features/recorder/dashboards.ts';
 
 const MAX_PLANS = 30;
 const SAVED_WITHIN_MS = 120_000;
@@ -92,24 +92,26 @@ export function groundsOf(engine: SchoolEngine, signal: AbortSignal): Grounds {
       },
     },
     dashboard: {
-      figures: () => dashboardsOf(engine).of(profileId),
+      figures: () => getDashboardStore(engine).of(profileId),
       async set(figures) {
-        if (!(await fleet.isStored(profileId))) await dashboardsOf(engine).change(profileId, () => figures);
+        if (!(await fleet.isStored(profileId))) await getDashboardStore(engine).change(profileId, () => figures);
       },
     },
     incidents: {
       async since(sinceMs) {
-        const incidents = await incidentsOf(engine);
+        const incidents = await getIncidentService(engine);
         const [newest] = Object.values(incidents.all.get().state.incidents)
           .filter((incident) => incident.profileId === profileId && incident.declaredMs >= sinceMs)
           .toSorted((a, b) => b.declaredMs - a.declaredMs);
         return newest === undefined ? null : incidents.incident(newest.id).get().state;
       },
       async open(title, severity) {
-        await (await incidentsOf(engine)).open({ profileId, title, severity, impact: '', people: [], startedMs: null });
+        await (
+          await getIncidentService(engine)
+        ).open({ profileId, title, severity, impact: '', people: [], startedMs: null });
       },
-      update: async (id, changes) => (await incidentsOf(engine)).update(id, changes),
-      close: async (id) => (await incidentsOf(engine)).close(id),
+      update: async (id, changes) => (await getIncidentService(engine)).update(id, changes),
+      close: async (id) => (await getIncidentService(engine)).close(id),
     },
   };
 }

@@ -8,9 +8,18 @@ import { createServer, type IncomingMessage } from 'node:http';
 import { get } from 'node:https';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
-import { requireAnswers } from '../../../../main/features/provisioning/answers.ts';
-import { install, onLoopback, secretOf } from '../../../../main/features/provisioning/check/trial.ts';
-import { addressesOf, homeOf, layoutsOf, serversOf } from '../../../../main/features/provisioning/files/layout.ts';
+import { requireProvisioningAnswers } from '../../../../main/features/provisioning/answers.ts';
+import {
+  installTrialDeployment,
+  toLoopbackLayout,
+  provisionedSecretPath,
+} from '../../../../main/features/provisioning/check/trial.ts';
+import {
+  joinServerAddresses,
+  deploymentInstallPath,
+  buildDeploymentLayouts,
+  provisionedServersOfKind,
+} from '../../../../main/features/provisioning/files/layout.ts';
 import { findProgram } from '../../../../main/lab/programs/programs.ts';
 import { startServer } from '../../../../main/lab/servers/server-process.ts';
 import { formatAddress } from '../../../../shared/address.ts';
@@ -20,11 +29,14 @@ import type { TestServers } from '../../../fixtures/servers.ts';
 
 export async function tryBalancer(servers: TestServers, tell: (what: string) => void): Promise<void> {
   const answers = { redis: 'none', mongo: 'none', appServers: '10.0.0.1:1, 10.0.0.2:1' };
-  const layout = await onLoopback(layoutsOf(requireAnswers(answers))[0], await servers.newFolder('nginx'));
+  const layout = await toLoopbackLayout(
+    buildDeploymentLayouts(requireProvisioningAnswers(answers))[0],
+    await servers.newFolder('nginx'),
+  );
   for (const folder of [layout.root, dirname(layout.root)]) await chmod(folder, 0o755); // below root, its workers are nobody
-  await install(layout);
-  await promisify(execFile)(join(homeOf(layout), 'make-secrets.sh'));
-  const places = serversOf(layout, 'app');
+  await installTrialDeployment(layout);
+  await promisify(execFile)(join(deploymentInstallPath(layout), 'make-secrets.sh'));
+  const places = provisionedServersOfKind(layout, 'app');
   const apps = places.map(({ host, port }) =>
     createServer(({ url }, response) => {
       if (url!.includes('mine')) response.setHeader('cache-control', 'private, no-store');
@@ -32,15 +44,21 @@ export async function tryBalancer(servers: TestServers, tell: (what: string) => 
     }).listen(port, host),
   );
   servers.lifetime.add(() => apps.forEach((app) => app.close().closeAllConnections()));
-  const { port } = serversOf(layout, 'nginx')[0]!;
-  const ca = await readFile(secretOf(layout, 'ca.pem'));
+  const { port } = provisionedServersOfKind(layout, 'nginx')[0]!;
+  const ca = await readFile(provisionedSecretPath(layout, 'ca.pem'));
   const ask = async (path: string, headers = {}): Promise<IncomingMessage> => {
     const asked = get({ host: '127.0.0.1', servername: layout.answers.site, agent: false, port, ca, path, headers });
     const [answer] = (await once(asked, 'response')) as [IncomingMessage];
     await once(answer.resume(), 'end');
     return answer;
   };
-  const command = [(await findProgram('nginx')).path, '-e', 'stderr', '-c', join(homeOf(layout), 'nginx/nginx.conf')];
+  const command = [
+    (await findProgram('nginx')).path,
+    '-e',
+    'stderr',
+    '-c',
+    join(deploymentInstallPath(layout), 'nginx/nginx.conf'),
+  ];
   const nginx = await startServer({
     kind: 'nginx',
     name: 'nginx',
@@ -82,14 +100,14 @@ export async function tryBalancer(servers: TestServers, tell: (what: string) => 
     upstream: formatAddress(app),
     health: `http://${formatAddress(app)}/health`,
   }));
-  const upstreamFile = join(homeOf(layout), 'nginx/upstreams.conf');
+  const upstreamFile = join(deploymentInstallPath(layout), 'nginx/upstreams.conf');
   const marsad = await startConsole({
     lifetime: servers.lifetime,
     folder: await servers.newFolder('console'),
     redisSeeds: [`127.0.0.1:${(await servers.redisNode()).port}`],
     profile: { localCommands: true, apps: { instances, nginx: { upstreamFile, command } } },
   });
-  const wanted = { redis: 'none', appServers: addressesOf(places) };
+  const wanted = { redis: 'none', appServers: joinServerAddresses(places) };
   await runRunbook(marsad, 'apps.drain', { instance: 'app-2' });
   assert.deepEqual(await closeGaps(marsad, await gapsOf(marsad, wanted)), ['apps.undrain']);
   assert.deepEqual(await gapsOf(marsad, wanted), []);

@@ -9,21 +9,21 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { runInThisContext } from 'node:vm';
 import type { Document } from 'mongodb';
-import { requireAnswers } from '../../../../main/features/provisioning/answers.ts';
+import { requireProvisioningAnswers } from '../../../../main/features/provisioning/answers.ts';
 import {
-  install,
-  mongoClient,
-  passwordOf,
-  secretOf,
-  startFromKit,
+  installTrialDeployment,
+  connectProvisionedMongo,
+  readProvisionedPassword,
+  provisionedSecretPath,
+  startProvisionedServer,
 } from '../../../../main/features/provisioning/check/trial.ts';
 import {
-  homeOf,
-  layoutsOf,
-  serversOf,
+  deploymentInstallPath,
+  buildDeploymentLayouts,
+  provisionedServersOfKind,
   type DeploymentLayout,
 } from '../../../../main/features/provisioning/files/layout.ts';
-import { platformFiles } from '../../../../main/features/provisioning/kit.ts';
+import { deploymentPlatformFiles } from '../../../../main/features/provisioning/kit.ts';
 import { findProgram } from '../../../../main/lab/programs/programs.ts';
 import type { ServerHandle } from '../../../../main/lab/servers/server-process.ts';
 import { formatAddress } from '../../../../shared/address.ts';
@@ -40,15 +40,18 @@ export interface Deployed {
 
 /** Addresses and ports are those of the answers. Only the paths lie below a folder. */
 export async function deploy(servers: TestServers, answers: Readonly<Record<string, string>>): Promise<Deployed> {
-  const layout = { ...layoutsOf(requireAnswers(answers))[0], root: await servers.newFolder('kit') };
-  await install(layout);
-  const script = join(homeOf(layout), 'make-secrets.sh');
+  const layout = {
+    ...buildDeploymentLayouts(requireProvisioningAnswers(answers))[0],
+    root: await servers.newFolder('kit'),
+  };
+  await installTrialDeployment(layout);
+  const script = join(deploymentInstallPath(layout), 'make-secrets.sh');
   await run(script);
   assert.equal((await run(script)).stdout, '', 'a second run makes nothing anew');
   const running = new Map<string, ServerHandle<string>>();
-  for (const server of serversOf(layout, 'redis', 'sentinel', 'mongod')) {
+  for (const server of provisionedServersOfKind(layout, 'redis', 'sentinel', 'mongod')) {
     const path = server.kind === 'mongod' ? await defaultMongod() : (await findProgram('redis-server')).path;
-    const handle = await startFromKit(layout, server, path);
+    const handle = await startProvisionedServer(layout, server, path);
     servers.lifetime.add(() => handle.stop());
     running.set(server.name, handle);
   }
@@ -57,17 +60,17 @@ export async function deploy(servers: TestServers, answers: Readonly<Record<stri
 
 /** No package brings mongosh. The driver stands in for its three calls, and each is awaited, as mongosh does by itself. */
 export async function firstStart(layout: DeploymentLayout): Promise<void> {
-  const first = serversOf(layout, 'mongod')[0]!;
-  const script = (await readFile(join(homeOf(layout), 'mongo/first-start.js'), 'utf8'))
-    .replace(`${layout.root}/run/secrets`, `${homeOf(layout)}/secrets`)
+  const first = provisionedServersOfKind(layout, 'mongod')[0]!;
+  const script = (await readFile(join(deploymentInstallPath(layout), 'mongo/first-start.js'), 'utf8'))
+    .replace(`${layout.root}/run/secrets`, `${deploymentInstallPath(layout)}/secrets`)
     .replaceAll(/admin\.runCommand\(\{ hello: 1 \}\)/g, '(await hello())')
     .replaceAll(/(?:admin\.runCommand|admin\.auth|sleep)\(/g, 'await $&');
-  let client = await mongoClient(layout, first);
+  let client = await connectProvisionedMongo(layout, first);
   const admin = {
     runCommand: (command: Document) => client.db('admin').command(command),
     async auth(username: string, password: string) {
       await client.close();
-      client = await mongoClient(layout, first, { username, password });
+      client = await connectProvisionedMongo(layout, first, { username, password });
     },
   };
   const given = {
@@ -86,8 +89,8 @@ export async function firstStart(layout: DeploymentLayout): Promise<void> {
 
 export async function consoleOn(servers: TestServers, layout: DeploymentLayout): Promise<TestConsole> {
   const { redis, mongo, tls, master, replicaSet } = layout.answers;
-  const login = { username: 'marsad', ...(tls && { tls: { caFile: secretOf(layout, 'ca.pem') } }) };
-  const seedsOf = (kind: 'redis' | 'sentinel' | 'mongod') => serversOf(layout, kind).map(formatAddress);
+  const login = { username: 'marsad', ...(tls && { tls: { caFile: provisionedSecretPath(layout, 'ca.pem') } }) };
+  const seedsOf = (kind: 'redis' | 'sentinel' | 'mongod') => provisionedServersOfKind(layout, kind).map(formatAddress);
   const sentinel = { seeds: seedsOf('sentinel'), sentinel: { master, asksPassword: true } };
   return startConsole({
     lifetime: servers.lifetime,
@@ -97,21 +100,22 @@ export async function consoleOn(servers: TestServers, layout: DeploymentLayout):
       ...(mongo !== 'none' && { mongo: { seeds: seedsOf('mongod'), replicaSet, ...login } }),
     },
     secrets: {
-      ...(redis !== 'none' && { redisPassword: await passwordOf(layout, 'redis-marsad') }),
-      ...(redis === 'sentinel' && { sentinelPassword: await passwordOf(layout, 'sentinel-admin') }),
-      ...(mongo !== 'none' && { mongoPassword: await passwordOf(layout, 'mongo-marsad') }),
+      ...(redis !== 'none' && { redisPassword: await readProvisionedPassword(layout, 'redis-marsad') }),
+      ...(redis === 'sentinel' && { sentinelPassword: await readProvisionedPassword(layout, 'sentinel-admin') }),
+      ...(mongo !== 'none' && { mongoPassword: await readProvisionedPassword(layout, 'mongo-marsad') }),
     },
   });
 }
 
 /** Looks for every password in the kit's files, and in the arguments and the environment of every server. Returns how many there are. */
 export async function searchSecrets({ layout, running }: Deployed): Promise<number> {
-  const names = (await readdir(secretOf(layout, ''))).filter((name) => name.endsWith('.password'));
+  const names = (await readdir(provisionedSecretPath(layout, ''))).filter((name) => name.endsWith('.password'));
   const ofProcesses = [...running.values()].flatMap(({ pid }) => [`/proc/${pid}/cmdline`, `/proc/${pid}/environ`]);
   const seen = [
-    ...platformFiles(layout).map(({ content }) => content),
+    ...deploymentPlatformFiles(layout).map(({ content }) => content),
     ...(await Promise.all(ofProcesses.map((file) => readFile(file, 'latin1')))),
   ].join();
-  for (const name of names) assert.ok(!seen.includes(await passwordOf(layout, name.replace('.password', ''))), name);
+  for (const name of names)
+    assert.ok(!seen.includes(await readProvisionedPassword(layout, name.replace('.password', ''))), name);
   return names.length;
 }

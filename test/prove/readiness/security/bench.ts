@@ -1,7 +1,7 @@
 // What the trials of the security probes share: probing a console, and saying what it must find.
 
 import assert from 'node:assert/strict';
-import { LIST_DATE } from '../../../../main/features/security/versions/known-holes.ts';
+import { VULNERABILITY_LIST_DATE } from '../../../../main/features/security/versions/known-holes.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { RequestOf } from '../../../../shared/contract/index.ts';
 import type { Finding, ProbeId, SecurityReport } from '../../../../shared/model/ready/security.ts';
@@ -17,7 +17,7 @@ export const SEEN: Finding[] = [];
 /** What is said of a version depends on the day. */
 export function clockOfList(): Clock {
   const clock = clockAhead();
-  clock.skip(Date.parse(LIST_DATE) - Date.now());
+  clock.skip(Date.parse(VULNERABILITY_LIST_DATE) - Date.now());
   return clock;
 }
 

@@ -2,8 +2,8 @@
 
 import { join } from 'node:path';
 import { openHistoryFile } from '../../../../main/features/recorder/history-file.ts';
-import { createRecording } from '../../../../main/features/recorder/recording.ts';
-import { writeFiles } from '../../../../main/features/monitoring/write-files.ts';
+import { createHistoryBatchWriter } from '../../../../main/features/recorder/recording.ts';
+import { writeMonitoringFiles } from '../../../../main/features/monitoring/write-files.ts';
 import { DAY_MS } from '../../../../main/features/scorecard/point.ts';
 import { freePorts } from '../../../../main/lab/servers/free-ports.ts';
 import { startPrometheus } from '../../../../main/lab/servers/monitoring.ts';
@@ -18,7 +18,7 @@ const READ_EVERY_MS = 5 * 60_000;
 /** Nobody can wait for a week, so the recorder's own writer is given its times. */
 function recordWeek(dataFolder: string, profileId: string): void {
   const file = openHistoryFile(join(dataFolder, 'history', 'history.db'));
-  const recording = createRecording(file, profileId);
+  const recording = createHistoryBatchWriter(file, profileId);
   for (let atMs = Date.now() - 7.1 * DAY_MS; atMs < Date.now(); atMs += READ_EVERY_MS)
     recording.add(atMs, 1000, [['redis.usedMemoryBytes', [['standalone', 1e6]]]]);
   recording.end();
@@ -77,7 +77,7 @@ export const trials: readonly Trial[] = [
       const metrics = await serveMetrics(on.app, on.host.paths.data, 0);
       lifetime.add(metrics.close);
       const folder = await servers.newFolder('files');
-      await writeFiles(folder, {
+      await writeMonitoringFiles(folder, {
         metrics: `127.0.0.1:${metrics.port}`,
         alertmanager: `127.0.0.1:${nobody}`,
         hasSecret: false,

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { openHistoryFile } from '../../../../main/features/recorder/history-file.ts';
-import { createRecording } from '../../../../main/features/recorder/recording.ts';
+import { createHistoryBatchWriter } from '../../../../main/features/recorder/recording.ts';
 import { firstState } from '../../../../main/kit/within-time.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { figuresOf, type Figures } from '../../../../shared/readings/recorded-figures.ts';
@@ -15,7 +15,7 @@ const QUARTER_MS = 900_000;
 /** Writes one reading for each quarter of an hour, from so many hours ago on. */
 export function recordPast({ host, profileId }: TestConsole, hoursAgo: number, readings: readonly Figures[]): void {
   const file = openHistoryFile(join(host.paths.data, 'history', 'history.db'));
-  const recording = createRecording(file, profileId);
+  const recording = createHistoryBatchWriter(file, profileId);
   const fromMs = Date.now() - hoursAgo * 4 * QUARTER_MS;
   for (const [step, figures] of readings.entries()) recording.add(fromMs + step * QUARTER_MS, 1000, figures);
   recording.end();
