@@ -25,12 +25,12 @@ import { createNotifier } from './alerting/notifications/notifier.ts';
 import { scannedSlots } from './fleet/scanned-slots.ts';
 import type { CreateRedisAccess } from './fleet/connections.ts';
 import { createFleet } from './fleet/fleet.ts';
-import type { Recall } from './fleet/history.ts';
-import { joinLabs } from './fleet/profiles/lab-profile.ts';
+import type { ChartHistoryLoader } from './fleet/history.ts';
+import { mergeLabProfileSources } from './fleet/profiles/lab-profile.ts';
 import { runActivityOf } from './fleet/profiles/profile-rules.ts';
 import { ImportFiles } from './kit/files/import-files.ts';
 import { createPasswordFiles } from './kit/files/password-files.ts';
-import { createRunEvents, writesBackup } from './fleet/run-events.ts';
+import { createRunEvents, isBackupBeingWritten } from './fleet/run-events.ts';
 import { operatorName, type Host } from './kit/host.ts';
 import type { Log } from './kit/log.ts';
 import { mapError } from './kit/handlers.ts';
@@ -46,7 +46,7 @@ import { createScratchTargets } from './scratch/scratch-targets.ts';
 import { createDamagedFiles } from './settings/stored-file.ts';
 import { createProfileStore } from './settings/profile-store.ts';
 import { createSettingsStore } from './settings/settings-store.ts';
-import { runWork } from './fleet/run-work.ts';
+import { topologyChangesByRuns } from './fleet/run-work.ts';
 
 export interface EngineOptions {
   readonly host: Host;
@@ -109,11 +109,11 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const alertRules = await createAlertRules(inSettings);
   const outlooks = new Map<string, readonly Outlook[]>();
   const lab = await createLabService({ paths, clock, lifetime, report });
-  const labs = joinLabs(lab, managedLab);
+  const labs = mergeLabProfileSources(lab, managedLab);
 
   let started: RunbookEngine | undefined; // the runs come after the fleet they act on
   const runs = (): RunsState => started?.runs.get().state ?? { runs: {} };
-  let recall: Recall = () => []; // so does the recorder
+  let recall: ChartHistoryLoader = () => []; // so does the recorder
   let troublesOf: Parameters<Engine['watchSchedules']>[0] = () => []; // so do the schedules
   let prometheusOf: () => string | null = () => null; // and where the company's Prometheus is
   const fleet = await createFleet({
@@ -140,8 +140,9 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
         createBackupCatalogue({ ...about, keyRing, dataFolder: paths.data, cacheFolder: paths.cache }),
     },
     lifetime: lifetime.child('fleet'), // sessions that open later end after the runs that use them all the same
-    isBackupRunning: (profileId) => writesBackup(runs(), profileId),
-    workOf: (profileId) => runWork(runs(), (runId) => started!.run(runId).get().state, profileId, clock.now()),
+    isBackupRunning: (profileId) => isBackupBeingWritten(runs(), profileId),
+    workOf: (profileId) =>
+      topologyChangesByRuns(runs(), (runId) => started!.run(runId).get().state, profileId, clock.now()),
     useOf: (profileId) => runActivityOf(Object.values(runs().runs), profileId),
     lockAfterMs: LOCK_AFTER_MS,
     onLockedAgain(profileId) {

@@ -11,8 +11,8 @@ import type { Language } from '../../shared/text.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
 import type { BackupKeyRing } from '../backup/keys/key-ring.ts';
 import type { Fleet } from '../fleet/fleet.ts';
-import type { Recall } from '../fleet/history.ts';
-import type { LabProfile } from '../fleet/profiles/lab-profile.ts';
+import type { ChartHistoryLoader } from '../fleet/history.ts';
+import type { LabProfileSource } from '../fleet/profiles/lab-profile.ts';
 import type { AnyContract, Handlers } from '../kit/handlers.ts';
 import type { Host } from '../kit/host.ts';
 import type { Log } from '../kit/log.ts';
@@ -71,7 +71,7 @@ export interface Engine {
   /** The board of a profile warns of schedules that fail; `troublesOf` knows them. */
   watchSchedules(troublesOf: (profile: Profile) => readonly ScheduleTrouble[]): void;
   /** Charts of a session begin with what was recorded before it. */
-  recallWith(recall: Recall): void;
+  recallWith(recall: ChartHistoryLoader): void;
   /** The board of a profile warns of what will be full soon. */
   setOutlook(profileId: string, outlook: readonly Outlook[]): void;
   /** This console, asked as a page asks it: for a feature that joins what others know. Not while a feature starts. */
@@ -81,7 +81,7 @@ export interface Engine {
 }
 
 /** A lab whose machines Marsad controls. main/app.ts hands it to the engine. */
-export interface ManagedLab extends LabProfile {
+export interface ManagedLab extends LabProfileSource {
   /** Null for a profile that is not this lab's, and while the lab does not run. */
   builtMs(profileId: string): number | null;
   /** Undefined where runbooks must ask a person to start and restart servers. */

@@ -19,13 +19,13 @@ export type ReadingOutcome<Reading> =
 /** How long an area in trouble is waited for. */
 const BRIEFLY_MS = 250;
 
-export interface AreaReader<Reading> {
+export interface FleetAreaReader<Reading> {
   read(deadlineMs: number, signal: AbortSignal): Promise<ReadingOutcome<Reading>>;
   /** The next `read` asks, however recent the last answer is. */
   expire(): void;
 }
 
-export interface AreaReaderOptions<Reading> {
+export interface FleetAreaReaderOptions<Reading> {
   readonly clock: Clock;
   /** 0: at every tick. */
   readonly periodMs: number;
@@ -33,7 +33,11 @@ export interface AreaReaderOptions<Reading> {
   readonly ask: (() => Promise<Reading>) | null;
 }
 
-export function areaReader<Reading>({ clock, periodMs, ask }: AreaReaderOptions<Reading>): AreaReader<Reading> {
+export function createFleetAreaReader<Reading>({
+  clock,
+  periodMs,
+  ask,
+}: FleetAreaReaderOptions<Reading>): FleetAreaReader<Reading> {
   let pending: Promise<ReadingOutcome<Reading>> | undefined;
   let dueMs = Number.NEGATIVE_INFINITY;
   let isTroubled = false;

@@ -11,7 +11,7 @@ import type { Tunnel } from '../connect/tunnel.ts';
 import type { KnownAddresses } from './profiles/known-servers.ts';
 import { loadSignIn, requireCompleteSignIn, type SignInSource } from './profiles/sign-ins.ts';
 
-export interface AccessOptions<Target> extends SignInSource {
+export interface DatabaseAccessOptions<Target> extends SignInSource {
   readonly target: Target;
   /** Servers that the seeds once led to, by id: asked when no seed answers. */
   readonly known?: Readonly<Record<string, string>>;
@@ -27,7 +27,7 @@ type CreateTunnel = (options: {
   readonly lifetime: Lifetime;
 }) => Tunnel;
 export type CreateRedisAccess = (
-  options: AccessOptions<RedisTarget> & { readonly sentinelPassword?: string },
+  options: DatabaseAccessOptions<RedisTarget> & { readonly sentinelPassword?: string },
 ) => RedisAccess;
 
 /** Each `load…` loads a driver. It is called only for a profile that needs that driver. Null: this console leaves such servers alone. */
@@ -36,7 +36,7 @@ export interface FleetFactories {
   readonly dataFolder?: string;
   loadTunnel(): Promise<CreateTunnel>;
   loadRedis(): Promise<CreateRedisAccess | null>;
-  loadMongo(): Promise<((options: AccessOptions<MongoTarget>) => MongoAccess) | null>;
+  loadMongo(): Promise<((options: DatabaseAccessOptions<MongoTarget>) => MongoAccess) | null>;
   createBackupCatalogue(options: {
     readonly profile: Profile;
     /** Of S3 stores, by id. */
@@ -60,7 +60,7 @@ export interface DatabaseAccesses {
 }
 
 /** Everything opened ends with `lifetime`. `known`: where to look when the profile's own seeds are silent. */
-export type OpenAccesses = (
+export type OpenDatabaseAccesses = (
   secrets: Secrets,
   lifetime: Lifetime,
   clock: Clock,
@@ -68,7 +68,7 @@ export type OpenAccesses = (
 ) => DatabaseAccesses;
 
 /** Loads the drivers that the profile needs, and the passwords that it takes from Kubernetes. */
-export async function loadAccesses(factories: FleetFactories, profile: Profile): Promise<OpenAccesses> {
+export async function loadDatabaseDrivers(factories: FleetFactories, profile: Profile): Promise<OpenDatabaseAccesses> {
   const { ssh, redis, mongo } = profile;
   const createTunnel = ssh && (await factories.loadTunnel());
   const createRedis = redis && (await factories.loadRedis());

@@ -9,9 +9,9 @@ import type { Host } from '../kit/host.ts';
 import type { ProfileStore } from '../settings/profile-store.ts';
 import type { SettingsStore } from '../settings/settings-store.ts';
 import type { FleetFactories } from './connections.ts';
-import type { LabProfile } from './profiles/lab-profile.ts';
+import type { LabProfileSource } from './profiles/lab-profile.ts';
 import type { RunActivity } from './profiles/profile-rules.ts';
-import type { RunWork } from './run-work.ts';
+import type { RunTopologyChanges } from './run-work.ts';
 import type { SessionOptions } from './session.ts';
 
 export interface FleetOptions extends Pick<SessionOptions, 'recall'> {
@@ -21,11 +21,11 @@ export interface FleetOptions extends Pick<SessionOptions, 'recall'> {
   readonly clock: Clock;
   readonly factories: FleetFactories;
   readonly lifetime: Lifetime;
-  readonly lab: LabProfile;
+  readonly lab: LabProfileSource;
   /** True while this console writes a backup of the profile. */
   readonly isBackupRunning: (profileId: string) => boolean;
   /** What runs are doing to its servers now. */
-  readonly workOf?: (profileId: string) => RunWork;
+  readonly workOf?: (profileId: string) => RunTopologyChanges;
   readonly useOf: (profileId: string) => RunActivity;
   /** How long production stays open for changes after the last run. */
   readonly lockAfterMs: number;

@@ -8,29 +8,29 @@ import type { Profile, Secrets } from '../../shared/model/profile.ts';
 import { isSame } from '../../shared/wire/same.ts';
 import type { Live } from '../kit/live.ts';
 import { wasCancelled } from '../../shared/wire/wire.ts';
-import { loadAccesses, type OpenAccesses } from './connections.ts';
+import { loadDatabaseDrivers, type OpenDatabaseAccesses } from './connections.ts';
 import type { FleetOptions } from './fleet-options.ts';
 import { createKnownServers, type KnownAddresses } from './profiles/known-servers.ts';
-import { isSameServers, startsReadOnly, withServersOf } from './profiles/profile-rules.ts';
+import { isSameServers, startsReadOnly, profileWithSessionServers } from './profiles/profile-rules.ts';
 import {
   createProfileSecrets,
   hasSecrets,
   mergeSecrets,
   missingSecretsError,
-  BACKUP_SECRETS,
-  withoutEmpty,
-  withoutServers,
-  withPasswordNeed,
+  BACKUP_SECRET_NAMES,
+  withoutEmptySecrets,
+  profileWithoutServers,
+  markRequiredPasswords,
 } from './profiles/profile-secrets.ts';
-import { membersIn, type MemberAddresses } from './profiles/profile-scopes.ts';
-import { createRenewals, type Renewals } from './profiles/renewals.ts';
+import { liveMemberAddresses, type MemberAddresses } from './profiles/profile-scopes.ts';
+import { createSessionRenewals, type SessionRenewals } from './profiles/renewals.ts';
 import { createSession, type Session } from './session.ts';
-import { createOfflineStores, type StoresReader } from './profiles/offline-stores.ts';
-import { testProfile } from './profiles/test-profile.ts';
+import { createOfflineBackupStores, type BackupStoresReader } from './profiles/offline-stores.ts';
+import { testProfileConnection } from './profiles/test-profile.ts';
 import { appError } from '../kit/app-error.ts';
-import { createAutoLock } from './profiles/auto-lock.ts';
+import { createIdleReadOnlyLock } from './profiles/auto-lock.ts';
 import { createProfileRows } from './profiles/profile-rows.ts';
-import { sessionBasics } from './profiles/session-basics.ts';
+import { commonSessionOptionsFactory } from './profiles/session-basics.ts';
 
 export interface Fleet {
   readonly profiles: Live<ProfilesState>;
@@ -52,7 +52,7 @@ export interface Fleet {
   /** For a worker, which has no keystore. */
   secretsOf(profileId: string): Promise<Secrets>;
   /** What the backup stores hold, also of a profile that is not connected. Throws `not_found`. */
-  storesOf(profileId: string): Promise<StoresReader>;
+  storesOf(profileId: string): Promise<BackupStoresReader>;
   /** Of a profile that is not connected: how it would begin. Throws `not_found`. */
   isReadOnly(profileId: string): boolean;
   /** Leaving read-only asks for the profile's name. Throws `bad_request` when it is not that. */
@@ -62,7 +62,7 @@ export interface Fleet {
    * they are never sent to servers they were not typed for.
    */
   saveProfile(profile: Profile, secrets: Secrets, keepSecrets: boolean, before?: Profile | null): Promise<Profile>;
-  readonly renewals: Renewals;
+  readonly renewals: SessionRenewals;
   /** `before`: as in {@link ProfileStore.save}. */
   removeProfile(profileId: string, before?: Profile): Promise<void>;
   /** Passwords that are not given come from the keystore, if the servers are the stored profile's. */
@@ -87,8 +87,8 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     readOnly: sessionOf(one.id)?.isReadOnly() ?? startsReadOnly(one),
     locksAtMs: autoLock.locksAtMs(one.id),
   }));
-  const autoLock = createAutoLock(options, rows);
-  const basicsOf = sessionBasics(options, find);
+  const autoLock = createIdleReadOnlyLock(options, rows);
+  const basicsOf = commonSessionOptionsFactory(options, find);
   let knownLab = lab.profiles();
   const ofLab = (profileId: string): Profile | undefined => lab.profiles().find(({ id }) => id === profileId);
 
@@ -108,12 +108,12 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     rows.refreshSoon();
   }
 
-  const storesAlone = createOfflineStores(lifetime, async (one, own) =>
+  const storesAlone = createOfflineBackupStores(lifetime, async (one, own) =>
     createSession({ ...basicsOf(one, await secrets.of(one), own), redis: null, mongo: null, onTick: () => {} }),
   );
 
   /** Connects nothing yet: whether the servers answer is what its readings tell. */
-  function open(one: Profile, known: Secrets, servers: KnownAddresses, openAccesses: OpenAccesses): Session {
+  function open(one: Profile, known: Secrets, servers: KnownAddresses, openAccesses: OpenDatabaseAccesses): Session {
     const own = lifetime.child(`session ${one.id}`);
     let members: MemberAddresses | undefined;
     try {
@@ -124,7 +124,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
         onTick(state) {
           showStatus(one.id, state);
           knownServers.note(one, state);
-          const now = Object.keys(known).length > 0 ? membersIn(state) : undefined;
+          const now = Object.keys(known).length > 0 ? liveMemberAddresses(state) : undefined;
           if (!isSame(members, now)) secrets.extend(one, one, (members = now)).catch(report);
         },
       });
@@ -150,7 +150,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   async function connect(profileId: string, given: Secrets): Promise<Session> {
     if (find(profileId) === undefined) await store.reload();
     const one = profile(profileId);
-    const typed = withoutEmpty(given);
+    const typed = withoutEmptySecrets(given);
     await secrets.confirmForWorker(one, typed);
     const known = mergeSecrets(await secrets.of(one), typed);
     const existing = connections.get(profileId);
@@ -160,9 +160,9 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     }
     await secrets.hold(one, known);
     // Without what opens encrypted sets, everything else can be seen and done.
-    const missing = (await secrets.missing(one)).filter((name) => !BACKUP_SECRETS.includes(name));
+    const missing = (await secrets.missing(one)).filter((name) => !BACKUP_SECRET_NAMES.includes(name));
     if (missing.length > 0) throw missingSecretsError(one, missing);
-    const [servers, accesses] = await Promise.all([knownServers.of(one), loadAccesses(factories, one)]);
+    const [servers, accesses] = await Promise.all([knownServers.of(one), loadDatabaseDrivers(factories, one)]);
     if (lifetime.ended) throw wasCancelled('profiles.connect');
     const session = sessionOf(profileId) ?? open(one, known, servers, accesses);
     await session.mongo?.ready;
@@ -193,7 +193,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     keepSecrets: boolean,
     before?: Profile | null,
   ): Promise<Profile> {
-    const changed = withPasswordNeed(saved, given);
+    const changed = markRequiredPasswords(saved, given);
     if (ofLab(changed.id)) {
       throw appError('conflict', 'fleet.running-labs-own-profile-cannot', {}, { retryable: false });
     }
@@ -240,14 +240,14 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   async function renew(profileId: string): Promise<void> {
     const [old, now] = [connections.get(profileId), find(profileId)];
     if (old === undefined || now === undefined || lifetime.ended) return;
-    const [servers, accesses] = await Promise.all([knownServers.of(now), loadAccesses(factories, now)]);
+    const [servers, accesses] = await Promise.all([knownServers.of(now), loadDatabaseDrivers(factories, now)]);
     const known = ofLab(profileId) ? old.secrets : await secrets.of(now);
     if (connections.get(profileId) !== old) return;
     const renewed = open(now, known, servers, accesses);
     setReadOnly(profileId, old.session.isReadOnly(), now.name);
     await Promise.all([renewed.mongo?.ready, old.lifetime.dispose()]);
   }
-  const renewals = createRenewals({ store, secrets, renew, report });
+  const renewals = createSessionRenewals({ store, secrets, renew, report });
 
   async function followLab(): Promise<void> {
     const before = knownLab;
@@ -266,7 +266,7 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
   function followStore(): void {
     for (const { session: opened } of connections.values()) {
       const stored = ofLab(opened.profile.id) ? undefined : store.get(opened.profile.id);
-      const now = stored && withServersOf(opened.profile, stored);
+      const now = stored && profileWithSessionServers(opened.profile, stored);
       if (now !== undefined && !isSame(now, opened.profile)) opened.rename(now);
     }
     rows.refreshSoon();
@@ -301,8 +301,8 @@ export async function createFleet(options: FleetOptions): Promise<Fleet> {
     renewals,
     removeProfile,
     async testProfile(one, given) {
-      await secrets.of(find(one.id) ?? withoutServers(one)); // a secret without a scope must not take that of a draft
-      return testProfile(factories, one, mergeSecrets(await secrets.of(one), given), clock);
+      await secrets.of(find(one.id) ?? profileWithoutServers(one)); // a secret without a scope must not take that of a draft
+      return testProfileConnection(factories, one, mergeSecrets(await secrets.of(one), given), clock);
     },
   };
 }

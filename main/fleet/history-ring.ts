@@ -17,22 +17,22 @@ export interface HistoryRing {
   readonly live: Live<HistoryState>;
   add(atMs: number, intervalMs: number, sample: HistorySample): void;
   /** Puts what was recorded earlier before the first point. A time in which nobody recorded is a gap. */
-  recall(past: readonly RecalledColumn[]): void;
+  recall(past: readonly RecordedHistoryColumn[]): void;
 }
 
 /** `values[n]` belongs to `fromMs + n × stepMs`. */
-export interface RecalledColumn extends HistoryColumn {
+export interface RecordedHistoryColumn extends HistoryColumn {
   readonly fromMs: number;
   readonly stepMs: number;
   readonly values: readonly (number | null)[];
 }
 
-export interface RingOptions {
+export interface HistoryRingOptions {
   readonly secondsPerPoint: number;
   readonly capacity: number;
 }
 
-export function createRing({ secondsPerPoint, capacity }: RingOptions): HistoryRing {
+export function createHistoryRing({ secondsPerPoint, capacity }: HistoryRingOptions): HistoryRing {
   const value = live<HistoryState>({ columns: [], points: {} }, HISTORY_TABLES);
   const spanMs = secondsPerPoint * 1000;
   let bucket = -1;

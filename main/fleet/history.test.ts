@@ -3,15 +3,15 @@ import assert from 'node:assert/strict';
 import { HISTORY_TABLES, type FleetState } from '../../shared/model/fleet.ts';
 import { apply } from '../../shared/wire/patch.ts';
 import { allRead, nodeId, redisFigures, redisReading, stateAfter } from '../../test/fixtures/fleet-rows.ts';
-import { createHistory } from './history.ts';
-import { createRing } from './history-ring.ts';
+import { createChartHistory } from './history.ts';
+import { createHistoryRing } from './history-ring.ts';
 
 const lag = [{ subject: 'a', figure: 'lagMs' }];
-const valuesOf = (ring: ReturnType<typeof createRing>): readonly (readonly (number | null)[])[] =>
+const valuesOf = (ring: ReturnType<typeof createHistoryRing>): readonly (readonly (number | null)[])[] =>
   Object.values(ring.live.get().state.points);
 
 test('a point is the mean of what was read in its span, at the start of the span', () => {
-  const ring = createRing({ secondsPerPoint: 5, capacity: 10 });
+  const ring = createHistoryRing({ secondsPerPoint: 5, capacity: 10 });
   for (const [atMs, value] of [
     [10_000, 1],
     [11_000, 2],
@@ -28,7 +28,7 @@ test('a point is the mean of what was read in its span, at the start of the span
 });
 
 test('no figure is null, never zero and never the last one', () => {
-  const ring = createRing({ secondsPerPoint: 1, capacity: 10 });
+  const ring = createHistoryRing({ secondsPerPoint: 1, capacity: 10 });
   ring.add(1000, 1000, { columns: lag, values: [4] });
   ring.add(2000, 1000, { columns: lag, values: [null] });
   assert.deepEqual(valuesOf(ring), [
@@ -38,7 +38,7 @@ test('no figure is null, never zero and never the last one', () => {
 });
 
 test('a time nobody watched is a gap; a tick that was merely late is none', () => {
-  const ring = createRing({ secondsPerPoint: 1, capacity: 100 });
+  const ring = createHistoryRing({ secondsPerPoint: 1, capacity: 100 });
   for (const atMs of [1000, 2000, 4100, 60_000]) ring.add(atMs, 1000, { columns: lag, values: [1] });
   assert.deepEqual(valuesOf(ring), [
     [1000, 1],
@@ -50,7 +50,7 @@ test('a time nobody watched is a gap; a tick that was merely late is none', () =
 });
 
 test('a ring holds its window and no more, and a tick costs one row', () => {
-  const ring = createRing({ secondsPerPoint: 1, capacity: 300 });
+  const ring = createHistoryRing({ secondsPerPoint: 1, capacity: 300 });
   const patches: unknown[] = [];
   let copy = ring.live.get().state;
   for (let n = 1; n <= 400; n += 1) {
@@ -66,7 +66,7 @@ test('a ring holds its window and no more, and a tick costs one row', () => {
 });
 
 test('a new column has no past; one that is gone stays while it has one', () => {
-  const ring = createRing({ secondsPerPoint: 1, capacity: 2 });
+  const ring = createHistoryRing({ secondsPerPoint: 1, capacity: 2 });
   const b = { subject: 'b', figure: 'lagMs' };
   ring.add(1000, 1000, { columns: lag, values: [1] });
   ring.add(2000, 1000, { columns: [...lag, b], values: [1, 2] });
@@ -90,14 +90,14 @@ test('a new column has no past; one that is gone stays while it has one', () => 
 });
 
 test('a clock that goes back does not rewrite the past', () => {
-  const ring = createRing({ secondsPerPoint: 1, capacity: 10 });
+  const ring = createHistoryRing({ secondsPerPoint: 1, capacity: 10 });
   ring.add(5000, 1000, { columns: lag, values: [5] });
   ring.add(3000, 1000, { columns: lag, values: [3] });
   assert.deepEqual(valuesOf(ring), [[5000, 5]]);
 });
 
 test('each chart has its columns in each window', () => {
-  const history = createHistory();
+  const history = createChartHistory();
   let state: FleetState = stateAfter(allRead());
   history.add(state);
   const reading = redisReading();
@@ -128,7 +128,7 @@ test('each chart has its columns in each window', () => {
 });
 
 test('a chart begins with what was recorded before the session, with a gap where nobody recorded', () => {
-  const ring = createRing({ secondsPerPoint: 5, capacity: 10 });
+  const ring = createHistoryRing({ secondsPerPoint: 5, capacity: 10 });
   ring.add(100_000, 1000, { columns: lag, values: [7] });
   ring.recall([
     { ...lag[0]!, fromMs: 40_000, stepMs: 5000, values: [1, 2, 3, 4, null, null, 6, null, null, null, null, null, 9] },

@@ -10,35 +10,38 @@ import {
   type HistoryWindow,
 } from '../../shared/model/fleet.ts';
 import type { Live } from '../kit/live.ts';
-import { createRing, type RecalledColumn, type HistorySample } from './history-ring.ts';
-import { AREAS } from './state.ts';
+import { createHistoryRing, type RecordedHistoryColumn, type HistorySample } from './history-ring.ts';
+import { FLEET_AREAS } from './state.ts';
 import { type Chart, CHARTS } from '../../shared/readings/reading.ts';
 
 /** Points of a whole window. */
 const CAPACITY: Readonly<Record<HistoryWindow, number>> = { '5m': 300, '30m': 360, '2h': 360 };
 const WINDOWS = Object.keys(HISTORY_WINDOWS) as HistoryWindow[];
 
-export interface History {
+export interface ChartHistory {
   add(state: FleetState): void;
   of(chart: Chart, window: HistoryWindow): Live<HistoryState>;
 }
 
 /** What was recorded of these figures since then, in about so many points. */
-export type RecallFigures = (
+export type LoadRecordedFigures = (
   columns: readonly HistoryColumn[],
   asked: { readonly chart: Chart; readonly fromMs: number; readonly toMs: number; readonly points: number },
-) => readonly RecalledColumn[];
+) => readonly RecordedHistoryColumn[];
 
-export type Recall = (profileId: string, ...asked: Parameters<RecallFigures>) => ReturnType<RecallFigures>;
+export type ChartHistoryLoader = (
+  profileId: string,
+  ...asked: Parameters<LoadRecordedFigures>
+) => ReturnType<LoadRecordedFigures>;
 
 /** `watched`: what every chart is handed out as, so that looking at it makes the session poll. */
-export function createHistory(
+export function createChartHistory(
   watched: (chart: Live<HistoryState>) => Live<HistoryState> = (chart) => chart,
-  recall: RecallFigures = () => [],
-): History {
+  recall: LoadRecordedFigures = () => [],
+): ChartHistory {
   const rings = CHARTS.flatMap((chart) =>
     WINDOWS.map((window) => {
-      const ring = createRing({ secondsPerPoint: HISTORY_WINDOWS[window], capacity: CAPACITY[window] });
+      const ring = createHistoryRing({ secondsPerPoint: HISTORY_WINDOWS[window], capacity: CAPACITY[window] });
       return { chart, window, ring, live: watched(ring.live) };
     }),
   );
@@ -80,7 +83,7 @@ export function createHistory(
 
 /** Mostly the servers are the same as in the sample before: then so are its columns, and nobody has to compare them. */
 function sampleOf(chart: Chart, state: FleetState, before?: HistorySample): HistorySample {
-  const plotted = AREAS.flatMap(({ charts }) => charts[chart]?.(state) ?? []);
+  const plotted = FLEET_AREAS.flatMap(({ charts }) => charts[chart]?.(state) ?? []);
   const isAsBefore =
     before?.columns.length === plotted.length &&
     plotted.every(([subject, figure], index) => {

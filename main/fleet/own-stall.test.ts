@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { AppError } from '../../shared/errors.ts';
 import { allRead, redisReading, stateAfter } from '../../test/fixtures/fleet-rows.ts';
 import { systemClock } from '../kit/system-clock.ts';
-import { stallFilter } from './own-stall.ts';
+import { createProcessStallFilter } from './own-stall.ts';
 
 const before = stateAfter(allRead());
 const failed = { kind: 'failed', error: new AppError('timeout', 'no answer') } as const;
@@ -11,7 +11,9 @@ const silent = { kind: 'read', reading: redisReading(3, { 4: { presence: 'down' 
 
 function filtered(stalledMs: number, ticks: number): { readonly kinds: string[]; readonly told: string[] } {
   const told: string[] = [];
-  const filter = stallFilter({ ...systemClock, stalledMs: () => stalledMs }, ({ title }) => told.push(title.key));
+  const filter = createProcessStallFilter({ ...systemClock, stalledMs: () => stalledMs }, ({ title }) =>
+    told.push(title.key),
+  );
   const readings = Array.from({ length: ticks }, () => filter(before, Date.now(), { redis: silent, mongo: failed }));
   return { kinds: readings.map(({ redis, mongo }) => `${redis.kind} ${mongo.kind}`), told };
 }

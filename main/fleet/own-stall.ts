@@ -18,7 +18,7 @@ const LONG_STALL_MS = 30_000;
 const LATE = { kind: 'late' } as const;
 
 /** Returns what is called with the readings of each tick. */
-export function stallFilter(clock: Clock, tell: (event: Omit<FleetEvent, 'id' | 'atMs'>) => void) {
+export function createProcessStallFilter(clock: Clock, tell: (event: Omit<FleetEvent, 'id' | 'atMs'>) => void) {
   let doubted = 0;
   let isReported = false;
   return (before: FleetState, startedMs: number, { redis, mongo }: Readings): Readings => {

@@ -36,7 +36,7 @@ export function createRunEvents({ sessionOf, areaOf }: RunEventsOptions): (run: 
 }
 
 /** True while a set of the profile is being written: what looks unfinished then is not left over. */
-export function writesBackup({ runs }: RunsState, profileId: string): boolean {
+export function isBackupBeingWritten({ runs }: RunsState, profileId: string): boolean {
   const isWriting = ({ runbookId, status }: RunSummary): boolean =>
     (runbookId === 'backup.take' || runbookId === 'backup.copy') && status === 'running';
   return Object.values(runs).some((run) => run.profileId === profileId && isWriting(run));

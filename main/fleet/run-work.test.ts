@@ -2,8 +2,8 @@ import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import type { PlannedChange, RunState, RunSummary } from '../../shared/model/run.ts';
 import { nodeId, redisReading, redisSummary, stateAfter, backupsView } from '../../test/fixtures/fleet-rows.ts';
-import { runWork } from './run-work.ts';
-import { withProblems } from './state.ts';
+import { topologyChangesByRuns } from './run-work.ts';
+import { withFleetProblems } from './state.ts';
 
 const NOW_MS = 1_790_000_000_000;
 
@@ -18,7 +18,7 @@ function workOf(run: Partial<RunSummary>, changes: readonly Partial<PlannedChang
     ...run,
   } as RunSummary;
   const state = { run: summary, plan: { changes } } as unknown as RunState;
-  return runWork({ runs: { r1: summary } }, () => state, 'shop', NOW_MS);
+  return topologyChangesByRuns({ runs: { r1: summary } }, () => state, 'shop', NOW_MS);
 }
 
 const MOVE = { slots: { nodeId: nodeId(1), now: [{ from: 10, to: 20 }], after: [{ from: 5, to: 20 }] } };
@@ -40,17 +40,20 @@ test('a run works at the slots that its plan moves, until it ends', () => {
 test('open slots are offered for repair only where no run is at work', () => {
   const open = [5, 700].map((slot) => ({ slot, kind: 'migrating', peer: nodeId(1) }) as const);
   const state = stateAfter({ redis: { kind: 'read', reading: redisReading(3, { 0: { open } }) } });
-  const { problems } = withProblems(state, { ...backupsView(), slotWork: workOf({}, [MOVE]).slots });
+  const { problems } = withFleetProblems(state, { ...backupsView(), slotWork: workOf({}, [MOVE]).slots });
   assert.equal(problems['redis.slots-moving/r1']?.runId, 'r1');
   assert.equal(problems['redis.slots-open']?.title.values?.['count'], 1);
-  const all = withProblems(state, { ...backupsView(), slotWork: workOf({ runbookId: 'redis.repair-slots' }).slots });
+  const all = withFleetProblems(state, {
+    ...backupsView(),
+    slotWork: workOf({ runbookId: 'redis.repair-slots' }).slots,
+  });
   assert.deepEqual(Object.keys(all.problems), ['redis.slots-moving/r1']);
 });
 
 test('a cluster that is being made is not offered to be made', () => {
   const reading = { ...redisReading(), summary: redisSummary({ slotsAssigned: 0 }) };
   const state = stateAfter({ redis: { kind: 'read', reading } });
-  const { problems } = withProblems(state, {
+  const { problems } = withFleetProblems(state, {
     ...backupsView(),
     slotWork: workOf({ runbookId: 'redis.create-cluster' }).slots,
   });

@@ -4,36 +4,36 @@
 import { isGoingOn, type RunState, type RunsState } from '../../shared/model/run.ts';
 import { hasSlot, SLOT_COUNT, slotsIn, toRanges, type SlotRange } from '../../shared/slots.ts';
 import { shippedIdOfRun } from '../../shared/runbook-id.ts';
-import { GONE_KEPT_MS } from './areas/rows.ts';
+import { REMOVED_SERVER_RETENTION_MS } from './areas/rows.ts';
 
-export interface RunWork {
+export interface RunTopologyChanges {
   /** Runs that move Redis slots now, and which. */
-  readonly slots: readonly SlotWork[];
+  readonly slots: readonly RunSlotMigration[];
   /** Ids of nodes that a run made leave their cluster. */
   readonly removed: readonly string[];
 }
 
-export interface SlotWork {
+export interface RunSlotMigration {
   readonly runId: string;
   readonly runbookId: string;
   readonly ranges: readonly SlotRange[];
 }
 
-export const NO_WORK: RunWork = { slots: [], removed: [] };
+export const NO_RUN_TOPOLOGY_CHANGES: RunTopologyChanges = { slots: [], removed: [] };
 
 /** They find out which slots need them. */
 const AT_ALL_SLOTS: ReadonlySet<string> = new Set(['redis.create-cluster', 'redis.repair-slots']);
 
 /** `stateOf`: asked only for runs whose end is not in doubt. */
-export function runWork(
+export function topologyChangesByRuns(
   { runs }: RunsState,
   stateOf: (runId: string) => RunState,
   profileId: string,
   nowMs: number,
-): RunWork {
+): RunTopologyChanges {
   const states = Object.values(runs)
     .filter((run) => run.profileId === profileId && !run.dryRun && run.status !== 'interrupted')
-    .filter(({ endedMs }) => endedMs === null || nowMs - endedMs < GONE_KEPT_MS)
+    .filter(({ endedMs }) => endedMs === null || nowMs - endedMs < REMOVED_SERVER_RETENTION_MS)
     .map(({ id }) => stateOf(id));
   return {
     slots: states.filter(({ run }) => isGoingOn(run.status)).flatMap(slotWork),
@@ -41,7 +41,7 @@ export function runWork(
   };
 }
 
-function slotWork({ run, plan }: RunState): SlotWork[] {
+function slotWork({ run, plan }: RunState): RunSlotMigration[] {
   const { id: runId, runbookId } = run;
   if (AT_ALL_SLOTS.has(shippedIdOfRun(run))) return [{ runId, runbookId, ranges: [{ from: 0, to: SLOT_COUNT - 1 }] }];
   const moved = plan.changes.flatMap(({ slots }) =>

@@ -18,16 +18,23 @@ import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import { unlessAborted } from '../kit/within-time.ts';
 import type { DatabaseAccesses } from './connections.ts';
-import { areaReader } from './area-reader.ts';
-import { eventsBetween, initialState, isLargeFleet, profileRow, joinReadings, withProblems } from './state.ts';
-import { readApps } from './areas/apps/read-apps.ts';
-import { withEvents } from './areas/event.ts';
-import { createHistory, type Recall } from './history.ts';
-import { stallFilter } from './own-stall.ts';
+import { createFleetAreaReader } from './area-reader.ts';
+import {
+  fleetEventsBetween,
+  initialFleetState,
+  isLargeFleet,
+  toFleetProfile,
+  applyPollToFleetState,
+  withFleetProblems,
+} from './state.ts';
+import { readAppServers } from './areas/apps/read-apps.ts';
+import { appendFleetEvents } from './areas/event.ts';
+import { createChartHistory, type ChartHistoryLoader } from './history.ts';
+import { createProcessStallFilter } from './own-stall.ts';
 import { createPoller } from './poller.ts';
 import { appError } from '../kit/app-error.ts';
 import type { ShardNumbers } from './areas/redis/shard-numbers.ts';
-import { NO_WORK, type RunWork } from './run-work.ts';
+import { NO_RUN_TOPOLOGY_CHANGES, type RunTopologyChanges } from './run-work.ts';
 import type { Chart } from '../../shared/readings/reading.ts';
 
 const COLLECTIONS_PERIOD_MS = 30_000;
@@ -101,9 +108,9 @@ export interface SessionOptions extends Omit<DatabaseAccesses, 'tunnel'> {
   /** What will be full soon. */
   readonly outlook?: () => readonly Outlook[];
   /** What was recorded before this session. */
-  readonly recall?: Recall;
+  readonly recall?: ChartHistoryLoader;
   /** What runs are doing to the servers now. */
-  readonly work?: () => RunWork;
+  readonly work?: () => RunTopologyChanges;
   /** True while a backup of this profile is being written by this console. */
   readonly isBackupRunning: () => boolean;
   /** How long it goes on reading when nobody watches any more. */
@@ -130,7 +137,7 @@ export function createSession(options: SessionOptions): Session {
   } = options;
   let profile = options.profile;
   const ended = new AbortController();
-  const fleet = live<FleetState>(initialState(profile, options.readOnly, intervalMs()), FLEET_TABLES);
+  const fleet = live<FleetState>(initialFleetState(profile, options.readOnly, intervalMs()), FLEET_TABLES);
   const backupSets = live<BackupsState>({ stores: {}, sets: {} }, BACKUPS_TABLES);
   let eventCount = 0;
   let onlookers = 0;
@@ -139,13 +146,14 @@ export function createSession(options: SessionOptions): Session {
   let waiting = 0;
   const paceMs = (): number => Math.max(intervalMs(), mongo !== null && waiting === 0 ? UNATTENDED_MS : 0);
 
-  const reader = <Reading>(ask: (() => Promise<Reading>) | null, periodMs = 0) => areaReader({ clock, periodMs, ask });
+  const reader = <Reading>(ask: (() => Promise<Reading>) | null, periodMs = 0) =>
+    createFleetAreaReader({ clock, periodMs, ask });
   const hasStore = profile.stores.length > 0;
   const { apps } = profile;
   const heartbeats = createBackupHeartbeatReader(backups, profile.id, clock);
   const readers = {
     heartbeat: reader(hasStore ? heartbeats.read : null, HEARTBEAT_PERIOD_MS),
-    apps: reader(apps === undefined ? null : () => readApps(apps, ended.signal)),
+    apps: reader(apps === undefined ? null : () => readAppServers(apps, ended.signal)),
     redis: reader(redis && (() => redis.read())),
     mongo: reader(mongo && (() => mongo.read())),
     collections: reader(
@@ -166,9 +174,9 @@ export function createSession(options: SessionOptions): Session {
     eventCount += 1;
     const atMs = clock.now();
     const whole: FleetEvent = { ...event, id: `${atMs}-own-${eventCount}`, atMs };
-    fleet.update((state) => ({ ...state, events: withEvents(state.events, [whole]) }));
+    fleet.update((state) => ({ ...state, events: appendFleetEvents(state.events, [whole]) }));
   };
-  const withoutOwnStall = stallFilter(clock, addEvent);
+  const withoutOwnStall = createProcessStallFilter(clock, addEvent);
 
   async function tick(signal: AbortSignal): Promise<void> {
     // While somebody unlocks a password manager, no server has been asked, so none is late.
@@ -192,8 +200,8 @@ export function createSession(options: SessionOptions): Session {
     if (ofBackups.kind === 'read') backupSets.update(() => (sets = ofBackups.reading));
     if (ofOplog.kind === 'read') oplog = ofOplog.reading;
     if (ofHeartbeat.kind === 'read') heartbeat = ofHeartbeat.reading;
-    const work = options.work?.() ?? NO_WORK;
-    const read = joinReadings(before, {
+    const work = options.work?.() ?? NO_RUN_TOPOLOGY_CHANGES;
+    const read = applyPollToFleetState(before, {
       startedMs,
       endedMs: clock.now(),
       intervalMs: paceMs(),
@@ -221,11 +229,11 @@ export function createSession(options: SessionOptions): Session {
       outlook: options.outlook?.() ?? [],
       slotWork: work.slots,
     };
-    const after = withProblems(read, known);
+    const after = withFleetProblems(read, known);
     fleet.update((now) => ({
       ...after,
       profile: now.profile,
-      events: withEvents(now.events, eventsBetween(before, after)),
+      events: appendFleetEvents(now.events, fleetEventsBetween(before, after)),
     }));
     const reported = fleet.get().state;
     if (isLarge) await clock.sleep(DRAWING_MS, signal).catch(() => undefined);
@@ -264,7 +272,7 @@ export function createSession(options: SessionOptions): Session {
     return () => void clock.sleep(COLLECTIONS_PERIOD_MS, ended.signal).then(leave, leave);
   }
   const watched = <State>(value: Live<State>): Live<State> => whileWatched(value, holdAWhile);
-  const history = createHistory(watched, (...asked) => options.recall?.(profile.id, ...asked) ?? []);
+  const history = createChartHistory(watched, (...asked) => options.recall?.(profile.id, ...asked) ?? []);
 
   return {
     get profile() {
@@ -296,13 +304,13 @@ export function createSession(options: SessionOptions): Session {
       heartbeats.expire();
     },
     isReadOnly: () => fleet.get().state.profile.readOnly,
-    setReadOnly: (readOnly) => fleet.update((state) => ({ ...state, profile: profileRow(profile, readOnly) })),
+    setReadOnly: (readOnly) => fleet.update((state) => ({ ...state, profile: toFleetProfile(profile, readOnly) })),
     rename(renamed) {
       const becomesProduction = renamed.environment === 'production' && profile.environment !== 'production';
       profile = renamed;
       fleet.update((state) => ({
         ...state,
-        profile: profileRow(renamed, state.profile.readOnly || becomesProduction),
+        profile: toFleetProfile(renamed, state.profile.readOnly || becomesProduction),
       }));
     },
     startQuickly: () => void (isQuickStart = true),
@@ -333,7 +341,7 @@ function nextReading(fleet: Live<FleetState>, hold: () => () => void, ended: Abo
 // Gives the Redis of a connection with its nodes as the board shows them. Where nobody has looked yet, it reads them now.
 
 /** Throws `not_found` where the connection has no Redis. */
-export async function knownRedis(
+export async function requireRedisWithState(
   session: Session,
 ): Promise<{ readonly redis: RedisAccess; readonly fleet: FleetState }> {
   const { redis } = session;

@@ -21,8 +21,8 @@ import {
 import { standingOf } from '../../shared/model/mongo.ts';
 import { appError } from '../kit/app-error.ts';
 import type { RedisReading } from '../redis/redis-access.ts';
-import { eventsBetween, initialState, withProblems } from './state.ts';
-import { GONE_KEPT_MS } from './areas/rows.ts';
+import { fleetEventsBetween, initialFleetState, withFleetProblems } from './state.ts';
+import { REMOVED_SERVER_RETENTION_MS } from './areas/rows.ts';
 
 const unreachable = {
   kind: 'failed',
@@ -30,7 +30,11 @@ const unreachable = {
 } as const;
 
 test('nothing is claimed before the first reading', () => {
-  const state = initialState({ id: 'x', name: 'X', environment: 'lab', colour: '#000000', stores: [] }, false, 1000);
+  const state = initialFleetState(
+    { id: 'x', name: 'X', environment: 'lab', colour: '#000000', stores: [] },
+    false,
+    1000,
+  );
   assert.equal(state.clock.tick, 0);
   assert.deepEqual([state.redis, state.mongo, state.backups], [null, null, null]);
 });
@@ -40,7 +44,7 @@ test('a mongos is named, and is no emergency', () => {
     kind: 'failed',
     error: appError('unsupported', 'mongo.mongodb-at-mongos-router-sharded', { host: 'a:1' }),
   } as const;
-  const { problems } = withProblems(stateAfter({ ...allRead(), mongo }), backupsView());
+  const { problems } = withFleetProblems(stateAfter({ ...allRead(), mongo }), backupsView());
   const found = Object.values(problems).filter(({ area }) => area === 'mongo');
   assert.deepEqual(
     found.map(({ id, health, runbook }) => [id, health, runbook]),
@@ -78,7 +82,10 @@ test('a node that vanishes stays as gone, with when it was last seen, for a day'
   assert.equal(second.redisNodes[nodeId(5)]?.health, 'unknown');
   assert.deepEqual(second.redisNodes[nodeId(5)]?.ranges, []);
   assert.equal(second.redisNodes[nodeId(5)]?.lastSeenMs, first.clock.atMs);
-  const nextDay = stateAfter({ ...allRead(reading), startedMs: first.clock.atMs + GONE_KEPT_MS + 1 }, second);
+  const nextDay = stateAfter(
+    { ...allRead(reading), startedMs: first.clock.atMs + REMOVED_SERVER_RETENTION_MS + 1 },
+    second,
+  );
   assert.equal(nextDay.redisNodes[nodeId(5)], undefined);
 });
 
@@ -89,7 +96,7 @@ test('the made-up id of a node that is being met neither joins nor leaves', () =
   const second = stateAfter(allRead({ ...reading, nodes: { ...reading.nodes, met } }), first);
   const third = stateAfter(allRead(), second);
   assert.equal(third.redisNodes['met'], undefined);
-  assert.deepEqual([...eventsBetween(first, second), ...eventsBetween(second, third)], []);
+  assert.deepEqual([...fleetEventsBetween(first, second), ...fleetEventsBetween(second, third)], []);
 });
 
 test('who left on purpose does not count', () => {
@@ -97,7 +104,7 @@ test('who left on purpose does not count', () => {
   const { [memberKey(2)]: _, ...left } = members;
   const state = stateAfter(allRead(redisReading(), { ...others, members: left }), stateAfter(allRead()));
   assert.equal(state.mongoMembers[memberKey(2)]?.health, 'unknown');
-  assert.equal(withProblems(state, backupsView()).mongo?.health, 'healthy');
+  assert.equal(withFleetProblems(state, backupsView()).mongo?.health, 'healthy');
 });
 
 test('an area that cannot be read keeps its rows as unread, loses its figures and says why since when', () => {
@@ -212,7 +219,7 @@ function frameBytes(primaries: number): { tick: number; snapshot: number; everyt
     id: 7,
     rev: 4711,
     patch: diff(
-      initialState({ id: 'x', name: 'X', environment: 'lab', colour: '#000000', stores: [] }, false, 1000),
+      initialFleetState({ id: 'x', name: 'X', environment: 'lab', colour: '#000000', stores: [] }, false, 1000),
       second,
       FLEET_TABLES,
     ),

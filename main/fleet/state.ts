@@ -9,23 +9,23 @@ import { roundedAge, text, type Wording } from '../../shared/text.ts';
 import { rowsIn } from '../../shared/wire/table.ts';
 import { appError, errorWords, type ErrorSentence } from '../kit/app-error.ts';
 import type { FleetArea, PollTick } from './areas/area.ts';
-import { appProblems } from './areas/apps/problems.ts';
-import { BACKUPS } from './areas/backups/backups.ts';
-import { event } from './areas/event.ts';
-import { finding, type BackupsView, type ProblemFinding, type ProblemRule } from './areas/finding.ts';
+import { appServerProblems } from './areas/apps/problems.ts';
+import { BACKUPS_FLEET_AREA } from './areas/backups/backups.ts';
+import { createFleetEvent } from './areas/event.ts';
+import { problemFinding, type BackupProblemContext, type ProblemFinding, type ProblemRule } from './areas/finding.ts';
 import { REMEDY_RUNBOOKS } from './areas/remedies.ts';
-import { ownRuleProblems } from './areas/own-rules.ts';
-import { MONGO } from './areas/mongo/mongo.ts';
-import { notInitiatedProblem } from './areas/mongo/service-problems.ts';
-import { REDIS } from './areas/redis/redis.ts';
+import { customAlertRuleProblems } from './areas/own-rules.ts';
+import { MONGO_FLEET_AREA } from './areas/mongo/mongo.ts';
+import { replSetNotInitiatedProblem } from './areas/mongo/service-problems.ts';
+import { REDIS_FLEET_AREA } from './areas/redis/redis.ts';
 import type { ReadingOutcome } from './area-reader.ts';
 import { formatAddress } from '../../shared/address.ts';
 
-export const AREAS: readonly FleetArea[] = [REDIS, MONGO, BACKUPS];
+export const FLEET_AREAS: readonly FleetArea[] = [REDIS_FLEET_AREA, MONGO_FLEET_AREA, BACKUPS_FLEET_AREA];
 
-export function initialState(profile: Profile, readOnly: boolean, intervalMs: number): FleetState {
+export function initialFleetState(profile: Profile, readOnly: boolean, intervalMs: number): FleetState {
   return {
-    profile: profileRow(profile, readOnly),
+    profile: toFleetProfile(profile, readOnly),
     clock: { tick: 0, atMs: 0, intervalMs, tookMs: 0 },
     redis: null,
     mongo: null,
@@ -49,14 +49,14 @@ export function isLargeFleet({ redisNodes }: FleetState): boolean {
   return rowsIn(redisNodes).length >= MANY_SERVERS;
 }
 
-export function profileRow({ id, name, environment, colour }: Profile, readOnly: boolean): FleetProfile {
+export function toFleetProfile({ id, name, environment, colour }: Profile, readOnly: boolean): FleetProfile {
   return { id, name, environment, colour, readOnly };
 }
 
 /** Problems and events are not touched here; they are found by comparing what this returns. */
-export function joinReadings(before: FleetState, tick: PollTick): FleetState {
+export function applyPollToFleetState(before: FleetState, tick: PollTick): FleetState {
   const { startedMs, endedMs: atMs, intervalMs } = tick;
-  const trouble = AREAS.map(({ name, part }) => {
+  const trouble = FLEET_AREAS.map(({ name, part }) => {
     const isFirstAnswerLate = tick[part].kind === 'late' && before[part] === null && before.trouble[name] === null;
     const outcome = isFirstAnswerLate ? NO_ANSWER_YET : tick[part];
     return [name, troubleAfter(before.trouble[name], outcome, atMs)];
@@ -68,7 +68,7 @@ export function joinReadings(before: FleetState, tick: PollTick): FleetState {
     ...(tick.apps?.kind === 'read' && {
       appServers: Object.fromEntries(tick.apps.reading.map((app) => [app.name, app])),
     }),
-    ...AREAS.reduce<Partial<FleetState>>((parts, area) => ({ ...parts, ...area.join(before, tick) }), {}),
+    ...FLEET_AREAS.reduce<Partial<FleetState>>((parts, area) => ({ ...parts, ...area.join(before, tick) }), {}),
   };
 }
 
@@ -90,17 +90,17 @@ function troubleAfter(before: AreaTrouble | null, outcome: ReadingOutcome<unknow
 }
 
 /** The state with its problems, each with since when it stands, and every area's health no better than the worst of them. */
-export function withProblems(state: FleetState, known: BackupsView): FleetState {
+export function withFleetProblems(state: FleetState, known: BackupProblemContext): FleetState {
   const { atMs: nowMs } = state.clock;
   const before = state.problems;
   const view = { ...known, state, nowMs, wasProblem: (id: string) => Object.hasOwn(before, id) };
-  const readable = AREAS.filter(({ name }) => state.trouble[name] === null);
+  const readable = FLEET_AREAS.filter(({ name }) => state.trouble[name] === null);
   const rules = [
     unreachableProblems,
     scheduleProblems,
-    ownRuleProblems,
+    customAlertRuleProblems,
     outlookProblems,
-    appProblems,
+    appServerProblems,
     ...readable.flatMap((area) => area.problems),
   ];
   const problems: Record<string, Problem> = {};
@@ -108,7 +108,7 @@ export function withProblems(state: FleetState, known: BackupsView): FleetState 
     problems[found.id] = { ...found, sinceMs: before[found.id]?.sinceMs ?? nowMs };
   for (const [id, stood] of Object.entries(before))
     if (!(id in problems) && isUnanswered(id, state)) problems[id] = stood;
-  const summaries = AREAS.flatMap(({ name, part }) => {
+  const summaries = FLEET_AREAS.flatMap(({ name, part }) => {
     const summary = state[part];
     const own = Object.values(problems).filter(({ area }) => area === name);
     return summary === null
@@ -156,25 +156,25 @@ const OF_SIGN_IN = /^(?:sign-in\.|kubernetes\.(?:plugin-|no-plugin|not-signed-in
 
 /** Nothing else is judged in an area that cannot be read at all. */
 const unreachableProblems: ProblemRule = ({ state }) =>
-  AREAS.flatMap(({ name }): ProblemFinding[] => {
+  FLEET_AREAS.flatMap(({ name }): ProblemFinding[] => {
     const trouble = state.trouble[name];
     if (trouble === null) return [];
-    const notInitiated = notInitiatedProblem(trouble);
+    const notInitiated = replSetNotInitiatedProblem(trouble);
     if (notInitiated !== null) return [notInitiated];
     const { code, hint } = trouble;
     const cause = hint !== null ? 'hinted' : ADVISED.includes(code) ? code : 'other';
     const values = saidInside(trouble);
     if (trouble.text?.key === 'redis.script')
       return [
-        finding('critical', 'redis.unreachable', {
+        problemFinding('critical', 'redis.unreachable', {
           cause,
           values,
           runbook: { id: 'redis.kill-script', parameters: {} },
         }),
       ];
     const key = trouble.text?.key ?? '';
-    if (isRouter(trouble)) return [finding('unknown', 'mongo.router', { values })];
-    const whole = finding('critical', `${name}.unreachable`, { cause, values });
+    if (isRouter(trouble)) return [problemFinding('unknown', 'mongo.router', { values })];
+    const whole = problemFinding('critical', `${name}.unreachable`, { cause, values });
     if (name === 'backup' || (code !== 'denied' && !NOT_OF_SERVERS.test(key))) return [whole];
     // Nothing says that the servers are down, so the way out of a total failure would mislead.
     const { runbook: _, ...found } = whole;
@@ -188,22 +188,25 @@ const unreachableProblems: ProblemRule = ({ state }) =>
 const scheduleProblems: ProblemRule = ({ schedules = [] }) =>
   schedules.map(({ id: subject, name, refusal, error }) => {
     if (refusal !== null)
-      return finding('attention', 'schedule.refused', { subject, cause: refusal, values: { name } });
-    if (error === null) return finding('attention', 'schedule.failed', { subject, cause: 'unsaid', values: { name } });
+      return problemFinding('attention', 'schedule.refused', { subject, cause: refusal, values: { name } });
+    if (error === null)
+      return problemFinding('attention', 'schedule.failed', { subject, cause: 'unsaid', values: { name } });
     const values = { name, ...saidInside(error) };
-    return finding('attention', 'schedule.failed', { subject, cause: 'said', values });
+    return problemFinding('attention', 'schedule.failed', { subject, cause: 'said', values });
   });
 
 /** What happened between two consecutive states. Nothing is news before there was something to compare with. */
-export function eventsBetween(before: FleetState, after: FleetState): FleetEvent[] {
-  const unreachable = AREAS.flatMap(({ name }) => {
+export function fleetEventsBetween(before: FleetState, after: FleetState): FleetEvent[] {
+  const unreachable = FLEET_AREAS.flatMap(({ name }) => {
     const trouble = after.trouble[name];
     if (trouble === null || before.trouble[name] !== null || before.clock.tick === 0) return [];
     return [
-      event(after.clock.atMs, 'critical', `${name}.unreachable`, 'all', { message: saidInside(trouble).message }),
+      createFleetEvent(after.clock.atMs, 'critical', `${name}.unreachable`, 'all', {
+        message: saidInside(trouble).message,
+      }),
     ];
   });
-  const comparable = AREAS.filter(
+  const comparable = FLEET_AREAS.filter(
     ({ name, part }) => before[part] !== null && after[part] !== null && after.trouble[name] === null,
   );
   return [...unreachable, ...comparable.flatMap((area) => area.events(before, after))];
@@ -224,6 +227,9 @@ const outlookProblems: ProblemRule = ({ state, outlook = [], nowMs, wasProblem }
     const mostMs = wasProblem(`${about}/${subject}`) ? STILL_MS : DAY_MS;
     if (server?.presence !== 'live' || leftMs <= 0 || leftMs > mostMs) return [];
     return [
-      finding('attention', about, { subject, values: { server: formatAddress(server), leftMs: roundedAge(leftMs) } }),
+      problemFinding('attention', about, {
+        subject,
+        values: { server: formatAddress(server), leftMs: roundedAge(leftMs) },
+      }),
     ];
   });

@@ -4,7 +4,7 @@
 import type { Clock } from '../../shared/clock.ts';
 import type { LabState } from '../../shared/contract/app.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
-import type { LabProfile } from '../fleet/profiles/lab-profile.ts';
+import type { LabProfileSource } from '../fleet/profiles/lab-profile.ts';
 import type { HostPaths } from '../kit/host.ts';
 import { labProfilesOf, labSecretsOf, labStatus, setLabLoad, startLabLogin, startLabSentinel } from './lab.ts';
 import { live, type Live } from '../kit/live.ts';
@@ -34,7 +34,7 @@ export async function createLabService({
   clock,
   lifetime,
   report,
-}: LabServiceOptions): Promise<LabService & LabProfile> {
+}: LabServiceOptions): Promise<LabService & LabProfileSource> {
   let [profiles, secrets] = await Promise.all([labProfilesOf(paths), labSecretsOf(paths)]);
   const state = live<LabState>({ lab: await labStatus(paths) }, []);
   const listeners = new Set<() => void>();

@@ -5,7 +5,7 @@ import type { Problem } from '../../shared/model/health.ts';
 import { readBackupHeartbeat } from '../backup/continuous/heartbeat.ts';
 import { readOplogBackupStatus } from '../backup/read-coverage.ts';
 import { toRunError } from '../runbook/step-context.ts';
-import { initialState, joinReadings, withProblems } from '../fleet/state.ts';
+import { initialFleetState, applyPollToFleetState, withFleetProblems } from '../fleet/state.ts';
 import { appsReading, redisReading, mongoReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { bounded, words, type ReadingDefinition, type ReadingValue } from './reading.ts';
@@ -31,7 +31,7 @@ async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
     outcome(profile.apps === undefined ? null : () => appsReading(context)),
     outcome(hasStore ? () => readBackupHeartbeat(context.backups, profile.id) : null),
   ]);
-  const state = joinReadings(initialState(profile, true, 1000), {
+  const state = applyPollToFleetState(initialFleetState(profile, true, 1000), {
     startedMs,
     endedMs: clock.now(),
     intervalMs: 1000,
@@ -42,7 +42,7 @@ async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
     collections: { kind: 'same' },
     backupRunning: false,
   });
-  const found = withProblems(state, {
+  const found = withFleetProblems(state, {
     backups: backups.kind === 'read' ? backups.reading : null,
     oplog: oplog.kind === 'read' ? oplog.reading : null,
     heartbeat: heartbeat.kind === 'read' ? heartbeat.reading : null,

@@ -1,7 +1,7 @@
 // One reading of the servers for all steps that look at the same moment: checks read together ask once.
 
 import type { AppServer, AppsTarget } from '../../shared/model/app-tier.ts';
-import { readApps } from '../fleet/areas/apps/read-apps.ts';
+import { readAppServers } from '../fleet/areas/apps/read-apps.ts';
 import type { MongoAccess, MongoReading } from '../mongo/mongo-access.ts';
 import type { RedisAccess, RedisReading } from '../redis/redis-access.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
@@ -43,7 +43,7 @@ export function mongoReading(context: RunbookContext): Promise<MongoReading> {
 }
 
 export function appsReading(context: RunbookContext): Promise<readonly AppServer[]> {
-  return readOnce(appsReadings, context, () => readApps(appsOf(context), context.signal));
+  return readOnce(appsReadings, context, () => readAppServers(appsOf(context), context.signal));
 }
 
 function readOnce<T>(

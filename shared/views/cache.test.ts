@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { initialState } from '../../main/fleet/state.ts';
+import { initialFleetState } from '../../main/fleet/state.ts';
 import {
   allRead,
   nodeId,
@@ -61,7 +61,7 @@ test('where one node has no memory limit, there is no limit of the whole', () =>
 });
 
 test('before anything is read there is no figure', () => {
-  const { cluster, servers } = cacheView(initialState(TEST_PROFILE, false, 1000));
+  const { cluster, servers } = cacheView(initialFleetState(TEST_PROFILE, false, 1000));
   assert.deepEqual([cluster.read, cluster.all, cluster.keys, servers.length], [0, 0, null, 0]);
   assert.equal(words(cacheFacts(cluster)[0]!.missing!), 'no node can be read');
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { initialState, withProblems } from '../../main/fleet/state.ts';
+import { initialFleetState, withFleetProblems } from '../../main/fleet/state.ts';
 import {
   allRead,
   backupsView,
@@ -79,7 +79,10 @@ test('the health of a node is its presence first', () => {
 });
 
 test('problems are counted in a sentence and at their area', () => {
-  const state = withProblems(stateAfter(allRead(redisReading(3, { 3: { replicationLink: 'down' } }))), backupsView());
+  const state = withFleetProblems(
+    stateAfter(allRead(redisReading(3, { 3: { replicationLink: 'down' } }))),
+    backupsView(),
+  );
   const summary = fleetSummary(state).map(words);
   assert.match(summary.join(' '), /^\d things? needs? attention\. Everything else is as it should be\.$/);
   const { name, health, word } = areaView(state, 'redis');
@@ -94,6 +97,6 @@ test('a lab without a backup raises no problem, but its backups are not called h
 });
 
 test('before anything is read there is no area', () => {
-  const empty = initialState(TEST_PROFILE, false, 1000);
+  const empty = initialFleetState(TEST_PROFILE, false, 1000);
   assert.deepEqual([areaView(empty, 'redis').health, redisFacts(empty).figures[0]?.value], [null, null]);
 });

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { initialState } from '../../main/fleet/state.ts';
+import { initialFleetState } from '../../main/fleet/state.ts';
 import {
   allRead,
   memberKey,
@@ -77,5 +77,8 @@ test('the largest lag stands in the summary', () => {
   const delayed = { ...rows, [memberKey(1)]: mongoFigures({ lagMs: 3_600_200 }) };
   const late = lagSummary(lagView(stateAfter(allRead(undefined, { ...set, figures: delayed }))));
   assert.doesNotMatch(words(late), /above the/);
-  assert.equal(words(lagSummary(lagView(initialState(TEST_PROFILE, false, 1000)))), 'No replica has a lag to show.');
+  assert.equal(
+    words(lagSummary(lagView(initialFleetState(TEST_PROFILE, false, 1000)))),
+    'No replica has a lag to show.',
+  );
 });

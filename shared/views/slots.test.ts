@@ -1,6 +1,6 @@
 import { deepEqual, equal } from 'node:assert/strict';
 import { test } from 'node:test';
-import { initialState } from '../../main/fleet/state.ts';
+import { initialFleetState } from '../../main/fleet/state.ts';
 import {
   allRead,
   nodeId,
@@ -95,6 +95,6 @@ test('what nobody owns has a row of its own, and what is moved is counted', () =
 });
 
 test('before anything is read there is no shard', () => {
-  const empty = initialState(TEST_PROFILE, false, 1000);
+  const empty = initialFleetState(TEST_PROFILE, false, 1000);
   deepEqual([slotsView(empty).shards, ownerRows(empty).length], [[], 1]);
 });

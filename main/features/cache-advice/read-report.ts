@@ -6,7 +6,7 @@ import type { CacheReport, CacheServer, FamilyUse } from '../../../shared/contra
 import { spanOf, type UseCell } from '../../../shared/readings/expiry-outlook.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import { holdsKeys, type RedisNode } from '../../../shared/model/redis.ts';
-import { knownRedis, type Session } from '../../fleet/session.ts';
+import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { coarseFamilyOf, familyOf } from '../../redis/keys/key-family.ts';
 import { KeyTally } from '../../redis/keys/key-tally.ts';
@@ -48,7 +48,7 @@ export async function readCacheReport(
     signal,
   );
   const infos = asked.answered.map(({ node, server, replies: [info] }) => serverOf(node, server, String(info)));
-  const { redis, fleet } = await knownRedis(session);
+  const { redis, fleet } = await requireRedisWithState(session);
   const primaries = asked.answered.map(({ node }) => node).filter(holdsKeys);
   const endsMs = performance.now() + LONGEST_MS;
   const share = Math.ceil((isBrief ? BRIEF_KEYS : MAX_KEYS) / Math.max(1, primaries.length));

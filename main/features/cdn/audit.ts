@@ -4,7 +4,7 @@ import { ruleOf, type AuditedAddress } from '../../../shared/model/ready/cdn.ts'
 import type { SiteTarget } from '../../../shared/model/ready/site.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
 import { isTimeout, httpFailureReason, sendHttp, type HttpResponse } from '../../connect/http.ts';
-import { isOnSite } from '../../fleet/profiles/site-of.ts';
+import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { USER_AGENTS } from '../../kit/user-agents.ts';
 import { evaluateCacheHeaders } from './judge.ts';
@@ -46,7 +46,7 @@ async function auditOne(site: SiteTarget, address: string, signal: AbortSignal):
     if (!('status' in answer)) return unknown(answer);
     const { status, redirect: next } = answer;
     if (next !== null) {
-      if (!isOnSite(site, next)) return unknown(words('why.leaves', { origin: next.origin }));
+      if (!isUrlOnSite(site, next)) return unknown(words('why.leaves', { origin: next.origin }));
       if ((redirects += 1) > MAX_REDIRECTS) return unknown(words('why.circles'));
       [url, answers] = [next, []];
     } else if (status === 200) answers.push(toHeaders(answer));

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { CdnAudit, tallyOf } from '../../../shared/model/ready/cdn.ts';
-import { siteOf } from '../../fleet/profiles/site-of.ts';
+import { requireProfileSite } from '../../fleet/profiles/site-of.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
 
@@ -24,7 +24,7 @@ export async function readLatestCdnAudit(engine: Engine, profileId: string): Pro
 
 export async function runAndSaveCdnAudit(engine: Engine, profileId: string, signal: AbortSignal): Promise<CdnAudit> {
   const [{ auditCdnUrls }, { readAccessLog }] = await Promise.all([import('./audit.ts'), import('./access-log.ts')]);
-  const site = siteOf(engine.fleet.profile(profileId));
+  const site = requireProfileSite(engine.fleet.profile(profileId));
   const addresses = await auditCdnUrls(site, signal);
   // Read last: the audit's own lines show whether the log names user agents.
   const log = site.accessLog === undefined ? null : await readAccessLog(site.accessLog);

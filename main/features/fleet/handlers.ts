@@ -9,7 +9,7 @@ import { profileChangeToApprove } from '../../approvals/profile-change.ts';
 import { requireUnchanged } from '../../settings/profile-store.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { requireConsentToRelaxRules } from './loosening.ts';
-import { hasSameSeeds, refuseLoginInEndpoints } from '../../fleet/profiles/profile-rules.ts';
+import { hasSameSeeds, rejectCredentialsInS3Urls } from '../../fleet/profiles/profile-rules.ts';
 
 export function fleetHandlers({
   fleet,
@@ -28,7 +28,7 @@ export function fleetHandlers({
     'profiles.save': async ({ profile, secrets, keepSecrets, consent, madeFrom }) => {
       const before = await fleet.newestProfile(profile.id);
       requireUnchanged(before, madeFrom);
-      refuseLoginInEndpoints(profile, before);
+      rejectCredentialsInS3Urls(profile, before);
       const { approvedBy, use } = await requireConsentToRelaxRules(
         approvals,
         { before, after: profile },
@@ -71,7 +71,7 @@ export function fleetHandlers({
       return null;
     },
     'profiles.readAddress': async ({ address }) =>
-      (await import('../../fleet/profiles/address/read-address.ts')).readAddress(address),
+      (await import('../../fleet/profiles/address/read-address.ts')).parseConnectionString(address),
     'profiles.kubernetesContexts': async ({ kubeconfig }) =>
       (await import('../../kubernetes/kubeconfig.ts')).describeContexts(kubeconfig),
     'profiles.findInKubernetes': async ({ place, readsSecrets }, { signal }) =>

@@ -2,7 +2,7 @@
 
 import type { HeavySlot } from '../../../shared/contract/fleet.ts';
 import { hasSlot, hashTagOf } from '../../../shared/slots.ts';
-import { knownRedis, type Session } from '../../fleet/session.ts';
+import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { printableBytes } from '../../redis/keys/key-name.ts';
 import type { RedisBufferReply } from '../../redis/redis-access.ts';
 
@@ -16,7 +16,7 @@ export async function heaviestSlots(
   weights: readonly (number | null)[],
   signal: AbortSignal,
 ): Promise<readonly HeavySlot[]> {
-  const { redis, fleet } = await knownRedis(session);
+  const { redis, fleet } = await requireRedisWithState(session);
   const owners = Object.values(fleet.redisNodes).filter(({ role }) => role === 'primary');
   const known = weights.flatMap((weight, slot) => (weight === null ? [] : [{ slot, weight }]));
   const total = known.reduce((sum, { weight }) => sum + weight, 0);

@@ -37,11 +37,11 @@ export function addSignInOptions(command: Command): Command {
 /** Throws `bad_request` for an option that has no server to apply to, or that contradicts another. */
 export async function applySignInOptions(profile: Profile, options: SignInOptions): Promise<Profile> {
   const { MongoSignIn, RedisSignIn } = await import('../../../shared/model/access/sign-in.ts');
-  const { wordsOf } = await import('../../fleet/profiles/address/command-lines.ts');
+  const { splitShellWords } = await import('../../fleet/profiles/address/command-lines.ts');
   const { redisCredentials, mongoCredentials, redisCertificateUser, elasticache, serverless, awsProfile } = options;
   const { redis, mongo } = profile;
   const byCommand = (line: string | undefined) =>
-    line === undefined ? [] : [{ method: 'command', argv: wordsOf(line) }];
+    line === undefined ? [] : [{ method: 'command', argv: splitShellWords(line) }];
   const aws = { method: 'aws', ...(awsProfile !== undefined && { awsProfile }) };
   const [, region, cacheName] = /^([^/]*)\/(.*)$/.exec(elasticache ?? '') ?? [];
   const ofRedis = [
@@ -63,15 +63,15 @@ export async function applySignInOptions(profile: Profile, options: SignInOption
 }
 
 export async function confirmSignIns({ host }: AppSession, profile: Profile): Promise<void> {
-  const { confirmSignIn, partsToConfirm } = await import('../../fleet/profiles/sign-ins.ts');
-  for (const part of partsToConfirm(profile)) await confirmSignIn(host.paths.data, profile, part);
+  const { confirmSignIn, signInsToConfirm } = await import('../../fleet/profiles/sign-ins.ts');
+  for (const part of signInsToConfirm(profile)) await confirmSignIn(host.paths.data, profile, part);
 }
 
 export async function trustStoredSignIns(session: AppSession, isAgreed: boolean): Promise<void> {
   const { printer, signal } = session;
-  const { partsToConfirm } = await import('../../fleet/profiles/sign-ins.ts');
+  const { signInsToConfirm } = await import('../../fleet/profiles/sign-ins.ts');
   const { profile } = await findProfile(session);
-  const parts = partsToConfirm(profile);
+  const parts = signInsToConfirm(profile);
   for (const part of parts) {
     const { signIn, seeds, addressMap = {}, tls } = profile[part]!;
     const servers = printable([...seeds, ...Object.values(addressMap)].join(', '));

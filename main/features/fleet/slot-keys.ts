@@ -3,7 +3,7 @@
 
 import type { SlotKeys } from '../../../shared/contract/fleet.ts';
 import { hasSlot } from '../../../shared/slots.ts';
-import { knownRedis, type Session } from '../../fleet/session.ts';
+import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 
 export async function readSlotKeys(
@@ -12,7 +12,7 @@ export async function readSlotKeys(
   count: number,
   signal: AbortSignal,
 ): Promise<SlotKeys> {
-  const { redis, fleet } = await knownRedis(session);
+  const { redis, fleet } = await requireRedisWithState(session);
   if (fleet.redis?.mode === 'standalone') throw appError('unsupported', 'fleet.standalone-redis-no-slots');
   const owner = Object.values(fleet.redisNodes).find(({ role, ranges }) => role === 'primary' && hasSlot(ranges, slot));
   if (owner === undefined) {

@@ -5,7 +5,7 @@ import type { SlotWeights } from '../../../shared/contract/fleet.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { SLOT_COUNT, slotsIn, type SlotWeight } from '../../../shared/slots.ts';
-import { knownRedis, type Session } from '../../fleet/session.ts';
+import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RedisAccess, RedisBufferReply } from '../../redis/redis-access.ts';
 import { heaviestSlots } from './heaviest-slots.ts';
@@ -54,7 +54,7 @@ async function weightsBy(
 }
 
 async function slotFigures(session: Session, by: SlotWeight, signal: AbortSignal): Promise<readonly (number | null)[]> {
-  const { redis, fleet } = await knownRedis(session);
+  const { redis, fleet } = await requireRedisWithState(session);
   const slots = Array<number | null>(SLOT_COUNT).fill(null);
   const owners = Object.values(fleet.redisNodes).filter(({ role, ranges }) => role === 'primary' && ranges.length > 0);
   const refusals: AppError[] = [];

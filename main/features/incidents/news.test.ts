@@ -4,8 +4,8 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { LOOK_BACK_MS } from '../../../shared/model/alerting/incident.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { allRead, backupsView, redisReading, stateAfter } from '../../../test/fixtures/fleet-rows.ts';
-import { withEvents } from '../../fleet/areas/event.ts';
-import { eventsBetween, withProblems } from '../../fleet/state.ts';
+import { appendFleetEvents } from '../../fleet/areas/event.ts';
+import { fleetEventsBetween, withFleetProblems } from '../../fleet/state.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { AuditEntry } from '../../audit/audit-log.ts';
 import type { IncidentEntry, ObservedIncidentEvent } from './incident-journal.ts';
@@ -59,8 +59,8 @@ function told({
 
 /** A later state with its problems and the events on the way there. */
 function later(before: FleetState, outcomes: Parameters<typeof stateAfter>[0]): FleetState {
-  const after = withProblems(stateAfter(outcomes, before), NO_BACKUPS);
-  return { ...after, events: withEvents(before.events, eventsBetween(before, after)) };
+  const after = withFleetProblems(stateAfter(outcomes, before), NO_BACKUPS);
+  return { ...after, events: appendFleetEvents(before.events, fleetEventsBetween(before, after)) };
 }
 
 const run: RunSummary = {
@@ -83,7 +83,7 @@ const run: RunSummary = {
 };
 
 test('events and problems are told once, and clearing is told', () => {
-  const down = later(withProblems(healthy, NO_BACKUPS), allRead(redisReading(3, { 4: { presence: 'down' } })));
+  const down = later(withFleetProblems(healthy, NO_BACKUPS), allRead(redisReading(3, { 4: { presence: 'down' } })));
   const [record, news] = learn(declared, { fleet: down });
   assert.ok(
     news.some((line) => line.endsWith('Redis node 127.0.0.1:7004 went down')),
@@ -102,7 +102,7 @@ test('events and problems are told once, and clearing is told', () => {
 });
 
 test('what another session of the same console calls by another time is still the same problem', () => {
-  const down = later(withProblems(healthy, NO_BACKUPS), allRead(redisReading(3, { 4: { presence: 'down' } })));
+  const down = later(withFleetProblems(healthy, NO_BACKUPS), allRead(redisReading(3, { 4: { presence: 'down' } })));
   const [record] = learn(declared, { fleet: down });
   const problems = Object.fromEntries(
     Object.entries(down.problems).map(([id, problem]) => [id, { ...problem, sinceMs: problem.sinceMs + 5000 }]),
@@ -111,7 +111,7 @@ test('what another session of the same console calls by another time is still th
 });
 
 test('a problem of an area that cannot be read has not cleared', () => {
-  const down = later(withProblems(healthy, NO_BACKUPS), allRead(redisReading(3, { 4: { presence: 'down' } })));
+  const down = later(withFleetProblems(healthy, NO_BACKUPS), allRead(redisReading(3, { 4: { presence: 'down' } })));
   const [record] = learn(declared, { fleet: down });
   const trouble = { code: 'unreachable' as const, message: 'no node answers', hint: null, sinceMs: 0 };
   const cut: FleetState = { ...down, problems: {}, trouble: { ...down.trouble, redis: trouble } };
@@ -120,10 +120,10 @@ test('a problem of an area that cannot be read has not cleared', () => {
 
 test('the half hour before is looked back to, and no further', () => {
   const at = (ms: number): FleetState['events'] =>
-    withEvents({}, [
+    appendFleetEvents({}, [
       { id: `${ms}`, atMs: ms, area: 'redis', health: 'healthy', title: { key: 'event.redis.reachable' } },
     ]);
-  const state = withProblems(healthy, NO_BACKUPS);
+  const state = withFleetProblems(healthy, NO_BACKUPS);
   assert.equal(learn(declared, { fleet: { ...state, events: at(DECLARED_MS - LOOK_BACK_MS) } })[1].length, 1);
   assert.equal(learn(declared, { fleet: { ...state, events: at(DECLARED_MS - LOOK_BACK_MS - 1) } })[1].length, 0);
 });

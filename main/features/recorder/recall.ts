@@ -1,6 +1,6 @@
 // What the charts of a new session begin with: the same figures, as they were recorded before it.
 
-import type { Recall } from '../../fleet/history.ts';
+import type { ChartHistoryLoader } from '../../fleet/history.ts';
 import { RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { HistoryFile } from './history-file.ts';
 import { readHistorySeries } from './read-history.ts';
@@ -8,7 +8,7 @@ import { readHistorySeries } from './read-history.ts';
 const EVERYBODY = 1000;
 
 /** A history that cannot be read is told by the recorder; the charts then begin with the session. */
-export function createChartHistoryLoader(file: () => HistoryFile): Recall {
+export function createChartHistoryLoader(file: () => HistoryFile): ChartHistoryLoader {
   return (...asked) => {
     try {
       return recalled(file(), ...asked);
@@ -20,8 +20,8 @@ export function createChartHistoryLoader(file: () => HistoryFile): Recall {
 
 function recalled(
   file: HistoryFile,
-  ...[profileId, columns, { chart, ...span }]: Parameters<Recall>
-): ReturnType<Recall> {
+  ...[profileId, columns, { chart, ...span }]: Parameters<ChartHistoryLoader>
+): ReturnType<ChartHistoryLoader> {
   const named = columns.map((column) => ({ ...column, name: nameOf(chart, column) as RecordedFigure }));
   const figures = new Set(named.map(({ name }) => name).filter((name) => name in RECORDED));
   return [...figures].flatMap((figure) => {

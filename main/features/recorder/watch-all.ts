@@ -6,7 +6,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
-import { BACKUP_SECRETS } from '../../fleet/profiles/profile-secrets.ts';
+import { BACKUP_SECRET_NAMES } from '../../fleet/profiles/profile-secrets.ts';
 import type { Session } from '../../fleet/session.ts';
 
 export interface ConnectionsWatcherOptions {
@@ -68,7 +68,7 @@ export function watchAllConnections({ fleet, clock, onReading }: ConnectionsWatc
       for (const { profile, missingSecrets } of Object.values(profiles)) {
         const session = fleet.sessionOf(profile.id);
         if (session !== undefined && !held.has(profile.id)) hold(profile.id, session);
-        const isOpenable = missingSecrets.every((name) => BACKUP_SECRETS.includes(name));
+        const isOpenable = missingSecrets.every((name) => BACKUP_SECRET_NAMES.includes(name));
         if (session === undefined && isOpenable) open(profile);
       }
     },

@@ -3,7 +3,7 @@
 import { AppError } from '../../../shared/errors.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
-import { knownRedis, type Session } from '../../fleet/session.ts';
+import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import type { RedisBufferReply, RedisCommand } from '../../redis/redis-access.ts';
 import { queryEachServer, type ServerFanOutResult } from '../server-lists.ts';
 
@@ -28,7 +28,7 @@ export async function queryEachRedisNode(
   commands: readonly RedisCommand[],
   signal: AbortSignal,
 ): Promise<RedisFanOutResult> {
-  const { redis, fleet } = await knownRedis(session);
+  const { redis, fleet } = await requireRedisWithState(session);
   const ask = async ({ id }: RedisNode): Promise<readonly NodeReply[]> => {
     const replies = (await redis.pipeline(id, commands, { signal, timeoutMs: ANSWER_TIMEOUT_MS })) as NodeReply[];
     if (replies[0] instanceof AppError) throw replies[0];

@@ -12,7 +12,7 @@ import {
 } from '../../../shared/contract/redis/insight.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { shardsInUse, type RedisNode, type Shard } from '../../../shared/model/redis.ts';
-import { knownRedis, type Session } from '../../fleet/session.ts';
+import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import { live, type Live } from '../../kit/live.ts';
 import { KeyTally } from '../../redis/keys/key-tally.ts';
@@ -29,7 +29,7 @@ import {
   type RefreshedKeyDetails,
   type ScannedKeyOnNode,
 } from './largest-keys.ts';
-import { keepScannedSlots } from '../../fleet/scanned-slots.ts';
+import { cacheScannedSlots } from '../../fleet/scanned-slots.ts';
 
 export interface KeyScanner {
   readonly live: Live<KeyScanState>;
@@ -119,7 +119,7 @@ export function createKeyScanner(
         .then(() => {
           const { scan } = state.get().state;
           if (sizes !== null && scan.endedMs !== null && scan.status !== 'failed')
-            keepScannedSlots(session, scan, { sizes, endedMs: scan.endedMs, share: scan.share });
+            cacheScannedSlots(session, scan, { sizes, endedMs: scan.endedMs, share: scan.share });
         })
         .catch(fail)
         .finally(finish);
@@ -141,7 +141,7 @@ export function createKeyScanner(
 }
 
 async function shardsToScan(session: Session) {
-  const { redis, fleet } = await knownRedis(session);
+  const { redis, fleet } = await requireRedisWithState(session);
   if (fleet.redis === null) throw appError('unreachable', 'redis.no-redis-node-profile-could');
   const shards = shardsInUse({ summary: fleet.redis, nodes: fleet.redisNodes });
   return { redis, shards, isCluster: fleet.redis.mode === 'cluster' };

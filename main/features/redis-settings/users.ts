@@ -2,7 +2,7 @@
 
 import type { UserList, UserRow, UserVersion } from '../../../shared/contract/redis/settings.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { knownRedis, type Session } from '../../fleet/session.ts';
+import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { usersIn, type AclUser } from '../../redis/acl/acl-user.ts';
 import { effectOf, knownToAll, type AclCategories } from '../../redis/acl/effective-rules.ts';
 import { isLetIn, loginOf, type NodeLogin } from '../../redis/acl/node-logins.ts';
@@ -45,7 +45,7 @@ async function effects(
   nodes: readonly { readonly server: string; readonly nodeId: string; readonly version: string }[],
   signal: AbortSignal,
 ): Promise<SayEffect> {
-  const { redis } = await knownRedis(session);
+  const { redis } = await requireRedisWithState(session);
   const tables = new Map<string, AclCategories>();
   try {
     for (const { nodeId, version } of new Map(nodes.map((node) => [node.version, node])).values()) {

@@ -6,7 +6,7 @@ import type { Evidence } from '../../../shared/model/ready/roadmap.ts';
 import type { JudgedPoint } from '../../../shared/model/ready/scorecard.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { inBoth, say, type Wording } from '../../../shared/text.ts';
-import { isOnSite } from '../../fleet/profiles/site-of.ts';
+import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
 import { errorAdvice } from '../../kit/app-error.ts';
 import { atOnce } from '../../kit/at-once.ts';
 import { firstState, withinTime } from '../../kit/within-time.ts';
@@ -84,7 +84,7 @@ export async function readRoadmapEvidence(
     if (cdn !== undefined) return cdnAuditEvidence(cdn, await readLatestCdnAudit(engine, profileId), age);
     const { site } = profile;
     const measurements = (await readWebVitalsHistory(engine, profileId)).filter(
-      ({ address }) => site && isOnSite(site, new URL(address)),
+      ({ address }) => site && isUrlOnSite(site, new URL(address)),
     );
     return vitalsEvidence(vitals ?? 'measured', measurements, age);
   }

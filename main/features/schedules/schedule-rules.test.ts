@@ -5,7 +5,7 @@ import type { ScheduleOutcome, ScheduleRow, SchedulesState } from '../../../shar
 import { say } from '../../../shared/text.ts';
 import { ENGLISH } from '../../../shared/texts/texts.ts';
 import { allRead, backupsView, stateAfter, TEST_PROFILE } from '../../../test/fixtures/fleet-rows.ts';
-import { withProblems } from '../../fleet/state.ts';
+import { withFleetProblems } from '../../fleet/state.ts';
 import { scheduleTroubles } from './schedule-rules.ts';
 import { scheduleOutcomeOfClaim } from './schedule-view.ts';
 
@@ -51,7 +51,7 @@ test('a schedule whose connection lacks what it works on cannot run', () => {
 test('a schedule that failed or cannot run is a problem of the fleet, in words', () => {
   const sentences = (state: SchedulesState, profile = TEST_PROFILE): string[] => {
     const troubles = scheduleTroubles(state, profile, () => runbooks);
-    const { problems } = withProblems(stateAfter(allRead()), { ...backupsView(), schedules: troubles });
+    const { problems } = withFleetProblems(stateAfter(allRead()), { ...backupsView(), schedules: troubles });
     return Object.values(problems).map(({ title, cause }) => `${say(ENGLISH, title)}: ${say(ENGLISH, cause)}`);
   };
   const error = { code: 'limited', message: 'The disk is full.', hint: 'Make room.', retryable: false } as const;

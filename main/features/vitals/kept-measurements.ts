@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { vitalsContract, VitalsProgress } from '../../../shared/contract/ready/edge.ts';
 import { Measurement } from '../../../shared/model/ready/vitals.ts';
-import { isOnSite, siteOf } from '../../fleet/profiles/site-of.ts';
+import { isUrlOnSite, requireProfileSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
@@ -31,9 +31,9 @@ export async function measureAndSaveWebVitals(
   tell: (running: VitalsProgress['running']) => void,
   signal: AbortSignal,
 ): Promise<Measurement> {
-  const site = siteOf(engine.fleet.profile(profileId));
+  const site = requireProfileSite(engine.fleet.profile(profileId));
   const url = URL.parse(named ?? site.addresses[0]!, site.addresses[0]);
-  if (url === null || url.username !== '' || url.password !== '' || !isOnSite(site, url))
+  if (url === null || url.username !== '' || url.password !== '' || !isUrlOnSite(site, url))
     throw appError('bad_request', 'edge.not-on-site', { address: url?.origin ?? named });
   const address = url.href;
   const onLoad = (done: number): void => tell({ address, done, loads });

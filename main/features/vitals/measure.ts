@@ -7,7 +7,7 @@ import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { SiteTarget } from '../../../shared/model/ready/site.ts';
 import { spreadOf, VITALS, type Device, type Measurement } from '../../../shared/model/ready/vitals.ts';
-import { isOnSite } from '../../fleet/profiles/site-of.ts';
+import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
 import { withinTime } from '../../kit/within-time.ts';
 import { USER_AGENTS } from '../../kit/user-agents.ts';
@@ -134,7 +134,7 @@ async function loadOnce(browser: Browser, script: string, order: MeasureWebVital
   if (status >= 400) throw appError('unreachable', 'edge.page-status', { address, status });
   await page.waitForLoadState('networkidle', { timeout: QUIET_MS }).catch(() => undefined);
   const reached = new URL(page.url());
-  if (!isOnSite(site, reached)) throw appError('bad_request', 'edge.not-on-site', { address: reached.origin });
+  if (!isUrlOnSite(site, reached)) throw appError('bad_request', 'edge.not-on-site', { address: reached.origin });
   await until(page, HAS_LCP_SCRIPT, order);
   await page.evaluate(WAIT_FOR_PAINT_SCRIPT);
   await clock.sleep(LINGER_MS, signal);

@@ -7,12 +7,12 @@ import type { EventKind } from '../../../shared/texts/texts.ts';
 import { byId, copyOf, putRow, renewedIn, type Rows } from '../../../shared/wire/table.ts';
 import type { ObservedServer } from './rows.ts';
 
-export const EVENTS_KEPT = 200;
+export const MAX_FLEET_EVENTS = 200;
 
 type AreaEventKind = Extract<EventKind, `${Area}.${string}`>;
 
 /** `subject` tells events of one kind and moment apart. A kind begins with its area. */
-export function event(
+export function createFleetEvent(
   atMs: number,
   health: Health,
   kind: AreaEventKind,
@@ -24,7 +24,7 @@ export function event(
 }
 
 /** The table with `added` in it, without the oldest where they are too many. */
-export function withEvents(
+export function appendFleetEvents(
   events: Readonly<Record<string, FleetEvent>>,
   added: readonly FleetEvent[],
 ): Readonly<Record<string, FleetEvent>> {
@@ -33,12 +33,12 @@ export function withEvents(
   for (const one of added) putRow(all, one.id, one);
   const newest = Object.values(all)
     .sort((a, b) => a.atMs - b.atMs)
-    .slice(-EVENTS_KEPT);
+    .slice(-MAX_FLEET_EVENTS);
   return byId(newest);
 }
 
 /** Servers that came, went and came back. `downKind` words the loss of one that may still run. */
-export function presenceEvents<Row extends ObservedServer & Address>(
+export function serverPresenceEvents<Row extends ObservedServer & Address>(
   atMs: number,
   server: 'redis.node' | 'mongo.member',
   before: Rows<Row>,
@@ -49,7 +49,9 @@ export function presenceEvents<Row extends ObservedServer & Address>(
   return renewedIn(after, before).flatMap((id) => {
     const [was, row] = [before[id], after[id]!];
     const reported = (health: Health, what: 'new' | 'gone' | 'down' | 'back'): FleetEvent[] => [
-      event(atMs, health, what === 'down' ? downKind(row) : `${server}-${what}`, id, { server: formatAddress(row) }),
+      createFleetEvent(atMs, health, what === 'down' ? downKind(row) : `${server}-${what}`, id, {
+        server: formatAddress(row),
+      }),
     ];
     if (was === undefined || was.presence === 'gone') return row.presence === 'gone' ? [] : reported('healthy', 'new');
     if (row.presence === 'gone') return reported('attention', 'gone');
@@ -59,6 +61,6 @@ export function presenceEvents<Row extends ObservedServer & Address>(
 }
 
 /** A server as people name it, by its id; the id itself where it is not known any more. */
-export function labelOf(rows: Rows<Address>, id: string): string {
+export function serverLabelById(rows: Rows<Address>, id: string): string {
   return rows[id] === undefined ? id : formatAddress(rows[id]);
 }

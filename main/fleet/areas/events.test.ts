@@ -16,13 +16,13 @@ import {
   redisSummary,
   stateAfter,
 } from '../../../test/fixtures/fleet-rows.ts';
-import { event, EVENTS_KEPT, withEvents } from './event.ts';
-import { eventsBetween } from '../state.ts';
+import { createFleetEvent, MAX_FLEET_EVENTS, appendFleetEvents } from './event.ts';
+import { fleetEventsBetween } from '../state.ts';
 
 const healthy = stateAfter(allRead());
 
 function sentences(before: FleetState, after: FleetState): string[] {
-  return eventsBetween(before, after).map((one) => {
+  return fleetEventsBetween(before, after).map((one) => {
     const sentence = say(ENGLISH, one.title);
     assert.doesNotMatch(sentence, /[{}]|^event\./, 'a text or one of its values is missing');
     return sentence;
@@ -90,7 +90,7 @@ test('slots are lost with a primary that is down, not with one that is late, and
   assert.deepEqual(ofSlots(late, stateAfter(allRead(), late)), []);
   const down = stateAfter(allRead(without('down')), late);
   assert.deepEqual(ofSlots(late, down), ['No node serves 5,461 slots']);
-  const told = { ...down, events: withEvents(down.events, eventsBetween(late, down)) };
+  const told = { ...down, events: appendFleetEvents(down.events, fleetEventsBetween(late, down)) };
   assert.deepEqual(ofSlots(told, stateAfter(allRead(without('down')), told)), []);
   assert.deepEqual(ofSlots(told, stateAfter(allRead(), told)), ['All slots are served again']);
 });
@@ -177,8 +177,8 @@ test('a backup taken and verified', () => {
 
 test('the newest 200 are kept', () => {
   let events = {};
-  for (let n = 0; n < EVENTS_KEPT + 5; n += 1)
-    events = withEvents(events, [event(n, 'healthy', 'redis.reachable', 'all')]);
-  assert.equal(Object.keys(events).length, EVENTS_KEPT);
+  for (let n = 0; n < MAX_FLEET_EVENTS + 5; n += 1)
+    events = appendFleetEvents(events, [createFleetEvent(n, 'healthy', 'redis.reachable', 'all')]);
+  assert.equal(Object.keys(events).length, MAX_FLEET_EVENTS);
   assert.equal(Object.keys(events)[0], '5-redis.reachable-all');
 });

@@ -13,7 +13,7 @@ import {
   stateAfter,
   TEST_PROFILE,
 } from '../../../test/fixtures/fleet-rows.ts';
-import { initialState, withProblems } from '../state.ts';
+import { initialFleetState, withFleetProblems } from '../state.ts';
 import { problemsOf, wellBackups, withFigures, withRedis, type Redis } from '../../../test/fixtures/fleet-problems.ts';
 
 test('the hit ratio counts only with traffic, and does not flicker around its goal', () => {
@@ -27,8 +27,8 @@ test('the hit ratio counts only with traffic, and does not flicker around its go
     return { ...reading, figures: Object.fromEntries(Object.keys(reading.figures).map((id) => [id, row])) };
   };
   const find = (before: FleetState, reading: Redis): FleetState =>
-    withProblems(stateAfter(allRead(reading), before), wellBackups);
-  const start = initialState(TEST_PROFILE, false, 1000);
+    withFleetProblems(stateAfter(allRead(reading), before), wellBackups);
+  const start = initialFleetState(TEST_PROFILE, false, 1000);
   const low = find(start, withRatio(0.839, 100));
   assert.deepEqual(Object.keys(low.problems), ['redis.hit-ratio']);
   assert.deepEqual(Object.keys(find(low, withRatio(0.849, 100)).problems), ['redis.hit-ratio']);
@@ -42,7 +42,7 @@ test('memory: near the limit, refusing writes, evicting, and no limit outside a 
   assert.deepEqual(problemsOf(withRedis(withFigures(0, full))), [`redis.memory/${nodeId(0)}`]);
   const refusing = { ...withFigures(0, full), nodes: redisReading(3, { 0: { maxMemoryPolicy: 'noeviction' } }).nodes };
   assert.equal(
-    withProblems(withRedis(refusing), wellBackups).problems[`redis.memory/${nodeId(0)}`]?.health,
+    withFleetProblems(withRedis(refusing), wellBackups).problems[`redis.memory/${nodeId(0)}`]?.health,
     'critical',
   );
   assert.deepEqual(problemsOf(withRedis(withFigures(0, { evictedPerSecond: 12 }))), [`redis.evictions/${nodeId(0)}`]);
@@ -54,14 +54,14 @@ test('memory: near the limit, refusing writes, evicting, and no limit outside a 
   };
   assert.deepEqual(problemsOf(stateAfter(allRead(all))), ['redis.no-max-memory'], 'one problem, however many they are');
   assert.deepEqual(
-    problemsOf(stateAfter(unlimited, initialState({ ...TEST_PROFILE, environment: 'lab' }, false, 1000))),
+    problemsOf(stateAfter(unlimited, initialFleetState({ ...TEST_PROFILE, environment: 'lab' }, false, 1000))),
     [],
   );
 });
 
 test('past a second limit people are told sooner, or at all', () => {
   const levelsOf = (state: FleetState): unknown =>
-    Object.values(withProblems(state, wellBackups).problems).map((problem) => levelOf(problem)?.level ?? null);
+    Object.values(withFleetProblems(state, wellBackups).problems).map((problem) => levelOf(problem)?.level ?? null);
   assert.deepEqual(
     [2000, 11_000].map((lagMs) => levelsOf(withRedis(withFigures(4, { lagMs })))),
     [[null], ['notify']],
@@ -83,7 +83,7 @@ test('past a second limit people are told sooner, or at all', () => {
 
 test('a certificate expires in days, hours or minutes, and then it has expired', () => {
   const titleAt = (minutes: number): string => {
-    const { problems } = withProblems(withRedis(withFigures(0, { certificateMs: minutes * 60_000 })), wellBackups);
+    const { problems } = withFleetProblems(withRedis(withFigures(0, { certificateMs: minutes * 60_000 })), wellBackups);
     return say(ENGLISH, Object.values(problems)[0]!.title).replace(/^The certificate of \S+ /, '');
   };
   assert.deepEqual([7300, 310, 20, -1].map(titleAt), [

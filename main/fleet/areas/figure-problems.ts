@@ -3,12 +3,12 @@
 import { isPast, lineFor, type Line, type Reading } from '../../../shared/readings/reading.ts';
 import type { TextValue } from '../../../shared/text.ts';
 import {
-  finding,
-  inPercentsBelow,
-  inStepsAbove,
-  inStepsBelow,
+  problemFinding,
+  floorToWholePercent,
+  roundAboveLimitMs,
+  floorToStepMs,
   type ProblemFinding,
-  type ProblemView,
+  type ProblemRuleContext,
 } from './finding.ts';
 
 /** A server, or what is judged as one: a whole cluster, a backup. */
@@ -25,7 +25,7 @@ export interface FigureSubject<Server, Figures> {
 export function figureProblems<Server, Figures extends object>(
   readings: Readonly<Record<string, Reading<Server, Figures>>>,
   { server, figures, subject, values, runbook }: FigureSubject<Server, Figures>,
-  { wasProblem }: ProblemView,
+  { wasProblem }: ProblemRuleContext,
 ): ProblemFinding[] {
   const found: ProblemFinding[] = [];
   for (const name in readings) {
@@ -40,7 +40,7 @@ export function figureProblems<Server, Figures extends object>(
     const judged = { ...limit, ...limit.judge?.(server, value) };
     const { health = 'attention', problem, cause, grave } = judged;
     found.push(
-      finding(health, problem, {
+      problemFinding(health, problem, {
         ...(subject !== undefined && { subject }),
         ...(cause !== undefined && { cause }),
         grave,
@@ -59,7 +59,7 @@ function reported(
   line: Line,
   { below, step }: { readonly below?: number; readonly step?: number },
 ): number {
-  if (as === 'percent') return inPercentsBelow(value);
+  if (as === 'percent') return floorToWholePercent(value);
   if (step === undefined) return Math.round(value);
-  return below === undefined ? inStepsAbove(value, line.limit, step) : inStepsBelow(value, step);
+  return below === undefined ? roundAboveLimitMs(value, line.limit, step) : floorToStepMs(value, step);
 }

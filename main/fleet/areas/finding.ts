@@ -5,7 +5,7 @@ import type { BackupHeartbeat } from '../../backup/continuous/heartbeat.ts';
 import type { OplogBackupStatus } from '../../backup/read-coverage.ts';
 import type { AlertRule, Outlook } from '../../../shared/model/alerting/alert.ts';
 import type { BackupsState } from '../../../shared/model/backup.ts';
-import type { SlotWork } from '../run-work.ts';
+import type { RunSlotMigration } from '../run-work.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { ScheduleTrouble } from '../../../shared/model/schedule.ts';
@@ -17,7 +17,7 @@ import { REMEDY_RUNBOOKS } from './remedies.ts';
 export type ProblemFinding = Omit<Problem, 'sinceMs'>;
 
 /** What is known of backups and schedules beside what the state tells of them. */
-export interface BackupsView {
+export interface BackupProblemContext {
   /** Null: not read yet, or the profile has no store. */
   readonly backups: BackupsState | null;
   /** Null: not read yet, or there is no MongoDB or no store. */
@@ -37,18 +37,18 @@ export interface BackupsView {
   /** People's own, of this connection. */
   readonly rules?: readonly AlertRule[];
   /** Runs that move slots now. */
-  readonly slotWork?: readonly SlotWork[];
+  readonly slotWork?: readonly RunSlotMigration[];
 }
 
-export interface ProblemView extends BackupsView {
+export interface ProblemRuleContext extends BackupProblemContext {
   readonly state: FleetState;
   readonly nowMs: number;
   wasProblem(id: string): boolean;
 }
 
-export type ProblemRule = (view: ProblemView) => readonly ProblemFinding[];
+export type ProblemRule = (view: ProblemRuleContext) => readonly ProblemFinding[];
 
-export interface FindingDetails {
+export interface ProblemFindingDetails {
   /** Tells problems of one kind apart: a node, a member, a set. */
   readonly subject?: string;
   /** Where one kind has several causes: the part of the key after `.cause.`. */
@@ -60,10 +60,10 @@ export interface FindingDetails {
 }
 
 /** `kind`: a key of the texts without `problem.` and `.title`. It begins with its area. */
-export function finding(
+export function problemFinding(
   health: ProblemFinding['health'],
   kind: ProblemKind,
-  { subject, cause, values, runbook = REMEDY_RUNBOOKS[kind], runId, grave }: FindingDetails = {},
+  { subject, cause, values, runbook = REMEDY_RUNBOOKS[kind], runId, grave }: ProblemFindingDetails = {},
 ): ProblemFinding {
   return {
     id: subject === undefined ? kind : `${kind}/${subject}`,
@@ -78,28 +78,28 @@ export function finding(
 }
 
 /** Of servers that run different versions. */
-export function versionProblem(
+export function versionMismatchProblem(
   kind: 'redis.versions-differ' | 'mongo.versions-differ' | 'apps.versions-differ',
   servers: readonly { readonly version: string }[],
 ): ProblemFinding[] {
   const versions = [...new Set(servers.map(({ version }) => version).filter((version) => version !== ''))].sort();
-  return versions.length < 2 ? [] : [finding('attention', kind, { values: { versions: versions.join(', ') } })];
+  return versions.length < 2 ? [] : [problemFinding('attention', kind, { values: { versions: versions.join(', ') } })];
 }
 
 // Figures beside the limit they have crossed. Rounded the usual way they could read like the limit itself, and the sentence would be
 // false: "Only 85 % … The goal is 85 %". In steps, so that the sentence does not change at every tick.
 
 /** A share that is below its limit, in whole percents: never rounded up to it. */
-export function inPercentsBelow(share: number): number {
+export function floorToWholePercent(share: number): number {
   return Math.floor(share * 100 + 1e-9) / 100;
 }
 
 /** A duration that is below its limit. */
-export function inStepsBelow(ms: number, stepMs: number): number {
+export function floorToStepMs(ms: number, stepMs: number): number {
   return Math.floor(ms / stepMs) * stepMs;
 }
 
 /** A duration that is above its limit, by one step at least. */
-export function inStepsAbove(ms: number, limitMs: number, stepMs: number): number {
-  return Math.max(inStepsBelow(ms, stepMs), limitMs + stepMs);
+export function roundAboveLimitMs(ms: number, limitMs: number, stepMs: number): number {
+  return Math.max(floorToStepMs(ms, stepMs), limitMs + stepMs);
 }

@@ -7,13 +7,13 @@ import { figuresOf, isAsked, type Figures } from '../../../shared/readings/recor
 import { RECORDED } from '../../../shared/readings/recorded.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
-import { finding, type ProblemFinding, type ProblemRule } from './finding.ts';
+import { problemFinding, type ProblemFinding, type ProblemRule } from './finding.ts';
 
 const MINUTE_MS = 60_000;
 /** A figure is well again when it is this part of the limit away from it: near it the problem would blink. */
 const WELL_SHARE = 0.05;
 
-export const ownRuleProblems: ProblemRule = ({ state, rules = [], wasProblem }) => {
+export const customAlertRuleProblems: ProblemRule = ({ state, rules = [], wasProblem }) => {
   if (rules.length === 0) return [];
   const figures: ReadonlyMap<string, Figures[number][1]> = new Map(figuresOf(state));
   return rules.flatMap((rule): ProblemFinding[] => {
@@ -37,7 +37,7 @@ export const ownRuleProblems: ProblemRule = ({ state, rules = [], wasProblem }) 
       limit: worded(rule, rule.limit),
       servers: past.length,
     };
-    const found = finding(rule.level === 'page' ? 'critical' : 'attention', kind, {
+    const found = problemFinding(rule.level === 'page' ? 'critical' : 'attention', kind, {
       subject: rule.id,
       cause: rule.side,
       values,

@@ -4,11 +4,11 @@ import { AppError } from '../../../shared/errors.ts';
 import { say } from '../../../shared/text.ts';
 import { ENGLISH } from '../../../shared/texts/texts.ts';
 import { allRead, nodeId, redisReading, stateAfter } from '../../../test/fixtures/fleet-rows.ts';
-import { withProblems } from '../state.ts';
+import { withFleetProblems } from '../state.ts';
 import { wellBackups, withFigures } from '../../../test/fixtures/fleet-problems.ts';
 
 test('a healthy fleet has no problem', () => {
-  const state = withProblems(stateAfter(allRead()), wellBackups);
+  const state = withFleetProblems(stateAfter(allRead()), wellBackups);
   assert.deepEqual(state.problems, {});
   assert.deepEqual(
     [state.redis?.health, state.mongo?.health, state.backups?.health],
@@ -18,28 +18,34 @@ test('a healthy fleet has no problem', () => {
 
 test('a problem keeps its time, and a repeated one starts anew', () => {
   const lagging = allRead(withFigures(4, { lagMs: 4000 }));
-  const first = withProblems(stateAfter(lagging), wellBackups);
-  const second = withProblems(stateAfter(lagging, first), wellBackups);
+  const first = withFleetProblems(stateAfter(lagging), wellBackups);
+  const second = withFleetProblems(stateAfter(lagging, first), wellBackups);
   const id = `redis.lag/${nodeId(4)}`;
   assert.equal(second.problems[id]?.sinceMs, first.clock.atMs);
-  const late = withProblems(stateAfter(allRead(redisReading(3, { 4: { presence: 'late' } })), second), wellBackups);
+  const late = withFleetProblems(
+    stateAfter(allRead(redisReading(3, { 4: { presence: 'late' } })), second),
+    wellBackups,
+  );
   assert.deepEqual(late.problems, second.problems, 'a server that is late has not said that it is well');
-  const well = withProblems(stateAfter(allRead(), late), wellBackups);
+  const well = withFleetProblems(stateAfter(allRead(), late), wellBackups);
   assert.deepEqual(well.problems, {});
-  const again = withProblems(stateAfter(lagging, well), wellBackups);
+  const again = withFleetProblems(stateAfter(lagging, well), wellBackups);
   assert.equal(again.problems[id]?.sinceMs, again.clock.atMs);
 });
 
 test('a primary that is late has not been given a memory limit', () => {
-  const first = withProblems(stateAfter(allRead(withFigures(0, { maxMemoryBytes: 0 }))), wellBackups);
-  const late = withProblems(stateAfter(allRead(redisReading(3, { 0: { presence: 'late' } })), first), wellBackups);
+  const first = withFleetProblems(stateAfter(allRead(withFigures(0, { maxMemoryBytes: 0 }))), wellBackups);
+  const late = withFleetProblems(stateAfter(allRead(redisReading(3, { 0: { presence: 'late' } })), first), wellBackups);
   assert.deepEqual(Object.keys(first.problems), ['redis.no-max-memory']);
   assert.deepEqual(late.problems, first.problems);
 });
 
 test('an area that cannot be read is one problem, with the advice of the error or of its code', () => {
   const causeOf = (error: AppError): string => {
-    const state = withProblems(stateAfter({ redis: { kind: 'failed', error } }, stateAfter(allRead())), wellBackups);
+    const state = withFleetProblems(
+      stateAfter({ redis: { kind: 'failed', error } }, stateAfter(allRead())),
+      wellBackups,
+    );
     assert.deepEqual(Object.keys(state.problems), ['redis.unreachable']);
     return say(ENGLISH, state.problems['redis.unreachable']!.cause);
   };

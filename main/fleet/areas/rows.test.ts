@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { GONE_KEPT_MS, rounded, withPresence, type ObservedServer } from './rows.ts';
+import { REMOVED_SERVER_RETENTION_MS, roundFigureRows, updateServerPresence, type ObservedServer } from './rows.ts';
 
 type Row = ObservedServer & { readonly slots?: readonly number[]; readonly announcedHost?: string };
 
@@ -8,7 +8,7 @@ const LIVE: Row = { presence: 'live', lastSeenMs: 9, health: 'healthy', trouble:
 const DOWN: Row = { ...LIVE, presence: 'down' };
 
 function after(before: Record<string, Row>, read: Record<string, Row>, nowMs = 9): Readonly<Record<string, Row>> {
-  return withPresence<Row>(before, read, { beforeMs: nowMs - 1, nowMs }, {});
+  return updateServerPresence<Row>(before, read, { beforeMs: nowMs - 1, nowMs }, {});
 }
 
 test('what a tick did not change is the same row, and without any change the same table', () => {
@@ -24,7 +24,7 @@ test('what a tick did not change is the same row, and without any change the sam
 test('a row that came, or that left long ago, is a change', () => {
   const before = after({}, { a: LIVE });
   assert.deepEqual(Object.keys(after(before, { a: LIVE, b: LIVE })), ['a', 'b']);
-  assert.deepEqual(after(after(before, {}), {}, 2 * GONE_KEPT_MS), {});
+  assert.deepEqual(after(after(before, {}), {}, 2 * REMOVED_SERVER_RETENTION_MS), {});
 });
 
 test('the very same row of a reading is live again after a tick in which it was late', () => {
@@ -44,5 +44,5 @@ test('a primary keeps the number of its shard, and a server loses what it does n
 test('a figure is rounded to what anybody can read of it', () => {
   const readings = [{ as: 'rate' }, { as: 'percent' }, { as: 'ratio' }, { as: 'bytes', grain: 1000 }] as const;
   const rows = { a: [0.349, 0.91349, 1.236, 1499], b: [10.6, null, 0, 1500] };
-  assert.deepEqual(rounded(rows, readings), { a: [0.3, 0.913, 1.24, 1000], b: [11, null, 0, 2000] });
+  assert.deepEqual(roundFigureRows(rows, readings), { a: [0.3, 0.913, 1.24, 1000], b: [11, null, 0, 2000] });
 });

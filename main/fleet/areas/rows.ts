@@ -22,7 +22,7 @@ export interface ObservedServer {
 }
 
 /** How long the row of a server that left is kept. */
-export const GONE_KEPT_MS = 24 * 3_600_000;
+export const REMOVED_SERVER_RETENTION_MS = 24 * 3_600_000;
 
 interface Times {
   readonly beforeMs: number;
@@ -36,7 +36,7 @@ const madeOf = new WeakMap<ObservedServer, ObservedServer>();
  * Returns the rows after a tick. What is as before is the very same row, and the very same table: then nobody looks for changes in it.
  * `gone`: what else is true of a server that left. `isForgotten`: it left, and nobody has to be told.
  */
-export function withPresence<Row extends ObservedServer>(
+export function updateServerPresence<Row extends ObservedServer>(
   before: Rows<Row>,
   after: Rows<Row>,
   { beforeMs, nowMs }: Times,
@@ -63,7 +63,7 @@ export function withPresence<Row extends ObservedServer>(
     if (Object.hasOwn(after, id) || isForgotten(row)) continue;
     const seenMs = row.presence === 'live' ? beforeMs : row.lastSeenMs;
     // One that was down for days before it left is still told as gone once.
-    if (row.presence === 'gone' && nowMs - seenMs > GONE_KEPT_MS) continue;
+    if (row.presence === 'gone' && nowMs - seenMs > REMOVED_SERVER_RETENTION_MS) continue;
     ids = [...ids, id];
     rows.push(sameOr(row, { ...row, ...gone, presence: 'gone', health: 'unknown', trouble: null, lastSeenMs: seenMs }));
   }
@@ -86,10 +86,10 @@ function lastSeenMs(before: ObservedServer | undefined, row: ObservedServer, bef
   return before.presence === 'live' ? beforeMs : before.lastSeenMs;
 }
 
-export const LATE = { presence: 'late', trouble: null } as const;
+export const LATE_SERVER_PRESENCE = { presence: 'late', trouble: null } as const;
 
 /** Every row of an area that did not answer. What was gone stays gone, and what was down is not late. */
-export function withoutAnswer<Row extends ObservedServer>(
+export function markServersUnresponsive<Row extends ObservedServer>(
   rows: Rows<Row>,
   change: Partial<Row> & Pick<ObservedServer, 'presence' | 'trouble'>,
   beforeMs: number,
@@ -102,7 +102,7 @@ export function withoutAnswer<Row extends ObservedServer>(
 }
 
 /** `readings`: in the order of the columns. Only what is shown is rounded; runbooks read the servers themselves. */
-export function rounded(rows: Rows<FiguresRow>, readings: readonly Reading[]): Rows<FiguresRow> {
+export function roundFigureRows(rows: Rows<FiguresRow>, readings: readonly Reading[]): Rows<FiguresRow> {
   const [small, large] = [0, SMALL].map((size) => Float64Array.from(readings, (reading) => grainOf(reading, size)));
   return changeEach(rows, (row) => roundedRow(row, small!, large!));
 }

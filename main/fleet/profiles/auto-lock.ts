@@ -3,19 +3,19 @@
 import type { FleetOptions } from '../fleet-options.ts';
 import type { Session } from '../session.ts';
 import type { ProfileRows } from './profile-rows.ts';
-import { startsReadOnly, untilUnused } from './profile-rules.ts';
+import { startsReadOnly, untilConnectionIdle } from './profile-rules.ts';
 
-export interface AutoLock {
+export interface IdleReadOnlyLock {
   /** Null while the connection is read-only, or in use. */
   locksAtMs(profileId: string): number | null;
   /** Call it whenever a session's read-only switch was set. */
   restart(session: Session): void;
 }
 
-export function createAutoLock(
+export function createIdleReadOnlyLock(
   { clock, lockAfterMs, useOf, onLockedAgain, report }: FleetOptions,
   rows: ProfileRows,
-): AutoLock {
+): IdleReadOnlyLock {
   const timers = new Map<string, { readonly stop: AbortController; atMs: number | null }>();
 
   async function lockWhenUnused(session: Session): Promise<void> {
@@ -29,7 +29,7 @@ export function createAutoLock(
       rows.refreshSoon();
     };
     try {
-      await untilUnused({ clock, afterMs: lockAfterMs, use: () => useOf(id), tell }, signal);
+      await untilConnectionIdle({ clock, afterMs: lockAfterMs, use: () => useOf(id), tell }, signal);
     } catch (error) {
       if (!signal.aborted) throw error;
     }

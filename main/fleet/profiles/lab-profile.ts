@@ -3,7 +3,7 @@
 import type { Profile, Secrets } from '../../../shared/model/profile.ts';
 
 /** The running lab, as its supervisor tells of it. */
-export interface LabProfile {
+export interface LabProfileSource {
   /** Its main one first; none where no lab runs. */
   profiles(): readonly Profile[];
   /** Of its servers that ask for a login, by the id of the profile. */
@@ -16,7 +16,7 @@ export interface LabProfile {
 }
 
 /** Several labs as one list of profiles, in the order given. */
-export function joinLabs(...labs: readonly LabProfile[]): LabProfile {
+export function mergeLabProfileSources(...labs: readonly LabProfileSource[]): LabProfileSource {
   return {
     profiles: () => labs.flatMap((lab) => lab.profiles()),
     secrets: () => Object.fromEntries(labs.flatMap((lab) => Object.entries(lab.secrets?.() ?? {}))),

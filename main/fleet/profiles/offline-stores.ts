@@ -5,23 +5,23 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { Session } from '../session.ts';
 
-export type StoresReader = Pick<Session, 'backups' | 'backupSets' | 'ended'>;
+export type BackupStoresReader = Pick<Session, 'backups' | 'backupSets' | 'ended'>;
 
-export interface OfflineStores {
-  of(profile: Profile): Promise<StoresReader>;
+export interface OfflineBackupStores {
+  of(profile: Profile): Promise<BackupStoresReader>;
   /** The profile is connected now, or changed. */
   close(profileId: string): Promise<void>;
 }
 
 interface Opened {
   readonly lifetime: Lifetime;
-  readonly reader: Promise<StoresReader>;
+  readonly reader: Promise<BackupStoresReader>;
 }
 
-export function createOfflineStores(
+export function createOfflineBackupStores(
   lifetime: Lifetime,
-  open: (profile: Profile, lifetime: Lifetime) => Promise<StoresReader>,
-): OfflineStores {
+  open: (profile: Profile, lifetime: Lifetime) => Promise<BackupStoresReader>,
+): OfflineBackupStores {
   const opened = new Map<string, Opened>();
   return {
     of(profile) {

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { manualClock } from '../../../test/fixtures/manual-clock.ts';
-import { untilUnused, runActivityOf, type RunActivity } from './profile-rules.ts';
+import { untilConnectionIdle, runActivityOf, type RunActivity } from './profile-rules.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -13,7 +13,7 @@ test('it is time a while after the last run, and never during one', async () => 
   const told: (number | null)[] = [];
   let isOver = false;
   const options = { clock, afterMs: 15 * MINUTE_MS, use: () => use, tell: (atMs: number | null) => told.push(atMs) };
-  const over = untilUnused(options, new AbortController().signal).then(() => (isOver = true));
+  const over = untilConnectionIdle(options, new AbortController().signal).then(() => (isOver = true));
   await clock.advance(14 * MINUTE_MS);
   assert.deepEqual([told.at(-1), isOver], [openedMs + 15 * MINUTE_MS, false]);
   use = { isRunning: true, lastEndedMs: 0 };

@@ -12,7 +12,7 @@ export function startsReadOnly({ environment }: Profile): boolean {
 }
 
 /** The newest name and rules, with the servers and stores that a session was opened with. */
-export function withServersOf({ redis, mongo, apps, stores, backup }: Profile, newest: Profile): Profile {
+export function profileWithSessionServers({ redis, mongo, apps, stores, backup }: Profile, newest: Profile): Profile {
   const { redis: _redis, mongo: _mongo, apps: _apps, backup: _backup, ...rules } = newest;
   return {
     ...rules,
@@ -37,7 +37,7 @@ export function isSameServers(a: Profile, b: Profile): boolean {
 }
 
 /** MinIO's client takes `https://KEY:SECRET@host`. That would be stored in the clear. */
-export function refuseLoginInEndpoints({ stores }: Profile, before: Profile | null): void {
+export function rejectCredentialsInS3Urls({ stores }: Profile, before: Profile | null): void {
   const added = stores.filter((store) => !before?.stores.some((old) => isSame(old, store)));
   const found = added.find((store) => store.kind === 's3' && store.endpoint?.includes('@'));
   if (found) throw appError('bad_request', 'fleet.login-in-endpoint', { store: found.id });
@@ -58,7 +58,7 @@ export interface RunActivity {
   readonly lastEndedMs: number;
 }
 
-export interface LockAgainOptions {
+export interface ConnectionIdleOptions {
   readonly clock: Clock;
   readonly afterMs: number;
   readonly use: () => RunActivity;
@@ -70,8 +70,8 @@ export interface LockAgainOptions {
 const LOOK_MS = 5_000;
 
 /** Resolves when it is time. Rejects with the signal's reason. */
-export async function untilUnused(
-  { clock, afterMs, use, tell }: LockAgainOptions,
+export async function untilConnectionIdle(
+  { clock, afterMs, use, tell }: ConnectionIdleOptions,
   signal: AbortSignalLike,
 ): Promise<void> {
   const openedMs = clock.now();

@@ -13,7 +13,7 @@ export type MemberAddresses = Readonly<Record<'redis' | 'sentinel' | 'mongo', re
 const NO_MEMBERS: MemberAddresses = { redis: [], sentinel: [], mongo: [] };
 
 /** The jump host or the Kubernetes cluster through which the servers are reached, and on which a worker runs. */
-export async function tunnelScopeOf({
+export async function tunnelSecretScope({
   ssh,
   kubernetes,
 }: Profile): Promise<SecretScope & { readonly settings: object }> {
@@ -30,9 +30,13 @@ async function apiServerOf({ kubeconfig, context }: NonNullable<Profile['kuberne
   return contexts.find(({ name }) => name === context)?.cluster?.server ?? undefined;
 }
 
-export async function scopeOf(profile: Profile, name: SecretName, members = NO_MEMBERS): Promise<SecretScope> {
+export async function profileSecretScope(
+  profile: Profile,
+  name: SecretName,
+  members = NO_MEMBERS,
+): Promise<SecretScope> {
   const { redis, mongo } = profile;
-  const tunnel = await tunnelScopeOf(profile);
+  const tunnel = await tunnelSecretScope(profile);
   const at = (target: typeof redis | typeof mongo, login: object, announced: readonly string[]): SecretScope => ({
     ...tunnel,
     addresses: [...(target?.seeds ?? []), ...announced],
@@ -62,7 +66,7 @@ export async function scopeOf(profile: Profile, name: SecretName, members = NO_M
   }
 }
 
-export function membersIn({ redis, redisNodes, mongoMembers }: FleetState): MemberAddresses {
+export function liveMemberAddresses({ redis, redisNodes, mongoMembers }: FleetState): MemberAddresses {
   const live = (rows: readonly { readonly host: string; readonly port: number; readonly presence: string }[]) =>
     rows.filter(({ presence }) => presence === 'live').map((row) => formatAddress(row));
   return {

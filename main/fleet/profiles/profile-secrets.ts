@@ -11,7 +11,7 @@ import { joinedWords } from '../../../shared/text.ts';
 import { memoryKeystore } from '../../settings/secret-scopes.ts';
 import type { MemberAddresses } from './profile-scopes.ts';
 import { scopedSecrets } from './scoped-secrets.ts';
-import { createWorkerKeys } from './worker-keys.ts';
+import { createWorkerBackupKeys } from './worker-keys.ts';
 
 export interface ProfileSecrets {
   /** What is known for the servers that the profile names now: typed before keystore. */
@@ -42,12 +42,12 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
   const of = async (profile: Profile): Promise<Secrets> =>
     mergeSecrets(await stored.of(profile), await typed.of(profile));
 
-  const workerKeys = createWorkerKeys(host.secrets);
+  const workerKeys = createWorkerBackupKeys(host.secrets);
 
   async function forWorker(profile: Profile): Promise<Secrets> {
     const known = mergeSecrets({ backupKey: await workerKeys.namedKeyOf(profile) }, await of(profile));
     const withheld: Secrets = await workerKeys.withheld(profile);
-    for (const name of BACKUP_SECRETS) if (known[name] === withheld[name]) delete known[name];
+    for (const name of BACKUP_SECRET_NAMES) if (known[name] === withheld[name]) delete known[name];
     return known;
   }
 
@@ -59,10 +59,10 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
       const known = await forWorker(profile);
       return neededSecrets(profile).filter((name) => known[name] === undefined);
     },
-    hold: (profile, secrets) => typed.add(profile, withoutEmpty(secrets)),
+    hold: (profile, secrets) => typed.add(profile, withoutEmptySecrets(secrets)),
     forget: typed.remove,
     async keep(profile, secrets) {
-      const given = withoutEmpty(secrets);
+      const given = withoutEmptySecrets(secrets);
       if (Object.keys(given).length === 0) return;
       if (!host.secrets.available) {
         throw appError('unsupported', 'fleet.passwords-cannot-kept-machine', {
@@ -74,19 +74,19 @@ export function createProfileSecrets(host: Host): ProfileSecrets {
     remove: (profileId) => inBoth((secrets) => secrets.remove(profileId)).then(() => workerKeys.remove(profileId)),
     removeForeign: (before, after) =>
       inBoth(async (secrets) => {
-        await secrets.of(before ?? withoutServers(after)); // gives a scope to what has none yet
+        await secrets.of(before ?? profileWithoutServers(after)); // gives a scope to what has none yet
         await secrets.add(after, {});
       }),
     extend: (before, after, members) => inBoth((secrets) => secrets.extend(before, after, members)),
   };
 }
 
-export function withoutServers({ id, name, environment, colour }: Profile): Profile {
+export function profileWithoutServers({ id, name, environment, colour }: Profile): Profile {
   return { id, name, environment, colour, stores: [] };
 }
 
 /** Sent to no server; what they open can wait until they are typed. */
-export const BACKUP_SECRETS: readonly PasswordName[] = ['backupPassphrase', 'backupKey'];
+export const BACKUP_SECRET_NAMES: readonly PasswordName[] = ['backupPassphrase', 'backupKey'];
 
 const NEEDED: Readonly<Record<PasswordName, (profile: Profile) => boolean>> = {
   redisPassword: ({ redis }) =>
@@ -102,7 +102,7 @@ const NEEDED: Readonly<Record<PasswordName, (profile: Profile) => boolean>> = {
 };
 
 /** Such passwords leave no trace in the profile otherwise: after a restart nobody would know that they are missing. */
-export function withPasswordNeed(
+export function markRequiredPasswords(
   profile: Profile,
   { redisPassword = '', sentinelPassword = '', sshPassword = '' }: Secrets,
 ): Profile {
@@ -131,7 +131,7 @@ export function neededSecrets(profile: Profile): PasswordName[] {
 
 /** What is `given` counts before what is known. */
 export function mergeSecrets(known: Secrets, given: Secrets): Secrets {
-  const { stores, ...passwords } = withoutEmpty(given);
+  const { stores, ...passwords } = withoutEmptySecrets(given);
   const merged = { ...known, ...passwords };
   return stores ? { ...merged, stores: { ...known.stores, ...stores } } : merged;
 }
@@ -142,7 +142,7 @@ export function hasSecrets(known: Secrets, given: Secrets): boolean {
 }
 
 /** A form sends an empty field for "not typed". */
-export function withoutEmpty(secrets: Secrets): Secrets {
+export function withoutEmptySecrets(secrets: Secrets): Secrets {
   const { stores, ...passwords } = secrets;
   const typed = Object.entries(passwords).filter(([, secret]) => secret !== undefined && secret !== '');
   return {

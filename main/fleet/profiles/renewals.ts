@@ -7,7 +7,7 @@ import { appError } from '../../kit/app-error.ts';
 import type { ProfileStore } from '../../settings/profile-store.ts';
 import type { ProfileSecrets } from './profile-secrets.ts';
 
-export interface Renewals {
+export interface SessionRenewals {
   /** A run begins. It calls the result when it has ended. */
   keep(profileId: string): () => Promise<void>;
   /** For a profile that has changed. True if a run keeps its session, which is renewed later. */
@@ -23,7 +23,7 @@ interface RenewalsOptions {
   report(error: unknown): void;
 }
 
-export function createRenewals({ store, secrets, renew, report }: RenewalsOptions): Renewals {
+export function createSessionRenewals({ store, secrets, renew, report }: RenewalsOptions): SessionRenewals {
   const kept = new Set<{ readonly profileId: string }>();
   const due = new Set<string>();
   const isKept = (profileId: string): boolean => [...kept].some((one) => one.profileId === profileId);

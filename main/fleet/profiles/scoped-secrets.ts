@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { SECRET_NAMES, StoreKeys, type Profile, type Secrets } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { createSecretScopes, type Keystore } from '../../settings/secret-scopes.ts';
-import { scopeOf, type MemberAddresses, type SecretName } from './profile-scopes.ts';
+import { profileSecretScope, type MemberAddresses, type SecretName } from './profile-scopes.ts';
 
 export interface ScopedSecrets {
   of(profile: Profile): Promise<Secrets>;
@@ -44,7 +44,7 @@ export function scopedSecrets(keystore: Keystore): ScopedSecrets {
   async function allowed(profile: Profile, all: Entries): Promise<Entries> {
     const own = new Map(all);
     for (const name of all.keys())
-      if (!(await scopes.allows(`${profile.id}/${name}`, await scopeOf(profile, name)))) own.delete(name);
+      if (!(await scopes.allows(`${profile.id}/${name}`, await profileSecretScope(profile, name)))) own.delete(name);
     return own;
   }
 
@@ -65,13 +65,16 @@ export function scopedSecrets(keystore: Keystore): ScopedSecrets {
         await write(profile.id, all, own);
         const next = new Map([...own, ...entriesOf(given)]);
         for (const name of next.keys())
-          await scopes[own.has(name) ? 'extend' : 'set'](`${profile.id}/${name}`, await scopeOf(profile, name));
+          await scopes[own.has(name) ? 'extend' : 'set'](
+            `${profile.id}/${name}`,
+            await profileSecretScope(profile, name),
+          );
         await write(profile.id, own, next);
       }),
     extend: (before, after, members) =>
       inTurn(before.id, async (all) => {
         for (const name of (await allowed(before, all)).keys())
-          await scopes.extend(`${before.id}/${name}`, await scopeOf(after, name, members));
+          await scopes.extend(`${before.id}/${name}`, await profileSecretScope(after, name, members));
       }),
     remove: (profileId) => inTurn(profileId, (all) => write(profileId, all, new Map())),
   };

@@ -3,14 +3,14 @@
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile, Secrets } from '../../../shared/model/profile.ts';
 import type { FleetOptions } from '../fleet-options.ts';
-import { NO_WORK } from '../run-work.ts';
+import { NO_RUN_TOPOLOGY_CHANGES } from '../run-work.ts';
 import type { SessionOptions } from '../session.ts';
 import { startsReadOnly } from './profile-rules.ts';
 
 type Basics = Omit<SessionOptions, 'redis' | 'mongo' | 'onTick'>;
 
 /** `find` gives a connection as it is stored now. */
-export function sessionBasics(
+export function commonSessionOptionsFactory(
   options: FleetOptions,
   find: (profileId: string) => Profile | undefined,
 ): (one: Profile, known: Secrets, own: Lifetime) => Basics {
@@ -22,7 +22,7 @@ export function sessionBasics(
     report,
     isBackupRunning,
     schedulesOf,
-    workOf = () => NO_WORK,
+    workOf = () => NO_RUN_TOPOLOGY_CHANGES,
   } = options;
   return (one, known, own) => ({
     profile: one,

@@ -16,7 +16,7 @@ import {
 import { appError } from '../../kit/app-error.ts';
 import { writeAtomically } from '../../kit/platform/files.ts';
 
-export type SignInPart = 'redis' | 'mongo';
+export type SignInDatabaseKind = 'redis' | 'mongo';
 
 export interface SignInSource {
   readonly credentials?: CredentialsProvider;
@@ -24,7 +24,7 @@ export interface SignInSource {
   readonly awsKeys?: CredentialsProvider<AwsKeys>;
 }
 
-export function partsToConfirm(profile: Profile): readonly SignInPart[] {
+export function signInsToConfirm(profile: Profile): readonly SignInDatabaseKind[] {
   return (['redis', 'mongo'] as const).filter(
     (part) => (profile[part]?.signIn?.method ?? 'certificate') !== 'certificate',
   );
@@ -48,7 +48,11 @@ const NOT_OF_THE_WAY: ReadonlySet<string> = new Set<keyof Profile>([
 ]);
 
 /** What is run, and where its secret goes. The order of keys in a file does not count. */
-function confirmationOf(dataFolder: string, profile: Profile, part: SignInPart): { path: string; text: string } {
+function confirmationOf(
+  dataFolder: string,
+  profile: Profile,
+  part: SignInDatabaseKind,
+): { path: string; text: string } {
   const way = Object.fromEntries(Object.entries(profile).filter(([name]) => !NOT_OF_THE_WAY.has(name)));
   const subject = { part, way, target: { ...profile[part], database: undefined, indexes: undefined } };
   const text = JSON.stringify(subject, (_key, value: unknown) =>
@@ -59,13 +63,17 @@ function confirmationOf(dataFolder: string, profile: Profile, part: SignInPart):
   return { path: join(dataFolder, 'trusted-sign-ins', createHash('sha256').update(text).digest('hex')), text };
 }
 
-export async function confirmSignIn(dataFolder: string, profile: Profile, part: SignInPart): Promise<void> {
+export async function confirmSignIn(dataFolder: string, profile: Profile, part: SignInDatabaseKind): Promise<void> {
   const { path, text } = confirmationOf(dataFolder, profile, part);
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   await writeAtomically(path, text, { mode: 0o600 });
 }
 
-export async function isSignInConfirmed(dataFolder: string, profile: Profile, part: SignInPart): Promise<boolean> {
+export async function isSignInConfirmed(
+  dataFolder: string,
+  profile: Profile,
+  part: SignInDatabaseKind,
+): Promise<boolean> {
   const { path, text } = confirmationOf(dataFolder, profile, part);
   return (await readFile(path, 'utf8').catch(() => null)) === text;
 }
@@ -85,7 +93,7 @@ export function requireCompleteSignIn(profile: Profile): void {
 export async function loadSignIn(
   dataFolder: string | undefined,
   profile: Profile,
-  part: SignInPart,
+  part: SignInDatabaseKind,
 ): Promise<(clock: Clock, lifetime: Lifetime) => SignInSource> {
   const { signIn, username = null } = profile[part] ?? {};
   if (signIn === undefined || signIn.method === 'certificate') return () => ({});

@@ -5,13 +5,13 @@ import type { SiteTarget } from '../../../shared/model/ready/site.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** Throws `not_found`. */
-export function siteOf({ site, name }: Profile): SiteTarget {
+export function requireProfileSite({ site, name }: Profile): SiteTarget {
   if (site === undefined) throw appError('not_found', 'edge.no-site', { name });
   return site;
 }
 
 /** True of the origins of its addresses, and of the same over HTTPS. Another port may be another's service. */
-export function isOnSite({ addresses }: SiteTarget, { origin }: URL): boolean {
+export function isUrlOnSite({ addresses }: SiteTarget, { origin }: URL): boolean {
   return addresses.some((address) => {
     const listed = new URL(address);
     return origin === listed.origin || origin === `https://${listed.host}`;

@@ -11,13 +11,13 @@ import { requireDatabase } from '../../redis/keys/databases.ts';
 import type { RedisAccess, RedisReading } from '../../redis/redis-access.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
 import { appError } from '../../kit/app-error.ts';
-import { readApps } from '../areas/apps/read-apps.ts';
-import { loadAccesses, type DatabaseAccesses, type FleetFactories } from '../connections.ts';
+import { readAppServers } from '../areas/apps/read-apps.ts';
+import { loadDatabaseDrivers, type DatabaseAccesses, type FleetFactories } from '../connections.ts';
 import type { Text } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 
 /** Never throws for what is wrong with a server: that is the answer. */
-export async function testProfile(
+export async function testProfileConnection(
   factories: FleetFactories,
   profile: Profile,
   secrets: Secrets,
@@ -26,7 +26,7 @@ export async function testProfile(
   const lifetime = new Lifetime(`test of ${profile.id}`);
   try {
     const open = async (): Promise<DatabaseAccesses> =>
-      (await loadAccesses(factories, profile))(secrets, lifetime, clock);
+      (await loadDatabaseDrivers(factories, profile))(secrets, lifetime, clock);
     const { tunnel, redis, mongo, kubernetes } = profile.kubernetes
       ? await testKubernetes(open, profile.kubernetes, clock)
       : { ...(await open()), kubernetes: undefined };
@@ -35,7 +35,7 @@ export async function testProfile(
     const [redisTest, mongoTest, apps] = await Promise.all([
       redis && isThere ? attempt(clock, () => testRedis(redis, databaseOf(profile))) : null,
       mongo && isThere ? attempt(clock, async () => describeMongo(await mongo.read())) : null,
-      profile.apps ? readApps(profile.apps, new AbortController().signal) : [],
+      profile.apps ? readAppServers(profile.apps, new AbortController().signal) : [],
     ]);
     const backups = factories.createBackupCatalogue({
       profile,

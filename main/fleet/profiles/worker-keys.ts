@@ -5,11 +5,11 @@ import type { Profile, Secrets } from '../../../shared/model/profile.ts';
 import { backupKeystoreEntryName } from '../../backup/keys/key-ring.ts';
 import { parseKeyRecoveryText } from '../../backup/keys/recovery-text.ts';
 import { createSecretScopes, type Keystore } from '../../settings/secret-scopes.ts';
-import { tunnelScopeOf } from './profile-scopes.ts';
+import { tunnelSecretScope } from './profile-scopes.ts';
 
 type BackupSecrets = Pick<Secrets, 'backupKey' | 'backupPassphrase'>;
 
-export interface WorkerKeys {
+export interface WorkerBackupKeys {
   /** A named key is stored once for all profiles. */
   namedKeyOf(profile: Profile): Promise<string | undefined>;
   /** The stored ones that were given for another jump host or cluster. */
@@ -21,7 +21,7 @@ export interface WorkerKeys {
 
 const NAMES = ['backupKey', 'backupPassphrase'] as const;
 
-export function createWorkerKeys(keystore: Keystore): WorkerKeys {
+export function createWorkerBackupKeys(keystore: Keystore): WorkerBackupKeys {
   const scopes = createSecretScopes(keystore);
   const entryOf = (profileId: string, name: keyof BackupSecrets): string => `${profileId}/${name}/worker`;
   const namedKeyOf = async ({ backup }: Profile): Promise<string | undefined> =>
@@ -33,7 +33,7 @@ export function createWorkerKeys(keystore: Keystore): WorkerKeys {
       const own = await keystore.get(`${profile.id}/${name}`);
       const stored = name === 'backupKey' ? (own ?? (await namedKeyOf(profile))) : own;
       if (stored === undefined) continue;
-      const [entry, scope] = [entryOf(profile.id, name), await tunnelScopeOf(profile)];
+      const [entry, scope] = [entryOf(profile.id, name), await tunnelSecretScope(profile)];
       // Extending records a host key that was confirmed since.
       if (await scopes.allows(entry, scope)) await scopes.extend(entry, scope);
       else if (profile.ssh ?? profile.kubernetes) secrets[name] = stored;
@@ -49,7 +49,7 @@ export function createWorkerKeys(keystore: Keystore): WorkerKeys {
       for (const name of NAMES) {
         const [a, b] = [stored[name], typed[name]];
         if (a && b && (name === 'backupKey' ? parseKeyRecoveryText(a).equals(parseKeyRecoveryText(b)) : a === b))
-          await scopes.set(entryOf(profile.id, name), await tunnelScopeOf(profile));
+          await scopes.set(entryOf(profile.id, name), await tunnelSecretScope(profile));
       }
     },
     async remove(profileId) {

@@ -5,7 +5,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Wording } from '../../../shared/text.ts';
 import type { ReadingOutcome } from '../../fleet/area-reader.ts';
 import type { PollTick } from '../../fleet/areas/area.ts';
-import { initialState, joinReadings, withProblems } from '../../fleet/state.ts';
+import { initialFleetState, applyPollToFleetState, withFleetProblems } from '../../fleet/state.ts';
 import type { CounterSample } from '../../redis/health/refusal-counter.ts';
 import type { RunbookContext } from '../runbook.ts';
 
@@ -85,7 +85,7 @@ export function boardOf(
   readings: Partial<Pick<PollTick, 'redis' | 'mongo'>>,
 ): FleetState {
   const nowMs = clock.now();
-  const state = joinReadings(initialState(profile, false, 0), {
+  const state = applyPollToFleetState(initialFleetState(profile, false, 0), {
     startedMs: nowMs,
     endedMs: nowMs,
     intervalMs: 0,
@@ -96,5 +96,5 @@ export function boardOf(
     backupRunning: false,
     ...readings,
   });
-  return withProblems(state, { backups: null, oplog: null, hasStore: true, proofDays });
+  return withFleetProblems(state, { backups: null, oplog: null, hasStore: true, proofDays });
 }

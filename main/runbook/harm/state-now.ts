@@ -5,7 +5,7 @@ import type { AppServer } from '../../../shared/model/app-tier.ts';
 import { presentIn } from '../../../shared/model/health.ts';
 import { someOf, type Wording } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
-import { readApps } from '../../fleet/areas/apps/read-apps.ts';
+import { readAppServers } from '../../fleet/areas/apps/read-apps.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { RunbookContext } from '../runbook.ts';
 import { samplersOf } from './harm-check.ts';
@@ -21,7 +21,7 @@ export async function stateNow(
   const { apps } = context.profile;
   const [samples, appServers] = await Promise.all([
     Promise.all(samplersOf(context, areas).map(({ sample }) => sample())),
-    withApps && apps !== undefined ? readApps(apps, context.signal) : [],
+    withApps && apps !== undefined ? readAppServers(apps, context.signal) : [],
   ]);
   return [...samples.flatMap(deploymentLines), ...appServers.map(appLine)];
 }

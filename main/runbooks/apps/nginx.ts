@@ -4,7 +4,12 @@
 import { createHash } from 'node:crypto';
 import type { AppInstance, AppsTarget, NginxTarget } from '../../../shared/model/app-tier.ts';
 import type { PlannedCommand } from '../../../shared/model/run.ts';
-import { isDrainedIn, readUpstreamFile, UPSTREAM_ENCODING, withDrained } from '../../fleet/areas/apps/upstream-file.ts';
+import {
+  isDrainedInUpstreamFile,
+  readNginxUpstreamFile,
+  NGINX_UPSTREAM_ENCODING,
+  withUpstreamDrained,
+} from '../../fleet/areas/apps/upstream-file.ts';
 import { appError } from '../../kit/app-error.ts';
 import { shellLine } from '../../kit/process/shell-words.ts';
 import { writeAtomically } from '../../kit/platform/files.ts';
@@ -44,7 +49,7 @@ export function requireCommands({ profile }: RunbookContext): void {
 
 /** What the file says. Throws where it has no line for the server. */
 export async function isDrained({ nginx: { upstreamFile: file } }: Tier, { upstream }: Upstream): Promise<boolean> {
-  const found = isDrainedIn(await readUpstreamFile(file), upstream);
+  const found = isDrainedInUpstreamFile(await readNginxUpstreamFile(file), upstream);
   if (found === null) throw appError('not_found', 'apps.no-line', { file, upstream });
   return found;
 }
@@ -59,7 +64,8 @@ export function nginxCommands({ nginx }: Tier, { upstream }: Upstream, drained: 
 /** Safe to repeat. It reloads even where the file is right already: a console may have died between the two. */
 export async function setDrained(context: RunbookContext, tier: Tier, app: Upstream, drained: boolean): Promise<void> {
   await changeUpstreams(context, tier, (before) => {
-    if (isDrainedIn(before, app.upstream) !== null) return withDrained(before, app.upstream, drained);
+    if (isDrainedInUpstreamFile(before, app.upstream) !== null)
+      return withUpstreamDrained(before, app.upstream, drained);
     throw appError('not_found', 'apps.no-line', { file: tier.nginx.upstreamFile, upstream: app.upstream });
   });
 }
@@ -72,7 +78,7 @@ export async function changeUpstreams(
   requireCommands(context);
   context.assertMayChange();
   const file = tier.nginx.upstreamFile;
-  const before = await readUpstreamFile(file);
+  const before = await readNginxUpstreamFile(file);
   const after = change(before);
   if (after !== before) await writeNginxFile(file, after);
   try {
@@ -90,7 +96,7 @@ export async function reloadNginx(nginx: NginxTarget): Promise<void> {
 
 /** Whole or not at all, with the owner and the mode that it had. */
 export async function writeNginxFile(file: string, content: string): Promise<void> {
-  await writeAtomically(file, Buffer.from(content, UPSTREAM_ENCODING)).catch((error: NodeJS.ErrnoException) => {
+  await writeAtomically(file, Buffer.from(content, NGINX_UPSTREAM_ENCODING)).catch((error: NodeJS.ErrnoException) => {
     throw appError('denied', 'apps.file-unwritten', { file, reason: error.code });
   });
 }

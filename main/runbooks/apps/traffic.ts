@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import type { ParameterField } from '../../../shared/model/run.ts';
 import { someOf, text, type Text } from '../../../shared/text.ts';
-import { readApps, readHealth } from '../../fleet/areas/apps/read-apps.ts';
+import { readAppServers, readAppServerHealth } from '../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
 import { check, field, journalledAct } from '../parts.ts';
@@ -33,7 +33,7 @@ export const nginxCheck = (tier: Tier, apps: readonly Upstream[]): CheckStep =>
 /** Throws `blocked` where there is none. */
 async function othersOf({ signal }: RunbookContext, tier: Tier, { name }: Upstream): Promise<readonly string[]> {
   const instances = tier.instances.filter((instance) => instance.name !== name);
-  const others = await readApps({ ...tier, instances }, signal);
+  const others = await readAppServers({ ...tier, instances }, signal);
   const serving = others.filter(({ state, traffic }) => state === 'healthy' && traffic === 'serving');
   if (serving.length === 0) throw appError('blocked', 'apps.last-one', { name });
   return serving.map((server) => server.name);
@@ -51,7 +51,7 @@ export async function drain(context: RunbookContext, tier: Tier, app: Upstream):
 }
 
 export async function undrain(context: RunbookContext, tier: Tier, app: Upstream): Promise<void> {
-  const { why } = await readHealth(app, context.signal);
+  const { why } = await readAppServerHealth(app, context.signal);
   if (why !== null) throw appError('blocked', 'apps.not-healthy', { name: app.name, why });
   await setDrained(context, tier, app, false);
 }
@@ -90,7 +90,7 @@ export async function untilQuiet(context: StepContext, app: Upstream, waitMs: nu
   const untilMs = clock.now() + waitMs;
   let quiet: { readonly sinceMs: number; readonly served: number | null } | null = null;
   for (;;) {
-    const { state, open: reported, served } = await readHealth(app, signal);
+    const { state, open: reported, served } = await readAppServerHealth(app, signal);
     signal.throwIfAborted();
     const nowMs = clock.now();
     const open = state === 'down' ? 0 : reported;
@@ -122,7 +122,7 @@ export const trafficVerified = (tier: Tier, app: Upstream, wanted: 'drained' | '
   timeoutMs: 10_000,
   pollMs: 500,
   async read({ signal }) {
-    const why = wanted === 'serving' ? (await readHealth(app, signal)).why : null;
+    const why = wanted === 'serving' ? (await readAppServerHealth(app, signal)).why : null;
     if (why !== null) return { ok: false, text: text('is.unhealthy', { why }) };
     const found = (await isDrained(tier, app)) ? 'drained' : 'serving';
     return { ok: found === wanted, text: text(`is.${found}`) };

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { SiteTarget } from '../../../shared/model/ready/site.ts';
-import { isOnSite } from '../../fleet/profiles/site-of.ts';
+import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
 import { field } from '../parts.ts';
 
@@ -23,7 +23,7 @@ export function purgedOf(site: SiteTarget, typed: string): readonly Purged[] {
     const isPath = /^\/(?![/\\])/.test(one);
     const url = URL.parse(one, isPath ? site.addresses[0] : undefined);
     if (url === null || one.split('*').length > 2) throw appError('bad_request', 'edge.no-path', { path: one });
-    if (!isOnSite(site, url)) throw appError('bad_request', 'edge.not-on-site', { address: url.origin });
+    if (!isUrlOnSite(site, url)) throw appError('bad_request', 'edge.not-on-site', { address: url.origin });
     return { origin: isPath ? null : url.origin, path: url.pathname + url.search };
   });
 }

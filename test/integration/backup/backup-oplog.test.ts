@@ -13,8 +13,8 @@ import {
 } from '../../../main/backup/read-coverage.ts';
 import { verifyBackupSet } from '../../../main/backup/verify-set.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { initialState } from '../../../main/fleet/state.ts';
-import { oplogProblems } from '../../../main/fleet/areas/backups/oplog-problems.ts';
+import { initialFleetState } from '../../../main/fleet/state.ts';
+import { oplogBackupProblems } from '../../../main/fleet/areas/backups/oplog-problems.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { compareMoments, msOfMoment } from '../../../shared/backups/moment.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
@@ -56,13 +56,13 @@ async function slice(on: BackupBench): Promise<void> {
 /** What the fleet would say of the slices, and which runbook leads out. */
 async function problemsOf({ catalogue }: BackupBench): Promise<(string | undefined)[][]> {
   const [backups, oplog] = await Promise.all([catalogue.read(), readOplogBackupStatus(catalogue, 'bench')]);
-  const state = initialState(
+  const state = initialFleetState(
     { id: 'bench', name: 'Bench', environment: 'lab', colour: '#336699', stores: [] },
     true,
     1000,
   );
   const view = { state, backups, oplog, hasStore: true, proofDays: 7, nowMs: Date.now(), wasProblem: () => false };
-  return oplogProblems(view).map(({ id, runbook }) => [id, runbook?.id]);
+  return oplogBackupProblems(view).map(({ id, runbook }) => [id, runbook?.id]);
 }
 
 test('before any set there is nothing a slice could begin at, and nothing is made by looking', async () => {

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { describe, test } from 'node:test';
-import { eventsBetween, initialState, withProblems } from '../../../main/fleet/state.ts';
+import { fleetEventsBetween, initialFleetState, withFleetProblems } from '../../../main/fleet/state.ts';
 import { startRedisNode, type RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { Problem } from '../../../shared/model/health.ts';
@@ -16,7 +16,7 @@ import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { assertDone, readingOf, runbookBench, type RunbookBench } from '../runbook-bench.ts';
 
-const LAB = initialState({ ...TEST_PROFILE, environment: 'lab' }, false, 1000);
+const LAB = initialFleetState({ ...TEST_PROFILE, environment: 'lab' }, false, 1000);
 const SHOP = { name: 'shop', password: 'of-the-shop', rules: '~* +@all' };
 const servers = await testServers();
 
@@ -27,7 +27,7 @@ async function benchOn(...nodes: readonly RedisNodeHandle[]): Promise<RunbookBen
 
 async function problemsOn({ context }: RunbookBench): Promise<readonly Problem[]> {
   const reading = await context.redis!.read();
-  const { problems } = withProblems(stateAfter({ redis: { kind: 'read', reading } }, LAB), backupsView());
+  const { problems } = withFleetProblems(stateAfter({ redis: { kind: 'read', reading } }, LAB), backupsView());
   return Object.values(problems).filter(({ area }) => area === 'redis');
 }
 
@@ -38,7 +38,7 @@ function eventsOn({ context }: RunbookBench) {
   return async () => {
     const before = state;
     state = stateAfter({ redis: { kind: 'read', reading: await context.redis!.read() } }, before);
-    events.push(...eventsBetween(before, state).map(({ title }) => say(ENGLISH, title)));
+    events.push(...fleetEventsBetween(before, state).map(({ title }) => say(ENGLISH, title)));
     return events;
   };
 }

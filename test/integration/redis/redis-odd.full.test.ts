@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { rm } from 'node:fs/promises';
 import { connect } from 'node:net';
 import { test } from 'node:test';
-import { initialState, withProblems } from '../../../main/fleet/state.ts';
+import { initialFleetState, withFleetProblems } from '../../../main/fleet/state.ts';
 import { lagView } from '../../../shared/views/lag.ts';
 import type { RedisNodeHandle } from '../../../main/lab/servers/redis-node.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
@@ -20,7 +20,7 @@ import { backupsView, stateAfter, TEST_PROFILE } from '../../fixtures/fleet-rows
 import { serversIn, testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
-const LAB = initialState({ ...TEST_PROFILE, environment: 'lab' }, false, 1000);
+const LAB = initialFleetState({ ...TEST_PROFILE, environment: 'lab' }, false, 1000);
 const servers = await testServers();
 const cluster = await servers.redisCluster({ version: 'redis-6.2' });
 const access = accessTo({ seeds: [...cluster.seeds] });
@@ -40,7 +40,7 @@ async function tell(node: RedisNodeHandle, ...command: string[]): Promise<unknow
 
 /** What the board says of a reading: problems by kind, each a whole sentence. */
 function problemsOf(reading: RedisReading): Map<string, Problem & { readonly words: string }> {
-  const { problems } = withProblems(stateAfter({ redis: { kind: 'read', reading } }, LAB), backupsView());
+  const { problems } = withFleetProblems(stateAfter({ redis: { kind: 'read', reading } }, LAB), backupsView());
   return new Map(
     Object.values(problems).map((problem) => [
       problem.id.split('/')[0]!,
@@ -124,7 +124,7 @@ test('a shard that is down keeps its slots; without a majority nobody takes over
     if (now.nodes[first!.replicas[0]!.id]!.presence !== 'live') return false; // late on a busy machine
     return now.summary.votersUp === 1 && problem !== undefined && now.nodes[first!.primary.id]!.flags.includes('fail?');
   });
-  const state = withProblems(stateAfter({ redis: { kind: 'read', reading: minority } }), backupsView());
+  const state = withFleetProblems(stateAfter({ redis: { kind: 'read', reading: minority } }), backupsView());
   const problem = state.problems[`redis.primary-down/${first!.primary.id}`]!;
   assert.match(sayServer(problem.cause), /no majority: only 1 of 3 primaries are up, and 2 are needed/);
   assert.deepEqual(problem.runbook?.parameters, { replica: first!.replicas[0]!.id, mode: 'takeover' });

@@ -11,7 +11,7 @@ import { test } from 'node:test';
 import { BSON, type Document } from 'mongodb';
 import { awsCredentialsProvider, elastiCacheLogin } from '../../../main/connect/sign-in/aws.ts';
 import { createRenewingCredentials } from '../../../main/connect/sign-in/credentials.ts';
-import { readAddress } from '../../../main/fleet/profiles/address/read-address.ts';
+import { parseConnectionString } from '../../../main/fleet/profiles/address/read-address.ts';
 import { systemClock as clock } from '../../../main/kit/system-clock.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import { toMongoError } from '../../../main/mongo/errors.ts';
@@ -100,7 +100,9 @@ test('MongoDB gets a signed GetCallerIdentity for the nonce that it sent', async
   lifetime.add(() => void server.close());
 
   const { port } = server.address() as AddressInfo;
-  const { mongo } = await readAddress(`mongodb://127.0.0.1:${port}/?authSource=$external&authMechanism=MONGODB-AWS`);
+  const { mongo } = await parseConnectionString(
+    `mongodb://127.0.0.1:${port}/?authSource=$external&authMechanism=MONGODB-AWS`,
+  );
   assert.deepEqual(mongo?.signIn, { method: 'aws' });
   const accessAs = (profile: string) =>
     createMongoAccess({

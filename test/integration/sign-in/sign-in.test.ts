@@ -11,7 +11,7 @@ import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import { withReplicationStream } from '../../../main/backup/redis/copy/replication-stream.ts';
 import { createRenewingCredentials, type CredentialsProvider } from '../../../main/connect/sign-in/credentials.ts';
-import { readAddress } from '../../../main/fleet/profiles/address/read-address.ts';
+import { parseConnectionString } from '../../../main/fleet/profiles/address/read-address.ts';
 import { confirmSignIn } from '../../../main/fleet/profiles/sign-ins.ts';
 import { appError } from '../../../main/kit/app-error.ts';
 import { systemClock as clock } from '../../../main/kit/system-clock.ts';
@@ -84,11 +84,11 @@ test('MongoDB by X.509 from a pasted address: the subject is the user, and a bac
   await admin.db('$external').command({ createUser: 'CN=marsad,O=Shop', roles: [{ role: 'root', db: 'admin' }] });
   const files = `tlsCAFile=${tls.caFile}&tlsCertificateKeyFile=${pem}`;
   const address = `mongodb://${seeds[0]}/?authMechanism=MONGODB-X509&authSource=%24external&${files}`;
-  const { mongo, unused } = await readAddress(address);
+  const { mongo, unused } = await parseConnectionString(address);
   assert.deepEqual(unused, []);
   const desk = await startConsole({ lifetime, folder: await servers.newFolder(), profile: { mongo } });
   await runRunbook(desk, 'backup.take');
-  await assert.rejects(readAddress(address.replace('//', '//u:p@')), { code: 'bad_request' });
+  await assert.rejects(parseConnectionString(address.replace('//', '//u:p@')), { code: 'bad_request' });
 });
 
 test('Redis by certificate: the common name is the user, and `default` is never taken in its place @full', async () => {

@@ -4,7 +4,7 @@ import { parseAddress } from '../../../../shared/address.ts';
 import type { AppsTarget } from '../../../../shared/model/app-tier.ts';
 import type { ComparedLine, ComparedServer, KitComparison } from '../../../../shared/model/ready/provisioning.ts';
 import type { Wording } from '../../../../shared/text.ts';
-import { readUpstreamFile } from '../../../fleet/areas/apps/upstream-file.ts';
+import { readNginxUpstreamFile } from '../../../fleet/areas/apps/upstream-file.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ProvisioningAnswers } from '../answers.ts';
 import {
@@ -46,7 +46,9 @@ async function compareNginx(
 ): Promise<readonly ComparedServer[]> {
   const file = apps?.nginx?.upstreamFile;
   const content =
-    file === undefined ? provisioningWording('unknown.nginx') : await readUpstreamFile(file).catch(toUnavailableReason);
+    file === undefined
+      ? provisioningWording('unknown.nginx')
+      : await readNginxUpstreamFile(file).catch(toUnavailableReason);
   const places = (apps?.instances ?? []).flatMap(({ upstream }) => (upstream ? [parseAddress(upstream)] : []));
   const layout = layoutOfRunningServers(layouts, 'app', places);
   const rest = unknownSettingComparison('nginx.conf', 'expires, add_header', provisioningWording('unknown.headers'));

@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { databaseOf } from '../../../../shared/model/profile.ts';
 import { isInTouch, shardsInUse, type RedisNode, type Shard } from '../../../../shared/model/redis.ts';
 import { hasSlot, slotOfKey } from '../../../../shared/slots.ts';
-import { knownRedis, type Session } from '../../../fleet/session.ts';
+import { requireRedisWithState, type Session } from '../../../fleet/session.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { askAll } from '../../../redis/keys/scan-node.ts';
 import type { RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
@@ -29,7 +29,7 @@ export async function createKeyBrowserContext(
   signal: AbortSignal,
 ): Promise<KeyBrowserContext> {
   const database = databaseOf(session.profile, wanted.database);
-  const { redis, fleet } = await knownRedis(session);
+  const { redis, fleet } = await requireRedisWithState(session);
   const shards = fleet.redis === null ? [] : shardsInUse({ summary: fleet.redis, nodes: fleet.redisNodes });
   if (shards.length === 0) throw appError('unreachable', 'redis.no-redis-node-profile-could');
   const isCluster = fleet.redis?.mode !== 'standalone';

@@ -6,28 +6,32 @@ import type { AppHealth, AppInstance, AppServer, AppsTarget } from '../../../../
 import { inBoth, type Wording } from '../../../../shared/text.ts';
 import { httpFailureReason, sendHttp } from '../../../connect/http.ts';
 import { errorPart, errorWording } from '../../../kit/app-error.ts';
-import { isDrainedIn, readUpstreamFile } from './upstream-file.ts';
+import { isDrainedInUpstreamFile, readNginxUpstreamFile } from './upstream-file.ts';
 
 const TIMEOUT_MS = 3000;
 /** What a server sends is shown on screens and in terminals. */
-export const VERSION = /^\w[\w.+-]{0,63}$/;
+export const APP_VERSION_PATTERN = /^\w[\w.+-]{0,63}$/;
 
-export async function readApps({ instances, nginx }: AppsTarget, signal: AbortSignal): Promise<readonly AppServer[]> {
-  const file = nginx && (await readUpstreamFile(nginx.upstreamFile).catch((error: AppError) => errorWording(error)));
+export async function readAppServers(
+  { instances, nginx }: AppsTarget,
+  signal: AbortSignal,
+): Promise<readonly AppServer[]> {
+  const file =
+    nginx && (await readNginxUpstreamFile(nginx.upstreamFile).catch((error: AppError) => errorWording(error)));
   const trafficOf = ({ upstream }: AppInstance): Pick<AppServer, 'traffic' | 'trafficWhy'> => {
     if (nginx === undefined || file === undefined || upstream === undefined)
       return { traffic: 'none', trafficWhy: null };
     if (typeof file !== 'string') return { traffic: 'unknown', trafficWhy: file };
-    const isDrained = isDrainedIn(file, upstream);
+    const isDrained = isDrainedInUpstreamFile(file, upstream);
     if (isDrained !== null) return { traffic: isDrained ? 'drained' : 'serving', trafficWhy: null };
     return { traffic: 'unknown', trafficWhy: errorPart('apps.no-line', { file: nginx.upstreamFile, upstream }) };
   };
   return Promise.all(
-    instances.map(async (app) => ({ name: app.name, ...(await readHealth(app, signal)), ...trafficOf(app) })),
+    instances.map(async (app) => ({ name: app.name, ...(await readAppServerHealth(app, signal)), ...trafficOf(app) })),
   );
 }
 
-export async function readHealth(
+export async function readAppServerHealth(
   { health: url }: Pick<AppInstance, 'health'>,
   signal: AbortSignal,
 ): Promise<AppHealth> {
@@ -61,7 +65,7 @@ function toldIn(body: string): Pick<AppHealth, 'version' | 'open' | 'served'> {
   const count = (value: unknown) => (typeof value === 'number' && Number.isInteger(value) && value >= 0 ? value : null);
   const version = ['string', 'number'].includes(typeof reported['version']) ? String(reported['version']) : '';
   return {
-    version: VERSION.test(version) ? version : null,
+    version: APP_VERSION_PATTERN.test(version) ? version : null,
     open: count(reported['open']),
     served: count(reported['served']),
   };

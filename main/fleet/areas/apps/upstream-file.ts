@@ -5,12 +5,12 @@ import { appError, errorWording } from '../../../kit/app-error.ts';
 import { readPlain } from '../../../kit/files/plain-file.ts';
 
 /** Every byte comes back as it was, whatever the encoding of its comments. */
-export const UPSTREAM_ENCODING = 'latin1';
+export const NGINX_UPSTREAM_ENCODING = 'latin1';
 
 /** Throws `unreachable`. */
-export async function readUpstreamFile(file: string): Promise<string> {
+export async function readNginxUpstreamFile(file: string): Promise<string> {
   try {
-    return (await readPlain(file, { mayBeLink: true, mostBytes: 1_000_000 })).toString(UPSTREAM_ENCODING);
+    return (await readPlain(file, { mayBeLink: true, mostBytes: 1_000_000 })).toString(NGINX_UPSTREAM_ENCODING);
   } catch (error) {
     const reason = error instanceof AppError ? errorWording(error) : (error as NodeJS.ErrnoException).code;
     throw appError('unreachable', 'apps.file-unread', { file, reason });
@@ -44,12 +44,12 @@ function linesOf(content: string, upstream: string): ServerLine[] {
 }
 
 /** Null: the file has no line for it. */
-export function isDrainedIn(content: string, upstream: string): boolean | null {
+export function isDrainedInUpstreamFile(content: string, upstream: string): boolean | null {
   const lines = linesOf(content, upstream);
   return lines.length === 0 ? null : lines.every(({ downs }) => downs.length > 0);
 }
 
-export function withDrained(content: string, upstream: string, drained: boolean): string {
+export function withUpstreamDrained(content: string, upstream: string, drained: boolean): string {
   return linesOf(content, upstream).reduceRight((text, { end, downs }) => {
     if (drained) return downs.length > 0 ? text : `${text.slice(0, end)} down${text.slice(end)}`;
     return downs.reduceRight((rest, [from, to]) => rest.slice(0, from) + rest.slice(to), text);
@@ -57,18 +57,18 @@ export function withDrained(content: string, upstream: string, drained: boolean)
 }
 
 /** Gives a server a line below each line of `like`, with the same options. */
-export function withServer(content: string, upstream: string, like: string): string {
+export function withUpstreamServer(content: string, upstream: string, like: string): string {
   if (linesOf(content, upstream).length > 0) return content;
   return linesOf(content, like).reduceRight((text, { start, after }) => {
-    const line = withDrained(text.slice(start, after), like, false).replace(/(?<=^server\s+)[^\s;]+/, upstream);
+    const line = withUpstreamDrained(text.slice(start, after), like, false).replace(/(?<=^server\s+)[^\s;]+/, upstream);
     const indent = /[ \t]*$/.exec(text.slice(0, start))![0];
     const at = after + /^(?:[ \t]*#.*)?/.exec(text.slice(after))![0].length;
     return `${text.slice(0, at)}\n${indent}${line}${text.slice(at)}`;
   }, content);
 }
 
-/** Takes back what {@link withServer} did. */
-export function withoutServer(content: string, upstream: string): string {
+/** Takes back what {@link withUpstreamServer} did. */
+export function withoutUpstreamServer(content: string, upstream: string): string {
   return linesOf(content, upstream).reduceRight(
     (text, { start, after }) => text.slice(0, start).replace(/\n[ \t]*$/, '') + text.slice(after),
     content,

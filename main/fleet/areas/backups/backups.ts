@@ -6,16 +6,16 @@ import { holdsAll, newestFirst, type BackupsState } from '../../../../shared/mod
 import type { BackupSummary, FleetState } from '../../../../shared/model/fleet.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
 import type { FleetArea } from '../area.ts';
-import { event } from '../event.ts';
-import { markProblems } from './mark-problems.ts';
-import { oplogProblems } from './oplog-problems.ts';
+import { createFleetEvent } from '../event.ts';
+import { backupContentProblems } from './mark-problems.ts';
+import { oplogBackupProblems } from './oplog-problems.ts';
 import { type Deployment, setsOfDeployment } from '../../../../shared/backups/own-sets.ts';
 import { rpoOf } from '../../../../shared/backups/rpo.ts';
 import type { BackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
-import { replayProblems, rpoProblems, rtoProblems, streamGapProblems } from './rpo-problems.ts';
-import { setProblems } from './set-problems.ts';
+import { replayCheckProblems, rpoProblems, rtoProblems, redisPitrGapProblems } from './rpo-problems.ts';
+import { backupSetProblems } from './set-problems.ts';
 
-export const BACKUPS: FleetArea = {
+export const BACKUPS_FLEET_AREA: FleetArea = {
   name: 'backup',
   part: 'backups',
   join(state, { backups, mongo, redis, backupRunning: running, heartbeat, endedMs }) {
@@ -28,7 +28,15 @@ export const BACKUPS: FleetArea = {
     if (before === null) return {};
     return { backups: { ...before, running, continuous, ...(backups.kind === 'failed' && { health: 'unknown' }) } };
   },
-  problems: [setProblems, markProblems, oplogProblems, rpoProblems, rtoProblems, streamGapProblems, replayProblems],
+  problems: [
+    backupSetProblems,
+    backupContentProblems,
+    oplogBackupProblems,
+    rpoProblems,
+    rtoProblems,
+    redisPitrGapProblems,
+    replayCheckProblems,
+  ],
   events: backupEvents,
   charts: {},
 };
@@ -79,7 +87,7 @@ function latest(times: readonly number[]): number | null {
 function backupEvents({ backups: was }: FleetState, { backups: is, clock: { atMs } }: FleetState): FleetEvent[] {
   const isNewer = (moment: 'lastSetMs' | 'lastVerifiedMs'): boolean => (is![moment] ?? 0) > (was![moment] ?? 0);
   return [
-    ...(isNewer('lastSetMs') ? [event(atMs, 'healthy', 'backup.taken', 'set', { sets: is!.sets })] : []),
-    ...(isNewer('lastVerifiedMs') ? [event(atMs, 'healthy', 'backup.verified', 'set')] : []),
+    ...(isNewer('lastSetMs') ? [createFleetEvent(atMs, 'healthy', 'backup.taken', 'set', { sets: is!.sets })] : []),
+    ...(isNewer('lastVerifiedMs') ? [createFleetEvent(atMs, 'healthy', 'backup.verified', 'set')] : []),
   ];
 }

@@ -5,9 +5,9 @@ import { inconsistencyOf, isInherent, DATABASE_NAMES } from '../../../../shared/
 import { holdsOn } from '../../../../shared/backups/shrink.ts';
 import { newestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
-import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
+import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
-export const markProblems: ProblemRule = ({ state, backups }) => {
+export const backupContentProblems: ProblemRule = ({ state, backups }) => {
   if (backups === null) return [];
   const own = Object.values(backups.sets).filter(({ profileId }) => profileId === state.profile.id);
   return [...shrinkProblems(own, state.profile.id), ...consistencyProblems(own, state)];
@@ -20,9 +20,11 @@ function shrinkProblems(sets: readonly BackupSet[], profileId: string): ProblemF
     const runbook = { id: 'backup.accept-size', parameters: { set: set.id } };
     const values = { kind: DATABASE_NAMES[database], set: set.id, what: shrinkWords(shrink) };
     if (shrink.of === 'empty')
-      return holds[index - 1]?.shrink.of === 'empty' ? [] : [finding('attention', 'backup.empty', { values, runbook })];
+      return holds[index - 1]?.shrink.of === 'empty'
+        ? []
+        : [problemFinding('attention', 'backup.empty', { values, runbook })];
     const [health, cause] = isNewest ? (['critical', 'newest'] as const) : (['attention', 'earlier'] as const);
-    return [finding(health, 'backup.shrunk', { subject: database, cause, values, runbook })];
+    return [problemFinding(health, 'backup.shrunk', { subject: database, cause, values, runbook })];
   });
 }
 
@@ -35,5 +37,5 @@ function consistencyProblems(sets: readonly BackupSet[], { mongo }: FleetState):
   if (mongo.mode === 'standalone' || (isInherent(reason) && reason !== 'standalone')) return [];
   const values = { set: newest.id, why: inconsistencyWords(reason) };
   const runbook = { id: 'backup.take', parameters: {} };
-  return [finding('attention', 'backup.not-consistent', { values, runbook })];
+  return [problemFinding('attention', 'backup.not-consistent', { values, runbook })];
 }

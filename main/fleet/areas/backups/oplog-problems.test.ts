@@ -18,7 +18,7 @@ import {
 } from '../../../../test/fixtures/fleet-rows.ts';
 import { baseSet, sliceChain } from '../../../../test/fixtures/backup/slices.ts';
 import type { OplogBackupStatus } from '../../../backup/read-coverage.ts';
-import { withProblems } from '../../state.ts';
+import { withFleetProblems } from '../../state.ts';
 
 const MINUTE_MS = 60_000;
 
@@ -37,7 +37,7 @@ function find(
   backups = backupsWith([backupSet()]),
 ): Problem[] {
   const state = stateAfter(allRead(redisReading(), mongo, backups));
-  const { problems } = withProblems(state, backupsView({ oplog, backups }));
+  const { problems } = withFleetProblems(state, backupsView({ oplog, backups }));
   for (const { title, cause } of Object.values(problems))
     for (const part of [title, cause]) assert.doesNotMatch(sayServer(part), /[{}]|^problem\./, 'a text has a hole');
   return Object.values(problems);

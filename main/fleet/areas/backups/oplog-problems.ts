@@ -4,7 +4,13 @@
 import { compareMoments, later, momentText, msOfMoment } from '../../../../shared/backups/moment.ts';
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
 import type { OplogBackupStatus, SavedOplogSlice } from '../../../backup/read-coverage.ts';
-import { finding, inStepsBelow, type ProblemFinding, type ProblemRule, type ProblemView } from '../finding.ts';
+import {
+  problemFinding,
+  floorToStepMs,
+  type ProblemFinding,
+  type ProblemRule,
+  type ProblemRuleContext,
+} from '../finding.ts';
 
 const TAKE = { id: 'backup.take', parameters: {} };
 const SAVE = { id: 'backup.oplog-slice', parameters: {} };
@@ -14,9 +20,9 @@ const CLOCK_TOLERANCE_MS = 2 * 60_000;
 const SLICES_LATE_AFTER = 3;
 const SLICES_LATE_MIN_MS = 15 * 60_000;
 /** A gap cannot be closed any more: it is told for a day, so that whoever looks once a day sees it. */
-export const GAP_REPORTED_MS = 24 * 3_600_000;
+export const PITR_GAP_REPORT_WINDOW_MS = 24 * 3_600_000;
 
-export const oplogProblems: ProblemRule = (view) => {
+export const oplogBackupProblems: ProblemRule = (view) => {
   const { oplog } = view;
   if (oplog === null) return [];
   // What cannot be read cannot be told from what is gone.
@@ -27,16 +33,19 @@ export const oplogProblems: ProblemRule = (view) => {
 };
 
 /** Where all of the store is in trouble, that is said of the store itself. */
-function troubleProblems({ backups }: ProblemView, { troubled }: OplogBackupStatus): ProblemFinding[] {
+function troubleProblems({ backups }: ProblemRuleContext, { troubled }: OplogBackupStatus): ProblemFinding[] {
   return troubled
     .filter(({ id }) => backups?.stores[id]?.trouble === null)
     .map(({ id, place, trouble }) =>
-      finding('critical', 'backup.store', { subject: `${id}/oplog`, values: { place, trouble: trouble ?? '?' } }),
+      problemFinding('critical', 'backup.store', {
+        subject: `${id}/oplog`,
+        values: { place, trouble: trouble ?? '?' },
+      }),
     );
 }
 
 /** Not saved any more: writes are lost to it for good once the server has forgotten them. */
-function savingProblems(view: ProblemView, { saved, coverage }: OplogBackupStatus): ProblemFinding[] {
+function savingProblems(view: ProblemRuleContext, { saved, coverage }: OplogBackupStatus): ProblemFinding[] {
   const { state, nowMs, heartbeat } = view;
   const { mongo } = state;
   // Continuous backup has its own problem while it is on, and promises nothing once it is turned off.
@@ -47,7 +56,7 @@ function savingProblems(view: ProblemView, { saved, coverage }: OplogBackupStatu
   if (windowMs !== null && nowMs - msOfMoment(end) > windowMs + CLOCK_TOLERANCE_MS) {
     const hasNewerSet = coverage.spans.some(({ to }) => compareMoments(to, end) > 0);
     const [cause, runbook] = hasNewerSet ? (['save', SAVE] as const) : (['take', TAKE] as const);
-    return [finding('critical', 'backup.oplog-outrun', { cause, values: { at }, runbook })];
+    return [problemFinding('critical', 'backup.oplog-outrun', { cause, values: { at }, runbook })];
   }
   const everyMs = usualTimeBetween(saved);
   const limitMs = Math.min(
@@ -57,8 +66,8 @@ function savingProblems(view: ProblemView, { saved, coverage }: OplogBackupStatu
   const ageMs = nowMs - saved.at(-1)!.finishedMs;
   if (ageMs <= limitMs) return [];
   // Whole quarters of an hour: the sentence should not change at every tick.
-  const values = { ageMs: inStepsBelow(ageMs, 900_000), at };
-  return [finding('attention', 'backup.oplog-late', { values, runbook: SAVE })];
+  const values = { ageMs: floorToStepMs(ageMs, 900_000), at };
+  return [problemFinding('attention', 'backup.oplog-late', { values, runbook: SAVE })];
 }
 
 /** Half of the times between the last slices are shorter. Of one slice alone nothing can be told. */
@@ -75,7 +84,7 @@ function adriftProblems({ saved, coverage: { spans } }: OplogBackupStatus): Prob
   const reached = spans.map(({ to }) => to);
   const cause = reached.length === 0 ? 'nothing' : 'reached';
   const values = { at: momentText(end), ...(reached.length > 0 && { reached: momentText(reached.reduce(later)) }) };
-  return [finding('critical', 'backup.oplog-adrift', { cause, values, runbook: TAKE })];
+  return [problemFinding('critical', 'backup.oplog-adrift', { cause, values, runbook: TAKE })];
 }
 
 /** Between days that are covered again. Before the first slice there is no gap: nobody had begun. */
@@ -83,22 +92,24 @@ function gapProblems({ coverage: { gaps, forks = [] } }: OplogBackupStatus, nowM
   return gaps
     .filter(
       ({ to, reason }) =>
-        reason !== 'not-saved' && !forks.some(({ at }) => at === to) && nowMs - msOfMoment(to) < GAP_REPORTED_MS,
+        reason !== 'not-saved' &&
+        !forks.some(({ at }) => at === to) &&
+        nowMs - msOfMoment(to) < PITR_GAP_REPORT_WINDOW_MS,
     )
     .map(({ from, to, reason }) => {
       const values = { from: momentText(from), to: momentText(to) };
-      return finding('attention', 'backup.oplog-gap', { subject: from, cause: reason, values });
+      return problemFinding('attention', 'backup.oplog-gap', { subject: from, cause: reason, values });
     });
 }
 
 /** The branch that was left stays restorable. Somebody has to decide whether its writes are brought back. */
 function forkProblems({ coverage: { forks = [] } }: OplogBackupStatus, nowMs: number): ProblemFinding[] {
   return forks
-    .filter(({ at }) => nowMs - msOfMoment(at) < GAP_REPORTED_MS)
+    .filter(({ at }) => nowMs - msOfMoment(at) < PITR_GAP_REPORT_WINDOW_MS)
     .map(({ branch, parent, shared, lost }) => {
       const values = { parent, to: momentText(lost), ...(shared !== null && { from: momentText(shared) }) };
       const runbook = { id: 'backup.restore', parameters: { what: 'mongo', until: lost, branch: parent } };
-      return finding('attention', 'backup.fork', {
+      return problemFinding('attention', 'backup.fork', {
         subject: branch,
         cause: shared === null ? 'other' : 'back',
         values,

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { BackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
-import type { ProblemView } from '../finding.ts';
-import { replayProblems, rpoProblems, streamGapProblems } from './rpo-problems.ts';
+import type { ProblemRuleContext } from '../finding.ts';
+import { replayCheckProblems, rpoProblems, redisPitrGapProblems } from './rpo-problems.ts';
 
 const NOW_MS = 1_800_000_000_000;
 const problem = { en: 'The disk is full.', ar: 'القرص ممتلئ.' };
@@ -19,7 +19,7 @@ function told(behindMs: number | null, side: object = {}, more: Partial<BackupHe
     sides: { mongo },
     ...more,
   };
-  return rpoProblems({ heartbeat, nowMs: NOW_MS } as ProblemView).map(
+  return rpoProblems({ heartbeat, nowMs: NOW_MS } as ProblemRuleContext).map(
     ({ health, cause }) => `${health} ${cause.key.replace('problem.backup.', '')}`,
   );
 }
@@ -43,8 +43,8 @@ test('the first full backup may take its time, but only while somebody takes it'
 test('a gap in the stream of Redis is a problem for a day', () => {
   const causes = (agoMs: number): string[] => {
     const gap = { fromMs: NOW_MS - agoMs - 9000, toMs: NOW_MS - agoMs, reason: 'outrun' };
-    const view = { heartbeat: { on: true, sides: { redis: { gap } } }, nowMs: NOW_MS } as ProblemView;
-    return streamGapProblems(view).map(({ cause }) => cause.key);
+    const view = { heartbeat: { on: true, sides: { redis: { gap } } }, nowMs: NOW_MS } as ProblemRuleContext;
+    return redisPitrGapProblems(view).map(({ cause }) => cause.key);
   };
   assert.deepEqual(causes(23 * 3_600_000), ['problem.backup.stream-gap.cause.outrun']);
   assert.deepEqual(causes(25 * 3_600_000), []);
@@ -56,8 +56,12 @@ test('a proof that failed is critical for a day, or for as long as it is the new
       const atMs = NOW_MS - hoursAgo * 3_600_000;
       return { id: `${hoursAgo}`, profileId: 'shop', finishedMs: atMs, replayed: { redis: { outcome, atMs } } };
     });
-    const view = { backups: { sets }, state: { profile: { id: 'shop' } }, nowMs: NOW_MS } as unknown as ProblemView;
-    return replayProblems(view).map(({ health }) => health);
+    const view = {
+      backups: { sets },
+      state: { profile: { id: 'shop' } },
+      nowMs: NOW_MS,
+    } as unknown as ProblemRuleContext;
+    return replayCheckProblems(view).map(({ health }) => health);
   };
   assert.deepEqual(found(['proven', 1], ['failed', 23]), ['critical']);
   assert.deepEqual(found(['proven', 1], ['failed', 25]), []);
@@ -68,9 +72,12 @@ test('a proof that failed is critical for a day, or for as long as it is the new
 test('a fork of Redis takes the place of its gap, and offers the branch that was left', () => {
   const gap = { fromMs: NOW_MS - 9000, toMs: NOW_MS, reason: 'restarted' };
   const forks = [{ name: 'a1b2c3', parent: 'main', atMs: NOW_MS, sharedMs: 1, lostMs: gap.fromMs }];
-  const view = { heartbeat: { on: true, sides: { redis: { gap, forks } } }, nowMs: NOW_MS } as unknown as ProblemView;
+  const view = {
+    heartbeat: { on: true, sides: { redis: { gap, forks } } },
+    nowMs: NOW_MS,
+  } as unknown as ProblemRuleContext;
   assert.deepEqual(
-    streamGapProblems(view).map(({ cause, runbook }) => [cause.key, runbook?.parameters]),
+    redisPitrGapProblems(view).map(({ cause, runbook }) => [cause.key, runbook?.parameters]),
     [['problem.backup.stream-fork.cause.back', { what: 'redis', until: '2027-01-15T07:59:51.000Z', branch: 'main' }]],
   );
 });

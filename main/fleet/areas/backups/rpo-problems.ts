@@ -3,8 +3,8 @@
 import { databaseName, isRpoLate, RPO_CRITICAL_MS, RPO_LATE_MS } from '../../../../shared/backups/rpo.ts';
 import { roundedEstimate } from '../../../../shared/backups/rto/restore-time.ts';
 import { DATABASE_KINDS } from '../../../../shared/backups/marks.ts';
-import { finding, inStepsBelow, type ProblemFinding, type ProblemRule } from '../finding.ts';
-import { GAP_REPORTED_MS } from './oplog-problems.ts';
+import { problemFinding, floorToStepMs, type ProblemFinding, type ProblemRule } from '../finding.ts';
+import { PITR_GAP_REPORT_WINDOW_MS } from './oplog-problems.ts';
 import { newestFirst } from '../../../../shared/model/backup.ts';
 import type { RedisFork } from '../../../../shared/model/redis-coverage.ts';
 
@@ -19,40 +19,48 @@ export const rpoProblems: ProblemRule = ({ heartbeat, nowMs }) => {
     const behindMs = nowMs - (savedUpToMs ?? heartbeat.sinceMs);
     if (!isRpoLate(behindMs)) {
       if (unrestorable)
-        return [finding('attention', 'backup.unrestorable', { subject, values: { database, problem: unrestorable } })];
+        return [
+          problemFinding('attention', 'backup.unrestorable', { subject, values: { database, problem: unrestorable } }),
+        ];
       if (phase !== 'saving' || problem === null) return [];
-      return [finding('attention', 'backup.housekeeping', { subject, values: { database, problem } })];
+      return [problemFinding('attention', 'backup.housekeeping', { subject, values: { database, problem } })];
     }
     if (isAttended && phase === 'base' && savedUpToMs === null) return []; // the first full backup takes its time
     const cause = !isAttended ? 'nobody' : problem ? 'error' : phase === 'base' ? 'base' : 'slow';
-    const rpoMs = inStepsBelow(behindMs, behindMs > RPO_CRITICAL_MS ? 60_000 : RPO_LATE_MS);
+    const rpoMs = floorToStepMs(behindMs, behindMs > RPO_CRITICAL_MS ? 60_000 : RPO_LATE_MS);
     const values = { database, rpoMs, ...(cause === 'error' && { problem: problem! }) };
-    return [finding(behindMs > RPO_CRITICAL_MS ? 'critical' : 'attention', 'backup.rpo', { subject, cause, values })];
+    return [
+      problemFinding(behindMs > RPO_CRITICAL_MS ? 'critical' : 'attention', 'backup.rpo', { subject, cause, values }),
+    ];
   });
 };
 
 export const rtoProblems: ProblemRule = ({ heartbeat }) => {
   const reported = heartbeat?.on && (heartbeat.sides.mongo?.unreachableRto ?? heartbeat.sides.redis?.unreachableRto);
   return reported
-    ? [finding('attention', 'backup.rto', { values: { ...reported, leastMs: roundedEstimate(reported.leastMs) } })]
+    ? [
+        problemFinding('attention', 'backup.rto', {
+          values: { ...reported, leastMs: roundedEstimate(reported.leastMs) },
+        }),
+      ]
     : [];
 };
 
-export const streamGapProblems: ProblemRule = ({ heartbeat, nowMs }) => {
+export const redisPitrGapProblems: ProblemRule = ({ heartbeat, nowMs }) => {
   const { gap, forks = [] } = (heartbeat?.on && heartbeat.sides.redis) || {};
   const isOfFork = forks.some(({ lostMs }) => lostMs === gap?.fromMs);
-  const ofForks = forks.filter(({ atMs }) => nowMs - atMs < GAP_REPORTED_MS).map(forkProblem);
-  if (gap === undefined || isOfFork || nowMs - gap.toMs > GAP_REPORTED_MS) return ofForks;
+  const ofForks = forks.filter(({ atMs }) => nowMs - atMs < PITR_GAP_REPORT_WINDOW_MS).map(forkProblem);
+  if (gap === undefined || isOfFork || nowMs - gap.toMs > PITR_GAP_REPORT_WINDOW_MS) return ofForks;
   const { fromMs, toMs, reason: cause } = gap;
   return [
     ...ofForks,
-    finding('attention', 'backup.stream-gap', { subject: String(fromMs), cause, values: { fromMs, toMs } }),
+    problemFinding('attention', 'backup.stream-gap', { subject: String(fromMs), cause, values: { fromMs, toMs } }),
   ];
 };
 
 function forkProblem({ name, parent, sharedMs, lostMs }: RedisFork): ProblemFinding {
   const parameters = { what: 'redis', until: new Date(lostMs).toISOString(), branch: parent };
-  return finding('attention', 'backup.stream-fork', {
+  return problemFinding('attention', 'backup.stream-fork', {
     subject: name,
     cause: sharedMs === null ? 'other' : 'back',
     values: { parent, toMs: lostMs, ...(sharedMs !== null && { fromMs: Math.min(sharedMs, lostMs) }) },
@@ -61,14 +69,15 @@ function forkProblem({ name, parent, sharedMs, lostMs }: RedisFork): ProblemFind
 }
 
 /** The verdict of the newest backup that has one. A failure is told for as long as a gap is, even if a later proof holds. */
-export const replayProblems: ProblemRule = ({ backups, state, nowMs }) => {
+export const replayCheckProblems: ProblemRule = ({ backups, state, nowMs }) => {
   const own = newestFirst(Object.values(backups?.sets ?? {})).filter(({ profileId }) => profileId === state.profile.id);
   return DATABASE_KINDS.flatMap((subject): ProblemFinding[] => {
     const verdicts = own.flatMap(({ id, replayed }) =>
       replayed?.[subject] ? [{ ...replayed[subject], set: id }] : [],
     );
     const verdict =
-      verdicts.find(({ outcome, atMs }) => outcome === 'failed' && nowMs - atMs < GAP_REPORTED_MS) ?? verdicts[0];
+      verdicts.find(({ outcome, atMs }) => outcome === 'failed' && nowMs - atMs < PITR_GAP_REPORT_WINDOW_MS) ??
+      verdicts[0];
     if (verdict === undefined || verdict.outcome === 'proven') return [];
     const { outcome, fromMs, toMs, set, runId, reason = '?' } = verdict;
     const values = { database: databaseName(subject), fromMs, toMs };
@@ -78,7 +87,7 @@ export const replayProblems: ProblemRule = ({ backups, state, nowMs }) => {
         ? { id: 'backup.take', parameters: { what: subject } }
         : { id: 'backup.prove-replay', parameters: { set, what: subject } };
     return outcome === 'failed'
-      ? [finding('critical', 'backup.replay-failed', { subject, values: { ...values, runId }, runbook })]
-      : [finding('attention', 'backup.replay-unproven', { subject, values: { ...values, reason }, runbook })];
+      ? [problemFinding('critical', 'backup.replay-failed', { subject, values: { ...values, runId }, runbook })]
+      : [problemFinding('attention', 'backup.replay-unproven', { subject, values: { ...values, reason }, runbook })];
   });
 };

@@ -15,11 +15,11 @@ import {
   stateAfter,
   unfinishedSet,
 } from '../../../../test/fixtures/fleet-rows.ts';
-import { withProblems } from '../../state.ts';
+import { withFleetProblems } from '../../state.ts';
 
 /** The ids of what is found; every sentence must be whole. */
 function problemsOf(state: FleetState, backups: BackupsState): string[] {
-  const { problems } = withProblems(state, backupsView({ backups }));
+  const { problems } = withFleetProblems(state, backupsView({ backups }));
   for (const { title, cause } of Object.values(problems))
     for (const part of [title, cause]) assert.doesNotMatch(say(ENGLISH, part), /[{}]|^problem\./);
   return Object.keys(problems);
@@ -72,7 +72,7 @@ test('production without any place for backups is a problem, a test environment 
   const find = (environment: 'production' | 'staging'): string[] => {
     const state = stateAfter(allRead());
     const known = backupsView({ backups: null, hasStore: false });
-    return Object.keys(withProblems({ ...state, profile: { ...state.profile, environment } }, known).problems);
+    return Object.keys(withFleetProblems({ ...state, profile: { ...state.profile, environment } }, known).problems);
   };
   assert.deepEqual(find('production'), ['backup.no-store']);
   assert.deepEqual(find('staging'), []);
@@ -85,7 +85,7 @@ test('a proof grows old, whichever set it is of', () => {
   const find = (proven: BackupSet['proven'], proofDays: number): string[] => {
     const older = backupSet({ id: '2026-11-12T02-00-00Z-aaaa', finishedMs: daysAgo(8), proven });
     const backups = backupsWith([backupSet({ finishedMs: at.clock.atMs }), older]);
-    return Object.keys(withProblems(at, backupsView({ backups, proofDays })).problems);
+    return Object.keys(withFleetProblems(at, backupsView({ backups, proofDays })).problems);
   };
   assert.deepEqual(find(null, 7), [], 'never proven is no old proof');
   assert.deepEqual(find(proof(8), 7), ['backup.proof-stale']);
@@ -105,7 +105,7 @@ test('a lab that may lack backups is not warned of having none', () => {
   const backups = backupsWith([]);
   const state = stateAfter(allRead(redisReading(), mongoReading(), backups));
   const isWarned = (mayLackBackups: boolean): boolean =>
-    'backup.none' in withProblems(state, backupsView({ backups, mayLackBackups })).problems;
+    'backup.none' in withFleetProblems(state, backupsView({ backups, mayLackBackups })).problems;
   assert.deepEqual([isWarned(true), isWarned(false)], [false, true]);
 });
 

@@ -6,15 +6,22 @@ import { restorability, restorableFacts } from '../../../../shared/backups/resto
 import { BACKUP_READINGS } from '../../../../shared/readings/totals.ts';
 import { rowsIn } from '../../../../shared/wire/table.ts';
 import { figureProblems } from '../figure-problems.ts';
-import { finding, inStepsAbove, type ProblemFinding, type ProblemRule, type ProblemView } from '../finding.ts';
+import {
+  problemFinding,
+  roundAboveLimitMs,
+  type ProblemFinding,
+  type ProblemRule,
+  type ProblemRuleContext,
+} from '../finding.ts';
 import { setsOfDeployment } from '../../../../shared/backups/own-sets.ts';
 
 const DAY_MS = 24 * 3_600_000;
 const TAKE = { id: 'backup.take', parameters: {} };
 
-export const setProblems: ProblemRule = (view) => {
+export const backupSetProblems: ProblemRule = (view) => {
   const { state, backups, hasStore, proofDays, nowMs } = view;
-  if (!hasStore) return state.profile.environment === 'production' ? [finding('attention', 'backup.no-store')] : [];
+  if (!hasStore)
+    return state.profile.environment === 'production' ? [problemFinding('attention', 'backup.no-store')] : [];
   if (backups === null || state.backups === null) return [];
   const { running } = state.backups;
   const sets = setsOfDeployment(backups, state);
@@ -24,7 +31,7 @@ export const setProblems: ProblemRule = (view) => {
   // A store that cannot be read may hold what the others lack.
   const mayMiss = !view.mayLackBackups && stores.every(({ trouble }) => trouble === null);
   if (newest === undefined)
-    return [...problems, ...(mayMiss ? [finding('attention', 'backup.none', { runbook: TAKE })] : [])];
+    return [...problems, ...(mayMiss ? [problemFinding('attention', 'backup.none', { runbook: TAKE })] : [])];
   const old = ageProblem(sets, view);
   const parts = partsOf(state, sets);
   const newestOfEach = new Set([newest, ...parts.flatMap((part) => part.sets.slice(0, 1))]);
@@ -54,9 +61,9 @@ function partsOf({ mongo, redis, redisNodes, trouble }: FleetState, all: readonl
     .map((what) => ({ what, sets: newestFirst(all.filter((set) => set[what] !== null)) }));
 }
 
-function leftOutProblem({ what, sets }: Part, view: ProblemView): ProblemFinding[] {
+function leftOutProblem({ what, sets }: Part, view: ProblemRuleContext): ProblemFinding[] {
   const reported = (cause: string, values = {}): ProblemFinding[] => [
-    finding('attention', 'backup.left-out', {
+    problemFinding('attention', 'backup.left-out', {
       subject: what,
       cause,
       values: { ...values, kind: what === 'mongo' ? 'MongoDB' : 'Redis' },
@@ -69,13 +76,13 @@ function leftOutProblem({ what, sets }: Part, view: ProblemView): ProblemFinding
 
 function storeProblems(stores: readonly BackupStoreState[], isRunning: boolean): ProblemFinding[] {
   const troubled = stores.flatMap(({ id: subject, place, trouble }) =>
-    trouble === null ? [] : [finding('critical', 'backup.store', { subject, values: { place, trouble } })],
+    trouble === null ? [] : [problemFinding('critical', 'backup.store', { subject, values: { place, trouble } })],
   );
   if (isRunning) return troubled; // while a backup is being written its folder is unfinished, and should be
   const unfinished = stores.flatMap((store) =>
     store.unfinished.map(({ name: folder }) => {
       const values = { folder, place: store.place };
-      return finding('attention', 'backup.unfinished', { subject: `${store.id}/${folder}`, values });
+      return problemFinding('attention', 'backup.unfinished', { subject: `${store.id}/${folder}`, values });
     }),
   );
   return [...troubled, ...unfinished];
@@ -92,13 +99,13 @@ function proofProblem(
   const last = sets.reduce<BackupSet>((latest, set) => (provenMs(set) > provenMs(latest) ? set : latest), newest);
   const ageMs = nowMs - provenMs(last);
   if (last.proven === null || ageMs <= maximumMs) return [];
-  const values = { proven: last.id, ageMs: inStepsAbove(ageMs, maximumMs, DAY_MS / 10), maximumMs };
+  const values = { proven: last.id, ageMs: roundAboveLimitMs(ageMs, maximumMs, DAY_MS / 10), maximumMs };
   const runbook = { id: 'backup.drill', parameters: { set: newest.id } };
-  return [finding('attention', 'backup.proof-stale', { values, runbook })];
+  return [problemFinding('attention', 'backup.proof-stale', { values, runbook })];
 }
 
 /** A newer set that is known to be bad does not make the backups young. */
-function ageProblem(sets: readonly BackupSet[], view: ProblemView): ProblemFinding[] {
+function ageProblem(sets: readonly BackupSet[], view: ProblemRuleContext): ProblemFinding[] {
   const { nowMs, proofDays } = view;
   const newest = newestFirst(sets.filter(holdsAll)).find(
     (set) => restorability(restorableFacts(set), nowMs, proofDays) !== 'failed',
@@ -115,15 +122,15 @@ function newestProblems(newest: BackupSet, isRunning: boolean): ProblemFinding[]
   // A restore that was compared has read every byte, too; and a backup reads its own set back before it ends.
   if (verified === null && newest.proven === null && !isRunning) {
     const runbook = { id: 'backup.verify', parameters: { set: subject } };
-    findings.push(finding('attention', 'backup.unverified', { subject, values, runbook }));
+    findings.push(problemFinding('attention', 'backup.unverified', { subject, values, runbook }));
   } else if (verified?.ok === false) {
     const faulty = { ...values, faults: verified.faults.length };
-    findings.push(finding('critical', 'backup.damaged', { subject, values: faulty, runbook: TAKE }));
+    findings.push(problemFinding('critical', 'backup.damaged', { subject, values: faulty, runbook: TAKE }));
   }
   const { provenMs, failedMs } = restorableFacts(newest);
   if (drill?.ok === false && drill.endedMs === failedMs && failedMs > (provenMs ?? 0)) {
     const differing = { ...values, differences: drill.differences };
-    findings.push(finding('critical', 'backup.drill', { subject, values: differing, runbook: TAKE }));
+    findings.push(problemFinding('critical', 'backup.drill', { subject, values: differing, runbook: TAKE }));
   }
   return findings;
 }

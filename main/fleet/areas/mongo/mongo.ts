@@ -6,24 +6,24 @@ import { mongoFigure } from '../../../../shared/model/mongo.ts';
 import { sumOf } from '../../../../shared/readings/cache-totals.ts';
 import { MONGO_READINGS, type MongoFigure } from '../../../../shared/readings/mongo.ts';
 import { chartedFiguresIn, type FleetArea, type ChartSample, type PollTick } from '../area.ts';
-import { inStepsBelow } from '../finding.ts';
-import { LATE, rounded, withoutAnswer, withPresence } from '../rows.ts';
+import { floorToStepMs } from '../finding.ts';
+import { LATE_SERVER_PRESENCE, roundFigureRows, markServersUnresponsive, updateServerPresence } from '../rows.ts';
 import { mongoEvents } from './events.ts';
 import { mongoProblems } from './problems.ts';
-import { serviceProblems } from './service-problems.ts';
+import { mongoServiceProblems } from './service-problems.ts';
 import { errorWording } from '../../../kit/app-error.ts';
 
 /** Of a member that left its set. */
 const GONE = { state: 'REMOVED', syncSource: null, electionId: null, electedMs: null } as const;
 
-export const MONGO: FleetArea = {
+export const MONGO_FLEET_AREA: FleetArea = {
   name: 'mongo',
   part: 'mongo',
   join: (before, tick) => ({
     ...joinMembers(before, tick),
     ...(tick.collections.kind === 'read' && { mongoCollections: tick.collections.reading }),
   }),
-  problems: [mongoProblems, serviceProblems],
+  problems: [mongoProblems, mongoServiceProblems],
   events: mongoEvents,
   charts: {
     'mongo-lag': (state) => plotted(state, 'lagMs'),
@@ -50,22 +50,25 @@ function joinMembers(
         // The oplog window grows all the time; minutes are what it is judged by. A new set has only seconds to tell.
         mongo: {
           ...mongo.reading.summary,
-          oplogWindowMs: oplogWindowMs && inStepsBelow(oplogWindowMs, oplogWindowMs < 60_000 ? 1_000 : 60_000),
+          oplogWindowMs: oplogWindowMs && floorToStepMs(oplogWindowMs, oplogWindowMs < 60_000 ? 1_000 : 60_000),
         },
-        mongoMembers: withPresence(mongoMembers, members, { beforeMs: clock.atMs, nowMs: endedMs }, GONE),
-        mongoFigures: rounded(figures, Object.values(MONGO_READINGS)),
+        mongoMembers: updateServerPresence(mongoMembers, members, { beforeMs: clock.atMs, nowMs: endedMs }, GONE),
+        mongoFigures: roundFigureRows(figures, Object.values(MONGO_READINGS)),
       };
     }
     case 'failed': {
       const down = { presence: 'down', trouble: errorWording(mongo.error), cutOffHere: null } as const;
       return {
         mongo: summary && { ...summary, health: 'unknown' },
-        mongoMembers: withoutAnswer(mongoMembers, down, clock.atMs),
+        mongoMembers: markServersUnresponsive(mongoMembers, down, clock.atMs),
         mongoFigures: {},
       };
     }
     case 'late':
-      return { mongoMembers: withoutAnswer(mongoMembers, LATE, clock.atMs), mongoFigures: {} };
+      return {
+        mongoMembers: markServersUnresponsive(mongoMembers, LATE_SERVER_PRESENCE, clock.atMs),
+        mongoFigures: {},
+      };
     case 'same':
       return {};
   }

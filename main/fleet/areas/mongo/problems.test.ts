@@ -12,12 +12,12 @@ import {
   redisReading,
   stateAfter,
 } from '../../../../test/fixtures/fleet-rows.ts';
-import { withProblems } from '../../state.ts';
+import { withFleetProblems } from '../../state.ts';
 import { problemsOf, wellBackups, withMongo } from '../../../../test/fixtures/fleet-problems.ts';
 
 test('a set without a primary says whether one can be elected', () => {
   const causeOf = (state: FleetState): string =>
-    say(ENGLISH, withProblems(state, wellBackups).problems['mongo.no-primary']!.cause);
+    say(ENGLISH, withFleetProblems(state, wellBackups).problems['mongo.no-primary']!.cause);
   assert.match(causeOf(withMongo({}, { primary: null, votersUp: 2 })), /election is in progress/);
   assert.match(causeOf(withMongo({}, { primary: null, votersUp: 1 })), /a majority is needed/);
   assert.match(
@@ -75,7 +75,7 @@ test('a member that falls out of the oplog window is seen an hour before, and ne
   const at = (lagMs: number, windowMs: number, before?: FleetState): FleetState => {
     const reading = mongoReading({}, { oplogWindowMs: windowMs, oplogFull: true });
     const figures = { ...reading.figures, [memberKey(2)]: mongoFigures({ lagMs }) };
-    return withProblems(stateAfter(allRead(redisReading(), { ...reading, figures }), before), wellBackups);
+    return withFleetProblems(stateAfter(allRead(redisReading(), { ...reading, figures }), before), wellBackups);
   };
   const isOutrun = ({ problems }: FleetState): boolean => `mongo.outrun/${memberKey(2)}` in problems;
   assert.deepEqual(
@@ -95,19 +95,21 @@ test('a member that falls out of the oplog window is seen an hour before, and ne
 
 test('where no member can be read for its expired certificate, the renewal is offered', () => {
   const error = toMongoError(new Error('certificate has expired'), 'db:27017');
-  const state = withProblems(stateAfter({ mongo: { kind: 'failed', error } }, stateAfter(allRead())), wellBackups);
+  const state = withFleetProblems(stateAfter({ mongo: { kind: 'failed', error } }, stateAfter(allRead())), wellBackups);
   assert.equal(state.problems['mongo.unreachable']?.runbook?.id, 'mongo.renew-certificates');
 });
 
 test('a secondary that is down is to be started, and nothing speaks of a lost primary', () => {
   const state = withMongo({ 2: { presence: 'down', state: 'DOWN', cutOffHere: false } }, { votersUp: 2 });
-  const offered = Object.values(withProblems(state, wellBackups).problems).flatMap(({ runbook }) => runbook?.id ?? []);
+  const offered = Object.values(withFleetProblems(state, wellBackups).problems).flatMap(
+    ({ runbook }) => runbook?.id ?? [],
+  );
   assert.deepEqual(offered, ['mongo.restart-members']);
 });
 
 test('votes, priorities, versions, privileges', () => {
   assert.deepEqual(problemsOf(withMongo({}, { voters: 4, votersUp: 4 })), ['mongo.even-voters']);
-  const state = withProblems(withMongo({ 0: { priority: 1 }, 1: { priority: 5 } }), wellBackups);
+  const state = withFleetProblems(withMongo({ 0: { priority: 1 }, 1: { priority: 5 } }), wellBackups);
   assert.deepEqual(state.problems['mongo.priority']?.runbook, {
     id: 'mongo.failover',
     parameters: { successor: memberKey(1) },

@@ -9,13 +9,13 @@ import { MONGO_TOTALS } from '../../../../shared/readings/totals.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
 import { figureProblems } from '../figure-problems.ts';
 import {
-  finding,
-  inStepsBelow,
-  versionProblem,
+  problemFinding,
+  floorToStepMs,
+  versionMismatchProblem,
   type ProblemFinding,
-  type FindingDetails,
+  type ProblemFindingDetails,
   type ProblemRule,
-  type ProblemView,
+  type ProblemRuleContext,
 } from '../finding.ts';
 import { serverWording } from '../../../../shared/texts/say-server.ts';
 
@@ -41,9 +41,9 @@ export const mongoProblems: ProblemRule = (view) => {
         ...figureProblems(MONGO_SHARES, judged, view),
       ];
     }),
-    ...versionProblem('mongo.versions-differ', members),
+    ...versionMismatchProblem('mongo.versions-differ', members),
     ...summary.missing.map((missing) =>
-      finding('unknown', 'mongo.missing-privilege', {
+      problemFinding('unknown', 'mongo.missing-privilege', {
         subject: missing.privilege,
         values: { ...missing, shows: serverWording({ key: `shown.${missing.privilege}` }) },
       }),
@@ -53,10 +53,12 @@ export const mongoProblems: ProblemRule = (view) => {
 
 function voteProblems({ name: set, primary, voters, votersUp, writeMajority }: MongoSummary): ProblemFinding[] {
   if (voters === null || votersUp === null)
-    return primary === null ? [finding('critical', 'mongo.no-primary', { cause: 'unknown', values: { set } })] : [];
+    return primary === null
+      ? [problemFinding('critical', 'mongo.no-primary', { cause: 'unknown', values: { set } })]
+      : [];
   const findings: ProblemFinding[] = [];
-  const add = (health: ProblemFinding['health'], kind: ProblemKind, more: FindingDetails = {}): unknown =>
-    findings.push(finding(health, kind, { values: { set, votersUp, voters }, ...more }));
+  const add = (health: ProblemFinding['health'], kind: ProblemKind, more: ProblemFindingDetails = {}): unknown =>
+    findings.push(problemFinding(health, kind, { values: { set, votersUp, voters }, ...more }));
   if (primary === null)
     add('critical', 'mongo.no-primary', { cause: votersUp * 2 > voters ? 'electing' : 'no-majority' });
   else if (writeMajority !== null && writeMajority.up < writeMajority.needed)
@@ -83,13 +85,13 @@ function outrunProblem(
   member: MongoMember,
   lagMs: number | null,
   { oplogWindowMs, oplogFull }: MongoSummary,
-  { wasProblem }: ProblemView,
+  { wasProblem }: ProblemRuleContext,
 ): ProblemFinding[] {
   if (lagMs === null || oplogWindowMs === null || oplogFull !== true || member.delaySeconds > 0) return [];
   const part = wasProblem(`mongo.outrun/${member.key}`) ? CAUGHT_UP : 1;
   if (lagMs <= outrunAt(oplogWindowMs) * part) return [];
-  const values = { server: formatAddress(member), lagMs: inStepsBelow(lagMs, 60_000), windowMs: oplogWindowMs };
-  return [finding('critical', 'mongo.outrun', { subject: member.key, values })];
+  const values = { server: formatAddress(member), lagMs: floorToStepMs(lagMs, 60_000), windowMs: oplogWindowMs };
+  return [problemFinding('critical', 'mongo.outrun', { subject: member.key, values })];
 }
 
 /** MongoDB hands over to a higher priority by itself within seconds; where it does not, something holds it up. */
@@ -103,7 +105,7 @@ function priorityProblem({ primary }: MongoSummary, members: readonly MongoMembe
     .sort((a, b) => priorityOf(b) - priorityOf(a));
   if (preferred === undefined) return [];
   return [
-    finding('attention', 'mongo.priority', {
+    problemFinding('attention', 'mongo.priority', {
       values: {
         primary: formatAddress(present),
         preferred: formatAddress(preferred),
@@ -115,13 +117,13 @@ function priorityProblem({ primary }: MongoSummary, members: readonly MongoMembe
 }
 
 function memberProblem(member: MongoMember, { mode, primary }: MongoSummary): ProblemFinding | null {
-  const found = (kind: ProblemKind, values: FindingDetails['values'] = {}): ProblemFinding =>
-    finding('attention', kind, { subject: member.key, values: { server: formatAddress(member), ...values } });
+  const found = (kind: ProblemKind, values: ProblemFindingDetails['values'] = {}): ProblemFinding =>
+    problemFinding('attention', kind, { subject: member.key, values: { server: formatAddress(member), ...values } });
   const trouble = member.trouble ?? '';
   if (member.cutOffHere && member.closesConnections) {
     const grave = member.key === primary;
     const details = { subject: member.key, cause: 'closes', grave, values: { server: formatAddress(member) } };
-    return finding(grave ? 'critical' : 'attention', 'mongo.connections-refused', details);
+    return problemFinding(grave ? 'critical' : 'attention', 'mongo.connections-refused', details);
   }
   if (member.cutOffHere) return found('mongo.member-cut-off', { trouble });
   // Nobody but this machine says so: the user may not read what the set hears.

@@ -16,11 +16,11 @@ import { shortfallOf, writeConcernText } from '../../../../shared/readings/write
 import { joinedWords } from '../../../../shared/text.ts';
 import { serverWording, shortfallWording } from '../../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
-import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
+import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 type LagOf = (member: MongoMember) => number | null;
 
-export const serviceProblems: ProblemRule = ({ state }) => {
+export const mongoServiceProblems: ProblemRule = ({ state }) => {
   const summary = state.mongo;
   if (summary === null) return [];
   const members = presentIn(state.mongoMembers);
@@ -41,7 +41,7 @@ function writeConcernProblem(summary: MongoSummary, members: readonly MongoMembe
   const shortfall = shortfallOf(defaultW, writeConcernModes, acknowledgersOf(members, lagOf));
   if (shortfall === null) return [];
   const values = { set, w: writeConcernText(defaultW), shortfall: shortfallWording(defaultW, shortfall) };
-  return [finding('critical', 'mongo.write-concern', { cause: shortfall.kind, values })];
+  return [problemFinding('critical', 'mongo.write-concern', { cause: shortfall.kind, values })];
 }
 
 /** A set of one member promises no failover, and the scorecard says so. */
@@ -59,7 +59,7 @@ function standbyProblem(
       values: { server: formatAddress(member), state: member.state },
     }),
   );
-  return [finding('attention', 'mongo.no-standby', { values: { set, reasons: joinedWords(reasons) } })];
+  return [problemFinding('attention', 'mongo.no-standby', { values: { set, reasons: joinedWords(reasons) } })];
 }
 
 /** Failed logins may be those of a stranger, so they are never critical. */
@@ -77,7 +77,7 @@ function memberProblems(member: MongoMember, { mode, primary }: MongoSummary): P
   if (mode === 'standalone' && member.state === 'UNKNOWN') return [notInitiated({ servers: server })];
   const takesWrites = mode === 'standalone' || subject === primary;
   const found = (health: ProblemFinding['health'], kind: ProblemKind, reason: string | null = null): ProblemFinding =>
-    finding(takesWrites ? health : 'attention', kind, {
+    problemFinding(takesWrites ? health : 'attention', kind, {
       subject,
       grave: takesWrites && health === 'critical',
       values: { server, reason: reason ?? '' },
@@ -93,13 +93,13 @@ function memberProblems(member: MongoMember, { mode, primary }: MongoSummary): P
 }
 
 /** Null where MongoDB cannot be read for another reason. */
-export function notInitiatedProblem({ text }: AreaTrouble): ProblemFinding | null {
+export function replSetNotInitiatedProblem({ text }: AreaTrouble): ProblemFinding | null {
   if (text?.key !== 'mongo.set-not-initiated') return null;
   return notInitiated({ name: String(text.values?.['name']), servers: String(text.values?.['servers']) });
 }
 
 function notInitiated(parameters: { readonly name?: string; readonly servers: string }): ProblemFinding {
-  return finding('critical', 'mongo.not-initiated', {
+  return problemFinding('critical', 'mongo.not-initiated', {
     values: parameters,
     runbook: { id: 'mongo.initiate', parameters },
   });

@@ -15,7 +15,7 @@ import {
 import { isSame } from '../../../../shared/wire/same.ts';
 import { byId, renewedIn, rowsIn } from '../../../../shared/wire/table.ts';
 import { countSlots, slotsIn } from '../../../../shared/slots.ts';
-import { event, labelOf, presenceEvents } from '../event.ts';
+import { createFleetEvent, serverLabelById, serverPresenceEvents } from '../event.ts';
 
 type Nodes = FleetState['redisNodes'];
 
@@ -25,8 +25,8 @@ export function redisEvents(before: FleetState, after: FleetState): FleetEvent[]
   const promoted = promotions(was, is);
   const known = presentIn(is).some(isBeingMet) ? byId(Object.values(is).filter((node) => !isBeingMet(node))) : is;
   return [
-    ...(before.trouble.redis === null ? [] : [event(atMs, 'healthy', 'redis.reachable', 'all')]),
-    ...presenceEvents(
+    ...(before.trouble.redis === null ? [] : [createFleetEvent(atMs, 'healthy', 'redis.reachable', 'all')]),
+    ...serverPresenceEvents(
       atMs,
       'redis.node',
       was,
@@ -71,9 +71,9 @@ function promotions(before: Nodes, after: Nodes): Promotion[] {
 
 function failoverEvent(before: Nodes, { node, from }: Promotion, atMs: number): FleetEvent {
   const shard = shardsOf(before).find(({ primary }) => primary.id === from);
-  return event(atMs, 'attention', 'redis.failover', node.id, {
+  return createFleetEvent(atMs, 'attention', 'redis.failover', node.id, {
     shard: (shard?.index ?? 0) + 1,
-    from: labelOf(before, from),
+    from: serverLabelById(before, from),
     to: formatAddress(node),
     epoch: node.configEpoch,
   });
@@ -84,7 +84,7 @@ function lossEvents(before: Nodes, after: Nodes, atMs: number): FleetEvent[] {
   return renewed(after, before).flatMap(({ id, lostBytes, ...node }) =>
     lostBytes === undefined || before[id]?.lostBytes !== undefined
       ? []
-      : [event(atMs, 'critical', 'redis.writes-lost', id, { server: formatAddress(node), lostBytes })],
+      : [createFleetEvent(atMs, 'critical', 'redis.writes-lost', id, { server: formatAddress(node), lostBytes })],
   );
 }
 
@@ -96,7 +96,7 @@ function refusalEvents(before: Nodes, after: Nodes, atMs: number): FleetEvent[] 
   return renewed(after, before).flatMap((node) => {
     const [was, is] = [codesOf(before[node.id]), codesOf(node)];
     const reported = (health: Health, kind: 'redis.refuses' | 'redis.accepts') => (code: string) =>
-      event(atMs, health, kind, `${node.id}-${code}`, { server: formatAddress(node), code });
+      createFleetEvent(atMs, health, kind, `${node.id}-${code}`, { server: formatAddress(node), code });
     return [
       ...is.filter((code) => !was.includes(code)).map(reported('critical', 'redis.refuses')),
       ...was.filter((code) => node.presence === 'live' && !is.includes(code)).map(reported('healthy', 'redis.accepts')),
@@ -119,7 +119,9 @@ function keyEvents(before: FleetState, after: FleetState, atMs: number): FleetEv
         return [];
       const isMigrating = was.open.length + node.open.length > 0 || !isSame(was.ranges, node.ranges);
       if (isMigrating || node.loadingMs !== null) return [];
-      return [event(atMs, 'attention', 'redis.keys-fell', node.id, { server: formatAddress(node), from, to })];
+      return [
+        createFleetEvent(atMs, 'attention', 'redis.keys-fell', node.id, { server: formatAddress(node), from, to }),
+      ];
     });
 }
 
@@ -128,8 +130,8 @@ function slotEvents(before: Nodes, after: Nodes, promoted: readonly Promotion[],
   return movedSlots(before, after)
     .filter(({ from, to }) => !promoted.some(({ node, from: replaced }) => node.id === to && replaced === from))
     .map(({ from, to, count }) => {
-      const values = { count, from: labelOf(before, from), to: labelOf(after, to) };
-      return event(atMs, 'healthy', 'redis.slots-moved', `${from}-${to}`, values);
+      const values = { count, from: serverLabelById(before, from), to: serverLabelById(after, to) };
+      return createFleetEvent(atMs, 'healthy', 'redis.slots-moved', `${from}-${to}`, values);
     });
 }
 
@@ -178,10 +180,10 @@ function serviceEvents({ events }: FleetState, { redis, redisNodes }: FleetState
     rowsIn(events).reduce((last, { title, atMs: ms }) => (title.key === kind ? Math.max(last, ms) : last), 0);
   const isLost = toldMs('event.redis.slots-lost') > toldMs('event.redis.slots-back');
   if (isLost && redis.slotsCovered === redis.slotsAssigned)
-    return [event(atMs, 'healthy', 'redis.slots-back', 'served')];
+    return [createFleetEvent(atMs, 'healthy', 'redis.slots-back', 'served')];
   const unserved = presentIn(redisNodes).filter((node) => node.role === 'primary' && serviceOf(node) === 'unserved');
   const count = unserved.reduce((sum, { ranges }) => sum + countSlots(ranges), 0);
-  return isLost || count === 0 ? [] : [event(atMs, 'critical', 'redis.slots-lost', 'served', { count })];
+  return isLost || count === 0 ? [] : [createFleetEvent(atMs, 'critical', 'redis.slots-lost', 'served', { count })];
 }
 
 function clusterEvents(
@@ -189,7 +191,7 @@ function clusterEvents(
   is: RedisSummary['state'] | undefined,
   atMs: number,
 ): FleetEvent[] {
-  if (is === 'fail' && was !== 'fail') return [event(atMs, 'critical', 'redis.state-fail', 'state')];
-  if (is === 'ok' && was === 'fail') return [event(atMs, 'healthy', 'redis.state-ok', 'state')];
+  if (is === 'fail' && was !== 'fail') return [createFleetEvent(atMs, 'critical', 'redis.state-fail', 'state')];
+  if (is === 'ok' && was === 'fail') return [createFleetEvent(atMs, 'healthy', 'redis.state-ok', 'state')];
   return [];
 }

@@ -18,7 +18,7 @@ import {
   type RedisNode,
 } from '../../../../shared/model/redis.ts';
 import type { ProblemKind } from '../../../../shared/texts/texts.ts';
-import { finding, versionProblem, type ProblemFinding, type ProblemRule } from '../finding.ts';
+import { problemFinding, versionMismatchProblem, type ProblemFinding, type ProblemRule } from '../finding.ts';
 import { someOf, type TextValue } from '../../../../shared/text.ts';
 import type { Reading } from '../../../../shared/readings/reading.ts';
 import {
@@ -39,8 +39,8 @@ export const redisNodeProblems: ProblemRule = ({ state }) => {
   return [
     ...movedProblem(nodes.filter(({ hasMoved }) => hasMoved)),
     ...nodes.map((node) => nodeProblem(node, state)).filter((found) => found !== null),
-    ...(disagreeing > 0 ? [finding('attention', 'redis.epochs-differ', { values })] : []),
-    ...versionProblem(
+    ...(disagreeing > 0 ? [problemFinding('attention', 'redis.epochs-differ', { values })] : []),
+    ...versionMismatchProblem(
       'redis.versions-differ',
       nodes.filter(({ presence }) => presence === 'live'),
     ),
@@ -51,7 +51,7 @@ function movedProblem(moved: readonly RedisNode[]): ProblemFinding[] {
   if (moved.length === 0) return [];
   const values = { servers: someOf(moved.map(formatAddress).sort(), MAX_NAMED) };
   const runbook = { id: 'redis.meet-nodes', parameters: {} };
-  return [finding(moved.some(holdsKeys) ? 'critical' : 'attention', 'redis.nodes-moved', { values, runbook })];
+  return [problemFinding(moved.some(holdsKeys) ? 'critical' : 'attention', 'redis.nodes-moved', { values, runbook })];
 }
 
 function nodeProblem(node: RedisNode, state: FleetState): ProblemFinding | null {
@@ -63,7 +63,7 @@ function nodeProblem(node: RedisNode, state: FleetState): ProblemFinding | null 
     cause?: string,
     grave = false,
   ): ProblemFinding =>
-    finding(health, kind, {
+    problemFinding(health, kind, {
       subject: node.id,
       values: { server: formatAddress(node), ...values },
       grave,
@@ -133,7 +133,7 @@ function unlimitedProblem(nodes: readonly RedisNode[], { redisFigures, profile }
   );
   if (unlimited.length === 0 || profile.environment === 'lab') return [];
   const server = someOf(unlimited.map(formatAddress).sort(), MAX_NAMED);
-  return [finding('attention', 'redis.no-max-memory', { values: { server } })];
+  return [problemFinding('attention', 'redis.no-max-memory', { values: { server } })];
 }
 
 /** Between `least` and `most` a figure is well, whatever was before and whoever has it. */
@@ -173,7 +173,7 @@ export const redisHostProblems: ProblemRule = ({ state }) => {
   for (const [host, { length: count }] of primaries) {
     const values = { host, count, voters: shards.length };
     if (count * 2 >= shards.length && shards.length > 1)
-      return [finding('attention', 'redis.majority-on-one-host', { values })];
+      return [problemFinding('attention', 'redis.majority-on-one-host', { values })];
   }
   return shards
     .filter(
@@ -182,6 +182,6 @@ export const redisHostProblems: ProblemRule = ({ state }) => {
     )
     .map(({ index, primary }) => {
       const values = { shard: index + 1, host: machineOf(primary) };
-      return finding('attention', 'redis.shard-on-one-host', { subject: primary.id, values });
+      return problemFinding('attention', 'redis.shard-on-one-host', { subject: primary.id, values });
     });
 };

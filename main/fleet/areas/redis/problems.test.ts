@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { say } from '../../../../shared/text.ts';
 import { ENGLISH } from '../../../../shared/texts/texts.ts';
 import { nodeId, redisReading, redisSummary } from '../../../../test/fixtures/fleet-rows.ts';
-import { withProblems } from '../../state.ts';
+import { withFleetProblems } from '../../state.ts';
 import {
   problemsOf,
   wellBackups,
@@ -14,7 +14,7 @@ import {
 
 test('a failed primary is critical and leads to the failover of its replica', () => {
   const reading = redisReading(3, { 0: { presence: 'down', flags: ['fail'] }, 3: { replicationLink: 'down' } });
-  const state = withProblems(
+  const state = withFleetProblems(
     withRedis({ ...reading, summary: redisSummary({ agreeing: 5, votersUp: 2 }) }),
     wellBackups,
   );
@@ -31,11 +31,11 @@ test('a failed primary is critical and leads to the failover of its replica', ()
 
 test('a replica that may not take over by itself is not promised, and a person can still choose it', () => {
   const excluded = { flags: ['nofailover'] };
-  const standing = withProblems(withRedis(redisReading(3, { 3: excluded })), wellBackups).problems;
+  const standing = withFleetProblems(withRedis(redisReading(3, { 3: excluded })), wellBackups).problems;
   assert.deepEqual(Object.keys(standing), [`redis.no-healthy-replica/${nodeId(0)}`]);
   assert.match(say(ENGLISH, Object.values(standing)[0]!.cause), /is set on 127\.0\.0\.1:7003/);
   const reading = redisReading(3, { 0: { presence: 'down', flags: ['fail'] }, 3: excluded });
-  const lost = withProblems(withRedis({ ...reading, summary: redisSummary({ votersUp: 2 }) }), wellBackups);
+  const lost = withFleetProblems(withRedis({ ...reading, summary: redisSummary({ votersUp: 2 }) }), wellBackups);
   const problem = lost.problems[`redis.primary-down/${nodeId(0)}`]!;
   assert.match(say(ENGLISH, problem.cause), /127\.0\.0\.1:7003 will not take over automatically/);
   assert.deepEqual(problem.runbook?.parameters, { replica: nodeId(3), mode: 'force' });
@@ -43,20 +43,23 @@ test('a replica that may not take over by itself is not promised, and a person c
 
 test('a replica that lacks writes of its dead primary is not just said to be able to take over', () => {
   const reading = redisReading(3, { 0: { presence: 'down', flags: ['fail'] }, 3: { lacksBytes: 208_000 } });
-  const { problems } = withProblems(withRedis({ ...reading, summary: redisSummary({ votersUp: 2 }) }), wellBackups);
+  const { problems } = withFleetProblems(
+    withRedis({ ...reading, summary: redisSummary({ votersUp: 2 }) }),
+    wellBackups,
+  );
   const { cause } = problems[`redis.primary-down/${nodeId(0)}`]!;
   assert.match(say(ENGLISH, cause), /^127\.0\.0\.1:7003 is missing at least 208 kB/);
 });
 
 test('two primaries cannot elect a replica', () => {
-  assert.deepEqual(Object.keys(withProblems(withRedis(redisReading(2)), wellBackups).problems), [
+  assert.deepEqual(Object.keys(withFleetProblems(withRedis(redisReading(2)), wellBackups).problems), [
     'redis.too-few-primaries',
   ]);
 });
 
 test('a primary and its replica down: no runbook that could not work', () => {
   const reading = redisReading(3, { 0: { presence: 'down' }, 3: { presence: 'down' } });
-  const state = withProblems(
+  const state = withFleetProblems(
     withRedis({
       ...reading,
       summary: redisSummary({ agreeing: 4, slotsCovered: 16_384 - 5461, votersUp: 2, state: 'fail' }),
@@ -78,7 +81,7 @@ test('who is not read, and not missed either, is not down', () => {
     trouble: { en: 'Redis at 127.0.0.1:7000 refused the password', ar: 'Redis at 127.0.0.1:7000 refused the password' },
     troubleCode: 'denied',
   } as const;
-  const state = withProblems(withRedis(redisReading(3, { 0: refused, 4: unread })), wellBackups);
+  const state = withFleetProblems(withRedis(redisReading(3, { 0: refused, 4: unread })), wellBackups);
   assert.deepEqual(Object.keys(state.problems), [
     'redis.replicas-unknown',
     `redis.node-refuses/${nodeId(0)}`,
@@ -91,7 +94,7 @@ test('who is not read, and not missed either, is not down', () => {
 test('without a majority of primaries nobody takes over, and only takeover is offered', () => {
   const lost = { presence: 'down', flags: ['fail?'] } as const;
   const find = (reading: Redis, summary: Parameters<typeof redisSummary>[0]) =>
-    withProblems(withRedis({ ...reading, summary: redisSummary(summary) }), wellBackups).problems[
+    withFleetProblems(withRedis({ ...reading, summary: redisSummary(summary) }), wellBackups).problems[
       `redis.primary-down/${nodeId(0)}`
     ]!;
   const alone = find(redisReading(3, { 0: lost, 1: lost }), { votersUp: 1, state: 'fail' });
@@ -104,7 +107,7 @@ test('without a majority of primaries nobody takes over, and only takeover is of
 
 test('a node without an address is named by its id; a server that loads is not well', () => {
   const lost = { presence: 'down', host: '', port: 0, flags: ['noaddr'] } as const;
-  const state = withProblems(withRedis(redisReading(3, { 4: lost, 0: { loadingMs: 7000 } })), wellBackups);
+  const state = withFleetProblems(withRedis(redisReading(3, { 4: lost, 0: { loadingMs: 7000 } })), wellBackups);
   const entry = state.problems[`redis.node-without-address/${nodeId(4)}`]!;
   assert.match(say(ENGLISH, entry.cause), new RegExp(`CLUSTER FORGET ${nodeId(4)} on every other node`));
   const loading = state.problems[`redis.loading/${nodeId(0)}`]!;

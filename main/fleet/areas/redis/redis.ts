@@ -7,7 +7,7 @@ import { isBeingMet, redisFigure, type RedisNode } from '../../../../shared/mode
 import { REDIS_READINGS } from '../../../../shared/readings/redis.ts';
 import { REDIS_TOTALS } from '../../../../shared/readings/totals.ts';
 import { chartedFiguresIn, type FleetArea, type ChartSample, type PollTick } from '../area.ts';
-import { LATE, rounded, withoutAnswer, withPresence } from '../rows.ts';
+import { LATE_SERVER_PRESENCE, roundFigureRows, markServersUnresponsive, updateServerPresence } from '../rows.ts';
 import { redisEvents } from './events.ts';
 import { redisFigureProblems, redisNodeProblems, redisHostProblems } from './node-problems.ts';
 import { redisSentinelProblems } from './sentinel-problems.ts';
@@ -21,7 +21,7 @@ import { errorWording } from '../../../kit/app-error.ts';
 /** Of a node that left its cluster: its slots are somebody else's now. */
 const GONE = { ranges: [], open: [], flags: [], linkState: 'disconnected' } as const;
 
-export const REDIS: FleetArea = {
+export const REDIS_FLEET_AREA: FleetArea = {
   name: 'redis',
   part: 'redis',
   join: joinRedis,
@@ -67,11 +67,11 @@ function joinRedis(
       const times = { beforeMs: clock.atMs, nowMs: endedMs };
       // A node that is being met has a made-up id for a moment. Nobody has left when that goes.
       const isForgotten = (node: RedisNode): boolean => isBeingMet(node) || removed.includes(node.id);
-      const present = withPresence(redisNodes, nodes, times, GONE, isForgotten);
+      const present = updateServerPresence(redisNodes, nodes, times, GONE, isForgotten);
       return {
         redis: redis.reading.summary,
         redisNodes: withShardNumbers(present, redisNodes, shards ?? {}, slots),
-        redisFigures: rounded(figures, Object.values(REDIS_READINGS)),
+        redisFigures: roundFigureRows(figures, Object.values(REDIS_READINGS)),
       };
     }
     case 'failed': {
@@ -80,12 +80,12 @@ function joinRedis(
       const unread = { presence: 'unread', ...known, peers: null, loadingMs: null } as const;
       return {
         redis: summary && { ...summary, health: 'unknown', state: 'unknown', agreeing: 0 },
-        redisNodes: withoutAnswer(redisNodes, unread, clock.atMs),
+        redisNodes: markServersUnresponsive(redisNodes, unread, clock.atMs),
         redisFigures: {},
       };
     }
     case 'late':
-      return { redisNodes: withoutAnswer(redisNodes, LATE, clock.atMs), redisFigures: {} };
+      return { redisNodes: markServersUnresponsive(redisNodes, LATE_SERVER_PRESENCE, clock.atMs), redisFigures: {} };
     case 'same':
       return {};
   }

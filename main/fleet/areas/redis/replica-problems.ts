@@ -5,7 +5,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { redisFigure, standbyOf, type RedisNode } from '../../../../shared/model/redis.ts';
 import { text } from '../../../../shared/text.ts';
-import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
+import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 export const redisReplicaProblems: ProblemRule = ({ state }) =>
   presentIn(state.redisNodes).flatMap((node) => {
@@ -18,11 +18,16 @@ export const redisReplicaProblems: ProblemRule = ({ state }) =>
     if (node.syncLoop) {
       const said = { ...values, syncs: node.syncLoop.syncs };
       const runbook = { id: 'redis.configure', parameters: { setting: 'client-output-buffer-limit' } };
-      const found = finding('attention', 'redis.replica-unfit', { subject: node.id, cause, values: said, runbook });
+      const found = problemFinding('attention', 'redis.replica-unfit', {
+        subject: node.id,
+        cause,
+        values: said,
+        runbook,
+      });
       return [{ ...found, title: text('problem.redis.replica-unfit.title.loop', said) }];
     }
     const runbook = wayOut(cause, node, primary);
-    return [finding('attention', 'redis.replica-unfit', { subject: node.id, cause, values, runbook })];
+    return [problemFinding('attention', 'redis.replica-unfit', { subject: node.id, cause, values, runbook })];
   });
 
 function causeOf(node: RedisNode, { redis, redisNodes }: FleetState): string | null {

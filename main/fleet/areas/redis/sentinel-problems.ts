@@ -12,7 +12,7 @@ import {
   type SentinelGroup,
   type SentinelView,
 } from '../../../../shared/sentinel.ts';
-import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
+import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 export const redisSentinelProblems: ProblemRule = ({ state }) => {
   const group = state.redis?.sentinel;
@@ -26,18 +26,18 @@ export const redisSentinelProblems: ProblemRule = ({ state }) => {
   );
   return [
     ...(isFailingOver ? [] : strays).map((node) =>
-      finding('critical', 'redis.stray-primary', {
+      problemFinding('critical', 'redis.stray-primary', {
         subject: node.id,
         values: { server: formatAddress(node), primary: agreed ?? '' },
       }),
     ),
     ...group.sentinels.flatMap((view) => sentinelProblem(view, group)),
     ...(primaries.length > 1 && !isFailingOver
-      ? [finding('attention', 'redis.sentinels-disagree', { values: { primaries: primaries.join(', ') } })]
+      ? [problemFinding('attention', 'redis.sentinels-disagree', { values: { primaries: primaries.join(', ') } })]
       : []),
     ...(opinions.length === 0 ? [] : failoverProblems(group)),
     ...settingsThatDiffer(group).map((setting) =>
-      finding('attention', 'redis.sentinel-settings', {
+      problemFinding('attention', 'redis.sentinel-settings', {
         subject: setting,
         values: {
           option: SENTINEL_OPTIONS[setting],
@@ -52,17 +52,18 @@ export const redisSentinelProblems: ProblemRule = ({ state }) => {
 function sentinelProblem(view: SentinelView, group: SentinelGroup): ProblemFinding[] {
   const { id: subject, presence, trouble, troubleCode } = view;
   const values = { server: formatAddress(view), trouble: trouble ?? '' };
-  if (troubleCode === 'denied') return [finding('unknown', 'redis.sentinel-refuses', { subject, values })];
+  if (troubleCode === 'denied') return [problemFinding('unknown', 'redis.sentinel-refuses', { subject, values })];
   const peers = opinionsIn(group).flatMap((opinion) => opinion.peers.filter(({ runId }) => runId === view.runId));
   const isHeard = view.runId !== '' && peers.some(({ isDown }) => !isDown);
-  if (presence === 'down' && isHeard) return [finding('unknown', 'redis.sentinel-unreached', { subject, values })];
-  if (presence === 'down') return [finding('attention', 'redis.sentinel-down', { subject, values })];
+  if (presence === 'down' && isHeard)
+    return [problemFinding('unknown', 'redis.sentinel-unreached', { subject, values })];
+  if (presence === 'down') return [problemFinding('attention', 'redis.sentinel-down', { subject, values })];
   if (presence === 'live' && peers.length > 0 && !isHeard) {
     const announced = peers[0]!.address;
-    return [finding('attention', 'redis.sentinel-unheard', { subject, values: { ...values, announced } })];
+    return [problemFinding('attention', 'redis.sentinel-unheard', { subject, values: { ...values, announced } })];
   }
-  if (view.isTilted) return [finding('attention', 'redis.sentinel-tilt', { subject, values })];
-  return trouble === null ? [] : [finding('attention', 'redis.sentinel-unfit', { subject, values })];
+  if (view.isTilted) return [problemFinding('attention', 'redis.sentinel-tilt', { subject, values })];
+  return trouble === null ? [] : [problemFinding('attention', 'redis.sentinel-unfit', { subject, values })];
 }
 
 /** What would keep them from replacing a primary that fails now. */
@@ -72,7 +73,7 @@ function failoverProblems(group: SentinelGroup): ProblemFinding[] {
   const values = { answering: opinions.length, known, needed: Math.floor(known / 2) + 1 };
   const hasQuorum = opinions.some((opinion) => opinion.hasQuorum !== false);
   return [
-    ...(hasQuorum ? [] : [finding('critical', 'redis.sentinel-quorum', { values })]),
-    ...(successorsIn(group).length > 0 ? [] : [finding('attention', 'redis.sentinel-no-successor')]),
+    ...(hasQuorum ? [] : [problemFinding('critical', 'redis.sentinel-quorum', { values })]),
+    ...(successorsIn(group).length > 0 ? [] : [problemFinding('attention', 'redis.sentinel-no-successor')]),
   ];
 }

@@ -5,7 +5,7 @@ import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { RedisNode, Refusal, UnevenUser } from '../../../../shared/model/redis.ts';
 import { someOf } from '../../../../shared/text.ts';
-import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
+import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
 
 const MAX_NAMED = 5;
 
@@ -29,9 +29,10 @@ export const redisServiceProblems: ProblemRule = ({ state }) => {
 function refusalProblem(node: RedisNode, refusal: Refusal): ProblemFinding {
   const { code, evidence, commands = [], users = [], replicas } = refusal;
   const server = formatAddress(node);
-  if (code === 'maxclients') return finding('critical', 'redis.rejected', { subject: node.id, values: { server } });
+  if (code === 'maxclients')
+    return problemFinding('critical', 'redis.rejected', { subject: node.id, values: { server } });
   const refused = someOf(users.length > 0 ? users : commands, MAX_NAMED);
-  return finding(evidence === 'script' ? 'attention' : 'critical', 'redis.refuses-clients', {
+  return problemFinding(evidence === 'script' ? 'attention' : 'critical', 'redis.refuses-clients', {
     subject: `${node.id}/${code}`,
     cause: causeOf(refusal),
     grave: evidence !== 'script' && !['WRONGPASS', 'NOAUTH', 'NOPERM'].includes(code),
@@ -71,7 +72,7 @@ function wayOut(code: string, node: string, [user = '']: readonly string[]): Pro
 
 function userProblem({ user, kind, from, servers }: UnevenUser, { redisNodes }: FleetState): ProblemFinding {
   const addressOf = (id: string): string => (redisNodes[id] ? formatAddress(redisNodes[id]) : id);
-  return finding('attention', 'redis.user-differs', {
+  return problemFinding('attention', 'redis.user-differs', {
     subject: user,
     cause: kind,
     values: { user, from: addressOf(from), servers: someOf(servers.map(addressOf), MAX_NAMED) },

@@ -18,8 +18,8 @@ import {
   type Shard,
 } from '../../../../shared/model/redis.ts';
 import { countSlots, hasSlot, SLOT_COUNT } from '../../../../shared/slots.ts';
-import { finding, type ProblemFinding, type ProblemRule } from '../finding.ts';
-import type { SlotWork } from '../../run-work.ts';
+import { problemFinding, type ProblemFinding, type ProblemRule } from '../finding.ts';
+import type { RunSlotMigration } from '../../run-work.ts';
 
 const REPAIR = { id: 'redis.repair-slots', parameters: {} };
 
@@ -39,7 +39,7 @@ export const redisShardProblems: ProblemRule = ({ state, slotWork = [] }) => {
       .map((shard) => primaryDown(shard, summary, state, lost.length)),
     ...slotProblems(summary, state, slotWork),
     ...slotWork.map(({ runId, runbookId }) =>
-      finding('attention', 'redis.slots-moving', { subject: runId, values: { runbook: runbookId }, runId }),
+      problemFinding('attention', 'redis.slots-moving', { subject: runId, values: { runbook: runbookId }, runId }),
     ),
     ...unready.flatMap(replicaProblem),
     ...untoldReplicas(unready),
@@ -53,18 +53,20 @@ function isUnmade({ slotsAssigned }: RedisSummary, { redisNodes, redisFigures }:
 }
 
 /** `work`: what a run is at needs no repair by hand. */
-function slotProblems(summary: RedisSummary, state: FleetState, work: readonly SlotWork[]): ProblemFinding[] {
+function slotProblems(summary: RedisSummary, state: FleetState, work: readonly RunSlotMigration[]): ProblemFinding[] {
   const isAtWork = (slot: number): boolean => work.some(({ ranges }) => hasSlot(ranges, slot));
   const isAllAtWork = work.some(({ ranges }) => countSlots(ranges) === SLOT_COUNT);
   if (isUnmade(summary, state) && isAllAtWork) return [];
   if (isUnmade(summary, state))
-    return [finding('critical', 'redis.no-cluster', { runbook: { id: 'redis.create-cluster', parameters: {} } })];
+    return [
+      problemFinding('critical', 'redis.no-cluster', { runbook: { id: 'redis.create-cluster', parameters: {} } }),
+    ];
   const findings: ProblemFinding[] = [];
-  if (summary.state === 'fail') findings.push(finding('critical', 'redis.cluster-fail'));
+  if (summary.state === 'fail') findings.push(problemFinding('critical', 'redis.cluster-fail'));
   const count = SLOT_COUNT - summary.slotsAssigned;
   if (count > 0) {
     const runbook = isAllAtWork ? undefined : REPAIR;
-    findings.push(finding('critical', 'redis.slots-unowned', { values: { count }, runbook }));
+    findings.push(problemFinding('critical', 'redis.slots-unowned', { values: { count }, runbook }));
   }
   const open = new Set(
     presentIn(state.redisNodes)
@@ -74,7 +76,7 @@ function slotProblems(summary: RedisSummary, state: FleetState, work: readonly S
   if (open.size > 0) {
     const slots = [...open].sort((a, b) => a - b);
     const values = { count: open.size, slots: someOf(slots, 5) };
-    findings.push(finding('attention', 'redis.slots-open', { values, runbook: REPAIR }));
+    findings.push(problemFinding('attention', 'redis.slots-open', { values, runbook: REPAIR }));
   }
   return findings;
 }
@@ -108,7 +110,7 @@ function primaryDown(
   const withoutSuccessor = replicas.some(({ replicaFault }) => replicaFault === 'no-copy') ? 'no-copy' : 'no-replica';
   // Each mode of a failover is refused until the cluster itself has lost the primary, so it is not offered before.
   const mode = isMajorityLost && isSuspected ? 'takeover' : canElect && isFailed ? 'force' : null;
-  return finding('critical', 'redis.primary-down', {
+  return problemFinding('critical', 'redis.primary-down', {
     subject: primary.id,
     cause: successor === undefined ? withoutSuccessor : lacksBytes > 0 && !isMajorityLost ? 'stale' : outlook,
     grave: successor === undefined || isMajorityLost,
@@ -140,7 +142,7 @@ function replicaProblem({ index, primary, replicas }: Shard): ProblemFinding[] {
     replicas: excluded.map((replica) => formatAddress(replica)).join(', '),
   };
   const runbook = cause === 'none' ? { id: 'redis.add-node', parameters: { primary: primary.id } } : undefined;
-  return [finding('attention', 'redis.no-healthy-replica', { subject: primary.id, cause, values, runbook })];
+  return [problemFinding('attention', 'redis.no-healthy-replica', { subject: primary.id, cause, values, runbook })];
 }
 
 /** A majority of all primaries elects a replica, and the one that failed has no vote. Where there is no replica at all, another problem says so. */
@@ -150,7 +152,7 @@ function electionProblem(shards: readonly Shard[], all: readonly Shard[]): Probl
   const runbook = hasSpare
     ? { id: 'redis.rebalance', parameters: {} }
     : { id: 'redis.add-node', parameters: { role: 'primary' } };
-  return [finding('attention', 'redis.too-few-primaries', { values: { voters: shards.length }, runbook })];
+  return [problemFinding('attention', 'redis.too-few-primaries', { values: { voters: shards.length }, runbook })];
 }
 
 /** Where the console may not read how replicas stand, it says so once. A replica that is only late is waited for. */
@@ -161,5 +163,5 @@ function untoldReplicas(shards: readonly Shard[]): ProblemFinding[] {
       replicas.some((replica) => standbyOf(replica) === 'unknown'),
   );
   const values = { shards: untold.map(({ index }) => index + 1).join(', ') };
-  return untold.length === 0 ? [] : [finding('unknown', 'redis.replicas-unknown', { values })];
+  return untold.length === 0 ? [] : [problemFinding('unknown', 'redis.replicas-unknown', { values })];
 }

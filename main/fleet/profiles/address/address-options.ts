@@ -13,7 +13,7 @@ const OFF = /^(false|0|no|off|disabled?)$/i;
 /** Any other option that only makes sense with TLS. */
 const ABOUT_TLS = /tls|ssl|cert|verifypeer|skipverify|rejectunauthorized/;
 
-export interface AddressOption {
+export interface ConnectionStringOption {
   readonly name: string;
   readonly value: string;
   /** Where it was typed under another name, such as the flag `-n` for `db`. */
@@ -23,15 +23,15 @@ export interface AddressOption {
 /** Why an option cannot be followed. Each has its advice in shared/errors. */
 type Unsupported = 'login' | 'proxy' | 'balancer' | 'prefix' | 'servers' | 'tls' | 'key';
 
-export class AddressOptions {
-  #left: readonly AddressOption[];
+export class ConnectionStringOptions {
+  #left: readonly ConnectionStringOption[];
 
   /** `query`: without its question mark. Older drivers separate options with a semicolon. */
-  constructor(query: string, more: readonly AddressOption[] = []) {
+  constructor(query: string, more: readonly ConnectionStringOption[] = []) {
     const pairs = new URLSearchParams(query.replaceAll(/;(?=\w+=)/g, '&'));
     this.#left = [...[...pairs].map(([name, value]) => ({ name, value })), ...more];
     // The rest of a password with an unescaped question mark.
-    if (this.#left.some(({ name }) => name.includes('@'))) throw notUnderstood();
+    if (this.#left.some(({ name }) => name.includes('@'))) throw invalidAddressError();
   }
 
   /** The names of the options that were not taken, as they were typed. */
@@ -46,10 +46,10 @@ export class AddressOptions {
   /** Throws `bad_request` if one of these options has a value that `matters`. */
   refuse(why: Unsupported, names: readonly string[], matters = (value: string) => value !== ''): void {
     const found = this.#named(names).find(({ value }) => matters(value));
-    if (found !== undefined) throw unsupported(why, found.typed ?? found.name);
+    if (found !== undefined) throw unsupportedUrlOptionError(why, found.typed ?? found.name);
   }
 
-  #named(names: readonly string[]): readonly AddressOption[] {
+  #named(names: readonly string[]): readonly ConnectionStringOption[] {
     const wanted = new Set(names.map(lettersOf));
     return this.#left.filter(({ name }) => wanted.has(lettersOf(name)));
   }
@@ -64,7 +64,7 @@ export class AddressOptions {
   /** `elsewhere`: what other parts of the address say. Throws `bad_request` if the values contradict each other. */
   take(names: readonly [string, ...string[]], ...elsewhere: readonly (string | undefined)[]): string | undefined {
     const values = new Set([...elsewhere, ...this.takeAll(names)].filter(Boolean));
-    if (values.size > 1) throw contradiction(names[0]);
+    if (values.size > 1) throw conflictingUrlOptionError(names[0]);
     return [...values][0];
   }
 
@@ -73,7 +73,7 @@ export class AddressOptions {
    * about TLS, such as a CA file, asks for it unless TLS is switched off by name.
    */
   takeTls(scheme: 'tls' | 'tls-by-default' | 'plain'): Tls | undefined {
-    const isAsked = this.takeAll(TLS_SWITCHES, isOn).length > 0 || scheme === 'tls';
+    const isAsked = this.takeAll(TLS_SWITCHES, isTruthyOptionValue).length > 0 || scheme === 'tls';
     const isDeclined = !isAsked && this.takeAll(TLS_SWITCHES, (value) => OFF.test(value)).length > 0;
     if (this.takeAll(TLS_SWITCHES, (value) => !OFF.test(value)).length > 0)
       throw appError('bad_request', 'fleet.address-tls-unclear');
@@ -92,7 +92,7 @@ export class AddressOptions {
 }
 
 /** Predis writes `scheme=tls`, and MongoDB's X.509 login needs TLS. */
-function impliesTls({ name, value }: AddressOption): boolean {
+function impliesTls({ name, value }: ConnectionStringOption): boolean {
   // Templates carry these with their default, also for servers without TLS.
   if (/insecure|allowinvalid|skipverify|starttls|revocation/.test(lettersOf(name)) && OFF.test(value)) return false;
   return (
@@ -104,45 +104,45 @@ function lettersOf(name: string): string {
   return name.toLowerCase().replaceAll(/[^a-z]/g, '');
 }
 
-export function notUnderstood(): AppError {
+export function invalidAddressError(): AppError {
   return appError('bad_request', 'fleet.address-cannot-understood');
 }
 
-export function contradiction(option: string): AppError {
+export function conflictingUrlOptionError(option: string): AppError {
   return appError('bad_request', 'fleet.address-contradicts', { option });
 }
 
-export function unsupported(why: Unsupported, option: string): AppError {
+export function unsupportedUrlOptionError(why: Unsupported, option: string): AppError {
   return appError('bad_request', 'fleet.address-unsupported', { option }, { advice: `fleet.address-${why}.hint` });
 }
 
-export const isOn = (value: string): boolean => ON.test(value);
+export const isTruthyOptionValue = (value: string): boolean => ON.test(value);
 
-export const NO_PASSWORD_YET = '<password>';
+export const PASSWORD_PLACEHOLDER = '<password>';
 
 /** Null where there is none, or only what a console shows in its place: `<db_password>`, `****`, `…`. */
-export function passwordIn(typed = ''): string | null {
+export function passwordUnlessPlaceholder(typed = ''): string | null {
   return /^(|<[\w -]*(password|key)[\w -]*>|\*{3,}|…|\.{3})$/i.test(typed) ? null : typed;
 }
 
 /** The parsers quote what they do not like, which may be the password. */
-export function parsed<T>(parse: () => T): T {
+export function withRedactedParseError<T>(parse: () => T): T {
   try {
     return parse();
   } catch {
-    throw notUnderstood();
+    throw invalidAddressError();
   }
 }
 
-export function decoded(text: string): string {
-  return parsed(() => decodeURIComponent(text));
+export function decodeAddressPart(text: string): string {
+  return withRedactedParseError(() => decodeURIComponent(text));
 }
 
 /** `host:port`, or the path of a socket. */
-export function seedOf(typed: string, usualPort: number): string {
+export function toSeedAddress(typed: string, usualPort: number): string {
   const host = isIPv6(typed) ? `[${typed}]` : typed;
   const seed = !isSocketPath(host) && /^(\[[^\]]*\]|[^:]*)$/.test(host) ? `${host}:${usualPort}` : host;
   const port = isSocketPath(seed) ? 1 : Number(seed.split(':').at(-1));
-  if (!Seed.safeParse(seed).success || port < 1 || port > 65_535) throw notUnderstood();
+  if (!Seed.safeParse(seed).success || port < 1 || port > 65_535) throw invalidAddressError();
   return seed;
 }

@@ -4,14 +4,14 @@ import { ConnectionString } from 'mongodb-connection-string-url';
 import type { ReadAddress } from '../../../../shared/contract/fleet.ts';
 import { appError } from '../../../kit/app-error.ts';
 import {
-  AddressOptions,
-  contradiction,
-  decoded,
-  isOn,
-  parsed,
-  passwordIn,
-  seedOf,
-  type AddressOption,
+  ConnectionStringOptions,
+  conflictingUrlOptionError,
+  decodeAddressPart,
+  isTruthyOptionValue,
+  withRedactedParseError,
+  passwordUnlessPlaceholder,
+  toSeedAddress,
+  type ConnectionStringOption,
 } from './address-options.ts';
 
 export interface DnsResolver {
@@ -27,22 +27,24 @@ const METHODS = new Map<string | undefined, 'certificate' | 'aws'>([
 const isExternal = (source: string): boolean => source === '$external';
 
 /** `more`: options that stood beside the URL. */
-export async function readMongoUrl(
+export async function parseMongoUrl(
   address: string,
-  more: readonly AddressOption[],
+  more: readonly ConnectionStringOption[],
   names: DnsResolver,
 ): Promise<ReadAddress> {
-  const url = parsed(() => new ConnectionString(address.replace(/^[^:]*/, (scheme) => scheme.toLowerCase())));
-  const options = new AddressOptions(url.search.slice(1), more);
+  const url = withRedactedParseError(
+    () => new ConnectionString(address.replace(/^[^:]*/, (scheme) => scheme.toLowerCase())),
+  );
+  const options = new ConnectionStringOptions(url.search.slice(1), more);
   refuseUnsupported(options);
   const found = url.isSRV
     ? await lookUp(url.hosts[0]!, options.take(['srvServiceName']) ?? 'mongodb', names)
-    : { seeds: url.hosts.map(decoded), options: new AddressOptions('') };
+    : { seeds: url.hosts.map(decodeAddressPart), options: new ConnectionStringOptions('') };
   refuseUnsupported(found.options);
   const tls = options.takeTls(url.isSRV ? 'tls-by-default' : 'plain');
-  const username = options.take(['username'], decoded(url.username));
-  const password = passwordIn(options.take(['password'], decoded(url.password)));
-  const database = decoded(url.pathname.replace(/^\//, ''));
+  const username = options.take(['username'], decodeAddressPart(url.username));
+  const password = passwordUnlessPlaceholder(options.take(['password'], decodeAddressPart(url.password)));
+  const database = decodeAddressPart(url.pathname.replace(/^\//, ''));
   // Of the SCRAM mechanisms, the driver chooses the strongest that the user has.
   const method = METHODS.get(options.take(['authMechanism'])?.toUpperCase());
   if (method === undefined)
@@ -51,13 +53,13 @@ export async function readMongoUrl(
   // Such a password would be an AWS secret key, which belongs in a profile of AWS's own files.
   if (method !== undefined && (password !== null || (method === 'aws' && username)))
     throw appError('bad_request', 'sign-in.keys-in-address');
-  if (method === 'certificate' && tls === undefined) throw contradiction('tls');
+  if (method === 'certificate' && tls === undefined) throw conflictingUrlOptionError('tls');
   const authSource =
     !method && username && (options.take(['authSource']) ?? found.options.take(['authSource']) ?? database);
   const replicaSet = options.take(['replicaSet']) ?? found.options.take(['replicaSet']);
   return {
     mongo: {
-      seeds: found.seeds.map((host) => seedOf(host, 27_017)),
+      seeds: found.seeds.map((host) => toSeedAddress(host, 27_017)),
       ...(replicaSet && { replicaSet }),
       ...(username && { username }),
       ...(authSource && { authSource }),
@@ -74,7 +76,7 @@ export async function readMongoUrl(
 }
 
 /** Without one of these, the connection would reach another server, or log in as somebody else. */
-function refuseUnsupported(options: AddressOptions): void {
+function refuseUnsupported(options: ConnectionStringOptions): void {
   options.refuse(
     'login',
     ['authMechanism'],
@@ -82,7 +84,7 @@ function refuseUnsupported(options: AddressOptions): void {
   );
   options.refuse('login', ['authMechanismProperties', 'gssapiServiceName', 'awsIamSessionToken']);
   options.refuse('proxy', ['proxyHost', 'proxyPort', 'proxyUsername', 'proxyPassword']);
-  options.refuse('balancer', ['loadBalanced'], isOn);
+  options.refuse('balancer', ['loadBalanced'], isTruthyOptionValue);
 }
 
 /** As drivers do: hosts of the SRV record, which have to lie in the domain that was asked; options of the TXT record. */
@@ -90,7 +92,7 @@ async function lookUp(
   host: string,
   service: string,
   names: DnsResolver,
-): Promise<{ seeds: string[]; options: AddressOptions }> {
+): Promise<{ seeds: string[]; options: ConnectionStringOptions }> {
   const [records, texts] = await Promise.all([
     names.resolveSrv(`_${service}._tcp.${host}`).catch(() => []),
     names.resolveTxt(host).catch(() => []),
@@ -101,6 +103,6 @@ async function lookUp(
   if (own.length === 0) throw appError('unreachable', 'fleet.no-servers-listed-dns', { host });
   return {
     seeds: own.map(({ name, port }) => `${name.replace(/\.$/, '')}:${port}`),
-    options: new AddressOptions(texts[0]?.join('') ?? ''),
+    options: new ConnectionStringOptions(texts[0]?.join('') ?? ''),
   };
 }

@@ -3,7 +3,7 @@ import { test } from 'node:test';
 import { assert as holds, asyncProperty, constantFrom, property, shuffledSubarray, string } from 'fast-check';
 import { AppError } from '../../../../shared/errors.ts';
 import type { DnsResolver } from './mongo-url.ts';
-import { readAddress } from './read-address.ts';
+import { parseConnectionString } from './read-address.ts';
 
 const dns: DnsResolver = {
   resolveSrv: async (name) => {
@@ -19,7 +19,7 @@ const dns: DnsResolver = {
 
 test('MongoDB addresses', async () => {
   assert.deepEqual(
-    await readAddress(
+    await parseConnectionString(
       ' mongodb://con%40sole:p%40ss%3A%2Fw@db-1,db-2:27018,[::1]/shop?replicaSet=rs0&tls=true&tlsCAFile=%2Fca.pem&retryWrites=true&w=majority ',
     ),
     {
@@ -34,7 +34,7 @@ test('MongoDB addresses', async () => {
       unused: ['retryWrites', 'w'],
     },
   );
-  assert.deepEqual(await readAddress('mongodb://127.0.0.1/shop'), {
+  assert.deepEqual(await parseConnectionString('mongodb://127.0.0.1/shop'), {
     mongo: { seeds: ['127.0.0.1:27017'] },
     password: null,
     unused: ['/…'],
@@ -42,28 +42,31 @@ test('MongoDB addresses', async () => {
 });
 
 test('an SRV name is looked up; hosts of another domain do not count', async () => {
-  assert.deepEqual(await readAddress('mongodb+srv://u:p@set.shop.example/?authMechanism=SCRAM-SHA-256', dns), {
-    mongo: {
-      seeds: ['db-1.shop.example:27017', 'db-2.shop.example:27018'],
-      replicaSet: 'rs0',
-      username: 'u',
-      authSource: 'admin',
-      tls: {},
+  assert.deepEqual(
+    await parseConnectionString('mongodb+srv://u:p@set.shop.example/?authMechanism=SCRAM-SHA-256', dns),
+    {
+      mongo: {
+        seeds: ['db-1.shop.example:27017', 'db-2.shop.example:27018'],
+        replicaSet: 'rs0',
+        username: 'u',
+        authSource: 'admin',
+        tls: {},
+      },
+      password: 'p',
+      unused: [],
     },
-    password: 'p',
-    unused: [],
-  });
+  );
   const silent: DnsResolver = { resolveSrv: () => Promise.reject(new Error('ENOTFOUND')), resolveTxt: async () => [] };
-  await assert.rejects(readAddress('mongodb+srv://u:p@set.shop.example/', silent), { code: 'unreachable' });
+  await assert.rejects(parseConnectionString('mongodb+srv://u:p@set.shop.example/', silent), { code: 'unreachable' });
 });
 
 test('Redis addresses', async () => {
-  assert.deepEqual(await readAddress('redis://:secret@redis-1.example'), {
+  assert.deepEqual(await parseConnectionString('redis://:secret@redis-1.example'), {
     redis: { seeds: ['redis-1.example:6379'] },
     password: 'secret',
     unused: [],
   });
-  assert.deepEqual(await readAddress('rediss://console:a%40b@[::1]:7000,redis-2:7001/3?protocol=3'), {
+  assert.deepEqual(await parseConnectionString('rediss://console:a%40b@[::1]:7000,redis-2:7001/3?protocol=3'), {
     redis: { seeds: ['[::1]:7000', 'redis-2:7001'], username: 'console', database: 3, tls: {} },
     password: 'a@b',
     unused: ['protocol'],
@@ -71,17 +74,20 @@ test('Redis addresses', async () => {
 });
 
 test('the options of other Redis clients are used', async () => {
-  assert.deepEqual(await readAddress('redis://a?DB=2&username=u&password=p%40&ssl_ca_certs=/ca.pem&addr=b:7000#x'), {
-    redis: { seeds: ['a:6379', 'b:7000'], username: 'u', database: 2, tls: { caFile: '/ca.pem' } },
-    password: 'p@',
-    unused: ['#…'],
-  });
-  assert.deepEqual((await readAddress('redis://a/1/cache?ssl=false&ssl_ca_certs=/ca.pem')).unused, [
+  assert.deepEqual(
+    await parseConnectionString('redis://a?DB=2&username=u&password=p%40&ssl_ca_certs=/ca.pem&addr=b:7000#x'),
+    {
+      redis: { seeds: ['a:6379', 'b:7000'], username: 'u', database: 2, tls: { caFile: '/ca.pem' } },
+      password: 'p@',
+      unused: ['#…'],
+    },
+  );
+  assert.deepEqual((await parseConnectionString('redis://a/1/cache?ssl=false&ssl_ca_certs=/ca.pem')).unused, [
     '/…',
     'ssl_ca_certs',
   ]);
   for (const unclear of ['/2?db=3', '/cache', '?db=-1', '?ssl=maybe', '?user=u&username=v', ':70000'])
-    await assert.rejects(readAddress(`redis://a${unclear}`), { code: 'bad_request' }, unclear);
+    await assert.rejects(parseConnectionString(`redis://a${unclear}`), { code: 'bad_request' }, unclear);
 });
 
 test('whatever asks for TLS gets it, and options that are not used are named', async () => {
@@ -95,7 +101,7 @@ test('whatever asks for TLS gets it, and options that are not used are named', a
       constantFrom('&', ';'),
       async (start, option, others, separator) => {
         const query = [...others.map((name) => `${name}=1`), option].join(separator);
-        const { redis, mongo, unused } = await readAddress(`${start}?${query}`);
+        const { redis, mongo, unused } = await parseConnectionString(`${start}?${query}`);
         assert.notEqual((redis ?? mongo)?.tls, undefined);
         assert.deepEqual(unused.slice(0, others.length), others);
       },
@@ -130,18 +136,19 @@ const OPTIONS = {
 
 test('every option of the usual clients changes the connection, is refused by name, or is named as unused', async () => {
   for (const [start, { used, refused, named }] of Object.entries(OPTIONS)) {
-    const plain = await readAddress(start);
+    const plain = await parseConnectionString(start);
     for (const option of used.split(/\s+/)) {
-      const read = await readAddress(start + option);
+      const read = await parseConnectionString(start + option);
       assert.deepEqual(read.unused, [], option);
       assert.notDeepEqual(read, plain, option);
     }
     for (const option of refused.split(/\s+/))
-      await assert.rejects(readAddress(start + option), (error: AppError) => {
+      await assert.rejects(parseConnectionString(start + option), (error: AppError) => {
         assert.deepEqual(error.text?.values, { option: option.split('=')[0] });
         return !JSON.stringify(error).includes('canary');
       });
-    for (const name of named.split(/\s+/)) assert.deepEqual((await readAddress(`${start}${name}=1`)).unused, [name]);
+    for (const name of named.split(/\s+/))
+      assert.deepEqual((await parseConnectionString(`${start}${name}=1`)).unused, [name]);
   }
 });
 
@@ -189,10 +196,14 @@ test('every other form says the same as its URL', async () => {
     'mongodb://%2Ftmp%2Fmongodb-27017.sock': ['/tmp/mongodb-27017.sock', 'mongosh --host /tmp/mongodb-27017.sock'],
   };
   for (const [url, others] of Object.entries(forms))
-    for (const other of others) assert.deepEqual(await readAddress(other), await readAddress(url), other);
-  assert.deepEqual((await readAddress('unix:///run/r.sock')).redis, { seeds: ['/run/r.sock'] });
-  assert.deepEqual((await readAddress('redis-cli -c -h h --raw GET canary')).unused, ['-c', '--raw', '…']);
-  const atlas = await readAddress('mongosh "mongodb+srv://set.shop.example/" --apiVersion 1 --username u', dns);
+    for (const other of others)
+      assert.deepEqual(await parseConnectionString(other), await parseConnectionString(url), other);
+  assert.deepEqual((await parseConnectionString('unix:///run/r.sock')).redis, { seeds: ['/run/r.sock'] });
+  assert.deepEqual((await parseConnectionString('redis-cli -c -h h --raw GET canary')).unused, ['-c', '--raw', '…']);
+  const atlas = await parseConnectionString(
+    'mongosh "mongodb+srv://set.shop.example/" --apiVersion 1 --username u',
+    dns,
+  );
   assert.deepEqual([atlas.mongo?.username, atlas.unused], ['u', ['--apiVersion']]);
 });
 
@@ -215,7 +226,7 @@ test('whatever is typed, the error never tells the password', async () => {
     'redis-sentinel://:canary@a,:other@b#shop',
     'mongosh mongodb://u:canary@a --host b',
   ])
-    await assert.rejects(readAddress(address), (error) => {
+    await assert.rejects(parseConnectionString(address), (error) => {
       assert.ok(error instanceof AppError, address);
       assert.doesNotMatch(JSON.stringify(error), /canary|can@ary/);
       return true;
@@ -223,9 +234,12 @@ test('whatever is typed, the error never tells the password', async () => {
 });
 
 test('a login without a colon that looks like a password is not stored as the user name', async () => {
-  assert.equal((await readAddress('redis://hunter@h')).hasBareLogin, true);
-  await assert.rejects(readAddress('redis://p%40ss%2Fw%2Brd%3D@h'), ({ text }) => text.key === 'fleet.address-login');
-  assert.equal((await readAddress('redis://p%2Fw:@h')).redis?.username, 'p/w');
+  assert.equal((await parseConnectionString('redis://hunter@h')).hasBareLogin, true);
+  await assert.rejects(
+    parseConnectionString('redis://p%40ss%2Fw%2Brd%3D@h'),
+    ({ text }) => text.key === 'fleet.address-login',
+  );
+  assert.equal((await parseConnectionString('redis://p%2Fw:@h')).redis?.username, 'p/w');
 });
 
 test('nothing but an AppError comes of nonsense', async () => {
@@ -233,7 +247,9 @@ test('nothing but an AppError comes of nonsense', async () => {
   holds(
     property(string(), (text) => {
       for (const scheme of ['mongodb://', 'redis://', 'unix:///', 'h,a=', 'redis-cli ', 'mongosh '])
-        tries.push(readAddress(scheme + text).catch((error: unknown) => assert.ok(error instanceof AppError)));
+        tries.push(
+          parseConnectionString(scheme + text).catch((error: unknown) => assert.ok(error instanceof AppError)),
+        );
     }),
   );
   await Promise.all(tries);
@@ -246,9 +262,9 @@ test('an address of Sentinels, as Lettuce and others write it', async () => {
     'redis-sentinel://:p%40ss@a,b:5000#shop',
     'redis+sentinel://:p%40ss@a:26379,b:5000/shop/0',
   ])
-    assert.deepEqual(await readAddress(address), { redis: expected, password: 'p@ss', unused: [] }, address);
-  const secure = await readAddress('rediss-sentinel://a/2?timeout=5s&sentinelMasterId=shop');
+    assert.deepEqual(await parseConnectionString(address), { redis: expected, password: 'p@ss', unused: [] }, address);
+  const secure = await parseConnectionString('rediss-sentinel://a/2?timeout=5s&sentinelMasterId=shop');
   assert.deepEqual(secure.redis?.tls, {});
   assert.deepEqual([secure.redis?.database, secure.unused], [2, ['timeout']]);
-  await assert.rejects(readAddress('redis-sentinel://:secret@a:26379'), { code: 'bad_request' });
+  await assert.rejects(parseConnectionString('redis-sentinel://:secret@a:26379'), { code: 'bad_request' });
 });

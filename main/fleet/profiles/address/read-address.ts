@@ -6,28 +6,28 @@ import { addressForm, cleanAddress, parseAddress } from '../../../../shared/addr
 import type { ReadAddress } from '../../../../shared/contract/fleet.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { notUnderstood, seedOf, type AddressOption } from './address-options.ts';
-import { readCommandLine } from './command-lines.ts';
-import { readMongoUrl, type DnsResolver } from './mongo-url.ts';
-import { readRedisUrl } from './redis-url.ts';
-import { serverKindAt } from './server-kind.ts';
+import { invalidAddressError, toSeedAddress, type ConnectionStringOption } from './address-options.ts';
+import { parseClientCommandLine } from './command-lines.ts';
+import { parseMongoUrl, type DnsResolver } from './mongo-url.ts';
+import { parseRedisUrl } from './redis-url.ts';
+import { detectServerKind } from './server-kind.ts';
 
 /** Throws `bad_request` where it is no address, `unreachable` where a `+srv` name cannot be resolved. */
-export async function readAddress(
+export async function parseConnectionString(
   typed: string,
   names: DnsResolver = { resolveSrv, resolveTxt },
 ): Promise<ReadAddress> {
   const address = cleanAddress(typed);
   switch (addressForm(address)) {
     case 'mongo-url':
-      return readMongoUrl(address, [], names);
+      return parseMongoUrl(address, [], names);
     case 'redis-url':
       return readRedisUrls(address);
     case 'option-list':
       return readOptionList(address);
     case 'command-line': {
-      const { kind, url, options, unused } = readCommandLine(address);
-      const read = kind === 'mongo' ? await readMongoUrl(url, options, names) : readRedisUrl(url, options);
+      const { kind, url, options, unused } = parseClientCommandLine(address);
+      const read = kind === 'mongo' ? await parseMongoUrl(url, options, names) : parseRedisUrl(url, options);
       return { ...read, unused: [...new Set([...read.unused, ...unused])] };
     }
     case 'servers':
@@ -42,7 +42,7 @@ function readRedisUrls(address: string): ReadAddress {
   const urls = address.split(/[\s,;]+(?=[a-z+-]+:\/\/)/i);
   // Celery's options stand behind the last URL and hold for all.
   const [query = ''] = /\?.*/s.exec(urls.at(-1)!) ?? [];
-  const [first, ...others] = urls.map((url) => readRedisUrl(url.includes('?') ? url : url + query, []));
+  const [first, ...others] = urls.map((url) => parseRedisUrl(url.includes('?') ? url : url + query, []));
   const withoutSeeds = (read: ReadAddress) => ({ ...read, redis: { ...read.redis, seeds: [] } });
   if (others.some((other) => !isSame(withoutSeeds(other), withoutSeeds(first!))))
     throw appError('bad_request', 'fleet.address-urls-differ');
@@ -57,17 +57,17 @@ const AZURE_TLS = /\.redis(enterprise)?\.(cache\.)?(windows|azure)\.net:(6380|10
 function readOptionList(address: string): ReadAddress {
   const parts = address.split(',').map((part) => part.trim());
   const firstOption = parts.findIndex((part) => part.includes('='));
-  const options = parts.slice(firstOption).flatMap((part): AddressOption[] => {
+  const options = parts.slice(firstOption).flatMap((part): ConnectionStringOption[] => {
     if (part === '') return [];
     const [, name, value = ''] = /^([\w$]+)\s*=\s*(.*)$/s.exec(part) ?? [];
     // It may be the rest of a password that has a comma.
-    if (name === undefined) throw notUnderstood();
+    if (name === undefined) throw invalidAddressError();
     return [{ name, value }];
   });
   const valueOf = (wanted: string) => options.find(({ name }) => name.toLowerCase() === wanted)?.value;
   const isSentinel = Boolean(valueOf('servicename'));
   const port = isSentinel ? 26_379 : /^true$/i.test(valueOf('ssl') ?? '') ? 6380 : 6379;
-  const seeds = parts.slice(0, firstOption).map((host) => seedOf(host.replace(/^!/, ''), port));
+  const seeds = parts.slice(0, firstOption).map((host) => toSeedAddress(host.replace(/^!/, ''), port));
   // Without a login of their own, the Sentinels get that of the servers.
   const inherited = ['user', 'password'].flatMap((name) => {
     const value = isSentinel && valueOf(`sentinel${name}`) === undefined && valueOf(name);
@@ -75,7 +75,7 @@ function readOptionList(address: string): ReadAddress {
   });
   const isTls = valueOf('ssl') === undefined && seeds.some((seed) => AZURE_TLS.test(seed));
   const servers = seeds.map((value) => ({ name: 'addr', value }));
-  return readRedisUrl(`redis${isTls ? 's' : ''}${isSentinel ? '-sentinel' : ''}://`, [
+  return parseRedisUrl(`redis${isTls ? 's' : ''}${isSentinel ? '-sentinel' : ''}://`, [
     ...servers,
     ...options,
     ...inherited,
@@ -87,9 +87,9 @@ async function readServers(address: string, names: DnsResolver): Promise<ReadAdd
   const [, path = '', query = ''] = /^(\/[^?]*)(.*)$/s.exec(address) ?? [];
   const rest = path === '' ? address.replaceAll(/(?<=:\d+)[\s,]+/g, ',') : encodeURIComponent(path) + query;
   const first = path || /^(?:.*@)?([^,/?]*)/s.exec(rest)![1]!;
-  const server = seedOf(first, 0);
-  const kind = await serverKindAt(parseAddress(server));
+  const server = toSeedAddress(first, 0);
+  const kind = await detectServerKind(parseAddress(server));
   if (kind === null) throw appError('bad_request', 'fleet.address-kind-unknown', { server });
-  if (kind === 'mongo') return readMongoUrl(`mongodb://${rest}`, [], names);
-  return readRedisUrl(`redis${AZURE_TLS.test(server) ? 's' : ''}://${rest}`, []);
+  if (kind === 'mongo') return parseMongoUrl(`mongodb://${rest}`, [], names);
+  return parseRedisUrl(`redis${AZURE_TLS.test(server) ? 's' : ''}://${rest}`, []);
 }

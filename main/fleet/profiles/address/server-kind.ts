@@ -30,7 +30,7 @@ function hello(): SocketProbeRequest<ServerKind | null> {
 }
 
 /** Null where neither answers in clear text. */
-export async function serverKindAt(address: Address): Promise<ServerKind | null> {
+export async function detectServerKind(address: Address): Promise<ServerKind | null> {
   for (const kind of ['redis', 'mongo'] as const) if (USUAL_PORTS[kind].includes(address.port)) return kind;
   if (isSocketPath(address.host) && /\/mongodb-\d+\.sock$/.test(address.host)) return 'mongo';
   const endpoint: ProbeEndpoint = {

@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { someOf, text } from '../../../../shared/text.ts';
-import { readApps, VERSION } from '../../../fleet/areas/apps/read-apps.ts';
+import { readAppServers, APP_VERSION_PATTERN } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type CheckStep, type Step, type VerifyStep } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
@@ -24,13 +24,13 @@ export const appsDeploy = defineRunbook({
     WAIT_FIELD,
   ],
   parameters: z.strictObject({
-    version: z.string().trim().regex(VERSION, 'schema.version'),
+    version: z.string().trim().regex(APP_VERSION_PATTERN, 'schema.version'),
     within: UpToFiveMinutes.default(30_000),
     wait: UpToFiveMinutes.default(30_000),
   }),
   async plan(context, { version, within: withinMs, wait: waitMs }) {
     const tier = tierOf(context);
-    const servers = await readApps(tier, context.signal);
+    const servers = await readAppServers(tier, context.signal);
     const turns = servers
       .filter((server) => server.traffic !== 'drained' && (server.version !== version || server.state !== 'healthy'))
       // Those that are not healthy come first: they serve nobody, and are needed when the healthy ones have their turn.
@@ -77,7 +77,10 @@ export const appsDeploy = defineRunbook({
 /** Else the old process, still healthy, would pass for the new one. */
 const versionsCheck = ({ tier, turns }: DeployData): CheckStep =>
   check('versions', async ({ signal }) => {
-    const servers = await readApps({ ...tier, instances: turns.filter(({ deploy }) => deploy !== undefined) }, signal);
+    const servers = await readAppServers(
+      { ...tier, instances: turns.filter(({ deploy }) => deploy !== undefined) },
+      signal,
+    );
     const untold = servers.filter(({ state, version }) => state === 'healthy' && version === null);
     if (untold.length === 0) return { ok: true, text: text('versions.ok') };
     return { ok: false, text: text('versions.not', { names: someOf(untold.map(({ name }) => name)) }) };

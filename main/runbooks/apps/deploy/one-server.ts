@@ -3,7 +3,7 @@
 
 import { text } from '../../../../shared/text.ts';
 import { httpFailureReason, sendHttp } from '../../../connect/http.ts';
-import { readHealth } from '../../../fleet/areas/apps/read-apps.ts';
+import { readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { visible } from '../../../runbook/local-command.ts';
 import type { ActStep, ManualStep, Reading, RunbookContext, Step, StepContext } from '../../../runbook/runbook.ts';
@@ -52,7 +52,7 @@ export function deploymentSteps(data: DeployData, turn: ServerDeployment): reado
 
 /** Of a server that never told a version and is deployed by hand, health is all that can be known. */
 export async function runs({ signal }: RunbookContext, turn: ServerDeployment, wanted: string): Promise<Reading> {
-  const { why, version } = await readHealth(turn, signal);
+  const { why, version } = await readAppServerHealth(turn, signal);
   if (why !== null) return { ok: false, text: text('is.unhealthy', { why }) };
   if (version === null) return { ok: turn.former === null && turn.deploy === undefined, text: text('new.untold') };
   return { ok: version === wanted, text: text(version === wanted ? 'new.ok' : 'new.other', { version }) };

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { stageOfUsers, type GuardRails } from '../../../../shared/model/school/load.ts';
 import { someOf, text, wordsText } from '../../../../shared/text.ts';
-import { readHealth } from '../../../fleet/areas/apps/read-apps.ts';
+import { readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { figuresWording, railWording } from '../../../load/figures-wording.ts';
 import { startLoad } from '../../../load/generator.ts';
@@ -77,7 +77,7 @@ export const appsLoad = defineRunbook({
     check('healthy', allHealthy),
     check('paths', async ({ signal }) => {
       for (const url of data.paths.map((path) => data.origin + path)) {
-        const { why } = await readHealth({ health: url }, signal);
+        const { why } = await readAppServerHealth({ health: url }, signal);
         if (why !== null) return { ok: false, text: text('paths.not', { url, why }) };
       }
       return { ok: true, text: text('paths.ok') };

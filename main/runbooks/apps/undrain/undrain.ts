@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
-import { readHealth } from '../../../fleet/areas/apps/read-apps.ts';
+import { readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { check, wordsIn } from '../../parts.ts';
 import { isDrained, nginxLocks, tierOf, upstreamOf, type Tier, type Upstream } from '../nginx.ts';
@@ -38,7 +38,7 @@ export const appsUndrain = defineRunbook({
   steps: ({ tier, app, wasDrained }: UndrainData): readonly Step[] => [
     nginxCheck(tier, [app]),
     check('healthy', async ({ signal }) => {
-      const { why, latencyMs } = await readHealth(app, signal);
+      const { why, latencyMs } = await readAppServerHealth(app, signal);
       if (why !== null) return { ok: false, text: text('is.unhealthy', { why }) };
       return { ok: true, text: text('healthy.ok', { latencyMs: latencyMs ?? 0 }) };
     }),

@@ -1,7 +1,7 @@
 // Purges addresses of the site at Cloudflare. The journal knows how many requests were accepted, so a run that was cut goes on behind them.
 
 import { someOf, text } from '../../../../shared/text.ts';
-import { siteOf } from '../../../fleet/profiles/site-of.ts';
+import { requireProfileSite } from '../../../fleet/profiles/site-of.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { check, wordsIn } from '../../parts.ts';
@@ -33,7 +33,7 @@ export const cdnPurgeCloudflare = defineRunbook({
   fields: [PATHS_FIELD],
   parameters: PurgeParameters,
   async plan({ profile }, { paths }) {
-    const site = siteOf(profile);
+    const site = requireProfileSite(profile);
     const zone = site.cloudflareZone;
     if (zone === undefined) throw appError('bad_request', 'edge.no-zone', { name: profile.name });
     const purged = purgedOf(site, paths);

@@ -3,7 +3,7 @@
 import { hash } from 'node:crypto';
 import { rm } from 'node:fs/promises';
 import { someOf, text } from '../../../../shared/text.ts';
-import { siteOf } from '../../../fleet/profiles/site-of.ts';
+import { requireProfileSite } from '../../../fleet/profiles/site-of.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, journalledAct, wordsIn } from '../../parts.ts';
@@ -17,7 +17,7 @@ interface PurgeData {
 
 /** Asked before every look: a run that is resumed may meet a profile that has changed. */
 function folderOf({ profile }: RunbookContext, planned?: string): string {
-  const { nginxCache } = siteOf(profile);
+  const { nginxCache } = requireProfileSite(profile);
   if (nginxCache === undefined || nginxCache !== (planned ?? nginxCache))
     throw appError('bad_request', 'edge.no-cache-folder', { name: profile.name });
   if (profile.localCommands !== true) throw appError('denied', 'edge.no-commands', { name: profile.name });
@@ -47,7 +47,7 @@ export const cdnPurgeNginx = defineRunbook({
   parameters: PurgeParameters,
   async plan(context, parameters) {
     const folder = folderOf(context);
-    const paths = [...new Set(purgedOf(siteOf(context.profile), parameters.paths).map(({ path }) => path))];
+    const paths = [...new Set(purgedOf(requireProfileSite(context.profile), parameters.paths).map(({ path }) => path))];
     const { chosen } = await chosenOf(context, { folder, paths });
     return {
       title: text('plan', { paths: someOf(paths, 1) }),

@@ -3,8 +3,13 @@
 
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
-import { readHealth } from '../../../fleet/areas/apps/read-apps.ts';
-import { isDrainedIn, readUpstreamFile, withoutServer, withServer } from '../../../fleet/areas/apps/upstream-file.ts';
+import { readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
+import {
+  isDrainedInUpstreamFile,
+  readNginxUpstreamFile,
+  withoutUpstreamServer,
+  withUpstreamServer,
+} from '../../../fleet/areas/apps/upstream-file.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { changeUpstreams, nginxCommands, nginxLocks, tierOf, upstreamOf } from '../../apps/nginx.ts';
@@ -84,7 +89,7 @@ async function namesFor({ lab }: RunbookContext, tier: Tier, servers: readonly s
 }
 
 async function isHealthy({ signal }: RunbookContext, app: Upstream): Promise<Reading> {
-  const { why } = await readHealth(app, signal);
+  const { why } = await readAppServerHealth(app, signal);
   const url = app.health;
   return why === null ? { ok: true, text: text('up.ok', { url }) } : { ok: false, text: text('up.not', { url, why }) };
 }
@@ -109,20 +114,21 @@ function stepsOf({ tier, like, inLab }: AddData, app: Upstream): readonly Step[]
     outside: true,
     cancellable: false,
     async act(context) {
-      const { why } = await readHealth(app, context.signal);
+      const { why } = await readAppServerHealth(app, context.signal);
       if (why !== null) throw appError('blocked', 'apps.not-healthy', { name, why });
       if (context.recorded(`was-there-${name}`) === undefined) {
-        const wasThere = isDrainedIn(await readUpstreamFile(tier.nginx.upstreamFile), upstream) !== null;
+        const wasThere =
+          isDrainedInUpstreamFile(await readNginxUpstreamFile(tier.nginx.upstreamFile), upstream) !== null;
         await context.record(`was-there-${name}`, wasThere);
       }
-      await changeUpstreams(context, tier, (content) => withServer(content, upstream, like.upstream));
+      await changeUpstreams(context, tier, (content) => withUpstreamServer(content, upstream, like.upstream));
       return undefined;
     },
     cleanUpTitle: text('cleanUp.leave'),
     async cleanUp(context) {
       // A line that somebody else wrote stays, and so does one that the connection names by now.
       if (context.recorded(`was-there-${name}`) !== false || context.recorded('follow') === true) return;
-      await changeUpstreams(context, tier, (content) => withoutServer(content, upstream));
+      await changeUpstreams(context, tier, (content) => withoutUpstreamServer(content, upstream));
     },
   });
   return [...(inLab ? [start] : []), enter, trafficVerified(tier, app, 'serving')];

@@ -8,7 +8,7 @@ import { dirname, join } from 'node:path';
 import { AppError } from '../../../../shared/errors.ts';
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { text, type Text } from '../../../../shared/text.ts';
-import { readApps } from '../../../fleet/areas/apps/read-apps.ts';
+import { readAppServers } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { shellWord } from '../../../kit/process/shell-words.ts';
 import type { ActStep, RunbookContext, Step, StepContext } from '../../../runbook/runbook.ts';
@@ -248,7 +248,7 @@ async function untilIdle({ clock, signal }: StepContext, { tier, holdMs }: Front
   const beganMs = clock.now();
   let idle = { sinceMs: beganMs, served: '' };
   for (; clock.now() - beganMs < Math.max(holdMs / 2, UNTOLD_MS + IDLE_MS); await clock.sleep(LOOK_MS)) {
-    const all = await readApps(tier, signal);
+    const all = await readAppServers(tier, signal);
     const apps = all.filter(({ state, traffic, open }) => state !== 'down' && (traffic !== 'drained' || open !== null));
     const served = apps.map((app) => app.served).join();
     // One that is too busy to answer is not idle.

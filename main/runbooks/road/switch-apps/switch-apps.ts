@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { someOf, text } from '../../../../shared/text.ts';
-import { readApps, readHealth } from '../../../fleet/areas/apps/read-apps.ts';
+import { readAppServers, readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mongoReading, redisReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
@@ -45,7 +45,7 @@ export const roadSwitchApps = defineRunbook({
     const tier = tierOf(context);
     const { wanted, settings } = await addressesOf(context);
     if (settings.length === 0) throw appError('blocked', 'road.nothing-to-switch');
-    const servers = await readApps(tier, context.signal);
+    const servers = await readAppServers(tier, context.signal);
     const uses = await Promise.all(tier.instances.map((app) => usesOf(context, app)));
     const old = servers.filter((_, index) => !hasAll(uses[index]!, wanted));
     const drained = old.filter(({ traffic }) => traffic === 'drained').map(({ name }) => name);
@@ -125,7 +125,7 @@ function stepsOf({ tier, wanted, settings, waitMs, inLab }: SwitchData, turn: Up
 }
 
 async function isSwitched(context: RunbookContext, app: Upstream, wanted: Wanted): Promise<Reading> {
-  const { why } = await readHealth(app, context.signal);
+  const { why } = await readAppServerHealth(app, context.signal);
   if (why !== null) return { ok: false, text: text('is.unhealthy', { why }) };
   const uses = await usesOf(context, app);
   if (hasAll(uses, wanted)) return { ok: true, text: text('new.ok') };

@@ -5,7 +5,7 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { isDrainedIn } from '../../../../main/fleet/areas/apps/upstream-file.ts';
+import { isDrainedInUpstreamFile } from '../../../../main/fleet/areas/apps/upstream-file.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { runRunbook, startConsole } from '../../../fixtures/console.ts';
 import { BROKEN, ownApps } from '../../../fixtures/network/own-apps.ts';
@@ -64,7 +64,7 @@ async function cutAt(one: (typeof CASES)[number], point: number, wish: 'resume' 
     const desk = await startConsole({ lifetime, folder: cut.folder, profile });
     const { way, state } = await takeWayOut(desk, (await newestRun(desk.app))!.id, wish);
     const file = await readFile(apps.nginx.upstreamFile, 'latin1');
-    const drained = apps.instances.map(({ upstream }) => isDrainedIn(file, upstream));
+    const drained = apps.instances.map(({ upstream }) => isDrainedInUpstreamFile(file, upstream));
     const tier = servers.map(({ told }, index) => `${told.version}${drained[index] ? ' down' : ''}`).join(', ');
     // What nginx does, not only what its file says. It returns from a reload before it has taken effect.
     const served = () => servers.map(({ told }) => told.served);
