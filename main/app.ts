@@ -11,7 +11,7 @@ import { asManagedLab } from './school/class-lab/managed-lab.ts';
 import { createEngine, type EngineOptions } from './engine.ts';
 import { startFeatures } from './features.ts';
 import type { DisposableRpcClient, Engine } from './features/feature.ts';
-import { collectWhileIdle } from './kit/garbage.ts';
+import { collectGarbageWhileIdle } from './kit/garbage.ts';
 import { createAuthorise, goesByRunbook } from './rpc/authorise.ts';
 import { createDispatcher, type DispatcherOptions } from './rpc/dispatcher.ts';
 import { serveWire } from './rpc/session.ts';
@@ -48,7 +48,7 @@ export async function createApp({ lifetime = new Lifetime('app'), ...options }: 
       openConsole: (about) => createApp({ clock, log, ...about }),
     });
     const app = serveEngine(engine, await startFeatures({ ...engine, classLab }));
-    if (options.host.face !== 'command-line') lifetime.add(collectWhileIdle(() => isRunning(engine)));
+    if (options.host.face !== 'command-line') lifetime.add(collectGarbageWhileIdle(() => isRunning(engine)));
     return app;
   } catch (error) {
     await lifetime.dispose();

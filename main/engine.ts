@@ -28,12 +28,12 @@ import { createFleet } from './fleet/fleet.ts';
 import type { ChartHistoryLoader } from './fleet/history.ts';
 import { mergeLabProfileSources } from './fleet/profiles/lab-profile.ts';
 import { runActivityOf } from './fleet/profiles/profile-rules.ts';
-import { ImportFiles } from './kit/files/import-files.ts';
+import { DataImportFileStore } from './kit/files/import-files.ts';
 import { createPasswordFiles } from './kit/files/password-files.ts';
 import { createRunEvents, isBackupBeingWritten } from './fleet/run-events.ts';
 import { operatorName, type Host } from './kit/host.ts';
 import type { Log } from './kit/log.ts';
-import { mapError } from './kit/handlers.ts';
+import { toClientSafeError } from './kit/handlers.ts';
 import { createLabService } from './lab/lab-service.ts';
 import type { OpenRun } from './lease/lease.ts';
 import { readOnlySessionError } from './connect/server-error.ts';
@@ -183,7 +183,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       signal,
       otherConnections,
       passwords: createPasswordFiles(join(paths.data, 'passwords', profileId)),
-      imports: new ImportFiles(host),
+      imports: new DataImportFileStore(host),
       cloudflareToken: () => fleet.cloudflareToken(profileId),
       operator: operator(),
       proofDays: settings.get().proofDays,
@@ -248,7 +248,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     clock,
     lifetime,
     language,
-    toError: (thrown): AppError => mapError(thrown, 'notification', log),
+    toError: (thrown): AppError => toClientSafeError(thrown, 'notification', log),
     onFailure: (channel, error) => log.warn('notify.failed', { channel, error: error.toData() }),
   });
 

@@ -3,7 +3,7 @@
 import type { Contract } from '../shared/contract/index.ts';
 import { wasCancelled } from '../shared/wire/wire.ts';
 import type { SchoolEngine } from './school/features/school-engine.ts';
-import { cachedForCode } from './kit/files/code-cache.ts';
+import { cacheUntilCodeChanges } from './kit/files/code-cache.ts';
 import type { DispatcherOptions, RpcService } from './rpc/dispatcher.ts';
 
 const FEATURES = {
@@ -64,7 +64,7 @@ type Answered = NamesIn<Awaited<ReturnType<(typeof FEATURES)[FeatureName]>>>;
 
 /** Starts the background features, and returns what finds the feature of a call or stream and starts it once. */
 export async function startFeatures(engine: SchoolEngine): Promise<DispatcherOptions['serviceOf']> {
-  const featureOf = new Map<string, FeatureName>(await cachedForCode('calls', null, listCalls));
+  const featureOf = new Map<string, FeatureName>(await cacheUntilCodeChanges('calls', null, listCalls));
   const services = new Map<FeatureName, Promise<RpcService>>();
 
   async function start(name: FeatureName): Promise<RpcService> {

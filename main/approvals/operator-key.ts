@@ -8,10 +8,10 @@ import { z } from 'zod';
 import type { ApprovalKey } from '../../shared/contract/approvals.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { SecretStore } from '../kit/host.ts';
-import { readPlain } from '../kit/files/plain-file.ts';
+import { readRegularFile } from '../kit/files/plain-file.ts';
 import { appError } from '../kit/app-error.ts';
 import { writeAtomically } from '../kit/platform/files.ts';
-import { isTextNewerThan, newerVersionError } from '../kit/files/stored-version.ts';
+import { textHasNewerFormatVersion, newerVersionError } from '../kit/files/stored-version.ts';
 
 export interface OperatorSigningKey {
   info(): Promise<ApprovalKey>;
@@ -46,12 +46,12 @@ export function createOperatorSigningKey({
   const keystore = { available: secrets.available, reason: secrets.reason };
 
   async function read(): Promise<z.infer<typeof KeyFile> | null> {
-    const text = await readPlain(infoFile).catch((error: NodeJS.ErrnoException) => {
+    const text = await readRegularFile(infoFile).catch((error: NodeJS.ErrnoException) => {
       if (error.code === 'ENOENT') return null;
       throw error;
     });
     if (text === null) return null;
-    if (isTextNewerThan(1, text.toString('utf8'))) throw newerVersionError(infoFile);
+    if (textHasNewerFormatVersion(1, text.toString('utf8'))) throw newerVersionError(infoFile);
     try {
       return KeyFile.parse(JSON.parse(text.toString('utf8')));
     } catch {
@@ -81,7 +81,7 @@ export function createOperatorSigningKey({
       throw appError('unsupported', 'approvals.private-key-lies-keystore-desktop');
     }
     if (passphrase === null || passphrase === '') throw passphraseNeeded();
-    const pem = await readPlain(pemFile);
+    const pem = await readRegularFile(pemFile);
     // Earlier releases took the BOM of a passphrase file for a part of the passphrase.
     for (const each of [passphrase, BOM + passphrase]) {
       try {

@@ -5,10 +5,10 @@ import { mkdir, open, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { AppError } from '../../shared/errors.ts';
 import type { Clock } from '../../shared/clock.ts';
-import { readPlain } from '../kit/files/plain-file.ts';
+import { readRegularFile } from '../kit/files/plain-file.ts';
 import { parseApprovalRequest, type ApprovalRequest } from './approval-files.ts';
 import { appError } from '../kit/app-error.ts';
-import { syncFolder } from '../kit/platform/files.ts';
+import { fsyncFolder } from '../kit/platform/files.ts';
 
 export interface ApprovalRequestStore {
   remember(request: ApprovalRequest): Promise<void>;
@@ -34,7 +34,7 @@ export function createApprovalRequestStore(dataFolder: string, clock: Clock): Ap
       await create(folder, requestFile(request.id), JSON.stringify(request));
     },
     async find(id) {
-      const text = await readPlain(requestFile(id)).catch(() => null);
+      const text = await readRegularFile(requestFile(id)).catch(() => null);
       if (text !== null) return parseApprovalRequest(text.toString('utf8'));
       throw appError('denied', 'approvals.approval-answers-request-console-not');
     },
@@ -68,7 +68,7 @@ async function create(folder: string, path: string, content: string): Promise<vo
   } finally {
     await file.close();
   }
-  await syncFolder(folder);
+  await fsyncFolder(folder);
 }
 
 async function forgetOld(folder: string, beforeMs: number): Promise<void> {

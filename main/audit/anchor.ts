@@ -7,7 +7,7 @@ import { closeSync, fdatasync, mkdirSync, openSync, readFileSync, writeSync } fr
 import { dirname } from 'node:path';
 import { promisify } from 'node:util';
 import type { AuditHead } from '../../shared/model/audit.ts';
-import { openPlainSync } from '../kit/files/plain-file.ts';
+import { openRegularFileSync } from '../kit/files/plain-file.ts';
 import { openFileIfExists } from './log-file.ts';
 
 export interface AuditAnchorRecord extends AuditHead {
@@ -85,7 +85,7 @@ function parse(text: string): AuditAnchorRecord | null {
 
 function openAnchor(path: string): number {
   try {
-    return openPlainSync(path, { to: 'change' });
+    return openRegularFileSync(path, { to: 'change' });
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code !== 'ENOENT') throw error;
     mkdirSync(dirname(path), { recursive: true, mode: 0o700 });

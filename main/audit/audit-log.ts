@@ -14,7 +14,7 @@ import type {
   AuditPage,
   AuditVerdict,
 } from '../../shared/model/audit.ts';
-import { withFileLock, type AssertHeld } from '../kit/files/file-lock.ts';
+import { withFileLock, type AssertLockHeld } from '../kit/files/file-lock.ts';
 import type { SecretStore } from '../kit/host.ts';
 import { createAuditAnchor, type AuditAnchor, type AuditAnchorRecord } from './anchor.ts';
 import {
@@ -43,7 +43,7 @@ import {
 } from './verify-log.ts';
 import { appError } from '../kit/app-error.ts';
 import { renamePath } from '../kit/platform/files.ts';
-import { isTextNewerThan, newerVersionError } from '../kit/files/stored-version.ts';
+import { textHasNewerFormatVersion, newerVersionError } from '../kit/files/stored-version.ts';
 
 export type { AuditDetail, AuditEntry, AuditEvent, AuditHead, AuditVerdict } from '../../shared/model/audit.ts';
 
@@ -104,7 +104,7 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
 
   function knownEnd(): AuditLogTail {
     const end = readAuditLogTail(logFile);
-    if (end.line !== null && isTextNewerThan(AUDIT_VERSION, end.line.toString('utf8')))
+    if (end.line !== null && textHasNewerFormatVersion(AUDIT_VERSION, end.line.toString('utf8')))
       throw newerVersionError(logFile);
     return end;
   }
@@ -125,7 +125,7 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
     }
   }
 
-  async function appendOne(event: AuditEvent, assertHeld: AssertHeld): Promise<AuditHead> {
+  async function appendOne(event: AuditEvent, assertHeld: AssertLockHeld): Promise<AuditHead> {
     const { anchor, seal } = await opened();
     await followMove(anchor);
     const found = knownEnd();
@@ -145,7 +145,11 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
    * Settings that were put back from a copy bring an anchor of another day. That must not stop a backup or a restore, and must not hide a
    * change either. So the entry is written, the anchors stay as they are, and `verify` reports the fault until somebody accepts it.
    */
-  async function appendUnanchored(event: AuditEvent, found: AuditLogTail, assertHeld: AssertHeld): Promise<AuditHead> {
+  async function appendUnanchored(
+    event: AuditEvent,
+    found: AuditLogTail,
+    assertHeld: AssertLockHeld,
+  ): Promise<AuditHead> {
     const end = isOfRecovery(event) ? await ownEnd(logFile, found) : null;
     if (end === null) throw appError('damaged', 'audit.audit-log-does-not-end');
     const { line, link } = buildNextAuditLine(end, event, clock.now());
@@ -168,12 +172,12 @@ export function createAuditLog(options: AuditLogOptions): AuditLog {
   }
 
   /** Several consoles of this machine may write: each holds the log while it adds its line. */
-  async function exclusively<Result>(work: (assertHeld: AssertHeld) => Promise<Result>): Promise<Result> {
+  async function exclusively<Result>(work: (assertHeld: AssertLockHeld) => Promise<Result>): Promise<Result> {
     await mkdir(folder, { recursive: true, mode: 0o700 });
     return withFileLock(logFile, { staleMs: 5_000, waitMs: 8_000, lookEveryMs: 20, attempts: 3 }, work);
   }
 
-  function inOrder<Result>(work: (assertHeld: AssertHeld) => Promise<Result>): Promise<Result> {
+  function inOrder<Result>(work: (assertHeld: AssertLockHeld) => Promise<Result>): Promise<Result> {
     const result = last.then(() => exclusively(work)).catch(auditWriteErrorHandler(folder));
     last = result.catch(() => undefined);
     return result;

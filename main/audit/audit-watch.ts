@@ -4,7 +4,7 @@
 import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import { AUDIT_TABLES, type AuditEntry, type AuditState, type AuditVerdict } from '../../shared/model/audit.ts';
-import { live, whileWatched, type Live } from '../kit/live.ts';
+import { createLiveState, activateWhileSubscribed, type Live } from '../kit/live.ts';
 import type { AuditLog } from './audit-log.ts';
 import { auditFault } from './chain.ts';
 
@@ -26,7 +26,7 @@ export function watchAudit(
   lifetime: Lifetime,
   report: (error: unknown) => void,
 ): AuditWatch {
-  const state = live<AuditState>(
+  const state = createLiveState<AuditState>(
     {
       log: {
         status: 'checking',
@@ -80,7 +80,7 @@ export function watchAudit(
   return {
     started,
     verify,
-    state: whileWatched(state, () => {
+    state: activateWhileSubscribed(state, () => {
       const over = new AbortController();
       void follow(over.signal).catch((error: unknown) => {
         if (!over.signal.aborted) report(error);

@@ -5,7 +5,7 @@ import { closeSync, fdatasync, fstatSync, readSync, writeFileSync } from 'node:f
 import type { FileHandle } from 'node:fs/promises';
 import { promisify } from 'node:util';
 import { AppError } from '../../shared/errors.ts';
-import { openPlain, openPlainSync, truncatePlain } from '../kit/files/plain-file.ts';
+import { openRegularFile, openRegularFileSync, truncateRegularFile } from '../kit/files/plain-file.ts';
 import { appError } from '../kit/app-error.ts';
 
 const CHUNK_BYTES = 1024 * 1024;
@@ -43,9 +43,9 @@ export function readAuditLogTail(path: string): AuditLogTail {
 
 /** Resolves when the line is on the disk. What stood behind `wholeBytes` is cut off first. */
 export async function appendAuditLine(path: string, line: string, wholeBytes: number): Promise<void> {
-  const file = openPlainSync(path, { to: 'append' });
+  const file = openRegularFileSync(path, { to: 'append' });
   try {
-    if (fstatSync(file).size !== wholeBytes) await truncatePlain(path, wholeBytes);
+    if (fstatSync(file).size !== wholeBytes) await truncateRegularFile(path, wholeBytes);
     writeFileSync(file, `${line}\n`);
     await toDisk(file);
   } finally {
@@ -140,14 +140,14 @@ async function readAt(file: FileHandle, position: number, length: number): Promi
 /** Null where there is no such file. */
 export function openFileIfExists(path: string): number | null {
   try {
-    return openPlainSync(path);
+    return openRegularFileSync(path);
   } catch (error) {
     return nullIfFileMissing(error as NodeJS.ErrnoException);
   }
 }
 
 function openToRead(path: string): Promise<FileHandle | null> {
-  return openPlain(path).catch(nullIfFileMissing);
+  return openRegularFile(path).catch(nullIfFileMissing);
 }
 
 export function nullIfFileMissing(error: NodeJS.ErrnoException): null {

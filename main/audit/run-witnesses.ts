@@ -3,7 +3,7 @@
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
-import { openPlain } from '../kit/files/plain-file.ts';
+import { openRegularFile } from '../kit/files/plain-file.ts';
 import type { ExternalAuditHead } from './verify-log.ts';
 
 /** The newest are enough: an older head is covered by every later one. */
@@ -33,7 +33,7 @@ async function witnessOf(runId: string, journal: string): Promise<ExternalAuditH
 }
 
 async function firstLine(path: string): Promise<string> {
-  const file = await openPlain(path);
+  const file = await openRegularFile(path);
   try {
     for (let length = 64 * 1024; length <= MAX_BYTES; length *= 4) {
       const { buffer, bytesRead } = await file.read(Buffer.alloc(length), 0, length, 0);

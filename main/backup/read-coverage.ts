@@ -6,7 +6,7 @@ import { baseOf, coverageOf } from '../../shared/backups/coverage.ts';
 import { compareMoments, later } from '../../shared/backups/moment.ts';
 import type { BackupSet, BackupStoreState } from '../../shared/model/backup.ts';
 import type { BaseSet, Coverage, Slice } from '../../shared/model/coverage.ts';
-import { withinTime } from '../kit/within-time.ts';
+import { withTimeout } from '../kit/within-time.ts';
 import type { BackupCatalogue, BackupSetCatalogue } from './catalogue.ts';
 
 export async function readMongoPitrCoverage(backups: BackupCatalogue, profileId: string): Promise<Coverage> {
@@ -36,7 +36,7 @@ export async function withOplogRolloverCheck(
       ? { ...coverage, outrun: true }
       : coverage;
   };
-  return withinTime(ask(), { clock, timeoutMs: OPLOG_TIMEOUT_MS }).catch(() => coverage);
+  return withTimeout(ask(), { clock, timeoutMs: OPLOG_TIMEOUT_MS }).catch(() => coverage);
 }
 
 /** What the saving of the oplog is judged by. */

@@ -7,7 +7,7 @@ import { mkdtemp, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { pathToFileURL } from 'node:url';
-import { system } from '../kit/platform/system.ts';
+import { currentOs } from '../kit/platform/system.ts';
 
 /**
  * Returns the function that takes the file away again. Failure is no trouble: an address is always printed as well, for a
@@ -20,7 +20,7 @@ export async function openBrowser(address: string): Promise<() => void> {
   process.once('exit', remove);
   const file = join(folder, 'marsad.html');
   await writeFile(file, pageTo(address), { mode: 0o600 });
-  const [program, ...args] = system.openCommand;
+  const [program, ...args] = currentOs.openCommand;
   const child = spawn(program, [...args, pathToFileURL(file).href], { stdio: 'ignore', detached: true });
   child.on('error', () => undefined); // no such program: the printed address is enough
   child.unref();

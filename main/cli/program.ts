@@ -4,7 +4,7 @@ import { Command, CommanderError } from 'commander';
 import { CLI_COMMAND_LOADERS } from './command-list.ts';
 import { addHelpCommand, shortHelp, localiseCliHelp, usageError } from './help.ts';
 import { terminalWords, languageIn, speak, spokenLanguage } from '../terminal/words.ts';
-import { cachedForCode } from '../kit/files/code-cache.ts';
+import { cacheUntilCodeChanges } from '../kit/files/code-cache.ts';
 import { createNodeHost } from '../kit/node-host.ts';
 import { EXIT } from '../terminal/exit-codes.ts';
 import packageInfo from '../../package.json' with { type: 'json' };
@@ -34,7 +34,7 @@ export async function createCliProgram(): Promise<Command> {
 /** Loads only the commands that `words` name. The others are mere headings, which serve help, suggestions and the Tab key. */
 export async function createCliProgramForArgs(words: readonly string[]): Promise<Command> {
   const program = emptyProgram();
-  const allHeadings = await cachedForCode('commands', spokenLanguage(), readHeadings);
+  const allHeadings = await cacheUntilCodeChanges('commands', spokenLanguage(), readHeadings);
   for (const [index, { group, load }] of CLI_COMMAND_LOADERS.entries()) {
     program.commandsGroup(group);
     const headings = allHeadings[index]!;

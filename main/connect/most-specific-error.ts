@@ -1,7 +1,7 @@
 // Chooses, from several failures of one area, the one that tells an operator most.
 
 import { AppError, type ErrorCode } from '../../shared/errors.ts';
-import { appError, errorWording, hintOf } from '../kit/app-error.ts';
+import { appError, errorWording, errorHintOptions } from '../kit/app-error.ts';
 
 const TELLING: readonly ErrorCode[] = ['bad_request', 'denied', 'unsupported', 'limited', 'unreachable', 'timeout'];
 const SILENT: readonly ErrorCode[] = ['unreachable', 'timeout'];
@@ -32,7 +32,7 @@ function asOneOfSeveral(error: AppError): AppError {
     code,
     'connect.none-servers-can-read-example',
     { message: errorWording(error) },
-    { ...hintOf(error), retryable, details: { ...details, several: true } },
+    { ...errorHintOptions(error), retryable, details: { ...details, several: true } },
   );
 }
 

@@ -4,7 +4,7 @@ import { once } from 'node:events';
 import { homedir } from 'node:os';
 import type { Readable, Writable } from 'node:stream';
 import { appError } from '../kit/app-error.ts';
-import { signalTree, spawnTreeWithInput } from '../kit/platform/process-tree.ts';
+import { signalProcessTree, spawnProcessTreeWithStdin } from '../kit/platform/process-tree.ts';
 import { unlessAborted } from '../kit/within-time.ts';
 
 export type Argv = readonly [program: string, ...args: string[]];
@@ -26,14 +26,14 @@ export interface ProgramHost {
 
 export const localProgramHost: ProgramHost = {
   async start([program, ...args]) {
-    const child = spawnTreeWithInput(program, args, homedir());
+    const child = spawnProcessTreeWithStdin(program, args, homedir());
     const ended = new Promise<number | null>((resolve) => child.once('close', resolve));
     await once(child, 'spawn').catch((error: NodeJS.ErrnoException) => {
       throw appError('not_found', 'connect.program-not-started', { program, code: error.code });
     });
     child.stdin.on('error', () => undefined); // it ended without reading its input: the exit code tells
     const { stdin, stdout, stderr } = child;
-    return { stdin, stdout, stderr, ended, stop: () => signalTree(child, 'SIGKILL') };
+    return { stdin, stdout, stderr, ended, stop: () => signalProcessTree(child, 'SIGKILL') };
   },
 };
 

@@ -3,7 +3,7 @@
 
 import type { AppError, ErrorCode } from '../../shared/errors.ts';
 import type { TextValue } from '../../shared/text.ts';
-import { appError, errorWording, hintOf, type ErrorKey } from '../kit/app-error.ts';
+import { appError, errorWording, errorHintOptions, type ErrorKey } from '../kit/app-error.ts';
 
 export interface ServerErrorSpec {
   /** Says what is wrong with `{server}`. */
@@ -86,6 +86,6 @@ export function commandNotSentError(command: string, refusal: AppError): AppErro
     code,
     'connect.not-sent',
     { command, message: errorWording(refusal) },
-    { ...hintOf(refusal), retryable, details: { ...details, command } },
+    { ...errorHintOptions(refusal), retryable, details: { ...details, command } },
   );
 }

@@ -4,7 +4,7 @@
 import { isRested, type Clock } from '../../shared/clock.ts';
 import type { AppError } from '../../shared/errors.ts';
 import type { TextValue } from '../../shared/text.ts';
-import { withinTime } from '../kit/within-time.ts';
+import { withTimeout } from '../kit/within-time.ts';
 import { noResponseError } from './server-error.ts';
 
 /** A server silent for this long counts as down, and its connection as dead. */
@@ -69,7 +69,7 @@ export abstract class ServerPoller<Answer, Question> {
     const patienceMs = this.lastError === null ? timeoutMs : Math.min(timeoutMs, PATIENCE_WITH_DOWN_MS);
     this.pending = this.#take(question).finally(() => (this.pending = undefined));
     const givenUp = new Promise<void>((resolve) => (this.giveUp = resolve));
-    await withinTime(Promise.race([this.pending, givenUp]), { clock, timeoutMs: patienceMs }).catch(() => undefined);
+    await withTimeout(Promise.race([this.pending, givenUp]), { clock, timeoutMs: patienceMs }).catch(() => undefined);
   }
 
   /** Also for an answer that came another way. */

@@ -14,7 +14,7 @@ import { formatAddress, isSocketPath } from '../../shared/address.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { SshHost } from '../../shared/model/profile.ts';
-import { fileError, readUserFile } from '../kit/files/user-file.ts';
+import { invalidUserFileError, readUserFile } from '../kit/files/user-file.ts';
 import {
   sshAgentMissingError,
   sshChannelError,
@@ -23,11 +23,11 @@ import {
   sshConnectionLostError,
   sshConnectError,
 } from './ssh-errors.ts';
-import { shellLine } from '../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../kit/process/shell-words.ts';
 import type { Argv, ProgramHost, StartedProgram } from './programs.ts';
 import type { Tunnel } from './tunnel.ts';
 import { appError } from '../kit/app-error.ts';
-import { system } from '../kit/platform/system.ts';
+import { currentOs } from '../kit/platform/system.ts';
 
 export interface SshTunnelOptions {
   readonly target: SshHost;
@@ -104,7 +104,7 @@ export class SshTunnel implements Tunnel, ProgramHost {
       reject(appError('unreachable', 'connect.ssh-runs-no-program', { place: this.#place, program: argv[0] }));
     const timer = setTimeout(fail, START_MS);
     try {
-      client.exec(`exec ${shellLine(argv)}`, (error, channel) => {
+      client.exec(`exec ${quoteShellCommand(argv)}`, (error, channel) => {
         if (error) return fail();
         const started = programOn(channel);
         resolve(started);
@@ -185,7 +185,7 @@ export class SshTunnel implements Tunnel, ProgramHost {
       const way: PublicKeyAuthMethod = { type: 'publickey', username: target.username, key: this.#key };
       return { authHandler: [way] };
     }
-    const agent = process.env['SSH_AUTH_SOCK'] ?? system.sshAgent;
+    const agent = process.env['SSH_AUTH_SOCK'] ?? currentOs.sshAgent;
     if (agent === undefined && password === undefined) throw sshAgentMissingError();
     return { ...(agent === undefined ? {} : { agent }), ...(password === undefined ? {} : { password }) };
   }
@@ -212,7 +212,7 @@ async function readKey(file: string, passphrase: string | undefined): Promise<Pa
   const { value: text, fault } = await readUserFile(file, 'pem').catch((error: Error) => {
     throw sshKeyFileError(error, file);
   });
-  if (fault !== undefined && fault.kind !== 'no-pem') throw fileError(file, fault);
+  if (fault !== undefined && fault.kind !== 'no-pem') throw invalidUserFileError(file, fault);
   const key = ssh2.utils.parseKey(text ?? '', passphrase);
   if (key instanceof Error) throw sshKeyFileError(key, file);
   return key;

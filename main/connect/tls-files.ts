@@ -4,7 +4,7 @@ import { getCACertificates, setDefaultCACertificates, type PeerCertificate } fro
 import { isIP } from 'node:net';
 import { isSocketPath } from '../../shared/address.ts';
 import type { Tls } from '../../shared/model/profile.ts';
-import { fileError, readUserFileSync } from '../kit/files/user-file.ts';
+import { invalidUserFileError, readUserFileSync } from '../kit/files/user-file.ts';
 import { AppError } from '../../shared/errors.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import type { Wording } from '../../shared/text.ts';
@@ -21,7 +21,7 @@ export type ReadFile = (path: string) => string | Buffer;
 
 function readPemFile(path: string): string {
   const { value, fault } = readUserFileSync(path, 'pem');
-  if (fault) throw fileError(path, fault, 'bad_request');
+  if (fault) throw invalidUserFileError(path, fault, 'bad_request');
   return value;
 }
 

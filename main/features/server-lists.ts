@@ -9,8 +9,8 @@ import { missingIn, UNREAD_COLUMNS } from '../../shared/views/redis/load.ts';
 import type { NamedColumn, ViewKey } from '../../shared/views/view.ts';
 import { errorWording } from '../kit/app-error.ts';
 import { systemClock } from '../kit/system-clock.ts';
-import { askFewAtATime } from '../kit/few-at-a-time.ts';
-import { withinTime } from '../kit/within-time.ts';
+import { sendStaggeredRequests } from '../kit/few-at-a-time.ts';
+import { withTimeout } from '../kit/within-time.ts';
 import { connectProfile } from '../terminal/choose-profile.ts';
 import type { Draw } from '../terminal/draw.ts';
 import { fields, type JsonShape } from '../terminal/json-shape.ts';
@@ -38,10 +38,10 @@ export async function queryEachServer<Server extends Address, Answer>(
   const answered: ServerFanOutResult<Server, Answer>['answered'][number][] = [];
   const unread: UnreadNode[] = [];
   await Promise.all(
-    await askFewAtATime(servers, async (of) => {
+    await sendStaggeredRequests(servers, async (of) => {
       const server = formatAddress(of);
       try {
-        answered.push({ of, server, answer: await withinTime(ask(of), { clock: systemClock, timeoutMs, signal }) });
+        answered.push({ of, server, answer: await withTimeout(ask(of), { clock: systemClock, timeoutMs, signal }) });
       } catch (error) {
         if (!(error instanceof AppError) || error.code === 'internal' || signal.aborted) throw error;
         unread.push({ server, error: error.toData(), why: errorWording(error) });

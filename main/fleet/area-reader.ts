@@ -5,7 +5,7 @@
 import { isRested, type Clock } from '../../shared/clock.ts';
 import { AppError } from '../../shared/errors.ts';
 import { SERVER_DOWN_AFTER_MS } from '../connect/server-watch.ts';
-import { withinTime } from '../kit/within-time.ts';
+import { withTimeout } from '../kit/within-time.ts';
 import { appError } from '../kit/app-error.ts';
 
 export type ReadingOutcome<Reading> =
@@ -50,7 +50,7 @@ export function createFleetAreaReader<Reading>({
       pending = outcomeOf(ask);
     }
     const timeoutMs = isTroubled ? Math.min(deadlineMs, BRIEFLY_MS) : deadlineMs;
-    const outcome = await withinTime(pending, { clock, timeoutMs, signal }).catch(() => undefined);
+    const outcome = await withTimeout(pending, { clock, timeoutMs, signal }).catch(() => undefined);
     isTroubled = outcome?.kind !== 'read';
     if (outcome === undefined) return { kind: 'late' };
     pending = undefined;

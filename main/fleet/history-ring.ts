@@ -2,7 +2,7 @@
 // nothing was. Points travel as rows of a live table, so that a tick costs one row.
 
 import { HISTORY_TABLES, type HistoryColumn, type HistoryState } from '../../shared/model/fleet.ts';
-import { live, type Live } from '../kit/live.ts';
+import { createLiveState, type Live } from '../kit/live.ts';
 
 /** What one tick has for a chart. */
 export interface HistorySample {
@@ -33,7 +33,7 @@ export interface HistoryRingOptions {
 }
 
 export function createHistoryRing({ secondsPerPoint, capacity }: HistoryRingOptions): HistoryRing {
-  const value = live<HistoryState>({ columns: [], points: {} }, HISTORY_TABLES);
+  const value = createLiveState<HistoryState>({ columns: [], points: {} }, HISTORY_TABLES);
   const spanMs = secondsPerPoint * 1000;
   let bucket = -1;
   let lastMs = 0;

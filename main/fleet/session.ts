@@ -12,8 +12,8 @@ import type { ScheduleTrouble } from '../../shared/model/schedule.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
 import { createBackupHeartbeatReader, type BackupHeartbeat } from '../backup/continuous/heartbeat.ts';
 import { readOplogBackupStatus, type OplogBackupStatus } from '../backup/read-coverage.ts';
-import { collectBetweenRounds } from '../kit/garbage.ts';
-import { live, whileWatched, type Live } from '../kit/live.ts';
+import { collectGarbageIfDue } from '../kit/garbage.ts';
+import { createLiveState, activateWhileSubscribed, type Live } from '../kit/live.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import { unlessAborted } from '../kit/within-time.ts';
@@ -137,8 +137,8 @@ export function createSession(options: SessionOptions): Session {
   } = options;
   let profile = options.profile;
   const ended = new AbortController();
-  const fleet = live<FleetState>(initialFleetState(profile, options.readOnly, intervalMs()), FLEET_TABLES);
-  const backupSets = live<BackupsState>({ stores: {}, sets: {} }, BACKUPS_TABLES);
+  const fleet = createLiveState<FleetState>(initialFleetState(profile, options.readOnly, intervalMs()), FLEET_TABLES);
+  const backupSets = createLiveState<BackupsState>({ stores: {}, sets: {} }, BACKUPS_TABLES);
   let eventCount = 0;
   let onlookers = 0;
   const recorders = new Set<(state: FleetState) => void>();
@@ -240,7 +240,7 @@ export function createSession(options: SessionOptions): Session {
     history.add(reported);
     onTick(reported);
     for (const hear of recorders) hear(reported);
-    if (isLarge && onlookers > 0) collectBetweenRounds();
+    if (isLarge && onlookers > 0) collectGarbageIfDue();
   }
 
   lifetime.add(() => ended.abort());
@@ -271,7 +271,7 @@ export function createSession(options: SessionOptions): Session {
     // Whoever comes back at once has them measured no sooner for it.
     return () => void clock.sleep(COLLECTIONS_PERIOD_MS, ended.signal).then(leave, leave);
   }
-  const watched = <State>(value: Live<State>): Live<State> => whileWatched(value, holdAWhile);
+  const watched = <State>(value: Live<State>): Live<State> => activateWhileSubscribed(value, holdAWhile);
   const history = createChartHistory(watched, (...asked) => options.recall?.(profile.id, ...asked) ?? []);
 
   return {
@@ -282,7 +282,7 @@ export function createSession(options: SessionOptions): Session {
     mongo,
     backups,
     podOperatorOf: options.podOperatorOf,
-    fleet: whileWatched(watched(fleet), lookOn),
+    fleet: activateWhileSubscribed(watched(fleet), lookOn),
     unattended(hear) {
       recorders.add(hear);
       const release = poller.hold();

@@ -7,7 +7,7 @@ import { worse, type FleetEvent, type Health, type Problem } from '../../shared/
 import type { Profile } from '../../shared/model/profile.ts';
 import { roundedAge, text, type Wording } from '../../shared/text.ts';
 import { rowsIn } from '../../shared/wire/table.ts';
-import { appError, errorWords, type ErrorSentence } from '../kit/app-error.ts';
+import { appError, localiseError, type ErrorMessageAndHint } from '../kit/app-error.ts';
 import type { FleetArea, PollTick } from './areas/area.ts';
 import { appServerProblems } from './areas/apps/problems.ts';
 import { BACKUPS_FLEET_AREA } from './areas/backups/backups.ts';
@@ -142,8 +142,8 @@ function isUnanswered(problemId: string, { redisNodes, mongoMembers }: FleetStat
 const ADVISED: readonly string[] = ['unreachable', 'timeout', 'denied'] satisfies readonly ErrorCode[];
 
 /** Message and hint of an error, for a sentence that goes on after it. */
-function saidInside(error: ErrorSentence): { readonly message: Wording; readonly hint: Wording } {
-  const [en, ar] = (['en', 'ar'] as const).map((language) => errorWords(error, language));
+function saidInside(error: ErrorMessageAndHint): { readonly message: Wording; readonly hint: Wording } {
+  const [en, ar] = (['en', 'ar'] as const).map((language) => localiseError(error, language));
   const unended = (message: string): string => message.replace(/\.$/, '');
   return {
     message: { en: unended(en!.message), ar: unended(ar!.message) },

@@ -24,10 +24,10 @@ export function isErrorKey(word: string): word is ErrorKey {
 }
 
 /** What to do next, where that depends on more than on what went wrong: `advice`. */
-export type AdviceKey = Extract<keyof typeof en, `${string}.hint`>;
+export type ErrorHintKey = Extract<keyof typeof en, `${string}.hint`>;
 
 /** An error, or what is kept of one. */
-export interface ErrorSentence {
+export interface ErrorMessageAndHint {
   readonly message: string;
   readonly hint?: string | null | undefined;
   readonly text?: Text | undefined;
@@ -39,7 +39,7 @@ export function appError(
   code: ErrorCode,
   key: ErrorKey,
   known: Readonly<Record<string, TextValue | undefined>> = {},
-  { advice, ...options }: ErrorOptions & { readonly advice?: AdviceKey } = {},
+  { advice, ...options }: ErrorOptions & { readonly advice?: ErrorHintKey } = {},
 ): AppError {
   const values = Object.fromEntries(Object.entries(known).map(([name, value]) => [name, value ?? '?']));
   const text = { key, values };
@@ -58,27 +58,27 @@ export function errorPart(key: ErrorKey, values: Readonly<Record<string, TextVal
 }
 
 /** What an error says, as a value of another text. */
-export function errorWording(error: ErrorSentence): Wording {
-  return { en: error.message, ar: errorWords(error, 'ar').message };
+export function errorWording(error: ErrorMessageAndHint): Wording {
+  return { en: error.message, ar: localiseError(error, 'ar').message };
 }
 
 /** What to do next, for an error that says the same of something larger. */
-export function hintOf({ hint, hintText }: AppError): Pick<ErrorOptions, 'hint' | 'hintText'> {
+export function errorHintOptions({ hint, hintText }: AppError): Pick<ErrorOptions, 'hint' | 'hintText'> {
   return { ...(hint !== undefined && { hint }), ...(hintText && { hintText }) };
 }
 
 /** Adds what to do next. */
-export function errorAdvice(error: ErrorSentence): Wording {
+export function errorWordingWithHint(error: ErrorMessageAndHint): Wording {
   const wordsIn = (language: Language): string => {
-    const { message, hint } = errorWords(error, language);
+    const { message, hint } = localiseError(error, language);
     return hint === undefined ? message : `${message.replace(/\.$/, '')}. ${hint}`;
   };
   return { en: wordsIn('en'), ar: wordsIn('ar') };
 }
 
 /** What an error says, in that language; in English where it has no words of that language. */
-export function errorWords(
-  { message, hint, text, hintText }: ErrorSentence,
+export function localiseError(
+  { message, hint, text, hintText }: ErrorMessageAndHint,
   language: Language,
 ): { readonly message: string; readonly hint: string | undefined } {
   const inArabic = (said: Text | undefined): string | undefined =>

@@ -4,7 +4,7 @@
  * Results in the order of `items`. Rejects with the first failure, or with the reason of `signal`, after all work that began has ended.
  * `stopped` is aborted by `signal` and by the first failure.
  */
-export async function atOnce<Item, Result>(
+export async function mapConcurrently<Item, Result>(
   items: readonly Item[],
   most: number,
   work: (item: Item, stopped: AbortSignal) => Promise<Result>,

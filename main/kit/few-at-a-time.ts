@@ -5,7 +5,7 @@ import { setImmediate } from 'node:timers/promises';
 const AT_A_TIME = 20;
 
 /** Resolves with the answers to come when all are asked. After every few it lets the replies in that have come. */
-export async function askFewAtATime<Server, Answer>(
+export async function sendStaggeredRequests<Server, Answer>(
   servers: readonly Server[],
   ask: (server: Server) => Promise<Answer>,
 ): Promise<Promise<Answer>[]> {

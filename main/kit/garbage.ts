@@ -13,7 +13,7 @@ const MAX_BYTES = 8 * 1024 * 1024;
 let bytesSince = 0;
 
 /** Tells that so many bytes went through buffers which nobody needs for long. Now and then it frees the dead ones. */
-export function passedThrough(bytes: number): void {
+export function trackBufferBytesForGc(bytes: number): void {
   bytesSince += bytes;
   if (bytesSince < MAX_BYTES) return;
   bytesSince = 0;
@@ -21,7 +21,7 @@ export function passedThrough(bytes: number): void {
 }
 
 /** Call it when large buffers that lived long have just been let go, and other work follows that needs their room. */
-export function collectNow(): void {
+export function collectGarbageNow(): void {
   globalThis.gc?.();
 }
 
@@ -36,7 +36,7 @@ const heap = { collected: 0, last: 0 };
  * Call it between two rounds of work that somebody waits for. It goes through the whole heap now if V8 would do that in
  * the middle of the next one.
  */
-export function collectBetweenRounds(): void {
+export function collectGarbageIfDue(): void {
   const used = (): number => getHeapStatistics().used_heap_size;
   const now = used();
   const isDue = now < heap.last || now + CAUTION * (now - heap.last) > heap.collected * (1 + EARLY * HEAP_GROWTH);
@@ -54,7 +54,7 @@ const MAX_IDLE_HEAP_BYTES = 64_000_000;
  * Keeps a console that only watches small, until the returned function is called. V8 would let the heap grow by `HEAP_GROWTH` first, and
  * keep those pages. Nothing is collected while `isBusy`, because the pause would delay a run.
  */
-export function collectWhileIdle(isBusy: () => boolean): () => void {
+export function collectGarbageWhileIdle(isBusy: () => boolean): () => void {
   const oldBytes = (): number =>
     getHeapSpaceStatistics().reduce(
       (sum, space) => sum + (space.space_name.startsWith('new_') ? 0 : space.space_used_size),

@@ -12,13 +12,13 @@ import { appError } from './app-error.ts';
 
 export type AnyContract = Readonly<Record<string, Call | Stream>>;
 
-export interface CallContext {
+export interface RpcCallContext {
   /** Aborted when the caller cancels or its wire closes. */
   readonly signal: AbortSignal;
 }
 
 /** A stream somebody watches. The dispatcher calls `close` exactly once, when nobody does any more. */
-export interface OpenedStream<State extends object> {
+export interface OpenedRpcStream<State extends object> {
   readonly live: Live<State>;
   close?(): void;
   /** Aborted when the stream is over by itself; the reason is the error it ends with, if it is an error. */
@@ -27,9 +27,9 @@ export interface OpenedStream<State extends object> {
 
 type Handler<Entry> =
   Entry extends Call<infer Input, infer Output>
-    ? (input: z.output<Input>, context: CallContext) => Promise<Output> | Output
+    ? (input: z.output<Input>, context: RpcCallContext) => Promise<Output> | Output
     : Entry extends Stream<infer Input, infer State>
-      ? (input: z.output<Input>, context: CallContext) => Promise<OpenedStream<State>> | OpenedStream<State>
+      ? (input: z.output<Input>, context: RpcCallContext) => Promise<OpenedRpcStream<State>> | OpenedRpcStream<State>
       : never;
 
 export type Handlers<C extends AnyContract> = { readonly [K in keyof C]: Handler<C[K]> };
@@ -38,7 +38,7 @@ export type Handlers<C extends AnyContract> = { readonly [K in keyof C]: Handler
  * What may cross a wire. Anything unexpected becomes `internal` with a trace id: its message, stack and causes go to the log and nowhere
  * else.
  */
-export function mapError(error: unknown, name: string, log: Log): AppError {
+export function toClientSafeError(error: unknown, name: string, log: Log): AppError {
   if (error instanceof AppError) {
     if (error.code === 'internal') log.error('rpc.failed', { name, error });
     return error;

@@ -1,10 +1,10 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import { z } from 'zod';
-import { issueWording } from './issue-wording.ts';
+import { schemaIssueWording } from './issue-wording.ts';
 
 function wordingOf(schema: z.ZodType, value: unknown) {
-  return issueWording(schema.safeParse(value, { reportInput: true }).error!.issues[0]!);
+  return schemaIssueWording(schema.safeParse(value, { reportInput: true }).error!.issues[0]!);
 }
 
 test('what a schema says is said in Arabic, too; words of our own are keys', () => {

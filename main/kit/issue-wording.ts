@@ -8,7 +8,7 @@ const english = z.locales.en().localeError;
 const arabic = z.locales.ar().localeError;
 
 /** Parse with `reportInput`, or the type of the value is not known here. */
-export function issueWording(issue: z.core.$ZodIssue): Wording {
+export function schemaIssueWording(issue: z.core.$ZodIssue): Wording {
   if (isErrorKey(issue.message)) return errorPart(issue.message);
   const say = (locale: typeof english): string | undefined => {
     const said = locale(issue as z.core.$ZodRawIssue);
@@ -19,8 +19,8 @@ export function issueWording(issue: z.core.$ZodIssue): Wording {
 }
 
 /** The same with the name of the field before it. */
-export function issueLine(issue: z.core.$ZodIssue): Wording {
-  const words = issueWording(issue);
+export function schemaIssueWithPath(issue: z.core.$ZodIssue): Wording {
+  const words = schemaIssueWording(issue);
   if (issue.path.length === 0) return words;
   const field = issue.path.join('.');
   return { en: `${field}: ${words.en}`, ar: `${isolate(field, 'ar')}: ${words.ar}` };
@@ -32,6 +32,6 @@ export function parseInput<Value>(schema: z.ZodType<Value>, input: unknown, what
   if (parsed.success) return parsed.data;
   throw appError('bad_request', 'settings.cannot-stored', {
     what,
-    problems: joinedWords(parsed.error.issues.map(issueLine)),
+    problems: joinedWords(parsed.error.issues.map(schemaIssueWithPath)),
   });
 }

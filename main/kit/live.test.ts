@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import { apply, type Patch } from '../../shared/wire/patch.ts';
-import { live, whileWatched } from './live.ts';
+import { createLiveState, activateWhileSubscribed } from './live.ts';
 
 interface Weather {
   readonly sky: string;
@@ -11,7 +11,7 @@ interface Weather {
 const initial: Weather = { sky: 'clear', towns: { Aden: { degrees: 30 }, Salalah: { degrees: 27 } } };
 
 test('a subscriber that starts from get() and applies every patch holds the same state', () => {
-  const weather = live(initial, ['towns']);
+  const weather = createLiveState(initial, ['towns']);
   let copy = weather.get().state;
   const revisions: number[] = [];
   weather.subscribe((rev, patch) => {
@@ -25,14 +25,14 @@ test('a subscriber that starts from get() and applies every patch holds the same
 });
 
 test('an equal state is no revision', () => {
-  const weather = live(initial, ['towns']);
+  const weather = createLiveState(initial, ['towns']);
   weather.subscribe(() => assert.fail('nothing changed'));
   weather.update((state) => ({ ...state, towns: { Aden: { degrees: 30 }, Salalah: { degrees: 27 } } }));
   assert.equal(weather.get().rev, 0);
 });
 
 test('only the rows that changed travel', () => {
-  const weather = live(initial, ['towns']);
+  const weather = createLiveState(initial, ['towns']);
   const patches: Patch[] = [];
   weather.subscribe((_, patch) => patches.push(patch));
   weather.update((state) => ({ ...state, towns: { ...state.towns, Aden: { degrees: 32 } } }));
@@ -40,7 +40,7 @@ test('only the rows that changed travel', () => {
 });
 
 test('a listener that updates does not disturb the order for the others', () => {
-  const weather = live(initial, ['towns']);
+  const weather = createLiveState(initial, ['towns']);
   const seen: number[] = [];
   weather.subscribe((rev) => {
     if (rev === 1) weather.update((state) => ({ ...state, sky: 'storm' }));
@@ -51,7 +51,7 @@ test('a listener that updates does not disturb the order for the others', () => 
 });
 
 test('a listener that subscribes while being told hears only of what comes after its get()', () => {
-  const weather = live(initial, ['towns']);
+  const weather = createLiveState(initial, ['towns']);
   const seen: number[] = [];
   let subscribed = false;
   weather.subscribe(() => {
@@ -65,7 +65,7 @@ test('a listener that subscribes while being told hears only of what comes after
 });
 
 test('a failing listener neither stops the others nor hides', () => {
-  const weather = live(initial, ['towns']);
+  const weather = createLiveState(initial, ['towns']);
   const seen: number[] = [];
   weather.subscribe(() => {
     throw new Error('broken pipe');
@@ -79,8 +79,8 @@ test('a failing listener neither stops the others nor hides', () => {
 
 test('watching begins with the first subscriber and ends with the last, and again', () => {
   const notes: string[] = [];
-  const weather = live(initial, ['towns']);
-  const watched = whileWatched(weather, () => {
+  const weather = createLiveState(initial, ['towns']);
+  const watched = activateWhileSubscribed(weather, () => {
     notes.push('begin');
     return () => notes.push('end');
   });

@@ -3,7 +3,7 @@
 
 import { diff, type Patch } from '../../shared/wire/patch.ts';
 
-export type LiveListener = (rev: number, patch: Patch, isPart: boolean) => void;
+export type LiveStateListener = (rev: number, patch: Patch, isPart: boolean) => void;
 
 export interface Live<S> {
   /** The fields of `S` that are tables: sent row by row. */
@@ -15,13 +15,13 @@ export interface Live<S> {
    */
   update(change: (state: S) => S, options?: { readonly isPart: boolean }): void;
   /** Tells of every revision after the one `get` returns now. Returns the function that stops it. */
-  subscribe(listener: LiveListener): () => void;
+  subscribe(listener: LiveStateListener): () => void;
 }
 
-export function live<S extends object>(initial: S, tables: readonly (keyof S & string)[]): Live<S> {
+export function createLiveState<S extends object>(initial: S, tables: readonly (keyof S & string)[]): Live<S> {
   let rev = 0;
   let state = initial;
-  const listeners = new Set<{ readonly listener: LiveListener; readonly since: number }>();
+  const listeners = new Set<{ readonly listener: LiveStateListener; readonly since: number }>();
   const untold: { readonly rev: number; readonly patch: Patch; readonly isPart: boolean }[] = [];
   let telling = false;
 
@@ -71,7 +71,7 @@ export function live<S extends object>(initial: S, tables: readonly (keyof S & s
  * The same live value, for whom watching costs something: `begin` runs when the first subscriber comes,
  * and what it returned runs when the last one leaves.
  */
-export function whileWatched<S>(value: Live<S>, begin: () => () => void): Live<S> {
+export function activateWhileSubscribed<S>(value: Live<S>, begin: () => () => void): Live<S> {
   let watchers = 0;
   let end: () => void = () => {};
   return {

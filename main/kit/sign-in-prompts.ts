@@ -1,15 +1,15 @@
 // What sign-in programs ask of the user right now, such as to enter a device code. The terminal and the page show it. It is never logged.
 
 import type { SignInPrompts } from '../../shared/model/places/kubernetes.ts';
-import { live, type Live } from './live.ts';
+import { createLiveState, type Live } from './live.ts';
 
 /** One for the process: whichever connection, run or worker signs in, the same user has to answer. */
-export const signInPrompts: Live<SignInPrompts> = live<SignInPrompts>({ prompts: {} }, ['prompts']);
+export const signInPrompts: Live<SignInPrompts> = createLiveState<SignInPrompts>({ prompts: {} }, ['prompts']);
 
 const MAX_LENGTH = 4000;
 let lastId = 0;
 
-export function openPrompt(program: string): { append(text: string): void; close(): void } {
+export function openSignInPrompt(program: string): { append(text: string): void; close(): void } {
   const id = String((lastId += 1));
   return {
     append: (more) =>
@@ -22,7 +22,7 @@ export function openPrompt(program: string): { append(text: string): void; close
 }
 
 /** Passes on each new piece of text. Returns the function that stops it. */
-export function followPrompts(show: (text: string) => void): () => void {
+export function followSignInPrompts(show: (text: string) => void): () => void {
   let shown: SignInPrompts['prompts'] = {};
   return signInPrompts.subscribe(() => {
     const { prompts } = signInPrompts.get().state;

@@ -12,4 +12,4 @@ export const USER_AGENTS = {
 const OWN_AGENT = new RegExp(`(?<![^\\s"=])(?:${Object.values(USER_AGENTS).join('|')})(?:"|$|\\t| (?!\\[))`);
 
 /** For a line in any format. The name may also be part of a path or of a host, or be the user before the time: that is no match. */
-export const isOwnRequest = (logLine: string): boolean => OWN_AGENT.test(logLine);
+export const hasMarsadUserAgent = (logLine: string): boolean => OWN_AGENT.test(logLine);

@@ -34,7 +34,7 @@ class TimerEnd implements AbortSignalLike {
 }
 
 /** Settles as `work` does, or rejects when time is up or the signal aborts; then `work`'s own end is ignored. */
-export async function withinTime<T>(work: Promise<T>, { clock, timeoutMs, signal, late }: TimeLimit): Promise<T> {
+export async function withTimeout<T>(work: Promise<T>, { clock, timeoutMs, signal, late }: TimeLimit): Promise<T> {
   work.catch(() => undefined);
   const { promise: given, reject: giveUp } = Promise.withResolvers<never>();
   const timer = new TimerEnd();
@@ -70,7 +70,7 @@ export async function unlessAborted<Result>(signal: AbortSignal, work: Promise<R
 // Waits for the first state of a stream that meets a condition.
 
 /** Rejects when the stream ends, the time is over, or with the signal's reason. */
-export async function firstState<K extends StreamName>(
+export async function waitForStreamState<K extends StreamName>(
   client: RpcClient,
   name: K,
   input: RequestOf<K>,

@@ -7,7 +7,7 @@ import { isatty } from 'node:tty';
 import { stripVTControlCharacters } from 'node:util';
 import { z } from 'zod';
 import { appError } from '../kit/app-error.ts';
-import { openPrompt } from '../kit/sign-in-prompts.ts';
+import { openSignInPrompt } from '../kit/sign-in-prompts.ts';
 import type { KubeconfigCluster, KubeconfigExec } from './kubeconfig.ts';
 
 const Credential = z
@@ -50,7 +50,7 @@ export async function runPlugin(
     windowsHide: true,
     stdio: [interactive ? 'inherit' : 'ignore', 'pipe', 'pipe'],
   });
-  const prompt = openPrompt(command);
+  const prompt = openSignInPrompt(command);
   const late = new AbortController();
   let timer = setTimeout(() => late.abort(), SILENT_MS);
   child.stderr.setEncoding('utf8').on('data', (text: string) => prompt.append(stripVTControlCharacters(text)));

@@ -4,7 +4,7 @@
 import type { V1Pod, V1Service } from '@kubernetes/client-node';
 import type { FoundServers } from '../../shared/model/places/found-servers.ts';
 import type { KubernetesTarget, SecretKey } from '../../shared/model/places/kubernetes.ts';
-import { atOnce } from '../kit/at-once.ts';
+import { mapConcurrently } from '../kit/at-once.ts';
 import { askServer, type ServerAnswer } from './ask-servers.ts';
 import { KubeClient, PODS, SERVICES } from './client.ts';
 import type { LoginOptions } from './login.ts';
@@ -52,7 +52,7 @@ export async function describeServers(
     .toSorted((a, b) => a.metadata!.name!.localeCompare(b.metadata!.name!, 'en', { numeric: true }))
     .flatMap(serversIn);
   const alike = [...Map.groupBy(specified, (server) => `${deploymentOf(server)} ${server.kind}`).values()];
-  const asked = await atOnce(alike, ASKED_AT_ONCE, async (group): Promise<Server[]> => {
+  const asked = await mapConcurrently(alike, ASKED_AT_ONCE, async (group): Promise<Server[]> => {
     const answer = await ask(group.find(({ pod }) => isReady(pod)) ?? group[0]!);
     return group.map((server) => ({ ...server, ...answer }));
   });

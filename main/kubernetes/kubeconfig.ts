@@ -8,7 +8,7 @@ import { z } from 'zod';
 import type { KubernetesContext } from '../../shared/model/places/found-servers.ts';
 import type { CredentialPlugin } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
-import { readUserFile, valueOf } from '../kit/files/user-file.ts';
+import { readUserFile, unwrapParsedFile } from '../kit/files/user-file.ts';
 
 /** kubectl reads YAML 1.1, with its merge keys and its many words for true and false, but takes dates and times of day as text. */
 const OLD_BOOLEANS: ScalarTag = {
@@ -160,7 +160,7 @@ async function readKubeconfig(path: string): Promise<File | undefined> {
     if (code !== 'ENOENT') throw appError('bad_request', 'kubernetes.unreadable', { path, reason: code });
   });
   if (read === undefined) return undefined;
-  const file = parseKubeconfig(valueOf(read, path), path);
+  const file = parseKubeconfig(unwrapParsedFile(read, path), path);
   for (const list of ['clusters', 'users', 'contexts'] as const) {
     const name = file[list].map((entry) => entry.name).find((each, index, all) => all.indexOf(each) < index);
     if (name !== undefined) throw appError('bad_request', 'kubernetes.name-twice', { path, list, name });

@@ -5,7 +5,7 @@ import type { Agent } from 'node:http';
 import type { KubernetesTarget } from '../../shared/model/places/kubernetes.ts';
 import { trustSystemAuthorities } from '../connect/tls-files.ts';
 import { appError } from '../kit/app-error.ts';
-import { readUserFile, valueOf } from '../kit/files/user-file.ts';
+import { readUserFile, unwrapParsedFile } from '../kit/files/user-file.ts';
 import { agentFor } from './agent.ts';
 import { runPlugin } from './credential-plugin.ts';
 import { pluginOf, readContexts, type KubeconfigCluster, type KubeconfigUser } from './kubeconfig.ts';
@@ -142,7 +142,7 @@ async function contentOf(base64: string | null | undefined, path: string | undef
   const read = await readUserFile(path, 'kubeconfig').catch(({ code }: NodeJS.ErrnoException) => {
     throw appError('denied', 'kubernetes.unreadable', { path, reason: code });
   });
-  const content = valueOf(read, path);
+  const content = unwrapParsedFile(read, path);
   // Taken as absent, it would mean an anonymous request, or trust in other authorities.
   if (content.trim() === '') throw appError('denied', 'kubernetes.empty-file', { path });
   return content;

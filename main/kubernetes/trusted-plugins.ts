@@ -6,7 +6,7 @@ import { dirname, join } from 'node:path';
 import type { CredentialPlugin, KubernetesTarget } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
 import { writeAtomically } from '../kit/platform/files.ts';
-import { shellLine } from '../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../kit/process/shell-words.ts';
 
 /** Beside the confirmed credential commands, so that deleting one folder withdraws them all. */
 const fileOf = (dataFolder: string, { fingerprint }: CredentialPlugin): string =>
@@ -27,6 +27,6 @@ export async function requireConfirmed(
   if (stored === JSON.stringify(plugin)) return;
   const file = kubeconfig === undefined ? [] : ['--kubeconfig', kubeconfig];
   const options = [...file, '--context', context, '--namespace', namespace, '--trust-plugin', plugin.fingerprint];
-  const confirm = shellLine(['marsad', 'connections', 'find', ...options]);
+  const confirm = quoteShellCommand(['marsad', 'connections', 'find', ...options]);
   throw appError('denied', 'kubernetes.plugin-unconfirmed', { context, command: plugin.command, confirm });
 }

@@ -7,12 +7,12 @@ import { z } from 'zod';
 import { Profile, Secrets } from '../../shared/model/profile.ts';
 import { withFileLock } from '../kit/files/file-lock.ts';
 import type { HostPaths } from '../kit/host.ts';
-import { ProcessIdentity, isAlive, signal } from '../kit/process/process-identity.ts';
+import { ProcessIdentity, isProcessAlive, signalProcess } from '../kit/process/process-identity.ts';
 import { labWords } from './lab-words.ts';
 import { until } from './servers/until.ts';
 import { appError } from '../kit/app-error.ts';
 import { writeAtomically } from '../kit/platform/files.ts';
-import { commandLineOf } from '../kit/platform/process-table.ts';
+import { processCommandLine } from '../kit/platform/process-table.ts';
 
 const MARK = '.marsad-lab';
 const RECORD = 'lab.json';
@@ -81,10 +81,10 @@ export async function removeLab(
 ): Promise<void> {
   await refuseForeign(folder);
   const left = (record?.servers ?? []).filter(
-    (server) => isAlive(server) && commandLineOf(server.pid).includes(folder),
+    (server) => isProcessAlive(server) && processCommandLine(server.pid).includes(folder),
   );
-  for (const server of left) signal(server, 'SIGKILL');
-  await until(() => left.every((server) => !isAlive(server)), {
+  for (const server of left) signalProcess(server, 'SIGKILL');
+  await until(() => left.every((server) => !isProcessAlive(server)), {
     what: labWords('wait.lastServers'),
     timeoutMs: 15_000,
   });

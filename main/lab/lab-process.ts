@@ -5,7 +5,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { AppError } from '../../shared/errors.ts';
 import { appError } from '../kit/app-error.ts';
-import { identityOf, ownIdentity } from '../kit/process/process-identity.ts';
+import { processIdentityOf, ownProcessIdentity } from '../kit/process/process-identity.ts';
 import { writeRecord, type LabProgress, type LabRecord, type ReportProgress } from './lab-folder.ts';
 import { labProfile, startLabSentinels, startLabServers } from './lab-servers.ts';
 import type { SupervisorOptions } from './lab-shape.ts';
@@ -22,7 +22,7 @@ type Load = LabRecord['load'];
 function createLab(folder: string, supervision: Supervision): SupervisedLab {
   const spawned = new Map<string, ServerHandle>();
   const progress: LabProgress[] = [];
-  const keeper = ownIdentity();
+  const keeper = ownProcessIdentity();
   let record: LabRecord = { status: 'starting', keeper, load: 'off', keep: false, profile: null, servers: [] };
   let writing: Promise<unknown> = Promise.resolve();
   let options: SupervisorOptions | undefined;
@@ -47,7 +47,7 @@ function createLab(folder: string, supervision: Supervision): SupervisedLab {
     spawned.set(server.name, server);
     supervision.onSpawn(server.pid);
     if (record.status === 'stopping') void server.kill();
-    const identity = identityOf(server.pid);
+    const identity = processIdentityOf(server.pid);
     if (!identity) return;
     const row = { ...identity, kind: server.kind, name: server.name, port: server.port };
     void update({

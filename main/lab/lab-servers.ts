@@ -23,7 +23,7 @@ import { startRedisNode } from './servers/redis-node.ts';
 import { startSentinelSetup } from './servers/redis-sentinel.ts';
 import { seedRedis } from './sample/seed-redis.ts';
 import type { ServerHandle } from './servers/server-process.ts';
-import { appError, errorAdvice } from '../kit/app-error.ts';
+import { appError, errorWordingWithHint } from '../kit/app-error.ts';
 
 const SET_NAME = 'almashooq-rs';
 /** Small enough that the memory gauge has something to show. */
@@ -276,7 +276,7 @@ export async function orReport<T>(part: LabPart, report: ReportProgress, work: (
     return await work();
   } catch (error) {
     const message = error instanceof Error ? error.message : String(error);
-    report(part, 'fail', error instanceof AppError ? errorAdvice(error) : { en: message, ar: message });
+    report(part, 'fail', error instanceof AppError ? errorWordingWithHint(error) : { en: message, ar: message });
     return null;
   }
 }

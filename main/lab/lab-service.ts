@@ -7,7 +7,7 @@ import type { Lifetime } from '../../shared/lifetime.ts';
 import type { LabProfileSource } from '../fleet/profiles/lab-profile.ts';
 import type { HostPaths } from '../kit/host.ts';
 import { labProfilesOf, labSecretsOf, labStatus, setLabLoad, startLabLogin, startLabSentinel } from './lab.ts';
-import { live, type Live } from '../kit/live.ts';
+import { createLiveState, type Live } from '../kit/live.ts';
 
 const LOOK_EVERY_MS = 1000;
 
@@ -36,7 +36,7 @@ export async function createLabService({
   report,
 }: LabServiceOptions): Promise<LabService & LabProfileSource> {
   let [profiles, secrets] = await Promise.all([labProfilesOf(paths), labSecretsOf(paths)]);
-  const state = live<LabState>({ lab: await labStatus(paths) }, []);
+  const state = createLiveState<LabState>({ lab: await labStatus(paths) }, []);
   const listeners = new Set<() => void>();
 
   async function look(): Promise<void> {

@@ -6,7 +6,7 @@ import type { LabState } from '../../shared/contract/app.ts';
 import type { Profile, Secrets } from '../../shared/model/profile.ts';
 import type { HostPaths } from '../kit/host.ts';
 import { appError } from '../kit/app-error.ts';
-import { isAlive } from '../kit/process/process-identity.ts';
+import { isProcessAlive } from '../kit/process/process-identity.ts';
 import { labFolder, readRecord, type LabProgress, type LabRecord } from './lab-folder.ts';
 import type { LabShape, SupervisorOptions } from './lab-shape.ts';
 import { DEFAULT_SIZE, type SampleSize } from './sample/sample-shape.ts';
@@ -140,7 +140,7 @@ export async function labStatus(paths: LabPaths): Promise<LabStatus> {
     hasSecure: record.secure !== undefined,
     servers: record.servers.map((server) => {
       const { name, kind, port, pid } = server;
-      return { name, kind, port, pid, running: isAlive(server) };
+      return { name, kind, port, pid, running: isProcessAlive(server) };
     }),
   };
 }
@@ -186,7 +186,7 @@ async function connectTo(
   onProgress?: (progress: LabProgress) => void,
 ): Promise<SupervisorConnection | undefined> {
   const record = await readSupervisorRecord(folder);
-  if (record && !record.socket && isAlive(record.keeper)) throw appError('unsupported', 'lab.earlier-release');
+  if (record && !record.socket && isProcessAlive(record.keeper)) throw appError('unsupported', 'lab.earlier-release');
   let shown = 0;
   return connectToSupervisor<{ readonly state: readonly LabProgress[] }>(folder, (reported) => {
     for (const line of reported?.state.slice(shown) ?? []) onProgress?.(line);
@@ -232,5 +232,5 @@ async function whenReady(
 
 async function readLiveRecord(folder: string): Promise<LabRecord | undefined> {
   const record = await readRecord(folder);
-  return record && isAlive(record.keeper) ? record : undefined;
+  return record && isProcessAlive(record.keeper) ? record : undefined;
 }

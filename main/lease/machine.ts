@@ -2,7 +2,7 @@
 // A host's name is no proof, because containers and clones share names. Without proof the answer is no.
 
 import { uptime } from 'node:os';
-import { mayBeAlive, ownIdentity, type ProcessIdentity } from '../kit/process/process-identity.ts';
+import { mayProcessBeAlive, ownProcessIdentity, type ProcessIdentity } from '../kit/process/process-identity.ts';
 import { bootId } from '../kit/platform/process-table.ts';
 
 export interface ProcessLocation {
@@ -14,11 +14,16 @@ export interface ProcessLocation {
 let place: ProcessLocation | undefined;
 
 export function ownProcessLocation(): ProcessLocation {
-  return (place ??= { process: ownIdentity(), machine: bootId() });
+  return (place ??= { process: ownProcessIdentity(), machine: bootId() });
 }
 
 export function isCertainlyDead({ process, machine }: ProcessLocation): boolean {
-  return machine !== null && machine === ownProcessLocation().machine && process.started !== '' && !mayBeAlive(process);
+  return (
+    machine !== null &&
+    machine === ownProcessLocation().machine &&
+    process.started !== '' &&
+    !mayProcessBeAlive(process)
+  );
 }
 
 export interface Moment {

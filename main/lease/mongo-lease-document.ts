@@ -7,7 +7,7 @@ import { isUnauthorized, toMongoError } from '../mongo/errors.ts';
 import { OWN_DATABASE } from '../mongo/mongo-access.ts';
 import type { LeaseHolder, LeaseView } from './lease.ts';
 import type { ProcessLocation } from './machine.ts';
-import { appError, hintOf } from '../kit/app-error.ts';
+import { appError, errorHintOptions } from '../kit/app-error.ts';
 
 export type LeaseScope = LeaseView['scope'];
 
@@ -158,6 +158,6 @@ function explained(error: unknown): AppError {
     'denied',
     'lease.mongodb-does-not-let-user',
     {},
-    { ...hintOf(known), ...(known.details && { details: known.details }) },
+    { ...errorHintOptions(known), ...(known.details && { details: known.details }) },
   );
 }

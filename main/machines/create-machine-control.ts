@@ -8,7 +8,7 @@ import { someOf } from '../../shared/text.ts';
 import { isSame } from '../../shared/wire/same.ts';
 import { runProgram, localProgramHost, type Argv, type ProgramHost } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
-import { shellLine } from '../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../kit/process/shell-words.ts';
 import type { KubeClient } from '../kubernetes/client.ts';
 import { compose } from './compose.ts';
 import type {
@@ -150,7 +150,7 @@ async function succeed(host: ProgramHost, where: string, argv: Argv, timeoutMs: 
   const result = await runProgram(host, argv, { timeoutMs, maxBytes: 16 * 1024 * 1024 });
   if (result.exit === 0) return result;
   // Never its standard output: that of `docker container inspect` holds passwords.
-  const values = { command: shellLine(argv), where, exit: result.exit ?? '?', said: lastWords(result.stderr) };
+  const values = { command: quoteShellCommand(argv), where, exit: result.exit ?? '?', said: lastWords(result.stderr) };
   throw appError('blocked', 'machines.command-failed', values);
 }
 

@@ -9,7 +9,7 @@ import type {
   V1StatefulSet,
 } from '@kubernetes/client-node';
 import { appError } from '../kit/app-error.ts';
-import { shellLine } from '../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../kit/process/shell-words.ts';
 import type { KubeClient, KubeResource } from '../kubernetes/client.ts';
 import { isInside } from './data-folder.ts';
 
@@ -64,7 +64,7 @@ export async function replaceableClaim(
     throw appError('blocked', 'machines.claim-not-replaceable', { name: pod, claim: name });
   if ((await client.get(VOLUMES, volume))?.spec?.persistentVolumeReclaimPolicy !== 'Retain') {
     const patch = JSON.stringify({ spec: { persistentVolumeReclaimPolicy: 'Retain' } });
-    const command = shellLine(['kubectl', 'patch', 'pv', volume, '-p', patch]);
+    const command = quoteShellCommand(['kubectl', 'patch', 'pv', volume, '-p', patch]);
     throw appError('blocked', 'machines.volume-not-retained', { claim: name, volume, command });
   }
   return { uid: claim.metadata!.uid!, volume };

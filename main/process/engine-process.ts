@@ -2,7 +2,7 @@
 // crashes never ends a run. electron/engine.ts starts it; engine-messages.ts has the messages.
 
 import { createApp, type App } from '../app.ts';
-import { exitInAnyCase, keepOthersOut } from '../kit/process/exit-guard.ts';
+import { installForcedExitGuard, restrictUmask } from '../kit/process/exit-guard.ts';
 import { loginShellVariables } from '../kit/process/login-shell.ts';
 import type { FromEngine, ToEngine } from './engine-messages.ts';
 import type { Host } from '../kit/host.ts';
@@ -102,8 +102,8 @@ function fail(error: unknown): void {
   process.exit(1);
 }
 
-keepOthersOut();
-exitInAnyCase();
+restrictUmask();
+installForcedExitGuard();
 process.stderr.on('error', () => undefined); // a pipe to the shell, which may be gone while runs are still being ended
 process.on('message', (message) => receive(message as ToEngine));
 // The shell is gone, however it ended: nobody takes frames any more.

@@ -5,7 +5,7 @@ import { statfs } from 'node:fs/promises';
 import { availableParallelism, cpus, freemem, loadavg, totalmem } from 'node:os';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { words, type Line, type ReadingDefinition } from './reading.ts';
-import { system } from '../kit/platform/system.ts';
+import { currentOs } from '../kit/platform/system.ts';
 
 const SAMPLE_MS = 1000;
 
@@ -61,7 +61,9 @@ export const machineReadings: readonly ReadingDefinition[] = [
     as: 'percent',
     of: 'none',
     read: async () =>
-      system.isPosix ? { value: loadavg()[0]! / availableParallelism() } : { value: null, why: words('loadNotTold') },
+      currentOs.isPosix
+        ? { value: loadavg()[0]! / availableParallelism() }
+        : { value: null, why: words('loadNotTold') },
   },
   {
     name: 'machine.cpu.share',

@@ -17,7 +17,7 @@ import { openCommandPipe } from './wire/command-pipe.ts';
 import { openEventListener } from './wire/event-listener.ts';
 import { openKeyPipe } from './wire/key-pipe.ts';
 import { NodeActors } from './wire/node-actors.ts';
-import { withinTime } from '../kit/within-time.ts';
+import { withTimeout } from '../kit/within-time.ts';
 import { openNodeConnection, type ConnectionSettings, type WriteGuard } from './wire/node-connection.ts';
 import type { ClientSettings } from './wire/open-client.ts';
 import { ExportedServers } from './exporter/exported-servers.ts';
@@ -157,7 +157,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   /** A tick under way is left to end; only this caller stops waiting. */
   function abortable<T>(work: Promise<T>, signal: AbortSignal | undefined): Promise<T> {
     if (signal === undefined) return work;
-    return withinTime(work, { clock, timeoutMs: 2 ** 31 - 1, signal, late: () => new Error('unreachable') });
+    return withTimeout(work, { clock, timeoutMs: 2 ** 31 - 1, signal, late: () => new Error('unreachable') });
   }
 
   async function nodeIds(): Promise<readonly string[]> {

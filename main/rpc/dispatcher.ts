@@ -5,15 +5,15 @@ import type { z } from 'zod';
 import type { Call, Stream } from '../../shared/contract/define.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Log } from '../kit/log.ts';
-import { type AnyContract, mapError, type OpenedStream } from '../kit/handlers.ts';
+import { type AnyContract, toClientSafeError, type OpenedRpcStream } from '../kit/handlers.ts';
 import { appError } from '../kit/app-error.ts';
-import { issueLine } from '../kit/issue-wording.ts';
+import { schemaIssueWithPath } from '../kit/issue-wording.ts';
 import { joinedWords } from '../../shared/text.ts';
 
 export interface Dispatcher {
   /** Rejects with an AppError that may be shown to anybody. */
   call(name: string, input: unknown, signal: AbortSignal): Promise<unknown>;
-  open(name: string, input: unknown, signal: AbortSignal): Promise<OpenedStream<object>>;
+  open(name: string, input: unknown, signal: AbortSignal): Promise<OpenedRpcStream<object>>;
   /** Anything thrown on behalf of `name`, as an AppError that may be shown to anybody. */
   toError(name: string, error: unknown): AppError;
 }
@@ -53,20 +53,20 @@ export function createDispatcher({ serviceOf, authorise, log }: DispatcherOption
         signal.throwIfAborted();
         return await handler(parsed, { signal });
       } catch (error) {
-        throw mapError(error, name, log);
+        throw toClientSafeError(error, name, log);
       }
     },
 
     async open(name, input, signal) {
       try {
         const { entry, handler } = await find('stream', name);
-        return (await handler(parseInput(name, entry.input, input), { signal })) as OpenedStream<object>;
+        return (await handler(parseInput(name, entry.input, input), { signal })) as OpenedRpcStream<object>;
       } catch (error) {
-        throw mapError(error, name, log);
+        throw toClientSafeError(error, name, log);
       }
     },
 
-    toError: (name, error) => mapError(error, name, log),
+    toError: (name, error) => toClientSafeError(error, name, log),
   };
 }
 
@@ -74,7 +74,7 @@ export function createDispatcher({ serviceOf, authorise, log }: DispatcherOption
 function parseInput(name: string, schema: z.ZodType, input: unknown): unknown {
   const result = schema.safeParse(input, { reportInput: false });
   if (result.success) return result.data;
-  const faults = joinedWords(result.error.issues.slice(0, 5).map(issueLine));
+  const faults = joinedWords(result.error.issues.slice(0, 5).map(schemaIssueWithPath));
   throw appError(
     'bad_request',
     'rpc.cannot-done-like',

@@ -13,7 +13,7 @@ import type { LoopRound } from './placed-steps.ts';
 import type { Doing, Polling, ReadingTest } from './plan-data.ts';
 import { wordsFor } from './steps.ts';
 import { fillTemplate, fillArgument, fillParameter, wordingOf, type TemplateValues } from './wording.ts';
-import { issueWording } from '../kit/issue-wording.ts';
+import { schemaIssueWording } from '../kit/issue-wording.ts';
 import { appError } from '../kit/app-error.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -134,7 +134,7 @@ export async function planCall(call: Call, values: TemplateValues, context: Runb
     throw appError('bad_request', 'runbook-files.cannot-called', {
       runbook: call.runbook,
       path: issue?.path.join('.') ?? '',
-      message: issue ? issueWording(issue) : '',
+      message: issue ? schemaIssueWording(issue) : '',
     });
   }
   await requireAvailable(context, runbook);

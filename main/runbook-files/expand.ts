@@ -11,7 +11,7 @@ import type { RunbookContext } from '../runbook/runbook.ts';
 import { conditionData, parameterHolds } from './conditions.ts';
 import { doingOf, planCall } from './doing.ts';
 import { durationMs, type FileLoop, type RunbookFile, type Words } from './format.ts';
-import { shellLine } from '../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../kit/process/shell-words.ts';
 import { blocksOf, conditionsOf, type PlacedStep, type LoopRound } from './placed-steps.ts';
 import type { StepData, WhenData } from './plan-data.ts';
 import { fillTemplate, fillWording, guideOf, wordingOf, type TemplateValues } from './wording.ts';
@@ -124,10 +124,12 @@ function stepData(
 
 /** What the console itself will run or send, as an operator would type it. */
 function shownCommands(does: StepData['does']): readonly PlannedCommand[] {
-  if (does.kind === 'command') return [{ where: 'localhost', command: shellLine(does.command.argv) }];
+  if (does.kind === 'command') return [{ where: 'localhost', command: quoteShellCommand(does.command.argv) }];
   if (does.kind !== 'http') return [];
   const { method, url } = does.http;
-  return [{ where: 'localhost', command: `curl ${method === 'GET' ? '' : `-X ${method} `}${shellLine([url])}` }];
+  return [
+    { where: 'localhost', command: `curl ${method === 'GET' ? '' : `-X ${method} `}${quoteShellCommand([url])}` },
+  ];
 }
 
 /** The values of each round: the parameters and the loop's own variable. Throws `bad_request` where there are none. */

@@ -15,10 +15,10 @@ import {
   type OwnFilesState,
   type RunbookFileText,
 } from '../../shared/model/runbook-file.ts';
-import { fileError, readUserFile } from '../kit/files/user-file.ts';
+import { invalidUserFileError, readUserFile } from '../kit/files/user-file.ts';
 import { refuse, type Parsed } from '../../shared/input/fault.ts';
 import { MAX_FILE_BYTES } from '../../shared/input/file-limits.ts';
-import { live, type Live } from '../kit/live.ts';
+import { createLiveState, type Live } from '../kit/live.ts';
 import type { Runbook } from '../runbook/runbook.ts';
 import { renameInCode } from './displaced.ts';
 import { checkSource } from './preview.ts';
@@ -82,7 +82,7 @@ export async function createFileLibrary(options: FileLibraryOptions): Promise<Fi
     }
     return resolved;
   };
-  const own = live<OwnFilesState>({ files: {} }, OWN_FILES_TABLES);
+  const own = createLiveState<OwnFilesState>({ files: {} }, OWN_FILES_TABLES);
   let reading: Promise<void> = Promise.resolve();
 
   async function readAll(): Promise<void> {
@@ -216,7 +216,7 @@ export function createOwnFiles(library: FileLibrary, nowMs: () => number): OwnFi
         .find(({ id, fileName, origin }) => id === name || (origin === 'own' && fileName === name));
       if (!found) throw appError('not_found', 'runbook-files.no-runbook-file', { name });
       const { fileName, source, hash: fileHash, origin, refused } = found;
-      if (refused) throw fileError(fileName, refused); // an editor that opened it empty would overwrite it
+      if (refused) throw invalidUserFileError(fileName, refused); // an editor that opened it empty would overwrite it
       return { fileName, source, hash: fileHash, origin };
     },
     async save(fileName, source, replaces) {

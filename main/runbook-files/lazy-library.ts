@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { RunbookInfo } from '../../shared/model/run.ts';
 import type { OwnFileRow } from '../../shared/model/runbook-file.ts';
-import { cachedForCode } from '../kit/files/code-cache.ts';
+import { cacheUntilCodeChanges } from '../kit/files/code-cache.ts';
 import {
   createRunbookLibrary,
   missingRunbook,
@@ -67,7 +67,7 @@ export async function openLazyLibrary(options: LazyLibraryOptions): Promise<Lazy
   await mkdir(ownFolder, { recursive: true, mode: 0o700 });
   // The loaded library follows the user's files, and the cache does not.
   onChange(ownFolder, lifetime, () => void load().catch(report), report);
-  const index = await cachedForCode('runbooks', await stampsIn(ownFolder), async (): Promise<Index> => {
+  const index = await cacheUntilCodeChanges('runbooks', await stampsIn(ownFolder), async (): Promise<Index> => {
     const { library, files } = await load();
     return { infos: library.infos(), ownFiles: ownFilesOf(files) };
   });

@@ -5,7 +5,7 @@ import type { Runbook } from '../runbook/runbook.ts';
 import { comparisonOf, listOf } from './conditions.ts';
 import { answersOf } from './doing.ts';
 import type { Condition, Conditions, FileStep, Words } from './format.ts';
-import { shellLine } from '../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../kit/process/shell-words.ts';
 import { conditionsOf, placedSteps, type PlacedStep } from './placed-steps.ts';
 import { resolveFiles, type SourceFile } from './resolve-files.ts';
 import { guideOf, wordingOf } from './wording.ts';
@@ -49,7 +49,7 @@ function doesOf({ check, look, verify, http, command, call, wait }: FileStep): r
   }
   if (http !== undefined)
     return [`${http.method ?? 'GET'} ${http.url}${http.within === undefined ? '' : ` within ${http.within}`}`];
-  if (command !== undefined) return [shellLine(command.argv)];
+  if (command !== undefined) return [quoteShellCommand(command.argv)];
   if (call !== undefined)
     return [[call.runbook, ...Object.entries(call.with ?? {}).map(([name, value]) => `${name}=${value}`)].join(' ')];
   return wait === undefined ? [] : [wait];

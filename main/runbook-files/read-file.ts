@@ -26,8 +26,8 @@ import type { YamlPath } from './placed-steps.ts';
 import { plainLines } from '../../shared/input/decode-text.ts';
 import { positionAt, type Fault, type TextPosition } from '../../shared/input/fault.ts';
 import { MAX_FILE_BYTES } from '../../shared/input/file-limits.ts';
-import { isDeep, refuseIndentation, refuseYaml } from '../kit/files/yaml-text.ts';
-import { readArabicNumbers } from '../kit/files/arabic-numbers.ts';
+import { isNestedTooDeeply, checkYamlIndentation, yamlSyntaxFailure } from '../kit/files/yaml-text.ts';
+import { coerceArabicNumerals } from '../kit/files/arabic-numbers.ts';
 
 /** `line` and `column` count from 1. */
 export interface FileProblem extends RunbookFileProblem {}
@@ -55,7 +55,7 @@ export function parseRunbookFile(source: string, refused?: Fault): ParsedRunbook
   const place = ({ path, at, message, hint }: LintFinding): FileProblem => ({
     ...problemAt(locate(path, at), message, hint, whereOf(data, path)),
   });
-  readArabicNumbers(RunbookFile, data);
+  coerceArabicNumerals(RunbookFile, data);
   const shape = schemaFindings(RunbookFile, data);
   if (shape.length > 0) return { ...none, problems: byPlace(shape.map(place)) };
   const file = RunbookFile.parse(data);
@@ -80,7 +80,7 @@ export function readChecked<File>(
 ): { readonly file: File | null; readonly problems: readonly FileProblem[] } {
   const { data, problems, locate } = parseYaml(source);
   if (problems.length > 0) return { file: null, problems };
-  readArabicNumbers(schema, data);
+  coerceArabicNumerals(schema, data);
   const file = schema.safeParse(data).data;
   const found = file === undefined ? schemaFindings(schema, data) : lint(file);
   const placed = found.map(({ path, at, message, hint }) =>
@@ -171,7 +171,7 @@ function parseYaml(written: string): ParsedYaml {
 }
 
 function parseChecked(source: string, lines: LineCounter): ParsedYaml {
-  if (isDeep(source)) return failed([tooDeep(START)]);
+  if (isNestedTooDeeply(source)) return failed([tooDeep(START)]);
   const placeOf = (offset: number): TextPosition => {
     const { line, col } = lines.linePos(offset);
     return { line: Math.max(1, line), column: Math.max(1, col) };
@@ -188,7 +188,7 @@ function parseChecked(source: string, lines: LineCounter): ParsedYaml {
   const [document, second] = Array.isArray(documents) ? documents : [];
   if (document === undefined || document.contents === null) return failed([fault(START, 'empty')]);
   const errors = [...document.errors, ...document.warnings].slice(0, MAX_PROBLEMS);
-  const found = errors.map((error) => problemOf(refuseYaml(source, [error]).fault));
+  const found = errors.map((error) => problemOf(yamlSyntaxFailure(source, [error]).fault));
   if (second !== undefined) found.push(fault(placeOf(second.range[0]), 'several'));
   found.push(...refuseNodes(document.contents, placeOf));
   if (found.length > 0) return failed(onePerPlace(found));
@@ -224,7 +224,7 @@ function tooDeep(place: TextPosition): FileProblem {
 function refuseText(source: string): FileProblem | null {
   const maxBytes = MAX_FILE_BYTES.runbook;
   if (Buffer.byteLength(source) > maxBytes) return fault(START, 'file-too-large', { maxBytes });
-  const indented = refuseIndentation(source);
+  const indented = checkYamlIndentation(source);
   if (indented) return problemOf(indented.fault);
   // eslint-disable-next-line no-control-regex
   const strange = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f\u0080-\u009f\ufffe\uffff]/u.exec(source);

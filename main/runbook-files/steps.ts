@@ -9,7 +9,7 @@ import { plainId, shippedId } from '../../shared/runbook-id.ts';
 import type { ActStep, Reading, Runbook, Step, StepContext } from '../runbook/runbook.ts';
 import { conditionHolds, readTests } from './conditions.ts';
 import { readHttp } from './http-request.ts';
-import { shellLine } from '../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../kit/process/shell-words.ts';
 import { commandFault, runLocally, shownOutput } from '../runbook/local-command.ts';
 import type { Doing, FileRunData, StepData, WhenData } from './plan-data.ts';
 import { appError } from '../kit/app-error.ts';
@@ -121,7 +121,7 @@ function httpStep(data: StepData, { http, polling, report, changes, repeatable }
 
 function commandStep(data: StepData, does: Doings<'command'>): Step {
   const { command, polling, changes, repeatable, doneWhen } = does;
-  const line = shellLine(command.argv);
+  const line = quoteShellCommand(command.argv);
   const words = (fault: Wording | null, output: string) => {
     const wordsIn = (language: Language): string =>
       [fault === null ? line : `${line}: ${fault[language]}`, output].filter(Boolean).join('\n');

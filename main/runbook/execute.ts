@@ -17,7 +17,7 @@ import {
   type Execution,
 } from './step-context.ts';
 import { runChecks, runStep } from './steps.ts';
-import { appError, errorPart, errorWording, errorWords } from '../kit/app-error.ts';
+import { appError, errorPart, errorWording, localiseError } from '../kit/app-error.ts';
 
 export interface RunOutcome {
   /** `interrupted`: the run stays as it is, and can go on later. */
@@ -115,7 +115,7 @@ function withLeftovers(error: AppError | null, leftovers: readonly Wording[]): E
   if (leftovers.length === 0) return error?.toData() ?? null;
   const base = error ?? appError('cancelled', 'runbook.run-cancelled');
   const left = errorPart('runbook.not-cleaned-up', { leftovers: joinedWords(leftovers) });
-  const hint = inBoth((language) => `${errorWords(base, language).hint ?? ''} ${left[language]}`.trim());
+  const hint = inBoth((language) => `${localiseError(base, language).hint ?? ''} ${left[language]}`.trim());
   return { ...base.toData(), hint: hint.en, hintText: wordsText(hint) };
 }
 

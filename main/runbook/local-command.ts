@@ -4,7 +4,7 @@
 import { homedir } from 'node:os';
 import { AppError } from '../../shared/errors.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
-import { needsShell, signalTree, spawnTree } from '../kit/platform/process-tree.ts';
+import { needsShell, signalProcessTree, spawnProcessTree } from '../kit/platform/process-tree.ts';
 import type { Wording } from '../../shared/text.ts';
 
 const MAX_BYTES = 64 * 1024;
@@ -44,8 +44,8 @@ export async function runLocally(
   let timedOut = false;
   let killTimer: NodeJS.Timeout | undefined;
   const end = (): void => {
-    signalTree(child, 'SIGTERM');
-    killTimer ??= setTimeout(() => signalTree(child, 'SIGKILL'), KILL_AFTER_MS);
+    signalProcessTree(child, 'SIGTERM');
+    killTimer ??= setTimeout(() => signalProcessTree(child, 'SIGKILL'), KILL_AFTER_MS);
   };
   const timer = setTimeout(() => {
     timedOut = true;
@@ -56,7 +56,7 @@ export async function runLocally(
     const { promise, resolve, reject } = Promise.withResolvers<{ exit: number | null; signal: string | null }>();
     child.once('error', reject);
     child.once('exit', (exit, byWhat) => {
-      signalTree(child, 'SIGKILL'); // what it left in the background
+      signalProcessTree(child, 'SIGKILL'); // what it left in the background
       const settle = (): void => resolve({ exit, signal: byWhat });
       child.once('close', settle);
       setTimeout(settle, DRAIN_MS).unref(); // a service that left the group may hold the streams open for ever
@@ -127,10 +127,10 @@ class Tail {
 }
 
 /** Node reports some failures to start by throwing, and others by an event. */
-function start(program: string, args: readonly string[], cwd: string): ReturnType<typeof spawnTree> {
+function start(program: string, args: readonly string[], cwd: string): ReturnType<typeof spawnProcessTree> {
   if (needsShell(program)) throw appError('unsupported', 'runbook-files.batch-file', { program });
   try {
-    return spawnTree(program, args, cwd);
+    return spawnProcessTree(program, args, cwd);
   } catch (error) {
     throw cannotStart(program, error);
   }

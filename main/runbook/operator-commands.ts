@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { AppError, type ErrorData } from '../../shared/errors.ts';
 import { isOver, type RunSummary } from '../../shared/model/run.ts';
-import { readPlain } from '../kit/files/plain-file.ts';
+import { readRegularFile } from '../kit/files/plain-file.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
 import { addToJournal, auditRun, runsFolder, type JournalEvent, type WriteJournal } from './records/journal.ts';
 import type { RunList, RunView } from './records/run-list.ts';
@@ -300,7 +300,7 @@ async function writeWhole(file: string, value: unknown): Promise<void> {
 
 async function readJson(file: string): Promise<unknown> {
   try {
-    return JSON.parse((await readPlain(file)).toString('utf8')) as unknown;
+    return JSON.parse((await readRegularFile(file)).toString('utf8')) as unknown;
   } catch {
     return null; // not there yet, or not JSON
   }

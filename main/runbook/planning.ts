@@ -13,7 +13,7 @@ import { hashPlan } from './records/plan-hash.ts';
 import { requireAvailable } from './harm/service-limits.ts';
 import { readCheck } from './steps.ts';
 import { areasOf } from './target-locks.ts';
-import { issueWording } from '../kit/issue-wording.ts';
+import { schemaIssueWording } from '../kit/issue-wording.ts';
 import { appError } from '../kit/app-error.ts';
 
 interface PlannedRun {
@@ -116,7 +116,7 @@ export function parseParameters(runbook: Runbook, parameters: Readonly<Record<st
   throw appError(
     'bad_request',
     isMissing ? 'runbook.needs-value' : 'runbook.value-not-valid',
-    { id: runbook.id, name: name || '…', message: issue && issueWording(issue) },
+    { id: runbook.id, name: name || '…', message: issue && schemaIssueWording(issue) },
     known.has(name) ? { details: { field: name } } : {},
   );
 }

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { AppError } from '../../shared/errors.ts';
 import type { RecoveryOption, RecoveryOptions } from '../../shared/model/run.ts';
 import { text, type Text } from '../../shared/text.ts';
-import { ownIdentity } from '../kit/process/process-identity.ts';
+import { ownProcessIdentity } from '../kit/process/process-identity.ts';
 import type { StartRequest } from './engine-options.ts';
 import { runSteps, undoSteps } from './execute.ts';
 import { requireAvailable } from './harm/service-limits.ts';
@@ -71,7 +71,7 @@ export async function resumeOrUndo(
       requireWay(await findWays(options, view, context), way, choice.hash);
       if (takeOver) await auditRun(options, run, 'run.takeOver', 'started', { who: operator, why: takeOver.reason });
       await auditRun(options, run, `run.${way}`, 'started', { who: operator, why: reason });
-      return { type: 'resumed', operator, reason, process: ownIdentity(), undo, atMs: options.clock.now() };
+      return { type: 'resumed', operator, reason, process: ownProcessIdentity(), undo, atMs: options.clock.now() };
     },
     show(entries) {
       for (const entry of entries) view.apply(entry);

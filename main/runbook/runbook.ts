@@ -32,7 +32,7 @@ import type { Intent } from './harm/intents.ts';
 import type { OtherConnections } from './other-connections.ts';
 import type { ReportedProgress } from './progress.ts';
 import { errorPart, appError } from '../kit/app-error.ts';
-import type { ImportFiles } from '../kit/files/import-files.ts';
+import type { DataImportFileStore } from '../kit/files/import-files.ts';
 import type { PasswordFiles } from '../kit/files/password-files.ts';
 
 /** What only the class lab can do in place of a person: change how servers and applications are set up, and start new ones. */
@@ -74,7 +74,7 @@ export interface RunbookContext {
   /** Of this profile. */
   readonly passwords: PasswordFiles;
   /** Absent in an engine without a data folder. */
-  readonly imports?: ImportFiles;
+  readonly imports?: DataImportFileStore;
   /** A secret of the profile: it belongs in no plan, record or text. */
   readonly cloudflareToken?: () => Promise<string | undefined>;
   readonly clock: Clock;

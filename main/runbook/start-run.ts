@@ -4,8 +4,8 @@
 import type { Plan } from '../../shared/model/run.ts';
 import { DETAIL, differenceSentence, planDifferences } from '../../shared/plan-differences.ts';
 import { type Language, say, type Text, type Wording } from '../../shared/text.ts';
-import { ownIdentity } from '../kit/process/process-identity.ts';
-import { newTimedId } from '../kit/files/timed-id.ts';
+import { ownProcessIdentity } from '../kit/process/process-identity.ts';
+import { newTimestampedId } from '../kit/files/timed-id.ts';
 import type { Approval, RunbookEngineOptions, StartRequest } from './engine-options.ts';
 import { runDry, runSteps } from './execute.ts';
 import { auditRun, JOURNAL_VERSION, type AuditDetails, type JournalEntry } from './records/journal.ts';
@@ -40,7 +40,7 @@ export async function startRun(parts: EngineParts, request: StartRequest): Promi
     if (isProduction && runbook.effect !== 'read') requireTypedName(request.confirmation, profile.name, runbook.id);
     requireReason(request.reason, runbook.effect, isProduction);
   }
-  const runId = newTimedId(options.clock.now(), options.random ?? Math.random);
+  const runId = newTimestampedId(options.clock.now(), options.random ?? Math.random);
   const operator = options.operator();
   const known = planner.remembered(request.planHash);
   // Another console may have made the plan. Then a plan made now tells as well which servers it is about.
@@ -79,7 +79,7 @@ async function confirmPlan(
     operator: options.operator(),
     reason: request.reason,
     confirmation: request.confirmation,
-    process: ownIdentity(),
+    process: ownProcessIdentity(),
     dryRun,
     approvedBy,
     parentRunId: request.parentRunId ?? null,

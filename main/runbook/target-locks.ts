@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import lockfile from 'proper-lockfile';
 import { AppError } from '../../shared/errors.ts';
 import type { LeaseName, OpenedRun, OpenRun } from '../lease/lease.ts';
-import { readPlain } from '../kit/files/plain-file.ts';
-import { mayBeAlive, ownIdentity, type ProcessIdentity } from '../kit/process/process-identity.ts';
+import { readRegularFile } from '../kit/files/plain-file.ts';
+import { mayProcessBeAlive, ownProcessIdentity, type ProcessIdentity } from '../kit/process/process-identity.ts';
 import type { Runbook, RunbookContext } from './runbook.ts';
 import type { RunbookEngineOptions, StartRequest } from './engine-options.ts';
 import { appError } from '../kit/app-error.ts';
@@ -147,7 +147,7 @@ function createMachineLock(dataFolder: string): MachineLock {
         isOurs = false;
         onLost(error);
       });
-      await writeFile(file, JSON.stringify({ runId, process: ownIdentity() } satisfies Holder), { mode: 0o600 });
+      await writeFile(file, JSON.stringify({ runId, process: ownProcessIdentity() } satisfies Holder), { mode: 0o600 });
       return async () => {
         if (isOurs) await rm(file, { force: true }); // otherwise the file may name the new holder
         await release().catch(() => undefined); // already lost: there is nothing to give back
@@ -176,7 +176,7 @@ function createMachineLock(dataFolder: string): MachineLock {
 
 async function lockFile(file: string, name: string, onLost: (error: AppError) => void): Promise<Unlock> {
   const holder = await readHolder(file);
-  const isHolderDead = holder !== null && !mayBeAlive(holder.process);
+  const isHolderDead = holder !== null && !mayProcessBeAlive(holder.process);
   try {
     return await lockfile.lock(file, {
       realpath: false,
@@ -193,7 +193,7 @@ async function lockFile(file: string, name: string, onLost: (error: AppError) =>
 
 async function readHolder(file: string): Promise<Holder | null> {
   try {
-    return JSON.parse((await readPlain(file)).toString('utf8')) as Holder;
+    return JSON.parse((await readRegularFile(file)).toString('utf8')) as Holder;
   } catch {
     return null; // nobody holds the lock, or the holder has not written its name yet
   }

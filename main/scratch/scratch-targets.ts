@@ -13,7 +13,7 @@ import type { Lab } from '../lab/lab.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import type { RedisProgram, RedisRelease } from './redis-programs.ts';
-import { lowerPriority } from '../kit/platform/priority.ts';
+import { lowerProcessPriority } from '../kit/platform/priority.ts';
 
 export interface ScratchKinds {
   readonly redis: boolean;
@@ -112,7 +112,7 @@ export function createScratchTargets({
       ...(onFolder && { onFolder }),
       signal,
     });
-    if (onWanted) for (const { pid } of (await readRecord(lab.folder))?.servers ?? []) await lowerPriority(pid);
+    if (onWanted) for (const { pid } of (await readRecord(lab.folder))?.servers ?? []) await lowerProcessPriority(pid);
     return connect(lab, clock);
   }
 

@@ -7,8 +7,8 @@ import { join } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { z } from 'zod';
 import type { Log } from '../kit/log.ts';
-import { replacePlain } from '../kit/files/plain-file.ts';
-import { mayBeAlive, ownIdentity, ProcessIdentity } from '../kit/process/process-identity.ts';
+import { replaceRegularFile } from '../kit/files/plain-file.ts';
+import { mayProcessBeAlive, ownProcessIdentity, ProcessIdentity } from '../kit/process/process-identity.ts';
 import { appError } from '../kit/app-error.ts';
 import { removePath } from '../kit/platform/files.ts';
 import { machineName } from '../kit/platform/process-table.ts';
@@ -39,12 +39,12 @@ export async function answerAddressRequests(options: {
   const folder = join(placeIn(dataFolder), String(process.pid));
   await removePath(folder); // of an earlier process with the same number
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  await replacePlain(join(folder, 'console.json'), JSON.stringify({ process: ownIdentity(), port }));
+  await replaceRegularFile(join(folder, 'console.json'), JSON.stringify({ process: ownProcessIdentity(), port }));
 
   const answer = async (): Promise<void> => {
     for (const name of (await readdir(folder)).filter((each) => each.endsWith(ASKED))) {
       await rm(join(folder, name));
-      await replacePlain(join(folder, name.slice(0, -ASKED.length) + ANSWER), newAddress());
+      await replaceRegularFile(join(folder, name.slice(0, -ASKED.length) + ANSWER), newAddress());
     }
   };
   let under: Promise<void> = Promise.resolve();
@@ -74,7 +74,7 @@ async function askOne(folder: string): Promise<NewAddress | null> {
     () => null, // it has just begun, or just ended
   );
   if (served === null) return null;
-  if (!mayBeAlive(served.process)) {
+  if (!mayProcessBeAlive(served.process)) {
     await removePath(folder);
     return null;
   }

@@ -6,7 +6,7 @@ import { createServer, type Server } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { AppError } from '../../shared/errors.ts';
 import { appError } from '../kit/app-error.ts';
-import { system } from '../kit/platform/system.ts';
+import { currentOs } from '../kit/platform/system.ts';
 
 export interface Loopback {
   /** Whoever asks before they have a listener has no address of ours yet. */
@@ -40,7 +40,7 @@ export async function listenOnLoopback(port: number): Promise<Loopback> {
 }
 
 function ownName(): string {
-  return system.resolvesLocalhostSubdomains ? `marsad-${randomBytes(8).toString('hex')}.localhost` : '127.0.0.1';
+  return currentOs.resolvesLocalhostSubdomains ? `marsad-${randomBytes(8).toString('hex')}.localhost` : '127.0.0.1';
 }
 
 function listen(address: string, port: number): Promise<Server> {

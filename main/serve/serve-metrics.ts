@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { AppError } from '../../shared/errors.ts';
 import type { RpcClient } from '../../shared/wire/rpc-client.ts';
 import { appError } from '../kit/app-error.ts';
-import { readPlain, replacePlain } from '../kit/files/plain-file.ts';
+import { readRegularFile, replaceRegularFile } from '../kit/files/plain-file.ts';
 
 export interface MetricsServer {
   readonly port: number;
@@ -51,11 +51,11 @@ export async function serveMetrics(
 }
 
 async function tokenIn(path: string): Promise<string> {
-  const known = await readPlain(path).catch(() => undefined); // the first time there is none
+  const known = await readRegularFile(path).catch(() => undefined); // the first time there is none
   const token = known?.toString('utf8').trim() ?? '';
   if (token.length >= 32) return token;
   const made = randomBytes(32).toString('base64url');
-  await replacePlain(path, `${made}\n`);
+  await replaceRegularFile(path, `${made}\n`);
   return made;
 }
 

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { Profile } from '../../shared/model/profile.ts';
 import { isSame } from '../../shared/wire/same.ts';
-import { live, type Live } from '../kit/live.ts';
+import { createLiveState, type Live } from '../kit/live.ts';
 import { parseInput } from '../kit/issue-wording.ts';
 import type { StoreOptions } from './settings-store.ts';
 import { storedFile } from './stored-file.ts';
@@ -40,7 +40,7 @@ export async function createProfileStore({ folder, lifetime, report }: StoreOpti
     report,
   });
   lifetime.add(file.idle);
-  const state = live<StoredProfiles>({ profiles: byId(await file.read()) }, ['profiles']);
+  const state = createLiveState<StoredProfiles>({ profiles: byId(await file.read()) }, ['profiles']);
 
   return {
     state,

@@ -6,7 +6,7 @@ import type { AppError } from '../../shared/errors.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { SettingsState } from '../../shared/contract/app.ts';
 import { DEFAULT_SETTINGS, Settings } from '../../shared/model/settings.ts';
-import { live, type Live } from '../kit/live.ts';
+import { createLiveState, type Live } from '../kit/live.ts';
 import { parseInput } from '../kit/issue-wording.ts';
 import { storedFile } from './stored-file.ts';
 import { errorPart } from '../kit/app-error.ts';
@@ -38,7 +38,7 @@ export async function createSettingsStore({ folder, lifetime, report }: StoreOpt
   const path = join(folder, 'settings.json');
   const file = storedFile({ path, schema: SettingsFile, initial: DEFAULT_SETTINGS, report });
   lifetime.add(file.idle);
-  const state = live<SettingsState>({ settings: await file.read() }, []);
+  const state = createLiveState<SettingsState>({ settings: await file.read() }, []);
   return {
     state,
     get: () => state.get().state.settings,

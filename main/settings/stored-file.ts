@@ -6,16 +6,16 @@ import { mkdir, readdir } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import type { z } from 'zod';
 import { AppError } from '../../shared/errors.ts';
-import { withFileLock, type AssertHeld } from '../kit/files/file-lock.ts';
+import { withFileLock, type AssertLockHeld } from '../kit/files/file-lock.ts';
 import { parseCheckedJson } from '../kit/files/checked-json.ts';
-import { detailsOf, fileError, readUserFile } from '../kit/files/user-file.ts';
+import { parseFaultDetails, invalidUserFileError, readUserFile } from '../kit/files/user-file.ts';
 import { appError } from '../kit/app-error.ts';
 import { describeFault, refuse, type Fault, type Parsed } from '../../shared/input/fault.ts';
 import { MAX_FILE_BYTES, refuseSize } from '../../shared/input/file-limits.ts';
 import { DAMAGED_FILES_TABLES, type DamagedFilesState } from '../../shared/contract/app.ts';
-import { live, type Live } from '../kit/live.ts';
+import { createLiveState, type Live } from '../kit/live.ts';
 import { writeAtomically } from '../kit/platform/files.ts';
-import { isTextNewerThan } from '../kit/files/stored-version.ts';
+import { textHasNewerFormatVersion } from '../kit/files/stored-version.ts';
 
 export interface StoredFile<Value> {
   read(): Promise<Value>;
@@ -54,14 +54,14 @@ export function storedFile<Value>(options: StoredFileOptions<Value>): StoredFile
       if (renamed !== undefined) reportOnce(damagedFile(path, refuse('renamed').fault, renamed));
       return { value: initial };
     }
-    if (text.fault?.kind === 'too-large') throw fileError(path, text.fault);
+    if (text.fault?.kind === 'too-large') throw invalidUserFileError(path, text.fault);
     const parsed = text.fault ? text : parse(text.value);
     if (parsed.fault) reportOnce(damagedFile(path, parsed.fault));
     return parsed;
   }
 
   function parse(text: string): Parsed<Value> {
-    return isTextNewerThan(version, text) ? refuse('newer-version') : parseCheckedJson(text, schema);
+    return textHasNewerFormatVersion(version, text) ? refuse('newer-version') : parseCheckedJson(text, schema);
   }
 
   function reportOnce(trouble: AppError): void {
@@ -69,7 +69,7 @@ export function storedFile<Value>(options: StoredFileOptions<Value>): StoredFile
     reported = trouble.message;
   }
 
-  function inOrder<Result>(work: (assertHeld: AssertHeld) => Promise<Result>): Promise<Result> {
+  function inOrder<Result>(work: (assertHeld: AssertLockHeld) => Promise<Result>): Promise<Result> {
     const result = last.then(() => withLock(path, work));
     last = result.catch(() => undefined);
     return result;
@@ -101,7 +101,7 @@ export function storedFile<Value>(options: StoredFileOptions<Value>): StoredFile
 
 export function damagedFile(path: string, fault: Fault, keptAs = path): AppError {
   const file = basename(path);
-  const details = { file, keptAs, ...detailsOf(fault) };
+  const details = { file, keptAs, ...parseFaultDetails(fault) };
   return appError('damaged', 'settings.cannot-understood', { file, fault: describeFault(fault), keptAs }, { details });
 }
 
@@ -114,7 +114,7 @@ async function newestRenamed(path: string): Promise<string | undefined> {
 /** One console of this machine after the other. Throws `conflict` where another one does not let go. */
 export async function withLock<Result>(
   path: string,
-  work: (assertHeld: AssertHeld) => Promise<Result>,
+  work: (assertHeld: AssertLockHeld) => Promise<Result>,
 ): Promise<Result> {
   await mkdir(dirname(path), { recursive: true, mode: 0o700 }).catch((error: unknown) => {
     throw unusable(path, error);
@@ -148,7 +148,7 @@ export interface DamagedFiles {
 }
 
 export function createDamagedFiles(): DamagedFiles {
-  const state = live<DamagedFilesState>({ files: {} }, DAMAGED_FILES_TABLES);
+  const state = createLiveState<DamagedFilesState>({ files: {} }, DAMAGED_FILES_TABLES);
   return {
     state,
     add(trouble) {

@@ -2,7 +2,7 @@
 
 import type { RunbookOffer } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
-import { shellWord } from '../kit/process/shell-words.ts';
+import { quoteShellArg } from '../kit/process/shell-words.ts';
 import { printableText } from './printable.ts';
 import type { ParameterField, RunbookInfo } from '../../shared/model/run.ts';
 import { appError } from '../kit/app-error.ts';
@@ -64,9 +64,11 @@ export function runCommand(
   { runbookId, parameters = {} }: Pick<RunbookOffer, 'runbookId'> & Partial<RunbookOffer>,
   profileId?: string,
 ): string {
-  const given = Object.entries(parameters).map(([name, value]) => `${shellWord(name)}=${shellWord(value || '…')}`);
-  const where = profileId === undefined ? [] : ['--profile', shellWord(profileId)];
-  return ['marsad run', shellWord(runbookId), ...given, ...where].join(' ');
+  const given = Object.entries(parameters).map(
+    ([name, value]) => `${quoteShellArg(name)}=${quoteShellArg(value || '…')}`,
+  );
+  const where = profileId === undefined ? [] : ['--profile', quoteShellArg(profileId)];
+  return ['marsad run', quoteShellArg(runbookId), ...given, ...where].join(' ');
 }
 
 export type OfferView = ReturnType<typeof offerViews>[number];

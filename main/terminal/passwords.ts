@@ -8,7 +8,7 @@ import type { PasswordName, Secrets } from '../../shared/model/profile.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import { terminalWords } from './words.ts';
 import { describeFault } from '../../shared/input/fault.ts';
-import { detailsOf, readArgumentText } from '../kit/files/user-file.ts';
+import { parseFaultDetails, readArgumentText } from '../kit/files/user-file.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -48,7 +48,9 @@ async function fromFile(file: string): Promise<Secrets> {
   const { value, fault } = parseCheckedJson(text, Secrets);
   if (fault === undefined) return value;
   const values = { fault: describeFault(fault), secretNames: SECRET_NAMES.map((name) => `"${name}"`).join(', ') };
-  throw appError('bad_request', 'terminal.password-file-not-expected-form', values, { details: detailsOf(fault) });
+  throw appError('bad_request', 'terminal.password-file-not-expected-form', values, {
+    details: parseFaultDetails(fault),
+  });
 }
 
 /** The passphrase of the approver's key; a new one is asked for twice. */

@@ -5,7 +5,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { AppError } from '../../shared/errors.ts';
 import { wordsText } from '../../shared/text.ts';
 import { notConnected } from '../../shared/wire/wire.ts';
-import { appError, errorWords } from '../kit/app-error.ts';
+import { appError, localiseError } from '../kit/app-error.ts';
 import { drawIn } from './draw.ts';
 import { printableLines } from './printable.ts';
 import { createPrinter, type Printer } from './printer.ts';
@@ -92,7 +92,7 @@ test('an error is said in the reader’s language, its values in their own order
 });
 
 test('an error of the page’s way to the engine brings its Arabic along', () => {
-  assert.deepEqual(errorWords(notConnected('closed'), 'ar'), {
+  assert.deepEqual(localiseError(notConnected('closed'), 'ar'), {
     message: 'انقطع الاتصال بخدمة مرصد.',
     hint: 'يعيد مرصد الاتصال تلقائيًا. يستمر التنفيذ الجاري.',
   });

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { styleText } from 'node:util';
 import { AppError } from '../../shared/errors.ts';
 import type { ExportedDocument } from '../../shared/model/run.ts';
-import { appError, errorWords } from '../kit/app-error.ts';
+import { appError, localiseError } from '../kit/app-error.ts';
 import { escaped, LINE_BREAK, printableFile, printableLines } from './printable.ts';
 import { spokenLanguage } from './words.ts';
 
@@ -107,7 +107,7 @@ export function createPrinter({ isJson, stdout, stderr }: PrinterOptions): Print
     },
     error(error) {
       clearProgress();
-      const { message, hint } = errorWords(error, spokenLanguage());
+      const { message, hint } = localiseError(error, spokenLanguage());
       stderr.write(`${harmless(style('red', `marsad: ${printableLines(message, '  ')}`, stderr))}\n`);
       if (hint !== undefined) stderr.write(`${harmless(`  ${printableLines(hint, '  ')}`)}\n`);
     },

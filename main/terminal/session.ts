@@ -4,12 +4,12 @@ import type { Command } from 'commander';
 import { isCancelled } from '../../shared/errors.ts';
 import type { RequestOf, StateOf, StreamName } from '../../shared/contract/index.ts';
 import type { App, AppOptions } from '../app.ts';
-import { firstState } from '../kit/within-time.ts';
+import { waitForStreamState } from '../kit/within-time.ts';
 import type { Host } from '../kit/host.ts';
 import { createLog, type Log } from '../kit/log.ts';
-import { mapError } from '../kit/handlers.ts';
+import { toClientSafeError } from '../kit/handlers.ts';
 import { createNodeHost } from '../kit/node-host.ts';
-import { followPrompts } from '../kit/sign-in-prompts.ts';
+import { followSignInPrompts } from '../kit/sign-in-prompts.ts';
 import { systemClock } from '../kit/system-clock.ts';
 import { loseReader } from './terminal.ts';
 import { EXIT, exitCodeOfError, type ExitCode } from './exit-codes.ts';
@@ -63,12 +63,12 @@ export async function runSession(
   const host = createNodeHost(face);
   const log = createLog(host.paths);
   const interruption = listenForInterrupts(face);
-  const stopPrompts = followPrompts((text) => process.stderr.write(printableFile(text)));
+  const stopPrompts = followSignInPrompts((text) => process.stderr.write(printableFile(text)));
   speak(printer.isJson ? 'en' : await languageIn(host.paths.settings));
   try {
     process.exitCode = (await command({ printer, log, host, options, signal: interruption.signal })) ?? EXIT.done;
   } catch (thrown) {
-    const error = mapError(thrown, 'command', log);
+    const error = toClientSafeError(thrown, 'command', log);
     if (!isCancelled(error) || !interruption.signal.aborted) printer.error(error);
     process.exitCode = exitCodeOfError(error);
   } finally {
@@ -140,7 +140,7 @@ export function stateOf<K extends StreamName>(
   isReady: (state: StateOf<K>) => boolean = () => true,
   timeoutMs = 15_000,
 ): Promise<StateOf<K>> {
-  return firstState(app, name, input, { holds: isReady, late: 'late.servers', timeoutMs, signal });
+  return waitForStreamState(app, name, input, { holds: isReady, late: 'late.servers', timeoutMs, signal });
 }
 
 function listenForInterrupts(face: Host['face']): { readonly signal: AbortSignal; stop(): void } {

@@ -2,7 +2,7 @@
 // unseen. Nothing else may ask questions or listen for lost streams.
 
 import { createInterface } from 'node:readline/promises';
-import { appError, errorWords } from '../kit/app-error.ts';
+import { appError, localiseError } from '../kit/app-error.ts';
 import { EXIT } from './exit-codes.ts';
 import { spokenLanguage } from './words.ts';
 import { interruptSelf } from '../kit/platform/process-tree.ts';
@@ -31,7 +31,10 @@ export const isDiskFull = (code: string): boolean => /^(ENOSPC|EDQUOT|EFBIG)$/.t
 /** A script must not take half a result for the whole. */
 function failForLostResult(code: string): void {
   if (process.exitCode) return;
-  const { message } = errorWords(appError('limited', 'terminal.disk-full', { path: 'stdout', code }), spokenLanguage());
+  const { message } = localiseError(
+    appError('limited', 'terminal.disk-full', { path: 'stdout', code }),
+    spokenLanguage(),
+  );
   process.stderr.write(`marsad: ${message}\n`);
   process.exitCode = EXIT.failed;
 }

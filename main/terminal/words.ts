@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import type { RunbookInfo } from '../../shared/model/run.ts';
 import { say, type Catalogue, type KeyOf, type Language, type Text } from '../../shared/text.ts';
-import { errorWords, type ErrorSentence } from '../kit/app-error.ts';
+import { localiseError, type ErrorMessageAndHint } from '../kit/app-error.ts';
 import { printable, printableText } from './printable.ts';
 import { readUserFile } from '../kit/files/user-file.ts';
 
@@ -44,8 +44,8 @@ export function terminalWords<Words extends Catalogue>(
 }
 
 /** What went wrong, and below it what to do next. */
-export function errorLines(error: ErrorSentence): readonly string[] {
-  const { message, hint } = errorWords(error, language);
+export function errorLines(error: ErrorMessageAndHint): readonly string[] {
+  const { message, hint } = localiseError(error, language);
   return [message, ...(hint ? [`  ${hint}`] : [])].map(printableText);
 }
 

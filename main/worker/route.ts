@@ -1,10 +1,10 @@
 // Sends the calls that are meant for a worker there: those that name one with `on`, and those about a run that a worker has told of.
 
 import type { RunbookEngine } from '../runbook/runbook-engine.ts';
-import type { CallContext } from '../kit/handlers.ts';
+import type { RpcCallContext } from '../kit/handlers.ts';
 import type { WorkerDestination, ForwardedInput, Forwarder } from './console/forward.ts';
 
-type Handler = (input: ForwardedInput, context: CallContext) => unknown;
+type Handler = (input: ForwardedInput, context: RpcCallContext) => unknown;
 
 export function routeToWorkers<Handlers extends object>(
   engine: Forwarder & { readonly runbooks: RunbookEngine },

@@ -4,7 +4,7 @@
 import type { RunsState } from '../../shared/model/run.ts';
 import type { Wire } from '../../shared/wire/wire.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
-import { mapError } from '../kit/handlers.ts';
+import { toClientSafeError } from '../kit/handlers.ts';
 import { parseInput } from '../kit/issue-wording.ts';
 import { unlessAborted } from '../kit/within-time.ts';
 import { openApp, type AppSession, type Session } from '../terminal/session.ts';
@@ -36,7 +36,8 @@ export async function serveConsole({ signal, log }: Session, wire: Wire, openEng
     await unlessAborted(signal, isGone);
     await unlessAborted(signal, ownRunsEnded(app));
   } catch (error) {
-    if (app === undefined) wire.send(JSON.stringify({ ready: false, error: mapError(error, 'worker', log).toData() }));
+    if (app === undefined)
+      wire.send(JSON.stringify({ ready: false, error: toClientSafeError(error, 'worker', log).toData() }));
     throw error;
   } finally {
     wire.close();

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { Profile } from '../../shared/model/profile.ts';
 import { appError } from '../kit/app-error.ts';
-import { readPem, readUserFile, valueOf } from '../kit/files/user-file.ts';
+import { readPem, readUserFile, unwrapParsedFile } from '../kit/files/user-file.ts';
 import type { Host } from '../kit/host.ts';
 import { removePath, writeAtomically } from '../kit/platform/files.ts';
 
@@ -51,7 +51,7 @@ function signsInHere({ redis, mongo }: Profile): boolean {
 
 export async function textIfThere(path: string): Promise<string | null> {
   try {
-    return valueOf(await readUserFile(path, 'stored'), path);
+    return unwrapParsedFile(await readUserFile(path, 'stored'), path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === 'ENOENT') return null;
     throw error;

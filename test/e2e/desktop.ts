@@ -11,7 +11,7 @@ import type { ConsoleMessage, ElectronApplication, Page } from 'playwright/test'
 import { makeDesktopFolder } from '../../electron/packaging/desktop-folder.ts';
 import { makeEngineFolder } from '../../electron/packaging/engine-folder.ts';
 import { CONSOLE_START_URL } from '../../electron/origin.ts';
-import { identityOf } from '../../main/kit/process/process-identity.ts';
+import { processIdentityOf } from '../../main/kit/process/process-identity.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { callInPage } from '../fixtures/page/call-in-page.ts';
 import { display } from '../fixtures/page/display.ts';
@@ -135,4 +135,4 @@ export const enginesOf = (app: ElectronApplication): number[] =>
     .filter(Boolean)
     .map(Number);
 
-export const isGone = (pid: number): boolean => identityOf(pid) === undefined; // also where nobody takes note of its end
+export const isGone = (pid: number): boolean => processIdentityOf(pid) === undefined; // also where nobody takes note of its end

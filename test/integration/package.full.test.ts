@@ -17,7 +17,7 @@ import { makeArchive } from '../../electron/packaging/linux.ts';
 import { writeLicenceNotices } from '../../electron/packaging/notices.ts';
 import { ensureRendererBuilt } from '../../main/cli/repository.ts';
 import { createPrinter } from '../../main/terminal/printer.ts';
-import { firstState } from '../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../main/kit/within-time.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import type { Schedule, ScheduleOutcome } from '../../shared/model/schedule.ts';
 import { createRpcClient, type RpcClient } from '../../shared/wire/rpc-client.ts';
@@ -206,7 +206,7 @@ test('the engine of a package serves the desktop: a restore drill, a restore and
   await runRunbook(console, 'backup.restore', { set: 'newest', what: 'mongo' });
   const report = await app.call('runs.report', { runId: drill.run.id, format: 'pdf' });
   assert.equal(Buffer.from(report.content, report.encoding).subarray(0, 5).toString(), '%PDF-');
-  const { sets } = await firstState(
+  const { sets } = await waitForStreamState(
     app,
     'backups.watch',
     { profileId },

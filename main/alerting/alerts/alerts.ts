@@ -14,7 +14,7 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import { problemsInOrder } from '../../../shared/texts/problem-order.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
-import { live, type Live } from '../../kit/live.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
 import type { Host } from '../../kit/host.ts';
 import type { Log } from '../../kit/log.ts';
 import type { RunbookEngine } from '../../runbook/runbook-engine.ts';
@@ -86,7 +86,7 @@ export function createAlerts(options: AlertsOptions): Alerts {
     log,
     alertmanager: () => notifier.state.get().state.settings.monitoring.alertmanager,
   });
-  const state = live<AlertsState>({ open: {}, rules: byId(rules.all()) }, ALERTS_TABLES);
+  const state = createLiveState<AlertsState>({ open: {}, rules: byId(rules.all()) }, ALERTS_TABLES);
   const settings = (): AlertSettings => notifier.state.get().state.settings.alerts;
   const watched = (): number => [...heardMs.values()].filter((atMs) => clock.now() - atMs < HEARD_MS).length;
   const nameOf = (profileId: string): string => names.get(profileId) ?? profileId;

@@ -4,7 +4,7 @@
 import type { ErrorData } from '../../../shared/errors.ts';
 import type { ScheduleOutcome } from '../../../shared/model/schedule.ts';
 import { formatDuration, say, text, type Catalogue, type Language, type Text } from '../../../shared/text.ts';
-import { errorWords } from '../../kit/app-error.ts';
+import { localiseError } from '../../kit/app-error.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -65,7 +65,7 @@ export function scheduleResultMessage(result: ScheduleResult, language: Language
   const { outcome, profileName } = result;
   const runbook = cut(say(result.texts[language] ?? result.texts.en ?? {}, result.runbookTitle, language));
   const verdict = words[`result.${outcome.result}`];
-  const error = outcome.error && errorWords(outcome.error, language);
+  const error = outcome.error && localiseError(outcome.error, language);
   const lines: (readonly [string, string])[] = [
     [words.runbook, `${runbook} (${result.runbookId})`],
     [words.profile, profileName],

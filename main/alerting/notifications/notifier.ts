@@ -14,7 +14,7 @@ import {
 import { CHANNELS, isTrouble, type Channel, type NotifyRule } from '../../../shared/model/schedule.ts';
 import type { Language } from '../../../shared/text.ts';
 import type { Host } from '../../kit/host.ts';
-import { live, type Live } from '../../kit/live.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
 import type { NotificationDeliveryLog } from './deliveries.ts';
 import { sendEmail, type Mail } from './email.ts';
 import {
@@ -87,7 +87,7 @@ export async function createNotifier(options: NotifierOptions): Promise<Notifier
   /** The newest letter of each channel. */
   const underWay = new Map<Channel, Promise<void>>();
   const last = new Map<Channel, { readonly atMs: number; readonly error: AppError | null }>();
-  const state = live<NotificationsState>(
+  const state = createLiveState<NotificationsState>(
     { settings: await store.read(), channels: {}, notices: {}, alerts: {} },
     NOTIFICATIONS_TABLES,
   );

@@ -6,7 +6,7 @@ import { randomUUID } from 'node:crypto';
 import type { Clock } from '../../../shared/clock.ts';
 import type { ContinuousDatabase } from '../../../shared/model/continuous.ts';
 import { machineName } from '../../kit/platform/process-table.ts';
-import { mayBeAlive, ownIdentity } from '../../kit/process/process-identity.ts';
+import { mayProcessBeAlive, ownProcessIdentity } from '../../kit/process/process-identity.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
 import {
   readBackupHeartbeat,
@@ -31,7 +31,7 @@ export interface ContinuousBackupLeaseOptions {
 
 export class ContinuousBackupLease {
   readonly #options: ContinuousBackupLeaseOptions;
-  readonly #holder = { token: randomUUID(), host: machineName(), ...ownIdentity() };
+  readonly #holder = { token: randomUUID(), host: machineName(), ...ownProcessIdentity() };
   #written: BackupHeartbeat | null = null;
   #seen = { beat: '', times: 0 };
   #confirmedMs = Number.NEGATIVE_INFINITY;
@@ -86,7 +86,7 @@ export class ContinuousBackupLease {
   #isFree(found: BackupHeartbeat | null): boolean {
     const holder = found?.holder;
     if (!holder || holder.token === this.#holder.token) return true;
-    if (holder.host === machineName() && !mayBeAlive(holder) && this.#seen.times >= 1) return true;
+    if (holder.host === machineName() && !mayProcessBeAlive(holder) && this.#seen.times >= 1) return true;
     const beat = `${holder.token} ${found.beat}`;
     this.#seen = { beat, times: beat === this.#seen.beat ? this.#seen.times + 1 : 0 };
     return this.#seen.times >= SILENT_BEATS;

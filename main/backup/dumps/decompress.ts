@@ -2,7 +2,7 @@
 
 import type { Transform } from 'node:stream';
 import { constants, createGunzip, createZstdDecompress, type Zlib } from 'node:zlib';
-import { streamPlain } from '../../kit/files/plain-file.ts';
+import { streamRegularFile } from '../../kit/files/plain-file.ts';
 import { damaged } from '../set/errors.ts';
 
 export const COMPRESSED_SUFFIX_PATTERN = /\.(?:gz|zstd?)$/i;
@@ -29,7 +29,7 @@ function decoderFor(head: Buffer): (() => Decoder) | undefined {
 }
 
 export async function isCompressed(path: string): Promise<boolean> {
-  for await (const head of streamPlain(path, { mayBeLink: true })) return decoderFor(head) !== undefined;
+  for await (const head of streamRegularFile(path, { mayBeLink: true })) return decoderFor(head) !== undefined;
   return false;
 }
 
@@ -38,7 +38,7 @@ export async function* readDecompressed(
   path: string,
   { mayBeCompressed = true, onRead, signal }: DumpReadOptions = {},
 ): AsyncGenerator<Buffer> {
-  const stored = streamPlain(path, { mayBeLink: true, ...(signal && { signal }) });
+  const stored = streamRegularFile(path, { mayBeLink: true, ...(signal && { signal }) });
   const read = async (): Promise<Buffer | undefined> => {
     const { value } = await stored.next();
     if (value) await onRead?.(value.length);

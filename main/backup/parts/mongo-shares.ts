@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { compareMoments } from '../../../shared/backups/moment.ts';
-import { atOnce } from '../../kit/at-once.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import { isUnauthorized } from '../../mongo/errors.ts';
 import { batchSizeOf } from '../mongo/bson/raw-batches.ts';
 import {
@@ -49,7 +49,7 @@ export function distributeMongoDump(
 ): DelegateCollectionDump {
   return async (all, start, signal) => {
     const candidates = all.filter((found) => found.type !== 'view' && canSplitCollection(found));
-    const stats = await atOnce(
+    const stats = await mapConcurrently(
       candidates,
       STATS_AT_ONCE,
       (found) => readStatsForDump(found, { source, signal }),
@@ -118,7 +118,7 @@ export async function dumpMongoPart(
         throw error;
     }
   }
-  await atOnce(ranges, RANGES_AT_ONCE, copyRange, signal);
+  await mapConcurrently(ranges, RANGES_AT_ONCE, copyRange, signal);
   const isOfStart = segments.every((each) => each.readConcern === 'snapshot' && each.clusterTime === start);
   return { segments, upTo: isOfStart ? start : await snapshots.advance(signal) };
 }

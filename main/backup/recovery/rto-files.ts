@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { withTiming, type RestoreTiming } from '../../../shared/backups/rto/restore-time.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { appError } from '../../kit/app-error.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import type { BackupSetCatalogue } from '../catalogue.ts';
 
 export const RTO_FILE_PREFIX = 'rto-';
@@ -80,5 +80,5 @@ export async function addRestoreTiming(
 
 /** Null if the work fails or is late. Timings never fail a restore or its plan, and hold neither up for long. */
 export function nullOnErrorOrTimeout<Result>(work: Promise<Result>, clock: Clock): Promise<Result | null> {
-  return withinTime(work, { clock, timeoutMs: WAIT_MS }).catch(() => null);
+  return withTimeout(work, { clock, timeoutMs: WAIT_MS }).catch(() => null);
 }

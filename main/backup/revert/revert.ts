@@ -3,7 +3,7 @@
 
 import { setImmediate } from 'node:timers/promises';
 import { crc32 } from 'node:zlib';
-import { collectNow } from '../../kit/garbage.ts';
+import { collectGarbageNow } from '../../kit/garbage.ts';
 import { NO_COUNTS, type RevertCounts, type RevertOutcome } from '../../../shared/model/revert.ts';
 import {
   revertConflictKind,
@@ -149,7 +149,7 @@ export async function* revertSubjectBatches<Value>(
       next?.catch(() => undefined); // the next round throws it
       // The buffers of a batch outlive the nursery, and V8 hardly counts their bytes.
       if ((sinceCollected += batch.length) >= COLLECT_EVERY_SUBJECTS) {
-        collectNow();
+        collectGarbageNow();
         sinceCollected = 0;
       }
       yield { subjects: batch.filter(({ changes }) => changes.length > 0), done, lastId: batch.at(-1)!.id };

@@ -6,8 +6,8 @@ import { dirname, join, relative, sep } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
 import { toBackupStoreError } from './errors.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { syncFolder } from '../../kit/platform/files.ts';
-import { foldFileName, isFileManagerFile } from '../../kit/platform/file-names.ts';
+import { fsyncFolder } from '../../kit/platform/files.ts';
+import { caseFoldFileName, isFileManagerFile } from '../../kit/platform/file-names.ts';
 import type { Wording } from '../../../shared/text.ts';
 
 /**
@@ -31,7 +31,7 @@ export function normalisePathSpelling(
   const found = new Set(listed);
   const missing = Map.groupBy(
     [...known].filter((path) => !found.has(path)),
-    foldFileName,
+    caseFoldFileName,
   );
   const inodeOf = (path: string) =>
     stat(join(folder, path), { bigint: true }).then(
@@ -40,7 +40,7 @@ export function normalisePathSpelling(
     );
   return Promise.all(
     listed.map(async (path) => {
-      const [other] = missing.get(foldFileName(path)) ?? [];
+      const [other] = missing.get(caseFoldFileName(path)) ?? [];
       return other !== undefined && (await inodeOf(other)) === (await inodeOf(path)) ? other : path;
     }),
   );
@@ -91,7 +91,7 @@ export async function fsyncFolders(folder: string, files: readonly Pick<LocalFil
   const folders = new Set([folder]);
   for (const { path } of files)
     for (let parent = dirname(join(folder, path)); !folders.has(parent); parent = dirname(parent)) folders.add(parent);
-  for (const each of folders) await syncFolder(each);
+  for (const each of folders) await fsyncFolder(each);
 }
 
 /** Names the first file that is not there at full length; null if all are. `sizeOf` gives bytes, or -1 for a missing file. */

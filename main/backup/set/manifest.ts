@@ -6,7 +6,7 @@ import packageInfo from '../../../package.json' with { type: 'json' };
 import { createHash } from 'node:crypto';
 import { join } from 'node:path';
 import { isMoment } from '../../../shared/backups/moment.ts';
-import { readPlain } from '../../kit/files/plain-file.ts';
+import { readRegularFile } from '../../kit/files/plain-file.ts';
 import { WriteActivitySchema } from '../activity/activity-schema.ts';
 import { RedisSliceHeaderSchema } from '../redis/stream/slice-schema.ts';
 import { BACKUP_CHUNK_BYTES, COMPRESSIONS } from './compression.ts';
@@ -337,7 +337,7 @@ export async function readManifestJson(setFolder: string): Promise<Record<string
 /** The manifest as it lies in the folder. Throws `not_found`, `damaged`, `limited`. */
 export async function readManifestText(setFolder: string): Promise<string> {
   try {
-    const bytes = await readPlain(join(setFolder, MANIFEST_FILE), { mostBytes: MAX_MANIFEST_BYTES });
+    const bytes = await readRegularFile(join(setFolder, MANIFEST_FILE), { mostBytes: MAX_MANIFEST_BYTES });
     return bytes.toString('utf8');
   } catch (error) {
     throw toBackupStoreError(error, MANIFEST_FILE);

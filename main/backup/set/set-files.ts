@@ -5,10 +5,10 @@ import { createHash } from 'node:crypto';
 import { mkdir, open, rm, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
-import { atOnce } from '../../kit/at-once.ts';
-import { openPlain } from '../../kit/files/plain-file.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
+import { openRegularFile } from '../../kit/files/plain-file.ts';
 import { appError } from '../../kit/app-error.ts';
-import { canCreateName } from '../../kit/platform/file-names.ts';
+import { isValidFileName } from '../../kit/platform/file-names.ts';
 import { removePath } from '../../kit/platform/files.ts';
 import { toBackupStoreError } from './errors.ts';
 import { listRegularFilesOrThrow, sizeOnDisk, normalisePathSpelling, type LocalFile } from './files.ts';
@@ -27,7 +27,7 @@ const SMALL_FILE_BYTES = 256 * 1024;
 
 type Sized = Pick<ManifestFileEntry, 'sizeBytes' | 'chunks'>;
 
-/** Works on the small files first, many at a time, and then on `largeAtOnce` of the others at a time. Fails as `atOnce` does. */
+/** Works on the small files first, many at a time, and then on `largeAtOnce` of the others at a time. Fails as `mapConcurrently` does. */
 export async function forEachFile<File extends Sized>(
   files: readonly File[],
   largeAtOnce: number,
@@ -35,8 +35,8 @@ export async function forEachFile<File extends Sized>(
   signal?: AbortSignal,
 ): Promise<void> {
   const { small = [], large = [] } = Object.groupBy(files, (file) => (isSmallFile(file) ? 'small' : 'large'));
-  await atOnce(small, SMALL_FILE_CONCURRENCY, work, signal);
-  await atOnce(large, largeAtOnce, work, signal);
+  await mapConcurrently(small, SMALL_FILE_CONCURRENCY, work, signal);
+  await mapConcurrently(large, largeAtOnce, work, signal);
 }
 
 export function isSmallFile({ sizeBytes, chunks }: Sized): boolean {
@@ -121,7 +121,7 @@ const failIn =
   };
 
 async function* readPieces(folder: string, path: string, from: number, lengths: readonly number[]) {
-  const handle = await openPlain(join(folder, path)).catch(failIn(path));
+  const handle = await openRegularFile(join(folder, path)).catch(failIn(path));
   try {
     let at = from;
     for (const length of lengths) {
@@ -136,7 +136,7 @@ async function* readPieces(folder: string, path: string, from: number, lengths: 
 }
 
 async function createFile(folder: string, path: string): Promise<FileSink> {
-  if (!path.split('/').every(canCreateName)) throw appError('unsupported', 'backup.name-not-on-windows', { path });
+  if (!path.split('/').every(isValidFileName)) throw appError('unsupported', 'backup.name-not-on-windows', { path });
   const target = join(folder, path);
   await mkdir(dirname(target), { recursive: true, mode: 0o700 });
   const handle = await open(target, 'wx', 0o600);

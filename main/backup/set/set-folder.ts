@@ -5,8 +5,8 @@ import { createHash } from 'node:crypto';
 import { lstat, mkdir, readdir, rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Wording } from '../../../shared/text.ts';
-import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
-import { mayBeAlive, ownIdentity } from '../../kit/process/process-identity.ts';
+import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
+import { mayProcessBeAlive, ownProcessIdentity } from '../../kit/process/process-identity.ts';
 import { toBackupStoreError } from './errors.ts';
 import {
   firstIncompleteFile,
@@ -19,7 +19,7 @@ import {
 } from './files.ts';
 import { MANIFEST_FILE } from './manifest.ts';
 import { appError } from '../../kit/app-error.ts';
-import { removePath, renamePath, syncFolder } from '../../kit/platform/files.ts';
+import { removePath, renamePath, fsyncFolder } from '../../kit/platform/files.ts';
 import { machineName } from '../../kit/platform/process-table.ts';
 
 const PARTIAL = '.partial';
@@ -62,7 +62,7 @@ export function partialBackupPath(storeFolder: string, setId: string): string {
 
 /** True if this process was the last to write there and has not finished. */
 export async function isWrittenByThisProcess(partial: string): Promise<boolean> {
-  const { pid, started } = ownIdentity();
+  const { pid, started } = ownProcessIdentity();
   const owner = await ownerOf(partial);
   return owner?.pid === pid && owner.started === started && owner.host === machineName();
 }
@@ -74,8 +74,8 @@ export async function openPartialBackup(storeFolder: string, setId: string, nowM
     await mkdir(folder, { recursive: true, mode: 0o700 });
     if (!(await lstat(folder)).isDirectory()) throw notRegularFileError(folder);
     await listRegularFilesOrThrow(folder); // where others may write to the store, a link would lead what is written elsewhere
-    const owner = { ...ownIdentity(), host: machineName(), startedMs: nowMs };
-    await replacePlain(join(folder, PARTIAL_BACKUP_OWNER_FILE), JSON.stringify(owner));
+    const owner = { ...ownProcessIdentity(), host: machineName(), startedMs: nowMs };
+    await replaceRegularFile(join(folder, PARTIAL_BACKUP_OWNER_FILE), JSON.stringify(owner));
     return folder;
   } catch (error) {
     throw toBackupStoreError(error, `${setId}${PARTIAL}`);
@@ -101,7 +101,7 @@ export async function commitPartialBackup(
     await rm(join(partial, BACKUP_RESUME_JOURNAL_FILE), { force: true });
     await fsyncFolders(partial, manifest.files);
     await renamePath(partial, folder);
-    await syncFolder(storeFolder);
+    await fsyncFolder(storeFolder);
     return folder;
   } catch (error) {
     throw toBackupStoreError(error, manifest.id);
@@ -150,12 +150,12 @@ async function livingWriter(folder: string): Promise<PartialBackupFolder['writer
   if (owner === null) return null;
   const { pid, started = '', host } = owner;
   // Nobody here can tell whether a process of another machine is alive.
-  return host !== machineName() || mayBeAlive({ pid, started }) ? { pid, host } : null;
+  return host !== machineName() || mayProcessBeAlive({ pid, started }) ? { pid, host } : null;
 }
 
 async function ownerOf(folder: string): Promise<{ pid: number; started?: string; host: string } | null> {
   try {
-    const content = await readPlain(join(folder, PARTIAL_BACKUP_OWNER_FILE), { mostBytes: LARGEST_OWNER_BYTES });
+    const content = await readRegularFile(join(folder, PARTIAL_BACKUP_OWNER_FILE), { mostBytes: LARGEST_OWNER_BYTES });
     return JSON.parse(content.toString('utf8'));
   } catch {
     return null;

@@ -4,8 +4,8 @@
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { errorAdvice, errorPart } from '../../kit/app-error.ts';
-import { atOnce } from '../../kit/at-once.ts';
+import { errorWordingWithHint, errorPart } from '../../kit/app-error.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import type { ObjectStore } from '../stores/object-store.ts';
 import { isS3ObjectArchived } from '../stores/bucket/s3-errors.ts';
 import type { BackupSetStore, BackupStoreTransfer, StoredBackup, BackupStoreListing } from '../stores/set-store.ts';
@@ -122,7 +122,7 @@ export function createStoredBackups(options: StoredBackupsOptions): StoredBackup
       if (header) return { header, verification: await verificationOf(name) };
       return (await isFinished?.(name)) ? troubled(errorPart('damage.file-missing', { file: MANIFEST_FILE })) : null;
     } catch (error) {
-      if (error instanceof AppError && isS3ObjectArchived(error)) return troubled(errorAdvice(error));
+      if (error instanceof AppError && isS3ObjectArchived(error)) return troubled(errorWordingWithHint(error));
       if (isBucketFailure(error)) throw error;
       return troubled(readFailureReason(error));
     }
@@ -133,7 +133,7 @@ export function createStoredBackups(options: StoredBackupsOptions): StoredBackup
     const names = (await objects.folders()).filter(isBackupId);
     const present = new Set(names);
     for (const setId of [...headers.keys(), ...documents.keys()]) if (!present.has(setId)) forget(setId);
-    const found = await atOnce(names, STORE_REQUEST_CONCURRENCY, list);
+    const found = await mapConcurrently(names, STORE_REQUEST_CONCURRENCY, list);
     const reading = {
       sets: found.flatMap((each) => (each !== null && 'header' in each ? [each] : [])),
       troubles: found.flatMap((each) => (each !== null && 'trouble' in each ? [each.trouble] : [])),

@@ -4,9 +4,9 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { DATABASE_KINDS } from '../../../shared/backups/marks.ts';
-import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
+import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
 import { toBackupStoreError } from './errors.ts';
-import { isTextNewerThan, newerVersionError } from '../../kit/files/stored-version.ts';
+import { textHasNewerFormatVersion, newerVersionError } from '../../kit/files/stored-version.ts';
 
 export const BACKUP_VERIFICATION_FILE = 'verification.json';
 /** Limits the file however many files have faults. */
@@ -77,20 +77,22 @@ export async function readBackupVerification(setFolder: string): Promise<BackupV
 }
 
 async function contentIn(setFolder: string): Promise<string> {
-  const content = readPlain(join(setFolder, BACKUP_VERIFICATION_FILE), { mostBytes: MAX_VERIFICATION_FILE_BYTES });
+  const content = readRegularFile(join(setFolder, BACKUP_VERIFICATION_FILE), {
+    mostBytes: MAX_VERIFICATION_FILE_BYTES,
+  });
   return (await content.catch(() => '')).toString();
 }
 
 /** What a change starts from. Throws `damaged` for the file of a newer version, which must not be overwritten. */
 export function parseVerificationForUpdate(content: string, place: string): BackupVerification {
-  if (isTextNewerThan(VERSION, content)) throw newerVersionError(place);
+  if (textHasNewerFormatVersion(VERSION, content)) throw newerVersionError(place);
   return parseBackupVerification(content);
 }
 
 /** Empty if it cannot be read. */
 export function parseBackupVerification(content: string): BackupVerification {
   try {
-    return isTextNewerThan(VERSION, content)
+    return textHasNewerFormatVersion(VERSION, content)
       ? EMPTY_BACKUP_VERIFICATION
       : BackupVerification.parse(JSON.parse(content));
   } catch {
@@ -109,7 +111,7 @@ export async function writeBackupVerification(setFolder: string, change: Partial
     ...change,
   };
   try {
-    await replacePlain(join(setFolder, BACKUP_VERIFICATION_FILE), serialiseBackupVerification(next));
+    await replaceRegularFile(join(setFolder, BACKUP_VERIFICATION_FILE), serialiseBackupVerification(next));
   } catch (error) {
     throw toBackupStoreError(error, BACKUP_VERIFICATION_FILE);
   }

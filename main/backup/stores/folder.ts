@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { mkdir, readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { appError } from '../../kit/app-error.ts';
-import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
+import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
 import { toBackupStoreError } from '../set/errors.ts';
 import { isFileNotFoundError, fsyncFolders } from '../set/files.ts';
 import { backupFilesInFolder, fileSizesInFolder } from '../set/set-files.ts';
@@ -24,11 +24,11 @@ export function createFolderObjectStore(options: FolderStoreOptions): ObjectStor
   return {
     location: folder,
     isRemote: false,
-    get: async (name, mostBytes) => readPlain(pathOf(name), { mostBytes }).catch(unlessMissing(pathOf(name))),
+    get: async (name, mostBytes) => readRegularFile(pathOf(name), { mostBytes }).catch(unlessMissing(pathOf(name))),
     put: (name, content) =>
       withStoreFolder(options, name, async () => {
         await mkdir(dirname(pathOf(name)), { recursive: true, mode: 0o700 });
-        await replacePlain(pathOf(name), content);
+        await replaceRegularFile(pathOf(name), content);
         await fsyncFolders(join(folder, '.'), [{ path: name }]);
       }),
     async stat(name) {

@@ -23,7 +23,7 @@ import { backupFilesInFolder, fileSizesInFolder, type BackupFiles } from '../set
 import { copyBackupFiles, prepareBackupCopy } from './copy-files.ts';
 import type { BackupCopyOptions, BackupSetStore } from './set-store.ts';
 import { appError } from '../../kit/app-error.ts';
-import { removePath, renamePath, syncFolder } from '../../kit/platform/files.ts';
+import { removePath, renamePath, fsyncFolder } from '../../kit/platform/files.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { createFolderObjectStore, withStoreFolder, type FolderStoreOptions } from './folder.ts';
 import { createStoredBackups } from '../set/stored-sets.ts';
@@ -119,7 +119,7 @@ export function createLocalBackupStore(options: LocalBackupStoreOptions): Backup
         const setFolder = await requireFolder(setId);
         await removePath(partial); // of a copy that was begun again
         await renamePath(setFolder, partial);
-        await syncFolder(folder);
+        await fsyncFolder(folder);
         await removePath(partial);
       }),
   };

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { S3Store, StoreKeys } from '../../../shared/model/profile.ts';
-import { atOnce } from '../../kit/at-once.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import { toBackupStoreError } from '../set/errors.ts';
 import { sizeOnDisk, sumFileSizes } from '../set/files.ts';
 import { MANIFEST_FILE } from '../set/manifest.ts';
@@ -94,7 +94,7 @@ export function createS3Store({ target, keys, clock, ...options }: S3StoreOption
       ...begun.filter((setId) => isBackupId(setId) && !complete.has(setId) && !ownIds.has(setId)),
       ...abandoned.filter((name) => !complete.has(backupIdFromFolderName(name))),
     ]);
-    const described = await atOnce([...unfinished].sort(), STORE_REQUEST_CONCURRENCY, (name) =>
+    const described = await mapConcurrently([...unfinished].sort(), STORE_REQUEST_CONCURRENCY, (name) =>
       describe(name, namesHere.includes(name)),
     );
     return { freeBytes: null, unfinished: described.filter((each) => each !== null) };

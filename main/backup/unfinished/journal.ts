@@ -5,7 +5,7 @@ import type { FileHandle } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { ERROR_CODES } from '../../../shared/errors.ts';
-import { openPlain, readPlain, replacePlain } from '../../kit/files/plain-file.ts';
+import { openRegularFile, readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
 import { WrappedKey } from '../keys/wrapped-key.ts';
 import { damaged } from '../set/errors.ts';
 import { folderSizeAndAge } from '../set/files.ts';
@@ -121,7 +121,7 @@ export interface BackupJournal {
 
 /** Null if there is no journal of ours. Lines after the first incomplete one are ignored. */
 export async function readBackupJournal(folder: string): Promise<BackupJournal | null> {
-  const bytes = readPlain(join(folder, BACKUP_RESUME_JOURNAL_FILE), { mostBytes: MAX_MANIFEST_BYTES });
+  const bytes = readRegularFile(join(folder, BACKUP_RESUME_JOURNAL_FILE), { mostBytes: MAX_MANIFEST_BYTES });
   const [first, ...rest] = (await bytes.catch(() => '')).toString().split('\n');
   const begin = parseLine(BackupJournalHeader, first ?? '');
   if (begin === null) return null;
@@ -193,8 +193,8 @@ export async function createBackupJournalWriter(
   const lineText = lineWriter(begin, seal);
   const texts = kept.map(({ line: { content: _sealed, ...shown }, content }, index) => lineText(index, shown, content));
   const path = join(folder, BACKUP_RESUME_JOURNAL_FILE);
-  await replacePlain(path, [JSON.stringify(begin), ...texts, ''].join('\n'));
-  const handle = await openPlain(path, { to: 'append' });
+  await replaceRegularFile(path, [JSON.stringify(begin), ...texts, ''].join('\n'));
+  const handle = await openRegularFile(path, { to: 'append' });
   return createWriter(handle, kept.length, lineText);
 }
 

@@ -16,12 +16,12 @@ import type {
   MessageToWorkerThread,
 } from './tasks.ts';
 import { appError } from '../../kit/app-error.ts';
-import { system } from '../../kit/platform/system.ts';
+import { currentOs } from '../../kit/platform/system.ts';
 
 const port = parentPort!;
 
 // On Linux a priority belongs to the thread. Elsewhere it would slow down the whole console.
-if ((workerData as { isGentle: boolean }).isGentle && system.isLinux) setPriority(constants.priority.PRIORITY_LOW);
+if ((workerData as { isGentle: boolean }).isGentle && currentOs.isLinux) setPriority(constants.priority.PRIORITY_LOW);
 
 port.on('message', (message: MessageToWorkerThread) => {
   if (message === 'end') return port.close();

@@ -5,7 +5,7 @@ import { cpSync, existsSync, mkdirSync, readdirSync, realpathSync, renameSync, r
 import { basename, dirname, join } from 'node:path';
 import { build } from 'rolldown';
 import packageInfo from '../../../package.json' with { type: 'json' };
-import { keepOthersOut } from '../../kit/process/exit-guard.ts';
+import { restrictUmask } from '../../kit/process/exit-guard.ts';
 import { groupModulesByLoadStage } from './bundle-groups.ts';
 import { markBuildInUsePlugin, preserveImportMetaPlugin } from './bundle-plugins.ts';
 import { buildFolderOf, HOLDERS, PROGRAMS } from './find-engine.mjs';
@@ -92,7 +92,7 @@ function removeOldBuilds(current: string): void {
 
 const [clone = '.', copy] = process.argv.slice(2);
 try {
-  keepOthersOut();
+  restrictUmask();
   const root = realpathSync(clone);
   const folder = buildFolderOf(root);
   if (!existsSync(folder)) await bundle(root, folder);

@@ -6,7 +6,7 @@ import { SignatureV4 } from '@smithy/signature-v4';
 import type { Clock } from '../../../shared/clock.ts';
 import type { ByElastiCache } from '../../../shared/model/access/sign-in.ts';
 import { appError } from '../../kit/app-error.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { CREDENTIAL_FETCH_TIMEOUT_MS, type ExpiringCredential, type IssuedLogin } from './credentials.ts';
 
 export type AwsKeys = Awaited<ReturnType<ReturnType<typeof fromNodeProviderChain>>> & ExpiringCredential;
@@ -34,7 +34,7 @@ export function awsCredentialsProvider(
           )
         : appError('denied', 'sign-in.no-aws-credentials');
     });
-    const keys = await withinTime(found, { clock, timeoutMs: CREDENTIAL_FETCH_TIMEOUT_MS, signal, late });
+    const keys = await withTimeout(found, { clock, timeoutMs: CREDENTIAL_FETCH_TIMEOUT_MS, signal, late });
     return { ...keys, expiresAtMs: keys.expiration?.getTime() ?? null };
   };
 }

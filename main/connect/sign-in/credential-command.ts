@@ -6,8 +6,8 @@ import { homedir } from 'node:os';
 import type { Clock } from '../../../shared/clock.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
-import { signalTree } from '../../kit/platform/process-tree.ts';
-import { system } from '../../kit/platform/system.ts';
+import { signalProcessTree } from '../../kit/platform/process-tree.ts';
+import { currentOs } from '../../kit/platform/system.ts';
 import { CREDENTIAL_FETCH_TIMEOUT_MS, type IssuedLogin } from './credentials.ts';
 import { parseCredentialOutput } from './printed-login.ts';
 
@@ -34,12 +34,12 @@ async function outputOf(program: string, args: readonly string[], clock: Clock, 
   const child = spawn(program, args, {
     cwd: homedir(),
     stdio: ['ignore', 'pipe', 'ignore'],
-    detached: system.isPosix,
+    detached: currentOs.isPosix,
     windowsHide: true,
   });
   const { promise, resolve, reject } = Promise.withResolvers<string>();
   const stop = (error: AppError): void => {
-    signalTree(child, 'SIGKILL');
+    signalProcessTree(child, 'SIGKILL');
     child.stdout.destroy();
     reject(error);
   };

@@ -2,7 +2,7 @@
 
 import { dirname } from 'node:path';
 import type { AppsTarget } from '../../../shared/model/app-tier.ts';
-import { nginxInclude, nginxWord } from '../../kit/writers/config-text.ts';
+import { nginxInclude, quoteNginxArg } from '../../kit/writers/config-text.ts';
 
 /** A server without an upstream address gets the host and port of its health address. */
 export function nginxConfig(profileId: string, { instances, balancer, nginx }: AppsTarget): string {
@@ -14,7 +14,7 @@ export function nginxConfig(profileId: string, { instances, balancer, nginx }: A
     '    least_conn;',
     ...instances.map(
       ({ upstream, health }) =>
-        `    server ${nginxWord(upstream ?? addressOf(new URL(health)))} max_fails=3 fail_timeout=30s;`,
+        `    server ${quoteNginxArg(upstream ?? addressOf(new URL(health)))} max_fails=3 fail_timeout=30s;`,
     ),
     '    keepalive 32;',
     '}',

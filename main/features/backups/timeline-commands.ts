@@ -8,7 +8,7 @@ import { canRevert, markWords, restoreBefore, revertOf, timeBefore } from '../..
 import { changeWords, laneParts, deploymentWords } from '../../../shared/timeline/parts.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
-import { shellWord } from '../../kit/process/shell-words.ts';
+import { quoteShellArg } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { drawIn, type Draw } from '../../terminal/draw.ts';
 import { fields } from '../../terminal/json-shape.ts';
@@ -130,8 +130,8 @@ export function formatRunbookCommandLine(
   parameters: Readonly<Record<string, string>>,
   profileId: string,
 ): string {
-  const words = Object.entries(parameters).map(([name, value]) => `${name}=${shellWord(printable(value))}`);
-  return ['run', runbookId, ...words, '--profile', shellWord(profileId)].join(' ');
+  const words = Object.entries(parameters).map(([name, value]) => `${name}=${quoteShellArg(printable(value))}`);
+  return ['run', runbookId, ...words, '--profile', quoteShellArg(profileId)].join(' ');
 }
 
 /** Prints each stage of a preview as it begins, and returns true at the last one. */

@@ -13,7 +13,7 @@ import {
 import { databaseNotes } from '../../../shared/views/redis/databases.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
-import { shellWord } from '../../kit/process/shell-words.ts';
+import { quoteShellArg } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { chosenDatabase, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
 import { fields } from '../../terminal/json-shape.ts';
@@ -93,7 +93,7 @@ export function registerCacheAdvice(program: Command): void {
 
 /** To be copied into a shell, which must run nothing that stands in the name of a key. */
 export function advisedRunbookCommandLine({ id, parameters }: AdvisedRunbook): string {
-  const words = Object.entries(parameters).map(([name, value]) => `${name}=${shellWord(value)}`);
+  const words = Object.entries(parameters).map(([name, value]) => `${name}=${quoteShellArg(value)}`);
   return ['run', id, ...words].join(' ');
 }
 

@@ -5,8 +5,8 @@ import { AppError } from '../../../shared/errors.ts';
 import { tallyOf, type CacheStatus, type CdnAudit } from '../../../shared/model/ready/cdn.ts';
 import { wordingsOf } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
-import { openPlain } from '../../kit/files/plain-file.ts';
-import { isOwnRequest } from '../../kit/user-agents.ts';
+import { openRegularFile } from '../../kit/files/plain-file.ts';
+import { hasMarsadUserAgent } from '../../kit/user-agents.ts';
 import { parseCdnCacheStatus } from './cache-status.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -26,7 +26,7 @@ export async function readAccessLog(file: string): Promise<NonNullable<CdnAudit[
     const reason = error instanceof AppError ? errorWording(error) : ((error as NodeJS.ErrnoException).code ?? '?');
     return { file, ...tallyOf([]), fromMs: null, toMs: null, why: words('log.unread', { file, reason }) };
   }
-  const lines = all.filter((line) => !isOwnRequest(line));
+  const lines = all.filter((line) => !hasMarsadUserAgent(line));
   const tally = tallyOf(lines.map(statusOfLine));
   const hasAgents = lines.length < all.length || lines.some((line) => AGENT.test(line));
   if (tally.hitRate !== null && !hasAgents)
@@ -36,7 +36,7 @@ export async function readAccessLog(file: string): Promise<NonNullable<CdnAudit[
 }
 
 async function newestLines(file: string): Promise<readonly string[]> {
-  const handle = await openPlain(file, { mayBeLink: true });
+  const handle = await openRegularFile(file, { mayBeLink: true });
   try {
     const { size } = await handle.stat();
     const from = Math.max(0, size - NEWEST_BYTES);

@@ -5,7 +5,7 @@ import type { SiteTarget } from '../../../shared/model/ready/site.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
 import { isTimeout, httpFailureReason, sendHttp, type HttpResponse } from '../../connect/http.ts';
 import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
-import { atOnce } from '../../kit/at-once.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import { USER_AGENTS } from '../../kit/user-agents.ts';
 import { evaluateCacheHeaders } from './judge.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -24,7 +24,7 @@ const MAX_BODY_BYTES = 2_000_000;
 const HEADERS = { 'user-agent': USER_AGENTS.cdnAudit, 'accept-encoding': 'gzip, deflate, br' };
 
 export function auditCdnUrls(site: SiteTarget, signal: AbortSignal): Promise<AuditedAddress[]> {
-  return atOnce(site.addresses, AT_ONCE, (address, stopped) => auditOne(site, address, stopped), signal);
+  return mapConcurrently(site.addresses, AT_ONCE, (address, stopped) => auditOne(site, address, stopped), signal);
 }
 
 async function auditOne(site: SiteTarget, address: string, signal: AbortSignal): Promise<AuditedAddress> {

@@ -3,7 +3,7 @@
 import type { OutputOf } from '../../../shared/contract/index.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { CDN_RULES, type CdnRule } from '../../../shared/model/ready/cdn.ts';
-import { nginxLiteral, nginxWord } from '../../kit/writers/config-text.ts';
+import { nginxLiteral, quoteNginxArg } from '../../kit/writers/config-text.ts';
 
 export function cdnRuleFiles({ id, site }: Pick<Profile, 'id' | 'site'>): OutputOf<'cdn.files'> {
   return {
@@ -94,7 +94,7 @@ ${KEPT.map(({ name, seconds }) => `map $site_private $site_${name} { 0 ${seconds
 map $sent_http_cache_control $site_api { "~*no-store|private" off; default epoch; }`;
 
 const httpLines = (folder: string): string => `# Cache rules, written by Marsad. Include this file in the http block.
-proxy_cache_path ${nginxWord(folder)} levels=1:2 keys_zone=site:10m max_size=1g inactive=30d;
+proxy_cache_path ${quoteNginxArg(folder)} levels=1:2 keys_zone=site:10m max_size=1g inactive=30d;
 log_format site_cache '[$time_local] "$request" $status "$http_user_agent" cache=$upstream_cache_status';
 
 ${NGINX_CACHE_PRIVACY_MAPS}

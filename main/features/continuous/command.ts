@@ -6,7 +6,7 @@ import { RTO_LIMITS } from '../../../shared/backups/rto/rto.ts';
 import { parseDuration } from '../../../shared/input/numbers.ts';
 import type { ContinuousStatus, RtoStatus, DatabaseStatus } from '../../../shared/model/continuous.ts';
 import { rtoView } from '../../../shared/views/backups.ts';
-import { appError, errorWords } from '../../kit/app-error.ts';
+import { appError, localiseError } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
 import { confirmTarget } from '../../terminal/confirm-target.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
@@ -140,7 +140,7 @@ function sideLine({ side, phase, rpoMs, error }: DatabaseStatus): string {
     rpoMs === null
       ? t(error ? 'rpoUnknown' : 'nothingSaved', { database })
       : t('rpo', { database, rpo: duration(rpoMs) });
-  const { message, hint } = error ? errorWords(error, spokenLanguage()) : {};
+  const { message, hint } = error ? localiseError(error, spokenLanguage()) : {};
   const doing = phase === 'base' ? t('takingBase') : undefined;
   return printable([rpo, doing, message, hint].filter((part) => part !== undefined).join(' '));
 }

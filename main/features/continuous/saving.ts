@@ -10,7 +10,7 @@ import { readRtoTarget } from '../../backup/recovery/rto-files.ts';
 import { readRtoForecast } from '../../backup/recovery/rto-forecast.ts';
 import { WorkerPool } from '../../backup/workers/worker-pool.ts';
 import type { Session } from '../../fleet/session.ts';
-import { mapError } from '../../kit/handlers.ts';
+import { toClientSafeError } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { createBaseBackups, isBaseBackupDue, type BaseBackups } from './bases.ts';
 import { CONTINUOUS_BACKUP_ADAPTERS } from './databases.ts';
@@ -76,7 +76,7 @@ async function keepFollowing(
   const state = states[database]!;
   let failures = 0;
   const onTrouble = (thrown: unknown): void => {
-    const error = mapError(thrown, 'continuous', log);
+    const error = toClientSafeError(thrown, 'continuous', log);
     if (error.message !== state.error?.message) log.warn('continuous.retrying', { side: database, error });
     [state.phase, state.error] = ['retrying', error];
   };
@@ -151,7 +151,7 @@ async function keepTidy(
     every(everyMs, saving, async () => {
       errors[index] = await chore().then(
         () => null,
-        (thrown: unknown) => (signal.aborted ? null : mapError(thrown, 'continuous', log)),
+        (thrown: unknown) => (signal.aborted ? null : toClientSafeError(thrown, 'continuous', log)),
       );
       if (state.phase === 'saving') state.error = errors.find((error) => error) ?? null;
     }),
@@ -179,7 +179,7 @@ function keepChecking(saving: ContinuousBackupContext, database: ContinuousDatab
         await requireRestorable(await engine.contextOf(session.profile.id, signal), database, check.readsWrites);
         errors[index] = null;
       } catch (thrown) {
-        errors[index] = signal.aborted ? null : mapError(thrown, 'continuous', log);
+        errors[index] = signal.aborted ? null : toClientSafeError(thrown, 'continuous', log);
       }
       // A server that is away for a moment, as in a failover, has a problem of its own.
       const isUnknown = ['unreachable', 'timeout'].includes(errors[index]?.code ?? '');

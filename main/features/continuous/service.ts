@@ -1,7 +1,7 @@
 // Starts and stops the work for each connection as its switch says, whichever console changed it.
 
 import { isSame } from '../../../shared/wire/same.ts';
-import { live, type Live } from '../../kit/live.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
 import type { ContinuousBackupFlags } from './switches.ts';
 import type { BackupLoop } from './work.ts';
@@ -19,7 +19,7 @@ export interface ContinuousBackups {
 
 export function createContinuousBackups(engine: Engine, switches: ContinuousBackupFlags): ContinuousBackups {
   const { clock, lifetime, report } = engine;
-  const switchedOn = live<{ readonly profileIds: readonly string[] }>({ profileIds: [] }, []);
+  const switchedOn = createLiveState<{ readonly profileIds: readonly string[] }>({ profileIds: [] }, []);
   const works = new Map<string, BackupLoop>();
   const ended = new AbortController();
   let isMine: ((profileId: string) => boolean) | undefined;

@@ -7,9 +7,9 @@ import { encryptsSets } from '../../../shared/model/profile.ts';
 import type { HeartbeatByDatabase } from '../../backup/continuous/heartbeat.ts';
 import { BACKUP_HEARTBEAT_INTERVAL_MS, ContinuousBackupLease } from '../../backup/continuous/store-lease.ts';
 import type { Session } from '../../fleet/session.ts';
-import { appError, errorAdvice } from '../../kit/app-error.ts';
-import { mapError } from '../../kit/handlers.ts';
-import { unlessAborted, withinTime } from '../../kit/within-time.ts';
+import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
+import { toClientSafeError } from '../../kit/handlers.ts';
+import { unlessAborted, withTimeout } from '../../kit/within-time.ts';
 import type { Engine } from '../feature.ts';
 import { runBackupFollowers, type DatabaseBackupStates } from './saving.ts';
 
@@ -31,8 +31,8 @@ export function startBackupLoop(engine: Engine, profileId: string): BackupLoop {
   let isOff = false;
   const work = { sides: {} as DatabaseBackupStates, error: null as AppError | null };
   const rest = (ms: number, signal: AbortSignal) => clock.sleep(ms, signal).catch(() => undefined);
-  const inTime = <Result>(wait: Promise<Result>) => withinTime(wait, { clock, timeoutMs: LEAVING_MS });
-  const noteError = (error: unknown): void => void (work.error = mapError(error, 'continuous', log));
+  const inTime = <Result>(wait: Promise<Result>) => withTimeout(wait, { clock, timeoutMs: LEAVING_MS });
+  const noteError = (error: unknown): void => void (work.error = toClientSafeError(error, 'continuous', log));
 
   async function inSession(session: Session): Promise<void> {
     const signal = AbortSignal.any([stopping.signal, session.ended]);
@@ -141,9 +141,9 @@ function reportOf(states: DatabaseBackupStates, { profile }: Session): Heartbeat
           gap,
           forks,
           unreachableRto,
-          problem: error && !encryptsSets(profile) ? errorAdvice(error) : null,
+          problem: error && !encryptsSets(profile) ? errorWordingWithHint(error) : null,
           // It is about programs, room and keys, and names no data.
-          ...(unrestorable && { unrestorable: errorAdvice(unrestorable) }),
+          ...(unrestorable && { unrestorable: errorWordingWithHint(unrestorable) }),
         },
       ],
     ),

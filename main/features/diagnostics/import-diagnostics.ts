@@ -6,8 +6,8 @@ import { BSON, type Document } from 'mongodb';
 import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
 import { RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { appError } from '../../kit/app-error.ts';
-import { takePen } from '../../kit/files/file-lock.ts';
-import { readPlain } from '../../kit/files/plain-file.ts';
+import { tryAcquireWriterLock } from '../../kit/files/file-lock.ts';
+import { readRegularFile } from '../../kit/files/plain-file.ts';
 import { memoryShareOf, ProcessorMeter } from '../../mongo/reading/machine.ts';
 import { MemberMeter } from '../../mongo/reading/member-figures.ts';
 import { openHistoryFile, type HistoryFile } from '../recorder/history-file.ts';
@@ -51,15 +51,20 @@ export async function importDiagnostics({
   if (names.length === 0) throw appError('not_found', 'diagnostics.no-files', { folder });
   const history = join(dataFolder, 'history');
   const file = openHistoryFile(join(history, 'history.db'));
-  const givePen = await takePen(history, () => undefined);
+  const givePen = await tryAcquireWriterLock(history, () => undefined);
   try {
     if (givePen === undefined) throw appError('conflict', 'diagnostics.recording');
-    const subject = subjectOf(file, profileId, member, readFtdcMetadata(await readPlain(join(folder, names[0]!))));
+    const subject = subjectOf(
+      file,
+      profileId,
+      member,
+      readFtdcMetadata(await readRegularFile(join(folder, names[0]!))),
+    );
     const recording = createHistoryBatchWriter(file, profileId);
     const [meter, processor] = [new MemberMeter(), new ProcessorMeter()];
     let [readings, fromMs, toMs] = [0, Number.POSITIVE_INFINITY, 0];
     for (const name of names) {
-      for (const { count, columns } of readFtdcMetrics(await readPlain(join(folder, name)), (column) =>
+      for (const { count, columns } of readFtdcMetrics(await readRegularFile(join(folder, name)), (column) =>
         WANTED.test(column),
       )) {
         for (let step = 0; step < count; step += 1) {

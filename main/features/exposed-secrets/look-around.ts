@@ -6,7 +6,7 @@ import { readFile, readdir, stat } from 'node:fs/promises';
 import { basename, dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { ExposedSecret, ExposedSecrets } from '../../../shared/contract/exposed-secrets.ts';
-import { workingFolders } from '../../kit/platform/process-table.ts';
+import { processWorkingFolders } from '../../kit/platform/process-table.ts';
 
 const run = promisify(execFile);
 const LONGEST_MS = 10_000;
@@ -75,7 +75,7 @@ async function inContainers(): Promise<Looked | null> {
 async function inFiles(): Promise<Looked> {
   const found: ExposedSecret[] = [];
   let count = 0;
-  for (const folder of new Set([...PLACES, ...workingFolders().filter((each) => each !== '/')])) {
+  for (const folder of new Set([...PLACES, ...processWorkingFolders().filter((each) => each !== '/')])) {
     for (const name of (await readdir(folder).catch(() => [])).filter((each) => SETTINGS.test(each))) {
       const path = join(folder, name);
       const about = await stat(path).catch(() => null);

@@ -5,7 +5,7 @@ import { Option, type Command } from 'commander';
 import type { ProfileTest, ServerTest } from '../../../shared/contract/fleet.ts';
 import type { Environment, Profile, Secrets } from '../../../shared/model/profile.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
-import { appError, errorAdvice } from '../../kit/app-error.ts';
+import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
 import { hasTerminal, readSecrets, secretsOf } from '../../terminal/passwords.ts';
 import { printable, printableText } from '../../terminal/printable.ts';
@@ -198,7 +198,11 @@ function partsOf({ ssh, kubernetes, redis, mongo, stores }: ProfileTest): (reado
 
 function linesOf(test: ProfileTest): string[] {
   return partsOf(test).map(([name, { ok, found, error }]) => {
-    const said = found ? sayServer(found, spokenLanguage()) : error ? errorAdvice(error)[spokenLanguage()] : '';
+    const said = found
+      ? sayServer(found, spokenLanguage())
+      : error
+        ? errorWordingWithHint(error)[spokenLanguage()]
+        : '';
     return `${ok ? style('green', '✓') : style('red', '✗')} ${name}  ${printableText(said)}`;
   });
 }

@@ -4,7 +4,7 @@ import type { Command } from 'commander';
 import type { CredentialPlugin } from '../../../shared/model/places/kubernetes.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
-import { shellLine } from '../../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
 import { printable } from '../../terminal/printable.ts';
 import type { AppSession } from '../../terminal/session.ts';
@@ -75,7 +75,7 @@ export async function trustStoredSignIns(session: AppSession, isAgreed: boolean)
   for (const part of parts) {
     const { signIn, seeds, addressMap = {}, tls } = profile[part]!;
     const servers = printable([...seeds, ...Object.values(addressMap)].join(', '));
-    const source = signIn?.method === 'command' ? shellLine(signIn.argv) : JSON.stringify(signIn);
+    const source = signIn?.method === 'command' ? quoteShellCommand(signIn.argv) : JSON.stringify(signIn);
     printer.note(t(signIn?.method === 'command' ? 'trust.runs' : 'trust.aws', { source: printable(source) }));
     printer.note(t(tls === undefined ? 'trust.sends.plain' : 'trust.sends', { servers }));
   }

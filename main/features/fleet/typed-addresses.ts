@@ -5,7 +5,7 @@ import { resolve } from 'node:path';
 import { addAbortSignal } from 'node:stream';
 import type { Profile, Secrets, Tls } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
-import { shellLine } from '../../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { askSilently, hasTerminal } from '../../terminal/passwords.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
@@ -22,7 +22,7 @@ export async function parseServerAddressArgs({ app, signal }: AppSession, words:
   const passwords: Secrets = {};
   let bareLogin: 'argument' | 'hidden' | undefined;
   // Behind `--`, a command line needs no quotes.
-  for (const word of /^((redis|valkey)-cli|mongosh)$/.test(words[0] ?? '') ? [shellLine(words)] : words)
+  for (const word of /^((redis|valkey)-cli|mongosh)$/.test(words[0] ?? '') ? [quoteShellCommand(words)] : words)
     for (const address of word === '-' ? await hiddenAddresses(signal) : [word]) {
       const { redis, mongo, password, sentinelPassword, ...rest } = await app.call('profiles.readAddress', { address });
       if (word !== '-' && (password !== null || sentinelPassword !== undefined))

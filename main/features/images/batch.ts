@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import type { Clock } from '../../../shared/clock.ts';
 import { allMarkup, isMade, MARKUP_FILE, type ImageResult } from '../../../shared/model/ready/images.ts';
 import type { Progress } from '../../../shared/model/run.ts';
-import { atOnce } from '../../kit/at-once.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import { convertImage, type OriginalImage, type ImageConversionOptions } from './convert.ts';
 import { prepareImageOutputFolder, writeImageAtomically } from './whole-files.ts';
 
@@ -61,7 +61,7 @@ export async function convertImageBatch(
     onProgress(pace.of(originals.length));
     return result;
   };
-  const results = await atOnce(originals, jobs, one, signal);
+  const results = await mapConcurrently(originals, jobs, one, signal);
   const made = results.filter(isMade);
   if (made.length > 0) await writeImageAtomically(join(folder, MARKUP_FILE), [Buffer.from(allMarkup(made, base))]);
   return results;

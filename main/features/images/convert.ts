@@ -16,7 +16,7 @@ import {
 } from '../../../shared/model/ready/images.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
-import { readPlain } from '../../kit/files/plain-file.ts';
+import { readRegularFile } from '../../kit/files/plain-file.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { detectImageFileKind } from './file-kind.ts';
@@ -63,7 +63,7 @@ export async function convertImage(
 ): Promise<ImageResult> {
   const left = (state: LeftImage['state'], why: Wording): LeftImage => ({ state, source: original.name, why });
   try {
-    const bytes = await readPlain(original.path, { mayBeLink: true, mostBytes: MAX_BYTES });
+    const bytes = await readRegularFile(original.path, { mayBeLink: true, mostBytes: MAX_BYTES });
     const kind = detectImageFileKind(bytes);
     if (kind === 'unknown') return left('failed', words('why.unknown'));
     if (kind !== 'still') return left('skipped', words(`why.${kind}`));

@@ -16,9 +16,9 @@ import {
   type DropState,
   type MadeImage,
 } from '../../../shared/model/ready/images.ts';
-import { appError, errorAdvice } from '../../kit/app-error.ts';
-import { mapError, type Handlers } from '../../kit/handlers.ts';
-import { live } from '../../kit/live.ts';
+import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
+import { toClientSafeError, type Handlers } from '../../kit/handlers.ts';
+import { createLiveState } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
 import { createImageProgressMeter } from './batch.ts';
 import { convertImage, createImageThumbnail, type OriginalImage } from './convert.ts';
@@ -46,7 +46,7 @@ export async function createImageDropHandlers(engine: Engine): Promise<Handlers<
   const folder = join(host.paths.cache, 'images');
   await prepareImageOutputFolder(folder, 0o700);
   await deleteOld(folder, clock.now() - KEPT_MS).catch(report);
-  const state = live<DropState>({ images: {}, progress: null }, ['images']);
+  const state = createLiveState<DropState>({ images: {}, progress: null }, ['images']);
   const transfers = new Map<string, Transfer>();
   const waiting: Dropped[] = [];
   const lanes = new Set<Promise<void>>();
@@ -71,7 +71,7 @@ export async function createImageDropHandlers(engine: Engine): Promise<Handlers<
       const small = isMade(result) ? result.files.find(({ format }) => format === 'webp') : undefined;
       return { result, preview: small === undefined ? null : await createImageThumbnail(join(folder, small.name)) };
     } catch (error) {
-      const why = errorAdvice(mapError(error, 'images', log));
+      const why = errorWordingWithHint(toClientSafeError(error, 'images', log));
       return { result: { state: 'failed', source: original.name, why } as const, preview: null };
     } finally {
       await rm(original.path, { force: true }).catch(report);

@@ -6,7 +6,7 @@ import { mkdir, readdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { AppError, isCancelled } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
-import { mayBeAlive } from '../../kit/process/process-identity.ts';
+import { mayProcessBeAlive } from '../../kit/process/process-identity.ts';
 import { renamePath } from '../../kit/platform/files.ts';
 
 const PART = /^\.marsad-(\d{1,9})-[0-9a-f]{12}\.part$/;
@@ -36,7 +36,7 @@ export async function prepareImageOutputFolder(folder: string, mode = 0o777): Pr
     await mkdir(folder, { recursive: true, mode });
     for (const name of await readdir(folder)) {
       const [, pid] = PART.exec(name) ?? [];
-      if (pid !== undefined && !mayBeAlive({ pid: Number(pid), started: '' }))
+      if (pid !== undefined && !mayProcessBeAlive({ pid: Number(pid), started: '' }))
         await rm(join(folder, name), { force: true });
     }
   } catch (error) {

@@ -13,9 +13,9 @@ import type {
 import type { Problem } from '../../../shared/model/health.ts';
 import type { RunStatus } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
-import { appendShared, readLines } from '../../kit/files/line-file.ts';
+import { appendJsonLinesUnderLock, readJsonLines } from '../../kit/files/line-file.ts';
 import { errorPart } from '../../kit/app-error.ts';
-import { isNewerThan, newerVersionError } from '../../kit/files/stored-version.ts';
+import { hasNewerFormatVersion, newerVersionError } from '../../kit/files/stored-version.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { refuse } from '../../../shared/input/fault.ts';
 import { damagedFile } from '../../settings/stored-file.ts';
@@ -100,7 +100,11 @@ export function appendIncidentEntries(
   entries: readonly IncidentEntry[],
 ): Promise<void> {
   const lines = entries.map((entry) => (entry.type === 'declared' ? { version: VERSION, ...entry } : entry));
-  return appendShared(incidentJournalPath(dataFolder, incidentId), errorPart('thing.incident-journal'), lines);
+  return appendJsonLinesUnderLock(
+    incidentJournalPath(dataFolder, incidentId),
+    errorPart('thing.incident-journal'),
+    lines,
+  );
 }
 
 /** Throws `damaged` for the journal of a newer version. Such an incident is never listed, so nothing is added to it. */
@@ -110,8 +114,8 @@ export async function readIncidentEntries(
   from: number,
 ): Promise<IncidentJournalChunk> {
   const path = incidentJournalPath(dataFolder, incidentId);
-  const { lines, end, isDamaged } = await readLines(path, from);
-  if (isNewerThan(VERSION, lines[0])) throw newerVersionError(path);
+  const { lines, end, isDamaged } = await readJsonLines(path, from);
+  if (hasNewerFormatVersion(VERSION, lines[0])) throw newerVersionError(path);
   return {
     entries: lines as IncidentEntry[],
     end,

@@ -13,8 +13,8 @@ import {
   type IncidentState,
   type Severity,
 } from '../../../shared/model/alerting/incident.ts';
-import { live, type Live } from '../../kit/live.ts';
-import { newTimedId } from '../../kit/files/timed-id.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
+import { newTimestampedId } from '../../kit/files/timed-id.ts';
 import {
   appendIncidentEntries,
   listIncidents,
@@ -85,7 +85,7 @@ export async function createIncidents(options: IncidentsOptions): Promise<Incide
   const damaged = new Map<string, number>();
   /** Journals with a damaged line. Nobody would ever read what was added behind it. */
   const unreadable = new Map<string, Error>();
-  const all = live<IncidentsState>({ incidents: {} }, INCIDENTS_TABLES);
+  const all = createLiveState<IncidentsState>({ incidents: {} }, INCIDENTS_TABLES);
   let reading: Promise<void> = Promise.resolve();
 
   /** What was added since it was last read, by whomever. One after the other: every line is taken once. */
@@ -101,7 +101,7 @@ export async function createIncidents(options: IncidentsOptions): Promise<Incide
       const record = before
         ? entries.reduce(applyIncidentEntry, before.record)
         : rest.reduce(applyIncidentEntry, initialIncidentRecord(first));
-      const shown = before?.live ?? live<IncidentState>(record.state, INCIDENT_TABLES);
+      const shown = before?.live ?? createLiveState<IncidentState>(record.state, INCIDENT_TABLES);
       known.set(id, { record, live: shown, end });
       shown.update(() => record.state);
       all.update(({ incidents }) => ({ incidents: { ...incidents, [id]: record.state.incident } }));
@@ -170,7 +170,7 @@ export async function createIncidents(options: IncidentsOptions): Promise<Incide
     record: (id) => find(id).record,
     async open({ profileId, startedMs, ...declared }) {
       const nowMs = clock.now();
-      const incidentId = newTimedId(nowMs, random);
+      const incidentId = newTimestampedId(nowMs, random);
       const begun = startedMs ?? options.troubleSince(profileId) ?? nowMs;
       if (begun > nowMs) throw beginsLater();
       const profileName = options.profileName(profileId);

@@ -7,7 +7,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { RunsState } from '../../../shared/model/run.ts';
 import type { AuditEntry } from '../../audit/audit-log.ts';
 import type { Session } from '../../fleet/session.ts';
-import { takePen } from '../../kit/files/file-lock.ts';
+import { tryAcquireWriterLock } from '../../kit/files/file-lock.ts';
 import type { Live } from '../../kit/live.ts';
 import { incidentFolder, type ObservedIncidentEvent } from './incident-journal.ts';
 import type { Incidents } from './incidents.ts';
@@ -47,7 +47,10 @@ export function startIncidentTimelineWriter(options: IncidentTimelineOptions): v
 
   async function begin(id: string): Promise<Recording | undefined> {
     // Not a lock on the journal itself: everybody adds to that.
-    const release = await takePen(incidentFolder(options.dataFolder, id), () => void recordings.delete(id));
+    const release = await tryAcquireWriterLock(
+      incidentFolder(options.dataFolder, id),
+      () => void recordings.delete(id),
+    );
     if (release === undefined) return undefined;
     const recording: Recording = { release, session: undefined, isWatching: false, unwatch: () => {} };
     recordings.set(id, recording);

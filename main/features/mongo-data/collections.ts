@@ -4,7 +4,7 @@
 import type { CollectionList, CollectionRow } from '../../../shared/contract/mongo/data.ts';
 import type { Session } from '../../fleet/session.ts';
 import { systemClock } from '../../kit/system-clock.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { requireMongoWithState } from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
 
@@ -51,5 +51,5 @@ async function backedUp({ backups }: Session, nowMs: number) {
     return { atMs: oldest.startedMs, documents };
   };
   const signal = new AbortController().signal;
-  return withinTime(read(), { clock: systemClock, timeoutMs: ANSWER_MS, signal }).catch(() => null);
+  return withTimeout(read(), { clock: systemClock, timeoutMs: ANSWER_MS, signal }).catch(() => null);
 }

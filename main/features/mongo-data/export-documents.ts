@@ -7,7 +7,7 @@ import type { ExportChunk, ExportQuery } from '../../../shared/contract/mongo/da
 import { csvRow } from '../../../shared/writers/csv.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
-import { passedThrough } from '../../kit/garbage.ts';
+import { trackBufferBytesForGc } from '../../kit/garbage.ts';
 import { entriesOf } from '../../mongo/values/documents.ts';
 import { ExportText } from '../../mongo/values/export-text.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
@@ -84,7 +84,7 @@ async function* batchesOf(
       if (batch.length > left) onMore();
       yield batch.slice(0, left);
       left = Math.max(0, left - batch.length);
-      passedThrough(batch.reduce((sum, { length }) => sum + length, 0));
+      trackBufferBytesForGc(batch.reduce((sum, { length }) => sum + length, 0));
     }
   } finally {
     await cursor.close();

@@ -1,5 +1,5 @@
 import type { mongoDataContract } from '../../../shared/contract/mongo/data.ts';
-import { ImportFiles } from '../../kit/files/import-files.ts';
+import { DataImportFileStore } from '../../kit/files/import-files.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { readCollections } from './collections.ts';
@@ -20,7 +20,7 @@ export function mongoDataHandlers({
 }: Engine): Handlers<typeof mongoDataContract> {
   const exports = new ActiveDocumentExports(lifetime);
   const queries = new SavedQueries(host.paths.data, reportFile);
-  const imports = new ImportFiles(host);
+  const imports = new DataImportFileStore(host);
   return {
     'mongo.collections': ({ profileId }) => readCollections(fleet.session(profileId), clock.now()),
     'mongo.documents': ({ profileId, ...query }, { signal }) =>

@@ -1,7 +1,7 @@
 // TTL indexes that delete nothing: their field holds no dates, or the primary does not look for what has expired.
 
 import type { Collection, MongoClient } from 'mongodb';
-import { atOnce } from '../../kit/at-once.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import type { LiveIndex } from '../../mongo/queries/live-index.ts';
 import { numberOf } from '../../mongo/reading/set-status.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
@@ -39,7 +39,7 @@ export async function findIneffectiveTtlIndexes(
   indexes: readonly LiveIndex[],
 ): Promise<ReadonlySet<string>> {
   const expiring = indexes.filter(({ ttlSeconds, key }) => ttlSeconds !== null && key.length === 1);
-  const idle = await atOnce(expiring, AT_ONCE, async ({ name, key }) => {
+  const idle = await mapConcurrently(expiring, AT_ONCE, async ({ name, key }) => {
     const one = { projection: { _id: 1 }, ...MONGO_INSPECT_READ_OPTIONS };
     try {
       const [dated, any] = await Promise.all([

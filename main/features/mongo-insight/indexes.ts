@@ -4,9 +4,9 @@
 import { MongoServerError, type Document, type MongoClient } from 'mongodb';
 import type { IndexFinding, IndexList, IndexRow } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
-import { atOnce } from '../../kit/at-once.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import { systemClock } from '../../kit/system-clock.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import type { MongoAccess } from '../../mongo/mongo-access.ts';
 import { findRedundant } from '../../mongo/queries/ask-planner.ts';
@@ -104,8 +104,8 @@ export async function readIndexes(
     });
   };
   // Where no member answered, the others would only be waited for.
-  const reading = asked.answered.length === 0 ? [] : atOnce(namespaces, AT_ONCE, readOne, signal);
-  const found = await withinTime(Promise.resolve(reading), { clock: systemClock, ...limits });
+  const reading = asked.answered.length === 0 ? [] : mapConcurrently(namespaces, AT_ONCE, readOne, signal);
+  const found = await withTimeout(Promise.resolve(reading), { clock: systemClock, ...limits });
   const rows = found.flatMap((each) => each ?? []);
   const weight = ({ finding, sizeBytes }: IndexRow): number => RANK.indexOf(finding) * 1e15 + (sizeBytes ?? 0);
   return {
@@ -159,7 +159,7 @@ async function usesOn(
   signal: AbortSignal,
 ): Promise<ReadonlyMap<string, Uses | null>> {
   await client.db('admin').command({ ping: 1 }, MONGO_INSPECT_READ_OPTIONS); // a member that is down is waited for once, not for each collection
-  const found = await atOnce(
+  const found = await mapConcurrently(
     namespaces,
     AT_ONCE,
     async (namespace) => {

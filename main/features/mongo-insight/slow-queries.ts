@@ -4,7 +4,7 @@
 import type { CollationOptions, Document, MongoClient } from 'mongodb';
 import type { SlowQuery, SlowQueryList, SuggestedIndex } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
-import { atOnce } from '../../kit/at-once.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import { normaliseQuery } from '../../mongo/queries/ask-planner.ts';
 import { adviceText, adviseIndex, indexThereNow, type IndexChoice } from '../../mongo/queries/index-advice.ts';
 import { collationText, listLiveIndexes } from '../../mongo/queries/live-index.ts';
@@ -158,7 +158,9 @@ async function choicesOf(client: MongoClient, groups: SlowQueryAggregator['group
       choices.set(id, { indexes, plans: [...plans], collation: collationText(spelledOut.get(shape.collation)) });
     }
   };
-  await atOnce([...byNamespace.keys()].slice(0, MAX_ADVISED), 4, (namespace) => look(namespace).catch(() => undefined));
+  await mapConcurrently([...byNamespace.keys()].slice(0, MAX_ADVISED), 4, (namespace) =>
+    look(namespace).catch(() => undefined),
+  );
   return choices;
 }
 
@@ -184,7 +186,7 @@ async function suggestIndexes(
   const worth = worthAdvice(groups).filter(([id]) => choices.has(id));
   const suggested = new Map<string, SuggestedIndex>();
   const done = new Set<string>();
-  const advised = await atOnce(worth, 4, async ([id, group]) => ({
+  const advised = await mapConcurrently(worth, 4, async ([id, group]) => ({
     id,
     namespace: group.namespace,
     // Without the right, or with the collection gone, there is no advice; the list of queries stands by itself.

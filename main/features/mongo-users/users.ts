@@ -3,7 +3,7 @@
 import type { Document } from 'mongodb';
 import type { MongoUserList, MongoUserRow } from '../../../shared/contract/mongo/users.ts';
 import type { Session } from '../../fleet/session.ts';
-import { atOnce } from '../../kit/at-once.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import { isAdministrator, powersOf } from '../../mongo/queries/user-powers.ts';
 import { signedInAt, signInsIn } from '../../mongo/reading/sign-ins.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
@@ -38,7 +38,7 @@ export async function readMongoUserList(session: Session, atMs: number, signal: 
       'users'
     ] as readonly Document[];
     const some = list.slice(0, MAX_ROWS);
-    const whole = await atOnce(
+    const whole = await mapConcurrently(
       some,
       AT_ONCE,
       async ({ user, db }) => {

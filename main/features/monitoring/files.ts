@@ -3,8 +3,8 @@
 import type { NotificationSettings } from '../../../shared/model/alerting/notification.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { alertmanagerReceiver } from '../../alerting/notifications/alertmanager-receiver.ts';
-import { systemdCommand, systemdPath, systemdWord } from '../../kit/writers/config-text.ts';
-import { yamlText } from '../../kit/writers/yaml-text.ts';
+import { systemdCommand, escapeSystemdPath, quoteSystemdValue } from '../../kit/writers/config-text.ts';
+import { formatYaml } from '../../kit/writers/yaml-text.ts';
 import type { MarsadLaunchConfig } from '../schedules/units.ts';
 import { PROMETHEUS_RULES, type PrometheusRule } from './rules.ts';
 
@@ -36,7 +36,7 @@ export function prometheusFile({
 }: PrometheusConfigOptions): string {
   const { scheme, address } = parseScrapeTarget(metrics);
   const authorization = { type: 'Bearer', credentials_file: tokenFile }; // some versions forget the type when they ask for the list
-  return yamlText({
+  return formatYaml({
     global: { scrape_interval: `${everySeconds}s`, evaluation_interval: `${everySeconds}s` },
     rule_files: ['marsad.rules.yml'],
     alerting: { alertmanagers: [{ static_configs: [{ targets: [alertmanager] }] }] },
@@ -68,7 +68,7 @@ export function prometheusRulesFile(): string {
     labels: { severity, of: /^(Redis|Mongo)?/.exec(alert)![0].toLowerCase() || 'marsad' },
     annotations: { summary, ...(runbook !== undefined && { runbook: `marsad run ${runbook}` }) },
   }));
-  return yamlText({ groups: [{ name: 'marsad', rules }] });
+  return formatYaml({ groups: [{ name: 'marsad', rules }] });
 }
 
 /** What the journal calls the lines of servers' logs. */
@@ -85,8 +85,8 @@ export function marsadSystemdUnitFile(
     `Description=${description}`,
     '',
     '[Service]',
-    ...Object.entries(folders).map(([name, folder]) => `Environment=${systemdWord(`${name}=${folder}`)}`),
-    `EnvironmentFile=-${systemdPath(passwordFile)}`, // passwords that Marsad does not keep
+    ...Object.entries(folders).map(([name, folder]) => `Environment=${quoteSystemdValue(`${name}=${folder}`)}`),
+    `EnvironmentFile=-${escapeSystemdPath(passwordFile)}`, // passwords that Marsad does not keep
     `ExecStart=${systemdCommand([node, marsad, ...words.split(' ')])}`,
     ...(words.startsWith('logs ') ? [`SyslogIdentifier=${LOG_NAME}`] : []),
     'Restart=on-failure',
@@ -147,7 +147,7 @@ export function prometheusRuleTestsFile(): string {
       ],
     },
   ]);
-  return yamlText({ rule_files: ['marsad.rules.yml'], evaluation_interval: `${STEP_S}s`, tests });
+  return formatYaml({ rule_files: ['marsad.rules.yml'], evaluation_interval: `${STEP_S}s`, tests });
 }
 
 /** Files that somebody has to write: no secret leaves Marsad. */
@@ -181,7 +181,7 @@ export function alertmanagerFile(
       ],
     }),
   };
-  return yamlText({
+  return formatYaml({
     route: {
       receiver: receiver.name,
       group_by: ['connection'],

@@ -9,7 +9,7 @@ import {
   type ComparedServer,
   type KitCheck,
 } from '../../../shared/model/ready/provisioning.ts';
-import { shellLine } from '../../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
 import { fields, shaped, shapeHelp, type AnyShape } from '../../terminal/json-shape.ts';
@@ -159,7 +159,8 @@ function serverLines(
   const language = spokenLanguage();
   const nextOf = ({ why, remedy }: ComparedLine): string => {
     const values = Object.entries(remedy?.parameters ?? {}).map(([name, value]) => `${name}=${value}`);
-    const run = remedy?.runbookId && shellLine(['marsad', 'run', remedy.runbookId, ...values, '--profile', profileId]);
+    const run =
+      remedy?.runbookId && quoteShellCommand(['marsad', 'run', remedy.runbookId, ...values, '--profile', profileId]);
     return [run, (why ?? remedy?.byHand)?.[language]].filter(Boolean).join('  # ');
   };
   const rows = lines

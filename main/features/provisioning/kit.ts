@@ -5,7 +5,7 @@ import type { Schedule } from '../../../shared/model/schedule.ts';
 import { monitoringFiles } from '../monitoring/write-files.ts';
 import { schedulePresetsFor } from '../schedules/presets.ts';
 import { buildSchedulerFiles, type MarsadLaunchConfig } from '../schedules/units.ts';
-import { yamlText } from '../../kit/writers/yaml-text.ts';
+import { formatYaml } from '../../kit/writers/yaml-text.ts';
 import type { ProvisioningAnswers } from './answers.ts';
 import { composeFile, CONTAINER_SECRETS_PATH } from './files/compose.ts';
 import {
@@ -52,7 +52,7 @@ export function buildProvisioningFiles(answers: ProvisioningAnswers, marsad: Mar
 
 export function provisioningAnswersFile(typed: ProvisioningAnswers['typed']): string {
   const plain = Object.entries(typed).map(([name, value]) => [name, value.trim().replaceAll(/[\s,]+/g, ', ')]);
-  return yamlText(Object.fromEntries(plain), { isAllText: true });
+  return formatYaml(Object.fromEntries(plain), { isAllText: true });
 }
 
 export function deploymentPlatformFiles(layout: DeploymentLayout): readonly KitFile[] {

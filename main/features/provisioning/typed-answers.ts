@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { describeFault, refuse, type Parsed } from '../../../shared/input/fault.ts';
-import { detailsOf, readArgumentText } from '../../kit/files/user-file.ts';
+import { parseFaultDetails, readArgumentText } from '../../kit/files/user-file.ts';
 import { parseYamlText } from '../../kit/files/yaml-text.ts';
 
 /** Read without types, so that `8.0` and `no` stay the words they are. */
@@ -36,7 +36,7 @@ async function fromFile(file: string): Promise<Readonly<Record<string, string>>>
     'bad_request',
     'provision.file-not-answers',
     { file, fault: describeFault(fault) },
-    { details: detailsOf(fault) },
+    { details: parseFaultDetails(fault) },
   );
 }
 

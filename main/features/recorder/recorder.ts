@@ -4,10 +4,10 @@ import { join } from 'node:path';
 import { isRested } from '../../../shared/clock.ts';
 import type { RecorderState } from '../../../shared/contract/recorder.ts';
 import { appError } from '../../kit/app-error.ts';
-import { takePen } from '../../kit/files/file-lock.ts';
-import { mapError } from '../../kit/handlers.ts';
-import { live, type Live } from '../../kit/live.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { tryAcquireWriterLock } from '../../kit/files/file-lock.ts';
+import { toClientSafeError } from '../../kit/handlers.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { isLargeFleet } from '../../fleet/state.ts';
 import type { Engine } from '../feature.ts';
 import { figuresOf } from '../../../shared/readings/recorded-figures.ts';
@@ -43,7 +43,7 @@ const NO_ROOM: readonly unknown[] = [13, 'ENOSPC'];
 export function createRecorder(engine: Engine): Recorder {
   const { host, fleet, clock, lifetime, log, report, alerts } = engine;
   const folder = join(host.paths.data, 'history');
-  const state = live<RecorderState>({ writer: 'none', bytes: 0, mostBytes: MAX_BYTES, trouble: null }, []);
+  const state = createLiveState<RecorderState>({ writer: 'none', bytes: 0, mostBytes: MAX_BYTES, trouble: null }, []);
   const recordings = new Map<string, HistoryBatchWriter>();
   const over = new AbortController();
   let givePen: (() => Promise<void>) | undefined;
@@ -71,7 +71,9 @@ export function createRecorder(engine: Engine): Recorder {
       if (state.get().state.trouble !== null) return;
       const { errcode, code } = error as { readonly errcode?: number; readonly code?: string };
       const isFull = NO_ROOM.includes(errcode) || NO_ROOM.includes(code);
-      const trouble = isFull ? appError('limited', 'recorder.disk-full', { folder }) : mapError(error, 'recorder', log);
+      const trouble = isFull
+        ? appError('limited', 'recorder.disk-full', { folder })
+        : toClientSafeError(error, 'recorder', log);
       state.update((before) => ({ ...before, trouble: trouble.toData() }));
     }
   }
@@ -139,7 +141,7 @@ export function createRecorder(engine: Engine): Recorder {
     if (givePen === undefined) {
       watching.stop();
       recordings.clear(); // another console may have written since
-      givePen = await takePen(folder, () => (givePen = undefined));
+      givePen = await tryAcquireWriterLock(folder, () => (givePen = undefined));
       if (givePen !== undefined) attempt(completeRollups);
     }
     state.update((before) => ({ ...before, writer: givePen === undefined ? 'another' : 'this' }));
@@ -156,7 +158,7 @@ export function createRecorder(engine: Engine): Recorder {
       await clock.sleep(everyMs, over.signal).catch(() => undefined);
       if (nextLargeTick === undefined) continue;
       const patience = { clock, timeoutMs: TICK_AWAITED_MS, signal: over.signal };
-      await withinTime(nextLargeTick.promise, patience).catch(() => (nextLargeTick = undefined));
+      await withTimeout(nextLargeTick.promise, patience).catch(() => (nextLargeTick = undefined));
     }
   }
 

@@ -4,7 +4,7 @@ import type { redisInsightContract } from '../../../shared/contract/redis/insigh
 import { databaseOf } from '../../../shared/model/profile.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
-import { mapError, type Handlers } from '../../kit/handlers.ts';
+import { toClientSafeError, type Handlers } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import { runUserRedisCommand, readRedisCommandHelp } from './ask.ts';
 import { readConsumerGroups } from './browse/consumer-groups.ts';
@@ -26,7 +26,7 @@ export function redisInsightHandlers({ fleet, clock, log }: Engine): Handlers<ty
     const ofSession = scanners.get(session) ?? new Map<number, KeyScanner>();
     const scanner =
       ofSession.get(database) ??
-      createKeyScanner(session, database, clock, (thrown) => mapError(thrown, 'redis.keyScan', log));
+      createKeyScanner(session, database, clock, (thrown) => toClientSafeError(thrown, 'redis.keyScan', log));
     scanners.set(session, ofSession.set(database, scanner));
     return scanner;
   };

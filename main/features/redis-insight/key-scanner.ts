@@ -14,7 +14,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import { shardsInUse, type RedisNode, type Shard } from '../../../shared/model/redis.ts';
 import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
-import { live, type Live } from '../../kit/live.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
 import { KeyTally } from '../../redis/keys/key-tally.ts';
 import { hasTableForEachSlot, scanNode, type NodeScan } from '../../redis/keys/scan-node.ts';
 import { SlotSizes } from '../../redis/keys/slot-sizes.ts';
@@ -78,7 +78,7 @@ export function createKeyScanner(
   clock: Clock,
   mapError: (thrown: unknown) => AppError,
 ): KeyScanner {
-  const state = live<KeyScanState>(
+  const state = createLiveState<KeyScanState>(
     { scan: { ...NO_SCAN, database, databases: [] }, families: {}, largest: {}, hottest: {}, shards: {} },
     KEY_SCAN_TABLES,
   );

@@ -10,7 +10,7 @@ import { shippedIdOfRun } from '../../../shared/runbook-id.ts';
 import type { HostPaths } from '../../kit/host.ts';
 import { memberCount, redisNodeCount, type LabShape } from '../../lab/lab-shape.ts';
 import type { DisposableRpcClient } from '../feature.ts';
-import { firstState } from '../../kit/within-time.ts';
+import { waitForStreamState } from '../../kit/within-time.ts';
 
 export type ConsoleFactory = (paths: HostPaths) => Promise<DisposableRpcClient>;
 
@@ -63,7 +63,7 @@ export async function openLabConsole(options: {
     const profileId = profile.id;
     await client.call('profiles.save', { profile, secrets: {}, keepSecrets: false });
     await client.call('profiles.connect', { profileId, secrets: {} });
-    const fleet = await firstState(
+    const fleet = await waitForStreamState(
       client,
       'fleet.watch',
       { profileId },
@@ -78,7 +78,7 @@ export async function openLabConsole(options: {
       newestSet: async () => {
         const holds = ({ sets }: { readonly sets: object }): boolean => Object.keys(sets).length > 0;
         const late = 'late.backup';
-        const { sets } = await firstState(
+        const { sets } = await waitForStreamState(
           client,
           'backups.watch',
           { profileId },
@@ -129,7 +129,7 @@ async function follow(
   signal.addEventListener('abort', cancel, { once: true });
   if (signal.aborted) cancel();
   try {
-    return await firstState(
+    return await waitForStreamState(
       client,
       'run.watch',
       { runId },

@@ -13,7 +13,7 @@ import {
 } from '../../../shared/model/rehearsal.ts';
 import type { Plan, RunState } from '../../../shared/model/run.ts';
 import type { Text, Wording } from '../../../shared/text.ts';
-import { live, type Live } from '../../kit/live.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
 
 export interface RehearsalTracker {
   readonly live: Live<RehearsalState>;
@@ -29,7 +29,7 @@ export interface RehearsalTracker {
 export type RehearsalRequest = Pick<Rehearsal, 'id' | 'profileId' | 'runbookId' | 'parameters'>;
 
 export function createRehearsalTracker(request: RehearsalRequest, targetPlan: Plan, clock: Clock): RehearsalTracker {
-  const shown = live<RehearsalState>(
+  const shown = createLiveState<RehearsalState>(
     {
       rehearsal: {
         ...request,

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import type { Road } from '../../../shared/model/ready/road.ts';
 import { wordsText } from '../../../shared/text.ts';
-import { shellLine } from '../../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import type { Draw } from '../../terminal/draw.ts';
 import { fields } from '../../terminal/json-shape.ts';
@@ -33,7 +33,9 @@ export function registerRoad(program: Command): void {
       const road = await session.app.call('road.read', { profileId });
       const offer = road.stations.find(({ id }) => id === road.next)?.offer;
       const values = Object.entries(offer?.parameters ?? {}).map((pair) => pair.join('='));
-      const command = offer ? shellLine(['marsad', 'run', offer.runbookId, ...values, '--profile', profileId]) : null;
+      const command = offer
+        ? quoteShellCommand(['marsad', 'run', offer.runbookId, ...values, '--profile', profileId])
+        : null;
       return { ...road, command };
     },
     lines,

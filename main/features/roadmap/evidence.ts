@@ -7,9 +7,9 @@ import type { JudgedPoint } from '../../../shared/model/ready/scorecard.ts';
 import type { RunSummary } from '../../../shared/model/run.ts';
 import { inBoth, say, type Wording } from '../../../shared/text.ts';
 import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
-import { errorAdvice } from '../../kit/app-error.ts';
-import { atOnce } from '../../kit/at-once.ts';
-import { firstState, withinTime } from '../../kit/within-time.ts';
+import { errorWordingWithHint } from '../../kit/app-error.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
+import { waitForStreamState, withTimeout } from '../../kit/within-time.ts';
 import { READINGS } from '../../readings/all-readings.ts';
 import { compare, comparesWords, comparisonOf, readingTest, readSafely } from '../../runbook-files/conditions.ts';
 import type { ReadingCondition } from '../../runbook-files/format.ts';
@@ -96,12 +96,12 @@ export async function readRoadmapEvidence(
       return [key, await read(asked)];
     } catch (error) {
       signal.throwIfAborted();
-      if (error instanceof AppError) return [key, unknown(errorAdvice(error))];
+      if (error instanceof AppError) return [key, unknown(errorWordingWithHint(error))];
       engine.report(error);
       return [key, unknown(roadmapWording('failed'))];
     }
   };
-  const found = new Map(await atOnce([...all], AT_ONCE, readOrSayWhy, signal));
+  const found = new Map(await mapConcurrently([...all], AT_ONCE, readOrSayWhy, signal));
   return withEvidence.map((task) => {
     const own = (task.evidence ?? []).map((asked) => found.get(JSON.stringify(asked))!);
     return {
@@ -176,7 +176,7 @@ async function readingEvidence(condition: ReadingCondition, context: RunbookCont
   const test = readingTest(condition, {});
   const { clock, signal } = context;
   const found = await readSafely(() =>
-    withinTime(definition.read(context, test.of), { clock, signal, timeoutMs: PATIENCE_MS }),
+    withTimeout(definition.read(context, test.of), { clock, signal, timeoutMs: PATIENCE_MS }),
   );
   const holds = test.operator !== null && compare(found.value, test.operator, test.value);
   const said = testWords(test, definition, found, holds);
@@ -213,7 +213,7 @@ async function runEvidence(
   async function fits({ id: runId }: RunSummary): Promise<boolean> {
     if (parameter === undefined || comparison === null) return true;
     const limit = { holds: () => true, late: 'kit.no-answer-time', timeoutMs: PATIENCE_MS, signal } as const;
-    const { parameters } = (await firstState(engine.self(), 'run.watch', { runId }, limit)).plan;
+    const { parameters } = (await waitForStreamState(engine.self(), 'run.watch', { runId }, limit)).plan;
     const { operator, value } = comparison;
     const given = Object.hasOwn(parameters, parameter) ? parameters[parameter]!.split(/[\s,]+/).filter(Boolean) : [];
     const wanted = typeof value === 'object' ? value.map(String) : String(value);

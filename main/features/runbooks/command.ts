@@ -10,7 +10,7 @@ import { EXIT } from '../../terminal/exit-codes.ts';
 import { printable, printableText } from '../../terminal/printable.ts';
 import { printFile, style } from '../../terminal/printer.ts';
 import { addJsonOption, runSession, type CommonOptions } from '../../terminal/session.ts';
-import { appError, errorWords } from '../../kit/app-error.ts';
+import { appError, localiseError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import type { Parsed } from '../../../shared/input/fault.ts';
 import type { FileKind } from '../../../shared/input/file-limits.ts';
@@ -88,7 +88,7 @@ function check(files: readonly string[], options: CommonOptions): Promise<void> 
 }
 
 export function formatRunbookFileProblem(file: string, problem: RunbookFileProblem): string {
-  const { message, hint } = errorWords(problem, spokenLanguage());
+  const { message, hint } = localiseError(problem, spokenLanguage());
   return `${printable(file)}:${problem.line}:${problem.column}: ${printableText([message, hint ?? ''].join(' ').trimEnd())}`;
 }
 

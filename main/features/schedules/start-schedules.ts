@@ -4,7 +4,7 @@ import type { Schedule, ScheduleOutcome } from '../../../shared/model/schedule.t
 import { text } from '../../../shared/text.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { runAudited } from '../../audit/audited.ts';
-import { mapError } from '../../kit/handlers.ts';
+import { toClientSafeError } from '../../kit/handlers.ts';
 import type { Engine } from '../feature.ts';
 import type { ScheduleResult } from '../../alerting/notifications/message.ts';
 import { createScheduleClaims } from './due/claims.ts';
@@ -32,7 +32,7 @@ export async function startSchedules(engine: Engine): Promise<ScheduleService> {
     runbookOf: origins.runbookOf,
     listedIdOf: origins.listedIdOf,
     hasPasswords: (profileId) => !fleet.profiles.get().state.profiles[profileId]?.missingSecrets.length,
-    toError: (thrown) => mapError(thrown, 'schedule', log),
+    toError: (thrown) => toClientSafeError(thrown, 'schedule', log),
     setReadOnly: (profileId, readOnly, why) => {
       const action = readOnly ? 'profile.lock' : 'profile.unlock';
       const change = { before: { readOnly: !readOnly }, after: { readOnly } };

@@ -5,7 +5,7 @@ import { stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Secrets } from '../../../shared/model/profile.ts';
 import { createNodeHost } from '../../kit/node-host.ts';
-import { system } from '../../kit/platform/system.ts';
+import { currentOs } from '../../kit/platform/system.ts';
 import { secretsFromEnvironment, secretsOf } from '../../terminal/passwords.ts';
 import type { Fault } from '../../../shared/input/fault.ts';
 import { readUserFile } from '../../kit/files/user-file.ts';
@@ -37,7 +37,7 @@ async function load(file: string): Promise<Pick<SchedulePasswords, 'fault' | 'te
     const { variables, faults } = text.fault ? { variables: {}, faults: [text.fault] } : parseEnvFile(text.value);
     for (const [name, value] of Object.entries(variables)) process.env[name] ??= value;
     const { mode } = await stat(file);
-    return { fault: system.isPosix && (mode & 0o077) !== 0 ? 'open' : null, textFaults: faults };
+    return { fault: currentOs.isPosix && (mode & 0o077) !== 0 ? 'open' : null, textFaults: faults };
   } catch (error) {
     const { code = 'unknown' } = error as NodeJS.ErrnoException;
     return { fault: code === 'ENOENT' ? null : code, textFaults: [] };

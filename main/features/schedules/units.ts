@@ -8,10 +8,10 @@ import type { Schedule } from '../../../shared/model/schedule.ts';
 import { parseCron, type CronFields } from './times/cron-fields.ts';
 import { schedulePasswordFilePath } from './timer-passwords.ts';
 import { appError } from '../../kit/app-error.ts';
-import { shellWord } from '../../kit/process/shell-words.ts';
-import { PLATFORM, system, systemOf } from '../../kit/platform/system.ts';
+import { quoteShellArg } from '../../kit/process/shell-words.ts';
+import { PLATFORM, currentOs, operatingSystemOf } from '../../kit/platform/system.ts';
 import { localZone } from '../../../shared/input/time-zone.ts';
-import { commentLine, cronLine, systemdCommand, systemdWord } from '../../kit/writers/config-text.ts';
+import { configCommentLine, cronLine, systemdCommand, quoteSystemdValue } from '../../kit/writers/config-text.ts';
 
 type Times = Pick<Schedule, 'name' | 'cron' | 'timeZone'>;
 
@@ -47,7 +47,7 @@ export function currentLaunchConfig(marsad = OWN, appDir = process.env['APPDIR']
       'schedules.timer-could-not-start-marsad',
       {},
       {
-        advice: system.translocatesApps ? 'schedules.move-to-applications.hint' : 'schedules.install-first.hint',
+        advice: currentOs.translocatesApps ? 'schedules.move-to-applications.hint' : 'schedules.install-first.hint',
       },
     );
   return {
@@ -66,7 +66,7 @@ export function availableSystemSchedulers(
   platform = PLATFORM,
   runsSystemd = existsSync('/run/systemd/system'), // sd_booted(3)
 ): readonly [UnitKind, ...UnitKind[]] {
-  const { isPosix, isLinux } = systemOf(platform);
+  const { isPosix, isLinux } = operatingSystemOf(platform);
   if (!isPosix) return ['tasks'];
   return isLinux && runsSystemd ? ['systemd', 'cron'] : ['cron'];
 }
@@ -106,7 +106,7 @@ function systemdUnits(schedules: readonly Times[], program: MarsadLaunchConfig):
     '',
     '[Timer]',
     ...schedules.flatMap(({ name, cron, timeZone }) => [
-      commentLine(`${name}: ${cron}`),
+      configCommentLine(`${name}: ${cron}`),
       ...cronToSystemdCalendar(parseCron(cron), timeZone).map((when) => `OnCalendar=${when}`),
     ]),
     'AccuracySec=1s',
@@ -167,7 +167,7 @@ export function continuousBackupSystemdUnit(program = currentLaunchConfig()) {
 }
 
 function environmentLines({ folders }: MarsadLaunchConfig): readonly string[] {
-  return Object.entries(folders).map(([name, folder]) => `Environment=${systemdWord(`${name}=${folder}`)}`);
+  return Object.entries(folders).map(([name, folder]) => `Environment=${quoteSystemdValue(`${name}=${folder}`)}`);
 }
 
 function crontab(schedules: readonly Times[], program: MarsadLaunchConfig): ScheduleUnits {
@@ -184,7 +184,7 @@ function crontab(schedules: readonly Times[], program: MarsadLaunchConfig): Sche
       : []),
     '# Standard output is mailed by cron where the machine has mail; errors are in the console’s log and its notifications.',
     ...schedules.flatMap(({ name, cron, timeZone }) => [
-      commentLine(`${name}: ${cron} (${timeZone})`),
+      configCommentLine(`${name}: ${cron} (${timeZone})`),
       cronLine(timeZone === program.timeZone ? cron : looser(parseCron(cron), timeZone, program.timeZone), command),
     ]),
     OURS_TO,
@@ -211,12 +211,12 @@ function windowsTask(_schedules: readonly Times[], program: MarsadLaunchConfig):
 
 /** As a shell takes it. */
 function commandOf({ folders, node, marsad }: MarsadLaunchConfig): string {
-  const own = Object.entries(folders).map(([name, folder]) => `${name}=${shellWord(folder)}`);
-  return [...own, shellWord(node), shellWord(marsad)].join(' ');
+  const own = Object.entries(folders).map(([name, folder]) => `${name}=${quoteShellArg(folder)}`);
+  return [...own, quoteShellArg(node), quoteShellArg(marsad)].join(' ');
 }
 
 function passwordsLine({ passwordFile }: MarsadLaunchConfig): string {
-  return commentLine(
+  return configCommentLine(
     `Passwords are read from ${passwordFile}: lines such as MARSAD_REDIS_PASSWORD=… and MARSAD_MONGO_PASSWORD=…, for its user alone to read.`,
   );
 }

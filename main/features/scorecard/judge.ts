@@ -5,8 +5,8 @@ import { AppError } from '../../../shared/errors.ts';
 import { troubleError } from '../../../shared/model/fleet.ts';
 import type { Area, JudgedPoint, Verdict } from '../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../shared/text.ts';
-import { errorAdvice } from '../../kit/app-error.ts';
-import { firstState, withinTime } from '../../kit/within-time.ts';
+import { errorWordingWithHint } from '../../kit/app-error.ts';
+import { waitForStreamState, withTimeout } from '../../kit/within-time.ts';
 import type { Engine } from '../feature.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -61,7 +61,7 @@ async function contextOf(engine: Engine, profileId: string, signal: AbortSignal)
     },
     state: (name, input) =>
       shared(JSON.stringify([name, input]), () =>
-        firstState(engine.self(), name, input, {
+        waitForStreamState(engine.self(), name, input, {
           holds: () => true,
           late: 'kit.no-answer-time',
           timeoutMs: POINT_MS,
@@ -81,15 +81,16 @@ async function read(point: ScorecardPoint, context: ScorecardContext): Promise<V
     );
     if (kinds.length === 0) return pointNotApplicable(w(`without.${point.needs}`));
     const troubles = kinds.flatMap((kind) => fleet.trouble[kind] ?? []);
-    if (troubles.length > 0) return pointUnknown(...troubles.map((trouble) => errorAdvice(troubleError(trouble))));
+    if (troubles.length > 0)
+      return pointUnknown(...troubles.map((trouble) => errorWordingWithHint(troubleError(trouble))));
     if (kinds.some((kind) => fleet[kind] === null)) return pointUnknown(w('unread'));
   }
   try {
     const reading = (async () => point.read(context))();
-    return await withinTime(reading, { clock: engine.clock, timeoutMs: POINT_MS, signal });
+    return await withTimeout(reading, { clock: engine.clock, timeoutMs: POINT_MS, signal });
   } catch (error) {
     if (signal.aborted) throw error;
-    if (error instanceof AppError) return pointUnknown(errorAdvice(error));
+    if (error instanceof AppError) return pointUnknown(errorWordingWithHint(error));
     engine.report(error);
     return pointUnknown(w('failed'));
   }

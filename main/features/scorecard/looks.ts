@@ -7,9 +7,9 @@ import { z } from 'zod';
 import { AREAS, EFFORTS, type ScorecardReading, type PastLook } from '../../../shared/model/ready/scorecard.ts';
 import { scoreOf } from '../../../shared/views/ready/scorecard.ts';
 import { appError } from '../../kit/app-error.ts';
-import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
+import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
 import { DAY_MS } from './point.ts';
-import { isTextNewerThan, newerVersionError } from '../../kit/files/stored-version.ts';
+import { textHasNewerFormatVersion, newerVersionError } from '../../kit/files/stored-version.ts';
 
 /** Beside these, the first look of all stays, and the last one of each day. */
 const NEWEST_KEPT = 50;
@@ -79,8 +79,8 @@ export function openScorecardHistoryStore(
   async function read(past: PastLook): Promise<ScorecardReading> {
     const file = pathOf(past);
     try {
-      const text = (await readPlain(file)).toString();
-      if (!isTextNewerThan(VERSION, text)) return StoredLook.parse(JSON.parse(text));
+      const text = (await readRegularFile(file)).toString();
+      if (!textHasNewerFormatVersion(VERSION, text)) return StoredLook.parse(JSON.parse(text));
     } catch (cause) {
       throw appError('damaged', 'scorecard.damaged', { file }, { cause });
     }
@@ -103,7 +103,10 @@ export function openScorecardHistoryStore(
     },
     async keep(look) {
       await mkdir(folder, { recursive: true, mode: 0o700 });
-      await replacePlain(pathOf({ atMs: look.atMs, ...scoreOf(look) }), JSON.stringify({ version: VERSION, ...look }));
+      await replaceRegularFile(
+        pathOf({ atMs: look.atMs, ...scoreOf(look) }),
+        JSON.stringify({ version: VERSION, ...look }),
+      );
       const all = await history();
       const dayOf = ({ atMs }: PastLook): number => Math.floor(atMs / DAY_MS);
       const spare = all

@@ -5,7 +5,7 @@ import { countsOf, groupsOf, type Finding, type SecurityReport } from '../../../
 import type { ExportedDocument } from '../../../shared/model/run.ts';
 import { say, wordingsOf, type Language } from '../../../shared/text.ts';
 import * as md from '../../../shared/writers/markdown.ts';
-import { shellWord } from '../../kit/process/shell-words.ts';
+import { quoteShellArg } from '../../kit/process/shell-words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -16,7 +16,7 @@ export function securityFixCommandLine({
   id,
   parameters,
 }: NonNullable<NonNullable<Finding['fix']>['runbook']>): string {
-  return ['run', id, ...Object.entries(parameters).map(([name, value]) => `${name}=${shellWord(value)}`)].join(' ');
+  return ['run', id, ...Object.entries(parameters).map(([name, value]) => `${name}=${quoteShellArg(value)}`)].join(' ');
 }
 
 export async function renderSecurityReport(

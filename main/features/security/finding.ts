@@ -3,7 +3,7 @@
 import { AppError } from '../../../shared/errors.ts';
 import type { Exchange, Finding, Fix, ProbeId, Severity } from '../../../shared/model/ready/security.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
-import { errorAdvice } from '../../kit/app-error.ts';
+import { errorWordingWithHint } from '../../kit/app-error.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -88,7 +88,7 @@ export async function runSecurityProbes(
   for (const probe of Object.keys(probes) as ProbeId[]) {
     const outcome = await (async () => probes[probe]!())().catch((error: unknown) => {
       signal.throwIfAborted();
-      if (error instanceof AppError) return probeInconclusive(errorAdvice(error));
+      if (error instanceof AppError) return probeInconclusive(errorWordingWithHint(error));
       throw error;
     });
     signal.throwIfAborted();

@@ -4,14 +4,14 @@ import { access } from 'node:fs/promises';
 import { basename } from 'node:path';
 import { setTimeout } from 'node:timers/promises';
 import { appError } from '../../kit/app-error.ts';
-import { streamPlain } from '../../kit/files/plain-file.ts';
+import { streamRegularFile } from '../../kit/files/plain-file.ts';
 import type { LogLine } from '../../../shared/contract/recorder.ts';
 import { collapseRepeatedLogLines, LogDurationTracker } from './lines.ts';
 import { parseMongoLogLines } from './mongo-log.ts';
 import { parseRedisLogLines } from './redis-log.ts';
 import { encodingOf } from '../../../shared/input/decode-text.ts';
 import { refuse } from '../../../shared/input/fault.ts';
-import { fileError } from '../../kit/files/user-file.ts';
+import { invalidUserFileError } from '../../kit/files/user-file.ts';
 
 /** What repeats is one line within so many. */
 const PORTION = 10_000;
@@ -40,12 +40,13 @@ export async function* readServerLogFile(path: string, signal: AbortSignal): Asy
     [read, found, portion] = [read + portion.length, found + lines.length, []];
     if (lines.length > 0) yield collapseRepeatedLogLines(lines);
   }
-  const input = isPiped ? process.stdin : streamPlain(path, { mayBeLink: true });
+  const input = isPiped ? process.stdin : streamRegularFile(path, { mayBeLink: true });
   for await (const part of withPauses(input, signal)) {
     if (part !== null) decoder ??= new TextDecoder(encodingOf(part)); // PowerShell redirects a server's output as UTF-16
     const lines = part === null ? [] : (rest + decoder!.decode(part, { stream: true })).split(/\r?\n/);
     if (part !== null) rest = lines.pop()!;
-    if (rest.length > MAX_LINE_BYTES) throw fileError(path, refuse('long-line', { maxBytes: MAX_LINE_BYTES }).fault);
+    if (rest.length > MAX_LINE_BYTES)
+      throw invalidUserFileError(path, refuse('long-line', { maxBytes: MAX_LINE_BYTES }).fault);
     for (const line of lines) if (line.trim() !== '') portion.push(line);
     if (part === null || portion.length >= PORTION) yield* take();
   }

@@ -9,7 +9,7 @@ import type { TimelineMark } from '../../../shared/model/timeline.ts';
 import type { ActivityMark } from '../../../shared/timeline/activity.ts';
 import { isBurst } from '../../../shared/timeline/marks.ts';
 import type { BackupCatalogue } from '../../backup/catalogue.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { markId } from '../../../shared/timeline/marks.ts';
 
 /** One reading of the timeline starts no further slice after so much. The next one goes on. */
@@ -74,7 +74,7 @@ export function createTimelineMarkLabeller(clock: Clock, lifetime: Lifetime): Na
     ].filter(({ id }) => isUnread(id));
     if (unread.length + bulk.length > 0) {
       reading ??= read(source, unread, bulk).finally(() => (reading = null));
-      await withinTime(reading, { clock, timeoutMs: patienceMs }).catch(() => undefined);
+      await withTimeout(reading, { clock, timeoutMs: patienceMs }).catch(() => undefined);
     }
     return marks.map((mark) => {
       if (mark.kind === 'updates') return { ...mark, ...ofBulk.get(bulkKey(source, mark)) };

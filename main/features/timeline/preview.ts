@@ -1,8 +1,8 @@
 // A look at saved values. It is a stream and no run, so that no value reaches a journal or a log, and it ends when nobody watches.
 
 import type { PreviewState } from '../../../shared/model/timeline.ts';
-import type { OpenedStream } from '../../kit/handlers.ts';
-import { live } from '../../kit/live.ts';
+import type { OpenedRpcStream } from '../../kit/handlers.ts';
+import { createLiveState } from '../../kit/live.ts';
 import type { Engine } from '../feature.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 
@@ -12,10 +12,10 @@ export async function openBackupPreviewStream<Result>(
   engine: Engine,
   request: { readonly profileId: string },
   look: (context: RunbookContext, report: PreviewProgressCallback) => Promise<Result>,
-): Promise<OpenedStream<PreviewState<Result>>> {
+): Promise<OpenedRpcStream<PreviewState<Result>>> {
   const [work, failed] = [new AbortController(), new AbortController()];
   const context = await engine.contextOf(request.profileId, work.signal);
-  const state = live<PreviewState<Result>>({ stage: 'starting', share: null, result: null }, []);
+  const state = createLiveState<PreviewState<Result>>({ stage: 'starting', share: null, result: null }, []);
   const report: PreviewProgressCallback = (stage, share = null) =>
     state.update(() => ({ stage, share: share && Math.round(share * 100) / 100, result: null }));
   const ended = look(context, report).then(

@@ -2,13 +2,13 @@
 
 import { vitalsContract, type VitalsProgress } from '../../../shared/contract/ready/edge.ts';
 import { appError } from '../../kit/app-error.ts';
-import { live } from '../../kit/live.ts';
+import { createLiveState } from '../../kit/live.ts';
 import type { Feature } from '../feature.ts';
 
 export const feature: Feature<typeof vitalsContract> = {
   contract: vitalsContract,
   start(engine) {
-    const progress = live<VitalsProgress>({ running: null }, []);
+    const progress = createLiveState<VitalsProgress>({ running: null }, []);
     let current: { readonly stop: AbortController; readonly ended: Promise<unknown> } | null = null;
     const stop = async (): Promise<void> => {
       current?.stop.abort();

@@ -9,7 +9,7 @@ import type { SiteTarget } from '../../../shared/model/ready/site.ts';
 import { spreadOf, VITALS, type Device, type Measurement } from '../../../shared/model/ready/vitals.ts';
 import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { USER_AGENTS } from '../../kit/user-agents.ts';
 import { webVitalsAdvice } from './advice.ts';
 import { findBrowser } from './find-browser.ts';
@@ -59,7 +59,7 @@ export async function measureWebVitals(order: MeasureWebVitalsOptions): Promise<
     const all: PageLoadMetrics[] = [];
     while (all.length < loads) {
       const late = (): AppError => appError('timeout', 'edge.page-late', { address, waitedMs: LOAD_MS });
-      all.push(await withinTime(loadOnce(browser, script, order), { clock, timeoutMs: LOAD_MS, signal, late }));
+      all.push(await withTimeout(loadOnce(browser, script, order), { clock, timeoutMs: LOAD_MS, signal, late }));
       order.onLoad(all.length);
     }
     const figures = Object.fromEntries(

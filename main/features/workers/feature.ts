@@ -1,7 +1,7 @@
 // The runs on jump hosts and in Kubernetes, for the screens. main/worker/route.ts passes on the calls about one run.
 
 import { workersContract } from '../../../shared/contract/runs.ts';
-import { whileWatched } from '../../kit/live.ts';
+import { activateWhileSubscribed } from '../../kit/live.ts';
 import type { Feature } from '../feature.ts';
 
 const CATCH_UP_MS = 5_000;
@@ -10,7 +10,7 @@ export const feature: Feature<typeof workersContract> = {
   contract: workersContract,
   async start(engine) {
     const workers = await engine.workers();
-    const state = whileWatched(workers.state, () => {
+    const state = activateWhileSubscribed(workers.state, () => {
       const catchUp = (): void => void workers.catchUp().catch(engine.report);
       const timer = setInterval(catchUp, CATCH_UP_MS);
       catchUp();

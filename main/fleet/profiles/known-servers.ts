@@ -9,12 +9,12 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { HostPort, type Profile } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
-import { readPlain, replacePlain } from '../../kit/files/plain-file.ts';
+import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.ts';
 import { shardNumbers } from '../areas/redis/shard-numbers.ts';
 import { refuse, type Parsed } from '../../../shared/input/fault.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
 import { damagedFile } from '../../settings/stored-file.ts';
-import { isTextNewerThan } from '../../kit/files/stored-version.ts';
+import { textHasNewerFormatVersion } from '../../kit/files/stored-version.ts';
 
 const MAX_SERVERS = 12;
 const MAX_BYTES = 1024 * 1024;
@@ -58,8 +58,8 @@ export function createKnownServers(folder: string, report: (error: unknown) => v
 
   async function load(): Promise<Parsed<KnownFile>> {
     try {
-      const text = (await readPlain(path, { mostBytes: MAX_BYTES })).toString('utf8');
-      return isTextNewerThan(1, text) ? refuse('newer-version') : parseCheckedJson(text, KnownFile);
+      const text = (await readRegularFile(path, { mostBytes: MAX_BYTES })).toString('utf8');
+      return textHasNewerFormatVersion(1, text) ? refuse('newer-version') : parseCheckedJson(text, KnownFile);
     } catch (error) {
       const { code = 'unknown' } = error as NodeJS.ErrnoException;
       return code === 'ENOENT' ? { value: {} } : refuse('cannot-open', { code });
@@ -87,7 +87,10 @@ export function createKnownServers(folder: string, report: (error: unknown) => v
         const after = next(before);
         if (isSame(before ?? null, after ?? null)) return;
         await mkdir(folder, { recursive: true, mode: 0o700 });
-        await replacePlain(path, `${JSON.stringify(after ? { ...others, [profileId]: after } : others, null, 2)}\n`);
+        await replaceRegularFile(
+          path,
+          `${JSON.stringify(after ? { ...others, [profileId]: after } : others, null, 2)}\n`,
+        );
       })
       .catch(report);
     return last;

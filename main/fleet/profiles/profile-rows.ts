@@ -2,7 +2,7 @@
 
 import type { ProfileRow, ProfilesState } from '../../../shared/contract/fleet.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { live, type Live } from '../../kit/live.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
 import type { FleetOptions } from '../fleet-options.ts';
 import type { ProfileSecrets } from './profile-secrets.ts';
 
@@ -21,7 +21,7 @@ export function createProfileRows(
   secrets: ProfileSecrets,
   statusOf: (profile: Profile) => Pick<ProfileRow, 'connection' | 'readOnly' | 'locksAtMs'>,
 ): ProfileRows {
-  const state = live<ProfilesState>({ profiles: {} }, ['profiles']);
+  const state = createLiveState<ProfilesState>({ profiles: {} }, ['profiles']);
   const isOfLab = (profileId: string): boolean => lab.profiles().some(({ id }) => id === profileId);
   let refreshing: Promise<void> = Promise.resolve();
 

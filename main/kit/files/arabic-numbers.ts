@@ -7,7 +7,7 @@ import { parseNumber } from '../../../shared/input/numbers.ts';
 type Container = Record<PropertyKey, unknown>;
 
 /** Changes `data` in place. */
-export function readArabicNumbers(schema: z.ZodType, data: unknown): void {
+export function coerceArabicNumerals(schema: z.ZodType, data: unknown): void {
   if (!/[٠-٩۰-۹]|\p{Cf}\d|\d\p{Cf}/u.test(JSON.stringify(data))) return;
   for (const path of numberPaths(schema.safeParse(data).error?.issues ?? [], [])) {
     const container = path.slice(0, -1).reduce((at, key) => at[key] as Container, data as Container);

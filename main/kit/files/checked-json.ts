@@ -4,7 +4,7 @@ import type { z } from 'zod';
 import { refuse, type Parsed } from '../../../shared/input/fault.ts';
 import { parseJson, positionInJson } from '../../../shared/input/json-text.ts';
 import { errorPart } from '../app-error.ts';
-import { issueLine } from '../issue-wording.ts';
+import { schemaIssueWithPath } from '../issue-wording.ts';
 
 export function parseCheckedJson<Value>(text: string, schema: z.ZodType<Value>): Parsed<Value> {
   const json = parseJson(text);
@@ -15,7 +15,7 @@ export function parseCheckedJson<Value>(text: string, schema: z.ZodType<Value>):
   // A misspelt name also makes the right one look missing, so it is the better explanation.
   const issue = issues.find(({ code }) => code === 'unrecognized_keys') ?? issues[0]!;
   const path = issue.code === 'unrecognized_keys' ? [...issue.path, issue.keys[0]!] : issue.path;
-  const [first, others] = [issueLine(issue), issues.length - 1];
+  const [first, others] = [schemaIssueWithPath(issue), issues.length - 1];
   const problem = others === 0 ? first : errorPart('settings.and-more', { fault: first, others });
   return refuse('wrong-field', { problem }, positionInJson(text, path));
 }

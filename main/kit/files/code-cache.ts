@@ -18,7 +18,7 @@ declare const BUNDLE_FILE: string | undefined;
 let codeStamp: string | undefined;
 
 /** The value of `compute`, which must be JSON and depend on nothing but the code and `inputs`. */
-export async function cachedForCode<Value>(
+export async function cacheUntilCodeChanges<Value>(
   name: string,
   inputs: unknown,
   compute: () => Promise<Value>,

@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { withFileLock } from './file-lock.ts';
-import { system } from '../platform/system.ts';
+import { currentOs } from '../platform/system.ts';
 
 const SHORT = { staleMs: 2_000, waitMs: 10_000, lookEveryMs: 50 };
 const folder = await mkdtemp(join(tmpdir(), 'marsad-lock-'));
@@ -31,7 +31,7 @@ test('one after the other, also after one that failed', async () => {
 
 test(
   'a holder that stood still lives on, learns that it lost the lock, and writes nothing',
-  { skip: !system.isPosix },
+  { skip: !currentOs.isPosix },
   async () => {
     const file = join(folder, 'still');
     const script = join(folder, 'holder.ts');

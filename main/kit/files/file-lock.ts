@@ -18,7 +18,7 @@ export interface FileLockOptions {
 }
 
 /** Throws `conflict` where the lock may be another's by now: then nothing more is written. */
-export type AssertHeld = () => void;
+export type AssertLockHeld = () => void;
 
 /**
  * Holds the lock on `path`, which need not be there, while `work` runs. Rejects with the library's error, code `ELOCKED`, where it
@@ -27,7 +27,7 @@ export type AssertHeld = () => void;
 export async function withFileLock<Result>(
   path: string,
   options: FileLockOptions,
-  work: (assertHeld: AssertHeld) => Promise<Result>,
+  work: (assertHeld: AssertLockHeld) => Promise<Result>,
 ): Promise<Result> {
   const { staleMs, waitMs, lookEveryMs, attempts = 1 } = options;
   let lostError: unknown = null;
@@ -68,7 +68,10 @@ export async function withFileLock<Result>(
 const STALE_MS = 5_000;
 
 /** Resolves to what gives it back; undefined while another console has it. `onLost`: this console stood still, and another may have it now. */
-export async function takePen(folder: string, onLost: () => void): Promise<(() => Promise<void>) | undefined> {
+export async function tryAcquireWriterLock(
+  folder: string,
+  onLost: () => void,
+): Promise<(() => Promise<void>) | undefined> {
   try {
     const release = await lockfile.lock(join(folder, 'pen'), {
       realpath: false,

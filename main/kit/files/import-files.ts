@@ -6,14 +6,14 @@ import { appendFile, mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join, resolve } from 'node:path';
 import { appError } from '../app-error.ts';
 import type { Host } from '../host.ts';
-import { openPlain } from './plain-file.ts';
+import { openRegularFile } from './plain-file.ts';
 
 const UPLOAD = /^upload-[\da-f-]{36}$/;
 /** For uploads of a page that was closed. */
 const KEEP_MS = 86_400_000;
 const READ_BYTES = 1024 * 1024;
 
-export class ImportFiles {
+export class DataImportFileStore {
   readonly #folder: string;
   readonly #takesPaths: boolean;
 
@@ -47,7 +47,7 @@ export class ImportFiles {
 
   async readRejected(runId: string, offset: number): Promise<Buffer> {
     const path = this.rejectedPath(runId);
-    const handle = await openPlain(path).catch(({ code }: NodeJS.ErrnoException) => {
+    const handle = await openRegularFile(path).catch(({ code }: NodeJS.ErrnoException) => {
       throw appError('not_found', 'import.cannot-open', { path, code });
     });
     try {

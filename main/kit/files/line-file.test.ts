@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { smallDisk } from '../../../test/fixtures/faults.ts';
-import { openLineFile, readLines } from './line-file.ts';
+import { openJsonLinesFile, readJsonLines } from './line-file.ts';
 
 test('after a full disk the file goes on with whole lines', async (t) => {
   const lifetime = new Lifetime('small disk');
@@ -19,7 +19,7 @@ test('after a full disk the file goes on with whole lines', async (t) => {
   const disk = await smallDisk(lifetime, join(root, 'disk'), 200_000);
   if ('unavailable' in disk) return t.skip(disk.unavailable);
   const path = join(disk.folder, 'lines', 'file.jsonl');
-  const file = await openLineFile(path, { en: 'The file', ar: 'الملف' });
+  const file = await openJsonLinesFile(path, { en: 'The file', ar: 'الملف' });
   await file.append({ number: 1 });
   const filler = join(disk.folder, 'filler');
   await writeFile(filler, Buffer.alloc(150_000));
@@ -27,7 +27,7 @@ test('after a full disk the file goes on with whole lines', async (t) => {
   await rm(filler);
   await file.append({ number: 3 });
   await file.close();
-  const { lines, isDamaged } = await readLines(path);
+  const { lines, isDamaged } = await readJsonLines(path);
   assert.equal(isDamaged, false);
   assert.deepEqual(lines, [{ number: 1 }, { number: 3 }]);
 });

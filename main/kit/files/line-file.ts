@@ -5,26 +5,26 @@ import { mkdir, readFile, type FileHandle } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
 import { withFileLock } from './file-lock.ts';
-import { openPlain, truncatePlain } from './plain-file.ts';
+import { openRegularFile, truncateRegularFile } from './plain-file.ts';
 import { appError } from '../app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { syncFolder } from '../platform/files.ts';
+import { fsyncFolder } from '../platform/files.ts';
 
-export interface LineFile {
+export interface JsonLinesFile {
   /** Resolves when the line is on the disk. Lines keep the order of the calls. Throws `limited` when the disk is full. */
   append(line: unknown): Promise<void>;
   close(): Promise<void>;
 }
 
 /** Creates the file with its folder, or opens it again to go on; a torn last line is cut off first. For one writer at a time. */
-export async function openLineFile(path: string, what: Wording): Promise<LineFile> {
+export async function openJsonLinesFile(path: string, what: Wording): Promise<JsonLinesFile> {
   const folder = dirname(path);
   await mkdir(folder, { recursive: true, mode: 0o700 });
-  const file = await openPlain(path, { to: 'append' });
+  const file = await openRegularFile(path, { to: 'append' });
   const content = await readFile(path);
   let length = wholeLength(content);
-  if (length < content.length) await truncatePlain(path, length);
-  await Promise.all([syncFolder(folder), syncFolder(dirname(folder))]);
+  if (length < content.length) await truncateRegularFile(path, length);
+  await Promise.all([fsyncFolder(folder), fsyncFolder(dirname(folder))]);
   let last = Promise.resolve();
   let isTorn = false;
   /** What is written together as soon as the disk is free: lines of one moment cost one sync. */
@@ -32,7 +32,7 @@ export async function openLineFile(path: string, what: Wording): Promise<LineFil
 
   /** Lines that failed (disk full) may have left their beginning: the next one must not be glued to it. */
   async function add(lines: readonly unknown[]): Promise<void> {
-    if (isTorn) await truncatePlain(path, length);
+    if (isTorn) await truncateRegularFile(path, length);
     isTorn = true;
     length += await addLines(file, lines);
     isTorn = false;
@@ -62,18 +62,18 @@ export async function openLineFile(path: string, what: Wording): Promise<LineFil
 }
 
 /** Adds lines to a file that several consoles of this machine write: each holds it while it adds its own. */
-export async function appendShared(path: string, what: Wording, lines: readonly unknown[]): Promise<void> {
+export async function appendJsonLinesUnderLock(path: string, what: Wording, lines: readonly unknown[]): Promise<void> {
   const folder = dirname(path);
   try {
     await mkdir(folder, { recursive: true, mode: 0o700 });
     await withFileLock(path, { staleMs: 5_000, waitMs: 8_000, lookEveryMs: 20, attempts: 3 }, async (assertHeld) => {
-      const file = await openPlain(path, { to: 'append' });
+      const file = await openRegularFile(path, { to: 'append' });
       try {
         const { size } = await file.stat();
-        if (size === 0) await syncFolder(folder).then(() => syncFolder(dirname(folder)));
+        if (size === 0) await fsyncFolder(folder).then(() => fsyncFolder(dirname(folder)));
         const whole = wholeLength(await readFile(path));
         assertHeld();
-        if (whole < size) await truncatePlain(path, whole);
+        if (whole < size) await truncateRegularFile(path, whole);
         await addLines(file, lines);
       } finally {
         await file.close();
@@ -88,11 +88,11 @@ export async function appendShared(path: string, what: Wording, lines: readonly 
  * The whole lines from `from` (bytes) on, oldest first, and where they end: the next `from`. Stops at the first line that cannot be
  * read: what follows a damaged line cannot be trusted either.
  */
-export async function readLines(
+export async function readJsonLines(
   path: string,
   from = 0,
 ): Promise<{ readonly lines: unknown[]; readonly end: number; readonly isDamaged: boolean }> {
-  const file = await openPlain(path);
+  const file = await openRegularFile(path);
   try {
     const { size } = await file.stat();
     const bytes = Buffer.alloc(Math.max(0, size - from));

@@ -6,7 +6,7 @@ import { existsSync, readdirSync } from 'node:fs';
 import { mkdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { writeAtomically } from '../platform/files.ts';
-import { escapeFileName, foldFileName } from '../platform/file-names.ts';
+import { escapeFileName, caseFoldFileName } from '../platform/file-names.ts';
 
 export interface PasswordFiles {
   /** Always a new one: a password that was in use once may be known to somebody. It is on disk when this resolves. */
@@ -24,7 +24,7 @@ export function createPasswordFiles(folder: string): PasswordFiles {
   function fileOf(name: string): string {
     const stem = escapeFileName(encodeURIComponent(name));
     const taken = existsSync(folder) ? readdirSync(folder) : [];
-    const twins = taken.filter((each) => foldFileName(each) === foldFileName(`${stem}.txt`));
+    const twins = taken.filter((each) => caseFoldFileName(each) === caseFoldFileName(`${stem}.txt`));
     const isFree = twins.length === 0 || twins.includes(`${stem}.txt`);
     return join(folder, isFree ? `${stem}.txt` : `${stem}+${hash('sha256', name).slice(0, 8)}.txt`);
   }

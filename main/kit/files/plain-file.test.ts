@@ -5,10 +5,16 @@ import { mkdtemp, readFile, rm, symlink, truncate, writeFile } from 'node:fs/pro
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { test, type TestContext } from 'node:test';
-import { openPlain, openPlainSync, readPlain, replacePlain, streamPlain } from './plain-file.ts';
-import { system } from '../platform/system.ts';
+import {
+  openRegularFile,
+  openRegularFileSync,
+  readRegularFile,
+  replaceRegularFile,
+  streamRegularFile,
+} from './plain-file.ts';
+import { currentOs } from '../platform/system.ts';
 
-const ONLY_UNIX = { skip: !system.isPosix };
+const ONLY_UNIX = { skip: !currentOs.isPosix };
 
 async function folderFor(context: TestContext): Promise<string> {
   const folder = await mkdtemp(join(tmpdir(), 'marsad-plain-'));
@@ -24,23 +30,23 @@ test('a pipe, a link, a folder and a device are refused at once', ONLY_UNIX, asy
   await symlink(good, link);
   for (const path of [pipe, link, folder, '/dev/zero']) {
     const refused = { code: 'damaged', message: /not a regular file/ };
-    await assert.rejects(openPlain(path), refused, path);
-    await assert.rejects(openPlain(path, { to: 'append' }), refused, path);
-    await assert.rejects(readPlain(path), refused, path);
-    await assert.rejects(replacePlain(path, 'bad'), refused, path);
-    await assert.rejects(streamPlain(path).next(), refused, path);
-    assert.throws(() => openPlainSync(path, { to: 'change' }), refused, path);
+    await assert.rejects(openRegularFile(path), refused, path);
+    await assert.rejects(openRegularFile(path, { to: 'append' }), refused, path);
+    await assert.rejects(readRegularFile(path), refused, path);
+    await assert.rejects(replaceRegularFile(path, 'bad'), refused, path);
+    await assert.rejects(streamRegularFile(path).next(), refused, path);
+    assert.throws(() => openRegularFileSync(path, { to: 'change' }), refused, path);
   }
-  assert.equal(String(await readPlain(link, { mayBeLink: true })), 'good');
+  assert.equal(String(await readRegularFile(link, { mayBeLink: true })), 'good');
   assert.equal(await readFile(good, 'utf8'), 'good', 'nothing was written through the link');
-  await assert.rejects(readPlain(join(folder, 'none')), { code: 'ENOENT' });
+  await assert.rejects(readRegularFile(join(folder, 'none')), { code: 'ENOENT' });
 });
 
 test('a file that is too large is not read', async (context) => {
   const path = join(await folderFor(context), 'large');
   await writeFile(path, '');
   await truncate(path, 50 * 1024 ** 3); // takes no room on the disk
-  await assert.rejects(readPlain(path), { code: 'limited', message: /too large: 53.7 GB/ });
+  await assert.rejects(readRegularFile(path), { code: 'limited', message: /too large: 53.7 GB/ });
 });
 
 test('a process that ends is not kept by a file that never answers', ONLY_UNIX, async (context) => {

@@ -6,7 +6,7 @@ import { lstat, open, type FileHandle } from 'node:fs/promises';
 import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../app-error.ts';
 import { writeAtomically } from '../platform/files.ts';
-import { system } from '../platform/system.ts';
+import { currentOs } from '../platform/system.ts';
 
 /** Undefined on Windows, which has neither. */
 const { O_NONBLOCK = 0, O_NOFOLLOW = 0 } = constants as Partial<typeof constants>;
@@ -19,7 +19,7 @@ const FLAGS = {
 
 const PORTION_BYTES = 256 * 1024;
 
-export interface PlainFileOptions {
+export interface RegularFileOptions {
   /** Default: `read`. `append` makes the file, for its owner alone. */
   readonly to?: keyof typeof FLAGS;
   /** A file that its user may have put elsewhere: settings, runbooks, certificates. Never one of a backup. */
@@ -27,7 +27,7 @@ export interface PlainFileOptions {
 }
 
 /** Throws `damaged` where something else than a file is in its place. */
-export async function openPlain(path: string, options: PlainFileOptions = {}): Promise<FileHandle> {
+export async function openRegularFile(path: string, options: RegularFileOptions = {}): Promise<FileHandle> {
   const handle = await open(path, flagsOf(path, options), 0o600).catch((error: unknown) => {
     throw notPlainError(path, error);
   });
@@ -40,8 +40,8 @@ export async function openPlain(path: string, options: PlainFileOptions = {}): P
   }
 }
 
-/** As `openPlain`, for the few places that must not wait for a turn of the event loop. */
-export function openPlainSync(path: string, options: PlainFileOptions = {}): number {
+/** As `openRegularFile`, for the few places that must not wait for a turn of the event loop. */
+export function openRegularFileSync(path: string, options: RegularFileOptions = {}): number {
   let file: number;
   try {
     file = openSync(path, flagsOf(path, options), 0o600);
@@ -58,8 +58,8 @@ export function openPlainSync(path: string, options: PlainFileOptions = {}): num
 }
 
 /** Cuts a file to `length` bytes. It opens the file again, because Windows refuses to truncate through a handle that appends. */
-export async function truncatePlain(path: string, length: number): Promise<void> {
-  const handle = await openPlain(path, { to: 'change' });
+export async function truncateRegularFile(path: string, length: number): Promise<void> {
+  const handle = await openRegularFile(path, { to: 'change' });
   try {
     if ((await handle.stat()).size !== length) await handle.truncate(length);
   } finally {
@@ -71,11 +71,11 @@ export async function truncatePlain(path: string, length: number): Promise<void>
 const SMALL_BYTES = 16 * 1024 * 1024;
 
 /** The whole file. Throws `limited` where it is larger than `mostBytes`, before any of it is read. */
-export async function readPlain(
+export async function readRegularFile(
   path: string,
   { mostBytes = SMALL_BYTES, mayBeLink = false }: { readonly mostBytes?: number; readonly mayBeLink?: boolean } = {},
 ): Promise<Buffer> {
-  const handle = await openPlain(path, { mayBeLink });
+  const handle = await openRegularFile(path, { mayBeLink });
   try {
     const { size } = await handle.stat();
     if (size > mostBytes) throw tooLarge(path, size, mostBytes);
@@ -86,11 +86,11 @@ export async function readPlain(
 }
 
 /** Its bytes in order. It is opened with the first one that is asked for, and closed with the last. */
-export async function* streamPlain(
+export async function* streamRegularFile(
   path: string,
   { signal, mayBeLink = false }: { readonly signal?: AbortSignal; readonly mayBeLink?: boolean } = {},
 ): AsyncGenerator<Buffer> {
-  const handle = await openPlain(path, { mayBeLink });
+  const handle = await openRegularFile(path, { mayBeLink });
   try {
     for (;;) {
       signal?.throwIfAborted();
@@ -104,7 +104,7 @@ export async function* streamPlain(
 }
 
 /** Writes it whole, for its owner alone. A link in its place is refused: what it points at would be overwritten. */
-export async function replacePlain(path: string, content: string | Buffer): Promise<void> {
+export async function replaceRegularFile(path: string, content: string | Buffer): Promise<void> {
   const found = await lstat(path).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null;
     throw error;
@@ -113,9 +113,9 @@ export async function replacePlain(path: string, content: string | Buffer): Prom
   await writeAtomically(path, content, { mode: 0o600 });
 }
 
-function flagsOf(path: string, { to = 'read', mayBeLink = false }: PlainFileOptions): number {
+function flagsOf(path: string, { to = 'read', mayBeLink = false }: RegularFileOptions): number {
   // Without O_NOFOLLOW, Windows would open what the link points at.
-  if (!system.isPosix && !mayBeLink && lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink())
+  if (!currentOs.isPosix && !mayBeLink && lstatSync(path, { throwIfNoEntry: false })?.isSymbolicLink())
     throw notPlain(path);
   return FLAGS[to] | O_NONBLOCK | (mayBeLink ? 0 : O_NOFOLLOW);
 }

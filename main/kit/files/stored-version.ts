@@ -6,15 +6,15 @@ import { describeFault, refuse } from '../../../shared/input/fault.ts';
 import { appError } from '../app-error.ts';
 
 /** `stored` is parsed JSON of any shape, because a newer version may have changed all of it but the key `version`. */
-export function isNewerThan(known: number, stored: unknown): boolean {
+export function hasNewerFormatVersion(known: number, stored: unknown): boolean {
   const version = typeof stored === 'object' && stored !== null && 'version' in stored ? stored.version : 1;
   return typeof version === 'number' && version > known;
 }
 
 /** The same for a file's text. What is no JSON has no version. */
-export function isTextNewerThan(known: number, text: string): boolean {
+export function textHasNewerFormatVersion(known: number, text: string): boolean {
   try {
-    return isNewerThan(known, JSON.parse(text));
+    return hasNewerFormatVersion(known, JSON.parse(text));
   } catch {
     return false;
   }

@@ -8,7 +8,7 @@ import { describeFault, type Fault, type Parsed } from '../../../shared/input/fa
 import { MAX_FILE_BYTES, refuseSize, type FileKind } from '../../../shared/input/file-limits.ts';
 import type { AppError, ErrorCode } from '../../../shared/errors.ts';
 import { appError } from '../app-error.ts';
-import { openPlain, openPlainSync } from './plain-file.ts';
+import { openRegularFile, openRegularFileSync } from './plain-file.ts';
 
 /** The caller's error for a file that is missing or may not be read. `code`: such as ENOENT. */
 type CannotOpen = (code: string) => Error;
@@ -18,12 +18,12 @@ type CannotOpen = (code: string) => Error;
  * file system pass as they are.
  */
 export async function readUserFile(path: string, kind: FileKind): Promise<Parsed<string>> {
-  return readHandle(await openPlain(path, { mayBeLink: true }), kind);
+  return readHandle(await openRegularFile(path, { mayBeLink: true }), kind);
 }
 
 /** As `readUserFile`, for TLS options, which the drivers ask for synchronously. */
 export function readUserFileSync(path: string, kind: FileKind): Parsed<string> {
-  const file = openPlainSync(path, { mayBeLink: true });
+  const file = openRegularFileSync(path, { mayBeLink: true });
   try {
     return refuseSize(fstatSync(file).size, kind) ?? decodeText(readFileSync(file), kind);
   } finally {
@@ -42,7 +42,7 @@ export async function readArgumentFile(path: string, kind: FileKind, cannotOpen:
 
 /** As `readArgumentFile`, but a fault is thrown. */
 export async function readArgumentText(path: string, kind: FileKind, cannotOpen: CannotOpen): Promise<string> {
-  return valueOf(await readArgumentFile(path, kind, cannotOpen), path);
+  return unwrapParsedFile(await readArgumentFile(path, kind, cannotOpen), path);
 }
 
 /** A certificate or key, as PEM. A fault is thrown. */
@@ -50,24 +50,29 @@ export async function readPem(path: string, cannotOpen?: CannotOpen): Promise<st
   const read = await readUserFile(path, 'pem').catch((error: NodeJS.ErrnoException) => {
     throw cannotOpen?.(error.code ?? 'unknown') ?? error;
   });
-  return valueOf(read, path);
+  return unwrapParsedFile(read, path);
 }
 
-export function valueOf<Value>(parsed: Parsed<Value>, path: string): Value {
-  if (parsed.fault) throw fileError(path, parsed.fault);
+export function unwrapParsedFile<Value>(parsed: Parsed<Value>, path: string): Value {
+  if (parsed.fault) throw invalidUserFileError(path, parsed.fault);
   return parsed.value;
 }
 
-export function fileError(
+export function invalidUserFileError(
   path: string,
   fault: Fault,
   code: ErrorCode = fault.kind === 'too-large' ? 'limited' : 'bad_request',
 ): AppError {
-  return appError(code, 'kit.file-refused', { path, fault: describeFault(fault) }, { details: detailsOf(fault) });
+  return appError(
+    code,
+    'kit.file-refused',
+    { path, fault: describeFault(fault) },
+    { details: parseFaultDetails(fault) },
+  );
 }
 
 /** For programs that read `--json`. */
-export function detailsOf({ kind, place }: Fault): Readonly<Record<string, string | number>> {
+export function parseFaultDetails({ kind, place }: Fault): Readonly<Record<string, string | number>> {
   return { cause: kind, ...place };
 }
 

@@ -16,7 +16,7 @@ const CAUSES: Partial<Record<ErrorCode, FaultKind>> = {
 
 const MAX_DEPTH = 100;
 
-export interface YamlText {
+export interface ParsedYaml {
   readonly document: Document;
   readonly data: unknown;
   /** A fault of the value at that path. */
@@ -26,13 +26,13 @@ export interface YamlText {
 export function parseYamlText(
   source: string,
   options: SchemaOptions & { intAsBigInt?: boolean } = {},
-): Parsed<YamlText> {
+): Parsed<ParsedYaml> {
   const text = plainLines(source);
-  if (isDeep(text)) return refuse('too-deep', { maxDepth: MAX_DEPTH });
+  if (isNestedTooDeeply(text)) return refuse('too-deep', { maxDepth: MAX_DEPTH });
   const document = parseDocument(text, { ...options, prettyErrors: false, logLevel: 'error' });
-  const refused = refuseIndentation(text) ?? (document.errors[0] && refuseYaml(text, document.errors));
+  const refused = checkYamlIndentation(text) ?? (document.errors[0] && yamlSyntaxFailure(text, document.errors));
   if (refused) return refused;
-  const refuseAt: YamlText['refuseAt'] = (path, problem) => {
+  const refuseAt: ParsedYaml['refuseAt'] = (path, problem) => {
     const node = document.getIn(path, true);
     if (!isNode(node) && path.length > 0) return refuseAt(path.slice(0, -1), problem);
     return refuse('wrong-field', { problem }, positionAt(text, (isNode(node) && node.range?.[0]) || 0));
@@ -45,7 +45,7 @@ export function parseYamlText(
 }
 
 /** The first of the parser's errors. Signs of pasting and tabs go first, because they make other lines look wrong too. */
-export function refuseYaml(text: string, errors: readonly YAMLError[]): Refused {
+export function yamlSyntaxFailure(text: string, errors: readonly YAMLError[]): Refused {
   if (text.startsWith('```')) return refuse('code-fence', {}, positionAt(text, 0));
   const afterName = /(?<=\w:)\u00a0/.exec(text);
   if (afterName) return refuse('yaml.no-break-space', {}, positionAt(text, afterName.index));
@@ -55,13 +55,13 @@ export function refuseYaml(text: string, errors: readonly YAMLError[]): Refused 
 }
 
 /** Web pages and word processors indent with no-break spaces, which YAML takes for a part of the name. */
-export function refuseIndentation(text: string): Refused | null {
+export function checkYamlIndentation(text: string): Refused | null {
   const found = /^[\u00a0\u2000-\u200a\u202f\u3000]/m.exec(text);
   return found && refuse('yaml.no-break-space', {}, positionAt(text, found.index));
 }
 
 /** Upper bounds of nesting, cheap and before the parser recurses. Brackets in texts count as well; nobody opens so many. */
-export function isDeep(text: string): boolean {
+export function isNestedTooDeeply(text: string): boolean {
   let depth = 0;
   for (const character of text) {
     if (character === '[' || character === '{') depth += 1;

@@ -1,6 +1,6 @@
 // File names that mean something else on Windows or macOS than on Linux.
 
-import { system } from './system.ts';
+import { currentOs } from './system.ts';
 
 /** Microsoft's "Naming Files, Paths, and Namespaces": reserved characters, a dot or space at the end, and the first letter of a device name. */
 const RESERVED_ON_WINDOWS =
@@ -8,17 +8,17 @@ const RESERVED_ON_WINDOWS =
 
 /** Percent-escapes what this system does not allow in one file name. Only Windows has such rules. */
 export function escapeFileName(name: string): string {
-  if (system.isPosix) return name;
+  if (currentOs.isPosix) return name;
   return name.replaceAll(RESERVED_ON_WINDOWS, (each) => `%${Buffer.from(each).toString('hex').toUpperCase()}`);
 }
 
 /** False if this system cannot create a file of that name. Node reaches Windows' other reserved names through the `\\?\` prefix. */
-export function canCreateName(name: string): boolean {
-  return system.isPosix || !/[<>:"\\|?*]|[^ -\u{10ffff}]/u.test(name);
+export function isValidFileName(name: string): boolean {
+  return currentOs.isPosix || !/[<>:"\\|?*]|[^ -\u{10ffff}]/u.test(name);
 }
 
 /** Equal for names that may be one file: the usual disks of Windows and macOS ignore case, and macOS also ignores Unicode normalisation. */
-export function foldFileName(name: string): string {
+export function caseFoldFileName(name: string): string {
   return name.normalize('NFC').toUpperCase();
 }
 

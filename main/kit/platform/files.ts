@@ -5,7 +5,7 @@ import { open, rename, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import { setTimeout as delay } from 'node:timers/promises';
 import { appError } from '../app-error.ts';
-import { system } from './system.ts';
+import { currentOs } from './system.ts';
 
 const MAX_WAIT_MS = 20_000;
 const MAX_PAUSE_MS = 250;
@@ -42,8 +42,8 @@ export function writeAtomically(
 }
 
 /** A new or renamed file survives a power cut only once its folder is synced too. Windows cannot sync a folder that is open for reading. */
-export async function syncFolder(folder: string): Promise<void> {
-  if (!system.isPosix) return;
+export async function fsyncFolder(folder: string): Promise<void> {
+  if (!currentOs.isPosix) return;
   const handle = await open(folder, 'r');
   try {
     await handle.sync();
@@ -53,7 +53,7 @@ export async function syncFolder(folder: string): Promise<void> {
 }
 
 async function retryWhileInUse(path: string, act: () => Promise<void>): Promise<void> {
-  if (system.isPosix) return act();
+  if (currentOs.isPosix) return act();
   for (let waitedMs = 0, pauseMs = 5; ; waitedMs += pauseMs, pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
     try {
       return await act();

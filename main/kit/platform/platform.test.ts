@@ -12,13 +12,13 @@ import fc from 'fast-check';
 import { isRefusedByWindows } from '../../../test/fixtures/systems/file-rules.ts';
 import { waitFor } from '../../../test/fixtures/wait-for.ts';
 import { createPasswordFiles } from '../files/password-files.ts';
-import { isAlive, mayBeAlive, type ProcessIdentity } from '../process/process-identity.ts';
+import { isProcessAlive, mayProcessBeAlive, type ProcessIdentity } from '../process/process-identity.ts';
 import { escapeFileName } from './file-names.ts';
-import { removePath, renamePath, syncFolder, writeAtomically } from './files.ts';
+import { removePath, renamePath, fsyncFolder, writeAtomically } from './files.ts';
 import { localSocketPath } from './local-socket.ts';
-import { bootId, commandLineOf } from './process-table.ts';
-import { signalTree, spawnTree } from './process-tree.ts';
-import { system } from './system.ts';
+import { bootId, processCommandLine } from './process-table.ts';
+import { signalProcessTree, spawnProcessTree } from './process-tree.ts';
+import { currentOs } from './system.ts';
 
 const root = await mkdtemp(join(tmpdir(), 'marsad-platform-'));
 after(() => rm(root, { recursive: true }));
@@ -30,7 +30,7 @@ test('a file that a reader has open is replaced once it is closed, by the last o
   const reader = await open(file);
   const written = Promise.all(['first', 'second', 'last'].map((text) => writeAtomically(file, text)));
   written.catch(() => undefined); // awaited below
-  if (!system.isPosix) {
+  if (!currentOs.isPosix) {
     await writeFile(`${file}.probe`, '');
     for (let tries = 0; tries < 20; tries += 1) await assert.rejects(rename(`${file}.probe`, file), { code: 'EPERM' });
   }
@@ -48,7 +48,7 @@ test('a folder with an open file in it is renamed, and removed, once that is clo
   };
   await mkdir(join(parent, 'set.partial'));
   await whileOpen('set.partial', () => renamePath(join(parent, 'set.partial'), join(parent, 'set')));
-  await syncFolder(parent);
+  await fsyncFolder(parent);
   assert.deepEqual(await readdir(parent), ['set']);
   await whileOpen('set', () => removePath(join(parent, 'set')));
   assert.deepEqual(await readdir(parent), []);
@@ -60,7 +60,7 @@ test('an escaped name is allowed on Windows, and decodes to the name; others sta
   for (const name of fc.sample(names, { seed: 1, numRuns: 2_000 })) {
     const escaped = escapeFileName(name);
     assert.equal(decodeURIComponent(escaped), name);
-    if (system.isPosix || !isRefusedByWindows(name)) assert.equal(escaped, name);
+    if (currentOs.isPosix || !isRefusedByWindows(name)) assert.equal(escaped, name);
     else assert.ok(!isRefusedByWindows(escaped), name);
   }
 });
@@ -83,18 +83,18 @@ test('a process of another locale and time zone is alive until it is killed, who
   let identity: ProcessIdentity;
   try {
     identity = JSON.parse(String((await once(child.stdout, 'data'))[0]));
-    assert.ok(isAlive(identity) && mayBeAlive(identity));
-    if (system.isPosix) assert.match(commandLineOf(identity.pid), / مرصد$/);
+    assert.ok(isProcessAlive(identity) && mayProcessBeAlive(identity));
+    if (currentOs.isPosix) assert.match(processCommandLine(identity.pid), / مرصد$/);
     // Earlier versions stored the text of `ps` as it came.
-    if (system.name === 'darwin') assert.ok(mayBeAlive({ ...identity, started: 'Sun 27 Dec 11:06:45 2026' }));
+    if (currentOs.name === 'darwin') assert.ok(mayProcessBeAlive({ ...identity, started: 'Sun 27 Dec 11:06:45 2026' }));
   } finally {
     child.kill('SIGKILL');
     await ended;
   }
-  assert.ok(!isAlive(identity) && !mayBeAlive(identity));
+  assert.ok(!isProcessAlive(identity) && !mayProcessBeAlive(identity));
   const reused = { pid: 1, started: identity.started.replace(`-${identity.pid}-`, '-1-') };
-  assert.equal(mayBeAlive(reused), false);
-  assert.equal(bootId() !== null, system.isPosix);
+  assert.equal(mayProcessBeAlive(reused), false);
+  assert.equal(bootId() !== null, currentOs.isPosix);
 });
 
 test('a program is ended together with the program that it started', async () => {
@@ -104,10 +104,10 @@ test('a program is ended together with the program that it started', async () =>
   // Each lives until it is ended, or until this test closes its connection.
   const connect = `require('node:net').connect(${(server.address() as AddressInfo).port}, '127.0.0.1').resume();`;
   const start = `require('node:child_process').spawn(process.execPath, ['-e', ${JSON.stringify(connect)}]);`;
-  const child = spawnTree(process.execPath, ['-e', connect + start], tmpdir());
+  const child = spawnProcessTree(process.execPath, ['-e', connect + start], tmpdir());
   try {
     await waitFor(() => sockets.length === 2);
-    signalTree(child, 'SIGTERM');
+    signalProcessTree(child, 'SIGTERM');
     await waitFor(() => sockets.every(({ closed }) => closed), { what: 'the end of both programs' });
   } finally {
     for (const socket of sockets) socket.destroy();
@@ -115,7 +115,7 @@ test('a program is ended together with the program that it started', async () =>
   }
 });
 
-test('a socket can be opened however long the folder is', { skip: !system.isPosix }, async () => {
+test('a socket can be opened however long the folder is', { skip: !currentOs.isPosix }, async () => {
   const folder = join(await newFolder(), 'ط'.repeat(60));
   await mkdir(folder);
   const path = await localSocketPath(folder, 'keeper.sock', 'marsad-socket-');

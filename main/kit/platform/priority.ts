@@ -4,7 +4,7 @@ import { readdir } from 'node:fs/promises';
 import { constants, setPriority } from 'node:os';
 
 /** On Linux each thread has a priority of its own. */
-export async function lowerPriority(pid: number): Promise<void> {
+export async function lowerProcessPriority(pid: number): Promise<void> {
   const threads = await readdir(`/proc/${pid}/task`).catch(() => [pid]);
   // A thread may have ended since.
   await Promise.allSettled(

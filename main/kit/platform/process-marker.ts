@@ -13,7 +13,7 @@ const UV_FS_O_TEMPORARY = 0x40;
 let marker: string | undefined;
 
 /** Returns the path of this process's marker, which stays open until it ends. Undefined if the temporary folder cannot be written. */
-export function holdMarker(): string | undefined {
+export function holdProcessMarkerFile(): string | undefined {
   if (marker !== undefined) return marker;
   const path = join(tmpdir(), `marsad-${process.pid}-${randomBytes(8).toString('hex')}.alive`);
   try {
@@ -25,7 +25,7 @@ export function holdMarker(): string | undefined {
 }
 
 /** Undefined if `path` is not a marker of that pid, or belongs to another user. */
-export function isMarkerHeld(pid: number, path: string): boolean | undefined {
+export function isProcessMarkerHeld(pid: number, path: string): boolean | undefined {
   // The path comes from stored data. Opening one on a network share would sign in to that host.
   const isLocal = isAbsolute(path) && !/^[\\/]{2}|^[\\/]\?/.test(path);
   if (!isLocal || !new RegExp(`^marsad-${pid}-[0-9a-f]{16}\\.alive$`).test(basename(path))) return undefined;

@@ -3,8 +3,8 @@
 import { execFileSync } from 'node:child_process';
 import { readdirSync, readFileSync, readlinkSync } from 'node:fs';
 import { hostname } from 'node:os';
-import { holdMarker, isMarkerHeld } from './process-marker.ts';
-import { system } from './system.ts';
+import { holdProcessMarkerFile, isProcessMarkerHeld } from './process-marker.ts';
+import { currentOs } from './system.ts';
 
 /** A zombie: it has ended, and only waits for its parent to take note. */
 const ENDED = 'ended';
@@ -16,33 +16,33 @@ const TIMEOUT_MS = 10_000;
  * A text that tells this process from any other that had or will have its pid. Undefined if there is no such process or the system does not
  * tell; on Windows, only a process itself can know it.
  */
-export function startOf(pid: number): string | undefined {
-  if (!system.isPosix) return pid === process.pid ? holdMarker() : undefined;
+export function processStartToken(pid: number): string | undefined {
+  if (!currentOs.isPosix) return pid === process.pid ? holdProcessMarkerFile() : undefined;
   const started = readStart(pid);
   return started === ENDED ? undefined : started;
 }
 
-/** Whether the process that {@link startOf} described still runs. Undefined if the system does not tell. */
-export function isRunning(pid: number, started: string): boolean | undefined {
-  if (!system.isPosix) return isMarkerHeld(pid, started);
+/** Whether the process that {@link processStartToken} described still runs. Undefined if the system does not tell. */
+export function isProcessRunning(pid: number, started: string): boolean | undefined {
+  if (!currentOs.isPosix) return isProcessMarkerHeld(pid, started);
   const now = readStart(pid);
   if (now === ENDED) return false;
-  const isComparable = system.isLinux ? started !== '' : started.startsWith(PS_PREFIX);
+  const isComparable = currentOs.isLinux ? started !== '' : started.startsWith(PS_PREFIX);
   return now !== undefined && isComparable ? now === started : undefined;
 }
 
 /** The arguments of a process, joined by spaces. Empty if it is gone, and on Windows. */
-export function commandLineOf(pid: number): string {
-  if (system.isLinux) return (readProc(`${pid}/cmdline`) ?? '').replaceAll('\0', ' ').trim();
+export function processCommandLine(pid: number): string {
+  if (currentOs.isLinux) return (readProc(`${pid}/cmdline`) ?? '').replaceAll('\0', ' ').trim();
   // In the C locale, `ps` escapes every byte outside ASCII.
-  return system.isPosix ? (run('/bin/ps', ['-ww', '-o', 'args=', '-p', String(pid)], 'en_US.UTF-8') ?? '') : '';
+  return currentOs.isPosix ? (run('/bin/ps', ['-ww', '-o', 'args=', '-p', String(pid)], 'en_US.UTF-8') ?? '') : '';
 }
 
 /** Identifies this boot of the machine and the namespace of its pids. Null if the system does not tell. */
 export function bootId(): string | null {
-  if (system.name === 'darwin') return run('/usr/sbin/sysctl', ['-n', 'kern.bootsessionuuid']) ?? null;
-  const boot = system.isLinux ? readProc('sys/kernel/random/boot_id')?.trim() : undefined;
-  const namespace = boot && unlessHidden(() => readlinkSync('/proc/self/ns/pid'));
+  if (currentOs.name === 'darwin') return run('/usr/sbin/sysctl', ['-n', 'kern.bootsessionuuid']) ?? null;
+  const boot = currentOs.isLinux ? readProc('sys/kernel/random/boot_id')?.trim() : undefined;
+  const namespace = boot && tryReadProcessInfo(() => readlinkSync('/proc/self/ns/pid'));
   return namespace ? `${boot}/${namespace}` : null;
 }
 
@@ -50,15 +50,15 @@ let ownName: string | undefined;
 
 /** The name under which this machine finds its own records again. The host name of a Mac follows DHCP and VPNs; its local name does not. */
 export function machineName(): string {
-  if (system.name !== 'darwin') return hostname();
+  if (currentOs.name !== 'darwin') return hostname();
   const local = (ownName ??= run('/usr/sbin/scutil', ['--get', 'LocalHostName']));
   return local === undefined ? hostname() : `${local}.local`;
 }
 
 /** The working folders of all processes that this user may see. Only Linux tells them. */
-export function workingFolders(): readonly string[] {
-  const pids = system.isLinux ? (unlessHidden(() => readdirSync('/proc')) ?? []) : [];
-  return pids.flatMap((pid) => (/^\d+$/.test(pid) && unlessHidden(() => readlinkSync(`/proc/${pid}/cwd`))) || []);
+export function processWorkingFolders(): readonly string[] {
+  const pids = currentOs.isLinux ? (tryReadProcessInfo(() => readdirSync('/proc')) ?? []) : [];
+  return pids.flatMap((pid) => (/^\d+$/.test(pid) && tryReadProcessInfo(() => readlinkSync(`/proc/${pid}/cwd`))) || []);
 }
 
 /** The signals that a process ignores, as a bit mask. Only Linux tells them. */
@@ -67,7 +67,7 @@ export function ignoredSignals(pid: number): bigint {
 }
 
 function readStart(pid: number): string | undefined {
-  return system.isLinux ? startFromProc(pid) : startFromPs(pid);
+  return currentOs.isLinux ? startFromProc(pid) : startFromPs(pid);
 }
 
 /** The boot, and field 22 of /proc/<pid>/stat: ticks since then. The name in brackets before it may hold anything. */
@@ -90,7 +90,7 @@ function startFromPs(pid: number): string | undefined {
  * and gets none of the caller's environment.
  */
 function run(program: string, args: readonly string[], locale = 'C'): string | undefined {
-  const output = unlessHidden(() =>
+  const output = tryReadProcessInfo(() =>
     execFileSync(program, args, {
       encoding: 'utf8',
       env: { LC_ALL: locale, TZ: 'UTC' },
@@ -102,10 +102,10 @@ function run(program: string, args: readonly string[], locale = 'C'): string | u
 }
 
 function readProc(file: string): string | undefined {
-  return unlessHidden(() => readFileSync(`/proc/${file}`, 'utf8'));
+  return tryReadProcessInfo(() => readFileSync(`/proc/${file}`, 'utf8'));
 }
 
-export function unlessHidden<T>(read: () => T): T | undefined {
+export function tryReadProcessInfo<T>(read: () => T): T | undefined {
   try {
     return read();
   } catch {

@@ -3,17 +3,17 @@
 
 import { execFile, spawn, type ChildProcess, type ChildProcessByStdio, type SpawnOptions } from 'node:child_process';
 import type { Readable, Writable } from 'node:stream';
-import { system, windowsProgram } from './system.ts';
+import { currentOs, system32ProgramPath } from './system.ts';
 
 const TASKKILL_TIMEOUT_MS = 10_000;
 
 /** What programs need to start at all. On Windows, libuv adds SystemRoot, TEMP, USERPROFILE and a few more by itself. */
-const BASIC_VARIABLES = system.isPosix
+const BASIC_VARIABLES = currentOs.isPosix
   ? ['PATH', 'HOME', 'LANG']
   : ['PATH', 'HOME', 'LANG', 'PATHEXT', 'ComSpec', 'TMP', 'APPDATA', 'LOCALAPPDATA', 'ProgramData', 'ProgramFiles'];
 
 /** The program gets no shell, no input, and only the basic variables of the environment. */
-export function spawnTree(
+export function spawnProcessTree(
   program: string,
   args: readonly string[],
   cwd: string,
@@ -21,8 +21,8 @@ export function spawnTree(
   return spawn(program, args, { ...treeOptions(cwd), stdio: ['ignore', 'pipe', 'pipe'] });
 }
 
-/** Like `spawnTree`, with a pipe to its input. */
-export function spawnTreeWithInput(
+/** Like `spawnProcessTree`, with a pipe to its input. */
+export function spawnProcessTreeWithStdin(
   program: string,
   args: readonly string[],
   cwd: string,
@@ -37,24 +37,24 @@ function treeOptions(cwd: string): SpawnOptions {
       BASIC_VARIABLES.flatMap((name) => (name in process.env ? [[name, process.env[name]]] : [])),
     ),
     // On Windows a detached program has no console, so each console program that it starts would open a window.
-    detached: system.isPosix,
+    detached: currentOs.isPosix,
     windowsHide: true,
   };
 }
 
 /** Signals the program and its descendants. Windows ends them at once, whatever the signal, and only while the program itself runs. */
-export function signalTree(child: ChildProcess, signal: NodeJS.Signals): void {
+export function signalProcessTree(child: ChildProcess, signal: NodeJS.Signals): void {
   if (child.pid === undefined) return;
-  if (system.isPosix) return signalGroup(child.pid, signal);
+  if (currentOs.isPosix) return signalProcessGroup(child.pid, signal);
   // After its end, the pid may already belong to another program.
   if (child.exitCode !== null || child.signalCode !== null) return;
   const options = { timeout: TASKKILL_TIMEOUT_MS, windowsHide: true };
   // Where a policy forbids taskkill, at least the program itself ends.
-  execFile(windowsProgram('taskkill.exe'), ['/PID', String(child.pid), '/T', '/F'], options, () => child.kill());
+  execFile(system32ProgramPath('taskkill.exe'), ['/PID', String(child.pid), '/T', '/F'], options, () => child.kill());
 }
 
 /** For Linux and macOS: signals the group that `pid` leads. */
-export function signalGroup(pid: number, signal: NodeJS.Signals): void {
+export function signalProcessGroup(pid: number, signal: NodeJS.Signals): void {
   try {
     process.kill(-pid, signal);
   } catch {
@@ -64,7 +64,7 @@ export function signalGroup(pid: number, signal: NodeJS.Signals): void {
 
 /** Windows runs a batch file only through cmd.exe, which would interpret the arguments. Node refuses that with EINVAL. */
 export function needsShell(program: string): boolean {
-  return !system.isPosix && /\.(?:bat|cmd)[. ]*$/i.test(program);
+  return !currentOs.isPosix && /\.(?:bat|cmd)[. ]*$/i.test(program);
 }
 
 /** Acts as if Ctrl-C had been pressed. A signal to the own pid would end the process at once on Windows, without its listeners. */

@@ -1,10 +1,10 @@
 // What differs between Linux, macOS and Windows, as one table. Code outside this folder asks for a trait, never for the name of the system.
 
-export type SystemName = 'linux' | 'darwin' | 'win32';
+export type OperatingSystemName = 'linux' | 'darwin' | 'win32';
 
 export interface OperatingSystem {
   /** Every other Unix is treated as Linux. */
-  readonly name: SystemName;
+  readonly name: OperatingSystemName;
   /** Signals, process groups, `/bin/sh`, permission bits and a load average. */
   readonly isPosix: boolean;
   /** `/proc`, namespaces, priorities of single threads, and the server builds that the lab can download. */
@@ -43,11 +43,11 @@ const WINDOWS: OperatingSystem = {
   isLinux: false,
   resolvesLocalhostSubdomains: true,
   translocatesApps: false,
-  openCommand: [windowsProgram('rundll32.exe'), 'url.dll,FileProtocolHandler'],
+  openCommand: [system32ProgramPath('rundll32.exe'), 'url.dll,FileProtocolHandler'],
   sshAgent: '\\\\.\\pipe\\openssh-ssh-agent',
 };
 
-export function systemOf(platform: NodeJS.Platform): OperatingSystem {
+export function operatingSystemOf(platform: NodeJS.Platform): OperatingSystem {
   if (platform === 'win32') return WINDOWS;
   return platform === 'darwin' ? MACOS : { ...LINUX, isLinux: platform === 'linux' };
 }
@@ -55,9 +55,9 @@ export function systemOf(platform: NodeJS.Platform): OperatingSystem {
 /** Node's name for this system, for messages and reports. */
 export const PLATFORM = process.platform;
 
-export const system = systemOf(PLATFORM);
+export const currentOs = operatingSystemOf(PLATFORM);
 
 /** The full path, because Windows looks for a bare name in the working folder first. */
-export function windowsProgram(name: string): string {
+export function system32ProgramPath(name: string): string {
   return `${process.env['SystemRoot'] ?? 'C:\\Windows'}\\System32\\${name}`;
 }

@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import { randomUUID } from 'node:crypto';
-import { signalTree } from '../platform/process-tree.ts';
+import { signalProcessTree } from '../platform/process-tree.ts';
 
 /** What decides which programs, cluster, cloud account and proxy the user's own tools take. No secret of the shell is taken over. */
 const ADOPTED =
@@ -24,7 +24,7 @@ export async function loginShellVariables(
     stdio: ['ignore', 'pipe', 'ignore'],
   });
   const { promise, resolve } = Promise.withResolvers<string>();
-  const timer = setTimeout(() => (signalTree(child, 'SIGKILL'), resolve('')), timeoutMs);
+  const timer = setTimeout(() => (signalProcessTree(child, 'SIGKILL'), resolve('')), timeoutMs);
   let output = '';
   child.stdout.setEncoding('utf8').on('data', (text: string) => {
     const [, between = '', after] = (output += text).split(mark);

@@ -3,34 +3,40 @@ import { spawn } from 'node:child_process';
 import { once } from 'node:events';
 import { test } from 'node:test';
 import { waitFor } from '../../../test/fixtures/wait-for.ts';
-import { identityOf, isAlive, mayBeAlive, ownIdentity, signal } from './process-identity.ts';
-import { commandLineOf } from '../platform/process-table.ts';
-import { system } from '../platform/system.ts';
+import {
+  processIdentityOf,
+  isProcessAlive,
+  mayProcessBeAlive,
+  ownProcessIdentity,
+  signalProcess,
+} from './process-identity.ts';
+import { processCommandLine } from '../platform/process-table.ts';
+import { currentOs } from '../platform/system.ts';
 
 /** On Windows only a process itself knows its identity. */
-const ONLY_UNIX = { skip: !system.isPosix };
+const ONLY_UNIX = { skip: !currentOs.isPosix };
 
 test('a process is known by pid and start, and signalled only when both fit', ONLY_UNIX, async () => {
   const child = spawn('sleep', ['60']);
   await once(child, 'spawn');
-  const identity = identityOf(child.pid!)!;
+  const identity = processIdentityOf(child.pid!)!;
   assert.equal(identity.pid, child.pid);
-  assert.ok(isAlive(identity) && mayBeAlive(identity));
-  assert.match(await waitFor(() => commandLineOf(child.pid!) || undefined), /sleep 60/); // empty while the kernel loads the program
+  assert.ok(isProcessAlive(identity) && mayProcessBeAlive(identity));
+  assert.match(await waitFor(() => processCommandLine(child.pid!) || undefined), /sleep 60/); // empty while the kernel loads the program
 
   const later = { ...identity, started: `${identity.started}1` };
-  assert.equal(isAlive(later), false);
-  assert.equal(mayBeAlive(later), false);
-  signal(later, 'SIGKILL');
-  assert.ok(isAlive(identity));
+  assert.equal(isProcessAlive(later), false);
+  assert.equal(mayProcessBeAlive(later), false);
+  signalProcess(later, 'SIGKILL');
+  assert.ok(isProcessAlive(identity));
 
-  signal(identity, 'SIGKILL');
+  signalProcess(identity, 'SIGKILL');
   await once(child, 'exit');
-  assert.equal(isAlive(identity), false);
-  assert.equal(mayBeAlive(identity), false);
-  assert.equal(identityOf(child.pid!), undefined);
-  assert.equal(commandLineOf(child.pid!), '');
-  signal(identity, 'SIGKILL');
+  assert.equal(isProcessAlive(identity), false);
+  assert.equal(mayProcessBeAlive(identity), false);
+  assert.equal(processIdentityOf(child.pid!), undefined);
+  assert.equal(processCommandLine(child.pid!), '');
+  signalProcess(identity, 'SIGKILL');
 });
 
 test(
@@ -40,16 +46,16 @@ test(
     const child = spawn('sleep', ['60']);
     await once(child, 'spawn');
     const unknown = { pid: child.pid!, started: '' };
-    assert.equal(mayBeAlive(unknown), true);
-    assert.equal(isAlive(unknown), false);
-    signal(unknown, 'SIGKILL');
-    assert.ok(isAlive(identityOf(child.pid!)!));
+    assert.equal(mayProcessBeAlive(unknown), true);
+    assert.equal(isProcessAlive(unknown), false);
+    signalProcess(unknown, 'SIGKILL');
+    assert.ok(isProcessAlive(processIdentityOf(child.pid!)!));
     child.kill('SIGKILL');
     await once(child, 'exit');
-    assert.equal(mayBeAlive(unknown), false);
+    assert.equal(mayProcessBeAlive(unknown), false);
   },
 );
 
 test('this process knows itself', () => {
-  assert.ok(isAlive(ownIdentity()));
+  assert.ok(isProcessAlive(ownProcessIdentity()));
 });

@@ -6,12 +6,12 @@ import { appError } from '../app-error.ts';
 const CONTROL = /\p{Cc}/u;
 
 /** For all of them, and for shells. A backslash at the end would continue the line. */
-export function commentLine(text: string): string {
+export function configCommentLine(text: string): string {
   return `# ${text.replaceAll(/[\s\p{Cc}]+/gu, ' ').replace(/\\ ?$/, '\\.')}`;
 }
 
 /** One argument of a directive that takes no variables. */
-export function nginxWord(value: string): string {
+export function quoteNginxArg(value: string): string {
   if (CONTROL.test(value)) throw cannotHold('nginx', value);
   return /^[\w./:*@%+=,[\]-]+$/.test(value) ? value : `"${value.replaceAll(/["\\]/g, '\\$&')}"`;
 }
@@ -19,17 +19,17 @@ export function nginxWord(value: string): string {
 /** For a directive that takes variables, such as `access_log`. nginx has no escape for their dollar sign. */
 export function nginxLiteral(value: string): string {
   if (value.includes('$')) throw cannotHold('nginx', value);
-  return nginxWord(value);
+  return quoteNginxArg(value);
 }
 
 /** Includes the files of a folder that match a pattern. The name of the folder is no pattern. */
 export function nginxInclude(folder: string, pattern: string): string {
   const literal = folder.startsWith('/') ? folder.replaceAll(/[*?[\\]/g, '\\$&') : folder.replaceAll('\\', '/');
-  return `include ${nginxWord(`${literal.replace(/\/$/, '')}/${pattern}`)};`;
+  return `include ${quoteNginxArg(`${literal.replace(/\/$/, '')}/${pattern}`)};`;
 }
 
 /** One item of a setting such as `Environment=`, where `%` begins a specifier. */
-export function systemdWord(value: string): string {
+export function quoteSystemdValue(value: string): string {
   const escaped = value
     .replaceAll(/["\\]/g, '\\$&')
     .replaceAll('%', '%%')
@@ -40,12 +40,13 @@ export function systemdWord(value: string): string {
 /** The command of `ExecStart=`. Variables are expanded in the arguments, but not in the program. */
 export function systemdCommand([program = '', ...words]: readonly string[]): string {
   if (/[\p{Cc}"'\\]/u.test(program)) throw cannotHold('systemd', program);
-  const argument = (word: string): string => (/^[\w-]+$/.test(word) ? word : systemdWord(word).replaceAll('$', '$$$$'));
-  return [systemdWord(program), ...words.map(argument)].join(' ');
+  const argument = (word: string): string =>
+    /^[\w-]+$/.test(word) ? word : quoteSystemdValue(word).replaceAll('$', '$$$$');
+  return [quoteSystemdValue(program), ...words.map(argument)].join(' ');
 }
 
 /** For `EnvironmentFile=`, which takes no quotes and reads its path as a pattern. */
-export function systemdPath(path: string): string {
+export function escapeSystemdPath(path: string): string {
   if (CONTROL.test(path)) throw cannotHold('systemd', path);
   return path.replaceAll(/[*?[\\]/g, '\\$&').replaceAll('%', '%%');
 }

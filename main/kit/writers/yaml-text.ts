@@ -9,7 +9,7 @@ interface YamlOptions {
   readonly isAllText?: boolean;
 }
 
-export function yamlText(value: object, { comment, isAllText = false }: YamlOptions = {}): string {
+export function formatYaml(value: object, { comment, isAllText = false }: YamlOptions = {}): string {
   // Compose and Prometheus read YAML 1.1, in which more words need quotes, such as `no`.
   const schema = isAllText ? { schema: 'failsafe' } : { compat: 'yaml-1.1' };
   const document = new Document(value, { ...schema, aliasDuplicateObjects: false });

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { afterEach, beforeEach, test } from 'node:test';
 import type { AppError } from '../../../shared/errors.ts';
 import { findLabMongod, findMongodForData } from './lab-mongod.ts';
-import { system } from '../../kit/platform/system.ts';
+import { currentOs } from '../../kit/platform/system.ts';
 import { findProgram } from './programs.ts';
 
 const before = { ...process.env };
@@ -106,19 +106,19 @@ test('what cannot be had says how to install it', async () => {
     assert.match(error.hint ?? '', /apt-get install redis-server.*MARSAD_REDIS_SERVER/);
     return true;
   });
-  const { name } = system;
+  const { name } = currentOs;
   try {
     for (const [other, command] of [
       ['darwin', /brew install redis/],
       ['win32', /wsl --install/],
     ] as const) {
-      Object.assign(system, { name: other });
+      Object.assign(currentOs, { name: other });
       await assert.rejects(
         find(),
         (error: AppError) => command.test(error.hint ?? '') && !/apt/.test(error.hint ?? ''),
       );
     }
   } finally {
-    Object.assign(system, { name });
+    Object.assign(currentOs, { name });
   }
 });

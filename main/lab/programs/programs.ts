@@ -14,7 +14,7 @@ import { cachedCondaPackage } from './conda-forge.ts';
 import { onPath } from './on-path.ts';
 import { condaPackagesOf, fetchProgram, isOfSeries, lastLine, type ProgramName } from './program-sources.ts';
 import { errorPart, appError } from '../../kit/app-error.ts';
-import { system, type SystemName } from '../../kit/platform/system.ts';
+import { currentOs, type OperatingSystemName } from '../../kit/platform/system.ts';
 
 const run = promisify(execFile);
 
@@ -31,7 +31,7 @@ interface ProgramFacts {
   readonly aliases?: readonly string[];
   readonly minimumMajor: number;
   /** What to type where nothing else works, on each system. */
-  readonly install: Readonly<Record<SystemName, string | Wording>>;
+  readonly install: Readonly<Record<OperatingSystemName, string | Wording>>;
 }
 
 /** The lab's servers are not made for Windows; in its Linux all of it works. */
@@ -149,7 +149,7 @@ async function fetchOnce(
   options: Required<Omit<FindOptions, 'path'>>,
 ): Promise<Program> {
   const { cacheFolder, onProgress, mayFetch, series } = options;
-  const advice = { installOn: facts.install[system.name], settingOf: settingOf(name) };
+  const advice = { installOn: facts.install[currentOs.name], settingOf: settingOf(name) };
   const missing = (reason: string | Wording): AppError =>
     appError('not_found', 'lab.not-machine-could-not-fetched', { name, reason, ...advice });
   if (!mayFetch) throw appError('not_found', 'lab.not-on-machine', { name, ...advice });

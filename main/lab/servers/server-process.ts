@@ -8,7 +8,7 @@ import { once } from 'node:events';
 import { join } from 'node:path';
 import type { AppError } from '../../../shared/errors.ts';
 import { appError, type ErrorKey } from '../../kit/app-error.ts';
-import { signalGroup } from '../../kit/platform/process-tree.ts';
+import { signalProcessGroup } from '../../kit/platform/process-tree.ts';
 
 export type ServerKind = 'redis' | 'mongod';
 
@@ -141,7 +141,7 @@ class ServerProcess<Kind extends string> implements ServerHandle<Kind> {
   }
 
   #signal(name: NodeJS.Signals): void {
-    if (this.#command.hasWorkers && this.running && this.pid > 0) signalGroup(this.pid, name);
+    if (this.#command.hasWorkers && this.running && this.pid > 0) signalProcessGroup(this.pid, name);
     else this.#child?.kill(name);
   }
 

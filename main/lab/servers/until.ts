@@ -4,7 +4,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import { AppError } from '../../../shared/errors.ts';
 import { inBoth, isolate, type Wording } from '../../../shared/text.ts';
-import { appError, errorWords } from '../../kit/app-error.ts';
+import { appError, localiseError } from '../../kit/app-error.ts';
 
 /** For servers that have to agree with each other. A machine that is busy with something else takes a minute for seconds of work. */
 export const PATIENCE_MS = 120_000;
@@ -41,7 +41,7 @@ export async function until<T>(
     if (performance.now() >= deadline) {
       const error = lastError instanceof Error ? lastError : undefined;
       const reason = inBoth((language) =>
-        error === undefined ? '' : ` (${isolate(errorWords(error, language).message, language)})`,
+        error === undefined ? '' : ` (${isolate(localiseError(error, language).message, language)})`,
       );
       throw appError(
         'timeout',

@@ -7,7 +7,12 @@ import { connect } from 'node:net';
 import { join } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
-import { identityOf, isAlive, signal, type ProcessIdentity } from '../../kit/process/process-identity.ts';
+import {
+  processIdentityOf,
+  isProcessAlive,
+  signalProcess,
+  type ProcessIdentity,
+} from '../../kit/process/process-identity.ts';
 import { createLabFolder, withLabLock } from '../lab-folder.ts';
 import { labWords } from '../lab-words.ts';
 import { PATIENCE_MS, until } from '../servers/until.ts';
@@ -32,7 +37,7 @@ export async function connectToSupervisor<State extends ReportedLabState>(
   tell: (reported: State | null) => void,
 ): Promise<SupervisorConnection | undefined> {
   const record = await readSupervisorRecord(folder);
-  if (!record?.socket || !isAlive(record.keeper)) return undefined;
+  if (!record?.socket || !isProcessAlive(record.keeper)) return undefined;
   const socket = connect(record.socket);
   const waiting = new Map<number, PromiseWithResolvers<unknown>>();
   const greeted = Promise.withResolvers<boolean>();
@@ -84,13 +89,13 @@ export async function connectToSupervisor<State extends ReportedLabState>(
 export function ensureSupervisor(folder: string, args: readonly string[]): Promise<void> {
   return withLabLock(folder, async () => {
     const record = await readSupervisorRecord(folder);
-    if (record && isAlive(record.keeper)) return;
+    if (record && isProcessAlive(record.keeper)) return;
     await clearLab(folder);
     await createLabFolder(folder);
-    const supervisor = identityOf(spawnSupervisor(folder, args));
+    const supervisor = processIdentityOf(spawnSupervisor(folder, args));
     await until(
       async () => {
-        if (!supervisor || !isAlive(supervisor)) throw await supervisorFailure(folder);
+        if (!supervisor || !isProcessAlive(supervisor)) throw await supervisorFailure(folder);
         return readSupervisorRecord(folder);
       },
       { what: labWords('wait.firstRecord'), timeoutMs: PATIENCE_MS },
@@ -103,11 +108,11 @@ export async function endSupervisor(folder: string): Promise<boolean> {
   if (!(await readSupervisorRecord(folder))) return false;
   return withLabLock(folder, async () => {
     const supervisor = (await readSupervisorRecord(folder))?.keeper;
-    const wasAlive = supervisor !== undefined && isAlive(supervisor);
+    const wasAlive = supervisor !== undefined && isProcessAlive(supervisor);
     if (wasAlive) {
-      signal(supervisor, 'SIGTERM');
+      signalProcess(supervisor, 'SIGTERM');
       await supervisorGone(supervisor).catch(() => {
-        signal(supervisor, 'SIGKILL');
+        signalProcess(supervisor, 'SIGKILL');
         return supervisorGone(supervisor);
       });
     }
@@ -117,7 +122,7 @@ export async function endSupervisor(folder: string): Promise<boolean> {
 }
 
 export async function supervisorGone(supervisor: ProcessIdentity): Promise<void> {
-  await until(() => !isAlive(supervisor), { what: labWords('wait.labEnds'), timeoutMs: END_MS });
+  await until(() => !isProcessAlive(supervisor), { what: labWords('wait.labEnds'), timeoutMs: END_MS });
 }
 
 /** The process outlives this one, and its log is in the folder. */

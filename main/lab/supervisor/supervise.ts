@@ -8,7 +8,12 @@ import { createServer, type Socket } from 'node:net';
 import type { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
 import { localSocketPath } from '../../kit/platform/local-socket.ts';
-import { identityOf, isAlive, ownIdentity, type ProcessIdentity } from '../../kit/process/process-identity.ts';
+import {
+  processIdentityOf,
+  isProcessAlive,
+  ownProcessIdentity,
+  type ProcessIdentity,
+} from '../../kit/process/process-identity.ts';
 import { withLabLock } from '../lab-folder.ts';
 import { receive, send, type SupervisorRequest, type ReportedLabState } from './messages.ts';
 import { clearLab, SOCKET_FOLDER_PREFIX, writeSupervisorRecord } from './record.ts';
@@ -43,7 +48,10 @@ export interface SupervisedLab {
 }
 
 export async function supervise(folder: string, createLab: (supervision: Supervision) => SupervisedLab): Promise<void> {
-  const own = { keeper: ownIdentity(), socket: await localSocketPath(folder, 'keeper.sock', SOCKET_FOLDER_PREFIX) };
+  const own = {
+    keeper: ownProcessIdentity(),
+    socket: await localSocketPath(folder, 'keeper.sock', SOCKET_FOLDER_PREFIX),
+  };
   const consoles = new Set<Socket>();
   const holders = new Set<Socket>();
   let servers: ProcessIdentity[] = [];
@@ -52,7 +60,7 @@ export async function supervise(folder: string, createLab: (supervision: Supervi
   let isEnding = false;
 
   const onSpawn = (pid: number): void => {
-    servers = [...servers.filter(isAlive), identityOf(pid)].filter((one) => one !== undefined);
+    servers = [...servers.filter(isProcessAlive), processIdentityOf(pid)].filter((one) => one !== undefined);
     recording = recording.then(() => writeSupervisorRecord(folder, { ...own, servers })).catch(report);
   };
   const lab = createLab({ onSpawn, onChange: tell, report });

@@ -5,8 +5,8 @@ import { AppError } from '../../../shared/errors.ts';
 import { decodeText, encodingOf } from '../../../shared/input/decode-text.ts';
 import { describeFault } from '../../../shared/input/fault.ts';
 import { appError } from '../../kit/app-error.ts';
-import { streamPlain } from '../../kit/files/plain-file.ts';
-import { passedThrough } from '../../kit/garbage.ts';
+import { streamRegularFile } from '../../kit/files/plain-file.ts';
+import { trackBufferBytesForGc } from '../../kit/garbage.ts';
 import { BSONType } from '../values/documents.ts';
 import { BsonWriter } from './bson-writer.ts';
 import { csvLayoutOf, type CsvLayout, type CsvOptions } from './csv-layout.ts';
@@ -39,7 +39,7 @@ export async function inspectFile(
   chosenEncoding: string,
   options: CsvOptions,
 ): Promise<ImportFile> {
-  for await (const start of streamPlain(path, { mayBeLink: true })) {
+  for await (const start of streamRegularFile(path, { mayBeLink: true })) {
     const encoding = chosenEncoding === 'auto' ? encodingOf(start) : chosenEncoding;
     const text = new TextDecoder(encoding).decode(start, { stream: true });
     const { fault } = decodeText(start.subarray(0, encoding === 'utf-8' ? wholeLength(start) : start.length), 'stored');
@@ -88,7 +88,7 @@ export async function* batchesOf(file: ImportFile, maxRows: number, signal: Abor
     out.end(0, BSONType.array);
     const array = Buffer.from(out.bytes.subarray(0, out.length));
     [out.length, sourceLength] = [4, 0];
-    passedThrough(4 * array.length);
+    trackBufferBytesForGc(4 * array.length);
     return { array, rows: rows.splice(0), rejected: rejected.splice(0), readBytes };
   }
 
@@ -112,7 +112,7 @@ async function* partsOf(
   const decoder = encoding === 'utf-8' ? null : new TextDecoder(encoding);
   let rest: Buffer = Buffer.alloc(0);
   let readBytes = 0;
-  for await (const part of streamPlain(path, { signal, mayBeLink: true })) {
+  for await (const part of streamRegularFile(path, { signal, mayBeLink: true })) {
     const bytes = decoder ? Buffer.from(decoder.decode(part, { stream: true })) : Buffer.concat([rest, part]);
     const start = readBytes === 0 && bytes.toString('hex', 0, 3) === 'efbbbf' ? 3 : 0;
     rest = bytes.subarray(wholeLength(bytes));

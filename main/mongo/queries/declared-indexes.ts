@@ -13,7 +13,7 @@ import { keyText, liveIndex, type LiveIndex } from './live-index.ts';
 import { matchesOf, type IndexDefinition, type IndexMatch } from './same-index.ts';
 import type { Parsed } from '../../../shared/input/fault.ts';
 import { parseYamlText } from '../../kit/files/yaml-text.ts';
-import { issueLine } from '../../kit/issue-wording.ts';
+import { schemaIssueWithPath } from '../../kit/issue-wording.ts';
 
 const AnyDocument = z.record(z.string(), z.unknown());
 
@@ -51,7 +51,7 @@ export function parseCatalogue(text: string): Parsed<IndexCatalogue> {
   const yaml = parseYamlText(text);
   if (yaml.fault) return yaml;
   const [issue] = Catalogue.safeParse(yaml.value.data ?? {}, { reportInput: true }).error?.issues ?? [];
-  if (issue) return yaml.value.refuseAt(issue.path, issueLine(issue));
+  if (issue) return yaml.value.refuseAt(issue.path, schemaIssueWithPath(issue));
   // Read once more, so that fields keep their order and 64-bit numbers their digits.
   const { document } = parseYamlText(text, { intAsBigInt: true }).value!;
   const exact = (document.toJS({ mapAsMap: true }) ?? []) as Iterable<[string, unknown[]]>;

@@ -7,7 +7,7 @@ import type { MongoRefusal } from '../../../shared/model/mongo.ts';
 import { readOnlySessionError } from '../../connect/server-error.ts';
 import { CERT_RECHECK_INTERVAL_MS, certificateRemainingMs, type CertificateValidity } from '../../connect/tls-files.ts';
 import { SERVER_DOWN_AFTER_MS, AUTH_FAILURE_BACKOFF_MS, ServerPoller } from '../../connect/server-watch.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { uriOf, showingCertificate } from '../wire/client-settings.ts';
 import { isNotInSet, isOfRouter, isUnauthorized, isVague, needsSignIn, toMongoError } from '../errors.ts';
 import { closeClient, guardedClient } from '../wire/guarded-client.ts';
@@ -200,7 +200,7 @@ export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetSt
 
   /** What the member says of the set, now: for a tick in which the member that was to be asked did not answer. */
   async readSetStatus(timeoutMs: number): Promise<SetStatus | null> {
-    const asked = withinTime(this.#setStatus(), { clock: this.clock, timeoutMs });
+    const asked = withTimeout(this.#setStatus(), { clock: this.clock, timeoutMs });
     return asked.catch(() => null); // the next tick says why
   }
 

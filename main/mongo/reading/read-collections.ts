@@ -3,7 +3,7 @@
 
 import type { Collection, Document, MongoClient } from 'mongodb';
 import type { MongoCollection, MongoSummary } from '../../../shared/model/mongo.ts';
-import { atOnce } from '../../kit/at-once.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import { isUnauthorized, toMongoError } from '../errors.ts';
 import { idOfSideBySideDatabase, readOwnNames, type OwnNames } from '../own-names.ts';
 import { numberOf, sectionOf } from './set-status.ts';
@@ -38,7 +38,7 @@ export class CollectionReader {
     try {
       const collections = await this.#list(refused, (own, name) => !own.hasDatabase(name));
       const turn = collections.map(({ namespace }) => namespace).sort()[this.#turn++ % collections.length];
-      const rows = await atOnce(collections, AT_ONCE, async (collection) => {
+      const rows = await mapConcurrently(collections, AT_ONCE, async (collection) => {
         const isDue = which === 'all' || collection.namespace === turn;
         return (isDue ? undefined : this.#known[collection.namespace]) ?? readCollection(collection, refused);
       });
@@ -59,7 +59,7 @@ export class CollectionReader {
         refused,
         (own, name) => own.hasDatabase(name) && idOfSideBySideDatabase(name) !== null,
       );
-      const rows = await atOnce(collections, AT_ONCE, (collection) => readCollection(collection, refused));
+      const rows = await mapConcurrently(collections, AT_ONCE, (collection) => readCollection(collection, refused));
       return rows.filter((row) => row !== null);
     } catch (error) {
       throw toMongoError(error, this.#where);

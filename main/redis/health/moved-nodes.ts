@@ -5,7 +5,7 @@ import { formatAddress, parseAddress } from '../../../shared/address.ts';
 import { isRested, type Clock } from '../../../shared/clock.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { isBeingMet } from '../../../shared/model/redis.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
 import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
 import { isSameEndpoint } from '../reading/addresses.ts';
@@ -123,7 +123,7 @@ export class MovedNodes {
       .filter((seed) => !watched.some(({ endpoint }) => isSameEndpoint(endpoint, seed)));
     // A seed that does not answer tells nothing.
     const search = Promise.allSettled(seeds.map((seed) => this.#ask(seed)));
-    if (lastMs === null) await withinTime(search, { clock, timeoutMs: patienceMs }).catch(() => undefined);
+    if (lastMs === null) await withTimeout(search, { clock, timeoutMs: patienceMs }).catch(() => undefined);
   }
 
   async #ask(seed: RedisEndpoint): Promise<void> {

@@ -4,7 +4,7 @@
 import type { Clock } from '../../../shared/clock.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import type { SlotRange } from '../../../shared/slots.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { appError } from '../../kit/app-error.ts';
 import { timeoutError } from '../errors.ts';
 import type { KeyPipe, RedisAccess, RedisBufferReply, RedisCommand } from '../redis-access.ts';
@@ -58,7 +58,7 @@ export async function scanNode(scan: NodeScan): Promise<boolean> {
   const open = async (id: string, role: RedisNode['role']): Promise<KeyPipe> => {
     const opening = redis.openKeyPipe(id, role);
     const late = (): Error => timeoutError(endpoint, ANSWER_TIMEOUT_MS);
-    return withinTime(opening, { clock, signal, timeoutMs: ANSWER_TIMEOUT_MS, late }).catch((error: unknown) => {
+    return withTimeout(opening, { clock, signal, timeoutMs: ANSWER_TIMEOUT_MS, late }).catch((error: unknown) => {
       opening.then(({ close }) => close()).catch(() => undefined); // it opened too late, or never
       throw error;
     });

@@ -20,8 +20,8 @@ import {
 import { composeReading, NodeMemory, observe, type ObservedNode } from './compose-reading.ts';
 import { mostSpecificError } from '../../connect/most-specific-error.ts';
 import { discoverFrom, NOTHING_READ } from './discover.ts';
-import { askFewAtATime } from '../../kit/few-at-a-time.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { sendStaggeredRequests } from '../../kit/few-at-a-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
 import { MovedNodes } from '../health/moved-nodes.ts';
 import { NodeWatch, type NodeQuestion } from './node-watch.ts';
@@ -268,13 +268,13 @@ export class NodePoller {
       const some = lines.filter((line) => line.role === role && this.#watches.has(line.id));
       // A map takes longest to come and to be read.
       const asked = [...some.filter(withMap), ...some.filter((line) => !withMap(line) && !isExported(line.id))];
-      return askFewAtATime(asked, (line) =>
+      return sendStaggeredRequests(asked, (line) =>
         this.#ask(line, { isCluster, withMap: withMap(line), withUsers }, timeoutMs),
       );
     };
     const primaries = Promise.all(await ask('primary'));
     const patience = { clock, timeoutMs: Math.min(timeoutMs, PRIMARY_HEAD_START_MS) };
-    await withinTime(primaries, patience).catch(() => undefined);
+    await withTimeout(primaries, patience).catch(() => undefined);
     await Promise.all([primaries, ...(await ask('replica'))]);
   }
 

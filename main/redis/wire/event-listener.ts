@@ -1,7 +1,7 @@
 // Hears what a server tells of its keys: which were looked for in vain, evicted, expired. One socket that does nothing else.
 
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
 import type { KeyEvent, KeyEvents, OnKeyEvent, RedisEndpoint } from '../redis-access.ts';
 import type { ConnectionSettings } from './node-connection.ts';
@@ -35,7 +35,7 @@ export async function openEventListener(
   };
   try {
     const late = () => timeoutError(endpoint, ANSWER_TIMEOUT_MS);
-    await withinTime(subscribe(), { clock, timeoutMs: ANSWER_TIMEOUT_MS, late });
+    await withTimeout(subscribe(), { clock, timeoutMs: ANSWER_TIMEOUT_MS, late });
   } catch (error) {
     redis.disconnect();
     throw toRedisError(error, endpoint);

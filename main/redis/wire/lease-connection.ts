@@ -5,7 +5,7 @@ import type { Redis } from 'ioredis';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { openClient, type ClientSettings } from './open-client.ts';
 import type { LeaseConnection, LeaseConnectionOptions, NamedClient, RedisEndpoint } from '../redis-access.ts';
 
@@ -18,7 +18,7 @@ export async function openLeaseConnection(
   const { redis, ready } = openClient(endpoint, settings);
   const inTime = async <T>(work: Promise<T>, limitMs: number, until?: AbortSignal): Promise<T> => {
     try {
-      return await withinTime(work, {
+      return await withTimeout(work, {
         clock,
         timeoutMs: limitMs,
         signal: until,

@@ -7,7 +7,7 @@ import type { Redis } from 'ioredis';
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { commandNotSentError } from '../../connect/server-error.ts';
 import { certificateValidityOf, type CertificateValidity } from '../../connect/tls-files.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
@@ -163,7 +163,7 @@ export function openNodeConnection(
     if (commands.length === 0) return [];
     const exchanged = exchange(commands);
     try {
-      return await withinTime(exchanged, { clock, timeoutMs, signal, late: () => timeoutError(endpoint, timeoutMs) });
+      return await withTimeout(exchanged, { clock, timeoutMs, signal, late: () => timeoutError(endpoint, timeoutMs) });
     } catch (error) {
       throw toRedisError(
         error instanceof AppError && error.code === 'cancelled' ? error : (turnedAway ?? error),

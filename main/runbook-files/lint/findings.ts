@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import type { Text, TextValue, Wording } from '../../../shared/text.ts';
-import { appError, errorPart, errorWords, type ErrorKey } from '../../kit/app-error.ts';
+import { appError, errorPart, localiseError, type ErrorKey } from '../../kit/app-error.ts';
 import type { YamlPath } from '../placed-steps.ts';
 
 export interface LintFinding {
@@ -35,7 +35,7 @@ export function finding(
   { hint, at = 'value' }: FindingOptions = {},
 ): LintFinding {
   const said = appError('bad_request', `file.${key}`, values);
-  const arabic = errorWords(said, 'ar');
+  const arabic = localiseError(said, 'ar');
   const own = said.hint === undefined ? null : { en: said.hint, ar: arabic.hint ?? said.hint };
   return { path, at, message: { en: said.message, ar: arabic.message }, hint: hint ?? own };
 }

@@ -6,7 +6,7 @@ import type { MongoMember } from '../../../shared/model/mongo.ts';
 import type { Clock } from '../../../shared/clock.ts';
 import { inBoth, type Wording } from '../../../shared/text.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { isUnauthorized } from '../../mongo/errors.ts';
 import { OWN_DATABASE, type MongoAccess } from '../../mongo/mongo-access.ts';
 import { signInCounts } from '../../mongo/reading/member-figures.ts';
@@ -104,7 +104,7 @@ async function tryWrite(client: MongoClient, clock: Clock): Promise<Wording | nu
   const write = client.db(OWN_DATABASE).command({ update: 'leases', updates, maxTimeMS: WRITE_TIMEOUT_MS });
   const silence = appError('timeout', 'kit.no-answer-time');
   try {
-    const reply = await withinTime(write, { clock, timeoutMs: 2 * WRITE_TIMEOUT_MS, late: () => silence });
+    const reply = await withTimeout(write, { clock, timeoutMs: 2 * WRITE_TIMEOUT_MS, late: () => silence });
     const refusal = reply['writeConcernError'] ?? reply['writeErrors']?.[0];
     return refusal ? reasonOf(refusal) : null;
   } catch (error) {

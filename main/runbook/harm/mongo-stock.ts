@@ -1,7 +1,7 @@
 // Counts the documents of MongoDB for the harm check, and asks the oplog what removed some.
 
 import { Timestamp, type Db, type MongoClient } from 'mongodb';
-import { atOnce } from '../../kit/at-once.ts';
+import { mapConcurrently } from '../../kit/at-once.ts';
 import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
 import { SAMPLE_TIMEOUT_MS, nullIfUnreadable, type DataCount } from './sample.ts';
 
@@ -16,7 +16,7 @@ export async function countDatabases(client: MongoClient): Promise<ReadonlyMap<s
   const { databases } = await client.db('admin').command({ listDatabases: 1, nameOnly: true }, LIMITED);
   const names = (databases as { name: string }[]).map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name));
   return new Map(
-    await atOnce(names, AT_ONCE, async (name) => [name, stockOf(await countIn(client.db(name)))] as const),
+    await mapConcurrently(names, AT_ONCE, async (name) => [name, stockOf(await countIn(client.db(name)))] as const),
   );
 }
 
@@ -25,7 +25,7 @@ export async function countCollections(
   client: MongoClient,
   namespaces: readonly string[],
 ): Promise<ReadonlyMap<string, DataCount>> {
-  const counts = await atOnce(namespaces, AT_ONCE, async (namespace) => {
+  const counts = await mapConcurrently(namespaces, AT_ONCE, async (namespace) => {
     const dot = namespace.indexOf('.');
     const count = await countUncapped(client.db(namespace.slice(0, dot)), { name: namespace.slice(dot + 1) });
     return [namespace, stockOf(count)] as const;
@@ -46,7 +46,9 @@ async function countUncapped(database: Db, filter: object): Promise<number> {
   const names = (await namesIn(database, { ...filter, type: 'collection', 'options.capped': { $ne: true } })).filter(
     (name) => !/^system\.(?!buckets\.)/.test(name),
   );
-  const counts = await atOnce(names, AT_ONCE, (name) => database.collection(name).estimatedDocumentCount(LIMITED));
+  const counts = await mapConcurrently(names, AT_ONCE, (name) =>
+    database.collection(name).estimatedDocumentCount(LIMITED),
+  );
   return counts.reduce((sum, count) => sum + count, 0);
 }
 

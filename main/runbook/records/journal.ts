@@ -18,12 +18,12 @@ import type {
 } from '../../../shared/model/run.ts';
 import type { Text, Wording } from '../../../shared/text.ts';
 import type { AuditLog } from '../../audit/audit-log.ts';
-import { openLineFile, readLines } from '../../kit/files/line-file.ts';
+import { openJsonLinesFile, readJsonLines } from '../../kit/files/line-file.ts';
 import type { ProcessIdentity } from '../../kit/process/process-identity.ts';
 import type { LeaseView } from '../../lease/lease.ts';
 import { errorPart } from '../../kit/app-error.ts';
-import { syncFolder } from '../../kit/platform/files.ts';
-import { isNewerThan, newerVersionError } from '../../kit/files/stored-version.ts';
+import { fsyncFolder } from '../../kit/platform/files.ts';
+import { hasNewerFormatVersion, newerVersionError } from '../../kit/files/stored-version.ts';
 
 /** What the servers say of an act: did it happen? */
 export type Verdict = 'done' | 'not-done' | 'unknown';
@@ -156,7 +156,7 @@ export function journalFile(dataFolder: string, runId: string): string {
 /** Creates the journal, or opens it to go on. Cuts off a torn last line. Calls `onJournal` around every entry, one by one. */
 export async function openJournal(dataFolder: string, runId: string, onJournal?: OnJournal): Promise<Journal> {
   const path = journalFile(dataFolder, runId);
-  const file = await openLineFile(path, errorPart('thing.run-journal'));
+  const file = await openJsonLinesFile(path, errorPart('thing.run-journal'));
   const journal: Journal = onJournal ? watched(file, onJournal) : file;
   return {
     close: () => journal.close(),
@@ -204,8 +204,8 @@ export async function readJournal(
   runId: string,
 ): Promise<{ readonly entries: readonly JournalEntry[]; readonly isDamaged: boolean }> {
   const path = journalFile(dataFolder, runId);
-  const { lines, isDamaged } = await readLines(path);
-  if (isNewerThan(JOURNAL_VERSION, lines[0])) throw newerVersionError(path);
+  const { lines, isDamaged } = await readJsonLines(path);
+  if (hasNewerFormatVersion(JOURNAL_VERSION, lines[0])) throw newerVersionError(path);
   const end = lines.findIndex((line) => typeof (line as Partial<JournalEntry> | null)?.type !== 'string');
   const entries = (end < 0 ? lines : lines.slice(0, end)) as JournalEntry[];
   const last = entries.at(-1);
@@ -218,7 +218,7 @@ export async function readJournal(
 export async function dismissJournal(dataFolder: string, runId: string): Promise<void> {
   const folder = dirname(journalFile(dataFolder, runId));
   await writeFile(join(folder, DISMISSED_MARK), '', { mode: 0o600 });
-  await syncFolder(folder);
+  await fsyncFolder(folder);
 }
 
 export function isDismissed(dataFolder: string, runId: string): boolean {

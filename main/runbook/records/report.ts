@@ -21,7 +21,7 @@ import {
 } from '../../../shared/text.ts';
 import { withRunTexts } from '../../../shared/texts/say-server.ts';
 import { textsOfRun } from '../../../shared/texts/texts.ts';
-import { appError, errorWords } from '../../kit/app-error.ts';
+import { appError, localiseError } from '../../kit/app-error.ts';
 import type { RunbookEngineOptions } from '../engine-options.ts';
 import type { Decision, RunRecord } from './run-record.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -121,7 +121,7 @@ function summaryLines({ state, leases, remarks, auditHead, decisions }: RunRecor
   const { run, plan } = state;
   const { t, phrase, as, language } = speaker;
   const { code } = md;
-  const error = run.error && errorWords(run.error, language);
+  const error = run.error && localiseError(run.error, language);
   const result = md.strong(t(`status.${run.status}`));
   const line = (key: KeyOf<typeof en>, value: md.Inline): md.Inline => [t(key), ': ', value];
   const lineIf = (key: KeyOf<typeof en>, value: md.Inline | null | undefined): md.Inline[] =>

@@ -14,8 +14,8 @@ import {
   type RunState,
 } from '../../../shared/model/run.ts';
 import { text, type Text } from '../../../shared/text.ts';
-import { live, type Live } from '../../kit/live.ts';
-import { mayBeAlive } from '../../kit/process/process-identity.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
+import { mayProcessBeAlive } from '../../kit/process/process-identity.ts';
 import type { RunbookEngineOptions } from '../engine-options.ts';
 import { isDismissed, journalFile, listRunIds, readJournal, type JournalEntry } from './journal.ts';
 import { applyEntry, interrupt, recordOfPlan, replayJournal, withStep, type RunRecord } from './run-record.ts';
@@ -41,7 +41,7 @@ export async function createRunList(
   isOwn: (runId: string) => boolean,
 ): Promise<RunList> {
   const views = new Map<string, RunView>();
-  const runs = live<RunsState>({ runs: {} }, RUNS_TABLES);
+  const runs = createLiveState<RunsState>({ runs: {} }, RUNS_TABLES);
 
   function add(record: RunRecord, isNews = true): RunView {
     const view = createRunView(record, isWatchedFromAfar);
@@ -139,7 +139,7 @@ async function readRun(dataFolder: string, runId: string): Promise<RunRecord | n
   const { status } = record.state.run;
   if (isOver(status)) return record;
   if (written.isDamaged) return damagedRun(record);
-  return status === 'interrupted' || mayBeAlive(record.owner) ? record : interrupt(record);
+  return status === 'interrupted' || mayProcessBeAlive(record.owner) ? record : interrupt(record);
 }
 
 const DAMAGED = appError('damaged', 'runbook.journal-run-damaged-nobody-can', {}, { retryable: false });
@@ -217,7 +217,7 @@ const farPauseMs = ({ state }: RunRecord): number =>
 export function createRunView(initial: RunRecord, isWatchedFromAfar = false): RunView {
   let record = initial;
   let timer: NodeJS.Timeout | undefined;
-  const shown = live<RunState>(initial.state, RUN_TABLES);
+  const shown = createLiveState<RunState>(initial.state, RUN_TABLES);
 
   function show(): void {
     clearTimeout(timer);

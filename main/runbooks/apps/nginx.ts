@@ -11,7 +11,7 @@ import {
   withUpstreamDrained,
 } from '../../fleet/areas/apps/upstream-file.ts';
 import { appError } from '../../kit/app-error.ts';
-import { shellLine } from '../../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { writeAtomically } from '../../kit/platform/files.ts';
 import { appsOf } from '../../readings/shared-reading.ts';
 import { commandFault, runLocally, shownOutput } from '../../runbook/local-command.ts';
@@ -57,7 +57,7 @@ export async function isDrained({ nginx: { upstreamFile: file } }: Tier, { upstr
 export function nginxCommands({ nginx }: Tier, { upstream }: Upstream, drained: boolean): readonly PlannedCommand[] {
   return [
     { where: nginx.upstreamFile, command: `server ${upstream} …${drained ? ' down' : ''};` },
-    ...[TEST, RELOAD].map((words) => ({ where: 'nginx', command: shellLine([...nginx.command, ...words]) })),
+    ...[TEST, RELOAD].map((words) => ({ where: 'nginx', command: quoteShellCommand([...nginx.command, ...words]) })),
   ];
 }
 
@@ -106,6 +106,6 @@ async function runNginx({ command: program }: NginxTarget, words: readonly strin
   const result = await runLocally(command, NEVER_ABORTED);
   const fault = commandFault(command, result);
   if (fault === null) return;
-  const said = { command: shellLine(command.argv), fault, output: shownOutput(result) };
+  const said = { command: quoteShellCommand(command.argv), fault, output: shownOutput(result) };
   throw appError('blocked', 'apps.nginx-refused', said);
 }

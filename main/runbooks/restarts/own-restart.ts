@@ -6,7 +6,7 @@ import { AppError } from '../../../shared/errors.ts';
 import { someOf, text, type Text } from '../../../shared/text.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
-import { shellLine } from '../../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import type {
   MachineJob,
   MachineControl,
@@ -101,7 +101,7 @@ export function ownRestartStep(restart: OwnRestart, around: Around): ActStep {
     title,
     outside: true,
     cancellable: false,
-    commands: commands.map(({ argv }) => ({ where: service.where, command: shellLine(argv) })),
+    commands: commands.map(({ argv }) => ({ where: service.where, command: quoteShellCommand(argv) })),
     async observe(context) {
       const progress = progressOf(context);
       if (progress === undefined) return 'not-done';

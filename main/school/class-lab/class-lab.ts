@@ -8,7 +8,7 @@ import { NO_CLASS_LAB } from '../../../shared/model/school/class-lab.ts';
 import type { ClassLabState, Readiness, ShapeName, Snapshot } from '../../../shared/model/school/class-lab.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { HostPaths } from '../../kit/host.ts';
-import { live, type Live } from '../../kit/live.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
 import { labWords } from '../../lab/lab-words.ts';
 import type { SampleSize } from '../../lab/sample/sample-shape.ts';
 import { PATIENCE_MS, until } from '../../lab/servers/until.ts';
@@ -83,7 +83,7 @@ export interface ClassLabOptions {
 
 export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> {
   const { paths, lifetime, report, folder = classLabFolder(paths) } = options;
-  const state = live<ClassLabState>(NO_CLASS_LAB, []);
+  const state = createLiveState<ClassLabState>(NO_CLASS_LAB, []);
   const now = (): ClassLabState => state.get().state;
   let secrets: Secrets = {};
   let connection: SupervisorConnection | undefined;

@@ -8,9 +8,9 @@ import type { Secrets } from '../../../shared/model/profile.ts';
 import { NO_CLASS_LAB, SHAPE_NAMES } from '../../../shared/model/school/class-lab.ts';
 import type { ClassLabState, ShapeName, Snapshot } from '../../../shared/model/school/class-lab.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { appError, errorAdvice } from '../../kit/app-error.ts';
+import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
 import { systemClock } from '../../kit/system-clock.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { findLabMongod, findMongodForData } from '../../lab/programs/lab-mongod.ts';
 import { findProgram } from '../../lab/programs/programs.ts';
 import type { SampleSize } from '../../lab/sample/sample-shape.ts';
@@ -184,7 +184,7 @@ export class LabController {
       } catch (thrown) {
         const error = this.toError(thrown);
         await this.#tearDown();
-        this.#head = { status: 'failed', shape: name, doing: errorAdvice(error) };
+        this.#head = { status: 'failed', shape: name, doing: errorWordingWithHint(error) };
         throw error;
       }
     });
@@ -273,7 +273,7 @@ export class LabController {
       await deployment.platform?.lifetime.dispose();
     };
     // A part that waits for a paused server must not keep the others alive.
-    await withinTime(endParts(), limit).catch(this.#options.report);
+    await withTimeout(endParts(), limit).catch(this.#options.report);
     await deployment.lifetime.dispose().catch(this.#options.report);
     this.#deployment = undefined;
   }

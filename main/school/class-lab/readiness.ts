@@ -4,8 +4,8 @@ import { statfs } from 'node:fs/promises';
 import { dirname } from 'node:path';
 import { AppError } from '../../../shared/errors.ts';
 import type { ClassLabState, Readiness, ReadinessRow } from '../../../shared/model/school/class-lab.ts';
-import { errorAdvice } from '../../kit/app-error.ts';
-import { system } from '../../kit/platform/system.ts';
+import { errorWordingWithHint } from '../../kit/app-error.ts';
+import { currentOs } from '../../kit/platform/system.ts';
 import { onPath } from '../../lab/programs/on-path.ts';
 import { findProgram } from '../../lab/programs/programs.ts';
 import { isFree } from '../../lab/servers/free-ports.ts';
@@ -37,8 +37,8 @@ async function program(id: 'redis-server' | 'mongod' | 'nginx'): Promise<Readine
     return { id, verdict: 'ok', words: classWords('check.program', { name: id, version, path }) };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
-    const advice = errorAdvice(error);
-    const isFetched = error.code === 'not_found' && system.isLinux;
+    const advice = errorWordingWithHint(error);
+    const isFetched = error.code === 'not_found' && currentOs.isLinux;
     return { id, verdict: 'failed', words: isFetched ? classWords('check.fetchFirst', { advice }) : advice };
   }
 }

@@ -6,7 +6,7 @@
 import { execFile, spawn } from 'node:child_process';
 import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
-import { system } from '../../kit/platform/system.ts';
+import { currentOs } from '../../kit/platform/system.ts';
 
 export interface CageOrder {
   readonly code: string;
@@ -35,14 +35,14 @@ let namespaceWorks: Promise<boolean> | undefined;
 /** The command up to the name of the script. */
 export async function cageCommand(): Promise<{ readonly words: readonly string[]; readonly hasNamespace: boolean }> {
   namespaceWorks ??= new Promise((resolve) => {
-    if (!system.isLinux) return resolve(false);
+    if (!currentOs.isLinux) return resolve(false);
     execFile(NAMESPACE[0]!, [...NAMESPACE.slice(1), process.execPath, '--version'], { timeout: 20_000 }, (error) =>
       resolve(error === null),
     );
   });
   const hasNamespace = await namespaceWorks;
   const words = [
-    ...(system.isPosix ? NO_CORE_FILE : []),
+    ...(currentOs.isPosix ? NO_CORE_FILE : []),
     ...(hasNamespace ? NAMESPACE : []),
     process.execPath,
     '--permission',

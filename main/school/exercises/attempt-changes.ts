@@ -3,7 +3,7 @@
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { SchoolState, StepAnswer } from '../../../shared/model/school/exercise.ts';
-import { appError, errorAdvice, errorWording } from '../../kit/app-error.ts';
+import { appError, errorWordingWithHint, errorWording } from '../../kit/app-error.ts';
 import type { TemplateValues } from '../../runbook-files/wording.ts';
 import type { StoredFile } from '../../settings/stored-file.ts';
 import { perform } from './acts.ts';
@@ -68,7 +68,7 @@ export function attemptChanges({ grounds, records, report }: ChangeOptions, show
       // The lab may lack what a step that was given up should have made. The steps after this one must stay within reach.
       if (current.givenUp.length > 0 && error instanceof AppError && !signal.aborted)
         return goOn({ barred: words('barred', { why: errorWording(error) }) });
-      const trouble = error instanceof AppError ? errorAdvice(error) : words('interrupted');
+      const trouble = error instanceof AppError ? errorWordingWithHint(error) : words('interrupted');
       show(await changeIfStill(current, (now) => withClock({ ...now, preparedBy: null, trouble }, false, clock.now())));
       throw error;
     }

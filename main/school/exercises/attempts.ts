@@ -5,7 +5,7 @@ import { randomInt } from 'node:crypto';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { SchoolState } from '../../../shared/model/school/exercise.ts';
 import { appError } from '../../kit/app-error.ts';
-import { live, type Live } from '../../kit/live.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
 import type { StoredFile } from '../../settings/stored-file.ts';
 import { attemptChanges, stepActions, type StepActions } from './attempt-changes.ts';
 import { createExaminer, settlesInMs } from './examiner.ts';
@@ -58,7 +58,7 @@ export const LOOK_EVERY_MS = 1000;
 
 export function createAttempts({ grounds, records, lifetime, report }: AttemptsOptions): ExerciseAttempts {
   const { clock, signal } = grounds;
-  const state = live<SchoolState>({ current: null, attempts: [], isFrozen: false }, []);
+  const state = createLiveState<SchoolState>({ current: null, attempts: [], isFrozen: false }, []);
   const examine = createExaminer(grounds);
   const { changeIfStill, prepared } = attemptChanges({ grounds, records, report }, show);
   let last = { startedMs: 0, seen: {} as ExerciseObservation };

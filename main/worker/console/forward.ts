@@ -7,9 +7,9 @@ import { RUN_TABLES, type RunState } from '../../../shared/model/run.ts';
 import type { RpcClient } from '../../../shared/wire/rpc-client.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
 import { appError } from '../../kit/app-error.ts';
-import type { OpenedStream } from '../../kit/handlers.ts';
-import { live, type Live } from '../../kit/live.ts';
-import { firstState, unlessAborted } from '../../kit/within-time.ts';
+import type { OpenedRpcStream } from '../../kit/handlers.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
+import { waitForStreamState, unlessAborted } from '../../kit/within-time.ts';
 import type { Host } from '../../kit/host.ts';
 import { loadPodAccess } from '../../kubernetes/pod-access.ts';
 import { findInfo, type RunbookSource } from '../../runbook/runbook.ts';
@@ -74,7 +74,7 @@ async function connectAll(
   const plan =
     runId === undefined
       ? { runbookId, parameters }
-      : (await firstState(worker, 'run.watch', { runId }, firstOf(signal))).plan;
+      : (await waitForStreamState(worker, 'run.watch', { runId }, firstOf(signal))).plan;
   const others = connectionsNamed(plan.parameters, findInfo(engine.library, plan.runbookId));
   for (const id of [...(on === 'kubernetes' ? [] : [profileId]), ...others])
     await worker.call('profiles.connect', { profileId: id, secrets: await secretsOf(engine, id) }, { signal });
@@ -96,7 +96,7 @@ async function allowAsHere(
   signal: AbortSignal,
 ): Promise<void> {
   if (fleet.isReadOnly(profileId)) return;
-  const row = (await firstState(worker, 'profiles.watch', {}, firstOf(signal))).profiles[profileId];
+  const row = (await waitForStreamState(worker, 'profiles.watch', {}, firstOf(signal))).profiles[profileId];
   if (row?.readOnly !== true) return;
   const { name } = row.profile;
   await worker.call('profiles.setReadOnly', { profileId, readOnly: false, confirmation: name, reason }, { signal });
@@ -110,7 +110,7 @@ export async function forwardRun(
   { profileId, on }: WorkerDestination,
   runId: string,
   signal: AbortSignal,
-): Promise<OpenedStream<RunState>> {
+): Promise<OpenedRpcStream<RunState>> {
   const ended = new AbortController();
   const used = AbortSignal.any([signal, ended.signal]);
   const first = Promise.withResolvers<Live<RunState>>();
@@ -126,7 +126,7 @@ export async function forwardRun(
       onState(reported) {
         const state: RunState = { ...reported, run: { ...reported.run, on } };
         if (shown) shown.update(() => state);
-        else first.resolve((shown = live(state, RUN_TABLES)));
+        else first.resolve((shown = createLiveState(state, RUN_TABLES)));
       },
       onEnd: (error) =>
         ended.abort(worker.closed ? appError('unreachable', 'worker.lost', { place: worker.place, on }) : error),

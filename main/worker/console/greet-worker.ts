@@ -5,7 +5,7 @@ import { createRpcClient, type RpcClient } from '../../../shared/wire/rpc-client
 import type { Wire } from '../../../shared/wire/wire.ts';
 import { appError } from '../../kit/app-error.ts';
 import { systemClock } from '../../kit/system-clock.ts';
-import { withinTime } from '../../kit/within-time.ts';
+import { withTimeout } from '../../kit/within-time.ts';
 import { Hello, Ready, VERSION } from '../greeting.ts';
 import { nextFrame } from '../line-wire.ts';
 import type { WorkerSetup } from '../setup.ts';
@@ -38,6 +38,6 @@ export async function greetWorker(worker: StartedWorker, setup: WorkerSetup, sig
   }
 
   const late = (): Error => appError('timeout', 'worker.no-answer', { place });
-  await withinTime(greet(), { clock: systemClock, timeoutMs: GREETING_MS, signal, late });
+  await withTimeout(greet(), { clock: systemClock, timeoutMs: GREETING_MS, signal, late });
   return createRpcClient(wire);
 }

@@ -14,8 +14,8 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import { isGoingOn, isOver, type RunsState } from '../../../shared/model/run.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
-import { mapError } from '../../kit/handlers.ts';
-import { live, type Live } from '../../kit/live.ts';
+import { toClientSafeError } from '../../kit/handlers.ts';
+import { createLiveState, type Live } from '../../kit/live.ts';
 import type { Log } from '../../kit/log.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import { openKnownRuns } from './known-runs.ts';
@@ -58,7 +58,7 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
   const lifetime = options.lifetime.child('workers');
   const known = openKnownRuns(host.paths.data, report);
   lifetime.add(known.idle);
-  const state = live<WorkersState>({ runs: await known.read(), contacts: {} }, WORKERS_TABLES);
+  const state = createLiveState<WorkersState>({ runs: await known.read(), contacts: {} }, WORKERS_TABLES);
   const links = new Map<string, Link>();
   const runs = (): readonly WorkerRun[] => Object.values(state.get().state.runs);
 
@@ -129,7 +129,8 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
       try {
         await link.opening;
       } catch (error) {
-        if (isCurrent()) showContact(profileId, { status: 'failed', error: mapError(error, 'worker', log).toData() });
+        if (isCurrent())
+          showContact(profileId, { status: 'failed', error: toClientSafeError(error, 'worker', log).toData() });
         return clock.sleep(REST_AFTER_FAILURE_MS, ending.signal);
       }
       if (isCurrent()) showContact(profileId, { status: 'connected' });

@@ -7,12 +7,12 @@ import { ApprovalRule, Profile } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
-import { readUserFile, valueOf } from '../../kit/files/user-file.ts';
+import { readUserFile, unwrapParsedFile } from '../../kit/files/user-file.ts';
 
 export async function readChartConnection(settingsFolder: string): Promise<Profile> {
   const path = join(settingsFolder, 'profiles.json');
-  const text = valueOf(await readUserFile(path, 'stored'), path);
-  return valueOf(parseCheckedJson(text, z.looseObject({ profiles: z.tuple([Profile]) })), path).profiles[0];
+  const text = unwrapParsedFile(await readUserFile(path, 'stored'), path);
+  return unwrapParsedFile(parseCheckedJson(text, z.looseObject({ profiles: z.tuple([Profile]) })), path).profiles[0];
 }
 
 /** Throws `conflict` where the console means other servers, buckets or encryption than the chart, or does not know that it is production. */

@@ -5,7 +5,7 @@ import { freeId, type Profile } from '../../../shared/model/profile.ts';
 import type { Schedule } from '../../../shared/model/schedule.ts';
 import { plainId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
-import { yamlText } from '../../kit/writers/yaml-text.ts';
+import { formatYaml } from '../../kit/writers/yaml-text.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
 import { printable } from '../../terminal/printable.ts';
 import { requireReadable, stateOf, type AppSession } from '../../terminal/session.ts';
@@ -42,7 +42,7 @@ export async function printValues(session: AppSession): Promise<void> {
   const stores = connection.stores.map((store) => ({ ...store, credentials: 'environment', awsProfile: undefined }));
   // Null removes the chart's own nightly backup.
   const values = { connection: { ...connection, stores }, schedules: { backup: null, ...schedules } };
-  printer.result(values, () => yamlText(values).trimEnd().split('\n'));
+  printer.result(values, () => formatYaml(values).trimEnd().split('\n'));
 }
 
 function cronJobOf({ name, runbookId, parameters, cron, timeZone, enabled, confirmed }: Schedule, of: Profile): object {

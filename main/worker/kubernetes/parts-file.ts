@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import type { BackupPartRunner } from '../../backup/parts/exchange.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
-import { valueOf } from '../../kit/files/user-file.ts';
+import { unwrapParsedFile } from '../../kit/files/user-file.ts';
 import { textIfThere } from '../setup.ts';
 
 const PartsFile = z.strictObject({
@@ -25,7 +25,7 @@ export async function openPartRunner(settingsFolder: string): Promise<BackupPart
   const path = join(settingsFolder, 'parts.json');
   const text = await textIfThere(path);
   if (text === null) return null;
-  const settings = valueOf(parseCheckedJson(text, PartsFile), path);
+  const settings = unwrapParsedFile(parseCheckedJson(text, PartsFile), path);
   const { runJob } = await import('./indexed-jobs.ts');
   return { count: settings.count, run: (work, signal) => runJob(settings, work, signal) };
 }

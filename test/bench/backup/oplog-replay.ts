@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Collection, MongoClient, Timestamp } from 'mongodb';
-import { atOnce } from '../../../main/kit/at-once.ts';
+import { mapConcurrently } from '../../../main/kit/at-once.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
@@ -43,7 +43,7 @@ const WORKLOADS: Readonly<Record<string, Workload>> = {
   'transactions of an insert and three updates': {
     writes: 12_000,
     write: (client, from, to) =>
-      atOnce(numbers(from / 4, to / 4), 8, (number) => {
+      mapConcurrently(numbers(from / 4, to / 4), 8, (number) => {
         const insert = { insertOne: { document: orderOf(DOCUMENTS + number) } };
         const writes = [insert, ...numbers(3 * number, 3 * number + 3).map(updateOf)];
         return client.withSession((session) =>

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { readdir, readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { firstState } from '../../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { isOver } from '../../../shared/model/run.ts';
 import { nearConsole, PASSPHRASE, screenOf } from '../../fixtures/backup/near-console.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
@@ -42,8 +42,9 @@ test('a worker finishes a backup after its console has left, restores it, and ke
   const screen = await screenOf(near, servers.lifetime);
   const limit = { late: 'late.servers', timeoutMs: 100_000, signal: context.signal } as const;
   const endOf = async (id: string) =>
-    (await firstState(screen, 'run.watch', { runId: id }, { ...limit, holds: ({ run }) => isOver(run.status) })).run;
-  const { runs } = await firstState(screen, 'workers.watch', {}, { ...limit, holds: () => true });
+    (await waitForStreamState(screen, 'run.watch', { runId: id }, { ...limit, holds: ({ run }) => isOver(run.status) }))
+      .run;
+  const { runs } = await waitForStreamState(screen, 'workers.watch', {}, { ...limit, holds: () => true });
   assert.deepEqual([runs[runId]?.status, (await endOf(runId)).on], ['done', 'jump-host']);
   const parameters = { set: taken.result.set, redisConflict: 'fail' };
   const asked = { profileId: 'shop', runbookId: 'backup.restore', parameters, on: 'jump-host' } as const;

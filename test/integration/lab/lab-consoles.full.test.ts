@@ -10,7 +10,7 @@ import { labStatus, startLab, stopLab } from '../../../main/lab/lab.ts';
 import { labFolder, readRecord, type LabProgress } from '../../../main/lab/lab-folder.ts';
 import { readSupervisorRecord, writeSupervisorRecord } from '../../../main/lab/supervisor/record.ts';
 import { startRedisNode } from '../../../main/lab/servers/redis-node.ts';
-import { identityOf, isAlive } from '../../../main/kit/process/process-identity.ts';
+import { processIdentityOf, isProcessAlive } from '../../../main/kit/process/process-identity.ts';
 import { allGone, labOptions, openConsole, processesOf, withRedis } from '../../fixtures/processes/lab-consoles.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -41,14 +41,14 @@ test('after a kill -9 of the supervisor the next start clears its leftovers and 
   await startLab({ ...options, mongoPorts: [], keep: true });
   const record = (await readRecord(folder))!;
   process.kill(record.keeper.pid, 'SIGKILL');
-  await waitFor(() => !isAlive(record.keeper));
+  await waitFor(() => !isProcessAlive(record.keeper));
   assert.equal((await labStatus(options.paths)).running, false);
 
   // Where the system cannot end children with their parent, servers stay behind: one that fits in every point, and one
   // whose pid the record names but which is somebody else's.
   const left = await startRedisNode({ folder: join(folder, 'redis-left') });
   const supervised = (await readSupervisorRecord(folder))!;
-  const [own, others] = [identityOf(left.pid)!, identityOf(foreign.pid)!];
+  const [own, others] = [processIdentityOf(left.pid)!, processIdentityOf(foreign.pid)!];
   await writeSupervisorRecord(folder, {
     ...supervised,
     servers: [...supervised.servers, own, others, { ...others, started: '1' }],

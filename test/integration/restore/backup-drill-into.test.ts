@@ -12,7 +12,7 @@ import { backupDrill } from '../../../main/runbooks/backup/drill/drill.ts';
 import { backupRestore } from '../../../main/runbooks/backup/restore/restore.ts';
 import { backupTake } from '../../../main/runbooks/backup/take/take.ts';
 import { journalledAct } from '../../../main/runbooks/parts.ts';
-import { firstState } from '../../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { errorPart } from '../../../main/kit/app-error.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import type { RunState } from '../../../shared/model/run.ts';
@@ -79,7 +79,7 @@ await save(SPARE);
 const waiting = { late: 'late.servers', timeoutMs: 120_000, signal: new AbortController().signal } as const;
 const request = (into: string) => ({ profileId, runbookId: 'backup.drill', parameters: { set: 'newest', into } });
 const until = (runId: string, holds: (state: RunState) => boolean) =>
-  firstState(app, 'run.watch', { runId }, { ...waiting, holds });
+  waitForStreamState(app, 'run.watch', { runId }, { ...waiting, holds });
 
 async function drill(meanwhile: typeof whenRestored): Promise<RunState['run']> {
   whenRestored = meanwhile;
@@ -159,7 +159,7 @@ test('servers that lose data or fail, and a cancel, say nothing about the backup
   assert.deepEqual(await onSpare(), EMPTY);
 
   assert.equal(await verdict(), null);
-  const { incidents } = await firstState(app, 'incidents.watch', {}, { ...waiting, holds: () => true });
+  const { incidents } = await waitForStreamState(app, 'incidents.watch', {}, { ...waiting, holds: () => true });
   assert.deepEqual(incidents, {});
 });
 
@@ -192,7 +192,7 @@ test('a backup that is not what it says is still found out', async () => {
   assert.equal((await verdict())?.ok, false);
   assert.deepEqual(await onSpare(), EMPTY);
   const holds = ({ incidents }: { readonly incidents: object }): boolean => Object.keys(incidents).length === 1;
-  await firstState(app, 'incidents.watch', {}, { ...waiting, holds });
+  await waitForStreamState(app, 'incidents.watch', {}, { ...waiting, holds });
 });
 
 test('a cluster takes the drill, and is left empty @full', async () => {

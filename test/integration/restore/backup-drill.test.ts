@@ -11,8 +11,8 @@ import { promisify } from 'node:util';
 import type { Document } from 'mongodb';
 import { readRecord } from '../../../main/lab/lab-folder.ts';
 import { readManifestJson, serialiseManifest } from '../../../main/backup/set/manifest.ts';
-import { isAlive, type ProcessIdentity } from '../../../main/kit/process/process-identity.ts';
-import { firstState } from '../../../main/kit/within-time.ts';
+import { isProcessAlive, type ProcessIdentity } from '../../../main/kit/process/process-identity.ts';
+import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import type { IncidentState } from '../../../shared/model/alerting/incident.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
@@ -107,7 +107,7 @@ test('a set that is not what it says is found out and named; the console opens a
   assert.doesNotMatch(JSON.stringify(found.drill), /orders|users/);
   assert.deepEqual(await leftOf(own), []);
   const seen = { late: 'late.servers' as const, timeoutMs: 10_000, signal: new AbortController().signal };
-  const { incidents } = await firstState(
+  const { incidents } = await waitForStreamState(
     console.app,
     'incidents.watch',
     {},
@@ -118,7 +118,7 @@ test('a set that is not what it says is found out and named; the console opens a
   await assert.rejects(runRunbook(console, 'backup.drill', { set: another }), {
     message: /restored data differs from the backup/,
   });
-  const { timeline } = await firstState(
+  const { timeline } = await waitForStreamState(
     console.app,
     'incident.watch',
     { incidentId: incident!.id },
@@ -163,7 +163,7 @@ test('a console that is killed takes the servers of its drill along @full', asyn
     { what: 'the servers of the drill are up' },
   );
   child.kill('SIGKILL');
-  await waitFor(() => (processes.some((each) => isAlive(each)) ? undefined : true), { what: 'they are gone' });
+  await waitFor(() => (processes.some((each) => isProcessAlive(each)) ? undefined : true), { what: 'they are gone' });
   await waitFor(async () => ((await readdir(scratch)).some((name) => !name.endsWith('.lock')) ? undefined : true), {
     what: 'their folder is gone',
   });

@@ -6,7 +6,7 @@ import { test } from 'node:test';
 import { Redis, Cluster } from 'ioredis';
 import { readRedisPitrCoverage } from '../../../main/backup/redis/stream/read-stream.ts';
 import { requireRestorable } from '../../../main/features/continuous/restorable.ts';
-import { firstState } from '../../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { createRunbookLibrary, type Runbook } from '../../../main/runbook/runbook.ts';
 import { backupRestore } from '../../../main/runbooks/backup/restore/restore.ts';
 import { journalledAct } from '../../../main/runbooks/parts.ts';
@@ -44,7 +44,7 @@ async function site(fill?: (client: Redis) => Promise<unknown>) {
 
 async function problemOn({ app, profileId }: TestConsole, kind: RegExp) {
   const waiting = { late: 'late.servers', timeoutMs: 120_000, signal: new AbortController().signal } as const;
-  const { problems } = await firstState(
+  const { problems } = await waitForStreamState(
     app,
     'fleet.watch',
     { profileId },

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
-import { firstState } from '../../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import type { RehearsalState } from '../../../shared/model/rehearsal.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
@@ -135,7 +135,12 @@ test('a new cluster and a new set are rehearsed on empty servers of the lab', { 
   await client.close();
   const { app, profileId } = console;
   const until = { late: 'late.servers', timeoutMs: LIMIT_MS, signal: new AbortController().signal };
-  await firstState(app, 'fleet.watch', { profileId }, { ...until, holds: ({ mongo }) => Boolean(mongo?.primary) });
+  await waitForStreamState(
+    app,
+    'fleet.watch',
+    { profileId },
+    { ...until, holds: ({ mongo }) => Boolean(mongo?.primary) },
+  );
   await rehearsed(console, 'mongo.add-member', { address: formatAddress(newcomer) });
 });
 

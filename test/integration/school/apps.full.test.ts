@@ -8,7 +8,7 @@ import { createRunbookLibrary } from '../../../main/runbook/runbook.ts';
 import { library } from '../../../main/runbooks/index.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
-import { firstState } from '../../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { BROKEN, ownApps } from '../../fixtures/network/own-apps.ts';
@@ -31,7 +31,7 @@ const plan = (runbookId: string, parameters: Record<string, string>, id = profil
   app.call('runbooks.plan', { profileId: id, runbookId, parameters });
 const WAIT = { late: 'late.servers', timeoutMs: PATIENCE_MS, signal: new AbortController().signal } as const;
 const board = (holds: (state: FleetState) => boolean) =>
-  firstState(app, 'fleet.watch', { profileId }, { ...WAIT, holds });
+  waitForStreamState(app, 'fleet.watch', { profileId }, { ...WAIT, holds });
 
 async function otherProfile(id: string, part: Partial<Profile>): Promise<string> {
   const profile = { id, name: id, environment: 'staging' as const, colour: '#5aa9e6', stores: [], apps, ...part };
@@ -62,9 +62,9 @@ test('a deployment fails no request, and a broken version is taken back before i
   assert.deepEqual(versions(), ['2', '2']);
   await assert.rejects(runRunbook(desk, 'apps.deploy', { version: BROKEN, within: '1 s' }), /ended failed.*HTTP 500/);
   assert.deepEqual([versions(), await file()], [['2', '2'], original]);
-  const { runs } = await firstState(app, 'runs.watch', {}, { ...WAIT, holds: () => true });
+  const { runs } = await waitForStreamState(app, 'runs.watch', {}, { ...WAIT, holds: () => true });
   const runId = Object.values(runs).find(({ status }) => status === 'failed').id;
-  const { aftermath } = await firstState(app, 'run.watch', { runId }, { ...WAIT, holds: () => true });
+  const { aftermath } = await waitForStreamState(app, 'run.watch', { runId }, { ...WAIT, holds: () => true });
   assert.ok(aftermath.rollback.some(({ done }) => done?.key === 'cleanUp.deploy'));
   assert.deepEqual(
     aftermath.now.map(({ values }) => values.en),
@@ -89,7 +89,7 @@ test('a deployment by hand waits while its server is drained, and no other run c
   await one.deploy('3');
   const ended = runRunbook({ app, profileId: id }, 'apps.deploy', { version: '3' });
   const isWaiting = ({ status }: { readonly status: string }) => status === 'waiting';
-  const { runs } = await firstState(
+  const { runs } = await waitForStreamState(
     app,
     'runs.watch',
     {},

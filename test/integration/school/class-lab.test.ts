@@ -7,8 +7,8 @@ import { Redis } from 'ioredis';
 import { readSupervisorRecord } from '../../../main/lab/supervisor/record.ts';
 import { runningFolder } from '../../../main/school/class-lab/class-folder.ts';
 import { openClassLab } from '../../../main/school/class-lab/class-lab.ts';
-import { errorWords } from '../../../main/kit/app-error.ts';
-import { isAlive } from '../../../main/kit/process/process-identity.ts';
+import { localiseError } from '../../../main/kit/app-error.ts';
+import { isProcessAlive } from '../../../main/kit/process/process-identity.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
@@ -101,7 +101,7 @@ test('a reset forgets what was written, and a server that was shut down starts a
     new RegExp(`process_id:${serverNamed('redis-3').pid}\r`),
   );
   await assert.rejects(lab.call('servers', 'start', 'redis-9'), (error: AppError) => {
-    assert.match(errorWords(error, 'ar').message, /خادم.*redis-9/);
+    assert.match(localiseError(error, 'ar').message, /خادم.*redis-9/);
     return error.code === 'not_found';
   });
 });
@@ -130,7 +130,7 @@ test('a killed supervisor leaves no server, and the next one ends with its last 
   const killed = (await readSupervisorRecord(runningFolder(lab.folder)))!;
   process.kill(killed.keeper.pid, 'SIGKILL');
   await waitFor(() => now().status === 'off');
-  if (process.platform === 'linux') await waitFor(() => !killed.servers.some(isAlive));
+  if (process.platform === 'linux') await waitFor(() => !killed.servers.some(isProcessAlive));
 
   const own = lifetime.child('last console');
   const last = await openClassLab({ paths: lab.paths, folder: lab.folder, lifetime: own, report: assert.ifError });
@@ -138,6 +138,6 @@ test('a killed supervisor leaves no server, and the next one ends with its last 
   assert.equal((await lab.look()).status, 'ready', 'to look is not to hold');
   const { keeper: supervisor, servers } = (await readSupervisorRecord(runningFolder(lab.folder)))!;
   await own.dispose();
-  await waitFor(() => ![supervisor, ...servers, ...killed.servers].some(isAlive));
+  await waitFor(() => ![supervisor, ...servers, ...killed.servers].some(isProcessAlive));
   assert.deepEqual(await readdir(lab.folder), ['snapshots']);
 });

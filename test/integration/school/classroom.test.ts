@@ -12,7 +12,7 @@ import type { Host } from '../../../main/kit/host.ts';
 import { createFileLog } from '../../../main/kit/log.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { firstState } from '../../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { newIdentity } from '../../../main/school/classroom/certificate.ts';
 import { ask, listen } from '../../../main/school/classroom/transport.ts';
 import { newSigningKey, signMessage, type TraineeMessage } from '../../../main/school/classroom/messages.ts';
@@ -48,7 +48,7 @@ describe('a class', () => {
     lifetime.add(() => app.dispose());
     return app;
   }
-  const board = async () => (await firstState(trainer, 'classroom.board', { classId }, NOW)).board!;
+  const board = async () => (await waitForStreamState(trainer, 'classroom.board', { classId }, NOW)).board!;
   const row = async (name: string) => (await board()).trainees.find((each) => each.name === name)!;
   const sync = (app: App) => app.call('classroom.sync', {});
   const school = (app: App) => app.call('school.check', {});

@@ -10,7 +10,7 @@ import { test } from 'node:test';
 import { createS3Client } from '../../../main/backup/stores/bucket/s3-client.ts';
 import { awsCredentialsProvider } from '../../../main/connect/sign-in/aws.ts';
 import { resolveAmbiguousUrlLogin } from '../../../main/features/fleet/bare-login.ts';
-import { followPrompts, signInPrompts } from '../../../main/kit/sign-in-prompts.ts';
+import { followSignInPrompts, signInPrompts } from '../../../main/kit/sign-in-prompts.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { askServer } from '../../../main/kubernetes/ask-servers.ts';
 import { runPlugin } from '../../../main/kubernetes/credential-plugin.ts';
@@ -58,7 +58,7 @@ test("a mistyped AWS profile does not sign in with the container's role", async 
 
 test("a plugin's device code is shown while it waits for it", async (t) => {
   const entered = join(await servers.newFolder('plugin'), 'entered');
-  t.after(followPrompts((text) => text.includes('ABC-123') && writeFile(entered, '')));
+  t.after(followSignInPrompts((text) => text.includes('ABC-123') && writeFile(entered, '')));
   const script = `echo 'Enter the code ABC-123' >&2; until [ -e "$0" ]; do sleep 0.05; done; echo '{"status":{"token":"t"}}'`;
   assert.deepEqual(await runPlugin({ command: 'sh', args: ['-c', script, entered], env: [] }, {}), { token: 't' });
   assert.deepEqual(signInPrompts.get().state.prompts, {});

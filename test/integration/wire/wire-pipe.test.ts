@@ -4,7 +4,7 @@ import { createPipe } from '../../../shared/wire/pipe-wire.ts';
 import { createRpcClient } from '../../../shared/wire/rpc-client.ts';
 import type { LabState } from '../../../shared/contract/app.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/wire/wire.ts';
-import { live } from '../../../main/kit/live.ts';
+import { createLiveState } from '../../../main/kit/live.ts';
 import { MAX_UNTAKEN, sendStream } from '../../../main/rpc/stream-sender.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { MAX_BACKLOG_BYTES } from '../../../main/rpc/session.ts';
@@ -21,7 +21,7 @@ test('a client that is behind is sent what is newest, not what it missed', async
   const { client, server } = createPipe();
   const frames: ServerFrame[] = [];
   client.onFrame((text) => frames.push(JSON.parse(text) as ServerFrame));
-  const value = live({ text: '', count: 0 }, []);
+  const value = createLiveState({ text: '', count: 0 }, []);
   const sender = sendStream({ id: 1, live: value, send: (frame) => server.send(JSON.stringify(frame)) });
   const count = (to: number): void => value.update(() => ({ text: 'x'.repeat(to), count: to }));
   for (let to = 1; to <= 100; to += 1) count(to);
@@ -41,7 +41,7 @@ test('a client that is behind is sent what is newest, not what it missed', async
 test('the part of a change is never shown alone, also by a client that is behind', async () => {
   for (const others of [0, 1, 2, 3]) {
     const { client, server } = createPipe();
-    const value = live({ figures: 0, problems: 0, others: 0 }, []);
+    const value = createLiveState({ figures: 0, problems: 0, others: 0 }, []);
     let sender: ReturnType<typeof sendStream> | undefined;
     server.onFrame((text) => {
       const frame = JSON.parse(text) as ClientFrame;

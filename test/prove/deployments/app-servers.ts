@@ -5,7 +5,7 @@ import { createServer } from 'node:http';
 import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { App } from '../../../main/app.ts';
-import { errorAdvice } from '../../../main/kit/app-error.ts';
+import { errorWordingWithHint } from '../../../main/kit/app-error.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { AppsTarget } from '../../../shared/model/app-tier.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
@@ -50,7 +50,7 @@ export async function judgeTestOfApps(app: App, apps: AppsTarget, { shown }: App
   const tested = await app.call('profiles.test', { profile, secrets: {} });
   return shown.flatMap(([, wanted], index) => {
     const { ok, found, error } = tested.apps[nameOf(index)]!;
-    const said = `${ok ? '✓' : '✗'} ${found ? sayServer(found) : errorAdvice(error!).en}`;
+    const said = `${ok ? '✓' : '✗'} ${found ? sayServer(found) : errorWordingWithHint(error!).en}`;
     return wanted.test(said) ? [] : [`the test of ${nameOf(index)} does not say ${String(wanted)}: ${said}`];
   });
 }

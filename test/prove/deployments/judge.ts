@@ -3,7 +3,7 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { App } from '../../../main/app.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { withinTime } from '../../../main/kit/within-time.ts';
+import { withTimeout } from '../../../main/kit/within-time.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Health } from '../../../shared/model/health.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
@@ -108,7 +108,7 @@ async function judgeAnswers(deployment: Deployment, watch: BoardWatch, place: Pl
     const late = (): Error => new Error(`the list ${call} does not come`);
     const request = call === 'logs.read' ? { profileId, sinceMs: 0 } : { profileId };
     const asked = app.call(call, request).then((list) => JSON.stringify(list, null, 1), String); // a reason is an answer, too
-    const answer = await withinTime(asked, { clock: systemClock, timeoutMs: ANSWER_MS, late });
+    const answer = await withTimeout(asked, { clock: systemClock, timeoutMs: ANSWER_MS, late });
     faults.push(...judgeWords(`the list ${call}`, answer, words));
   }
   if (deployment.points) faults.push(...(await judgePoints(deployment.points, place)));

@@ -4,7 +4,7 @@ import assert from 'node:assert/strict';
 import { existsSync } from 'node:fs';
 import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import { shellLine } from '../../../main/kit/process/shell-words.ts';
+import { quoteShellCommand } from '../../../main/kit/process/shell-words.ts';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
 import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -102,7 +102,7 @@ export const proveRights: Part = async (rig, held) => {
   ] as const) {
     const words = ['connections', 'add', name, 'redis://queue', '--namespace', namespace];
     const addSlow = (...more: string[]) =>
-      marsad(rig, from, ...words, '--redis-credentials', shellLine(command), ...more);
+      marsad(rig, from, ...words, '--redis-credentials', quoteShellCommand(command), ...more);
     await addSlow('--untested');
     await marsad(rig, from, 'connections', 'trust', '--profile', name, '--yes');
     const board = () => marsad(rig, from, 'fleet', '--profile', name);

@@ -21,7 +21,7 @@ import {
 } from '../../../main/features/provisioning/files/layout.ts';
 import { buildProvisioningFiles } from '../../../main/features/provisioning/kit.ts';
 import { currentLaunchConfig } from '../../../main/features/schedules/units.ts';
-import { firstState } from '../../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
 import { findMonitoring } from '../../../main/lab/servers/monitoring.ts';
 import { PATIENCE_MS, until } from '../../../main/lab/servers/until.ts';
@@ -204,7 +204,7 @@ async function restartAsAsked(
   const { runId } = await app.call('runbooks.start', { ...order, planHash, confirmation: '', reason: 'a gap' });
   const { signal } = new AbortController();
   const when = (holds: (state: RunState) => boolean) =>
-    firstState(app, 'run.watch', { runId }, { holds, late: 'late.servers', timeoutMs: PATIENCE_MS, signal });
+    waitForStreamState(app, 'run.watch', { runId }, { holds, late: 'late.servers', timeoutMs: PATIENCE_MS, signal });
   const { waitingFor } = await when((state) => state.waitingFor !== null);
   await server.kill('SIGTERM');
   await server.restart();

@@ -8,7 +8,7 @@ import { createApp, type App } from '../../../main/app.ts';
 import { createFileLog } from '../../../main/kit/log.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { firstState } from '../../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { runCode } from '../../../main/school/coding/run-code.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { CODE_TEST_NAMES } from '../../../shared/model/school/coding.ts';
@@ -58,7 +58,7 @@ async function wholeClass(lifetime: Lifetime): Promise<number> {
   const apps = await Promise.all(Array.from({ length: TRAINEES }, (_, index) => start(`trainee-${index}`)));
   await Promise.all(apps.map((app, index) => app.call('classroom.join', { token, name: `trainee-${index}` })));
   await Promise.all(apps.map((app) => app.call('classroom.raise', { signal: 'stuck' })));
-  const { board } = await firstState(
+  const { board } = await waitForStreamState(
     trainer,
     'classroom.board',
     { classId },

@@ -3,7 +3,7 @@
 // `--only examples/^2/` takes those of session 2.
 
 import { inShell } from '../../../main/school/course/examples/programs.ts';
-import { shellWord } from '../../../main/kit/process/shell-words.ts';
+import { quoteShellArg } from '../../../main/kit/process/shell-words.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { withAddresses, type ExampleRun } from '../../../shared/model/school/lesson.ts';
 import { testClassLab } from '../../fixtures/class-lab.ts';
@@ -64,7 +64,7 @@ async function compareWithMongosh(
   const quiet = `mkdir -p .mongodb/mongosh; echo '{"enableTelemetry":false,"updateURL":""}' > .mongodb/mongosh/config`;
   const real = (code: string) =>
     inShell(
-      `${quiet}; ${heading.replace('mongosh', shellWord(MONGOSH!))} --quiet < typed`,
+      `${quiet}; ${heading.replace('mongosh', quoteShellArg(MONGOSH!))} --quiet < typed`,
       AbortSignal.timeout(300_000),
       {
         typed: `${withAddresses(code, addresses)}\n`,

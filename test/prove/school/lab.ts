@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
-import { commandLineOf } from '../../../main/kit/platform/process-table.ts';
+import { processCommandLine } from '../../../main/kit/platform/process-table.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { CLASS_LAB_PROFILE, SHAPE_NAMES, type ShapeName } from '../../../shared/model/school/class-lab.ts';
@@ -158,7 +158,7 @@ const TRIALS: Readonly<Record<string, Trial>> = {
     process.kill((await readSupervisorRecord(runningFolder(lab.folder)))!.keeper.pid, 'SIGKILL');
     await waitFor(() => lab.state.get().state.status === 'off');
     if (process.platform !== 'linux') await lab.stop(); // only Linux ends a child with its parent
-    await waitFor(() => servers.every(({ pid }) => commandLineOf(pid) === ''));
+    await waitFor(() => servers.every(({ pid }) => processCommandLine(pid) === ''));
     assert.equal((await lab.build('minimal')).status, 'ready');
     return `all ${servers.length} servers end with the supervisor, and the next build works`;
   },

@@ -7,7 +7,7 @@ import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 import type { V1JobSpec } from '@kubernetes/client-node';
 import { parse, parseAllDocuments } from 'yaml';
-import { shellLine } from '../../../main/kit/process/shell-words.ts';
+import { quoteShellCommand } from '../../../main/kit/process/shell-words.ts';
 import { fetchCondaPackage, findCondaClient } from '../../../main/lab/programs/conda-forge.ts';
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
 import { NAMESPACE, type Manifest, type Rig } from '../kubernetes/rig.ts';
@@ -71,7 +71,7 @@ async function image(parent: string): Promise<string> {
   const folder = join(parent, 'image');
   await mkdir(folder);
   const environment = [`XDG_CACHE_HOME=${folder}/cache`, `NODE_COMPILE_CACHE=${folder}/compiled`];
-  const start = shellLine(['env', ...environment, 'AWS_EC2_METADATA_DISABLED=true', process.execPath, MAIN]);
+  const start = quoteShellCommand(['env', ...environment, 'AWS_EC2_METADATA_DISABLED=true', process.execPath, MAIN]);
   await writeFile(join(folder, 'marsad'), `#!/bin/sh\nexec ${start} "$@"\n`, { mode: 0o755 });
   return folder;
 }

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { join } from 'node:path';
 import { setTimeout as sleep } from 'node:timers/promises';
 import type { V1CronJob, V1Job } from '@kubernetes/client-node';
-import { firstState } from '../../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
 import { isOver } from '../../../shared/model/run.ts';
 import { nearConsole, screenOf } from '../../fixtures/backup/near-console.ts';
@@ -94,7 +94,7 @@ export const proveFromConsole: Part = async (rig, held) => {
   await screen.call('profiles.setReadOnly', { profileId: 'shop', readOnly: false, ...confirmed });
   const { runId } = await screen.call('runbooks.start', { ...asked, ...confirmed, planHash });
   const limit = { late: 'late.servers', timeoutMs: 600_000, signal: new AbortController().signal } as const;
-  const { run } = await firstState(
+  const { run } = await waitForStreamState(
     screen,
     'run.watch',
     { runId },

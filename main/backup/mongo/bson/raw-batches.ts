@@ -2,7 +2,7 @@
 // while the last one is worked on.
 
 import { type Binary, type Document, type MongoClient, MongoServerError, type Timestamp } from 'mongodb';
-import { passedThrough } from '../../../kit/garbage.ts';
+import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { rawDocument } from '../../../mongo/values/documents.ts';
 import { keepsNoReply } from '../../../mongo/wire/bulk-connection.ts';
@@ -88,7 +88,7 @@ async function* rawBatchesOf(
   const ask = async (question: Document): Promise<Reply> => {
     signal?.throwIfAborted();
     const { cursor } = await db.command(question, { raw: true, session });
-    passedThrough((cursor as Buffer).length);
+    trackBufferBytesForGc((cursor as Buffer).length);
     return parseReply(cursor as Buffer);
   };
   const size = batchSize === undefined ? {} : { batchSize };

@@ -1,7 +1,7 @@
 // Lists the collections of users, with all that is needed to make them again: options, indexes, kind.
 
 import { type AggregateOptions, type BSON, type Document, type MongoClient, MongoServerError } from 'mongodb';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { type OwnNames, readOwnNames } from '../../../mongo/own-names.ts';
@@ -79,7 +79,7 @@ export async function listCollections(
   const isWanted = wanted ?? userCollectionFilter(await readOwnNames(client));
   const entries = (await readRawCursorDocuments(client, database, { listCollections: 1 })).map(decodeDocument);
   const uuids = new Map(entries.map((entry) => [String(entry.name), uuidOf(entry)]));
-  const found = await atOnce(entries.filter(isWanted), INDEX_LISTS_AT_ONCE, async (entry) => {
+  const found = await mapConcurrently(entries.filter(isWanted), INDEX_LISTS_AT_ONCE, async (entry) => {
     const { name, type = 'collection', options = {} } = entry;
     const storedUuid = uuidOf(entry) ?? uuids.get(storageCollectionName({ name, type })) ?? null;
     const indexes =

@@ -2,7 +2,7 @@
 
 import type { Moment } from '../../../../shared/backups/moment.ts';
 import { errorWording } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { isUnauthorized, toMongoError } from '../../../mongo/errors.ts';
 import type { UnreadableNamespace } from '../../set/manifest.ts';
 import { NO_RATE_LIMIT } from '../../workers/pace.ts';
@@ -67,7 +67,7 @@ export class CollectionCopier {
 
   async copy(all: readonly ListedCollection[], { ownsName, signal }: Turn): Promise<void> {
     const lanes = this.#options.isGentle ? 1 : COLLECTIONS_AT_ONCE;
-    await atOnce(all, lanes, (found, stopped) => this.#copyOne(found, { ownsName, signal: stopped }), signal);
+    await mapConcurrently(all, lanes, (found, stopped) => this.#copyOne(found, { ownsName, signal: stopped }), signal);
   }
 
   /** Continues what another process has read, as if an earlier run had. */

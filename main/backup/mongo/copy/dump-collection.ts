@@ -2,7 +2,7 @@
 
 import { type Document, MongoServerError } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import type { BackupWriteContext } from '../../set/file-writer.ts';
 import type { ServerDocumentCount } from '../../set/manifest.ts';
@@ -156,7 +156,7 @@ async function copyDocuments(found: ListedCollection, options: DumpCollectionOpt
         segments.push(segment);
         return onNote({ kind: 'segment', key, segment });
       };
-      await atOnce(
+      await mapConcurrently(
         before.gaps,
         options.isGentle ? 1 : RANGES_AT_ONCE,
         (gap, stopped) => readIdRange(gap, { ...options, found, batchSize, onReading, signal: stopped }, onSegment),

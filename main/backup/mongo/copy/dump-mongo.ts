@@ -5,7 +5,7 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import type { TimeSpan } from '../../../../shared/model/backup.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
 import type {
   InconsistentCollection,
@@ -320,7 +320,7 @@ async function describe({ options, copies, oplog, start }: Dump, outcome: Outcom
     );
     return [{ collection, files: [...copied.segments.flatMap(({ file }) => file ?? []), metadata] }];
   };
-  const written = (await atOnce(all, METADATA_AT_ONCE, describeOne, signal))
+  const written = (await mapConcurrently(all, METADATA_AT_ONCE, describeOne, signal))
     .flat()
     .sort((a, b) => (a.collection.metadataFile < b.collection.metadataFile ? -1 : 1));
   const isOneTime = start !== null && apart.length === 0;

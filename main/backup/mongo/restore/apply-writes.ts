@@ -3,7 +3,7 @@
 
 import type { MongoClient } from 'mongodb';
 import { compareMoments } from '../../../../shared/backups/moment.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
 import { changeCollectionLimits, exceededCappedLimits, type CollectionLimit } from '../collections/limits.ts';
 import { findStorageNamespace } from '../collections/list-collections.ts';
@@ -63,12 +63,12 @@ export async function applyCapturedOplog(options: ApplyCapturedOplogOptions): Pr
     const expected = counted?.documents ?? (isExact ? collection.documents : null);
     return { ...target, caps, stored, expected, faults: 0 };
   };
-  const states = await atOnce(targets, COLLECTIONS_AT_ONCE, prepare, signal);
+  const states = await mapConcurrently(targets, COLLECTIONS_AT_ONCE, prepare, signal);
   const byCollection = new Map(states.map((state) => [state.collection, state]));
   const pending = new Map<(typeof states)[number], PendingOplogWrites>();
   let [writes, pendingWrites, pendingBytes] = [0, 0, 0];
   const flush = async (): Promise<void> => {
-    await atOnce([...pending], COLLECTIONS_AT_ONCE, async ([state, batch]) => {
+    await mapConcurrently([...pending], COLLECTIONS_AT_ONCE, async ([state, batch]) => {
       state.faults += await batch.send(client, state.stored);
     });
     for (const { faults, collection } of pending.keys()) if (faults > 0) await onFault(collection);
@@ -91,7 +91,7 @@ export async function applyCapturedOplog(options: ApplyCapturedOplogOptions): Pr
     await onApplied(write.number);
   }
   await flush();
-  await atOnce(states, COLLECTIONS_AT_ONCE, async ({ collection, at, stored, caps, expected }) => {
+  await mapConcurrently(states, COLLECTIONS_AT_ONCE, async ({ collection, at, stored, caps, expected }) => {
     await changeCollectionLimits(client, at, caps, 'reinstate');
     if (expected !== null && (await countStoredDocuments(client, stored, expected, signal)) !== expected)
       await onFault(collection);

@@ -4,7 +4,7 @@ import { readdir, realpath, stat } from 'node:fs/promises';
 import { basename, dirname, join, resolve } from 'node:path';
 import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { readPlain } from '../../../kit/files/plain-file.ts';
+import { readRegularFile } from '../../../kit/files/plain-file.ts';
 
 export interface RedisImportFile {
   readonly path: string;
@@ -111,7 +111,7 @@ function withoutSecondCopy(
 
 /** A line is `file <name> seq <number> type <b|i|h>`, with its pairs in any order. Files of type `h` are history, and are not loaded. */
 async function multiPart(path: string): Promise<ShardImportFiles> {
-  const text = (await readPlain(path, { mayBeLink: true }).catch(importFileErrorHandler(path))).toString('utf8');
+  const text = (await readRegularFile(path, { mayBeLink: true }).catch(importFileErrorHandler(path))).toString('utf8');
   const names: Record<string, string[]> = { b: [], i: [], h: [] };
   for (const [index, line] of text.split(/\r\n?|\n/).entries()) {
     if (/^\s*(#|$)/.test(line)) continue;

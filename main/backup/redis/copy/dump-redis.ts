@@ -2,7 +2,7 @@
 // servers.
 
 import type { Clock } from '../../../../shared/clock.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
 import type { BackupWriteContext } from '../../set/file-writer.ts';
 import { RedisShardManifest, type RedisManifest, type ManifestFileEntry } from '../../set/manifest.ts';
@@ -45,7 +45,7 @@ export async function dumpRedis(options: DumpRedisOptions): Promise<RedisDumpRes
   const isScan = options.method === 'scan';
   const layout = isScan ? null : await readSlotLayout(redis, reading);
   const dump = (source: ShardBackupSource, stopped: AbortSignal) => dumpSource(source, { ...options, signal: stopped });
-  const done = await atOnce(sources, isScan ? SCANS_AT_ONCE : sources.length, dump, signal);
+  const done = await mapConcurrently(sources, isScan ? SCANS_AT_ONCE : sources.length, dump, signal);
   if (layout !== null) await requireSameSlotLayout(redis, layout);
   return {
     redis: {

@@ -3,7 +3,7 @@
 
 import type { Clock } from '../../../../shared/clock.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
-import { streamPlain } from '../../../kit/files/plain-file.ts';
+import { streamRegularFile } from '../../../kit/files/plain-file.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
@@ -123,7 +123,7 @@ async function sendCommands(path: string, { redis, node, signal }: Receiver): Pr
   const cursor = new ReplicationCommandCursor(new Set([...LEFT_OUT, ...Object.keys({ ...TIME_UNITS, ...OPTIONS_AT })]));
   const pipe = await redis.openPipe(node);
   try {
-    for await (const portion of streamPlain(path, { signal })) {
+    for await (const portion of streamRegularFile(path, { signal })) {
       const bytes = cursor.begin(portion);
       const parts = [SILENT];
       let kept = 0;

@@ -2,7 +2,7 @@
 // what they do is left to a real server.
 
 import { type FileHandle, open } from 'node:fs/promises';
-import { truncatePlain } from '../../../kit/files/plain-file.ts';
+import { truncateRegularFile } from '../../../kit/files/plain-file.ts';
 import { encodeCommand } from '../../../redis/wire/resp.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
 import { readBackupFile } from '../../set/read-file.ts';
@@ -96,7 +96,7 @@ export async function finishAof({ path, cut }: ShardAof, { arriving, leaving }: 
       added.push(select(database), encodeCommand(['DEL', key]), buffer);
     }
   });
-  await truncatePlain(path, cut);
+  await truncateRegularFile(path, cut);
   await withFile(path, 'a', (file) => file.writeFile(Buffer.concat(added)));
 }
 

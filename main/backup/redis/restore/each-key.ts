@@ -1,7 +1,7 @@
 // Walks the chosen keys of a set, several shards at once, so that several nodes of the target have work.
 
 import type { Clock } from '../../../../shared/clock.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { freeChunk } from '../../set/compression.ts';
 import { RedisShardManifest, type RedisManifest } from '../../set/manifest.ts';
@@ -109,7 +109,7 @@ export async function eachKeyToRestore(
     });
   };
   if (inSet.shards.reduce((sum, shard) => sum + shard.keys, 0) > MANY_KEYS) await idleWorkerThreads.endAll();
-  await atOnce(inSet.shards, FILES_AT_ONCE, readShard, signal);
+  await mapConcurrently(inSet.shards, FILES_AT_ONCE, readShard, signal);
   report();
 }
 

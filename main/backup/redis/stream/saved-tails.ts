@@ -4,7 +4,7 @@
 import { runsOf, type StreamRun } from '../../../../shared/backups/stream-runs.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { RedisSlice, StreamPiece } from '../../../../shared/model/redis-coverage.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { BackupSetCatalogue, BackupReadOptions } from '../../catalogue.ts';
 import { isBucketFailure } from '../../set/errors.ts';
 import { readShardStream } from './read-stream.ts';
@@ -61,7 +61,7 @@ export async function readReplicationTails(
   const open = runs.filter(
     ({ branch, toMs, pieces }) => branch === newest?.branch && toMs >= savedMs && !pieces.at(-1)!.isLast,
   );
-  const tails = await atOnce(open, SHARDS_AT_ONCE, async (run) => {
+  const tails = await mapConcurrently(open, SHARDS_AT_ONCE, async (run) => {
     const last = run.pieces.reduce((a, b) => (b.to >= a.to ? b : a));
     return { run, last, bytes: await readLastBytes(stream, run, last.resumeAt, reading) };
   });

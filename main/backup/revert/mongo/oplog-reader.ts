@@ -3,7 +3,7 @@
 import type { MongoClient } from 'mongodb';
 import { compareMoments, later, msOfMoment, type Moment } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { passedThrough } from '../../../kit/garbage.ts';
+import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
 import { mongoWriteShape, updatedFieldPaths } from '../../activity/write-shapes.ts';
 import { eachBsonDocument, BsonFieldCursor } from '../../mongo/bson/bson.ts';
 import { readRawBatches } from '../../mongo/bson/raw-batches.ts';
@@ -99,7 +99,7 @@ export class OplogReader {
       if (field.isNamed('wall')) atMs = Number(field.value.readBigInt64LE(0));
       else hasSession ||= field.isNamed('lsid');
     }
-    passedThrough(entry.bytes.length);
+    trackBufferBytesForGc(entry.bytes.length);
     const emit = (operation: OplogOperation): void => {
       const { op, namespace, o, o2 } = operation;
       if (op === 'c' && oplogCommandName(operation) === 'applyOps') operationsInApplyOps(operation).forEach(emit);

@@ -3,7 +3,7 @@
 
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
-import { collectNow } from '../../../kit/garbage.ts';
+import { collectGarbageNow } from '../../../kit/garbage.ts';
 import { sumFileSizes } from '../../set/files.ts';
 import type { Manifest } from '../../set/manifest.ts';
 import { NO_DISK_SPACE_LIMIT } from '../../set/room.ts';
@@ -81,7 +81,7 @@ export function createS3BackupDrafts({ bucket, folder, removeIncomplete }: S3Bac
     async finish({ id, files }: Manifest, document: string): Promise<void> {
       await settle(id);
       // The verification that follows needs the memory of the parts.
-      if (sumFileSizes(files) > S3_MIN_PART_BYTES) collectNow();
+      if (sumFileSizes(files) > S3_MIN_PART_BYTES) collectGarbageNow();
       await uploadLocalFiles(id, new AbortController().signal);
       const missing = await firstMissingS3File(bucket, id, files);
       if (missing !== null) throw incompleteBackupError(missing);

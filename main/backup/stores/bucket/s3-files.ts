@@ -3,7 +3,7 @@
 import { HeadObjectCommand } from '@aws-sdk/client-s3';
 import { setMaxListeners } from 'node:events';
 import { appError } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { MANIFEST_FILE, type StoredBackupFile } from '../../set/manifest.ts';
 import { SMALL_FILE_CONCURRENCY, type BackupFiles, hasValidFileChecksum } from '../../set/set-files.ts';
 import type { S3Bucket } from './s3-bucket.ts';
@@ -134,7 +134,7 @@ export function backupFilesInBucket(bucket: S3Bucket, setId: string, options: Bu
       const whole = files.filter(({ path, sizeBytes }) => present.get(path) === sizeBytes);
       const check = async (file: StoredBackupFile, stopped: AbortSignal): Promise<boolean> =>
         (await hasChecksum(bucket, keyOf(file.path), file, stopped)) ?? hasValidFileChecksum(objects, file, stopped);
-      const verdicts = await atOnce(whole, SMALL_FILE_CONCURRENCY, check, stop);
+      const verdicts = await mapConcurrently(whole, SMALL_FILE_CONCURRENCY, check, stop);
       return new Set(whole.filter((_, index) => verdicts[index]).map(({ path }) => path));
     },
   };

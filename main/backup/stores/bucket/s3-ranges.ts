@@ -1,7 +1,7 @@
 // Reads an object in ranges, and asks for the next ones while the caller works. All readers of this process share one allowance for that;
 // without a share of it a reader asks for one piece at a time.
 
-import { passedThrough } from '../../../kit/garbage.ts';
+import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
 import type { S3Bucket } from './s3-bucket.ts';
 import { streamS3Object } from './s3-read.ts';
 
@@ -81,7 +81,7 @@ async function readPieces(
       filled += copied;
       at += copied;
     }
-    passedThrough(2 * bytes.length); // the socket's buffer, and the HTTP parser's copy of it
+    trackBufferBytesForGc(2 * bytes.length); // the socket's buffer, and the HTTP parser's copy of it
   }
   return pieces.map((piece, each) => (each < index ? piece : piece.subarray(0, each === index ? filled : 0)));
 }

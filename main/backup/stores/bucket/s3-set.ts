@@ -4,7 +4,7 @@ import { HeadObjectCommand, PutObjectRetentionCommand, type ObjectLockRetention 
 import { z } from 'zod';
 import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { damaged } from '../../set/errors.ts';
 import { firstIncompleteFile } from '../../set/files.ts';
 import { MANIFEST_FILE, StoredBackupFile } from '../../set/manifest.ts';
@@ -68,7 +68,7 @@ export async function applyObjectLock(
 ): Promise<void> {
   const { ObjectLockMode: Mode, ObjectLockRetainUntilDate: until } = storageClassAndLockParams(bucket);
   if (Mode === undefined || until === undefined) return;
-  await atOnce(files, SMALL_FILE_CONCURRENCY, async ({ path }, signal) => {
+  await mapConcurrently(files, SMALL_FILE_CONCURRENCY, async ({ path }, signal) => {
     const key = `${setId}/${path}`;
     const lock = (Retention: ObjectLockRetention) =>
       bucket.send(key, new PutObjectRetentionCommand({ ...bucket.at(key), Retention }), signal);

@@ -156,8 +156,8 @@ function readKey(file: string): Promise<string> {
 }
 
 async function readPdf(file: string): Promise<Buffer> {
-  const { readPlain } = await import('../../../kit/files/plain-file.ts');
-  return readPlain(file, { mostBytes: MAX_CERTIFICATE_BYTES, mayBeLink: true }).catch(
+  const { readRegularFile } = await import('../../../kit/files/plain-file.ts');
+  return readRegularFile(file, { mostBytes: MAX_CERTIFICATE_BYTES, mayBeLink: true }).catch(
     (cause: NodeJS.ErrnoException) => {
       if (cause.syscall === undefined) throw cause;
       throw appError('bad_request', 'approvals.cannot-read-2', { file, code: cause.code }, { cause });

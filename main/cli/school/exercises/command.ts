@@ -13,7 +13,7 @@ import { terminalWords } from '../../../terminal/words.ts';
 import { formatRunbookFileProblem, readSourceFileArgument } from '../../../features/runbooks/command.ts';
 import ar from './ar.json' with { type: 'json' };
 import { formatExerciseAttempt, localiseExerciseText, schoolStateJsonShape } from './attempt-lines.ts';
-import { valueOf } from '../../../kit/files/user-file.ts';
+import { unwrapParsedFile } from '../../../kit/files/user-file.ts';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 import en from './en.json' with { type: 'json' };
 
@@ -85,7 +85,7 @@ async function answer({ app }: AppSession, { file }: Options, ids: readonly stri
   if (stepId === undefined) throw appError('not_found', 'school.no-attempt');
   return app.call('school.answer', {
     stepId,
-    answer: file === undefined ? [...ids] : valueOf(await readSourceFileArgument(file, 'code'), file),
+    answer: file === undefined ? [...ids] : unwrapParsedFile(await readSourceFileArgument(file, 'code'), file),
   });
 }
 

@@ -8,8 +8,8 @@ import { Script } from 'node:vm';
 import type { KitCheck, KitFile } from '../../../../shared/model/ready/provisioning.ts';
 import { inBoth } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
-import { system } from '../../../kit/platform/system.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
+import { currentOs } from '../../../kit/platform/system.ts';
 import { MONITORING_CHECK_COMMANDS } from '../../monitoring/write-files.ts';
 import type { ProvisioningAnswers } from '../answers.ts';
 import {
@@ -35,7 +35,7 @@ export async function checkProvisioningFiles(
   files: readonly KitFile[],
   signal: AbortSignal,
 ): Promise<readonly KitCheck[]> {
-  if (!system.isPosix) throw appError('unsupported', 'provision.no-check-here');
+  if (!currentOs.isPosix) throw appError('unsupported', 'provision.no-check-here');
   const root = await realpath(await mkdtemp(join(tmpdir(), 'marsad-kit-')));
   try {
     const kit = join(root, 'kit');
@@ -45,7 +45,7 @@ export async function checkProvisioningFiles(
       const tried = await tryPlatform(await toLoopbackLayout(layout, join(root, layout.platform)), signal);
       for (const [file, outcome] of tried) outcomes.set(`${layout.platform}/${file}`, outcome);
     }
-    const checks = await atOnce(
+    const checks = await mapConcurrently(
       files,
       AT_ONCE,
       async (file) => {
@@ -79,7 +79,7 @@ async function tryPlatform(
   };
   const outcomes = new Map([['make-secrets.sh', secrets]]);
   const servers = provisionedServersOfKind(layout, 'redis', 'sentinel', 'mongod', 'nginx');
-  await atOnce(
+  await mapConcurrently(
     servers,
     AT_ONCE,
     async (server) => {

@@ -5,7 +5,7 @@ import { basename, delimiter, join } from 'node:path';
 import { promisify } from 'node:util';
 import { Cron } from 'croner';
 import { inBoth } from '../../../../shared/text.ts';
-import { shellLine } from '../../../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../../../kit/process/shell-words.ts';
 import type { CondaPackage } from '../../../lab/programs/conda-forge.ts';
 import { programsFolder } from '../../../lab/programs/programs.ts';
 import { provisioningWording } from '../words.ts';
@@ -56,7 +56,7 @@ export async function runConfigCheckTool(
   signal: AbortSignal,
 ): Promise<ConfigCheckOutcome> {
   const [path = '', ...rest] = words;
-  const [program, command] = [basename(path), shown ?? shellLine(words)];
+  const [program, command] = [basename(path), shown ?? quoteShellCommand(words)];
   const refused = (lines: readonly string[]): ConfigCheckOutcome => ({
     program,
     state: 'refused',
@@ -93,7 +93,7 @@ export async function checkComposeFile(folder: string, signal: AbortSignal): Pro
     (await runConfigCheckTool({ words: ['docker', 'compose', 'version'], folder }, signal)).state === 'accepted';
   const usual = ['docker', 'compose', 'config', '--quiet'];
   const words = isPart ? usual : ['docker-compose', ...usual.slice(2)];
-  return runConfigCheckTool({ words, folder, shown: shellLine(usual) }, signal);
+  return runConfigCheckTool({ words, folder, shown: quoteShellCommand(usual) }, signal);
 }
 
 /** Each line has five fields of time that come again, and a command. */

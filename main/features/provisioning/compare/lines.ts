@@ -4,7 +4,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { ComparedLine, GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
 import type { Wording } from '../../../../shared/text.ts';
-import { errorAdvice } from '../../../kit/app-error.ts';
+import { errorWordingWithHint } from '../../../kit/app-error.ts';
 import type { HostAndPort } from '../answers.ts';
 import {
   serverConfigPath,
@@ -53,7 +53,8 @@ export function manualRemedy(words: Wording): GapRemedy {
 
 /** For `catch`: a server that is down, late or refuses is a reason. A fault of Marsad's own is none. */
 export function toUnavailableReason(error: unknown): Wording {
-  if (error instanceof AppError && error.code !== 'internal' && error.code !== 'cancelled') return errorAdvice(error);
+  if (error instanceof AppError && error.code !== 'internal' && error.code !== 'cancelled')
+    return errorWordingWithHint(error);
   throw error;
 }
 

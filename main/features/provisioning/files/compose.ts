@@ -1,6 +1,6 @@
 // The compose file: every server of the kit on one machine, each with its limits, its own secrets as files, and a rotated log.
 
-import { yamlText } from '../../../kit/writers/yaml-text.ts';
+import { formatYaml } from '../../../kit/writers/yaml-text.ts';
 import {
   joinServerAddresses,
   serverConfigPath,
@@ -26,7 +26,7 @@ export function composeFile(layout: DeploymentLayout): string {
     `${server.name}-data`,
     {},
   ]);
-  return yamlText(
+  return formatYaml(
     {
       name,
       services: Object.fromEntries(layout.servers.map((server) => [server.name, serviceOf(layout, server)])),

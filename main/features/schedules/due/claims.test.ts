@@ -5,7 +5,7 @@ import { mkdtemp, readdir, rm, stat, truncate } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
-import { mayBeAlive, ownIdentity } from '../../../kit/process/process-identity.ts';
+import { mayProcessBeAlive, ownProcessIdentity } from '../../../kit/process/process-identity.ts';
 import { createScheduleClaims, scheduleOutcomeId, type ScheduleClaim } from './claims.ts';
 
 function claim(dueMs: number, part: Partial<ScheduleClaim> = {}): ScheduleClaim {
@@ -21,7 +21,7 @@ function claim(dueMs: number, part: Partial<ScheduleClaim> = {}): ScheduleClaim 
     runId: null,
     missedBefore: 0,
     error: null,
-    process: ownIdentity(),
+    process: ownProcessIdentity(),
     ...part,
   };
 }
@@ -74,7 +74,7 @@ test('a claim torn by a power cut still holds its time, for nobody who lives', a
   await truncate(join(folder, 'schedules', 'nightly', '1000.json'), 20);
   const [left] = await createScheduleClaims(folder).of('nightly');
   assert.equal(left?.endedMs, null);
-  assert.equal(mayBeAlive(left!.process), false);
+  assert.equal(mayProcessBeAlive(left!.process), false);
   assert.equal(await claims.take(claim(1_000)), false);
 });
 

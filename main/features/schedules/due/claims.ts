@@ -5,11 +5,11 @@ import { mkdir, open, readdir, rm } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { z } from 'zod';
 import type { ScheduleOutcome } from '../../../../shared/model/schedule.ts';
-import { readPlain } from '../../../kit/files/plain-file.ts';
+import { readRegularFile } from '../../../kit/files/plain-file.ts';
 import { NO_PROCESS, ProcessIdentity } from '../../../kit/process/process-identity.ts';
-import { removePath, syncFolder, writeAtomically } from '../../../kit/platform/files.ts';
+import { removePath, fsyncFolder, writeAtomically } from '../../../kit/platform/files.ts';
 import { withLock } from '../../../settings/stored-file.ts';
-import { isTextNewerThan, newerVersionError } from '../../../kit/files/stored-version.ts';
+import { textHasNewerFormatVersion, newerVersionError } from '../../../kit/files/stored-version.ts';
 
 /** An outcome with the process that answers for it. */
 export interface ScheduleClaim extends ScheduleOutcome {
@@ -60,9 +60,9 @@ export function createScheduleClaims(dataFolder: string): ScheduleClaims {
     const known = ended.get(scheduleOutcomeId(scheduleId, dueMs));
     if (known) return known;
     const path = join(folderOf(scheduleId), `${dueMs}.json`);
-    const bytes = await readPlain(path).catch(missingIs(Buffer.alloc(0)));
+    const bytes = await readRegularFile(path).catch(missingIs(Buffer.alloc(0)));
     const text = bytes.toString('utf8');
-    const claim = isTextNewerThan(VERSION, text)
+    const claim = textHasNewerFormatVersion(VERSION, text)
       ? ofNewerVersion(path, scheduleId, dueMs)
       : parse(text, scheduleId, dueMs);
     if (claim.endedMs !== null) ended.set(claim.id, claim);
@@ -93,7 +93,7 @@ export function createScheduleClaims(dataFolder: string): ScheduleClaims {
       } finally {
         await file.close();
       }
-      await syncFolder(dirname(path));
+      await fsyncFolder(dirname(path));
       return true;
     },
     async write(claim) {

@@ -9,7 +9,7 @@ import {
   type ScheduleOutcome,
   type SchedulesState,
 } from '../../../../shared/model/schedule.ts';
-import { live, type Live } from '../../../kit/live.ts';
+import { createLiveState, type Live } from '../../../kit/live.ts';
 import type { RunbookEngine } from '../../../runbook/runbook-engine.ts';
 import type { ScheduleClaim, ScheduleClaims } from './claims.ts';
 import { decideScheduleDue } from './decide.ts';
@@ -57,7 +57,7 @@ const LOOK_MS = 20_000;
 
 export function createScheduler(options: SchedulerOptions): Scheduler {
   const { store, claims, runbooks, clock, lifetime, report } = options;
-  const state = live<SchedulesState>({ schedules: {}, outcomes: {} }, SCHEDULES_TABLES);
+  const state = createLiveState<SchedulesState>({ schedules: {}, outcomes: {} }, SCHEDULES_TABLES);
   const view = createScheduleView();
   const ending = new AbortController();
   const under = new Set<Promise<ScheduleClaim>>();

@@ -4,7 +4,7 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import { isGoingOn, type RunSummary } from '../../../../shared/model/run.ts';
 import type { Schedule } from '../../../../shared/model/schedule.ts';
-import { mayBeAlive, ownIdentity } from '../../../kit/process/process-identity.ts';
+import { mayProcessBeAlive, ownProcessIdentity } from '../../../kit/process/process-identity.ts';
 import { scheduleOutcomeId, type ScheduleClaim, type ScheduleClaims } from './claims.ts';
 import { decideScheduleDue } from './decide.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -72,7 +72,7 @@ async function closeLeft(
   const ours = runs().filter(({ scheduleId }) => scheduleId === id);
   const open = known.filter(({ endedMs }) => endedMs === null);
   const over = open
-    .filter(({ process }) => !mayBeAlive(process))
+    .filter(({ process }) => !mayProcessBeAlive(process))
     .map((claim) => {
       const run = ours.find(
         (one) => one.id === claim.runId || (claim.runId === null && one.startedMs >= claim.claimedMs),
@@ -104,6 +104,6 @@ function newClaim({ id }: Schedule, dueMs: number, nowMs: number): ScheduleClaim
     runId: null,
     missedBefore: 0,
     error: null,
-    process: ownIdentity(),
+    process: ownProcessIdentity(),
   };
 }

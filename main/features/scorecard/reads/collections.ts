@@ -5,8 +5,8 @@ import type { MongoCollection } from '../../../../shared/model/mongo.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { errorAdvice, errorPart } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { errorWordingWithHint, errorPart } from '../../../kit/app-error.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { readOwnNames } from '../../../mongo/own-names.ts';
 import { liveIndex, type LiveIndex } from '../../../mongo/queries/live-index.ts';
@@ -86,10 +86,10 @@ export async function queryEachCollection<Each extends Listed, Answer>(
       if (gap === undefined) found.push(await withMongoErrors(each.namespace, () => ask(each)));
     } catch (error) {
       if (!(error instanceof AppError) || signal.aborted) throw error;
-      if (error.code !== 'not_found') gap ??= pointUnknown(errorAdvice(error)); // else it was dropped meanwhile
+      if (error.code !== 'not_found') gap ??= pointUnknown(errorWordingWithHint(error)); // else it was dropped meanwhile
     }
   };
-  await atOnce(collections, AT_ONCE, askOne, signal);
+  await mapConcurrently(collections, AT_ONCE, askOne, signal);
   return { found, gaps: gap === undefined ? [] : [gap] };
 }
 
@@ -120,7 +120,7 @@ async function listAll({ session, signal }: ScorecardContext): Promise<readonly 
         options,
       }));
   };
-  return (await atOnce(names, AT_ONCE, listOne, signal)).flat();
+  return (await mapConcurrently(names, AT_ONCE, listOne, signal)).flat();
 }
 
 /** By the sizes that the board has. A console that has just connected is measuring them: that is waited for, not done twice. Null: it takes too long. */

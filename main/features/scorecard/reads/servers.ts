@@ -9,7 +9,7 @@ import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { errorAdvice } from '../../../kit/app-error.ts';
+import { errorWordingWithHint } from '../../../kit/app-error.ts';
 import { isOfUser } from '../../../mongo/queries/slow-log.ts';
 import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
@@ -30,7 +30,7 @@ export interface ScorecardServerReplies<Server, Answer> {
 }
 
 export function unreadServerVerdicts(unread: readonly UnreadNode[]): readonly Verdict[] {
-  return unread.map(({ server, error }) => pointUnknown(w('unread', { server, why: errorAdvice(error) })));
+  return unread.map(({ server, error }) => pointUnknown(w('unread', { server, why: errorWordingWithHint(error) })));
 }
 
 /** The verdict of all servers: one is enough to lose the point, and it takes all to earn it. */

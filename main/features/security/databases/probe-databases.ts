@@ -7,8 +7,8 @@ import type { Finding, ProbeId } from '../../../../shared/model/ready/security.t
 import { membersOf } from '../../../../shared/sentinel.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import type { Session } from '../../../fleet/session.ts';
-import { errorAdvice } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { errorWordingWithHint } from '../../../kit/app-error.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { runSecurityProbes, probeInconclusive, type SecurityProbes, type ProbeContext } from '../finding.ts';
 import { databaseProbeWording } from './doors.ts';
 import { mongoMemberSecurityProbes, mongoUserSecurityProbes } from './mongo-probes.ts';
@@ -32,7 +32,7 @@ export async function probeDatabases(
 ): Promise<readonly Finding[]> {
   const jobs = [...redisJobs(session, fleet, probing), ...mongoJobs(session, fleet, probing)];
   const run = ({ probes, ...about }: Job) => runSecurityProbes(about, probes, probing);
-  return (await atOnce(jobs, AT_ONCE, run, probing.signal)).flat();
+  return (await mapConcurrently(jobs, AT_ONCE, run, probing.signal)).flat();
 }
 
 /** Asking a server that is known to be silent would cost each probe its whole patience. */
@@ -47,7 +47,7 @@ function unreadable(ids: readonly ProbeId[], hasTls: boolean, why: Wording | nul
 
 function whyNot({ trouble }: FleetState, kind: 'redis' | 'mongo'): Wording | null {
   const found = trouble[kind];
-  return found ? errorAdvice(troubleError(found)) : null;
+  return found ? errorWordingWithHint(troubleError(found)) : null;
 }
 
 function redisJobs({ redis, profile }: Session, fleet: FleetState, probing: ProbeContext): readonly Job[] {

@@ -4,8 +4,8 @@
 import { AppError } from '../../../../shared/errors.ts';
 import { PROOF_PATH, type Finding, type ProbeId } from '../../../../shared/model/ready/security.ts';
 import type { Wording } from '../../../../shared/text.ts';
-import { errorAdvice } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { errorWordingWithHint } from '../../../kit/app-error.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import {
   probeFailed,
   memoiseAsync,
@@ -73,13 +73,13 @@ export async function probeSite(
     const own = { ...probing, burstPath: some === chosen[0] ? probing.burstPath : undefined };
     const probes = await probesOf(some, [...origins.keys()], own).catch((error: unknown): SecurityProbes => {
       if (!(error instanceof AppError)) throw error;
-      return allUnknown(own, errorAdvice(error));
+      return allUnknown(own, errorWordingWithHint(error));
     });
     return runSecurityProbes({ kind: 'site', target: some[0]!.origin }, probes, probing);
   };
   const left = urls.length - chosen.flat().length;
   // A burst would make the probes beside it meet the limit, so its origin has the site to itself, and comes last.
-  const others = await atOnce(chosen.slice(1), AT_ONCE, probeOne, probing.signal);
+  const others = await mapConcurrently(chosen.slice(1), AT_ONCE, probeOne, probing.signal);
   return {
     findings: [...others.flat(), ...(await probeOne(chosen[0]!))],
     limits: [

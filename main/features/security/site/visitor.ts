@@ -10,7 +10,7 @@ import { isLinkLocal, linkLocalError } from '../../../connect/link-local.ts';
 import { openRawSocket, type ProbeEndpoint } from '../../../connect/endpoint.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
-import { withinTime } from '../../../kit/within-time.ts';
+import { withTimeout } from '../../../kit/within-time.ts';
 import { USER_AGENTS } from '../../../kit/user-agents.ts';
 import { probeErrorCode } from '../../../connect/probe.ts';
 
@@ -58,7 +58,7 @@ export async function createSiteProbeClient(
   signal: AbortSignal,
 ): Promise<SiteProbeClient> {
   const host = home.hostname.replace(/^\[|\]$/g, '');
-  const found = await withinTime(lookup(host, { all: true }), {
+  const found = await withTimeout(lookup(host, { all: true }), {
     clock: systemClock,
     timeoutMs: ANSWER_MS,
     signal,

@@ -2,7 +2,7 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
-import { readPlain } from '../../../kit/files/plain-file.ts';
+import { readRegularFile } from '../../../kit/files/plain-file.ts';
 
 /** Every byte comes back as it was, whatever the encoding of its comments. */
 export const NGINX_UPSTREAM_ENCODING = 'latin1';
@@ -10,7 +10,7 @@ export const NGINX_UPSTREAM_ENCODING = 'latin1';
 /** Throws `unreachable`. */
 export async function readNginxUpstreamFile(file: string): Promise<string> {
   try {
-    return (await readPlain(file, { mayBeLink: true, mostBytes: 1_000_000 })).toString(NGINX_UPSTREAM_ENCODING);
+    return (await readRegularFile(file, { mayBeLink: true, mostBytes: 1_000_000 })).toString(NGINX_UPSTREAM_ENCODING);
   } catch (error) {
     const reason = error instanceof AppError ? errorWording(error) : (error as NodeJS.ErrnoException).code;
     throw appError('unreachable', 'apps.file-unread', { file, reason });

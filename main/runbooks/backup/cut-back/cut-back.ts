@@ -17,7 +17,7 @@ import {
 } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { preRestoreCollectionName, stagingCollectionName } from '../../../backup/mongo/in-place/restore-names.ts';
 import { awaitMajority } from '../../../backup/mongo/in-place/restored-record.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import {
   defineRunbook,
@@ -67,7 +67,7 @@ export const backupCutBack = defineRunbook({
 
 function changesOf(context: RunbookContext, { id, placements }: CutBackData): Promise<readonly PlannedChange[]> {
   return onPrimary((_context, client) =>
-    atOnce(placements, READ_AT_ONCE, async (each) => {
+    mapConcurrently(placements, READ_AT_ONCE, async (each) => {
       const { database, name, was, restored } = each;
       const old =
         was?.type === 'collection' ? { database, name: preRestoreCollectionName(id, { database, name }) } : null;

@@ -19,7 +19,7 @@ import {
   type RestoredCollectionLocation,
 } from '../../../backup/mongo/in-place/find-restored.ts';
 import type { CollectionEntry, CutoverEntry } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { timeText } from '../../parts.ts';
 import type { CopiedEntry } from '../restored.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -103,7 +103,7 @@ export async function changesOf(
     client,
     chosen.flatMap(({ at, database, name }) => [at, { database, name }]),
   );
-  return atOnce(chosen, READ_AT_ONCE, async (each) => {
+  return mapConcurrently(chosen, READ_AT_ONCE, async (each) => {
     const { live, at, restored } = each;
     const isView = restored.type === 'view';
     const [now, after] = await Promise.all([

@@ -31,7 +31,7 @@ import {
 } from './scratch.ts';
 import { drillToTime, planDrillTime } from './to-time.ts';
 import { startScratch } from './start-scratch.ts';
-import { appError, errorAdvice, errorPart, errorWording } from '../../../kit/app-error.ts';
+import { appError, errorWordingWithHint, errorPart, errorWording } from '../../../kit/app-error.ts';
 import { needsOf } from './needs.ts';
 
 export const backupDrill = defineRunbook({
@@ -117,7 +117,7 @@ async function connectionNamed({ otherConnections, signal }: RunbookContext, id:
 const check = (id: string, read: CheckStep['read']): CheckStep =>
   checkStep(`check-${id}`, text(`drill.check.${id}`), read, (error) => ({
     ok: false,
-    text: text('check.failed', { reason: errorAdvice(error) }),
+    text: text('check.failed', { reason: errorWordingWithHint(error) }),
   }));
 
 const programsCheck = ({ mongo, redis }: DrillData): CheckStep =>

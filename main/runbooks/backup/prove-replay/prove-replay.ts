@@ -12,7 +12,7 @@ import {
   type ReplayCheckPeriod,
 } from '../../../backup/recovery/plan-proof.ts';
 import type { OpenedBackup } from '../../../backup/set/open-set.ts';
-import { appError, errorAdvice, errorWording } from '../../../kit/app-error.ts';
+import { appError, errorWordingWithHint, errorWording } from '../../../kit/app-error.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type StepContext } from '../../../runbook/runbook.ts';
 import { choice, field, journalledAct, wordsIn } from '../../parts.ts';
 import { forgetReplayed } from '../restore/redis-state.ts';
@@ -151,7 +151,8 @@ const OF_THIS_MACHINE: readonly (string | undefined)[] = [
 /** A replay that cannot be done says as much about the saved writes as one that differs, unless this machine is the reason. */
 function asFinding(error: unknown): ReplayComparison | { readonly reason: Wording } {
   if (!(error instanceof AppError)) throw error;
-  if (error.code === 'limited' || OF_THIS_MACHINE.includes(error.text?.key)) return { reason: errorAdvice(error) };
+  if (error.code === 'limited' || OF_THIS_MACHINE.includes(error.text?.key))
+    return { reason: errorWordingWithHint(error) };
   if (error.code === 'damaged' || error.code === 'unsupported' || error.code === 'conflict')
     return { count: 0, differences: [errorWording(error)] };
   throw error;

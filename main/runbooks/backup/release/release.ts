@@ -16,7 +16,7 @@ import {
 import { readCollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { preRestoreCollectionName } from '../../../backup/mongo/in-place/restore-names.ts';
 import { clearRestoredRecord } from '../../../backup/mongo/in-place/restored-record.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { parseWorkingName } from '../../../mongo/own-names.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import {
@@ -96,11 +96,11 @@ function nothingToRelease({ id, kept }: RestoreOnServer, what: (typeof WHAT)[num
 function changesOf(context: RunbookContext, data: ReleaseData): Promise<readonly PlannedChange[]> {
   const after = text('change.after');
   return onPrimary(async (_context, client) => [
-    ...(await atOnce(data.collections, READ_AT_ONCE, async (place) => {
+    ...(await mapConcurrently(data.collections, READ_AT_ONCE, async (place) => {
       const now = text('change.now', { ...(await readCollectionTotals(client, place)) });
       return { where: namespaceOf(place), now, after };
     })),
-    ...(await atOnce(data.databases, READ_AT_ONCE, async (where) => {
+    ...(await mapConcurrently(data.databases, READ_AT_ONCE, async (where) => {
       const { collections, objects, dataSize } = await client.db(where).command({ dbStats: 1 });
       const figures = { collections: Number(collections), documents: Number(objects), sizeBytes: Number(dataSize) };
       return { where, now: text('change.database', figures), after };

@@ -25,7 +25,7 @@ import {
   deniedRestoreCommands,
 } from '../../../backup/redis/restore/target.ts';
 import type { Manifest, RedisShardManifest } from '../../../backup/set/manifest.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { primaryIn, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
@@ -49,7 +49,7 @@ export const mongoFormCheck = ({ set, fetchFrom }: RestoreData, choice: MongoCho
       return { ok: true, text: text('mongoForm.ok', values) };
     const opened = await backups.open(set, { storeId: fetchFrom, signal });
     const names: string[] = [];
-    await atOnce(collectionsOf(manifest, choice), READ_AT_ONCE, async (collection) => {
+    await mapConcurrently(collectionsOf(manifest, choice), READ_AT_ONCE, async (collection) => {
       const { database, name } = targetOf(choice, collection);
       for (const { index, what, since } of mongoFeaturesNewerThan(
         version,

@@ -38,8 +38,8 @@ import type { CollectionManifest } from '../../../backup/set/manifest.ts';
 import type { OpenedBackup } from '../../../backup/set/open-set.ts';
 import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
-import { shellLine } from '../../../kit/process/shell-words.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { quoteShellCommand } from '../../../kit/process/shell-words.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import { createPartsProgress } from '../../../runbook/progress.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { MAJORITY, onPrimary } from '../../mongo/primary.ts';
@@ -144,7 +144,7 @@ async function eachStored(
   const total = sum(stored.map(({ sizeBytes }) => sizeBytes));
   const progress = createPartsProgress({ report: context.progress, unit: 'bytes', total, items: 'documents' });
   let documents = 0;
-  await atOnce(stored, COLLECTIONS_AT_ONCE, async (collection) => {
+  await mapConcurrently(stored, COLLECTIONS_AT_ONCE, async (collection) => {
     context.signal.throwIfAborted();
     const name = namespaceOf(collection);
     progress.begin(name, collection.sizeBytes);
@@ -161,7 +161,7 @@ async function eachStored(
 function likeMongorestore({ mode, only = [] }: NonNullable<RestoreData['mongo']>, database: string): string {
   const included = only.filter((name) => name.startsWith(`${database}.`)).flatMap((name) => ['--nsInclude', name]);
   const to = `${database}${mode === 'in-place' ? '.' : ''}__restore_<run>.*`;
-  return shellLine(['mongorestore', ...included, '--nsFrom', `${database}.*`, '--nsTo', to]);
+  return quoteShellCommand(['mongorestore', ...included, '--nsFrom', `${database}.*`, '--nsTo', to]);
 }
 
 export const loadMongo = (data: RestoreData): ActStep =>
@@ -265,7 +265,7 @@ export const indexMongo = (data: RestoreData): ActStep =>
       let lasting = 0;
       const stored = work.made.filter(({ type }) => type !== 'view');
       let done = 0;
-      await atOnce(stored, COLLECTIONS_AT_ONCE, async (collection) => {
+      await mapConcurrently(stored, COLLECTIONS_AT_ONCE, async (collection) => {
         context.signal.throwIfAborted();
         const metadata = await collection.metadata();
         const side = work.sideOf(collection);

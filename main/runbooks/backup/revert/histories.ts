@@ -27,7 +27,7 @@ import { retryReadAfterElection } from '../../../backup/revert/mongo/oplog-reade
 import type { RedisRevertSource } from '../../../backup/revert/redis/redis-mistake.ts';
 import type { MongoRevertSelection, RedisRevertSelection } from '../../../backup/revert/selection.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { untilSaved } from '../restore/until-saved.ts';
 import { forgetReplayed, replayedWhole } from '../restore/redis-state.ts';
@@ -99,7 +99,12 @@ export async function planMongoHistory(context: RunbookContext, after: Moment, u
     open: async () => ({
       set: await backups.open(set.id, { signal }),
       after: set.moment,
-      slices: await atOnce(needed, 8, (slice) => openOplogSlice(source, { ...slice, branch: span.branch }), signal),
+      slices: await mapConcurrently(
+        needed,
+        8,
+        (slice) => openOplogSlice(source, { ...slice, branch: span.branch }),
+        signal,
+      ),
       client: isComplete ? client : null,
       signal,
     }),

@@ -18,7 +18,7 @@ import type { LiveValueAccess } from '../../../backup/revert/revert.ts';
 import { findUndoLog } from '../../../backup/revert/undo-log.ts';
 import { RevertWriteIndex } from '../../../backup/revert/write-index.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ScratchTarget, ScratchTargets } from '../../../scratch/scratch-targets.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
@@ -84,7 +84,7 @@ export async function withMistake<Result>(
         { name: unknown },
         { details: { field: 'collections' } },
       );
-    const definitions = await atOnce(
+    const definitions = await mapConcurrently(
       mistake.dropped,
       4,
       (each) => retryReadAfterElection(() => planCollectionRecreate(client, each, signal), signal),

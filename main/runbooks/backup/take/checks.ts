@@ -22,7 +22,7 @@ import { mongoSource } from '../mongo-source.ts';
 import { roomCheck } from '../new-set.ts';
 import type { TakeData } from './plan.ts';
 import { failedBefore } from './unfinished.ts';
-import { errorAdvice } from '../../../kit/app-error.ts';
+import { errorWordingWithHint } from '../../../kit/app-error.ts';
 import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
 
 export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
@@ -35,7 +35,7 @@ export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
       const { denied } = await withMongoErrors(member.host, () => groupDatabasesByAccess(client));
       const [first] = denied.values();
       if (first !== undefined) {
-        const reason = errorAdvice(toMongoError(first, formatAddress(member)));
+        const reason = errorWordingWithHint(toMongoError(first, formatAddress(member)));
         const values = { host: formatAddress(member), databases: [...denied.keys()].join(', '), reason };
         return { ok: leavesDenied === true, text: text(leavesDenied ? 'mongo.leaves' : 'mongo.denied', values) };
       }
@@ -44,7 +44,7 @@ export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
       return { ok: true, text: text(key, { host: formatAddress(member), state: member.state }) };
     },
     // The hint names the role that is missing.
-    (error) => blocks(errorAdvice(error)),
+    (error) => blocks(errorWordingWithHint(error)),
   );
 
 export const coverageCheck = ({ redisFrom, redisBy, parameters }: TakeData): CheckStep =>
@@ -66,7 +66,7 @@ export const coverageCheck = ({ redisFrom, redisBy, parameters }: TakeData): Che
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
       const offers = [offer('scan', 'backup.take', { ...parameters, redisBy: 'scan' })];
-      return { ...blocks(errorAdvice(error)), offers };
+      return { ...blocks(errorWordingWithHint(error)), offers };
     }
     return { ok: true, text: text('redis.ok', figures) };
   });

@@ -24,7 +24,7 @@ import {
 import { blocked, check, field, wordsIn } from '../../parts.ts';
 import { chosenCopy, countBytes, damagedSet, fetchSet, forgetFetched, openChosen, STORE_FIELD } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { removePath, renamePath, syncFolder } from '../../../kit/platform/files.ts';
+import { removePath, renamePath, fsyncFolder } from '../../../kit/platform/files.ts';
 import { isFileManagerFile } from '../../../kit/platform/file-names.ts';
 
 interface UnpackData {
@@ -177,7 +177,7 @@ async function place(partial: string, folder: string): Promise<void> {
       if (error.code !== 'ENOENT') throw error;
     });
     await renamePath(partial, folder);
-    await syncFolder(dirname(folder));
+    await fsyncFolder(dirname(folder));
   } catch (error) {
     throw appError('conflict', 'backup.something-put-into-meanwhile', { folder }, { retryable: false, cause: error });
   }

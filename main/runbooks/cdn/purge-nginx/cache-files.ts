@@ -5,8 +5,8 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { fitsPath } from '../../../../shared/model/ready/cdn.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { atOnce } from '../../../kit/at-once.ts';
-import { openPlain } from '../../../kit/files/plain-file.ts';
+import { mapConcurrently } from '../../../kit/at-once.ts';
+import { openRegularFile } from '../../../kit/files/plain-file.ts';
 
 export interface CacheFile {
   readonly file: string;
@@ -30,7 +30,7 @@ export function isPurged(pattern: string, { path }: CacheFile): boolean {
 export async function cacheFilesIn(folder: string, signal: AbortSignal): Promise<readonly CacheFile[]> {
   try {
     const files = await namesIn(folder, 0, signal);
-    const read = await atOnce(files, 8, (file, stopped) => (stopped.throwIfAborted(), readHead(file)), signal);
+    const read = await mapConcurrently(files, 8, (file, stopped) => (stopped.throwIfAborted(), readHead(file)), signal);
     return read.filter((one) => one !== null);
   } catch (error) {
     signal.throwIfAborted();
@@ -51,7 +51,7 @@ async function namesIn(folder: string, level: number, signal: AbortSignal): Prom
 }
 
 async function readHead(file: string): Promise<CacheFile | null> {
-  const handle = await openPlain(file).catch((error: NodeJS.ErrnoException) => {
+  const handle = await openRegularFile(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null; // nginx has removed it meanwhile
     throw error;
   });

@@ -6,8 +6,8 @@ import { parseWhole } from '../../../../shared/input/numbers.ts';
 import { COLUMN_TYPES, IMPORT_ENCODINGS, type ColumnType } from '../../../../shared/model/data/column-types.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { ImportFiles } from '../../../kit/files/import-files.ts';
-import { openPlain } from '../../../kit/files/plain-file.ts';
+import type { DataImportFileStore } from '../../../kit/files/import-files.ts';
+import { openRegularFile } from '../../../kit/files/plain-file.ts';
 import { DELIMITERS } from '../../../mongo/import/csv-layout.ts';
 import { inspectFile, type ImportFile } from '../../../mongo/import/import-file.ts';
 import { parseFields } from '../../../mongo/values/parse.ts';
@@ -111,13 +111,13 @@ export const mongoImport = defineRunbook({
   ],
 });
 
-function filesOf({ imports }: RunbookContext): ImportFiles {
+function filesOf({ imports }: RunbookContext): DataImportFileStore {
   if (imports === undefined) throw appError('unsupported', 'import.upload-only');
   return imports;
 }
 
 async function stateOf(path: string): Promise<FileState> {
-  const handle = await openPlain(path, { mayBeLink: true }).catch((error: NodeJS.ErrnoException) => {
+  const handle = await openRegularFile(path, { mayBeLink: true }).catch((error: NodeJS.ErrnoException) => {
     throw error instanceof AppError
       ? error
       : appError('not_found', 'import.cannot-open', { path, code: error.code }, { details: { field: 'file' } });

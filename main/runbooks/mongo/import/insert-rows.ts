@@ -3,7 +3,7 @@
 import type { Document } from 'mongodb';
 import { text, type Text } from '../../../../shared/text.ts';
 import { CSV_BOM, csvRow } from '../../../../shared/writers/csv.ts';
-import type { ImportFiles } from '../../../kit/files/import-files.ts';
+import type { DataImportFileStore } from '../../../kit/files/import-files.ts';
 import { batchesOf, type ImportBatch, type ImportFile } from '../../../mongo/import/import-file.ts';
 import { BSONType, rawValue } from '../../../mongo/values/documents.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
@@ -16,7 +16,7 @@ const BATCH_ROWS = 5000;
 
 export async function insertRows(
   context: StepContext,
-  files: ImportFiles,
+  files: DataImportFileStore,
   data: Namespace & ImportFile & { readonly sizeBytes: number },
 ): Promise<Text> {
   const total = { documents: 0, rejected: 0 };

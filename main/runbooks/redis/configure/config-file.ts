@@ -2,8 +2,8 @@
 
 import { isAbsolute } from 'node:path';
 import type { UnknownFile } from '../../../../shared/contract/redis/settings.ts';
-import { readPlain } from '../../../kit/files/plain-file.ts';
-import { commandLineOf } from '../../../kit/platform/process-table.ts';
+import { readRegularFile } from '../../../kit/files/plain-file.ts';
+import { processCommandLine } from '../../../kit/platform/process-table.ts';
 import type { RedisInfo } from '../../../redis/reading/parse-info.ts';
 import { splitCommand } from '../../../redis/typed/typed-command.ts';
 import { settingName } from './settings.ts';
@@ -17,7 +17,7 @@ export async function settingsInFile(info: RedisInfo): Promise<FileSettings | Un
   const path = info.get('config_file') ?? '';
   if (path === '') return 'none';
   // The same path on another machine, or outside of its container, is another file.
-  const process = commandLineOf(Number(info.get('process_id')));
+  const process = processCommandLine(Number(info.get('process_id')));
   const isHere =
     /redis|valkey/.test(process) && [path, `:${info.get('tcp_port')} `].some((sign) => `${process} `.includes(sign));
   if (!isHere) return 'elsewhere';
@@ -39,7 +39,7 @@ const MAX_INCLUDED = 20;
 /** With the lines of the files that it includes, where they stand. */
 async function linesOf(path: string, depth = 0): Promise<readonly string[]> {
   if (depth > MAX_INCLUDED || !isAbsolute(path)) throw new Error('unknown place');
-  const lines = (await readPlain(path, { mayBeLink: true })).toString('utf8').split('\n');
+  const lines = (await readRegularFile(path, { mayBeLink: true })).toString('utf8').split('\n');
   const parts = await Promise.all(
     lines.map((line) => {
       const included = /^\s*include\s+"?([^"]+?)"?\s*$/i.exec(line)?.[1];

@@ -1,8 +1,8 @@
 import { parseAddress } from '../../../../shared/address.ts';
-import { shellLine } from '../../../kit/process/shell-words.ts';
+import { quoteShellCommand } from '../../../kit/process/shell-words.ts';
 
 /** The command as an operator would type it into a shell. Display only. */
 export function redisCli(label: string, ...words: readonly string[]): string {
   const { host, port } = parseAddress(label);
-  return shellLine(['redis-cli', '-h', host, '-p', String(port), ...words]);
+  return quoteShellCommand(['redis-cli', '-h', host, '-p', String(port), ...words]);
 }

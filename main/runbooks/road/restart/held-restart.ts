@@ -10,7 +10,7 @@ import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { readAppServers } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { shellWord } from '../../../kit/process/shell-words.ts';
+import { quoteShellArg } from '../../../kit/process/shell-words.ts';
 import type { ActStep, RunbookContext, Step, StepContext } from '../../../runbook/runbook.ts';
 import { nginxLocks, tierOf, writeNginxFile } from '../../apps/nginx.ts';
 import { nginxCheck, UpToFiveMinutes } from '../../apps/traffic.ts';
@@ -156,7 +156,7 @@ function frontedSteps(data: FrontedData, restart: Restart): readonly Step[] {
       ...restart.preparation,
       {
         where: 'nginx',
-        command: `until [ -e ${shellWord(goFile)} ]; do sleep 0.1; done; sudo systemctl restart ${unit}`,
+        command: `until [ -e ${quoteShellArg(goFile)} ]; do sleep 0.1; done; sudo systemctl restart ${unit}`,
       },
     ],
     answers: YES_OR_STOP,

@@ -1,7 +1,7 @@
 // Clients for shapes without a shop: they read and write on Redis and MongoDB themselves. Every write may be sent twice without harm.
 
 import { randomBytes } from 'node:crypto';
-import { withinTime } from '../../../kit/within-time.ts';
+import { withTimeout } from '../../../kit/within-time.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { zipf, type Popularity } from '../../../load/zipf.ts';
@@ -28,7 +28,7 @@ export function directClients(platform: LabPlatform, mongo: () => MongoClient) {
     ...(platform.shape.mongo === null ? [] : [mongoStore(mongo(), own)]),
   ];
   const inTime = <T>(work: Promise<T>, timeoutMs: number): Promise<T> =>
-    withinTime(work, { clock: systemClock, timeoutMs });
+    withTimeout(work, { clock: systemClock, timeoutMs });
   return {
     ledgers: stores.map(({ ledger }) => ledger),
     /** Else the first second would measure connecting. Servers that are down show in the load itself. */

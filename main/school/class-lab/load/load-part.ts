@@ -5,7 +5,7 @@ import { ObjectId, type MongoClient } from 'mongodb';
 import { LIGHT_LOAD, type ClientTally, type LoadOrder, type LoadState } from '../../../../shared/model/school/load.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
-import { withinTime } from '../../../kit/within-time.ts';
+import { withTimeout } from '../../../kit/within-time.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { browser } from '../../../load/browser.ts';
 import { startLoad, type LoadRun } from '../../../load/generator.ts';
@@ -72,7 +72,7 @@ export function loadPart(platform: LabPlatform) {
 
   async function lostWrites(): Promise<number | null> {
     const counting = Promise.all(ledgers().map((ledger) => ledger.countLost()));
-    return withinTime(counting, { clock: systemClock, timeoutMs: LOOK_MS }).then(
+    return withTimeout(counting, { clock: systemClock, timeoutMs: LOOK_MS }).then(
       (each) => each.reduce((sum, lost) => sum + lost, 0),
       () => null, // that is the answer
     );

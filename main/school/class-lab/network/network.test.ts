@@ -8,7 +8,7 @@ import { Lifetime } from '../../../../shared/lifetime.ts';
 import { freePorts } from '../../../lab/servers/free-ports.ts';
 import { conditionOf, type Impairment } from './impairment.ts';
 import { startRelays } from './relays.ts';
-import { connectionKey, parseLsof } from '../../../kit/platform/senders.ts';
+import { tcpPortPairKey, parseLsof } from '../../../kit/platform/senders.ts';
 
 const lifetime = new Lifetime('network');
 after(() => lifetime.dispose());
@@ -32,7 +32,7 @@ test('lsof tells who opened a connection', () => {
   const senderOf = parseLsof(
     'p7\nf5\nn127.0.0.1:7000\nf6\nn127.0.0.1:50001->127.0.0.1:17001\np8\nf6\nn127.0.0.1:50002->127.0.0.1:17000\n',
   );
-  const keys = [connectionKey(50_001, 17_001), connectionKey(50_002, 17_000), connectionKey(50_003, 17_000)];
+  const keys = [tcpPortPairKey(50_001, 17_001), tcpPortPairKey(50_002, 17_000), tcpPortPairKey(50_003, 17_000)];
   assert.deepEqual(keys.map(senderOf), [7, 8, null]);
 });
 

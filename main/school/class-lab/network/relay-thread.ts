@@ -6,7 +6,7 @@ import { createServer, type Server } from 'node:net';
 import { parentPort } from 'node:worker_threads';
 import { CLEAR, conditionOf, type Impairment } from './impairment.ts';
 import { NetworkLink } from './link.ts';
-import { connectionKey, findSenders } from '../../../kit/platform/senders.ts';
+import { tcpPortPairKey, findSocketOwners } from '../../../kit/platform/senders.ts';
 
 export type RelayOrder =
   | { readonly order: 'open'; readonly server: string; readonly port: number; readonly directPort: number }
@@ -44,7 +44,7 @@ function identify(): Promise<void> {
     try {
       await new Promise(setImmediate);
       for (let waiting = unknown(); waiting.length > 0; waiting = unknown()) {
-        const senderOf = await findSenders([...pids.values()]);
+        const senderOf = await findSocketOwners([...pids.values()]);
         for (const [link, passage] of waiting) {
           const pid = senderOf(passage.key);
           if (pid === undefined && (passage.looks += 1) < MAX_LOOKS) continue;
@@ -62,7 +62,7 @@ async function open(target: string, port: number, directPort: number): Promise<v
   if (doors.has(port)) return;
   const door = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
     const link: NetworkLink = new NetworkLink(near, directPort, () => links.delete(link));
-    const passage = { target, key: connectionKey(near.remotePort ?? 0, port), looks: 0 };
+    const passage = { target, key: tcpPortPairKey(near.remotePort ?? 0, port), looks: 0 };
     links.set(link, passage);
     if (impairments.length === 0) link.suffer(CLEAR);
     else identify().catch(() => near.destroy()); // it must not pass unseen; its client tries again

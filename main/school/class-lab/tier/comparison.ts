@@ -10,7 +10,7 @@ import type {
   ShopSettings,
 } from '../../../../shared/model/school/shop.ts';
 import { countersSince, NO_COUNTS, shopFigures, sumOfCounters } from '../../../../shared/shop-figures.ts';
-import { appError, errorAdvice } from '../../../kit/app-error.ts';
+import { appError, errorWordingWithHint } from '../../../kit/app-error.ts';
 import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
 import { browser, type Browser } from '../../../load/browser.ts';
 import { startLoad } from '../../../load/generator.ts';
@@ -166,7 +166,7 @@ export function startComparison(
         error instanceof AppError ? error : appError('unreachable', 'shop.no-answer', { reason: String(error) });
       state = signal.aborted
         ? { ...state, status: 'stopped' }
-        : { ...state, status: 'failed', failure: errorAdvice(said) };
+        : { ...state, status: 'failed', failure: errorWordingWithHint(said) };
     },
   );
   return { ended, state: () => state, stop: () => (stopping.abort(), ended) };

@@ -12,7 +12,7 @@ import type {
   ShopState,
 } from '../../../../shared/model/school/shop.ts';
 import { countersSince, shopFigures } from '../../../../shared/shop-figures.ts';
-import { appError, errorAdvice } from '../../../kit/app-error.ts';
+import { appError, errorWordingWithHint } from '../../../kit/app-error.ts';
 import { findProgram } from '../../../lab/programs/programs.ts';
 import type { LabPart, LabPlatform } from '../platform.ts';
 import { CACHE_RULES, requireCachingOnly } from './cache-rules.ts';
@@ -157,7 +157,7 @@ export function tierPart(platform: LabPlatform) {
       recent: shopFigures(countersSince(seconds[0]!, counters)),
       comparison: comparison?.state() ?? null,
       cacheRulesFile: balancer instanceof AppError ? null : balancer.rulesFile,
-      withoutNginx: balancer instanceof AppError ? errorAdvice(balancer) : null,
+      withoutNginx: balancer instanceof AppError ? errorWordingWithHint(balancer) : null,
     };
   }
 

@@ -4,8 +4,8 @@ import { once } from 'node:events';
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
-import { signalTree, spawnTree } from '../../../kit/platform/process-tree.ts';
-import { shellWord } from '../../../kit/process/shell-words.ts';
+import { signalProcessTree, spawnProcessTree } from '../../../kit/platform/process-tree.ts';
+import { quoteShellArg } from '../../../kit/process/shell-words.ts';
 import { findProgram, type Program } from '../../../lab/programs/programs.ts';
 
 export interface ProgramOutput {
@@ -32,17 +32,17 @@ export async function inShell(
   try {
     await mkdir(join(folder, '.bin'));
     for (const name of PROGRAMS.filter((one) => new RegExp(`(?<![\\w.-])${one}\\s`).test(script))) {
-      const launcher = `#!/bin/sh\nexec ${shellWord((await programOf(name)).path)} "$@"\n`;
+      const launcher = `#!/bin/sh\nexec ${quoteShellArg((await programOf(name)).path)} "$@"\n`;
       await writeFile(join(folder, '.bin', name), launcher, { mode: 0o700 });
     }
     for (const [name, text] of Object.entries(files)) await writeFile(join(folder, basename(name)), text);
     signal.throwIfAborted();
-    const child = spawnTree(
+    const child = spawnProcessTree(
       '/bin/sh',
       ['-c', `exec 2>&1; export HOME="$PWD" PATH="$PWD/.bin:$PATH"\n${script}`],
       folder,
     );
-    const end = (): void => signalTree(child, 'SIGKILL');
+    const end = (): void => signalProcessTree(child, 'SIGKILL');
     let text = '';
     child.stdout.setEncoding('utf8').on('data', (more: string) => (text += more).length > MAX_CHARACTERS && end());
     signal.addEventListener('abort', end);

@@ -3,8 +3,8 @@
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import { oncePer } from '../../../../shared/once-per.ts';
 import { inBoth, type Wording } from '../../../../shared/text.ts';
-import type { OpenedStream } from '../../../kit/handlers.ts';
-import { live } from '../../../kit/live.ts';
+import type { OpenedRpcStream } from '../../../kit/handlers.ts';
+import { createLiveState } from '../../../kit/live.ts';
 import { createClassroomClient, REPORT_EVERY_MS, type TraineeWork } from '../../classroom/client.ts';
 import { createTrainer } from '../../classroom/trainer.ts';
 import { sittingsOf } from '../exam/sittings-of.ts';
@@ -43,8 +43,8 @@ export const classroomOf = oncePer((engine: SchoolEngine) => {
     lifetime.add(() => ending.abort());
   }
 
-  async function watch<State extends object>(read: () => Promise<State>): Promise<OpenedStream<State>> {
-    const state = live(await read(), []);
+  async function watch<State extends object>(read: () => Promise<State>): Promise<OpenedRpcStream<State>> {
+    const state = createLiveState(await read(), []);
     let newest = 0;
     const look = async (): Promise<void> => {
       const own = ++newest;

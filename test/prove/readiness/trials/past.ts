@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import { openHistoryFile } from '../../../../main/features/recorder/history-file.ts';
 import { createHistoryBatchWriter } from '../../../../main/features/recorder/recording.ts';
-import { firstState } from '../../../../main/kit/within-time.ts';
+import { waitForStreamState } from '../../../../main/kit/within-time.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { figuresOf, type Figures } from '../../../../shared/readings/recorded-figures.ts';
 import type { RecordedFigure } from '../../../../shared/readings/recorded.ts';
@@ -36,5 +36,5 @@ export async function readFigures(
     chosen(state).length === names.length &&
     chosen(state).every(([, values]) => values.every(([, value]) => value !== null && holds(value)));
   const wait = { late: 'late.servers', timeoutMs: PATIENCE_MS, signal: new AbortController().signal } as const;
-  return chosen(await firstState(app, 'fleet.watch', { profileId }, { ...wait, holds: isThere }));
+  return chosen(await waitForStreamState(app, 'fleet.watch', { profileId }, { ...wait, holds: isThere }));
 }

@@ -1,7 +1,7 @@
 // Gathers writes of the oplog while the server applies the batch before them. A batch begins only when a majority has the one before it.
 
 import { setImmediate } from 'node:timers/promises';
-import { atOnce } from '../../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../../kit/at-once.ts';
 import type { Namespace } from '../../collections/names.ts';
 import { applyOps, type ApplyOpsContext } from './apply-ops.ts';
 import { partitionOplogOperations, type BatchedOplogOperation, type OplogReplayPartition } from './lanes.ts';
@@ -67,7 +67,7 @@ export class OplogApplyBatch {
     [this.#operations, this.#bytes] = [[], 0];
     await this.#sending;
     this.#slabs.reverse();
-    const sent = atOnce(lanes, lanes.length, (lane) => this.#send(lane));
+    const sent = mapConcurrently(lanes, lanes.length, (lane) => this.#send(lane));
     this.#sending = sent.then(() => this.#options.onOperations(length));
     this.#sending.catch(() => undefined); // awaited before the next batch
     await setImmediate(); // the commands reach their sockets before this thread reads on

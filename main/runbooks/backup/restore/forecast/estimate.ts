@@ -18,7 +18,7 @@ import {
 } from '../../../../backup/redis/restore/estimate-keys.ts';
 import { OTHER_KEY_FAMILIES_LABEL } from '../../../../backup/redis/restore/keys.ts';
 import type { CollectionManifest } from '../../../../backup/set/manifest.ts';
-import { atOnce } from '../../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../../kit/at-once.ts';
 import { readOwnNames } from '../../../../mongo/own-names.ts';
 import type { ChangeEstimate, StepContext } from '../../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../../mongo/primary.ts';
@@ -39,7 +39,7 @@ export async function estimateMongo(context: StepContext, data: RestoreData): Pr
     const targets = wanted.map((collection) => ({ collection, ...targetOf(mongo, collection) }));
     const shapes = await readCollectionDefinitions(client, targets);
     const rows = new Map<string, PlannedChange>();
-    await atOnce(targets.slice(0, MAX_ROWS), READ_AT_ONCE, async ({ collection, database, name }) => {
+    await mapConcurrently(targets.slice(0, MAX_ROWS), READ_AT_ONCE, async ({ collection, database, name }) => {
       const where = `${database}.${name}`;
       const live = shapes.get(where);
       const metadata = await readCollectionMetadata(set, collection);
@@ -53,7 +53,7 @@ export async function estimateMongo(context: StepContext, data: RestoreData): Pr
     });
     const younger = (mongo.younger ?? []).map((namespace) => targetOf(mongo, parseNamespace(namespace)));
     const liveYounger = await readCollectionDefinitions(client, younger);
-    const youngerRows = await atOnce(younger.slice(0, MAX_ROWS), READ_AT_ONCE, async (place) => ({
+    const youngerRows = await mapConcurrently(younger.slice(0, MAX_ROWS), READ_AT_ONCE, async (place) => ({
       where: namespaceOf(place),
       now: await nowOf(client, liveYounger.get(namespaceOf(place)), place),
       after: text('after.younger'),

@@ -12,7 +12,7 @@ import { readCollectionMetadata } from '../../../../backup/mongo/restore/load-co
 import { RdbReader } from '../../../../backup/redis/rdb/rdb-reader.ts';
 import type { OpenedBackup } from '../../../../backup/set/open-set.ts';
 import { readBackupFile } from '../../../../backup/set/read-file.ts';
-import { atOnce } from '../../../../kit/at-once.ts';
+import { mapConcurrently } from '../../../../kit/at-once.ts';
 import { BSONType, entriesOf as fieldsIn } from '../../../../mongo/values/documents.ts';
 import { compilePattern } from '../../../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
@@ -82,7 +82,7 @@ export async function surveyTtl(context: RunbookContext, data: RestoreData): Pro
   const stored = collectionsOf(set.manifest, data.mongo!).filter(({ type }) => type !== 'view');
   const isNew = await hasNewTtl(context, data);
   if (stored.length > MOST_DEFINITIONS) return { names: null, expired: 0, mayHaveCausedLoss: isNew };
-  const rules = await atOnce(stored, AT_ONCE, async (collection) =>
+  const rules = await mapConcurrently(stored, AT_ONCE, async (collection) =>
     ttlRulesOf(await readCollectionMetadata(set, collection)),
   );
   const limitMs =

@@ -10,7 +10,7 @@ import { restoreWork } from '../mongo.ts';
 import { withMongoRestored } from '../on-scratch.ts';
 import { readByTrial } from './trial.ts';
 import { settleTtl } from '../ttl.ts';
-import { errorAdvice } from '../../../../kit/app-error.ts';
+import { errorWordingWithHint } from '../../../../kit/app-error.ts';
 
 /** About how much larger an oplog is than its slices. */
 const OPLOG_COMPRESSION = 5;
@@ -31,7 +31,10 @@ export const ttlCheck = (data: RestoreData): CheckStep =>
           return { ok: true, text: text('mongoTtl.ok', { documents }) };
         } catch (error) {
           if (!(error instanceof AppError) || error.code !== 'blocked') throw error;
-          return { ...blocks(errorAdvice(error)), offers: [offer('suspendTtl', 'backup.restore', mongo.checksTtl)] };
+          return {
+            ...blocks(errorWordingWithHint(error)),
+            offers: [offer('suspendTtl', 'backup.restore', mongo.checksTtl)],
+          };
         }
       });
     });

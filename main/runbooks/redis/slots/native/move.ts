@@ -5,7 +5,7 @@ import { hasSlot, toRanges } from '../../../../../shared/slots.ts';
 import { AppError } from '../../../../../shared/errors.ts';
 import { readBackupHeartbeat } from '../../../../backup/continuous/heartbeat.ts';
 import { appError } from '../../../../kit/app-error.ts';
-import { withinTime } from '../../../../kit/within-time.ts';
+import { withTimeout } from '../../../../kit/within-time.ts';
 import { keyspaceOf, parseInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
@@ -142,7 +142,7 @@ type Servers = Pick<MigrationRoute, 'redis' | 'from' | 'to'>;
 /** Continuous backup can replay MIGRATE, but not an atomic slot migration. A store that does not answer must not hold up a resharding. */
 export async function isStreamSaved({ backups, profile, clock }: RunbookContext): Promise<boolean> {
   if (profile.stores.length === 0) return false;
-  const heartbeat = await withinTime(readBackupHeartbeat(backups, profile.id), {
+  const heartbeat = await withTimeout(readBackupHeartbeat(backups, profile.id), {
     clock,
     timeoutMs: STORE_WITHIN_MS,
   }).catch(() => null);
