@@ -4,7 +4,7 @@ import type { Clock } from '../../shared/clock.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { MongoTarget, Profile, RedisTarget, Secrets, SshHost, StoreKeys } from '../../shared/model/profile.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
-import type { PodOperatorOf } from '../kubernetes/pod-access.ts';
+import type { PodOperatorLookup } from '../kubernetes/pod-access.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
@@ -56,7 +56,7 @@ export interface DatabaseAccesses {
   readonly mongo: MongoAccess | null;
   /** Resolves when the first credentials have come or failed, which takes at most a minute. */
   readonly untilSignedIn?: () => Promise<unknown>;
-  readonly podOperatorOf?: PodOperatorOf | undefined;
+  readonly podOperatorOf?: PodOperatorLookup | undefined;
 }
 
 /** Everything opened ends with `lifetime`. `known`: where to look when the profile's own seeds are silent. */

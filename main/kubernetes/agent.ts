@@ -9,7 +9,7 @@ import { appError } from '../kit/app-error.ts';
 /** Well before a load balancer drops an unused connection. */
 const IDLE_MS = 10_000;
 
-export async function agentFor(
+export async function createKubeHttpAgent(
   server: URL,
   proxyUrl: string | null | undefined,
   tls: AgentOptions,

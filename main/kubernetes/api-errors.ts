@@ -17,19 +17,19 @@ export interface RbacPermission {
 }
 
 /** An entry of a Role's `rules`. A Secret is granted by name; the names of other objects change. */
-export function ruleFor({ verbs, group, resource, name }: RbacPermission): string {
+export function formatRbacRule({ verbs, group, resource, name }: RbacPermission): string {
   const resourceNames = resource === 'secrets' && name !== undefined ? [name] : undefined;
   return JSON.stringify({ apiGroups: [group], resources: [resource], resourceNames, verbs });
 }
 
-export function refusalOf(status: number, body: string, right: RbacPermission, context: string): AppError {
+export function kubeApiError(status: number, body: string, right: RbacPermission, context: string): AppError {
   const { resource, namespace, name } = right;
   const reason = messageIn(body) ?? `HTTP ${status}`;
   const details = { status };
   if (status === 401) return appError('denied', 'kubernetes.not-signed-in', { context }, { details });
   // Quotas and admission policies answer 403, too, and no rule helps against them.
   if (status === 403 && /\bcannot \w+ resource\b/.test(reason)) {
-    const rule = ruleFor(right);
+    const rule = formatRbacRule(right);
     const values = { context, verbs: right.verbs.join(', '), resource, namespace, rule };
     const key = right.isOfCluster ? 'kubernetes.forbidden-in-cluster' : 'kubernetes.forbidden';
     return appError('denied', key, values, { details: { status, rule } });

@@ -12,7 +12,7 @@ export interface SentinelGroup {
 }
 
 /** It replaces what the specification suggested. */
-export interface ServerAnswer extends Partial<Pick<ServerContainer, 'hasTls' | 'asksPassword' | 'setName'>> {
+export interface PodServerProbeResult extends Partial<Pick<ServerContainer, 'hasTls' | 'asksPassword' | 'setName'>> {
   readonly groups?: readonly SentinelGroup[];
 }
 
@@ -23,11 +23,11 @@ const OP_MSG = 2013;
 const BODY_AT = 21;
 
 /** Empty where it does not answer: it may be starting, want a client certificate, or the user may not forward ports. */
-export async function askServer(
+export async function probePodServer(
   { kind, hasTls: isExpected }: Pick<ServerContainer, 'kind' | 'hasTls'>,
   reach: () => Promise<Duplex>,
   password: string | undefined,
-): Promise<ServerAnswer> {
+): Promise<PodServerProbeResult> {
   for (const hasTls of [isExpected, !isExpected]) {
     const socket = await reach().catch(() => null);
     if (socket === null) break;
@@ -43,7 +43,7 @@ export async function askServer(
   return {};
 }
 
-async function askRedis(stream: Duplex, password: string | undefined): Promise<ServerAnswer | null> {
+async function askRedis(stream: Duplex, password: string | undefined): Promise<PodServerProbeResult | null> {
   const commands = [['PING'], ...(password ? [['AUTH', password]] : []), ['INFO', 'sentinel']];
   const bulk = (word: string): string => `$${Buffer.byteLength(word)}\r\n${word}\r\n`;
   const request = commands.map((words) => `*${words.length}\r\n${words.map(bulk).join('')}`).join('');
@@ -62,7 +62,7 @@ async function askRedis(stream: Duplex, password: string | undefined): Promise<S
   };
 }
 
-async function askMongo(stream: Duplex): Promise<ServerAnswer> {
+async function askMongo(stream: Duplex): Promise<PodServerProbeResult> {
   const { BSON } = await import('mongodb');
   const request = Buffer.concat([Buffer.alloc(BODY_AT), BSON.serialize({ isMaster: 1, $db: 'admin' })]);
   request.writeInt32LE(request.length, 0);

@@ -10,8 +10,8 @@ import type * as k8s from '@kubernetes/client-node';
 import { AppError } from '../../shared/errors.ts';
 import type { KubernetesTarget, SecretKey } from '../../shared/model/places/kubernetes.ts';
 import { appError } from '../kit/app-error.ts';
-import { refusalOf, type RbacPermission } from './api-errors.ts';
-import { logIn, type KubeLogin, type LoginOptions } from './login.ts';
+import { kubeApiError, type RbacPermission } from './api-errors.ts';
+import { logInToKubernetes, type KubeLogin, type KubeLoginOptions } from './login.ts';
 
 /** `Item` is only there for the types of the answers. */
 export interface KubeResource<Item> {
@@ -23,20 +23,23 @@ export interface KubeResource<Item> {
   readonly item?: Item;
 }
 
-export const PODS: KubeResource<k8s.V1Pod> = { apiVersion: 'v1', plural: 'pods' };
-export const SERVICES: KubeResource<k8s.V1Service> = { apiVersion: 'v1', plural: 'services' };
-export const SECRETS: KubeResource<k8s.V1Secret> = { apiVersion: 'v1', plural: 'secrets' };
-export const STATEFUL_SETS: KubeResource<k8s.V1StatefulSet> = { apiVersion: 'apps/v1', plural: 'statefulsets' };
-export const JOBS: KubeResource<k8s.V1Job> = { apiVersion: 'batch/v1', plural: 'jobs' };
+export const KUBE_PODS_RESOURCE: KubeResource<k8s.V1Pod> = { apiVersion: 'v1', plural: 'pods' };
+export const KUBE_SERVICES_RESOURCE: KubeResource<k8s.V1Service> = { apiVersion: 'v1', plural: 'services' };
+export const KUBE_SECRETS_RESOURCE: KubeResource<k8s.V1Secret> = { apiVersion: 'v1', plural: 'secrets' };
+export const KUBE_STATEFUL_SETS_RESOURCE: KubeResource<k8s.V1StatefulSet> = {
+  apiVersion: 'apps/v1',
+  plural: 'statefulsets',
+};
+export const KUBE_JOBS_RESOURCE: KubeResource<k8s.V1Job> = { apiVersion: 'batch/v1', plural: 'jobs' };
 
-export interface CallOptions {
+export interface KubeRequestOptions {
   /** `labelSelector`, `fieldSelector`, `dryRun`, `container`, `tailLines`, … */
   readonly query?: Readonly<Record<string, string>>;
   readonly signal?: AbortSignal | undefined;
   readonly timeoutMs?: number;
 }
 
-interface Call extends CallOptions {
+interface Call extends KubeRequestOptions {
   readonly name?: string;
   readonly subresource?: string | undefined;
   readonly body?: unknown;
@@ -49,16 +52,16 @@ const PAGE_ITEMS = '500';
 /** Nothing is read or run before the first request. Times in answers are strings, although the library's types say Date. */
 export class KubeClient {
   readonly place: KubernetesTarget;
-  readonly #options: LoginOptions;
+  readonly #options: KubeLoginOptions;
   #login: KubeLogin | undefined;
   #signingIn: Promise<KubeLogin> | undefined;
 
-  constructor(place: KubernetesTarget, options: LoginOptions = {}) {
+  constructor(place: KubernetesTarget, options: KubeLoginOptions = {}) {
     this.place = place;
     this.#options = options;
   }
 
-  async list<Item>(resource: KubeResource<Item>, options: CallOptions = {}): Promise<Item[]> {
+  async list<Item>(resource: KubeResource<Item>, options: KubeRequestOptions = {}): Promise<Item[]> {
     const items: Item[] = [];
     let next = '';
     do {
@@ -71,7 +74,7 @@ export class KubeClient {
   }
 
   /** Null: there is none of that name. */
-  get<Item>(resource: KubeResource<Item>, name: string, options: CallOptions = {}): Promise<Item | null> {
+  get<Item>(resource: KubeResource<Item>, name: string, options: KubeRequestOptions = {}): Promise<Item | null> {
     return this.#json<Item>('get', resource, { ...options, name }).catch(nullIfMissing);
   }
 
@@ -95,18 +98,18 @@ export class KubeClient {
     resource: KubeResource<unknown>,
     name: string,
     how: k8s.V1DeleteOptions = {},
-    options: CallOptions = {},
+    options: KubeRequestOptions = {},
   ): Promise<boolean> {
     const body = { propagationPolicy: 'Background', ...how };
     return (await this.#send('delete', resource, { ...options, name, body }).catch(nullIfMissing)) !== null;
   }
 
-  logs(pod: string, options: CallOptions = {}): Promise<string> {
-    return this.#send('get', PODS, { ...options, name: pod, subresource: 'log' });
+  logs(pod: string, options: KubeRequestOptions = {}): Promise<string> {
+    return this.#send('get', KUBE_PODS_RESOURCE, { ...options, name: pod, subresource: 'log' });
   }
 
   async secretValue({ secret, key }: SecretKey): Promise<string> {
-    const value = (await this.get(SECRETS, secret))?.data?.[key];
+    const value = (await this.get(KUBE_SECRETS_RESOURCE, secret))?.data?.[key];
     if (typeof value !== 'string')
       throw appError('not_found', 'kubernetes.no-secret-key', { secret, key, namespace: this.place.namespace });
     return Buffer.from(value, 'base64').toString();
@@ -118,9 +121,9 @@ export class KubeClient {
     const { server, options } = await this.signIn();
     const call = { name: pod, subresource: 'portforward', query: { ports: String(port) } };
     // A WebSocket begins with GET, and since Kubernetes 1.35 needs `create` as well.
-    const right = this.#rightFor(['get', 'create'], PODS, call);
+    const right = this.#rightFor(['get', 'create'], KUBE_PODS_RESOURCE, call);
     try {
-      return await openPortForward(this.#urlOf(server, PODS, call), options, timeoutMs, (answer) =>
+      return await openPortForward(this.#urlOf(server, KUBE_PODS_RESOURCE, call), options, timeoutMs, (answer) =>
         this.#refusal(answer, right),
       );
     } catch (error) {
@@ -166,7 +169,7 @@ export class KubeClient {
   async #refusal(answer: IncomingMessage, right: RbacPermission): Promise<AppError> {
     // The next request reads the kubeconfig again, and asks its plugin for a new token.
     if (answer.statusCode === 401) this.#login = undefined;
-    return refusalOf(answer.statusCode!, await text(answer), right, this.place.context);
+    return kubeApiError(answer.statusCode!, await text(answer), right, this.place.context);
   }
 
   #failure(error: unknown, server: string): AppError {
@@ -182,7 +185,7 @@ export class KubeClient {
   /** Requests that begin together share one run of the plugin. */
   async signIn(): Promise<KubeLogin> {
     if (this.#login !== undefined && Date.now() < this.#login.renewAtMs) return this.#login;
-    this.#signingIn ??= logIn(this.place, this.#options).finally(() => (this.#signingIn = undefined));
+    this.#signingIn ??= logInToKubernetes(this.place, this.#options).finally(() => (this.#signingIn = undefined));
     return (this.#login = await this.#signingIn);
   }
 

@@ -10,7 +10,7 @@ import { appError } from '../kit/app-error.ts';
 import { openSignInPrompt } from '../kit/sign-in-prompts.ts';
 import type { KubeconfigCluster, KubeconfigExec } from './kubeconfig.ts';
 
-const Credential = z
+const KubeExecCredential = z
   .object({
     token: z.string().optional(),
     clientCertificateData: z.string().optional(),
@@ -19,7 +19,7 @@ const Credential = z
   })
   // Otherwise the request would go out as an anonymous one.
   .refine(({ token, clientCertificateData: cert, clientKeyData: key }) => (token || cert) && !cert === !key);
-export type Credential = z.infer<typeof Credential>;
+export type KubeExecCredential = z.infer<typeof KubeExecCredential>;
 
 /** It may have opened a browser. */
 const SILENT_MS = 60_000;
@@ -27,12 +27,12 @@ const SILENT_MS = 60_000;
 const PROMPTED_MS = 15 * 60_000;
 const MAX_OUTPUT_LENGTH = 1024 * 1024;
 
-export async function runPlugin(
+export async function runKubeCredentialPlugin(
   exec: KubeconfigExec,
   cluster: KubeconfigCluster,
   ca: string | undefined,
   signal?: AbortSignal,
-): Promise<Credential> {
+): Promise<KubeExecCredential> {
   const { command } = exec; // its arguments may hold a client secret, and errors go into alerts
   const interactive = exec.interactiveMode !== 'Never' && isatty(0) && isatty(2);
   if (exec.interactiveMode === 'Always' && !interactive)
@@ -66,7 +66,7 @@ export async function runPlugin(
     const until = { signal: AbortSignal.any([late.signal, ...(signal ? [signal] : [])]) };
     // Not `close`: a browser that it has started keeps its standard error open.
     const [[code]] = await Promise.all([once(child, 'exit', until), once(child.stdout, 'end', until)]);
-    return Credential.parse(code === 0 && JSON.parse(output).status);
+    return KubeExecCredential.parse(code === 0 && JSON.parse(output).status);
   } catch (error) {
     if (signal?.aborted) throw appError('cancelled', 'kit.call-cancelled');
     if ((error as NodeJS.ErrnoException).code === 'ENOENT')

@@ -5,55 +5,55 @@ import type { V1Pod, V1Service } from '@kubernetes/client-node';
 import type { FoundServers } from '../../shared/model/places/found-servers.ts';
 import type { KubernetesTarget, SecretKey } from '../../shared/model/places/kubernetes.ts';
 import { mapConcurrently } from '../kit/at-once.ts';
-import { askServer, type ServerAnswer } from './ask-servers.ts';
-import { KubeClient, PODS, SERVICES } from './client.ts';
-import type { LoginOptions } from './login.ts';
-import { isReady } from './pod-addresses.ts';
-import { serversIn, type ServerContainer } from './server-containers.ts';
+import { probePodServer, type PodServerProbeResult } from './ask-servers.ts';
+import { KubeClient, KUBE_PODS_RESOURCE, KUBE_SERVICES_RESOURCE } from './client.ts';
+import type { KubeLoginOptions } from './login.ts';
+import { isPodReady } from './pod-addresses.ts';
+import { serverContainersInPod, type ServerContainer } from './server-containers.ts';
 
 /** The others are learnt from these. */
 const MAX_SEEDS = 6;
 const ASKED_AT_ONCE = 8;
 const REACH_MS = 4000;
 
-export async function findServers(
+export async function discoverKubeServers(
   place: KubernetesTarget,
   readsSecrets: boolean,
-  options: LoginOptions,
+  options: KubeLoginOptions,
 ): Promise<readonly FoundServers[]> {
   const client = new KubeClient(place, options);
-  const pods = (await client.list(PODS)).filter((pod) => serversIn(pod).length > 0);
+  const pods = (await client.list(KUBE_PODS_RESOURCE)).filter((pod) => serverContainersInPod(pod).length > 0);
   // Only pods without a lasting name need a Service, and the right to list them.
-  const services = pods.every(hasLastingName) ? [] : await client.list(SERVICES);
+  const services = pods.every(hasLastingName) ? [] : await client.list(KUBE_SERVICES_RESOURCE);
   const read = async (key: SecretKey) => (readsSecrets ? (await client.secretValue(key)).trim() : undefined);
-  return describeServers(pods, services, read, async (server) => {
+  return describeKubeServers(pods, services, read, async (server) => {
     const reach = () => client.forward(server.pod.metadata!.name!, server.port, REACH_MS);
-    const answer = await askServer(server, reach, undefined);
+    const answer = await probePodServer(server, reach, undefined);
     // The Secret of a deployment that the user does not choose may be closed to them.
     const password =
       server.kind === 'sentinel' &&
       answer.asksPassword &&
       server.password &&
       (await read(server.password).catch(() => undefined));
-    return password ? askServer(server, reach, password) : answer;
+    return password ? probePodServer(server, reach, password) : answer;
   });
 }
 
-type Server = ServerContainer & ServerAnswer;
+type Server = ServerContainer & PodServerProbeResult;
 
-export async function describeServers(
+export async function describeKubeServers(
   pods: readonly V1Pod[],
   services: readonly V1Service[],
   readUsername: (key: SecretKey) => Promise<string | undefined>,
-  ask: (server: ServerContainer) => Promise<ServerAnswer> = async () => ({}),
+  ask: (server: ServerContainer) => Promise<PodServerProbeResult> = async () => ({}),
 ): Promise<readonly FoundServers[]> {
   const specified = pods
     .filter(({ status }) => status?.phase !== 'Succeeded' && status?.phase !== 'Failed')
     .toSorted((a, b) => a.metadata!.name!.localeCompare(b.metadata!.name!, 'en', { numeric: true }))
-    .flatMap(serversIn);
+    .flatMap(serverContainersInPod);
   const alike = [...Map.groupBy(specified, (server) => `${deploymentOf(server)} ${server.kind}`).values()];
   const asked = await mapConcurrently(alike, ASKED_AT_ONCE, async (group): Promise<Server[]> => {
-    const answer = await ask(group.find(({ pod }) => isReady(pod)) ?? group[0]!);
+    const answer = await ask(group.find(({ pod }) => isPodReady(pod)) ?? group[0]!);
     return group.map((server) => ({ ...server, ...answer }));
   });
   const found: FoundServers[] = [];
@@ -66,7 +66,7 @@ export async function describeServers(
       name,
       ...parts,
       pods: all.length,
-      readyPods: all.filter(isReady).length,
+      readyPods: all.filter(isPodReady).length,
       ...(aliases.length > 0 && { aliases }),
     });
   }

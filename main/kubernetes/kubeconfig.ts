@@ -102,7 +102,7 @@ export interface KubeconfigContext {
 }
 
 /** Of several files, the first that defines a name wins, and those that do not exist are skipped. */
-export async function readContexts(file: string | undefined): Promise<readonly KubeconfigContext[]> {
+export async function readKubeconfigContexts(file: string | undefined): Promise<readonly KubeconfigContext[]> {
   const listed = (process.env['KUBECONFIG'] ?? '').split(delimiter).filter(Boolean);
   const paths = file !== undefined ? [file] : listed.length > 0 ? listed : [join(homedir(), '.kube', 'config')];
   const files = (await Promise.all(paths.map(readKubeconfig))).flatMap((each) => each ?? []);
@@ -133,16 +133,16 @@ function missingIn(
 }
 
 /** Without their credentials. */
-export async function describeContexts(file: string | undefined): Promise<readonly KubernetesContext[]> {
-  return (await readContexts(file)).map(({ name, isCurrent, namespace, cluster, user: { exec } }) => ({
+export async function describeKubeconfigContexts(file: string | undefined): Promise<readonly KubernetesContext[]> {
+  return (await readKubeconfigContexts(file)).map(({ name, isCurrent, namespace, cluster, user: { exec } }) => ({
     name,
     isCurrent,
     namespace,
-    plugin: exec ? pluginOf(exec, cluster) : null,
+    plugin: exec ? describeCredentialPlugin(exec, cluster) : null,
   }));
 }
 
-export function pluginOf(
+export function describeCredentialPlugin(
   { command, args, env }: KubeconfigExec,
   cluster: KubeconfigCluster | undefined,
 ): CredentialPlugin {

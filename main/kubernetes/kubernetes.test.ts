@@ -8,10 +8,10 @@ import { delimiter, join } from 'node:path';
 import { after, test } from 'node:test';
 import type { V1Container, V1Pod } from '@kubernetes/client-node';
 import type { AppError } from '../../shared/errors.ts';
-import { describeServers } from './find-servers.ts';
-import { describeContexts } from './kubeconfig.ts';
-import { logIn } from './login.ts';
-import { confirmPlugin } from './trusted-plugins.ts';
+import { describeKubeServers } from './find-servers.ts';
+import { describeKubeconfigContexts } from './kubeconfig.ts';
+import { logInToKubernetes } from './login.ts';
+import { trustCredentialPlugin } from './trusted-plugins.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-kubeconfig-'));
 after(() => rm(folder, { recursive: true }));
@@ -28,7 +28,7 @@ test('of the files in KUBECONFIG the first wins, and a broken one is not quoted'
   t.after(() => (before === undefined ? delete process.env['KUBECONFIG'] : (process.env['KUBECONFIG'] = before)));
   const files = [join(folder, 'none'), await kubeconfigOf('a', {}, 'first'), await kubeconfigOf('b', {}, 'second')];
   process.env['KUBECONFIG'] = files.join(delimiter);
-  assert.deepEqual(await describeContexts(undefined), [
+  assert.deepEqual(await describeKubeconfigContexts(undefined), [
     { name: 'c', isCurrent: false, namespace: 'first', plugin: null },
   ]);
   const broken = [
@@ -39,7 +39,7 @@ test('of the files in KUBECONFIG the first wins, and a broken one is not quoted'
   for (const [content, cause] of broken) {
     await writeFile(files[0]!, content);
     await assert.rejects(
-      logIn({ context: 'c', namespace: 'shop' }, {}),
+      logInToKubernetes({ context: 'c', namespace: 'shop' }, {}),
       ({ message }: AppError) => cause.test(message) && !message.includes('canary'),
     );
   }
@@ -52,19 +52,19 @@ test('a credential plugin runs only as it was confirmed, and its output is in no
     kubeconfigOf('plugin', { exec: { command: process.execPath, args, env: [{ name: 'SAYS', value }] } });
   const place = { kubeconfig: await saying('canary'), context: 'c', namespace: 'shop' };
   const options = { dataFolder: folder };
-  await assert.rejects(logIn(place, options), /not confirmed/);
-  await confirmPlugin(folder, (await describeContexts(place.kubeconfig))[0]!.plugin!);
-  await assert.rejects(logIn(place, {}), /not confirmed/);
+  await assert.rejects(logInToKubernetes(place, options), /not confirmed/);
+  await trustCredentialPlugin(folder, (await describeKubeconfigContexts(place.kubeconfig))[0]!.plugin!);
+  await assert.rejects(logInToKubernetes(place, {}), /not confirmed/);
   assert.equal(existsSync(mark), false);
   await assert.rejects(
-    logIn(place, options),
+    logInToKubernetes(place, options),
     ({ message }: AppError) => /failed/.test(message) && !message.includes('canary'),
   );
   assert.equal(existsSync(mark), true);
   await writeFile(place.kubeconfig, (await readFile(place.kubeconfig, 'utf8')).replace('127.0.0.1:1', '127.0.0.1:2'));
-  await assert.rejects(logIn(place, options), /not confirmed/, 'its token would go to another server');
+  await assert.rejects(logInToKubernetes(place, options), /not confirmed/, 'its token would go to another server');
   await saying('something else');
-  await assert.rejects(logIn(place, options), /not confirmed/);
+  await assert.rejects(logInToKubernetes(place, options), /not confirmed/);
 });
 
 const podOf = (set: string, ...containers: V1Container[]): V1Pod => ({
@@ -97,7 +97,7 @@ test('the StatefulSets of one deployment are found together, and exporters and c
     podOf('db-rs0', percona),
     podOf('tools', { name: 't', image: 'redis:7', command: ['sleep', 'infinity'] }),
   ];
-  const found = await describeServers(pods, [], async ({ key }) => `value of ${key}`);
+  const found = await describeKubeServers(pods, [], async ({ key }) => `value of ${key}`);
   assert.deepEqual(
     found.map(({ name, redis: ofRedis, mongo, passwords }) => [name, ofRedis ?? mongo, passwords]),
     [
@@ -127,7 +127,7 @@ test("each of Bitnami's charts is one deployment with its Secret, also while its
     lines
       .trim()
       .split('\n')
-      .map((line) => describeServers(JSON.parse(line).pods, [], async () => undefined)),
+      .map((line) => describeKubeServers(JSON.parse(line).pods, [], async () => undefined)),
   );
   const described = releases
     .flat()

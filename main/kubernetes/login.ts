@@ -6,10 +6,15 @@ import type { KubernetesTarget } from '../../shared/model/places/kubernetes.ts';
 import { trustSystemAuthorities } from '../connect/tls-files.ts';
 import { appError } from '../kit/app-error.ts';
 import { readUserFile, unwrapParsedFile } from '../kit/files/user-file.ts';
-import { agentFor } from './agent.ts';
-import { runPlugin } from './credential-plugin.ts';
-import { pluginOf, readContexts, type KubeconfigCluster, type KubeconfigUser } from './kubeconfig.ts';
-import { requireConfirmed } from './trusted-plugins.ts';
+import { createKubeHttpAgent } from './agent.ts';
+import { runKubeCredentialPlugin } from './credential-plugin.ts';
+import {
+  describeCredentialPlugin,
+  readKubeconfigContexts,
+  type KubeconfigCluster,
+  type KubeconfigUser,
+} from './kubeconfig.ts';
+import { requireTrustedPlugin } from './trusted-plugins.ts';
 
 export interface KubeLogin {
   readonly server: string;
@@ -17,7 +22,7 @@ export interface KubeLogin {
   readonly renewAtMs: number;
 }
 
-export interface LoginOptions {
+export interface KubeLoginOptions {
   /** Holds the confirmations of credential plugins. Absent: none is run. */
   readonly dataFolder?: string | undefined;
   /** Ends the requests and the credential plugin that are under way. */
@@ -28,9 +33,12 @@ export interface LoginOptions {
 const REREAD_MS = 60_000;
 const BEFORE_EXPIRY_MS = 10_000;
 
-export async function logIn(place: KubernetesTarget, { dataFolder, signal }: LoginOptions): Promise<KubeLogin> {
+export async function logInToKubernetes(
+  place: KubernetesTarget,
+  { dataFolder, signal }: KubeLoginOptions,
+): Promise<KubeLogin> {
   const { context } = place;
-  const contexts = await readContexts(place.kubeconfig);
+  const contexts = await readKubeconfigContexts(place.kubeconfig);
   const { cluster, user, missing } = contexts.find(({ name }) => name === context) ?? {};
   if (missing !== undefined) throw appError('not_found', 'kubernetes.no-entry', { context, missing });
   if (!user)
@@ -46,7 +54,7 @@ export async function logIn(place: KubernetesTarget, { dataFolder, signal }: Log
   refuseContradictions(context, cluster, user, isTls);
   // Like kubectl, send no credential without TLS: such a server is `kubectl proxy`, which signs in itself.
   if (!isTls) {
-    const agent = await agentFor(url, cluster['proxy-url'], {}, context);
+    const agent = await createKubeHttpAgent(url, cluster['proxy-url'], {}, context);
     return { server, options: { agent, headers: impersonationOf(user) }, renewAtMs: Infinity };
   }
   const provider = user['auth-provider']?.name;
@@ -58,8 +66,8 @@ export async function logIn(place: KubernetesTarget, { dataFolder, signal }: Log
   const written = await authorizationOf(user);
   // A credential in the file goes before the plugin's.
   const exec = written || cert ? undefined : user.exec;
-  if (exec) await requireConfirmed(dataFolder, place, pluginOf(exec, cluster));
-  const given = exec ? await runPlugin(exec, cluster, ca, signal) : undefined;
+  if (exec) await requireTrustedPlugin(dataFolder, place, describeCredentialPlugin(exec, cluster));
+  const given = exec ? await runKubeCredentialPlugin(exec, cluster, ca, signal) : undefined;
   const authorization = given?.token ? `Bearer ${given.token.trim()}` : written;
   const rejectUnauthorized = cluster['insecure-skip-tls-verify'] !== true;
   if (ca === undefined && rejectUnauthorized) trustSystemAuthorities();
@@ -75,7 +83,7 @@ export async function logIn(place: KubernetesTarget, { dataFolder, signal }: Log
   return {
     server,
     options: {
-      agent: await agentFor(url, cluster['proxy-url'], tls, context),
+      agent: await createKubeHttpAgent(url, cluster['proxy-url'], tls, context),
       headers: { ...(authorization && { authorization }), ...impersonationOf(user) },
     },
     renewAtMs: given ? expiresAtMs - BEFORE_EXPIRY_MS : Date.now() + REREAD_MS,

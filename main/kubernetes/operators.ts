@@ -15,7 +15,7 @@ const BUILT_IN = /^(?:v1|apps\/v1|batch\/v1)$/;
 const LONGEST_CHAIN = 3;
 
 /** `chain`: a pod and what controls it. An owner reference cannot leave its namespace, so operators that span several set a label. */
-export function operatorIn(chain: readonly V1ObjectMeta[]): PodOperator | null {
+export function kubeOperatorInOwnerChain(chain: readonly V1ObjectMeta[]): PodOperator | null {
   const resource = chain
     .flatMap(({ ownerReferences }) => ownerReferences ?? [])
     .find(({ apiVersion }) => !BUILT_IN.test(apiVersion));
@@ -34,5 +34,5 @@ export async function operatorOfPod(client: Pick<KubeClient, 'get'>, pod: V1Obje
     const resource = { apiVersion: owner.apiVersion, plural: `${owner.kind.toLowerCase()}s` };
     chain.push((await client.get<KubernetesObject>(resource, owner.name))?.metadata ?? {});
   }
-  return operatorIn(chain);
+  return kubeOperatorInOwnerChain(chain);
 }

@@ -8,15 +8,15 @@ import { POD_PASSWORDS } from '../../shared/model/places/kubernetes.ts';
 import type { Profile, Secrets } from '../../shared/model/profile.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import { appError } from '../kit/app-error.ts';
-import { KubeClient, PODS } from './client.ts';
+import { KubeClient, KUBE_PODS_RESOURCE } from './client.ts';
 import { operatorOfPod, type PodOperator } from './operators.ts';
-import { podBehind } from './pod-addresses.ts';
+import { resolveAddressToPod } from './pod-addresses.ts';
 
 /** Null: no operator manages those servers. Throws where that cannot be told. */
-export type PodOperatorOf = (part: 'redis' | 'mongo') => Promise<PodOperator | null>;
+export type PodOperatorLookup = (part: 'redis' | 'mongo') => Promise<PodOperator | null>;
 
 export interface PodAccess {
-  readonly operatorOf: PodOperatorOf;
+  readonly operatorOf: PodOperatorLookup;
   /** A password that was typed goes before that of a Secret. */
   withPasswords(typed: Secrets): Secrets;
   tunnel(lifetime: Lifetime): Tunnel;
@@ -50,7 +50,7 @@ export async function loadPodAccess(
       const { seeds, addressMap } = targets[part];
       for (const seed of seeds) {
         const { host, port } = parseAddress(addressMap?.[seed] ?? seed);
-        const found = await podBehind(client, host, port);
+        const found = await resolveAddressToPod(client, host, port);
         if (found !== null) return operatorOfPod(client, found.pod.metadata!);
       }
       throw appError('unreachable', 'kubernetes.no-pod', { namespace: client.place.namespace, address: seeds[0] });
@@ -82,7 +82,7 @@ class PodTunnel implements Tunnel {
 
   async open(): Promise<void> {
     this.#requireRested();
-    await this.#client.list(PODS, { query: { fieldSelector: 'metadata.name=none' } });
+    await this.#client.list(KUBE_PODS_RESOURCE, { query: { fieldSelector: 'metadata.name=none' } });
   }
 
   async reach(host: string, port: number): Promise<Duplex> {
@@ -113,7 +113,7 @@ class PodTunnel implements Tunnel {
   }
 
   async #forward(host: string, port: number): Promise<Duplex> {
-    const found = await podBehind(this.#client, host, port, { timeoutMs: REACH_MS });
+    const found = await resolveAddressToPod(this.#client, host, port, { timeoutMs: REACH_MS });
     if (found !== null) return this.#client.forward(found.pod.metadata!.name!, found.port, REACH_MS);
     const { namespace } = this.#client.place;
     throw appError('unreachable', 'kubernetes.no-pod', { namespace, address: formatAddress({ host, port }) });

@@ -2,7 +2,7 @@
 
 import { isIP } from 'node:net';
 import type { V1Pod, V1Service } from '@kubernetes/client-node';
-import { PODS, SERVICES, type CallOptions, type KubeClient } from './client.ts';
+import { KUBE_PODS_RESOURCE, KUBE_SERVICES_RESOURCE, type KubeRequestOptions, type KubeClient } from './client.ts';
 
 export interface PodPort {
   readonly pod: V1Pod;
@@ -10,26 +10,26 @@ export interface PodPort {
 }
 
 /** By a pod's IP or DNS name, or a Service's. Null: no running pod of the client's namespace has that address. */
-export async function podBehind(
+export async function resolveAddressToPod(
   client: Pick<KubeClient, 'list' | 'place'>,
   host: string,
   port: number,
-  options: CallOptions = {},
+  options: KubeRequestOptions = {},
 ): Promise<PodPort | null> {
   // Version 0 is answered from the API server's cache, which spares etcd.
-  const matching = (query: Readonly<Record<string, string>>): CallOptions => ({
+  const matching = (query: Readonly<Record<string, string>>): KubeRequestOptions => ({
     ...options,
     query: { resourceVersion: '0', ...query },
   });
   const podsBy = async (query: Readonly<Record<string, string>>): Promise<V1Pod[]> =>
-    (await client.list(PODS, matching(query))).filter(({ status }) => status?.phase === 'Running');
+    (await client.list(KUBE_PODS_RESOURCE, matching(query))).filter(({ status }) => status?.phase === 'Running');
   const behind = async (service: V1Service | undefined): Promise<PodPort | null> => {
     const selector = Object.entries(service?.spec?.selector ?? {}).map((pair) => pair.join('='));
     if (selector.length === 0) return null;
     const pods = await podsBy({ labelSelector: selector.join(',') });
     // Always the same one, so that the connections to one address meet one server.
     const byName = pods.toSorted((a, b) => a.metadata!.name!.localeCompare(b.metadata!.name!));
-    const pod = byName.find(isReady) ?? byName[0];
+    const pod = byName.find(isPodReady) ?? byName[0];
     const target = pod && targetPortOf(service!, pod, port);
     return pod && target !== undefined ? { pod, port: target } : null;
   };
@@ -41,14 +41,14 @@ export async function podBehind(
       pods.find((each) => portsOf(each).some(({ containerPort }) => containerPort === port)) ??
       (pods.length === 1 ? pods[0] : undefined);
     if (pod) return { pod, port };
-    const services = await client.list(SERVICES, matching({})).catch(unlessDenied);
+    const services = await client.list(KUBE_SERVICES_RESOURCE, matching({})).catch(unlessDenied);
     return behind(services.find(({ spec }) => spec?.clusterIPs?.includes(host)));
   }
   for (const [name = '', subdomain] of readingsOf(host, client.place.namespace)) {
     const named = { fieldSelector: `metadata.name=${name}` };
     const [pod] = await podsBy(named);
     if (pod && (subdomain === undefined || pod.spec?.subdomain === subdomain)) return { pod, port };
-    if (subdomain === undefined) return behind((await client.list(SERVICES, matching(named)))[0]);
+    if (subdomain === undefined) return behind((await client.list(KUBE_SERVICES_RESOURCE, matching(named)))[0]);
   }
   return null;
 }
@@ -78,7 +78,7 @@ function unlessDenied(error: { readonly code?: string }): V1Service[] {
 
 const portsOf = ({ spec }: V1Pod) => (spec?.containers ?? []).flatMap(({ ports }) => ports ?? []);
 
-export function isReady({ metadata, status }: V1Pod): boolean {
+export function isPodReady({ metadata, status }: V1Pod): boolean {
   const isMarked = status?.conditions?.some((condition) => condition.type === 'Ready' && condition.status === 'True');
   return isMarked === true && metadata?.deletionTimestamp === undefined;
 }

@@ -42,7 +42,7 @@ const MONGO_USERS = [
   ['MONGODB_DATABASE_ADMIN_USER', 'MONGODB_DATABASE_ADMIN_PASSWORD'],
 ] as const;
 
-export function serversIn(pod: V1Pod): readonly ServerContainer[] {
+export function serverContainersInPod(pod: V1Pod): readonly ServerContainer[] {
   // A Job that runs redis-cli or mongodump has a server's image, too.
   if (pod.metadata?.ownerReferences?.some(({ kind }) => kind === 'Job')) return [];
   return (pod.spec?.containers ?? []).flatMap((container) => serverIn(pod, container) ?? []);

@@ -12,13 +12,13 @@ import { quoteShellCommand } from '../kit/process/shell-words.ts';
 const fileOf = (dataFolder: string, { fingerprint }: CredentialPlugin): string =>
   join(dataFolder, 'trusted-sign-ins', `kubernetes-${fingerprint}`);
 
-export async function confirmPlugin(dataFolder: string, plugin: CredentialPlugin): Promise<void> {
+export async function trustCredentialPlugin(dataFolder: string, plugin: CredentialPlugin): Promise<void> {
   const path = fileOf(dataFolder, plugin);
   await mkdir(dirname(path), { recursive: true, mode: 0o700 });
   await writeAtomically(path, JSON.stringify(plugin), { mode: 0o600 });
 }
 
-export async function requireConfirmed(
+export async function requireTrustedPlugin(
   dataFolder: string | undefined,
   { kubeconfig, context, namespace }: KubernetesTarget,
   plugin: CredentialPlugin,

@@ -3,8 +3,8 @@
 
 import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import { appError } from '../kit/app-error.ts';
-import { STATEFUL_SETS, type KubeClient } from '../kubernetes/client.ts';
-import { operatorIn, type PodOperator } from '../kubernetes/operators.ts';
+import { KUBE_STATEFUL_SETS_RESOURCE, type KubeClient } from '../kubernetes/client.ts';
+import { kubeOperatorInOwnerChain, type PodOperator } from '../kubernetes/operators.ts';
 import type { MachineJob } from './machine-control.ts';
 
 /** By API group: the fields of an operator's resource whose change makes it restart or upgrade its pods. */
@@ -22,8 +22,8 @@ const OPERATOR_FIELDS: Readonly<Record<string, Readonly<Partial<Record<MachineJo
 export async function statefulSetOf(client: KubeClient, pod: V1Pod, job?: MachineJob): Promise<V1StatefulSet> {
   const { name = '', ownerReferences, labels } = pod.metadata!;
   const owner = ownerReferences?.find(({ controller }) => controller);
-  const set = owner?.kind === 'StatefulSet' ? await client.get(STATEFUL_SETS, owner.name) : null;
-  const operator = operatorIn([pod.metadata!, set?.metadata ?? {}]);
+  const set = owner?.kind === 'StatefulSet' ? await client.get(KUBE_STATEFUL_SETS_RESOURCE, owner.name) : null;
+  const operator = kubeOperatorInOwnerChain([pod.metadata!, set?.metadata ?? {}]);
   if (operator !== null) refuseOperator(name, operator, job);
   if (set === null || set.metadata!.uid !== owner?.uid) throw appError('blocked', 'machines.no-stateful-set', { name });
   const { metadata, spec, status } = set;

@@ -7,8 +7,8 @@ import type { V1Pod, V1PodSpec } from '@kubernetes/client-node';
 import { parseAddress } from '../../shared/address.ts';
 import { AppError } from '../../shared/errors.ts';
 import { appError } from '../kit/app-error.ts';
-import { PODS, type KubeClient } from '../kubernetes/client.ts';
-import { podBehind } from '../kubernetes/pod-addresses.ts';
+import { KUBE_PODS_RESOURCE, type KubeClient } from '../kubernetes/client.ts';
+import { resolveAddressToPod } from '../kubernetes/pod-addresses.ts';
 import type { ServiceCandidate, ServiceCommand, ServiceManager } from './machine-control.ts';
 import { statefulSetOf } from './pod-owners.ts';
 import { CLAIMS, dataClaimOf, replaceableClaim, serverContainers } from './pod-volumes.ts';
@@ -24,14 +24,14 @@ const DRY_RUN = { dryRun: 'All' };
 export function pods(client: KubeClient): Required<ServiceManager> {
   const root = `/api/v1/namespaces/${client.place.namespace}`;
   const podNamed = async (name: string): Promise<V1Pod | undefined> =>
-    (await client.list(PODS, { query: { fieldSelector: `metadata.name=${name}` } }))[0];
+    (await client.list(KUBE_PODS_RESOURCE, { query: { fieldSelector: `metadata.name=${name}` } }))[0];
 
   /** False: a PodDisruptionBudget does not allow it now. */
   async function evict(name: string, uid: string, query: Readonly<Record<string, string>> = {}): Promise<boolean> {
     const eviction = { apiVersion: 'policy/v1', kind: 'Eviction', metadata: { name } };
     try {
       const body = { ...eviction, deleteOptions: { preconditions: { uid } } };
-      await client.create(PODS, body, { name, subresource: 'eviction', query });
+      await client.create(KUBE_PODS_RESOURCE, body, { name, subresource: 'eviction', query });
       return true;
     } catch (error) {
       if (error instanceof AppError && error.details?.['status'] === TOO_MANY_REQUESTS) return false;
@@ -52,7 +52,7 @@ export function pods(client: KubeClient): Required<ServiceManager> {
       const found = new Map<string, ServiceCandidate & { readonly labels: string[] }>();
       for (const { label } of servers) {
         const { host, port } = parseAddress(label);
-        const { name, uid } = (await podBehind(client, host, port))?.pod.metadata ?? {};
+        const { name, uid } = (await resolveAddressToPod(client, host, port))?.pod.metadata ?? {};
         if (name === undefined || uid === undefined) continue;
         const labels = [...(found.get(name)?.labels ?? []), label];
         found.set(name, { name, uid, labels, is: (server) => labels.includes(server.label) });

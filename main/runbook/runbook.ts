@@ -20,7 +20,7 @@ import type {
 import type { OwnFileRow } from '../../shared/model/runbook-file.ts';
 import type { Text } from '../../shared/text.ts';
 import { findRunbook } from '../../shared/runbook-id.ts';
-import type { PodOperatorOf } from '../kubernetes/pod-access.ts';
+import type { PodOperatorLookup } from '../kubernetes/pod-access.ts';
 import type { MachineControl } from '../machines/machine-control.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { SlotSizes } from '../redis/keys/slot-sizes.ts';
@@ -98,7 +98,7 @@ export interface RunbookContext {
   /** Absent wherever a person must restart the servers. */
   readonly machines?: MachineControl | undefined;
   /** Absent unless the servers are pods. */
-  readonly podOperatorOf?: PodOperatorOf | undefined;
+  readonly podOperatorOf?: PodOperatorLookup | undefined;
   readonly lab?: LabControl | undefined;
   /** Stores the profile with its servers as a run has changed them. The run keeps its own connections, and the next one gets new ones. */
   followServers?(change: (profile: Profile) => Profile): Promise<void>;

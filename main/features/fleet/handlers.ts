@@ -73,9 +73,9 @@ export function fleetHandlers({
     'profiles.readAddress': async ({ address }) =>
       (await import('../../fleet/profiles/address/read-address.ts')).parseConnectionString(address),
     'profiles.kubernetesContexts': async ({ kubeconfig }) =>
-      (await import('../../kubernetes/kubeconfig.ts')).describeContexts(kubeconfig),
+      (await import('../../kubernetes/kubeconfig.ts')).describeKubeconfigContexts(kubeconfig),
     'profiles.findInKubernetes': async ({ place, readsSecrets }, { signal }) =>
-      (await import('../../kubernetes/find-servers.ts')).findServers(place, readsSecrets, {
+      (await import('../../kubernetes/find-servers.ts')).discoverKubeServers(place, readsSecrets, {
         dataFolder: host.paths.data,
         signal,
       }),

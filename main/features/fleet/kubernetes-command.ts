@@ -133,7 +133,7 @@ async function placeOf({ app, host }: AppSession, options: KubernetesOptions): P
   if (fingerprint !== undefined) {
     if (plugin?.fingerprint !== fingerprint)
       throw appError('bad_request', 'kubernetes.other-plugin', { context, fingerprint });
-    await (await import('../../kubernetes/trusted-plugins.ts')).confirmPlugin(host.paths.data, plugin);
+    await (await import('../../kubernetes/trusted-plugins.ts')).trustCredentialPlugin(host.paths.data, plugin);
   }
   return { ...file, context, namespace: options.namespace ?? chosen.namespace };
 }

@@ -25,8 +25,8 @@ export async function tunnelSecretScope({
 }
 
 async function apiServerOf({ kubeconfig, context }: NonNullable<Profile['kubernetes']>): Promise<string | undefined> {
-  const { readContexts } = await import('../../kubernetes/kubeconfig.ts');
-  const contexts = await readContexts(kubeconfig).catch(() => []); // connecting reports it
+  const { readKubeconfigContexts } = await import('../../kubernetes/kubeconfig.ts');
+  const contexts = await readKubeconfigContexts(kubeconfig).catch(() => []); // connecting reports it
   return contexts.find(({ name }) => name === context)?.cluster?.server ?? undefined;
 }
 

@@ -9,8 +9,8 @@ import type { V1CronJob, V1Job, V1Pod } from '@kubernetes/client-node';
 import { AppError } from '../../../shared/errors.ts';
 import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import { appError } from '../../kit/app-error.ts';
-import { JOBS, KubeClient, PODS, type KubeResource } from '../../kubernetes/client.ts';
-import type { LoginOptions } from '../../kubernetes/login.ts';
+import { KUBE_JOBS_RESOURCE, KubeClient, KUBE_PODS_RESOURCE, type KubeResource } from '../../kubernetes/client.ts';
+import type { KubeLoginOptions } from '../../kubernetes/login.ts';
 import { KEY_VARIABLE } from '../greeting.ts';
 import { endingOf } from '../kubernetes/indexed-jobs.ts';
 import { lineWire } from '../line-wire.ts';
@@ -29,7 +29,7 @@ const HOPELESS = /^(?:ImagePullBackOff|InvalidImageName|ErrImageNeverPull|Create
 export async function startAsJob(
   place: KubernetesTarget,
   id: string,
-  login: LoginOptions & { readonly signal: AbortSignal },
+  login: KubeLoginOptions & { readonly signal: AbortSignal },
 ): Promise<StartedWorker> {
   const { signal } = login;
   const { client, template } = await findTemplate(place, id, login);
@@ -41,11 +41,16 @@ export async function startAsJob(
   let awaited: V1Job | undefined;
 
   for (const untilMs = performance.now() + START_MS; ; await sleep(POLL_MS, undefined, { signal })) {
-    const job = (await client.get(JOBS, name)) ?? (await client.create(JOBS, jobOf(template)).catch(nullIfConflict));
+    const job =
+      (await client.get(KUBE_JOBS_RESOURCE, name)) ??
+      (await client.create(KUBE_JOBS_RESOURCE, jobOf(template)).catch(nullIfConflict));
     if (job === null) continue;
     const { uid } = job.metadata!;
-    const remove = () => client.delete(JOBS, name, { preconditions: { uid: uid! } }).catch(nullIfConflict);
-    const pods = await client.list(PODS, { query: { labelSelector: `batch.kubernetes.io/controller-uid=${uid}` } });
+    const remove = () =>
+      client.delete(KUBE_JOBS_RESOURCE, name, { preconditions: { uid: uid! } }).catch(nullIfConflict);
+    const pods = await client.list(KUBE_PODS_RESOURCE, {
+      query: { labelSelector: `batch.kubernetes.io/controller-uid=${uid}` },
+    });
     const [pod, ending] = [pods[0], endingOf(job)];
     const isLate = performance.now() > untilMs;
 
@@ -71,7 +76,7 @@ export async function startAsJob(
 async function findTemplate(
   place: KubernetesTarget,
   id: string,
-  login: LoginOptions,
+  login: KubeLoginOptions,
 ): Promise<{ readonly client: KubeClient; readonly template: V1CronJob }> {
   const query = { labelSelector: `app.kubernetes.io/name=marsad,app.kubernetes.io/component=worker,connection=${id}` };
   let refusal: AppError | undefined;

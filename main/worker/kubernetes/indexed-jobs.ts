@@ -5,7 +5,7 @@ import type { V1Job } from '@kubernetes/client-node';
 import { AppError } from '../../../shared/errors.ts';
 import type { BackupPartRunner } from '../../backup/parts/exchange.ts';
 import { appError } from '../../kit/app-error.ts';
-import { JOBS, KubeClient } from '../../kubernetes/client.ts';
+import { KUBE_JOBS_RESOURCE, KubeClient } from '../../kubernetes/client.ts';
 import type { PartsFile } from './parts-file.ts';
 
 type Work = Parameters<BackupPartRunner['run']>[0];
@@ -21,11 +21,12 @@ export async function runJob(settings: PartsFile, work: Work, signal: AbortSigna
   try {
     // A request whose answer was lost may have created it.
     const create = async () =>
-      (await client.get(JOBS, name, { signal })) ?? client.create(JOBS, jobOf(settings, work, name), { signal });
+      (await client.get(KUBE_JOBS_RESOURCE, name, { signal })) ??
+      client.create(KUBE_JOBS_RESOURCE, jobOf(settings, work, name), { signal });
     await throughOutages(create, signal);
     ending = await untilEnded(client, name, signal);
   } catch (error) {
-    await client.delete(JOBS, name).catch(() => undefined); // its pods also stop when they miss their order
+    await client.delete(KUBE_JOBS_RESOURCE, name).catch(() => undefined); // its pods also stop when they miss their order
     throw signal.aborted ? signal.reason : error;
   }
   // A Job that has ended stays for its logs, until `ttlSecondsAfterFinished`.
@@ -41,7 +42,7 @@ export function endingOf({ status }: V1Job): Ending | undefined {
 
 async function untilEnded(client: KubeClient, name: string, signal: AbortSignal): Promise<Ending> {
   for (;;) {
-    const job = await throughOutages(() => client.get(JOBS, name, { signal }), signal);
+    const job = await throughOutages(() => client.get(KUBE_JOBS_RESOURCE, name, { signal }), signal);
     if (job === null) throw appError('conflict', 'worker.job-deleted', { name });
     const ending = endingOf(job);
     if (ending) return ending;

@@ -12,9 +12,9 @@ import { awsCredentialsProvider } from '../../../main/connect/sign-in/aws.ts';
 import { resolveAmbiguousUrlLogin } from '../../../main/features/fleet/bare-login.ts';
 import { followSignInPrompts, signInPrompts } from '../../../main/kit/sign-in-prompts.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { askServer } from '../../../main/kubernetes/ask-servers.ts';
-import { runPlugin } from '../../../main/kubernetes/credential-plugin.ts';
-import { describeServers } from '../../../main/kubernetes/find-servers.ts';
+import { probePodServer } from '../../../main/kubernetes/ask-servers.ts';
+import { runKubeCredentialPlugin } from '../../../main/kubernetes/credential-plugin.ts';
+import { describeKubeServers } from '../../../main/kubernetes/find-servers.ts';
 import { testFleet } from '../../fixtures/fleets.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
@@ -60,7 +60,9 @@ test("a plugin's device code is shown while it waits for it", async (t) => {
   const entered = join(await servers.newFolder('plugin'), 'entered');
   t.after(followSignInPrompts((text) => text.includes('ABC-123') && writeFile(entered, '')));
   const script = `echo 'Enter the code ABC-123' >&2; until [ -e "$0" ]; do sleep 0.05; done; echo '{"status":{"token":"t"}}'`;
-  assert.deepEqual(await runPlugin({ command: 'sh', args: ['-c', script, entered], env: [] }, {}), { token: 't' });
+  assert.deepEqual(await runKubeCredentialPlugin({ command: 'sh', args: ['-c', script, entered], env: [] }, {}), {
+    token: 't',
+  });
   assert.deepEqual(signInPrompts.get().state.prompts, {});
 });
 
@@ -111,12 +113,12 @@ test('pods that say little are found by what their servers answer @full', async 
     podOf('watch-sentinel', 'opstree/redis-sentinel'),
   ];
   const ask = (server) =>
-    askServer(
+    probePodServer(
       { ...server, hasTls: server.kind === 'mongo' },
       async () => connect(ports[server.kind], '127.0.0.1'),
       'b',
     );
-  const [cache, db, ...others] = await describeServers(pods, [], async () => undefined, ask);
+  const [cache, db, ...others] = await describeKubeServers(pods, [], async () => undefined, ask);
   assert.deepEqual([cache.name, cache.aliases, others], ['redis/cache', ['redis/watch'], []]);
   assert.deepEqual(cache.redis, {
     seeds: ['watch-sentinel-0:26379'],

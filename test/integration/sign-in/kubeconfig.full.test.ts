@@ -10,9 +10,9 @@ import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
-import { KubeClient, PODS } from '../../../main/kubernetes/client.ts';
-import { describeContexts } from '../../../main/kubernetes/kubeconfig.ts';
-import { confirmPlugin } from '../../../main/kubernetes/trusted-plugins.ts';
+import { KubeClient, KUBE_PODS_RESOURCE } from '../../../main/kubernetes/client.ts';
+import { describeKubeconfigContexts } from '../../../main/kubernetes/kubeconfig.ts';
+import { trustCredentialPlugin } from '../../../main/kubernetes/trusted-plugins.ts';
 import { fetchCondaPackage, findCondaClient } from '../../../main/lab/programs/conda-forge.ts';
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
 import { AppError } from '../../../shared/errors.ts';
@@ -118,10 +118,10 @@ test('Marsad reaches the server, namespace and identity that kubectl does, by it
       return running;
     });
     const own = await observe(async () => {
-      const current = (await describeContexts(undefined)).find(({ isCurrent }) => isCurrent);
-      if (current.plugin) await confirmPlugin(folder, current.plugin);
+      const current = (await describeKubeconfigContexts(undefined)).find(({ isCurrent }) => isCurrent);
+      if (current.plugin) await trustCredentialPlugin(folder, current.plugin);
       await new KubeClient({ context: current.name, namespace: current.namespace }, { dataFolder: folder }).list({
-        ...PODS,
+        ...KUBE_PODS_RESOURCE,
         plural: 'configmaps',
       });
     });
