@@ -3,7 +3,7 @@
 
 import { startLab, type Lab } from '../lab/lab.ts';
 import type { LabProgress } from '../lab/lab-folder.ts';
-import { SMALL_SIZE } from '../lab/sample/sample-shape.ts';
+import { SMALL_SAMPLE_DATA_SIZE } from '../lab/sample/sample-shape.ts';
 import { formatDuration } from '../../shared/text.ts';
 import { printableText } from '../terminal/printable.ts';
 import { style, type Printer } from '../terminal/printer.ts';
@@ -23,7 +23,7 @@ export async function startLabWithProgress(
     const lab = await startLab({
       paths: host.paths,
       keep: options.keep,
-      ...(options.small && { size: SMALL_SIZE }),
+      ...(options.small && { size: SMALL_SAMPLE_DATA_SIZE }),
       signal,
       onProgress: (progress) => tell(printer, progress),
     });

@@ -11,12 +11,12 @@ import { toRedisError } from '../redis/errors.ts';
 import { labProfilesOf, labStatus } from './lab.ts';
 import { SAMPLE_DATABASE } from './sample/sample-shape.ts';
 
-export const DROPPED_COLLECTION = `${SAMPLE_DATABASE}.orders`;
-export const UPDATED_COLLECTION = `${SAMPLE_DATABASE}.products`;
+export const DEMO_DROPPED_COLLECTION = `${SAMPLE_DATABASE}.orders`;
+export const DEMO_UPDATED_COLLECTION = `${SAMPLE_DATABASE}.products`;
 const TIMEOUT_MS = 120_000;
 
 /** Sends FLUSHALL to every Redis primary, sets every price to 0, and drops one collection. Throws `not_found` when no lab runs. */
-export async function causeAccident(paths: Pick<HostPaths, 'cache'>): Promise<void> {
+export async function causeLabDataLoss(paths: Pick<HostPaths, 'cache'>): Promise<void> {
   const [[profile], { servers }] = await Promise.all([labProfilesOf(paths), labStatus(paths)]);
   if (profile === undefined) throw appError('not_found', 'lab.no-lab-running');
   const running = servers.filter((server) => server.running).map(({ port }) => `127.0.0.1:${port}`);

@@ -9,7 +9,7 @@ import { withFileLock } from '../kit/files/file-lock.ts';
 import type { HostPaths } from '../kit/host.ts';
 import { ProcessIdentity, isProcessAlive, signalProcess } from '../kit/process/process-identity.ts';
 import { labWords } from './lab-words.ts';
-import { until } from './servers/until.ts';
+import { pollUntil } from './servers/until.ts';
 import { appError } from '../kit/app-error.ts';
 import { writeAtomically } from '../kit/platform/files.ts';
 import { processCommandLine } from '../kit/platform/process-table.ts';
@@ -45,11 +45,11 @@ export function labFolder(paths: Pick<HostPaths, 'cache'>): string {
 }
 
 /** Undefined where there is no lab, or none that can be read. */
-export async function readRecord(folder: string): Promise<LabRecord | undefined> {
+export async function readLabRecord(folder: string): Promise<LabRecord | undefined> {
   return readJson(join(folder, RECORD), LabRecord);
 }
 
-export async function writeRecord(folder: string, record: LabRecord): Promise<void> {
+export async function writeLabRecord(folder: string, record: LabRecord): Promise<void> {
   await writeAtomically(join(folder, RECORD), JSON.stringify(record, null, 2), { mode: 0o600, fsync: false });
 }
 
@@ -84,7 +84,7 @@ export async function removeLab(
     (server) => isProcessAlive(server) && processCommandLine(server.pid).includes(folder),
   );
   for (const server of left) signalProcess(server, 'SIGKILL');
-  await until(() => left.every((server) => !isProcessAlive(server)), {
+  await pollUntil(() => left.every((server) => !isProcessAlive(server)), {
     what: labWords('wait.lastServers'),
     timeoutMs: 15_000,
   });
@@ -109,7 +109,7 @@ export async function readJson<T>(file: string, schema: z.ZodType<T>): Promise<T
 }
 
 /** What the lab's progress is told of. A console that joins while the lab starts gets every line from the first. */
-export type LabPart =
+export type LabStartupPhase =
   | 'programs'
   | 'redis-nodes'
   | 'redis-cluster'
@@ -122,11 +122,11 @@ export type LabPart =
   | 'load';
 
 export interface LabProgress {
-  readonly part: LabPart;
+  readonly part: LabStartupPhase;
   readonly state: 'start' | 'step' | 'done' | 'fail';
   readonly detail: Wording;
   /** Since the supervisor started. */
   readonly elapsedMs: number;
 }
 
-export type ReportProgress = (part: LabPart, state: LabProgress['state'], detail: Wording) => void;
+export type ReportLabProgress = (part: LabStartupPhase, state: LabProgress['state'], detail: Wording) => void;

@@ -6,38 +6,43 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { AppError } from '../../shared/errors.ts';
 import { appError } from '../kit/app-error.ts';
 import { processIdentityOf, ownProcessIdentity } from '../kit/process/process-identity.ts';
-import { writeRecord, type LabProgress, type LabRecord, type ReportProgress } from './lab-folder.ts';
+import { writeLabRecord, type LabProgress, type LabRecord, type ReportLabProgress } from './lab-folder.ts';
 import { labProfile, startLabSentinels, startLabServers } from './lab-servers.ts';
 import type { SupervisorOptions } from './lab-shape.ts';
 import { labWords } from './lab-words.ts';
-import type { LoadSwitch } from './load/load.ts';
+import type { LabLoadSwitch } from './load/load.ts';
 import type { ServerHandle } from './servers/server-process.ts';
-import { folderArgument, supervise, type SupervisedLab, type Supervision } from './supervisor/supervise.ts';
+import {
+  labFolderFromArgv,
+  runLabSupervisor,
+  type SupervisedLab,
+  type SupervisorCallbacks,
+} from './supervisor/supervise.ts';
 
 /** After this long, a server that was asked to shut down is killed. */
 const SHUTDOWN_MS = 20_000;
 
 type Load = LabRecord['load'];
 
-function createLab(folder: string, supervision: Supervision): SupervisedLab {
+function createLab(folder: string, supervision: SupervisorCallbacks): SupervisedLab {
   const spawned = new Map<string, ServerHandle>();
   const progress: LabProgress[] = [];
   const keeper = ownProcessIdentity();
   let record: LabRecord = { status: 'starting', keeper, load: 'off', keep: false, profile: null, servers: [] };
   let writing: Promise<unknown> = Promise.resolve();
   let options: SupervisorOptions | undefined;
-  let started: Promise<LoadSwitch | null> | undefined;
+  let started: Promise<LabLoadSwitch | null> | undefined;
   let sentinels: Promise<void> | undefined;
   let secure: Promise<void> | undefined;
 
   function update(change: Partial<LabRecord>): Promise<void> {
     record = { ...record, ...change };
-    const written = writing.then(() => writeRecord(folder, record));
+    const written = writing.then(() => writeLabRecord(folder, record));
     writing = written.catch(supervision.report);
     return written;
   }
 
-  const report: ReportProgress = (part, state, detail) => {
+  const report: ReportLabProgress = (part, state, detail) => {
     progress.push({ part, state, detail, elapsedMs: Math.round(performance.now()) });
     if (state === 'fail') supervision.report(detail.en);
     supervision.onChange();
@@ -55,9 +60,9 @@ function createLab(folder: string, supervision: Supervision): SupervisedLab {
     });
   }
 
-  async function start(wanted: SupervisorOptions, load: Load): Promise<LoadSwitch | null> {
+  async function start(wanted: SupervisorOptions, load: Load): Promise<LabLoadSwitch | null> {
     const servers = await startLabServers({ folder, options: wanted, report, onSpawn, nowMs: Date.now() });
-    const theLoad = wanted.scratch ? null : (await import('./load/load.ts')).loadSwitch(servers, wanted.size);
+    const theLoad = wanted.scratch ? null : (await import('./load/load.ts')).createLabLoadSwitch(servers, wanted.size);
     await theLoad?.set(load);
     report('load', 'done', labWords(load === 'on' ? 'loadOn' : 'loadOff'));
     if (record.status === 'starting') await update({ status: 'ready', profile: labProfile(folder, servers), load });
@@ -94,8 +99,8 @@ function createLab(folder: string, supervision: Supervision): SupervisedLab {
     },
     async startSecure(): Promise<void> {
       const { context } = await ready();
-      const { startLabSecure } = await import('./secure-servers.ts');
-      secure ??= startLabSecure(context).then(async (servers) => {
+      const { startSecureLab } = await import('./secure-servers.ts');
+      secure ??= startSecureLab(context).then(async (servers) => {
         if (servers) return update({ secure: servers });
         secure = undefined;
         throw appError('unreachable', 'lab.no-login-servers', { folder }, { retryable: false });
@@ -128,5 +133,5 @@ function createLab(folder: string, supervision: Supervision): SupervisedLab {
   };
 }
 
-const folder = folderArgument();
-await supervise(folder, (supervision) => createLab(folder, supervision));
+const folder = labFolderFromArgv();
+await runLabSupervisor(folder, (supervision) => createLab(folder, supervision));

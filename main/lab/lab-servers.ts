@@ -6,18 +6,18 @@ import { join } from 'node:path';
 import { formatAddress } from '../../shared/address.ts';
 import { AppError } from '../../shared/errors.ts';
 import type { Profile } from '../../shared/model/profile.ts';
-import { freePorts, portsOrFree } from './servers/free-ports.ts';
+import { freePorts, preferredOrFreePorts } from './servers/free-ports.ts';
 import {
   memberCount,
   redisNodeCount,
   type SupervisorOptions,
-  type LabShape,
-  type MongoShape,
-  type RedisShape,
+  type LabTopology,
+  type LabMongoTopology,
+  type LabRedisTopology,
 } from './lab-shape.ts';
 import { findLabMongod } from './programs/lab-mongod.ts';
-import { findProgram, type FindOptions, type Program } from './programs/programs.ts';
-import type { LabPart, ReportProgress } from './lab-folder.ts';
+import { findProgram, type FindProgramOptions, type InstalledProgram } from './programs/programs.ts';
+import type { LabStartupPhase, ReportLabProgress } from './lab-folder.ts';
 import { startRedisCluster } from './servers/redis-cluster.ts';
 import { startRedisNode } from './servers/redis-node.ts';
 import { startSentinelSetup } from './servers/redis-sentinel.ts';
@@ -40,7 +40,7 @@ export interface LabServers {
 }
 
 export interface LabRedis {
-  readonly mode: RedisShape['mode'];
+  readonly mode: LabRedisTopology['mode'];
   readonly seeds: readonly string[];
   /** Where the seeds are Sentinels: what they call the primary. */
   readonly master?: string;
@@ -55,16 +55,16 @@ export interface LabMongo {
   readonly uri: string;
 }
 
-export interface StartContext {
+export interface LabStartContext {
   readonly folder: string;
   readonly options: SupervisorOptions;
-  readonly report: ReportProgress;
+  readonly report: ReportLabProgress;
   readonly onSpawn: (server: ServerHandle) => void;
   readonly nowMs: number;
 }
 
 /** Throws only when nothing at all could be started. */
-export async function startLabServers(context: StartContext): Promise<LabServers> {
+export async function startLabServers(context: LabStartContext): Promise<LabServers> {
   const { report, options } = context;
   const shape = options.shape ?? demoShape(options);
   report('programs', 'start', labWords('looking'));
@@ -108,15 +108,15 @@ const SENTINEL_PORTS = { redis: [6379, 6380, 6381], sentinels: [26_379, 26_380, 
 const SENTINEL_KEYS = 2000;
 
 /** The lab's other Redis: a primary with two replicas, and three Sentinels that call it `lab`. */
-export function startLabSentinels(context: Omit<StartContext, 'nowMs'>): Promise<Profile | null> {
-  return orReport('sentinels', context.report, () => startSentinels(context));
+export function startLabSentinels(context: Omit<LabStartContext, 'nowMs'>): Promise<Profile | null> {
+  return tryLabStartupPhase('sentinels', context.report, () => startSentinels(context));
 }
 
-async function startSentinels(context: Omit<StartContext, 'nowMs'>): Promise<Profile> {
+async function startSentinels(context: Omit<LabStartContext, 'nowMs'>): Promise<Profile> {
   const { folder, options, report, onSpawn } = context;
   report('sentinels', 'start', labWords('startingSentinels'));
-  const ports = await portsOrFree(SENTINEL_PORTS.redis);
-  const sentinelPorts = await portsOrFree(SENTINEL_PORTS.sentinels);
+  const ports = await preferredOrFreePorts(SENTINEL_PORTS.redis);
+  const sentinelPorts = await preferredOrFreePorts(SENTINEL_PORTS.sentinels);
   const settings = redisSettings(options);
   const { name, seeds } = await startSentinelSetup({ folder, ports, sentinelPorts, settings, onSpawn });
   await seedRedis(ports[0]!, { size: { ...options.size, keys: SENTINEL_KEYS }, standalone: true });
@@ -136,7 +136,7 @@ async function startSentinels(context: Omit<StartContext, 'nowMs'>): Promise<Pro
 }
 
 /** As many servers as ports: half of the nodes primaries with a replica each, and plain members. */
-function demoShape({ redisPorts, mongoPorts }: SupervisorOptions): LabShape {
+function demoShape({ redisPorts, mongoPorts }: SupervisorOptions): LabTopology {
   const replicas = Array.from({ length: Math.ceil(redisPorts.length / 2) }, () => 1);
   const members = mongoPorts.map(() => ({}));
   return {
@@ -145,9 +145,13 @@ function demoShape({ redisPorts, mongoPorts }: SupervisorOptions): LabShape {
   };
 }
 
-async function startAndFillRedis(context: StartContext, shape: RedisShape, program: string): Promise<LabRedis | null> {
+async function startAndFillRedis(
+  context: LabStartContext,
+  shape: LabRedisTopology,
+  program: string,
+): Promise<LabRedis | null> {
   const { folder, options, report, onSpawn } = context;
-  const redis = await orReport('redis-cluster', report, async (): Promise<LabRedis> => {
+  const redis = await tryLabStartupPhase('redis-cluster', report, async (): Promise<LabRedis> => {
     const ports = await choosePorts('redis-nodes', options.redisPorts, redisNodeCount(shape), report);
     const common = { program, settings: redisSettings(options), onSpawn };
     const onNodesUp = (): void => {
@@ -173,7 +177,8 @@ async function startAndFillRedis(context: StartContext, shape: RedisShape, progr
     report('redis-cluster', 'done', labWords('clusterUp'));
     return { mode: 'cluster', seeds, port: ports[0]! };
   });
-  if (redis && options.scratch === null) await orReport('seed-redis', report, () => fillRedis(redis, options, report));
+  if (redis && options.scratch === null)
+    await tryLabStartupPhase('seed-redis', report, () => fillRedis(redis, options, report));
   return redis;
 }
 
@@ -188,9 +193,13 @@ function redisSettings({ scratch }: SupervisorOptions): Readonly<Record<string, 
   };
 }
 
-async function startAndFillMongo(context: StartContext, shape: MongoShape, program: string): Promise<LabMongo | null> {
+async function startAndFillMongo(
+  context: LabStartContext,
+  shape: LabMongoTopology,
+  program: string,
+): Promise<LabMongo | null> {
   const { folder, options, report, onSpawn } = context;
-  const mongo = await orReport('mongo-primary', report, async (): Promise<LabMongo> => {
+  const mongo = await tryLabStartupPhase('mongo-primary', report, async (): Promise<LabMongo> => {
     const ports = await choosePorts('mongo-members', options.mongoPorts, memberCount(shape), report);
     if (shape.mode === 'standalone') {
       const [port] = ports as [number];
@@ -212,11 +221,12 @@ async function startAndFillMongo(context: StartContext, shape: MongoShape, progr
     report('mongo-primary', 'done', labWords('elected', { server: seeds[0]!, name }));
     return { seeds, setName: name, uri };
   });
-  if (mongo && options.scratch === null) await orReport('seed-mongo', report, () => fillMongo(mongo, context));
+  if (mongo && options.scratch === null)
+    await tryLabStartupPhase('seed-mongo', report, () => fillMongo(mongo, context));
   return mongo;
 }
 
-async function fillRedis(redis: LabRedis, { size }: SupervisorOptions, report: ReportProgress): Promise<void> {
+async function fillRedis(redis: LabRedis, { size }: SupervisorOptions, report: ReportLabProgress): Promise<void> {
   report('seed-redis', 'start', labWords('writingKeys'));
   const onProgress = (done: number): void =>
     report('seed-redis', 'step', labWords('keysWritten', { done, count: size.keys }));
@@ -224,7 +234,7 @@ async function fillRedis(redis: LabRedis, { size }: SupervisorOptions, report: R
   report('seed-redis', 'done', labWords('keys', { count: keys }));
 }
 
-async function fillMongo(mongo: LabMongo, { options, report, nowMs }: StartContext): Promise<void> {
+async function fillMongo(mongo: LabMongo, { options, report, nowMs }: LabStartContext): Promise<void> {
   report('seed-mongo', 'start', labWords('writingDocuments'));
   const [{ MongoClient }, { seedMongo }] = await Promise.all([import('mongodb'), import('./sample/seed-mongo.ts')]);
   const client = await new MongoClient(mongo.uri, { serverSelectionTimeoutMS: 15_000 }).connect();
@@ -247,12 +257,12 @@ async function fillMongo(mongo: LabMongo, { options, report, nowMs }: StartConte
 
 /** Those that are wanted when they are free; as many as are needed anyhow. */
 async function choosePorts(
-  part: LabPart,
+  part: LabStartupPhase,
   wanted: readonly number[],
   count: number,
-  report: ReportProgress,
+  report: ReportLabProgress,
 ): Promise<number[]> {
-  const ports = wanted.length === count ? await portsOrFree(wanted) : await freePorts(count);
+  const ports = wanted.length === count ? await preferredOrFreePorts(wanted) : await freePorts(count);
   const isOther = wanted.length === count && ports.some((port, index) => port !== wanted[index]);
   report(
     part,
@@ -264,14 +274,20 @@ async function choosePorts(
   return ports;
 }
 
-type Find = (options: FindOptions) => Promise<Program>;
+type Find = (options: FindProgramOptions) => Promise<InstalledProgram>;
 
-async function find(lookUp: Find, report: ReportProgress): Promise<Program | null> {
-  return orReport('programs', report, () => lookUp({ onProgress: (line) => report('programs', 'step', line) }));
+async function find(lookUp: Find, report: ReportLabProgress): Promise<InstalledProgram | null> {
+  return tryLabStartupPhase('programs', report, () =>
+    lookUp({ onProgress: (line) => report('programs', 'step', line) }),
+  );
 }
 
 /** Null, after a line with message and hint, where `work` fails. */
-export async function orReport<T>(part: LabPart, report: ReportProgress, work: () => Promise<T>): Promise<T | null> {
+export async function tryLabStartupPhase<T>(
+  part: LabStartupPhase,
+  report: ReportLabProgress,
+  work: () => Promise<T>,
+): Promise<T | null> {
   try {
     return await work();
   } catch (error) {
@@ -281,7 +297,7 @@ export async function orReport<T>(part: LabPart, report: ReportProgress, work: (
   }
 }
 
-function describe(program: Program): string {
+function describe(program: InstalledProgram): string {
   return `${program.name} ${program.version} (${program.source}: ${program.path})`;
 }
 

@@ -6,7 +6,7 @@ import type { LabState } from '../../shared/contract/app.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { LabProfileSource } from '../fleet/profiles/lab-profile.ts';
 import type { HostPaths } from '../kit/host.ts';
-import { labProfilesOf, labSecretsOf, labStatus, setLabLoad, startLabLogin, startLabSentinel } from './lab.ts';
+import { labProfilesOf, labSecretsOf, labStatus, setLabLoad, addSecureLabServers, startLabSentinel } from './lab.ts';
 import { createLiveState, type Live } from '../kit/live.ts';
 
 const LOOK_EVERY_MS = 1000;
@@ -70,7 +70,7 @@ export async function createLabService({
       return () => listeners.delete(listener);
     },
     async startSecure() {
-      await startLabLogin(paths);
+      await addSecureLabServers(paths);
       await look();
     },
     async startSentinel() {

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 
-const RedisShape = z.discriminatedUnion('mode', [
+const LabRedisTopology = z.discriminatedUnion('mode', [
   z.strictObject({
     mode: z.literal('cluster'),
     /** Replicas per shard. */
@@ -17,38 +17,42 @@ const RedisShape = z.discriminatedUnion('mode', [
     sentinels: z.number().int().min(1),
   }),
 ]);
-export type RedisShape = z.infer<typeof RedisShape>;
+export type LabRedisTopology = z.infer<typeof LabRedisTopology>;
 
-const MemberShape = z.strictObject({
+const LabMemberConfig = z.strictObject({
   priority: z.number().min(0).max(1000).optional(),
   votes: z.union([z.literal(0), z.literal(1)]).optional(),
   hidden: z.boolean().optional(),
   arbiterOnly: z.boolean().optional(),
 });
-export type MemberShape = z.infer<typeof MemberShape>;
+export type LabMemberConfig = z.infer<typeof LabMemberConfig>;
 
-const MongoShape = z.discriminatedUnion('mode', [
-  z.strictObject({ mode: z.literal('set'), name: z.string().min(1).max(100), members: z.array(MemberShape).min(1) }),
+const LabMongoTopology = z.discriminatedUnion('mode', [
+  z.strictObject({
+    mode: z.literal('set'),
+    name: z.string().min(1).max(100),
+    members: z.array(LabMemberConfig).min(1),
+  }),
   z.strictObject({ mode: z.literal('standalone') }),
 ]);
-export type MongoShape = z.infer<typeof MongoShape>;
+export type LabMongoTopology = z.infer<typeof LabMongoTopology>;
 
 /** Null: the lab has none of that kind. */
-export const LabShape = z.strictObject({ redis: RedisShape.nullable(), mongo: MongoShape.nullable() });
-export type LabShape = z.infer<typeof LabShape>;
+export const LabTopology = z.strictObject({ redis: LabRedisTopology.nullable(), mongo: LabMongoTopology.nullable() });
+export type LabTopology = z.infer<typeof LabTopology>;
 
 /** Sentinels hold no data, and do not count. */
-export function redisNodeCount(shape: RedisShape): number {
+export function redisNodeCount(shape: LabRedisTopology): number {
   if (shape.mode === 'sentinel') return 1 + shape.replicas;
   return shape.mode === 'standalone' ? 1 : shape.replicas.reduce((sum, count) => sum + 1 + count, 0);
 }
 
-export function memberCount(shape: MongoShape): number {
+export function memberCount(shape: LabMongoTopology): number {
   return shape.mode === 'standalone' ? 1 : shape.members.length;
 }
 
 /** For each replica, in the order of the nodes, the shard it belongs to: first replicas first. */
-export function shardsOfReplicas(replicas: readonly number[]): number[] {
+export function replicaShardIndexes(replicas: readonly number[]): number[] {
   const rounds = Array.from({ length: Math.max(0, ...replicas) }, (_, round) => round);
   return rounds.flatMap((round) => replicas.flatMap((count, shard) => (count > round ? [shard] : [])));
 }
@@ -58,7 +62,7 @@ export const SupervisorOptions = z.strictObject({
   redisPorts: z.array(z.number().int()),
   mongoPorts: z.array(z.number().int()),
   /** Null: the demo's, as many servers as ports. With a shape, free ports are taken. */
-  shape: LabShape.nullable(),
+  shape: LabTopology.nullable(),
   size: z.strictObject({ documents: z.number().int().positive(), keys: z.number().int().positive() }),
   /** Null: filled with sample data. Else empty, and so that nothing but a restore decides what is in it. */
   scratch: z

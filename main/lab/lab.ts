@@ -7,16 +7,16 @@ import type { Profile, Secrets } from '../../shared/model/profile.ts';
 import type { HostPaths } from '../kit/host.ts';
 import { appError } from '../kit/app-error.ts';
 import { isProcessAlive } from '../kit/process/process-identity.ts';
-import { labFolder, readRecord, type LabProgress, type LabRecord } from './lab-folder.ts';
-import type { LabShape, SupervisorOptions } from './lab-shape.ts';
-import { DEFAULT_SIZE, type SampleSize } from './sample/sample-shape.ts';
-import { PATIENCE_MS } from './servers/until.ts';
+import { labFolder, readLabRecord, type LabProgress, type LabRecord } from './lab-folder.ts';
+import type { LabTopology, SupervisorOptions } from './lab-shape.ts';
+import { DEFAULT_SAMPLE_DATA_SIZE, type SampleDataSize } from './sample/sample-shape.ts';
+import { LAB_CONVERGE_TIMEOUT_MS } from './servers/until.ts';
 import {
   connectToSupervisor,
-  endSupervisor,
+  stopSupervisor,
   ensureSupervisor,
   supervisorFailure,
-  supervisorGone,
+  waitForSupervisorExit,
   type SupervisorConnection,
 } from './supervisor/connection.ts';
 import { readSupervisorRecord } from './supervisor/record.ts';
@@ -43,9 +43,9 @@ export interface StartLabOptions {
   /** Other free ports are taken, and reported, when one of these is not free. An empty list: a lab without that part. */
   readonly redisPorts?: readonly number[];
   readonly mongoPorts?: readonly number[];
-  readonly size?: Partial<SampleSize>;
+  readonly size?: Partial<SampleDataSize>;
   /** Another shape than the demo's, on free ports. */
-  readonly shape?: LabShape;
+  readonly shape?: LabTopology;
   /**
    * Empty servers, to restore into: nothing expires in MongoDB, Redis evicts nothing and writes nothing to disk, and takes no more
    * memory than this.
@@ -92,7 +92,7 @@ export async function startLab(options: StartLabOptions): Promise<Lab> {
     }
     // A supervisor that is ending takes no more requests. The next turn starts a new one.
     const ending = await readSupervisorRecord(folder);
-    if (ending) await supervisorGone(ending.keeper);
+    if (ending) await waitForSupervisorExit(ending.keeper);
     if (tries === MAX_TRIES) throw await supervisorFailure(folder);
   }
 }
@@ -103,7 +103,7 @@ function serversOf(options: StartLabOptions): SupervisorOptions {
     // The well-known ports are the demo's: a lab of another shape leaves them to it.
     redisPorts: shape === null ? [...redisPorts] : [],
     mongoPorts: shape === null ? [...mongoPorts] : [],
-    size: { ...DEFAULT_SIZE, ...size },
+    size: { ...DEFAULT_SAMPLE_DATA_SIZE, ...size },
     shape,
     scratch,
   };
@@ -156,7 +156,7 @@ export function startLabSentinel(paths: LabPaths): Promise<void> {
 }
 
 /** Adds servers that ask for a login and speak TLS only to the running lab. The same. */
-export function startLabLogin(paths: LabPaths): Promise<void> {
+export function addSecureLabServers(paths: LabPaths): Promise<void> {
   return askOnce(labFolder(paths), 'startSecure');
 }
 
@@ -170,13 +170,13 @@ export function restartLabServer(paths: LabPaths, port: number): Promise<void> {
  * left. Resolves with false when there was nothing to stop.
  */
 export function stopLab(paths: LabPaths): Promise<boolean> {
-  return stopLabIn(labFolder(paths));
+  return stopLabInFolder(labFolder(paths));
 }
 
 /** The same for a lab in a folder of its own. */
-export async function stopLabIn(folder: string): Promise<boolean> {
+export async function stopLabInFolder(folder: string): Promise<boolean> {
   const wasThere = (await readSupervisorRecord(folder)) !== undefined;
-  await endSupervisor(folder);
+  await stopSupervisor(folder);
   return wasThere;
 }
 
@@ -207,11 +207,11 @@ async function whenReady(
   signal?: AbortSignal,
 ): Promise<Lab> {
   async function leave(): Promise<void> {
-    const isLast = await connection.ask('lab', 'leave', [], PATIENCE_MS).catch(() => false); // it has ended already
+    const isLast = await connection.ask('lab', 'leave', [], LAB_CONVERGE_TIMEOUT_MS).catch(() => false); // it has ended already
     connection.close();
-    if (isLast) await supervisorGone(connection.supervisor);
+    if (isLast) await waitForSupervisorExit(connection.supervisor);
   }
-  const stop = async (): Promise<void> => void (await stopLabIn(folder));
+  const stop = async (): Promise<void> => void (await stopLabInFolder(folder));
 
   const cancelled = Promise.withResolvers<void>();
   const cancel = (): void => cancelled.resolve();
@@ -231,6 +231,6 @@ async function whenReady(
 }
 
 async function readLiveRecord(folder: string): Promise<LabRecord | undefined> {
-  const record = await readRecord(folder);
+  const record = await readLabRecord(folder);
   return record && isProcessAlive(record.keeper) ? record : undefined;
 }

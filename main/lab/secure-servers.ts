@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Profile, Secrets } from '../../shared/model/profile.ts';
 import { seedMongo } from './sample/seed-mongo.ts';
 import { labWords } from './lab-words.ts';
-import { orReport, type StartContext } from './lab-servers.ts';
+import { tryLabStartupPhase, type LabStartContext } from './lab-servers.ts';
 import { makeCertificates } from './servers/certificates.ts';
 import { startMongoSet } from './servers/mongo-set.ts';
 import { startRedisNode } from './servers/redis-node.ts';
@@ -23,11 +23,11 @@ const DOCUMENTS = 2_000;
 /** A lab that is kept may run for a while. */
 const VALID_DAYS = 365;
 
-export function startLabSecure(context: Omit<StartContext, 'nowMs'>): Promise<SecureLab | null> {
-  return orReport('secure', context.report, () => startSecure(context));
+export function startSecureLab(context: Omit<LabStartContext, 'nowMs'>): Promise<SecureLab | null> {
+  return tryLabStartupPhase('secure', context.report, () => startSecure(context));
 }
 
-async function startSecure({ folder, report, onSpawn }: Omit<StartContext, 'nowMs'>): Promise<SecureLab> {
+async function startSecure({ folder, report, onSpawn }: Omit<LabStartContext, 'nowMs'>): Promise<SecureLab> {
   report('secure', 'start', labWords('startingSecure'));
   const place = join(folder, 'secure');
   const tls = await makeCertificates(join(place, 'certificates'), VALID_DAYS);

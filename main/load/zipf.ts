@@ -1,6 +1,6 @@
 // Popularity as shops have it: the item of rank n is asked for 1 ÷ n^skew as often as the first. The same seed draws the same items.
 
-import { random } from '../lab/sample/random.ts';
+import { createSeededRandom } from '../lab/sample/random.ts';
 
 export interface Popularity {
   readonly count: number;
@@ -14,7 +14,7 @@ export function zipf({ count, skew, seed }: Popularity): () => number {
   const sums = new Float64Array(count);
   let sum = 0;
   for (let rank = 0; rank < count; rank += 1) sums[rank] = sum += (rank + 1) ** -skew;
-  const { next } = random(seed);
+  const { next } = createSeededRandom(seed);
   return () => {
     const drawn = next() * sum;
     let [low, high] = [0, count - 1];

@@ -6,8 +6,8 @@ import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { isOlderVersion } from '../backup/mongo/collections/needed-version.ts';
 import { appError } from '../kit/app-error.ts';
-import { onPath } from '../lab/programs/on-path.ts';
-import { programsFolder, settingOf } from '../lab/programs/programs.ts';
+import { findProgramsOnPath } from '../lab/programs/on-path.ts';
+import { programsFolder, programEnvVariable } from '../lab/programs/programs.ts';
 import { fetchCondaPackage, findCondaClient } from '../lab/programs/conda-forge.ts';
 
 export interface RedisRelease {
@@ -62,9 +62,9 @@ export function canReplay({ server, version }: RedisRelease, wanted: RedisReleas
 }
 
 async function installedFor(wanted: RedisRelease): Promise<RedisProgram> {
-  const setting = settingOf('redis-server');
+  const setting = programEnvVariable('redis-server');
   const named = process.env[setting];
-  const paths = [...(named ? [named] : []), ...(await onPath(NAMES)), ...(await cachedPaths())];
+  const paths = [...(named ? [named] : []), ...(await findProgramsOnPath(NAMES)), ...(await cachedPaths())];
   const found = (await Promise.all(paths.map((path) => describe(path, path === named)))).flat();
   const series = seriesOf(wanted.version);
   const [best] = found

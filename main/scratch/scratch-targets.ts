@@ -8,7 +8,7 @@ import lockfile from 'proper-lockfile';
 import type { Clock } from '../../shared/clock.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { removePath } from '../kit/platform/files.ts';
-import { readRecord, removeLab } from '../lab/lab-folder.ts';
+import { readLabRecord, removeLab } from '../lab/lab-folder.ts';
 import type { Lab } from '../lab/lab.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
@@ -112,7 +112,8 @@ export function createScratchTargets({
       ...(onFolder && { onFolder }),
       signal,
     });
-    if (onWanted) for (const { pid } of (await readRecord(lab.folder))?.servers ?? []) await lowerProcessPriority(pid);
+    if (onWanted)
+      for (const { pid } of (await readLabRecord(lab.folder))?.servers ?? []) await lowerProcessPriority(pid);
     return connect(lab, clock);
   }
 
@@ -232,9 +233,9 @@ async function takeTurn(folder: string): Promise<(() => Promise<void>) | undefin
 
 /** Call it only with the turn held: then nothing there is in use. */
 async function removeLeftovers(folder: string): Promise<void> {
-  const { stopLabIn } = await loadLab();
+  const { stopLabInFolder } = await loadLab();
   for (const left of await foldersIn(folder))
-    if (!(await stopLabIn(left))) await removeLab(left, await readRecord(left));
+    if (!(await stopLabInFolder(left))) await removeLab(left, await readLabRecord(left));
 }
 
 async function foldersIn(folder: string): Promise<readonly string[]> {

@@ -8,7 +8,7 @@ import type { ServerHandle } from '../../main/lab/servers/server-process.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import type { BackupsState } from '../../shared/model/backup.ts';
 import type { RunState } from '../../shared/model/run.ts';
-import { onPath } from '../../main/lab/programs/on-path.ts';
+import { findProgramsOnPath } from '../../main/lab/programs/on-path.ts';
 import { quantile } from '../bench/bench.ts';
 import { openConsolePage, type ConsolePage } from '../fixtures/page/console-page.ts';
 import { runRunbook, startConsole, type TestConsole } from '../fixtures/console.ts';
@@ -190,7 +190,7 @@ async function recover({ servers }: World, fault: Fault): Promise<void> {
 }
 
 async function canCut(): Promise<boolean> {
-  return process.getuid?.() === 0 && (await onPath(['ss'])).length > 0;
+  return process.getuid?.() === 0 && (await findProgramsOnPath(['ss'])).length > 0;
 }
 
 /** By the kernel, on both sides, as a firewall that forgets: Linux and root only. Elsewhere the servers are just silent. */

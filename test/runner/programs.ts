@@ -1,9 +1,9 @@
 // Brings the programs that a suite runs on, so that no test waits for a download. One that cannot be had is said here once, and each test
 // that needs it is then skipped by name. Only without the servers themselves there is no run.
 
-import type { ProgramName } from '../../main/lab/programs/program-sources.ts';
+import type { LabProgramName } from '../../main/lab/programs/program-sources.ts';
 import { findProgram } from '../../main/lab/programs/programs.ts';
-import { findMonitoring } from '../../main/lab/servers/monitoring.ts';
+import { findPrometheusPrograms } from '../../main/lab/servers/monitoring.ts';
 import { findNssWrapper, findOpenSsh } from '../fixtures/network/ssh-host.ts';
 import { electronRuntime } from '../fixtures/page/electron-runtime.ts';
 import { findCompose, findLogrotate, findSystemd } from '../fixtures/ready/kit.ts';
@@ -18,7 +18,7 @@ import type { Suite } from './suites.ts';
 
 type Finders = Readonly<Record<string, () => Promise<unknown>>>;
 
-const ofLab = (...names: ProgramName[]): Finders =>
+const ofLab = (...names: LabProgramName[]): Finders =>
   Object.fromEntries(
     names.map((name) => [name, () => findProgram(name, { onProgress: (line) => console.log(`      ${line.en}`) })]),
   );
@@ -41,7 +41,7 @@ const FULL: readonly Finders[] = [
   {
     ...QUICK[0],
     redisearch: findRedisModule,
-    'prometheus and alertmanager': findMonitoring,
+    'prometheus and alertmanager': findPrometheusPrograms,
     logrotate: findLogrotate,
     'systemd-analyze': findSystemd,
   },

@@ -34,7 +34,7 @@ export function registerLab(program: Command): void {
         const { startLabWithProgress } = await import('../start-lab.ts');
         await startLabWithProgress(session, { keep: true, small: options.small === true });
         if (options.sentinel) await lab.startLabSentinel(session.host.paths);
-        if (options.login) await lab.startLabLogin(session.host.paths);
+        if (options.login) await lab.addSecureLabServers(session.host.paths);
       }),
     );
   command('status', t('help.lab.status')).action((options: CommonOptions) => thenStatus(options, async () => {}));
@@ -52,11 +52,11 @@ export function registerLab(program: Command): void {
   command('accident', t('help.lab.accident')).action((options: CommonOptions) =>
     runSession(options, async ({ host, printer }) => {
       const {
-        causeAccident,
-        DROPPED_COLLECTION: dropped,
-        UPDATED_COLLECTION: updated,
+        causeLabDataLoss,
+        DEMO_DROPPED_COLLECTION: dropped,
+        DEMO_UPDATED_COLLECTION: updated,
       } = await import('../../lab/accident.ts');
-      await causeAccident(host.paths);
+      await causeLabDataLoss(host.paths);
       printer.result({ dropped, updated }, () => [t('labAccident', { dropped, updated })]);
     }),
   );

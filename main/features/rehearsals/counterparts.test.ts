@@ -10,7 +10,7 @@ import {
   redisReading,
   stateAfter,
 } from '../../../test/fixtures/fleet-rows.ts';
-import { shardsOfReplicas } from '../../lab/lab-shape.ts';
+import { replicaShardIndexes } from '../../lab/lab-shape.ts';
 import { comparePlans } from './compare-plans.ts';
 import { findLabCounterparts, labToTargetNameTranslator, translateParameterForLab } from './counterparts.ts';
 import { fitLabShapeToLimits, membersPrimaryFirst, MAX_REHEARSAL_REDIS_NODES, labShapeForFleet } from './shape.ts';
@@ -124,7 +124,7 @@ test('a target too large is refused with the largest lab there can be', () => {
 });
 
 test('replicas are laid out round by round', () => {
-  assert.deepEqual(shardsOfReplicas([1, 1, 1]), [0, 1, 2]);
-  assert.deepEqual(shardsOfReplicas([2, 0, 1]), [0, 2, 0]);
-  assert.deepEqual(shardsOfReplicas([0]), []);
+  assert.deepEqual(replicaShardIndexes([1, 1, 1]), [0, 1, 2]);
+  assert.deepEqual(replicaShardIndexes([2, 0, 1]), [0, 2, 0]);
+  assert.deepEqual(replicaShardIndexes([0]), []);
 });

@@ -8,7 +8,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Plan, RunState } from '../../../shared/model/run.ts';
 import { shippedIdOfRun } from '../../../shared/runbook-id.ts';
 import type { HostPaths } from '../../kit/host.ts';
-import { memberCount, redisNodeCount, type LabShape } from '../../lab/lab-shape.ts';
+import { memberCount, redisNodeCount, type LabTopology } from '../../lab/lab-shape.ts';
 import type { DisposableRpcClient } from '../feature.ts';
 import { waitForStreamState } from '../../kit/within-time.ts';
 
@@ -34,7 +34,7 @@ export async function openLabConsole(options: {
   readonly lab: Profile;
   readonly target: Profile;
   /** Null: its servers are empty, and there is no cluster or set to wait for. */
-  readonly shape: LabShape | null;
+  readonly shape: LabTopology | null;
   readonly open: ConsoleFactory;
   readonly signal: AbortSignal;
   /** Ends a server of the lab and starts it again. */
@@ -95,7 +95,7 @@ export async function openLabConsole(options: {
 }
 
 /** Every server answers, and there is a primary. */
-function isReady({ redisNodes, redis, mongoMembers, mongo }: FleetState, shape: LabShape): boolean {
+function isReady({ redisNodes, redis, mongoMembers, mongo }: FleetState, shape: LabTopology): boolean {
   const live = (rows: Readonly<Record<string, { readonly presence: string }>>): number =>
     Object.values(rows).filter(({ presence }) => presence === 'live').length;
   const redisReady =

@@ -6,7 +6,7 @@ import type { Plan } from '../../../shared/model/run.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { plainId } from '../../../shared/runbook-id.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
-import type { LabShape } from '../../lab/lab-shape.ts';
+import type { LabTopology } from '../../lab/lab-shape.ts';
 import type { Runbook } from '../../runbook/runbook.ts';
 import { labAddressCounterparts, type LabCounterpart } from './counterparts.ts';
 import type { LabConsole } from './lab-console.ts';
@@ -29,7 +29,7 @@ export interface LabSubstitutes {
 }
 
 /** These begin with nothing but empty servers. The lab is as small as one can be: it only keeps their folder. */
-const FOUNDING: Readonly<Record<string, LabShape>> = {
+const FOUNDING: Readonly<Record<string, LabTopology>> = {
   'redis.create-cluster': { redis: { mode: 'standalone' }, mongo: null },
   'mongo.initiate': { redis: null, mongo: { mode: 'standalone' } },
 };
@@ -42,7 +42,7 @@ export function canSubstituteLabServers({ id, namesNewServers, fields }: Runbook
 }
 
 export interface BootstrapRehearsal {
-  readonly shape: LabShape;
+  readonly shape: LabTopology;
   /** Of the target, in the order of its plan: so each gets the same role on the lab. */
   readonly servers: readonly string[];
   /** The target has so many. */

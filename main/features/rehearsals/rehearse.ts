@@ -12,7 +12,7 @@ import { startLab, type Lab } from '../../lab/lab.ts';
 import { startMongod } from '../../lab/servers/mongod.ts';
 import { startRedisNode } from '../../lab/servers/redis-node.ts';
 import type { ServerHandle } from '../../lab/servers/server-process.ts';
-import type { LabShape } from '../../lab/lab-shape.ts';
+import type { LabTopology } from '../../lab/lab-shape.ts';
 import type { Runbook } from '../../runbook/runbook.ts';
 import { comparePlans } from './compare-plans.ts';
 import { findLabCounterparts, labToTargetNameTranslator } from './counterparts.ts';
@@ -30,7 +30,7 @@ export interface RehearsalContext {
   readonly target: Profile;
   readonly targetPlan: Plan;
   readonly fleet: FleetState;
-  readonly shape: LabShape;
+  readonly shape: LabTopology;
   readonly founding: BootstrapRehearsal | null;
   /** Of the lab, which is removed with everything in it. */
   readonly folder: string;

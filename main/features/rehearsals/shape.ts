@@ -7,7 +7,13 @@ import { isElectable, type MongoMember } from '../../../shared/model/mongo.ts';
 import { shardsOf } from '../../../shared/model/redis.ts';
 import type { RunbookArea } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
-import { memberCount, redisNodeCount, type LabShape, type MemberShape, type RedisShape } from '../../lab/lab-shape.ts';
+import {
+  memberCount,
+  redisNodeCount,
+  type LabTopology,
+  type LabMemberConfig,
+  type LabRedisTopology,
+} from '../../lab/lab-shape.ts';
 import { countOf } from '../../../shared/text.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -17,7 +23,7 @@ export const MAX_REHEARSAL_MONGO_MEMBERS = 7;
 const MAX_REPLICAS = 3;
 
 /** What runbooks of an area need: those about backups and the whole fleet need both kinds. */
-export function labShapeForFleet(fleet: FleetState, area: RunbookArea): LabShape {
+export function labShapeForFleet(fleet: FleetState, area: RunbookArea): LabTopology {
   return {
     redis: area === 'mongo' || fleet.redis === null ? null : redisShape(fleet),
     mongo: area === 'redis' || fleet.mongo === null ? null : mongoShape(fleet),
@@ -30,7 +36,7 @@ export function membersPrimaryFirst({ mongo, mongoMembers }: FleetState): MongoM
   return presentIn(mongoMembers).toSorted((a, b) => rank(a) - rank(b) || a.memberId - b.memberId);
 }
 
-function redisShape(fleet: FleetState): RedisShape {
+function redisShape(fleet: FleetState): LabRedisTopology {
   const sentinel = fleet.redis?.sentinel;
   const replicas = presentIn(fleet.redisNodes).length - 1;
   if (sentinel !== undefined && replicas > 0)
@@ -41,20 +47,20 @@ function redisShape(fleet: FleetState): RedisShape {
   return { mode: 'cluster', replicas: shards.map(({ replicas }) => replicas.filter(isPresent).length) };
 }
 
-function mongoShape(fleet: FleetState): LabShape['mongo'] {
+function mongoShape(fleet: FleetState): LabTopology['mongo'] {
   if (fleet.mongo?.mode === 'standalone') return { mode: 'standalone' };
   const members = membersPrimaryFirst(fleet);
   if (members.length === 0) throw appError('unreachable', 'rehearsals.shape-replica-set-cannot-read');
   return { mode: 'set', name: fleet.mongo?.name ?? 'rs', members: members.map(memberShape) };
 }
 
-function memberShape({ priority, votes, hidden, arbiter }: MongoMember): MemberShape {
+function memberShape({ priority, votes, hidden, arbiter }: MongoMember): LabMemberConfig {
   if (arbiter) return { arbiterOnly: true, ...(votes === 0 && { votes: 0 }) };
   return { priority: priority ?? 1, ...(hidden === true && { hidden }), ...(votes === 0 && { votes: 0 }) };
 }
 
 /** The shape itself where it fits; with `mayShrink` the largest that does. Throws `limited` with that one in words. */
-export function fitLabShapeToLimits(shape: LabShape, mayShrink: boolean): LabShape {
+export function fitLabShapeToLimits(shape: LabTopology, mayShrink: boolean): LabTopology {
   const largest = largestOf(shape);
   if (mayShrink || serverCount(largest) === serverCount(shape)) return largest;
   const words = describe(largest);
@@ -66,7 +72,7 @@ export function fitLabShapeToLimits(shape: LabShape, mayShrink: boolean): LabSha
   );
 }
 
-function largestOf({ redis, mongo }: LabShape): LabShape {
+function largestOf({ redis, mongo }: LabTopology): LabTopology {
   return {
     redis:
       redis?.mode === 'cluster'
@@ -90,11 +96,11 @@ function largestReplicas(replicas: readonly number[]): number[] {
   return one;
 }
 
-function serverCount({ redis, mongo }: LabShape): number {
+function serverCount({ redis, mongo }: LabTopology): number {
   return (redis === null ? 0 : redisNodeCount(redis)) + (mongo === null ? 0 : memberCount(mongo));
 }
 
-function describe({ redis, mongo }: LabShape): string {
+function describe({ redis, mongo }: LabTopology): string {
   return [
     ...(redis === null
       ? []
@@ -106,7 +112,7 @@ function describe({ redis, mongo }: LabShape): string {
 }
 
 /** The shape in words, and what it leaves out of the target. */
-export function describeLabShape(lab: LabShape, whole: LabShape, fleet: FleetState): Text[] {
+export function describeLabShape(lab: LabTopology, whole: LabTopology, fleet: FleetState): Text[] {
   const { redis, mongo } = lab;
   return [
     ...(redis === null ? [] : [redisNote(redis)]),
@@ -124,14 +130,14 @@ export function describeLabShape(lab: LabShape, whole: LabShape, fleet: FleetSta
   ];
 }
 
-function redisNote(shape: RedisShape): Text {
+function redisNote(shape: LabRedisTopology): Text {
   if (shape.mode === 'standalone') return sharedText('rehearsal.redis.standalone');
   if (shape.mode === 'sentinel')
     return sharedText('rehearsal.redis.sentinel', { nodes: redisNodeCount(shape), sentinels: shape.sentinels });
   return sharedText('rehearsal.redis.cluster', { shards: shape.replicas.length, nodes: redisNodeCount(shape) });
 }
 
-function mongoNote(shape: NonNullable<LabShape['mongo']>): Text {
+function mongoNote(shape: NonNullable<LabTopology['mongo']>): Text {
   if (shape.mode === 'standalone') return sharedText('rehearsal.mongo.standalone');
   const arbiters = shape.members.filter(({ arbiterOnly }) => arbiterOnly === true).length;
   const members = shape.members.length;

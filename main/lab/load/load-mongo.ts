@@ -2,21 +2,21 @@
 
 import { Decimal128, Int32, type Db, type Document } from 'mongodb';
 import {
-  customerId,
-  NOTIFICATION_TYPES,
-  ORDER_STATUSES,
-  orderId,
-  productId,
-  storeId,
-  STORE_COUNT,
-  walletId,
+  sampleCustomerId,
+  SAMPLE_NOTIFICATION_TYPES,
+  SAMPLE_ORDER_STATUSES,
+  sampleOrderId,
+  sampleProductId,
+  sampleShopStoreId,
+  SAMPLE_SHOP_STORE_COUNT,
+  sampleWalletId,
 } from '../sample/sample-shape.ts';
-import { chosen, type LoadContext } from './load-redis.ts';
+import { pickByWeight, type LabLoadContext } from './load-redis.ts';
 
 /** Bounds every operation, so that a member that went away costs no more than this. */
 const BOUNDED = { maxTimeMS: 4000 } as const;
 
-type Operation = (database: Db, context: LoadContext) => Promise<unknown>;
+type Operation = (database: Db, context: LabLoadContext) => Promise<unknown>;
 
 /** Weight → operation; the weights add up to 100. */
 const OPERATIONS: readonly (readonly [weight: number, operation: Operation])[] = [
@@ -26,26 +26,26 @@ const OPERATIONS: readonly (readonly [weight: number, operation: Operation])[] =
   [
     10,
     (database, { random, users }) =>
-      newest(database, 'wallet_transactions', { walletId: walletId(random.skewed(users)) }),
+      newest(database, 'wallet_transactions', { walletId: sampleWalletId(random.skewed(users)) }),
   ],
   [8, placeOrder],
   [
     8,
     (database, { random, users }) =>
-      change(database, 'carts', { customerId: customerId(random.skewed(users / 4)) }, { isActive: true }),
+      change(database, 'carts', { customerId: sampleCustomerId(random.skewed(users / 4)) }, { isActive: true }),
   ],
   [
     6,
     (database, { random }) => {
-      const order = { orderNumber: orderId(random.integer(0, 20_000)) };
-      return change(database, 'orders', order, { orderStatus: random.pick(ORDER_STATUSES) });
+      const order = { orderNumber: sampleOrderId(random.integer(0, 20_000)) };
+      return change(database, 'orders', order, { orderStatus: random.pick(SAMPLE_ORDER_STATUSES) });
     },
   ],
   [
     6,
     (database, context) => {
       const words = { priority: 'normal', title: 'Notice', body: 'Your order moved on.', isRead: false };
-      const type = context.random.pick(NOTIFICATION_TYPES);
+      const type = context.random.pick(SAMPLE_NOTIFICATION_TYPES);
       return add(database, 'notifications', { recipientId: customer(context), type, ...words });
     },
   ],
@@ -58,18 +58,18 @@ const OPERATIONS: readonly (readonly [weight: number, operation: Operation])[] =
   ],
 ];
 
-export function mongoLoad(database: Db, context: LoadContext): Promise<unknown> {
-  return chosen(OPERATIONS, context.random)(database, context);
+export function runMongoLoadOperation(database: Db, context: LabLoadContext): Promise<unknown> {
+  return pickByWeight(OPERATIONS, context.random)(database, context);
 }
 
 /** What a cache miss reads. */
-export function productOf(database: Db, index: number): Promise<Document | null> {
+export function findSampleProduct(database: Db, index: number): Promise<Document | null> {
   const options = { ...BOUNDED, projection: { _id: 0 } };
-  return database.collection('products').findOne({ productId: productId(index) }, options);
+  return database.collection('products').findOne({ productId: sampleProductId(index) }, options);
 }
 
-function customer({ random, users }: LoadContext): string {
-  return customerId(random.skewed(users));
+function customer({ random, users }: LabLoadContext): string {
+  return sampleCustomerId(random.skewed(users));
 }
 
 /** The newest ten, as a screen shows them; those of each group together. */
@@ -86,21 +86,21 @@ function add(database: Db, collection: string, document: Document): Promise<unkn
   return database.collection(collection).insertOne({ ...document, createdAt: new Date() }, BOUNDED);
 }
 
-async function placeOrder(database: Db, context: LoadContext): Promise<void> {
+async function placeOrder(database: Db, context: LabLoadContext): Promise<void> {
   const { random, products } = context;
   const total = Decimal128.fromString(random.integer(10, 3000).toFixed(2));
   const buyer = random.skewed(context.users);
   const orderNumber = `order-live-${Date.now().toString(36)}-${random.hex(6)}`;
   await add(database, 'orders', {
     orderNumber,
-    customerId: customerId(buyer),
-    storeId: storeId(random.skewed(STORE_COUNT)),
+    customerId: sampleCustomerId(buyer),
+    storeId: sampleShopStoreId(random.skewed(SAMPLE_SHOP_STORE_COUNT)),
     orderStatus: 'pending',
-    items: [{ productId: productId(random.skewed(products)), quantity: new Int32(1), price: total }],
+    items: [{ productId: sampleProductId(random.skewed(products)), quantity: new Int32(1), price: total }],
     total,
     payment: { method: 'wallet', status: 'pending' },
     updatedAt: new Date(),
   });
   const payment = { type: 'payment', status: 'completed', amount: total, orderId: orderNumber };
-  await add(database, 'wallet_transactions', { walletId: walletId(buyer), ...payment });
+  await add(database, 'wallet_transactions', { walletId: sampleWalletId(buyer), ...payment });
 }

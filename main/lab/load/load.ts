@@ -5,20 +5,20 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { Cluster } from 'ioredis';
 import { MongoClient, type Db } from 'mongodb';
 import type { LabServers } from '../lab-servers.ts';
-import { random } from '../sample/random.ts';
-import { FAMILY_TTL_SECONDS } from '../sample/sample-keys.ts';
+import { createSeededRandom } from '../sample/random.ts';
+import { SAMPLE_KEY_TTL_SECONDS } from '../sample/sample-keys.ts';
 import {
-  documentCounts,
-  productId,
+  sampleDocumentCounts,
+  sampleProductId,
   SAMPLE_DATABASE,
   SAMPLE_SEED,
-  warmProducts,
-  type SampleSize,
+  precachedProductCount,
+  type SampleDataSize,
 } from '../sample/sample-shape.ts';
-import { mongoLoad, productOf } from './load-mongo.ts';
-import { redisLoad, type LoadContext } from './load-redis.ts';
+import { runMongoLoadOperation, findSampleProduct } from './load-mongo.ts';
+import { runRedisLoadOperation, type LabLoadContext } from './load-redis.ts';
 
-export interface LoadSwitch {
+export interface LabLoadSwitch {
   /** Resolves when it is so. */
   set(wanted: 'on' | 'off'): Promise<void>;
 }
@@ -34,7 +34,7 @@ const MAX_WAITING = 200;
 const HIT_WAVE_MS = 90_000;
 const PACE_WAVE_MS = 45_000;
 
-export function loadSwitch({ redis, mongo }: LabServers, size: SampleSize): LoadSwitch {
+export function createLabLoadSwitch({ redis, mongo }: LabServers, size: SampleDataSize): LabLoadSwitch {
   const cluster = redis?.mode === 'cluster' ? connectCluster(redis.seeds) : null;
   const options = { serverSelectionTimeoutMS: 4000, maxPoolSize: 8, appName: 'marsad-lab-load' };
   const database = mongo && new MongoClient(mongo.uri, options).db(SAMPLE_DATABASE);
@@ -61,10 +61,10 @@ function connectCluster(seeds: readonly string[]): Cluster {
 }
 
 /** Returns what stops it, and resolves when nothing is under way any more. */
-function startLoad(redis: Cluster | null, mongo: Db | null, size: SampleSize): () => Promise<void> {
-  const generator = random(SAMPLE_SEED);
-  const { products, users } = documentCounts(size.documents);
-  const context: LoadContext = { random: generator, users, products, codes: [] };
+function startLoad(redis: Cluster | null, mongo: Db | null, size: SampleDataSize): () => Promise<void> {
+  const generator = createSeededRandom(SAMPLE_SEED);
+  const { products, users } = sampleDocumentCounts(size.documents);
+  const context: LabLoadContext = { random: generator, users, products, codes: [] };
   const stopping = new AbortController();
   const waiting = new Set<Promise<unknown>>();
 
@@ -75,13 +75,13 @@ function startLoad(redis: Cluster | null, mongo: Db | null, size: SampleSize): (
 
   /** Cache-aside, as the platform reads: the cache first, then the database, whose answer is kept for a while. */
   const browse = async (cache: Cluster, hitShare: number): Promise<void> => {
-    const warm = warmProducts(products);
+    const warm = precachedProductCount(products);
     const isHit = generator.next() < hitShare;
     const index = isHit ? generator.skewed(warm) : warm + generator.integer(0, products - warm - 1);
-    const key = `product:${productId(index)}`;
+    const key = `product:${sampleProductId(index)}`;
     if ((await cache.get(key)) !== null || !mongo) return;
-    const found = await productOf(mongo, index);
-    const seconds = isHit ? FAMILY_TTL_SECONDS.product : generator.integer(5, 40);
+    const found = await findSampleProduct(mongo, index);
+    const seconds = isHit ? SAMPLE_KEY_TTL_SECONDS.product : generator.integer(5, 40);
     if (found !== null) await cache.set(key, JSON.stringify(found), 'EX', seconds);
   };
 
@@ -92,9 +92,9 @@ function startLoad(redis: Cluster | null, mongo: Db | null, size: SampleSize): (
       const pace = 1 + 0.35 * Math.sin((now / PACE_WAVE_MS) * 2 * Math.PI) + 0.1 * generator.next();
       const isTroubled = waiting.size >= MAX_WAITING;
       for (let count = Math.round(REDIS_PER_TICK * pace); redis && !isTroubled && count > 0; count--)
-        launch(generator.next() < BROWSING ? browse(redis, hitShare) : redisLoad(redis, context));
+        launch(generator.next() < BROWSING ? browse(redis, hitShare) : runRedisLoadOperation(redis, context));
       for (let count = Math.round(MONGO_PER_TICK * pace); mongo && !isTroubled && count > 0; count--)
-        launch(mongoLoad(mongo, context));
+        launch(runMongoLoadOperation(mongo, context));
       await delay(TICK_MS, undefined, { signal: stopping.signal }).catch(() => undefined);
     }
   };

@@ -7,7 +7,7 @@ import { mkdir, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import { withFileLock } from '../../kit/files/file-lock.ts';
-import { onPath } from './on-path.ts';
+import { findProgramsOnPath } from './on-path.ts';
 
 const run = promisify(execFile);
 const LONG_MS = 10 * 60_000;
@@ -25,7 +25,7 @@ export interface CondaPackage {
 
 /** Null where there is none. */
 export async function findCondaClient(): Promise<string | null> {
-  const found = await Promise.all(CLIENTS.map((name) => onPath([name])));
+  const found = await Promise.all(CLIENTS.map((name) => findProgramsOnPath([name])));
   return found.flat()[0] ?? null;
 }
 

@@ -3,7 +3,7 @@
 import { access, constants } from 'node:fs/promises';
 import { delimiter, isAbsolute, join } from 'node:path';
 
-export async function onPath(names: readonly string[]): Promise<string[]> {
+export async function findProgramsOnPath(names: readonly string[]): Promise<string[]> {
   const found: string[] = [];
   for (const folder of (process.env['PATH'] ?? '').split(delimiter).filter(isAbsolute)) {
     for (const name of names) {

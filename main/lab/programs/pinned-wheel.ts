@@ -9,7 +9,7 @@ import { appError } from '../../kit/app-error.ts';
 const run = promisify(execFile);
 const LONG_MS = 10 * 60_000;
 
-export interface PinnedWheel {
+export interface PinnedPythonWheel {
   /** `name==version` */
   readonly requirement: string;
   readonly sha256: string;
@@ -18,7 +18,10 @@ export interface PinnedWheel {
 }
 
 /** Downloads the wheel into `work` and unpacks it there; the answer is the folder of its content. */
-export async function unpackPinnedWheel({ requirement, sha256, builtFor }: PinnedWheel, work: string): Promise<string> {
+export async function unpackPinnedWheel(
+  { requirement, sha256, builtFor }: PinnedPythonWheel,
+  work: string,
+): Promise<string> {
   const wanted = join(work, 'wheels.txt');
   await writeFile(wanted, `${requirement} --hash=sha256:${sha256}\n`);
   const tags = builtFor

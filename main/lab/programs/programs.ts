@@ -11,15 +11,21 @@ import envPaths from 'env-paths';
 import { AppError } from '../../../shared/errors.ts';
 import { withFileLock } from '../../kit/files/file-lock.ts';
 import { cachedCondaPackage } from './conda-forge.ts';
-import { onPath } from './on-path.ts';
-import { condaPackagesOf, fetchProgram, isOfSeries, lastLine, type ProgramName } from './program-sources.ts';
+import { findProgramsOnPath } from './on-path.ts';
+import {
+  condaPackagesOf,
+  fetchProgram,
+  isInReleaseSeries,
+  lastErrorLine,
+  type LabProgramName,
+} from './program-sources.ts';
 import { errorPart, appError } from '../../kit/app-error.ts';
 import { currentOs, type OperatingSystemName } from '../../kit/platform/system.ts';
 
 const run = promisify(execFile);
 
-export interface Program {
-  readonly name: ProgramName;
+export interface InstalledProgram {
+  readonly name: LabProgramName;
   readonly path: string;
   readonly source: 'setting' | 'path' | 'cache' | 'fetched';
   /** `7.0.15` */
@@ -47,7 +53,7 @@ const MONGO_TOOL = {
   },
 };
 
-const PROGRAMS: Readonly<Record<ProgramName, ProgramFacts>> = {
+const PROGRAMS: Readonly<Record<LabProgramName, ProgramFacts>> = {
   'redis-server': { minimumMajor: 7, install: { linux: 'apt-get install redis-server', ...REDIS } },
   'redis-cli': REDIS_TOOL,
   'redis-check-rdb': REDIS_TOOL,
@@ -88,11 +94,11 @@ const PROGRAMS: Readonly<Record<ProgramName, ProgramFacts>> = {
 };
 
 /** The variable that names a program: `MARSAD_REDIS_SERVER`. */
-export function settingOf(name: ProgramName): string {
+export function programEnvVariable(name: LabProgramName): string {
   return `MARSAD_${name.toUpperCase().replaceAll('-', '_')}`;
 }
 
-export interface FindOptions {
+export interface FindProgramOptions {
   /** Default: the system's cache folder, `marsad/programs`. */
   readonly cacheFolder?: string;
   /** One line of text per thing worth telling. */
@@ -114,21 +120,26 @@ export function programsFolder(): string {
  * Throws `bad_request` when the explicit setting names something that does not run, and `not_found`, with the command
  * that would install it, when the program cannot be had.
  */
-export async function findProgram(name: ProgramName, options: FindOptions = {}): Promise<Program> {
+export async function findProgram(name: LabProgramName, options: FindProgramOptions = {}): Promise<InstalledProgram> {
   const { cacheFolder = programsFolder(), onProgress = () => undefined, mayFetch = true, series } = options;
   const facts = PROGRAMS[name];
-  const setting = options.path ?? process.env[settingOf(name)];
+  const setting = options.path ?? process.env[programEnvVariable(name)];
   if (setting) {
     const version = await versionOf(name, setting);
     if (version === undefined) {
-      throw appError('bad_request', 'lab.names-which-does-not-run', { settingOf: settingOf(name), setting, name });
+      throw appError('bad_request', 'lab.names-which-does-not-run', {
+        settingOf: programEnvVariable(name),
+        setting,
+        name,
+      });
     }
-    if (isOfSeries(version, series)) return { name, path: setting, source: 'setting', version };
+    if (isInReleaseSeries(version, series)) return { name, path: setting, source: 'setting', version };
   }
-  for (const path of await onPath([name, ...(facts.aliases ?? [])])) {
+  for (const path of await findProgramsOnPath([name, ...(facts.aliases ?? [])])) {
     const version = await versionOf(name, path);
-    if (version !== undefined && !isOfSeries(version, series)) continue;
-    if (version !== undefined && majorOf(version) >= facts.minimumMajor) return { name, path, source: 'path', version };
+    if (version !== undefined && !isInReleaseSeries(version, series)) continue;
+    if (version !== undefined && parseMajorVersion(version) >= facts.minimumMajor)
+      return { name, path, source: 'path', version };
     onProgress(
       labWords('otherVersion', {
         path,
@@ -144,12 +155,12 @@ export async function findProgram(name: ProgramName, options: FindOptions = {}):
 }
 
 async function fetchOnce(
-  name: ProgramName,
+  name: LabProgramName,
   facts: ProgramFacts,
-  options: Required<Omit<FindOptions, 'path'>>,
-): Promise<Program> {
+  options: Required<Omit<FindProgramOptions, 'path'>>,
+): Promise<InstalledProgram> {
   const { cacheFolder, onProgress, mayFetch, series } = options;
-  const advice = { installOn: facts.install[currentOs.name], settingOf: settingOf(name) };
+  const advice = { installOn: facts.install[currentOs.name], settingOf: programEnvVariable(name) };
   const missing = (reason: string | Wording): AppError =>
     appError('not_found', 'lab.not-machine-could-not-fetched', { name, reason, ...advice });
   if (!mayFetch) throw appError('not_found', 'lab.not-on-machine', { name, ...advice });
@@ -161,12 +172,12 @@ async function fetchOnce(
     try {
       await fetchProgram(name, cacheFolder, onProgress, series);
     } catch (error) {
-      throw missing(lastLine(error));
+      throw missing(lastErrorLine(error));
     }
     const fetched = await inCache(name, cacheFolder, series);
-    const [installed] = fetched ? [] : await onPath([name, ...(facts.aliases ?? [])]);
+    const [installed] = fetched ? [] : await findProgramsOnPath([name, ...(facts.aliases ?? [])]);
     const version = installed === undefined ? undefined : await versionOf(name, installed);
-    if (installed !== undefined && version !== undefined && isOfSeries(version, series))
+    if (installed !== undefined && version !== undefined && isInReleaseSeries(version, series))
       return { name, path: installed, source: 'fetched', version };
     if (!fetched) throw missing(errorPart('lab.fetched-does-not-run'));
     return { ...fetched, source: 'fetched' };
@@ -174,21 +185,21 @@ async function fetchOnce(
 }
 
 async function inCache(
-  name: ProgramName,
+  name: LabProgramName,
   cacheFolder: string,
   series: string | undefined,
-): Promise<Omit<Program, 'source'> | undefined> {
+): Promise<Omit<InstalledProgram, 'source'> | undefined> {
   const environments = condaPackagesOf(name, series).flatMap((wanted) => cachedCondaPackage(wanted, cacheFolder) ?? []);
   for (const folder of [...environments, join(cacheFolder, 'bin')]) {
     const path = resolve(folder, name);
     const version = await versionOf(name, path);
-    if (version !== undefined && isOfSeries(version, series)) return { name, path, version };
+    if (version !== undefined && isInReleaseSeries(version, series)) return { name, path, version };
   }
   return undefined;
 }
 
 /** What `--version` says, or undefined when the file does not run. */
-async function versionOf(name: ProgramName, path: string): Promise<string | undefined> {
+async function versionOf(name: LabProgramName, path: string): Promise<string | undefined> {
   try {
     // nginx knows only the short option, and answers it on stderr.
     const { stdout, stderr } = await run(path, [name === 'nginx' ? '-v' : '--version'], { timeout: 20_000 });
@@ -198,6 +209,6 @@ async function versionOf(name: ProgramName, path: string): Promise<string | unde
   }
 }
 
-export function majorOf(version: string): number {
+export function parseMajorVersion(version: string): number {
   return Number.parseInt(version, 10) || 0;
 }

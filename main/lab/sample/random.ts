@@ -1,6 +1,6 @@
 // A small deterministic generator, so that the same seed number always makes the same sample data.
 
-export interface Random {
+export interface SeededRandom {
   /** 0 ≤ n < 1 */
   next(): number;
   /** from ≤ n ≤ to */
@@ -12,7 +12,7 @@ export interface Random {
 }
 
 /** mulberry32 */
-export function random(seed: number): Random {
+export function createSeededRandom(seed: number): SeededRandom {
   let state = seed >>> 0;
   const next = (): number => {
     state = (state + 0x6d2b79f5) >>> 0;

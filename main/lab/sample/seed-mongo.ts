@@ -1,9 +1,9 @@
 // Fills the lab's database with sample documents and builds their indexes. Only for servers the lab started.
 
 import type { Db, Document, IndexDescription, MongoClient } from 'mongodb';
-import { random } from './random.ts';
-import { SAMPLE_DOCUMENTS, type SampleContext } from './sample-documents.ts';
-import { SAMPLE_DATABASE, SAMPLE_SEED, documentCounts, type SampleCollection } from './sample-shape.ts';
+import { createSeededRandom } from './random.ts';
+import { SAMPLE_DOCUMENT_FACTORIES, type SampleDocumentContext } from './sample-documents.ts';
+import { SAMPLE_DATABASE, SAMPLE_SEED, sampleDocumentCounts, type SampleCollection } from './sample-shape.ts';
 
 const BATCH = 2000;
 
@@ -19,16 +19,16 @@ export async function seedMongo(
   { documents, nowMs, onProgress }: SeedMongoOptions,
 ): Promise<number> {
   const database = client.db(SAMPLE_DATABASE);
-  const counts = documentCounts(documents);
+  const counts = sampleDocumentCounts(documents);
   const total = Object.values(counts).reduce((sum, count) => sum + count, 0);
-  const context: SampleContext = { random: random(SAMPLE_SEED), nowMs, counts };
+  const context: SampleDocumentContext = { random: createSeededRandom(SAMPLE_SEED), nowMs, counts };
   const isSet = (await database.command({ hello: 1 }))['setName'] !== undefined;
   let done = 0;
   for (const [name, count] of Object.entries(counts) as [SampleCollection, number][]) {
     for (let first = 0; first < count; first += BATCH) {
       const batch: Document[] = [];
       for (let index = first; index < Math.min(count, first + BATCH); index++)
-        batch.push(SAMPLE_DOCUMENTS[name](index, context));
+        batch.push(SAMPLE_DOCUMENT_FACTORIES[name](index, context));
       await database.collection(name).insertMany(batch, { ordered: false, writeConcern: { w: 1 } });
       done += batch.length;
       onProgress?.(done, total);

@@ -3,10 +3,10 @@
 
 import { Redis } from 'ioredis';
 import { SLOT_COUNT, slotOfKey } from '../../../shared/slots.ts';
-import type { RedisConnection } from '../servers/redis-process.ts';
-import { random } from './random.ts';
-import { SAMPLE_SEED, type SampleSize } from './sample-shape.ts';
-import { sampleKeys } from './sample-keys.ts';
+import type { RedisConnectionOptions } from '../servers/redis-process.ts';
+import { createSeededRandom } from './random.ts';
+import { SAMPLE_SEED, type SampleDataSize } from './sample-shape.ts';
+import { generateSampleKeys } from './sample-keys.ts';
 
 /** Commands per round trip and primary. */
 const BATCH = 2000;
@@ -14,12 +14,12 @@ const BATCH = 2000;
 const PROGRESS_STEP = 20_000;
 
 export interface SeedRedisOptions {
-  readonly size: SampleSize;
+  readonly size: SampleDataSize;
   readonly onProgress?: (keys: number) => void;
   /** A server that is no cluster owns every slot. */
   readonly standalone?: boolean;
   /** Password and TLS of that one server. */
-  readonly connection?: RedisConnection;
+  readonly connection?: RedisConnectionOptions;
 }
 
 interface Owner {
@@ -37,7 +37,7 @@ export async function seedRedis(
   const owners = standalone ? [soleOwner(port, connection)] : await ownersOf(port);
   try {
     let keys = 0;
-    for (const { key, commands } of sampleKeys(size, random(SAMPLE_SEED))) {
+    for (const { key, commands } of generateSampleKeys(size, createSeededRandom(SAMPLE_SEED))) {
       const slot = slotOfKey(key);
       const owner = owners.find(({ from, to }) => slot >= from && slot <= to)!;
       owner.pending.push(...commands);
@@ -59,7 +59,7 @@ async function flush(owner: Owner): Promise<void> {
   for (const [error] of replies ?? []) if (error) throw error;
 }
 
-function soleOwner(port: number, connection: RedisConnection | undefined): Owner {
+function soleOwner(port: number, connection: RedisConnectionOptions | undefined): Owner {
   return { from: 0, to: SLOT_COUNT - 1, client: new Redis({ ...connection, host: '127.0.0.1', port }), pending: [] };
 }
 

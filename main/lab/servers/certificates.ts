@@ -5,7 +5,7 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { appError } from '../../kit/app-error.ts';
-import type { ServerTls } from './redis-process.ts';
+import type { ServerTlsFiles } from './redis-process.ts';
 
 const run = promisify(execFile);
 
@@ -13,7 +13,7 @@ const run = promisify(execFile);
  * An authority of its own, and a certificate of it for `localhost` and 127.0.0.1. Throws `not_found` where this machine has no openssl: Node
  * makes keys, and no certificates. `env`: of openssl.
  */
-export async function makeCertificates(folder: string, days = 90, env = process.env): Promise<ServerTls> {
+export async function makeCertificates(folder: string, days = 90, env = process.env): Promise<ServerTlsFiles> {
   await mkdir(folder, { recursive: true });
   const path = (name: string): string => join(folder, name);
   const openssl = (...args: string[]): Promise<{ stdout: string }> =>
@@ -58,7 +58,7 @@ export async function makeCertificates(folder: string, days = 90, env = process.
 }
 
 /** Where {@link makeCertificates} has put them. */
-export function certificateFiles(folder: string): ServerTls {
+export function certificateFiles(folder: string): ServerTlsFiles {
   const path = (name: string): string => join(folder, name);
   return {
     caFile: path('ca.crt'),

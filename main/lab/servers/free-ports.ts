@@ -22,18 +22,18 @@ export async function freePorts(count: number): Promise<number[]> {
   while (ports.length < count) {
     const port = left.shift();
     if (port === undefined) left.push(...(await claimBlock()));
-    else if (await isFree(port)) ports.push(port);
+    else if (await isPortFree(port)) ports.push(port);
   }
   return ports;
 }
 
 /** The wanted ports when every one of them is free, else as many other free ones. */
-export async function portsOrFree(wanted: readonly number[]): Promise<number[]> {
-  const free = await Promise.all(wanted.map(isFree));
+export async function preferredOrFreePorts(wanted: readonly number[]): Promise<number[]> {
+  const free = await Promise.all(wanted.map(isPortFree));
   return free.every(Boolean) ? [...wanted] : freePorts(wanted.length);
 }
 
-export async function isFree(port: number): Promise<boolean> {
+export async function isPortFree(port: number): Promise<boolean> {
   const server = await listen(port);
   if (server === null) return false;
   await new Promise((resolve) => server.close(resolve));

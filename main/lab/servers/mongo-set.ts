@@ -7,7 +7,7 @@ import { freePorts } from './free-ports.ts';
 import { startMongod, type MongodHandle, type MongodOptions, type MongoLogin } from './mongod.ts';
 import { findProgram } from '../programs/programs.ts';
 import { labWords } from '../lab-words.ts';
-import { PATIENCE_MS, until } from './until.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from './until.ts';
 
 export interface MongoMemberOptions {
   /** Default 1; the first member is elected first whatever its priority, and keeps the office when no other is higher. */
@@ -78,8 +78,8 @@ export async function startMongoSet(options: MongoSetOptions): Promise<MongoSetH
   try {
     for (const start of starts) if (start.status === 'rejected') throw start.reason;
     onMembersUp?.();
-    await initiate(members, seeds, options, () => (login = admin));
-    await inStep(members[0]!, members.length);
+    await initiateReplicaSet(members, seeds, options, () => (login = admin));
+    await waitForHealthyMembers(members[0]!, members.length);
     return {
       name,
       members,
@@ -104,7 +104,7 @@ export async function startMongoSet(options: MongoSetOptions): Promise<MongoSetH
  * Initiates the set, creates its `admin`, and has the first member stand for election at once, instead of after the election timeout.
  * `signIn`: from now on, connections to the members need that login.
  */
-export async function initiate(
+export async function initiateReplicaSet(
   members: readonly MongodHandle[],
   seeds: readonly string[],
   options: Pick<MongoSetOptions, 'name' | 'members' | 'settings'> & { readonly admin?: MongoLogin | undefined },
@@ -116,16 +116,16 @@ export async function initiate(
   await ask(first, { replSetInitiate: { _id: name, members: configs, ...(settings && { settings }) } });
   if (admin) {
     // Without a login nobody may call an election, and on a busy machine another member wins it.
-    await createAdmin(await findPrimary(members), admin);
+    await createMongoAdminUser(await findPrimary(members), admin);
     signIn();
   }
-  await until(
+  await pollUntil(
     async () => {
       const hello = await ask(first, { hello: 1 });
       if (hello['secondary'] === true) await ask(first, { replSetStepUp: 1, skipDryRun: true });
       return hello['isWritablePrimary'] === true;
     },
-    { what: labWords('wait.elected', { name }), timeoutMs: PATIENCE_MS, intervalMs: 100 },
+    { what: labWords('wait.elected', { name }), timeoutMs: LAB_CONVERGE_TIMEOUT_MS, intervalMs: 100 },
   );
 }
 
@@ -153,21 +153,21 @@ function memberConfig(member: MongoMemberOptions, index: number, seed: string): 
 }
 
 /** Uses the localhost exception: the first user may be made without a login, from this machine. */
-export async function createAdmin(member: MongodHandle, { username, password }: MongoLogin): Promise<void> {
+export async function createMongoAdminUser(member: MongodHandle, { username, password }: MongoLogin): Promise<void> {
   await ask(member, { createUser: username, pwd: password, roles: ['root'] });
 }
 
 /** Every member is PRIMARY, SECONDARY or ARBITER. */
-export async function inStep(member: MongodHandle, count: number): Promise<void> {
+export async function waitForHealthyMembers(member: MongodHandle, count: number): Promise<void> {
   const client = await member.connect();
   try {
-    await until(
+    await pollUntil(
       async () => {
         const status = await client.db('admin').command({ replSetGetStatus: 1 });
         const states = (status['members'] as { stateStr: string }[]).map((row) => row.stateStr);
         return states.length === count && states.every((state) => ['PRIMARY', 'SECONDARY', 'ARBITER'].includes(state));
       },
-      { what: labWords('wait.inStep'), timeoutMs: PATIENCE_MS, intervalMs: 100 },
+      { what: labWords('wait.inStep'), timeoutMs: LAB_CONVERGE_TIMEOUT_MS, intervalMs: 100 },
     );
   } finally {
     await client.close();
@@ -175,7 +175,7 @@ export async function inStep(member: MongodHandle, count: number): Promise<void>
 }
 
 async function findPrimary(members: readonly MongodHandle[]): Promise<MongodHandle> {
-  return until(
+  return pollUntil(
     async () => {
       for (const member of members) {
         if (!member.running) continue;
@@ -190,6 +190,6 @@ async function findPrimary(members: readonly MongodHandle[]): Promise<MongodHand
       }
       return undefined;
     },
-    { what: labWords('wait.primary'), timeoutMs: PATIENCE_MS, intervalMs: 100 },
+    { what: labWords('wait.primary'), timeoutMs: LAB_CONVERGE_TIMEOUT_MS, intervalMs: 100 },
   );
 }

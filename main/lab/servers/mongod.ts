@@ -5,8 +5,8 @@ import { join } from 'node:path';
 import { MongoClient, type MongoClientOptions } from 'mongodb';
 import { freePorts } from './free-ports.ts';
 import { findProgram } from '../programs/programs.ts';
-import type { ServerTls } from './redis-process.ts';
-import { startServer, type ServerHandle } from './server-process.ts';
+import type { ServerTlsFiles } from './redis-process.ts';
+import { startServerProcess, type ServerHandle } from './server-process.ts';
 
 export interface MongodOptions {
   /** Created when missing; one server per folder. */
@@ -19,7 +19,7 @@ export interface MongodOptions {
   readonly replicaSet?: string;
   /** Members trust each other by it, and clients must log in. Mode 600, at least six base64 characters. */
   readonly keyFile?: string;
-  readonly tls?: ServerTls;
+  readonly tls?: ServerTlsFiles;
   /** Further arguments, for example `['--auth']`. */
   readonly args?: readonly string[];
   readonly onSpawn?: (server: ServerHandle) => void;
@@ -60,7 +60,7 @@ export async function startMongod(
     }).connect();
   };
   const logFile = join(options.folder, 'mongod.log');
-  const server = await startServer({
+  const server = await startServerProcess({
     kind: 'mongod',
     name: options.name ?? `mongod-${port}`,
     program,
@@ -71,7 +71,7 @@ export async function startMongod(
     ...(options.onSpawn && { onSpawn: options.onSpawn }),
     answers: async (pid) => {
       // The log first: it is asked fifty times a second, and a client costs much more.
-      if (!isListening(await readFile(logFile, 'utf8'), pid)) return false;
+      if (!isMongodListening(await readFile(logFile, 'utf8'), pid)) return false;
       const client = new MongoClient(`mongodb://${options.tls ? 'localhost' : '127.0.0.1'}:${port}/`, connection);
       try {
         await client.db('admin').command({ hello: 1 });
@@ -85,19 +85,26 @@ export async function startMongod(
 }
 
 /** True if this very process has logged that it waits for connections (a server with logins tells strangers no pid). */
-export function isListening(log: string, pid: number): boolean {
+export function isMongodListening(log: string, pid: number): boolean {
   const start = log.lastIndexOf(`"attr":{"pid":${pid},`);
   return start >= 0 && log.includes('"msg":"Waiting for connections"', start);
 }
 
 /** The journal is preallocated three files at a time; small ones spare some 300 MB of disk per member. */
-export const SMALL_JOURNAL = ['--wiredTigerEngineConfigString', 'log=(file_max=10MB)'];
+export const MONGOD_SMALL_JOURNAL_ARGS = ['--wiredTigerEngineConfigString', 'log=(file_max=10MB)'];
 
 function mongodArguments(options: MongodOptions, port: number, dataFolder: string): string[] {
   const { replicaSet, keyFile, tls, folder } = options;
   return [
     ...['--dbpath', dataFolder, '--port', String(port), '--bind_ip', '127.0.0.1', '--nounixsocket'],
-    ...['--logpath', join(folder, 'mongod.log'), '--logappend', '--wiredTigerCacheSizeGB', '0.25', ...SMALL_JOURNAL],
+    ...[
+      '--logpath',
+      join(folder, 'mongod.log'),
+      '--logappend',
+      '--wiredTigerCacheSizeGB',
+      '0.25',
+      ...MONGOD_SMALL_JOURNAL_ARGS,
+    ],
     ...(replicaSet === undefined ? [] : ['--replSet', replicaSet, '--oplogSize', '256']),
     ...(keyFile === undefined ? [] : ['--keyFile', keyFile]),
     ...(tls

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import type { Redis } from 'ioredis';
 import { SLOT_COUNT } from '../../../shared/slots.ts';
 import { freePorts } from './free-ports.ts';
-import { shardsOfReplicas } from '../lab-shape.ts';
+import { replicaShardIndexes } from '../lab-shape.ts';
 import { findProgram } from '../programs/programs.ts';
 import { startRedisNode, type RedisNodeHandle, type RedisNodeOptions } from './redis-node.ts';
 import { labWords } from '../lab-words.ts';
-import { PATIENCE_MS, until } from './until.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from './until.ts';
 
 const MEETING_NODE_TIMEOUT_MS = 1000;
 const MEET_AGAIN_MS = 3000;
@@ -48,7 +48,7 @@ export interface RedisClusterHandle {
 
 export async function startRedisCluster(options: RedisClusterOptions): Promise<RedisClusterHandle> {
   const { folder, primaries, replicasPerPrimary, programs, nodeTimeoutMs = 5000, onNodesUp, ...common } = options;
-  const owners = shardsOfReplicas(options.replicas ?? Array.from({ length: primaries }, () => replicasPerPrimary));
+  const owners = replicaShardIndexes(options.replicas ?? Array.from({ length: primaries }, () => replicasPerPrimary));
   const count = primaries + owners.length;
   const free = await freePorts(count * 2);
   const { ports = free.slice(0, count), busPorts = free.slice(count), ...shared } = common;
@@ -71,7 +71,7 @@ export async function startRedisCluster(options: RedisClusterOptions): Promise<R
   try {
     for (const start of starts) if (start.status === 'rejected') throw start.reason;
     onNodesUp?.();
-    const ids = await makeCluster(nodes, primaries, owners, nodeTimeoutMs);
+    const ids = await formRedisCluster(nodes, primaries, owners, nodeTimeoutMs);
     return {
       nodes,
       seeds: nodes.map((node) => `${node.host}:${node.port}`),
@@ -85,7 +85,7 @@ export async function startRedisCluster(options: RedisClusterOptions): Promise<R
 }
 
 /** Of empty nodes, which meet each other at `port` and `busPort`. Resolves with their ids. */
-export async function makeCluster(
+export async function formRedisCluster(
   nodes: readonly Pick<RedisNodeHandle, 'host' | 'port' | 'busPort' | 'connect'>[],
   primaries: number,
   /** The shard of each replica. */
@@ -118,7 +118,7 @@ export async function makeCluster(
         await clients[0]!.call('CLUSTER', 'MEET', host, String(port), String(busPort));
     };
     let metMs = -Infinity;
-    await until(
+    await pollUntil(
       async () => {
         if (performance.now() - metMs > MEET_AGAIN_MS) {
           await meetMissing();
@@ -130,14 +130,14 @@ export async function makeCluster(
       },
       {
         what: labWords('wait.nodesMeet'),
-        timeoutMs: PATIENCE_MS,
+        timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
       },
     );
     await Promise.all(
       clients.slice(primaries).map((client, index) => client.call('CLUSTER', 'REPLICATE', ids[owners[index]!]!)),
     );
     const hurryUntilMs = performance.now() + HURRY_MS;
-    await until(
+    await pollUntil(
       async () => {
         if (performance.now() > hurryUntilMs) await setNodeTimeout(clients, nodeTimeoutMs);
         return all(clients, async (client, index) => {
@@ -148,7 +148,7 @@ export async function makeCluster(
           return index < primaries || (await client.info('replication')).includes('master_link_status:up');
         });
       },
-      { what: labWords('wait.cluster'), timeoutMs: PATIENCE_MS },
+      { what: labWords('wait.cluster'), timeoutMs: LAB_CONVERGE_TIMEOUT_MS },
     );
     await setNodeTimeout(clients, nodeTimeoutMs);
     return ids;

@@ -3,7 +3,7 @@
 import { redisWord } from '../../../shared/writers/redis-conf.ts';
 import { findProgram } from '../programs/programs.ts';
 import { freePorts } from './free-ports.ts';
-import { startRedisProcess, type RedisProcess, type ServerTls } from './redis-process.ts';
+import { startRedisProcess, type RedisProcess, type ServerTlsFiles } from './redis-process.ts';
 import type { ServerHandle } from './server-process.ts';
 
 export interface RedisUser {
@@ -25,7 +25,7 @@ export interface RedisNodeOptions {
   /** Of the default user. */
   readonly password?: string;
   readonly users?: readonly RedisUser[];
-  readonly tls?: ServerTls;
+  readonly tls?: ServerTlsFiles;
   /** Further lines of redis.conf, `{ maxmemory: '64mb' }`. They win over the defaults here. */
   readonly settings?: Readonly<Record<string, string>>;
   readonly onSpawn?: (server: ServerHandle) => void;

@@ -6,13 +6,13 @@ import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis, type RedisOptions } from 'ioredis';
 import { redisWord } from '../../../shared/writers/redis-conf.ts';
-import { startServer, type ServerHandle } from './server-process.ts';
+import { startServerProcess, type ServerHandle } from './server-process.ts';
 
 /** Options of ioredis that every one of its constructors takes. */
-export type RedisConnection = Omit<RedisOptions, 'replyMapping'>;
+export type RedisConnectionOptions = Omit<RedisOptions, 'replyMapping'>;
 
 /** PEM files; the port then speaks TLS only. */
-export interface ServerTls {
+export interface ServerTlsFiles {
   readonly caFile: string;
   readonly certFile: string;
   readonly keyFile: string;
@@ -22,7 +22,7 @@ export interface ServerTls {
 
 export interface RedisProcess extends ServerHandle {
   /** How to connect to it with ioredis. */
-  readonly options: RedisConnection;
+  readonly options: RedisConnectionOptions;
   /** A connection that does not retry; the caller disconnects it. */
   connect(): Redis;
 }
@@ -37,7 +37,7 @@ interface RedisProcessOptions {
   readonly port: number;
   /** Clients sign in with it. */
   readonly password?: string | undefined;
-  readonly tls?: ServerTls | undefined;
+  readonly tls?: ServerTlsFiles | undefined;
   /** Lines of its file beside address and TLS. */
   readonly settings: Readonly<Record<string, string>>;
   readonly lines?: readonly string[];
@@ -52,7 +52,7 @@ export async function startRedisProcess(options: RedisProcessOptions): Promise<R
   const all = { ...addressSettings(port, tls), dir: redisWord(folder), ...settings };
   const written = Object.entries(all).map(([name, value]) => `${name} ${value}`);
   await writeFile(configFile, [...written, ...lines, ''].join('\n'), { mode: 0o600 });
-  const connection: RedisConnection = {
+  const connection: RedisConnectionOptions = {
     host: '127.0.0.1',
     port,
     ...(password !== undefined && { password }),
@@ -63,7 +63,7 @@ export async function startRedisProcess(options: RedisProcessOptions): Promise<R
     client.on('error', () => undefined); // the command that failed says it too
     return client;
   };
-  const server = await startServer({
+  const server = await startServerProcess({
     kind: 'redis',
     name: options.name ?? `${kind}-${port}`,
     program,
@@ -83,7 +83,7 @@ export async function startRedisProcess(options: RedisProcessOptions): Promise<R
   return Object.assign(server, { options: connection, connect });
 }
 
-function addressSettings(port: number, tls: ServerTls | undefined): Readonly<Record<string, string>> {
+function addressSettings(port: number, tls: ServerTlsFiles | undefined): Readonly<Record<string, string>> {
   return {
     bind: '127.0.0.1',
     port: String(tls ? 0 : port),

@@ -9,7 +9,7 @@ import { startRedisNode, type RedisNodeHandle, type RedisNodeOptions } from './r
 import { startRedisProcess, type RedisProcess } from './redis-process.ts';
 import type { ServerHandle } from './server-process.ts';
 import { labWords } from '../lab-words.ts';
-import { PATIENCE_MS, until } from './until.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from './until.ts';
 
 export interface SentinelSetupOptions extends Pick<
   RedisNodeOptions,
@@ -70,13 +70,16 @@ export async function startSentinelSetup(options: SentinelSetupOptions): Promise
         }),
       ),
     );
-    await until(() => areLinked(nodes), { what: labWords('wait.replicas'), timeoutMs: PATIENCE_MS });
+    await pollUntil(() => areReplicasOnline(nodes), {
+      what: labWords('wait.replicas'),
+      timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
+    });
     const sentinels = await each(
       sentinelPorts.map((port) => startSentinel({ ...options, program, name, port, primaryPort: ports[0]! })),
     );
-    await until(() => know(sentinels, name, replicas), {
+    await pollUntil(() => haveSentinelsDiscovered(sentinels, name, replicas), {
       what: labWords('wait.sentinels'),
-      timeoutMs: PATIENCE_MS,
+      timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
     });
     return { name, nodes, sentinels, seeds: sentinels.map(({ host, port }) => `${host}:${port}`), stop };
   } catch (error) {
@@ -117,7 +120,7 @@ function startSentinel(options: SentinelOptions): Promise<RedisProcess> {
   });
 }
 
-export async function areLinked([primary, ...replicas]: readonly RedisProcess[]): Promise<boolean> {
+export async function areReplicasOnline([primary, ...replicas]: readonly RedisProcess[]): Promise<boolean> {
   const client = primary!.connect();
   try {
     return (await client.info('replication')).split('state=online').length - 1 === replicas.length;
@@ -127,7 +130,11 @@ export async function areLinked([primary, ...replicas]: readonly RedisProcess[])
 }
 
 /** Every Sentinel knows the others, and so many replicas. */
-export async function know(sentinels: readonly RedisProcess[], name: string, replicas: number): Promise<boolean> {
+export async function haveSentinelsDiscovered(
+  sentinels: readonly RedisProcess[],
+  name: string,
+  replicas: number,
+): Promise<boolean> {
   const counts = await Promise.all(
     sentinels.map(async (sentinel) => {
       const client = sentinel.connect();

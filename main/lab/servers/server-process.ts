@@ -36,7 +36,7 @@ export interface ServerHandle<Kind extends string = ServerKind> {
   unref(): void;
 }
 
-export interface ServerCommand<Kind extends string = ServerKind> {
+export interface ServerLaunchOptions<Kind extends string = ServerKind> {
   readonly kind: Kind;
   readonly name: string;
   readonly program: string;
@@ -68,7 +68,9 @@ const LOG_TAIL_CHARACTERS = 600;
 const READY_TIMEOUT_MS = 120_000;
 
 /** Starts the server and resolves when it answers; rejects with the end of its log when it ends first. */
-export async function startServer<Kind extends string>(command: ServerCommand<Kind>): Promise<ServerHandle<Kind>> {
+export async function startServerProcess<Kind extends string>(
+  command: ServerLaunchOptions<Kind>,
+): Promise<ServerHandle<Kind>> {
   await mkdir(command.folder, { recursive: true });
   const server = new ServerProcess(command);
   await server.restart();
@@ -77,10 +79,10 @@ export async function startServer<Kind extends string>(command: ServerCommand<Ki
 
 class ServerProcess<Kind extends string> implements ServerHandle<Kind> {
   readonly host = '127.0.0.1';
-  readonly #command: ServerCommand<Kind>;
+  readonly #command: ServerLaunchOptions<Kind>;
   #child: ChildProcess | undefined;
 
-  constructor(command: ServerCommand<Kind>) {
+  constructor(command: ServerLaunchOptions<Kind>) {
     this.#command = command;
   }
 

@@ -7,9 +7,9 @@ import { inBoth, isolate, type Wording } from '../../../shared/text.ts';
 import { appError, localiseError } from '../../kit/app-error.ts';
 
 /** For servers that have to agree with each other. A machine that is busy with something else takes a minute for seconds of work. */
-export const PATIENCE_MS = 120_000;
+export const LAB_CONVERGE_TIMEOUT_MS = 120_000;
 
-export interface UntilOptions {
+export interface PollUntilOptions {
   /** Completes "…: not within 10 s": `the cluster agrees`. */
   readonly what: string | Wording;
   readonly timeoutMs: number;
@@ -21,9 +21,9 @@ export interface UntilOptions {
  * Resolves with the first value of `look` that is neither `undefined` nor `false`. An error of `look` counts as "not yet",
  * unless it is an AppError that is not retryable; the last one becomes the cause of the timeout.
  */
-export async function until<T>(
+export async function pollUntil<T>(
   look: () => T | Promise<T>,
-  options: UntilOptions,
+  options: PollUntilOptions,
 ): Promise<Exclude<T, undefined | false>> {
   const { what, timeoutMs, intervalMs = 25, signal } = options;
   const deadline = performance.now() + timeoutMs;

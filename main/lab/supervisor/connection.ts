@@ -15,8 +15,13 @@ import {
 } from '../../kit/process/process-identity.ts';
 import { createLabFolder, withLabLock } from '../lab-folder.ts';
 import { labWords } from '../lab-words.ts';
-import { PATIENCE_MS, until } from '../servers/until.ts';
-import { receive, send, type SupervisorMessage, type ReportedLabState } from './messages.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../servers/until.ts';
+import {
+  onSupervisorMessage,
+  sendSupervisorMessage,
+  type SupervisorMessage,
+  type ReportedLabState,
+} from './messages.ts';
 import { clearLab, readSupervisorRecord } from './record.ts';
 
 /** The first build may have to fetch the servers' programs. */
@@ -50,7 +55,7 @@ export async function connectToSupervisor<State extends ReportedLabState>(
     if (hasReported) tell(null);
     for (const { reject } of waiting.values()) reject(appError('unreachable', 'class-lab.ended'));
   });
-  receive<SupervisorMessage>(socket, (message) => {
+  onSupervisorMessage<SupervisorMessage>(socket, (message) => {
     if ('state' in message) {
       hasReported = true;
       tell(message as State);
@@ -74,7 +79,7 @@ export async function connectToSupervisor<State extends ReportedLabState>(
       const answer = Promise.withResolvers<unknown>();
       const timer = setTimeout(() => answer.reject(appError('timeout', 'kit.no-answer-time')), timeoutMs);
       waiting.set(id, answer);
-      send(socket, { id, part, method, input: input.map((value) => ({ value })) });
+      sendSupervisorMessage(socket, { id, part, method, input: input.map((value) => ({ value })) });
       try {
         return await answer.promise;
       } finally {
@@ -93,27 +98,27 @@ export function ensureSupervisor(folder: string, args: readonly string[]): Promi
     await clearLab(folder);
     await createLabFolder(folder);
     const supervisor = processIdentityOf(spawnSupervisor(folder, args));
-    await until(
+    await pollUntil(
       async () => {
         if (!supervisor || !isProcessAlive(supervisor)) throw await supervisorFailure(folder);
         return readSupervisorRecord(folder);
       },
-      { what: labWords('wait.firstRecord'), timeoutMs: PATIENCE_MS },
+      { what: labWords('wait.firstRecord'), timeoutMs: LAB_CONVERGE_TIMEOUT_MS },
     );
   });
 }
 
 /** Also clears away what a killed supervisor left. False: no supervisor ran. */
-export async function endSupervisor(folder: string): Promise<boolean> {
+export async function stopSupervisor(folder: string): Promise<boolean> {
   if (!(await readSupervisorRecord(folder))) return false;
   return withLabLock(folder, async () => {
     const supervisor = (await readSupervisorRecord(folder))?.keeper;
     const wasAlive = supervisor !== undefined && isProcessAlive(supervisor);
     if (wasAlive) {
       signalProcess(supervisor, 'SIGTERM');
-      await supervisorGone(supervisor).catch(() => {
+      await waitForSupervisorExit(supervisor).catch(() => {
         signalProcess(supervisor, 'SIGKILL');
-        return supervisorGone(supervisor);
+        return waitForSupervisorExit(supervisor);
       });
     }
     await clearLab(folder);
@@ -121,8 +126,8 @@ export async function endSupervisor(folder: string): Promise<boolean> {
   });
 }
 
-export async function supervisorGone(supervisor: ProcessIdentity): Promise<void> {
-  await until(() => !isProcessAlive(supervisor), { what: labWords('wait.labEnds'), timeoutMs: END_MS });
+export async function waitForSupervisorExit(supervisor: ProcessIdentity): Promise<void> {
+  await pollUntil(() => !isProcessAlive(supervisor), { what: labWords('wait.labEnds'), timeoutMs: END_MS });
 }
 
 /** The process outlives this one, and its log is in the folder. */

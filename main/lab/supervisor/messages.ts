@@ -22,12 +22,12 @@ export type SupervisorMessage =
   | ReportedLabState
   | { readonly id: number; readonly result?: unknown; readonly error?: ErrorData };
 
-export function send(socket: Socket, message: SupervisorRequest | SupervisorMessage): void {
+export function sendSupervisorMessage(socket: Socket, message: SupervisorRequest | SupervisorMessage): void {
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 
 /** A line that is no JSON object ends the connection. */
-export function receive<Message>(socket: Socket, onMessage: (message: Message) => void): void {
+export function onSupervisorMessage<Message>(socket: Socket, onMessage: (message: Message) => void): void {
   createInterface({ input: socket })
     .on('error', () => socket.destroy())
     .on('line', (line) => {

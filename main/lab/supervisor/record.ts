@@ -5,7 +5,7 @@ import { basename, dirname, join } from 'node:path';
 import { z } from 'zod';
 import { writeAtomically } from '../../kit/platform/files.ts';
 import { ProcessIdentity } from '../../kit/process/process-identity.ts';
-import { readJson, readRecord, removeLab } from '../lab-folder.ts';
+import { readJson, readLabRecord, removeLab } from '../lab-folder.ts';
 
 const RECORD = 'keeper.json';
 /** Of a folder that holds nothing but the socket, where the lab's own path is too long for one. */
@@ -20,7 +20,7 @@ const SupervisorRecord = z.object({
 export type SupervisorRecord = z.infer<typeof SupervisorRecord>;
 
 export async function readSupervisorRecord(folder: string): Promise<SupervisorRecord | undefined> {
-  return (await readJson(join(folder, RECORD), SupervisorRecord)) ?? readRecord(folder);
+  return (await readJson(join(folder, RECORD), SupervisorRecord)) ?? readLabRecord(folder);
 }
 
 export function writeSupervisorRecord(folder: string, record: SupervisorRecord): Promise<void> {

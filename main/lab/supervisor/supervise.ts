@@ -15,7 +15,12 @@ import {
   type ProcessIdentity,
 } from '../../kit/process/process-identity.ts';
 import { withLabLock } from '../lab-folder.ts';
-import { receive, send, type SupervisorRequest, type ReportedLabState } from './messages.ts';
+import {
+  onSupervisorMessage,
+  sendSupervisorMessage,
+  type SupervisorRequest,
+  type ReportedLabState,
+} from './messages.ts';
 import { clearLab, SOCKET_FOLDER_PREFIX, writeSupervisorRecord } from './record.ts';
 
 const TELL_EVERY_MS = 250;
@@ -25,7 +30,7 @@ const FIRST_CALL_MS = 60_000;
 const MAX_UNREAD_BYTES = 64 * 1024 * 1024;
 
 /** What the supervisor gives the lab that it runs. */
-export interface Supervision {
+export interface SupervisorCallbacks {
   /** Records a server, so that the next console can end it if the supervisor is killed. */
   readonly onSpawn: (pid: number) => void;
   /** Sends the lab's state to the consoles now, not at the next tick. */
@@ -47,7 +52,10 @@ export interface SupervisedLab {
   end(): Promise<void>;
 }
 
-export async function supervise(folder: string, createLab: (supervision: Supervision) => SupervisedLab): Promise<void> {
+export async function runLabSupervisor(
+  folder: string,
+  createLab: (supervision: SupervisorCallbacks) => SupervisedLab,
+): Promise<void> {
   const own = {
     keeper: ownProcessIdentity(),
     socket: await localSocketPath(folder, 'keeper.sock', SOCKET_FOLDER_PREFIX),
@@ -72,7 +80,7 @@ export async function supervise(folder: string, createLab: (supervision: Supervi
     lastTold = text;
     for (const socket of consoles) {
       if (socket.writableLength > MAX_UNREAD_BYTES && !holders.has(socket)) socket.destroy();
-      else send(socket, reported);
+      else sendSupervisorMessage(socket, reported);
     }
   }
 
@@ -114,8 +122,8 @@ export async function supervise(folder: string, createLab: (supervision: Supervi
       holders.delete(socket);
       if (hasHeld) endWhenUnused();
     });
-    send(socket, lab.told());
-    receive<SupervisorRequest>(socket, (request) => {
+    sendSupervisorMessage(socket, lab.told());
+    onSupervisorMessage<SupervisorRequest>(socket, (request) => {
       answer(socket, request)
         .then(
           (result) => ({ result }),
@@ -123,9 +131,11 @@ export async function supervise(folder: string, createLab: (supervision: Supervi
         )
         .then((outcome) => {
           tell();
-          send(socket, { id: request.id, ...outcome });
+          sendSupervisorMessage(socket, { id: request.id, ...outcome });
         })
-        .catch((error: unknown) => send(socket, { id: request.id, error: lab.toError(error).toData() }));
+        .catch((error: unknown) =>
+          sendSupervisorMessage(socket, { id: request.id, error: lab.toError(error).toData() }),
+        );
       hasHeld ||= holders.has(socket);
     });
   });
@@ -147,7 +157,7 @@ function report(error: unknown): void {
 }
 
 /** The folder that a lab's process was started for. */
-export function folderArgument(): string {
+export function labFolderFromArgv(): string {
   const folder = process.argv[2];
   if (folder === undefined) throw appError('bad_request', 'lab.usage-keeper-ts-lab-folder');
   return folder;

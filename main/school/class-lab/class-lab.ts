@@ -10,11 +10,11 @@ import { appError } from '../../kit/app-error.ts';
 import type { HostPaths } from '../../kit/host.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
 import { labWords } from '../../lab/lab-words.ts';
-import type { SampleSize } from '../../lab/sample/sample-shape.ts';
-import { PATIENCE_MS, until } from '../../lab/servers/until.ts';
+import type { SampleDataSize } from '../../lab/sample/sample-shape.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../lab/servers/until.ts';
 import {
   connectToSupervisor,
-  endSupervisor,
+  stopSupervisor,
   ensureSupervisor,
   type SupervisorConnection,
 } from '../../lab/supervisor/connection.ts';
@@ -37,7 +37,7 @@ export interface BuildOptions {
   /** Leaves the ports of the course alone. It holds for later builds of this supervisor, too. */
   readonly freePorts?: boolean | undefined;
   /** Instead of the shape's own. It holds for later builds of this supervisor, too. */
-  readonly size?: SampleSize | undefined;
+  readonly size?: SampleDataSize | undefined;
 }
 
 type MethodsOf<Name extends keyof LabParts> = LabParts[Name]['methods'];
@@ -121,14 +121,14 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
 
   /** A supervisor that is ending answers no more: the next turn starts a new one. */
   async function start(method: string, ...input: readonly unknown[]): Promise<ClassLabState> {
-    await until(
+    await pollUntil(
       async () => {
         if (lifetime.ended) throw appError('cancelled', 'kit.call-cancelled');
         if (!connection?.isOpen) await ensureSupervisor(runningFolder(folder), [PROCESS, folder]);
         await ask('lab', 'hold').catch(() => connection?.close());
         return connection?.isOpen === true;
       },
-      { what: labWords('wait.lab'), timeoutMs: PATIENCE_MS, intervalMs: 100 },
+      { what: labWords('wait.lab'), timeoutMs: LAB_CONVERGE_TIMEOUT_MS, intervalMs: 100 },
     );
     await ask('lab', method, ...input);
     return now();
@@ -155,7 +155,7 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
     build: (shape, buildOptions = {}) => start('build', shape, buildOptions),
     keep: () => ask('lab', 'keep'),
     async stop() {
-      const hasRun = await endSupervisor(runningFolder(folder));
+      const hasRun = await stopSupervisor(runningFolder(folder));
       connection?.close();
       await look();
       return hasRun;

@@ -3,14 +3,14 @@
 //     node main/school/class-lab/class-process.ts <folder of the class lab>
 
 import type { ShapeName } from '../../../shared/model/school/class-lab.ts';
-import { folderArgument, supervise } from '../../lab/supervisor/supervise.ts';
+import { labFolderFromArgv, runLabSupervisor } from '../../lab/supervisor/supervise.ts';
 import { runningFolder } from './class-folder.ts';
 import type { BuildOptions } from './class-lab.ts';
 import { LabController } from './lab-controller.ts';
 
-const folder = folderArgument();
+const folder = labFolderFromArgv();
 
-await supervise(runningFolder(folder), (supervision) => {
+await runLabSupervisor(runningFolder(folder), (supervision) => {
   const controller = new LabController({ folder, ...supervision });
   let isKept = false;
 

@@ -13,7 +13,7 @@ import { systemClock } from '../../kit/system-clock.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { findLabMongod, findMongodForData } from '../../lab/programs/lab-mongod.ts';
 import { findProgram } from '../../lab/programs/programs.ts';
-import type { SampleSize } from '../../lab/sample/sample-shape.ts';
+import type { SampleDataSize } from '../../lab/sample/sample-shape.ts';
 import { runningFolder } from './class-folder.ts';
 import type { BuildOptions } from './class-lab.ts';
 import { classWords } from './class-words.ts';
@@ -62,7 +62,7 @@ export class LabController {
   #turn: Promise<unknown>;
   #ports: Ports = {};
   #leavesCourse = false;
-  #size: SampleSize | undefined;
+  #size: SampleDataSize | undefined;
   #madeWith = '';
   #builtMs = 0;
 

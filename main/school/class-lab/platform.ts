@@ -5,8 +5,8 @@ import type { MongoClient } from 'mongodb';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile, Secrets } from '../../../shared/model/profile.ts';
 import type { ClassLabState, ClassServer, ClassServerKind } from '../../../shared/model/school/class-lab.ts';
-import type { ServerTls } from '../../lab/servers/redis-process.ts';
-import type { ServerCommand } from '../../lab/servers/server-process.ts';
+import type { ServerTlsFiles } from '../../lab/servers/redis-process.ts';
+import type { ServerLaunchOptions } from '../../lab/servers/server-process.ts';
 import type { Network } from './network/impairment.ts';
 import type { LabShape } from './shapes.ts';
 
@@ -34,7 +34,7 @@ export interface LabServer extends ServerLocation, ClassServer {
 
 /** A program of a part. It has to listen on the `directPort` of its place. */
 export type ServerLaunch = Pick<
-  ServerCommand,
+  ServerLaunchOptions,
   'program' | 'args' | 'env' | 'answers' | 'readyTimeoutMs' | 'hasWorkers'
 >;
 
@@ -54,7 +54,7 @@ export interface LabPlatform {
   /** Empty unless the shape is `secure` or `single`. */
   readonly secrets: Secrets;
   /** Null unless the shape is `secure`. `ca.key` lies beside `caFile`. */
-  readonly tls: ServerTls | null;
+  readonly tls: ServerTlsFiles | null;
   readonly network: Network;
   /** Those that were started, in the order of the shape. */
   servers(kind?: ClassServerKind): readonly LabServer[];

@@ -6,9 +6,9 @@ import { AppError } from '../../../shared/errors.ts';
 import type { ClassLabState, Readiness, ReadinessRow } from '../../../shared/model/school/class-lab.ts';
 import { errorWordingWithHint } from '../../kit/app-error.ts';
 import { currentOs } from '../../kit/platform/system.ts';
-import { onPath } from '../../lab/programs/on-path.ts';
+import { findProgramsOnPath } from '../../lab/programs/on-path.ts';
 import { findProgram } from '../../lab/programs/programs.ts';
-import { isFree } from '../../lab/servers/free-ports.ts';
+import { isPortFree } from '../../lab/servers/free-ports.ts';
 import { classWords } from './class-words.ts';
 import { coursePorts } from './servers/ports.ts';
 import { LAB_SHAPES } from './shapes.ts';
@@ -44,7 +44,7 @@ async function program(id: 'redis-server' | 'mongod' | 'nginx'): Promise<Readine
 }
 
 async function openssl(): Promise<ReadinessRow> {
-  const [path] = await onPath(['openssl']);
+  const [path] = await findProgramsOnPath(['openssl']);
   if (path === undefined) return { id: 'openssl', verdict: 'warning', words: classWords('check.noOpenssl') };
   return { id: 'openssl', verdict: 'ok', words: classWords('check.tool', { name: 'openssl', path }) };
 }
@@ -57,7 +57,7 @@ async function ports({ servers }: ClassLabState): Promise<ReadinessRow> {
   const taken = new Set<number>();
   for (const { name, port, isBus } of wanted) {
     const isOwn = servers.some((one) => one.name === name && one.address.endsWith(`:${isBus ? port - 10_000 : port}`));
-    if (!isOwn && !(await isFree(port))) taken.add(port);
+    if (!isOwn && !(await isPortFree(port))) taken.add(port);
   }
   if (taken.size === 0) return { id: 'ports', verdict: 'ok', words: classWords('check.portsFree') };
   return { id: 'ports', verdict: 'warning', words: classWords('check.portsTaken', { ports: [...taken].join(', ') }) };

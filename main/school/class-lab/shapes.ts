@@ -1,7 +1,7 @@
 // What each shape of the class lab consists of, as data, and what its servers are called.
 
 import type { ClassServerKind, ShapeName } from '../../../shared/model/school/class-lab.ts';
-import type { SampleSize } from '../../lab/sample/sample-shape.ts';
+import type { SampleDataSize } from '../../lab/sample/sample-shape.ts';
 
 export const SET_NAME = 'almashooq-rs';
 /** What the Sentinels call the primary. */
@@ -30,7 +30,7 @@ export interface LabShape {
   /** Logins and TLS. */
   readonly isSecure: boolean;
   /** Of the sample data. Loose servers stay empty. */
-  readonly size: SampleSize;
+  readonly size: SampleDataSize;
 }
 
 const PLAIN = { redis: null, mongo: null, apps: 0, isSecure: false, size: { documents: 3000, keys: 3000 } } as const;

@@ -2,7 +2,7 @@
 
 import { isDeepStrictEqual } from 'node:util';
 import type { Wording } from '../../../shared/text.ts';
-import type { Random } from '../../lab/sample/random.ts';
+import type { SeededRandom } from '../../lab/sample/random.ts';
 import { codingWords, type CodingKey } from './coding-words.ts';
 
 export interface Trial {
@@ -14,7 +14,7 @@ export interface Trial {
 export interface CodeTest {
   /** The class that the code must declare. */
   readonly declares: string;
-  readonly cases: readonly { readonly id: string; readonly title: CodingKey; make(random: Random): Trial }[];
+  readonly cases: readonly { readonly id: string; readonly title: CodingKey; make(random: SeededRandom): Trial }[];
 }
 
 /** One thing that the driver does. Without `wants`, its answer does not matter. */
@@ -45,6 +45,6 @@ export function shown(value: unknown): string {
 }
 
 /** Names that differ from each other. */
-export function keysOf(random: Random, count: number): readonly string[] {
+export function keysOf(random: SeededRandom, count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `${random.hex(3)}${index}`);
 }

@@ -9,7 +9,7 @@ import {
   type CodeVerdict,
 } from '../../../shared/model/school/coding.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { random } from '../../lab/sample/random.ts';
+import { createSeededRandom } from '../../lab/sample/random.ts';
 import type { CodeTest } from './code-test.ts';
 import { codingWords } from './coding-words.ts';
 import { MEMORY_MB, runCaged, type Caged } from './run-caged.ts';
@@ -59,7 +59,7 @@ export function casesOf(test: CodeTestName): readonly Pick<CodeCase, 'id' | 'tit
 /** Whatever the code does, this resolves with a verdict. It rejects only when it is cancelled, or no process can be started. */
 export async function runCode({ test, code, seed, limitMs = LIMIT_MS, signal }: CodeOrder): Promise<CodeVerdict> {
   const { declares, cases } = TESTS[test];
-  const dice = random(seed);
+  const dice = createSeededRandom(seed);
   const trials = cases.map(({ make }) => make(dice));
   const inputs = trials.map(({ input }) => ({ given: input, seed: dice.integer(1, 2 ** 30) }));
   const isTooLong = code.length > MAX_CODE_CHARACTERS;

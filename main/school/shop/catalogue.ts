@@ -3,7 +3,7 @@
 import DataLoader from 'dataloader';
 import { Decimal128, type Document } from 'mongodb';
 import { NO_COUNTS } from '../../../shared/shop-figures.ts';
-import { CATEGORIES } from '../../lab/sample/sample-shape.ts';
+import { SAMPLE_PRODUCT_CATEGORIES } from '../../lab/sample/sample-shape.ts';
 import type { Cache, Page, Question } from './cache.ts';
 import type { Shop } from './context.ts';
 
@@ -150,7 +150,7 @@ export function openCatalogue({ database, isOn }: Shop, cache: Cache) {
   async function warm(): Promise<void> {
     if (!isOn('cache') || !isOn('warming')) return;
     const best = await orders.aggregate([...SALES, { $limit: 100 }]).toArray();
-    const lists = CATEGORIES.map((category) => list(category, 1));
+    const lists = SAMPLE_PRODUCT_CATEGORIES.map((category) => list(category, 1));
     for (const question of [bestsellers, ...lists, ...best.map(({ _id }) => product(_id))])
       await cache.get(question, { ...NO_COUNTS });
   }

@@ -1,8 +1,13 @@
 // What the visitors of the shop ask for, as a seeded sequence: the same seed brings the same requests. It is no part of the shop's process.
 
 import type { ShopMix } from '../../../shared/model/school/shop.ts';
-import { random, type Random } from '../../lab/sample/random.ts';
-import { CATEGORIES, customerId, documentCounts, productId } from '../../lab/sample/sample-shape.ts';
+import { createSeededRandom, type SeededRandom } from '../../lab/sample/random.ts';
+import {
+  SAMPLE_PRODUCT_CATEGORIES,
+  sampleCustomerId,
+  sampleDocumentCounts,
+  sampleProductId,
+} from '../../lab/sample/sample-shape.ts';
 
 export interface Visit {
   readonly method: 'GET' | 'POST' | 'PUT';
@@ -42,17 +47,17 @@ const MIXES: Readonly<Record<ShopMix, Readonly<Partial<Record<Kind, number>>>>> 
 
 /** Each call of the result gives the next request. */
 export function shopVisits({ mix, seed, documents, skew = USUAL_SKEW }: VisitOptions): () => Visit {
-  const dice = random(seed);
-  const { products, users } = documentCounts(documents);
+  const dice = createSeededRandom(seed);
+  const { products, users } = sampleDocumentCounts(documents);
   const rank = zipf(products, skew, dice);
-  const product = (): string => productId(rank());
-  const regular = (): string => customerId(dice.skewed(users));
+  const product = (): string => sampleProductId(rank());
+  const regular = (): string => sampleCustomerId(dice.skewed(users));
   const get = (path: string): Visit => ({ method: 'GET', path });
   const visits: Record<Kind, () => Visit> = {
     product: () => get(`/api/products/${product()}`),
     // From the other end of the catalogue, which new prices hardly ever reach.
-    classic: () => get(`/api/products/${productId(products - 1 - rank())}`),
-    list: () => get(`/api/categories/${dice.pick(CATEGORIES)}?page=${1 + dice.skewed(3)}`),
+    classic: () => get(`/api/products/${sampleProductId(products - 1 - rank())}`),
+    list: () => get(`/api/categories/${dice.pick(SAMPLE_PRODUCT_CATEGORIES)}?page=${1 + dice.skewed(3)}`),
     orders: () => get(`/api/customers/${regular()}/orders`),
     summary: () => get(`/api/customers/${regular()}/summary`),
     bestsellers: () => get('/api/bestsellers'),
@@ -61,7 +66,7 @@ export function shopVisits({ mix, seed, documents, skew = USUAL_SKEW }: VisitOpt
       method: 'POST',
       path: '/api/orders',
       body: {
-        customerId: customerId(dice.integer(0, users - 1)),
+        customerId: sampleCustomerId(dice.integer(0, users - 1)),
         productId: product(),
         quantity: dice.integer(1, 3),
       },
@@ -77,7 +82,7 @@ export function shopVisits({ mix, seed, documents, skew = USUAL_SKEW }: VisitOpt
 }
 
 /** Draws 0 ≤ n < count, each with the weight 1 ÷ (n + 1) ^ skew. */
-function zipf(count: number, skew: number, dice: Random): () => number {
+function zipf(count: number, skew: number, dice: SeededRandom): () => number {
   let total = 0;
   const upTo = Float64Array.from({ length: count }, (_, index) => (total += (index + 1) ** -skew));
   return () => {

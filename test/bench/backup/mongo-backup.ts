@@ -6,7 +6,7 @@ import { spawnSync } from 'node:child_process';
 import { rm } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { Collection, Document, MongoClient } from 'mongodb';
-import type { ProgramName } from '../../../main/lab/programs/program-sources.ts';
+import type { LabProgramName } from '../../../main/lab/programs/program-sources.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
@@ -172,7 +172,7 @@ async function measureBucket(servers: TestServers, set: MongoSetHandle, mongodum
   });
 }
 
-export async function toolPath(name: ProgramName): Promise<string | null> {
+export async function toolPath(name: LabProgramName): Promise<string | null> {
   try {
     return (await findProgram(name)).path;
   } catch {

@@ -12,7 +12,7 @@ import type { BackupSet } from '../../../shared/model/backup.ts';
 import { readBackedUpRedisSettings } from '../../../main/backup/redis/copy/server-settings.ts';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
-import { startServer } from '../../../main/lab/servers/server-process.ts';
+import { startServerProcess } from '../../../main/lab/servers/server-process.ts';
 import { aclFileText, configurationText } from '../../../shared/backups/redis-files.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { assertDone, backupBench, type BackupBench } from '../backup-bench.ts';
@@ -98,7 +98,7 @@ test('what is exported of a node is what a server starts with', async () => {
     if (client.status !== 'ready') await client.connect();
     return (await client.ping()) === 'PONG';
   };
-  const server = await startServer({
+  const server = await startServerProcess({
     kind: 'redis',
     name: 'exported',
     program,

@@ -18,7 +18,7 @@ import { redisFigure } from '../../../shared/model/redis.ts';
 import { DEFAULT_NOTIFICATIONS, type NotificationSettings } from '../../../shared/model/alerting/notification.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { startConsole } from '../../fixtures/console.ts';
-import { findMonitoring, startAlertmanager, startPrometheus } from '../../../main/lab/servers/monitoring.ts';
+import { findPrometheusPrograms, startAlertmanager, startPrometheus } from '../../../main/lab/servers/monitoring.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { startWebhook } from '../../fixtures/network/webhook.ts';
@@ -61,7 +61,7 @@ const settings: NotificationSettings = {
 const hurried = (text: string): string => text.replaceAll(/(interval|wait): (15|30)s/g, '$1: 1s');
 
 test('the programs that read the files find nothing wrong, and each rule is silent and speaks where it should', async () => {
-  process.env['PATH'] = [join(await findMonitoring(), 'usr/bin'), process.env['PATH']].join(delimiter);
+  process.env['PATH'] = [join(await findPrometheusPrograms(), 'usr/bin'), process.env['PATH']].join(delimiter);
   const wanted = {
     metrics: `127.0.0.1:${metrics.port}`,
     alertmanager: `127.0.0.1:${alertmanagerPort}`,

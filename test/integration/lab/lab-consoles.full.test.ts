@@ -7,7 +7,7 @@ import { mkdir, readFile, rename, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { labStatus, startLab, stopLab } from '../../../main/lab/lab.ts';
-import { labFolder, readRecord, type LabProgress } from '../../../main/lab/lab-folder.ts';
+import { labFolder, readLabRecord, type LabProgress } from '../../../main/lab/lab-folder.ts';
 import { readSupervisorRecord, writeSupervisorRecord } from '../../../main/lab/supervisor/record.ts';
 import { startRedisNode } from '../../../main/lab/servers/redis-node.ts';
 import { processIdentityOf, isProcessAlive } from '../../../main/kit/process/process-identity.ts';
@@ -39,7 +39,7 @@ test('after a kill -9 of the supervisor the next start clears its leftovers and 
   const { folder, ...options } = await labOptions(servers);
   const foreign = await servers.redisNode();
   await startLab({ ...options, mongoPorts: [], keep: true });
-  const record = (await readRecord(folder))!;
+  const record = (await readLabRecord(folder))!;
   process.kill(record.keeper.pid, 'SIGKILL');
   await waitFor(() => !isProcessAlive(record.keeper));
   assert.equal((await labStatus(options.paths)).running, false);

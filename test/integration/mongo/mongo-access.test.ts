@@ -16,7 +16,7 @@ import type { MongoTarget } from '../../../shared/model/profile.ts';
 import { mongoFigure } from '../../../shared/model/mongo.ts';
 import { silentServer, testKeyFile } from '../../fixtures/faults.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
-import type { ServerTls } from '../../../main/lab/servers/redis-process.ts';
+import type { ServerTlsFiles } from '../../../main/lab/servers/redis-process.ts';
 import { notingClock } from '../../fixtures/noting-clock.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { PATIENCE_MS, waitFor } from '../../fixtures/wait-for.ts';
@@ -194,7 +194,7 @@ test('a set behind TLS, by name; a set name that is wrong; a new certificate wit
 });
 
 /** Another certificate of the same authority, in the place of the old one. */
-async function renewCertificate({ caFile, keyFile, pemFile }: ServerTls, days: number): Promise<void> {
+async function renewCertificate({ caFile, keyFile, pemFile }: ServerTlsFiles, days: number): Promise<void> {
   const cwd = dirname(caFile);
   const signing = ['-CA', 'ca.crt', '-CAkey', 'ca.key', '-CAcreateserial', '-extfile', 'server.ext'];
   const request = ['x509', '-req', '-in', 'server.csr', ...signing, '-days', String(days)];

@@ -9,7 +9,7 @@ import { join } from 'node:path';
 import { before as beforeAll, test } from 'node:test';
 import { promisify } from 'node:util';
 import type { Document } from 'mongodb';
-import { readRecord } from '../../../main/lab/lab-folder.ts';
+import { readLabRecord } from '../../../main/lab/lab-folder.ts';
 import { readManifestJson, serialiseManifest } from '../../../main/backup/set/manifest.ts';
 import { isProcessAlive, type ProcessIdentity } from '../../../main/kit/process/process-identity.ts';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
@@ -157,7 +157,7 @@ test('a console that is killed takes the servers of its drill along @full', asyn
   const processes = await waitFor(
     async () => {
       const names = (await readdir(scratch).catch(() => [])).filter((name) => !/turn|lock$/.test(name));
-      const record = names[0] === undefined ? undefined : await readRecord(join(scratch, names[0]));
+      const record = names[0] === undefined ? undefined : await readLabRecord(join(scratch, names[0]));
       return record?.servers.length === 2 ? ([record.keeper, ...record.servers] as ProcessIdentity[]) : undefined;
     },
     { what: 'the servers of the drill are up' },

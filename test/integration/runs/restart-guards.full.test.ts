@@ -8,7 +8,7 @@ import { after, test } from 'node:test';
 import { promisify } from 'node:util';
 import { compose } from '../../../main/machines/compose.ts';
 import { requireSudo } from '../../../main/machines/sudo.ts';
-import { unpackedOnce } from '../../../main/lab/programs/unpacked.ts';
+import { ensurePackagesUnpacked } from '../../../main/lab/programs/unpacked.ts';
 import { findCompose } from '../../fixtures/ready/kit.ts';
 import { needProgram } from '../../fixtures/systems/needs.ts';
 import { seededRandom } from '../../prove/proof.ts';
@@ -26,7 +26,7 @@ after(() => rm(folder, { recursive: true }));
 test('generated sudoers files: the guard passes exactly where sudo runs the command', async (t) => {
   if (process.getuid?.() !== 0 || !(await succeeds(run('unshare', ['--mount', 'true']))))
     return t.skip('it takes root on Linux');
-  const unpacked = await needProgram('sudo', unpackedOnce('sudo', ['sudo'], 'usr/bin/sudo'));
+  const unpacked = await needProgram('sudo', ensurePackagesUnpacked('sudo', ['sudo'], 'usr/bin/sudo'));
   // In a mount namespace of its own, so the machine gets neither these rules nor a setuid program.
   const script = `cd "$0"; mkdir -p own; mount -t tmpfs -o mode=755 none own; mkdir own/etc
     install -m 4755 "$1/usr/bin/sudo" own/; install -m 440 sudoers own/etc/; cp -r /etc/passwd /etc/group /etc/ld.so.cache own/etc/

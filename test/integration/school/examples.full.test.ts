@@ -6,7 +6,7 @@ import { after, before, test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import type { App } from '../../../main/app.ts';
 import { quoteShellArg } from '../../../main/kit/process/shell-words.ts';
-import { findMonitoring } from '../../../main/lab/servers/monitoring.ts';
+import { findPrometheusPrograms } from '../../../main/lab/servers/monitoring.ts';
 import { exampleOf } from '../../../main/school/course/examples/example.ts';
 import { runExample } from '../../../main/school/course/examples/run-example.ts';
 import { ExampleFile } from '../../../main/school/course/format.ts';
@@ -100,7 +100,7 @@ test(
   'promtool accepts the alert rules of session 6',
   { skip: process.platform !== 'linux' && 'promtool is fetched on Linux only' },
   async () => {
-    const check = `${quoteShellArg(join(await findMonitoring(), 'usr/bin/promtool'))} check rules rules.yml`;
+    const check = `${quoteShellArg(join(await findPrometheusPrograms(), 'usr/bin/promtool'))} check rules rules.yml`;
     const { answer, isExpected } = await run({
       name: 'rules.yml',
       file: await fileOf(6, 'rules'),

@@ -1,6 +1,6 @@
 // Every fault brings exactly its own alert, with its cause in the first line, and one more when it is over.
 
-import { until } from '../../../main/lab/servers/until.ts';
+import { pollUntil } from '../../../main/lab/servers/until.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { startConsole, type ConsoleOptions, type TestConsole } from '../../fixtures/console.ts';
 import { serversIn } from '../../fixtures/servers.ts';
@@ -76,11 +76,11 @@ async function tryAll<Servers>(
     const hitMs = Date.now();
     const { says, end } = await begin(servers);
     // The table says where there was none.
-    await until(() => news().length > 0, { what: name, timeoutMs: TOLD_MS }).catch(() => undefined);
+    await pollUntil(() => news().length > 0, { what: name, timeoutMs: TOLD_MS }).catch(() => undefined);
     const tookMs = (news()[0]?.atMs ?? Number.NaN) - hitMs;
     await end();
     const isOver = (): boolean => news().some((alert) => whatOf(alert) === 'over');
-    await until(isOver, { what: name, timeoutMs: OVER_MS }).catch(() => undefined);
+    await pollUntil(isOver, { what: name, timeoutMs: OVER_MS }).catch(() => undefined);
     const heard = news();
     const isRight = heard.length === 2 && new RegExp(says).test(heard[0]!.title.en) && whatOf(heard[1]!) === 'over';
     rows.push([

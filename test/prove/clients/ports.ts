@@ -2,7 +2,7 @@
 
 import { randomInt } from 'node:crypto';
 import { createServer } from 'node:net';
-import { isFree } from '../../../main/lab/servers/free-ports.ts';
+import { isPortFree } from '../../../main/lab/servers/free-ports.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 
@@ -24,7 +24,7 @@ async function* freePortsOf(lifetime: Lifetime): AsyncGenerator<number, never> {
   for (;;) {
     const first = await waitFor(() => holdBlock(lifetime), { what: 'a free block of ports' });
     for (let busPort = first + 1; busPort < first + BLOCK; busPort += 1)
-      if ((await isFree(busPort)) && (await isFree(busPort - BUS_OFFSET))) yield busPort - BUS_OFFSET;
+      if ((await isPortFree(busPort)) && (await isPortFree(busPort - BUS_OFFSET))) yield busPort - BUS_OFFSET;
   }
 }
 

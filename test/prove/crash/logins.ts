@@ -10,7 +10,7 @@ import { MongoClient, type Document } from 'mongodb';
 import { parse } from 'yaml';
 import { createPasswordFiles } from '../../../main/kit/files/password-files.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
-import type { ServerTls } from '../../../main/lab/servers/redis-process.ts';
+import type { ServerTlsFiles } from '../../../main/lab/servers/redis-process.ts';
 import { linesFor } from '../../../main/runbooks/mongo/require-login/change.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { PROFILE_ID } from '../../fixtures/console.ts';
@@ -130,7 +130,7 @@ async function judgeAdministrator(client: MongoClient, uri: string, folder: stri
   await (await MongoClient.connect(uri, { auth: { username: ADMINISTRATOR, password: password ?? '' } })).close();
 }
 
-async function doorAt(node: string, tls: ServerTls | null): Promise<string> {
+async function doorAt(node: string, tls: ServerTlsFiles | null): Promise<string> {
   const stranger = memberClient(node, tls);
   try {
     const { parsed } = await stranger.db('admin').command({ getCmdLineOpts: 1 });

@@ -2,7 +2,7 @@
 
 import { spawn } from 'node:child_process';
 import type { RedisNodeHandle, RedisUser } from '../../../main/lab/servers/redis-node.ts';
-import type { ServerTls } from '../../../main/lab/servers/redis-process.ts';
+import type { ServerTlsFiles } from '../../../main/lab/servers/redis-process.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 
 export const KEEPER: RedisUser = { name: 'keeper', password: 'keeper-of-the-proof', rules: '~* &* +@all' };
@@ -17,7 +17,7 @@ export async function redisCli(
     tls,
     follows = false,
     mayBeRefused = false,
-  }: { tls?: ServerTls | undefined; follows?: boolean; mayBeRefused?: boolean } = {},
+  }: { tls?: ServerTlsFiles | undefined; follows?: boolean; mayBeRefused?: boolean } = {},
 ): Promise<string> {
   const { path } = await findProgram('redis-cli', { mayFetch: false });
   const args = ['-p', String(port), '--user', KEEPER.name, '--no-auth-warning', ...(follows ? ['-c'] : [])];

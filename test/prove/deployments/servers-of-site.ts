@@ -1,7 +1,7 @@
 // What the proof asks of the servers of a site, whichever they are. Nothing here goes through the engine.
 
 import { join } from 'node:path';
-import type { ServerTls } from '../../../main/lab/servers/redis-process.ts';
+import type { ServerTlsFiles } from '../../../main/lab/servers/redis-process.ts';
 
 import { shiftedClocks } from '../../fixtures/processes/shifted-clock.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
@@ -61,7 +61,7 @@ export async function authorities(
   folder: string,
   daysLeft = LIFE_DAYS,
   lifeDays = LIFE_DAYS,
-): Promise<{ readonly own: ServerTls; readonly known: Known }> {
+): Promise<{ readonly own: ServerTlsFiles; readonly known: Known }> {
   const own = await makeCertificates(join(folder, 'certificates'), lifeDays, await agoBy(lifeDays - daysLeft, folder));
   const stranger = await makeCertificates(join(folder, 'certificates-of-a-stranger'));
   return { own, known: (_, number) => (number === 1 ? own : stranger).caFile };

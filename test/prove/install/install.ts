@@ -7,7 +7,7 @@ import { delimiter, dirname, join } from 'node:path';
 import { pathToFileURL } from 'node:url';
 import { promisify } from 'node:util';
 import { REPOSITORY_ROOT } from '../../../main/cli/repository.ts';
-import { onPath } from '../../../main/lab/programs/on-path.ts';
+import { findProgramsOnPath } from '../../../main/lab/programs/on-path.ts';
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { serversIn, type TestServers } from '../../fixtures/servers.ts';
@@ -123,7 +123,7 @@ function environmentOf(folder: string, node: string): Environment {
 
 /** That of the machine, else one from npm. */
 async function node20(servers: TestServers): Promise<string> {
-  for (const node of await onPath(['node']))
+  for (const node of await findProgramsOnPath(['node']))
     if ((await run(node, ['--version'])).stdout.startsWith('v20.')) return node;
   const folder = await servers.newFolder('node');
   await writeFile(join(folder, 'package.json'), JSON.stringify({ allowScripts: { node: true } }));

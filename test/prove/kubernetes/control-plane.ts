@@ -13,7 +13,7 @@ import { fetchCondaPackage, findCondaClient } from '../../../main/lab/programs/c
 import { programsFolder } from '../../../main/lab/programs/programs.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
-import type { ServerTls } from '../../../main/lab/servers/redis-process.ts';
+import type { ServerTlsFiles } from '../../../main/lab/servers/redis-process.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
 import { Unavailable } from '../../runner/unavailable.ts';
@@ -27,7 +27,7 @@ const CONTROLLERS = [
 ].join();
 
 export interface ControlPlane {
-  readonly tls: ServerTls;
+  readonly tls: ServerTlsFiles;
   /** The administrator's kubeconfig. Its context is called `rig`, like that of every other. */
   readonly kubeconfig: string;
   /** As the administrator. A PATCH is a merge patch. Rejects with the status and the answer. */

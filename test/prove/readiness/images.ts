@@ -8,7 +8,7 @@ import { mkdtemp, readdir, readFile, rm, stat } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import sharp from 'sharp';
-import { unpackedOnce } from '../../../main/lab/programs/unpacked.ts';
+import { ensurePackagesUnpacked } from '../../../main/lab/programs/unpacked.ts';
 import {
   FORMAT_NAMES,
   IMAGE_FORMATS,
@@ -33,7 +33,7 @@ const KILLS = 3;
 const percent = (share: number): string => `${Math.round(share * 100)} %`;
 
 export const prove: Prove = async () => {
-  const photographs = join(await unpackedOnce('photographs', [PACKAGE], INSIDE), INSIDE);
+  const photographs = join(await ensurePackagesUnpacked('photographs', [PACKAGE], INSIDE), INSIDE);
   const root = await mkdtemp(join(tmpdir(), 'marsad-images-'));
   try {
     const env = environmentOf(root, join(root, 'lab'));

@@ -23,8 +23,8 @@ import { buildProvisioningFiles } from '../../../main/features/provisioning/kit.
 import { currentLaunchConfig } from '../../../main/features/schedules/units.ts';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { freePorts } from '../../../main/lab/servers/free-ports.ts';
-import { findMonitoring } from '../../../main/lab/servers/monitoring.ts';
-import { PATIENCE_MS, until } from '../../../main/lab/servers/until.ts';
+import { findPrometheusPrograms } from '../../../main/lab/servers/monitoring.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../main/lab/servers/until.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { runRunbook, startConsole, type TestConsole } from '../../fixtures/console.ts';
@@ -39,7 +39,7 @@ import { consoleOn, deploy, firstStart, searchSecrets } from './provisioning/dep
 type Trial = (servers: TestServers, tell: (what: string) => void) => Promise<void>;
 
 const soon = <T>(what: string, look: () => Promise<T>) =>
-  until(look, { what, timeoutMs: PATIENCE_MS, intervalMs: 250 });
+  pollUntil(look, { what, timeoutMs: LAB_CONVERGE_TIMEOUT_MS, intervalMs: 250 });
 /** Linux answers on all of 127.0.0.0/8, so each container's file runs with its own address and its usual port. */
 const inContainers = () => ({
   platform: 'compose',
@@ -204,7 +204,12 @@ async function restartAsAsked(
   const { runId } = await app.call('runbooks.start', { ...order, planHash, confirmation: '', reason: 'a gap' });
   const { signal } = new AbortController();
   const when = (holds: (state: RunState) => boolean) =>
-    waitForStreamState(app, 'run.watch', { runId }, { holds, late: 'late.servers', timeoutMs: PATIENCE_MS, signal });
+    waitForStreamState(
+      app,
+      'run.watch',
+      { runId },
+      { holds, late: 'late.servers', timeoutMs: LAB_CONVERGE_TIMEOUT_MS, signal },
+    );
   const { waitingFor } = await when((state) => state.waitingFor !== null);
   await server.kill('SIGTERM');
   await server.restart();
@@ -235,7 +240,7 @@ const strangers: Trial = async (servers, tell) => {
 };
 
 const programs: Trial = async (_, tell) => {
-  await Promise.all([findLogrotate(), findSystemd(), findCompose(), findMonitoring()]);
+  await Promise.all([findLogrotate(), findSystemd(), findCompose(), findPrometheusPrograms()]);
   const check = async (given: Readonly<Record<string, string>>): Promise<string> => {
     const answers = requireProvisioningAnswers(given);
     const files = buildProvisioningFiles(answers, {

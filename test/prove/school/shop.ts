@@ -2,7 +2,7 @@
 // must come back by itself. `--only shop/etag` tries one switch, `--only shop/recovery` the second half.
 
 import { httpClient } from '../../../main/load/http-client.ts';
-import { until } from '../../../main/lab/servers/until.ts';
+import { pollUntil } from '../../../main/lab/servers/until.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { SHOP_SWITCHES, type ShopComparison, type ShopSwitch } from '../../../shared/model/school/shop.ts';
 import { comparedRows } from '../../../shared/shop/shop-words.ts';
@@ -117,7 +117,7 @@ async function tryRecovery(lab: TestClassLab): Promise<(readonly [lost: string, 
       const isFresh = pages.every((page) => page.body.includes(`"${price}.00"`));
       return isFresh && urgentJobs + otherJobs >= clients.length && redisErrors === 0;
     };
-    return until(isSettled, { what: 'settled', timeoutMs: 3000, intervalMs: 200 });
+    return pollUntil(isSettled, { what: 'settled', timeoutMs: 3000, intervalMs: 200 });
   }
 
   const losses = [
@@ -128,11 +128,11 @@ async function tryRecovery(lab: TestClassLab): Promise<(readonly [lost: string, 
   ] as const;
   const results: (readonly [string, number | null])[] = [];
   try {
-    await until(isWhole, { what: 'the shop is whole', timeoutMs: 60_000, intervalMs: 500 });
+    await pollUntil(isWhole, { what: 'the shop is whole', timeoutMs: 60_000, intervalMs: 500 });
     for (const [name, signal] of losses) {
       const beganMs = performance.now();
       process.kill(servers.find((server) => server.name === name)!.pid, signal);
-      const whole = until(isWhole, { what: 'the shop is whole', timeoutMs: 60_000, intervalMs: 500 });
+      const whole = pollUntil(isWhole, { what: 'the shop is whole', timeoutMs: 60_000, intervalMs: 500 });
       const ms = await whole.then(
         () => performance.now() - beganMs,
         () => null,

@@ -6,7 +6,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { ComparedLine, KitCheck } from '../../../../shared/model/ready/provisioning.ts';
 import { inBoth } from '../../../../shared/text.ts';
 import { findProgram } from '../../../lab/programs/programs.ts';
-import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import { manualRemedy, unorderedListMatcher, compareConfigSetting } from '../compare/lines.ts';
 import { readRunningMongodSettings } from '../compare/mongod-values.ts';
@@ -103,9 +103,9 @@ async function askMongod(
     const admin = stranger.db('admin');
     const set = { _id: layout.answers.replicaSet, members: [{ _id: 0, host: formatAddress(server) }] };
     if (layout.answers.mongo === 'replica-set') await admin.command({ replSetInitiate: set });
-    await until(async () => (await admin.command({ hello: 1 }))['isWritablePrimary'] === true, {
+    await pollUntil(async () => (await admin.command({ hello: 1 }))['isWritablePrimary'] === true, {
       what: server.name,
-      timeoutMs: PATIENCE_MS,
+      timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
       signal,
     });
     await admin.command({ createUser: login.username, pwd: login.password, roles: ['root'] });

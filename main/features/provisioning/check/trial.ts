@@ -7,8 +7,8 @@ import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import { formatAddress } from '../../../../shared/address.ts';
 import { freePorts } from '../../../lab/servers/free-ports.ts';
-import { isListening, SMALL_JOURNAL } from '../../../lab/servers/mongod.ts';
-import { startServer, type ServerHandle } from '../../../lab/servers/server-process.ts';
+import { isMongodListening, MONGOD_SMALL_JOURNAL_ARGS } from '../../../lab/servers/mongod.ts';
+import { startServerProcess, type ServerHandle } from '../../../lab/servers/server-process.ts';
 import { CONTAINER_SECRETS_PATH } from '../files/compose.ts';
 import {
   provisionedServerFolders,
@@ -74,9 +74,9 @@ export async function startProvisionedServer(
   server: ProvisionedServer,
   program: string,
 ): Promise<ServerHandle<string>> {
-  const words = server.kind === 'mongod' ? [program, ...SMALL_JOURNAL] : [program];
+  const words = server.kind === 'mongod' ? [program, ...MONGOD_SMALL_JOURNAL_ARGS] : [program];
   const [shell, ...args] = serverStartArgv(layout, server, await stageServerSecrets(layout, server), words);
-  return startServer({
+  return startServerProcess({
     kind: server.kind,
     name: server.name,
     port: server.port,
@@ -86,7 +86,7 @@ export async function startProvisionedServer(
     readyTimeoutMs: 60_000,
     async answers(pid) {
       if (server.kind === 'mongod')
-        return isListening(await readFile(trialServerLogPaths(layout, server)[0]!, 'utf8'), pid);
+        return isMongodListening(await readFile(trialServerLogPaths(layout, server)[0]!, 'utf8'), pid);
       const client = await connectProvisionedRedis(layout, server);
       try {
         return (await client.info('server')).includes(`process_id:${pid}\r`);

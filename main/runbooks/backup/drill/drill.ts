@@ -7,7 +7,7 @@ import type { DrillVerdict } from '../../../../shared/model/backup.ts';
 import { restorableFacts } from '../../../../shared/backups/restorable.ts';
 import { joinedWords, text, type Wording } from '../../../../shared/text.ts';
 import { canReadBackupVersion } from '../../../backup/mongo/collections/needed-version.ts';
-import { settingOf } from '../../../lab/programs/programs.ts';
+import { programEnvVariable } from '../../../lab/programs/programs.ts';
 import {
   defineRunbook,
   type ActStep,
@@ -131,7 +131,7 @@ const programsCheck = ({ mongo, redis }: DrillData): CheckStep =>
     ] as const) {
       if (here === null) continue;
       if (inSet !== undefined && !canReadBackupVersion(here, inSet))
-        older.push({ kind, here, inSet, setting: settingOf(program) });
+        older.push({ kind, here, inSet, setting: programEnvVariable(program) });
       programs.push(`${program} ${here}`);
     }
     if (older.length === 1) return { ok: false, text: text('drill.programs.older', older[0]) };

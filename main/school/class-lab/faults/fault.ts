@@ -2,7 +2,7 @@
 
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { Wording } from '../../../../shared/text.ts';
-import { until } from '../../../lab/servers/until.ts';
+import { pollUntil } from '../../../lab/servers/until.ts';
 import type { LabServer, LabPlatform } from '../platform.ts';
 import { faultWords } from './fault-words.ts';
 
@@ -32,5 +32,5 @@ const SETTLE_MS = 60_000;
 
 /** Tries until the servers allow it. */
 export function patiently<T>(look: () => Promise<T>): Promise<Exclude<T, undefined | false>> {
-  return until(look, { what: faultWords('wait.servers'), timeoutMs: SETTLE_MS, intervalMs: 200 });
+  return pollUntil(look, { what: faultWords('wait.servers'), timeoutMs: SETTLE_MS, intervalMs: 200 });
 }

@@ -6,7 +6,7 @@ import { mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { dirname, join } from 'node:path';
 import { promisify } from 'node:util';
 import type { Redis, RedisOptions } from 'ioredis';
-import type { ServerTls } from '../../../lab/servers/redis-process.ts';
+import type { ServerTlsFiles } from '../../../lab/servers/redis-process.ts';
 import type { LabServer, LabPlatform } from '../platform.ts';
 import { onRedis } from '../servers/roles.ts';
 import type { MakeFaultOn, FaultContext } from './fault.ts';
@@ -75,7 +75,7 @@ async function getIn(
 }
 
 /** Of the lab's own authority, for the server's own key; it ended yesterday. Only `openssl ca` takes dates in every version. */
-async function makeExpired(folder: string, { caFile, keyFile }: ServerTls): Promise<string> {
+async function makeExpired(folder: string, { caFile, keyFile }: ServerTlsFiles): Promise<string> {
   const config = [
     ...['[ca]', 'default_ca=lab', '[lab]', 'database=index', 'serial=serial', 'new_certs_dir=.', 'default_md=sha256'],
     ...['policy=names', 'x509_extensions=server', '[names]', 'commonName=supplied'],

@@ -8,7 +8,7 @@ import { promisify } from 'node:util';
 import type { Redis } from 'ioredis';
 import { appError } from '../../../kit/app-error.ts';
 import { ignoredSignals } from '../../../kit/platform/process-table.ts';
-import { onPath } from '../../../lab/programs/on-path.ts';
+import { findProgramsOnPath } from '../../../lab/programs/on-path.ts';
 import type { LabServer } from '../platform.ts';
 import { onRedis } from '../servers/roles.ts';
 import { patiently, type MakeFaultOn } from './fault.ts';
@@ -98,7 +98,7 @@ async function appendedBytes(redis: Redis, { name }: LabServer, folder: string):
 /** Sets the limit of the process that runs now, and of no later one. Null puts back what it had. */
 async function fileLimiter(server: LabServer): Promise<(bytes: number | null) => Promise<void>> {
   const { pid } = server;
-  const [prlimit] = await onPath(['prlimit']);
+  const [prlimit] = await findProgramsOnPath(['prlimit']);
   if (prlimit === undefined || (ignoredSignals(pid) & XFSZ_BIT) === 0n)
     throw appError('unsupported', 'faults.no-file-limit');
   const ask = (...args: string[]) => run(prlimit, ['--pid', String(pid), ...args], { timeout: 20_000 });

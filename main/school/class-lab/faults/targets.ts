@@ -2,7 +2,7 @@
 
 import { FAULT_ROLES, type FaultOrder } from '../../../../shared/model/school/faults.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { until } from '../../../lab/servers/until.ts';
+import { pollUntil } from '../../../lab/servers/until.ts';
 import type { LabServer, LabPlatform, ServerRole } from '../platform.ts';
 import { onRedis, readRoles } from '../servers/roles.ts';
 import { FAULT_RULES } from './catalogue.ts';
@@ -34,7 +34,7 @@ async function clusterIsWhole(platform: LabPlatform): Promise<void> {
   const nodes = { ...platform, servers: () => platform.servers('redis') };
   const isWhole = async () => !Object.values(await readRoles(nodes)).includes('primary');
   await Promise.allSettled([
-    until(isWhole, { what: faultWords('wait.servers'), timeoutMs: REJOIN_MS, intervalMs: 200 }),
+    pollUntil(isWhole, { what: faultWords('wait.servers'), timeoutMs: REJOIN_MS, intervalMs: 200 }),
   ]);
 }
 

@@ -3,9 +3,9 @@
 import { labWords } from '../../../lab/lab-words.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { seedMongo } from '../../../lab/sample/seed-mongo.ts';
-import { createAdmin, initiate, inStep } from '../../../lab/servers/mongo-set.ts';
+import { createMongoAdminUser, initiateReplicaSet, waitForHealthyMembers } from '../../../lab/servers/mongo-set.ts';
 import { startMongod, type MongodHandle } from '../../../lab/servers/mongod.ts';
-import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
 import { NODE_TIMEOUT_MS, SET_NAME } from '../shapes.ts';
 import { allEnded, type ServerPool } from './server-pool.ts';
 import { configureMongod, isConfiguredAsMember, mongodFileOf } from './mongod-file.ts';
@@ -49,14 +49,14 @@ export async function startMongoServers(start: MongoStart): Promise<ReadonlyMap<
   }
   if (saved || mode === undefined || mode === 'loose') return byName;
   if (admin && single) {
-    await createAdmin(members[0]!, admin);
+    await createMongoAdminUser(members[0]!, admin);
     login = admin;
     await createShopUser(members[0]!, admin.password);
     start.onFilling();
     await fill(members[0]!, pool.shape.size.documents, 1);
     return byName;
   }
-  await initiate(
+  await initiateReplicaSet(
     members,
     places.map(({ address }) => address),
     {
@@ -67,7 +67,7 @@ export async function startMongoServers(start: MongoStart): Promise<ReadonlyMap<
     },
     () => (login = admin),
   );
-  await inStep(members[0]!, members.length);
+  await waitForHealthyMembers(members[0]!, members.length);
   start.onFilling();
   await fill(members[0]!, pool.shape.size.documents, members.length - (mode === 'arbiter' ? 1 : 0));
   return byName;
@@ -88,7 +88,7 @@ async function fill(primary: MongodHandle, documents: number, copies: number): P
   try {
     await seedMongo(client, { documents, nowMs: Date.now() });
     // A write that changes nothing still waits until all members have what was written before it.
-    const writeConcern = { w: copies, wtimeoutMS: PATIENCE_MS };
+    const writeConcern = { w: copies, wtimeoutMS: LAB_CONVERGE_TIMEOUT_MS };
     await client.db(SAMPLE_DATABASE).collection('carts').deleteOne({ customerId: '' }, { writeConcern });
   } finally {
     await client.close();
@@ -100,19 +100,19 @@ async function moveSet(member: MongodHandle, moved: (port: string) => string): P
   const client = await member.connect();
   try {
     const admin = client.db('admin');
-    const saved = await until(
+    const saved = await pollUntil(
       () =>
         admin.command({ replSetGetConfig: 1 }).catch((error: unknown) => {
           if ((error as { code?: unknown }).code === NOT_YET_INITIALIZED) return undefined; // it is still reading it
           throw error;
         }),
-      { what: labWords('wait.inStep'), timeoutMs: PATIENCE_MS, intervalMs: 100 },
+      { what: labWords('wait.inStep'), timeoutMs: LAB_CONVERGE_TIMEOUT_MS, intervalMs: 100 },
     );
     const config = saved['config'] as { members: { host: string }[] };
     const members = config.members.map((one) => ({ ...one, host: one.host.replace(/\d+$/, moved) }));
-    await until(() => admin.command({ replSetReconfig: { ...config, members }, force: true }), {
+    await pollUntil(() => admin.command({ replSetReconfig: { ...config, members }, force: true }), {
       what: labWords('wait.inStep'),
-      timeoutMs: PATIENCE_MS,
+      timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
       intervalMs: 100,
     });
   } finally {

@@ -3,7 +3,7 @@
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { freePorts, isFree } from '../../../lab/servers/free-ports.ts';
+import { freePorts, isPortFree } from '../../../lab/servers/free-ports.ts';
 import { hasClusterBus, namesOf, LAB_SHAPES, type LabShape } from '../shapes.ts';
 
 export const KINDS = ['redis', 'sentinel', 'mongod', 'app', 'nginx'] as const satisfies readonly ClassServerKind[];
@@ -77,7 +77,7 @@ async function otherPorts(count: number): Promise<number[]> {
 }
 
 async function areFree(ports: readonly (number | undefined)[]): Promise<boolean> {
-  return (await Promise.all(ports.map(async (port) => port !== undefined && (await isFree(port))))).every(Boolean);
+  return (await Promise.all(ports.map(async (port) => port !== undefined && (await isPortFree(port))))).every(Boolean);
 }
 
 /** From a port of a snapshot to the one that the same server has now. Any other port stays. */

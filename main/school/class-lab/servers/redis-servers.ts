@@ -5,10 +5,10 @@ import { join } from 'node:path';
 import { redisWord } from '../../../../shared/writers/redis-conf.ts';
 import { labWords } from '../../../lab/lab-words.ts';
 import { seedRedis } from '../../../lab/sample/seed-redis.ts';
-import { makeCluster } from '../../../lab/servers/redis-cluster.ts';
+import { formRedisCluster } from '../../../lab/servers/redis-cluster.ts';
 import { startRedisProcess, type RedisProcess } from '../../../lab/servers/redis-process.ts';
-import { areLinked, know } from '../../../lab/servers/redis-sentinel.ts';
-import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
+import { areReplicasOnline, haveSentinelsDiscovered } from '../../../lab/servers/redis-sentinel.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
 import type { ServerLocation } from '../platform.ts';
 import { hasClusterBus, NODE_TIMEOUT_MS, SENTINEL_MASTER } from '../shapes.ts';
 import { allEnded, type ServerPool } from './server-pool.ts';
@@ -40,14 +40,20 @@ export async function startRedisServers(start: RedisStart): Promise<ReadonlyMap<
     const announced = places.slice(0, PRIMARIES * 2).map(({ name, port }, index) => {
       return { host: '127.0.0.1' as const, port, busPort: pool.ports[busOf(name)]!, connect: nodes[index]!.connect };
     });
-    await makeCluster(announced, PRIMARIES, [0, 1, 2], NODE_TIMEOUT_MS);
+    await formRedisCluster(announced, PRIMARIES, [0, 1, 2], NODE_TIMEOUT_MS);
   }
   if (mode === 'sentinel')
-    await until(() => areLinked(nodes), { what: labWords('wait.replicas'), timeoutMs: PATIENCE_MS });
+    await pollUntil(() => areReplicasOnline(nodes), {
+      what: labWords('wait.replicas'),
+      timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
+    });
   const sentinels = await allEnded(pool.places('sentinel').map((place) => startOne(start, place)));
   if (mode === 'sentinel') {
     const what = labWords('wait.sentinels');
-    await until(() => know(sentinels, SENTINEL_MASTER, nodes.length - 1), { what, timeoutMs: PATIENCE_MS });
+    await pollUntil(() => haveSentinelsDiscovered(sentinels, SENTINEL_MASTER, nodes.length - 1), {
+      what,
+      timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
+    });
   }
   return new Map([...nodes, ...sentinels].map((server, index) => [places[index]!.name, server]));
 }

@@ -2,7 +2,7 @@
 
 import type { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
-import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
 import { classWords } from '../class-words.ts';
 import type { LabServer, LabPlatform, ServerRole } from '../platform.ts';
 
@@ -27,9 +27,9 @@ export async function withRole(reach: Reach, role: ServerRole): Promise<readonly
 }
 
 /** The member that was primary stands for election at once, instead of after the election timeout. */
-export async function restoreRoles(reach: Reach, saved: Roles, timeoutMs = PATIENCE_MS): Promise<void> {
+export async function restoreRoles(reach: Reach, saved: Roles, timeoutMs = LAB_CONVERGE_TIMEOUT_MS): Promise<void> {
   let missing = reach.servers().filter(({ name }) => saved[name] !== undefined);
-  await until(
+  await pollUntil(
     async () => {
       const now = await Promise.all(missing.map((server) => readRole(reach, server)));
       const due = missing.find(({ name }, index) => saved[name] === 'primary' && now[index] === 'secondary');

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { readJson } from '../../../lab/lab-folder.ts';
 import { certificateFiles, makeCertificates } from '../../../lab/servers/certificates.ts';
-import type { ServerTls } from '../../../lab/servers/redis-process.ts';
+import type { ServerTlsFiles } from '../../../lab/servers/redis-process.ts';
 
 export const ADMINISTRATOR = 'lab_admin';
 const VALID_DAYS = 365;
@@ -14,7 +14,7 @@ const VALID_DAYS = 365;
 const Passwords = z.object({ redisPassword: z.string(), mongoPassword: z.string() });
 
 export interface Security {
-  readonly tls: ServerTls | undefined;
+  readonly tls: ServerTlsFiles | undefined;
   readonly keyFile: string;
   readonly secrets: z.infer<typeof Passwords>;
 }

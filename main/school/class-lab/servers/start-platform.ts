@@ -5,7 +5,7 @@ import type { Profile } from '../../../../shared/model/profile.ts';
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { startServer } from '../../../lab/servers/server-process.ts';
+import { startServerProcess } from '../../../lab/servers/server-process.ts';
 import { classWords } from '../class-words.ts';
 import type { ServerLocation, LabPlatform } from '../platform.ts';
 import { isSingle, SENTINEL_MASTER, SET_NAME } from '../shapes.ts';
@@ -63,7 +63,7 @@ export async function startPlatform(start: PlatformStart): Promise<StartedPlatfo
     changeProfile: (change) => void (profile = change(profile)),
     async launch(name, launch) {
       const { kind, directPort: port, folder: own } = place(name);
-      await pool.run(name, (onSpawn) => startServer({ ...launch, kind, name, port, folder: own, onSpawn }));
+      await pool.run(name, (onSpawn) => startServerProcess({ ...launch, kind, name, port, folder: own, onSpawn }));
       return server(name);
     },
     redis(name) {

@@ -11,7 +11,7 @@ import type {
 } from '../../../../shared/model/school/shop.ts';
 import { countersSince, NO_COUNTS, shopFigures, sumOfCounters } from '../../../../shared/shop-figures.ts';
 import { appError, errorWordingWithHint } from '../../../kit/app-error.ts';
-import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
 import { browser, type Browser } from '../../../load/browser.ts';
 import { startLoad } from '../../../load/generator.ts';
 import { LoadTally } from '../../../load/tally.ts';
@@ -108,7 +108,12 @@ export function startComparison(
       const { urgentJobs, otherJobs } = countersSince(before, await instances.counters());
       return urgentJobs + otherJobs >= count;
     };
-    await until(areSent, { what: tierWords('wait.receipts'), timeoutMs: PATIENCE_MS, intervalMs: 250, signal });
+    await pollUntil(areSent, {
+      what: tierWords('wait.receipts'),
+      timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
+      intervalMs: 250,
+      signal,
+    });
   }
 
   async function turn(isOn: boolean, round: number): Promise<void> {

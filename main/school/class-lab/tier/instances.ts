@@ -10,7 +10,7 @@ import { countersSince, NO_COUNTS, sumOfCounters } from '../../../../shared/shop
 import { sendHttp } from '../../../connect/http.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { writeAtomically } from '../../../kit/platform/files.ts';
-import { PATIENCE_MS } from '../../../lab/servers/until.ts';
+import { LAB_CONVERGE_TIMEOUT_MS } from '../../../lab/servers/until.ts';
 import type { ShopConfig } from '../../shop/context.ts';
 import type { ServerLocation, LabPlatform } from '../platform.ts';
 import { allEnded } from '../servers/server-pool.ts';
@@ -99,7 +99,7 @@ export async function startInstances(platform: LabPlatform) {
     await platform.launch(place.name, {
       program: process.execPath,
       args: ['--max-semi-space-size=4', await (serverFile ??= findShopServer(platform.signal)), configFile(place)],
-      readyTimeoutMs: PATIENCE_MS,
+      readyTimeoutMs: LAB_CONVERGE_TIMEOUT_MS,
       answers: async (pid) => (await healthOf(place)).pid === pid,
     });
   }

@@ -10,9 +10,9 @@ import { promisify } from 'node:util';
 import type { NginxTarget } from '../../../../shared/model/app-tier.ts';
 import { sendHttp } from '../../../connect/http.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { PATIENCE_MS, until } from '../../../lab/servers/until.ts';
+import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
 import type { ServerLocation, LabPlatform } from '../platform.ts';
-import type { Program } from '../../../lab/programs/programs.ts';
+import type { InstalledProgram } from '../../../lab/programs/programs.ts';
 import { CACHE_RULES, refusalOf } from './cache-rules.ts';
 import { tierWords } from './tier-words.ts';
 
@@ -29,7 +29,7 @@ export interface Nginx {
 
 export async function startNginx(
   platform: LabPlatform,
-  found: Program,
+  found: InstalledProgram,
   instances: readonly ServerLocation[],
 ): Promise<Nginx> {
   const program = found.path;
@@ -67,7 +67,13 @@ export async function startNginx(
   // A snapshot brings its rules along. One that was taken in the middle of an edit must still start.
   if (!existsSync(rulesFile)) await writeFile(rulesFile, CACHE_RULES.seed);
   else if ((await refusal()) !== null) await writeFile(rulesFile, CACHE_RULES.none);
-  await platform.launch('nginx', { program, args, hasWorkers: true, readyTimeoutMs: PATIENCE_MS, answers: hasStamp });
+  await platform.launch('nginx', {
+    program,
+    args,
+    hasWorkers: true,
+    readyTimeoutMs: LAB_CONVERGE_TIMEOUT_MS,
+    answers: hasStamp,
+  });
 
   async function reload(rules?: string): Promise<void> {
     const server = platform.server('nginx');
@@ -84,7 +90,7 @@ export async function startNginx(
     // For a moment the old worker takes connections beside the new one.
     let inARow = 0;
     const what = tierWords('wait.reload');
-    await until(async () => (inARow = (await hasStamp()) ? inARow + 1 : 0) >= 8, { what, timeoutMs: 30_000 });
+    await pollUntil(async () => (inARow = (await hasStamp()) ? inARow + 1 : 0) >= 8, { what, timeoutMs: 30_000 });
   }
 
   let last = Promise.resolve();

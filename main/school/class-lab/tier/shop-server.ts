@@ -5,7 +5,7 @@ import { existsSync } from 'node:fs';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { appError } from '../../../kit/app-error.ts';
-import { lastLine } from '../../../lab/programs/program-sources.ts';
+import { lastErrorLine } from '../../../lab/programs/program-sources.ts';
 
 const ROOT = join(import.meta.dirname, '..', '..', '..', '..');
 const BUNDLE = join(ROOT, 'dist', 'shop', 'server.mjs');
@@ -18,7 +18,7 @@ export async function findShopServer(signal: AbortSignal): Promise<string> {
   const args = [join(ROOT, 'main', 'cli', 'package', 'build.mjs'), 'shop'];
   await promisify(execFile)(process.execPath, args, { timeout: BUILD_TIMEOUT_MS, signal }).catch((cause: unknown) => {
     signal.throwIfAborted();
-    throw appError('unsupported', 'shop.not-built', { reason: lastLine(cause), repository: ROOT }, { cause });
+    throw appError('unsupported', 'shop.not-built', { reason: lastErrorLine(cause), repository: ROOT }, { cause });
   });
   return BUNDLE;
 }

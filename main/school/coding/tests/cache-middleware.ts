@@ -1,6 +1,6 @@
 // The project: memory, Redis and the database behind one `get`, with invalidation, TTL, counters and one load for many waiters.
 
-import type { Random } from '../../../lab/sample/random.ts';
+import type { SeededRandom } from '../../../lab/sample/random.ts';
 import { keysOf, trialOf, type CodeTest, type Move, type Trial } from '../code-test.ts';
 import type { CodingKey } from '../coding-words.ts';
 
@@ -18,8 +18,8 @@ const get = ({ key }: Row, value: number, from: 'memory' | 'redis' | 'db', other
 const first = (row: Row): Move => get(row, row.value, 'db', 'middle.levels.db');
 
 const withRows =
-  (write: (rows: readonly [Row, Row, Row], random: Random) => readonly Move[]) =>
-  (random: Random): Trial => {
+  (write: (rows: readonly [Row, Row, Row], random: SeededRandom) => readonly Move[]) =>
+  (random: SeededRandom): Trial => {
     const [one, two, three] = keysOf(random, 3).map((key, index) => ({
       key,
       value: random.integer(1, 9_999),

@@ -2,7 +2,7 @@
 
 import { z } from 'zod';
 import type { Wording } from '../../../../shared/text.ts';
-import type { Random } from '../../../lab/sample/random.ts';
+import type { SeededRandom } from '../../../lab/sample/random.ts';
 import { keysOf, shown, type CodeTest, type Trial } from '../code-test.ts';
 import { codingWords } from '../coding-words.ts';
 
@@ -28,7 +28,7 @@ type Judge = (seen: z.infer<typeof happened>, wanted: readonly Item[]) => Wordin
 
 const warming =
   (judge: Judge, failing = 0) =>
-  (random: Random): Trial => {
+  (random: SeededRandom): Trial => {
     const broken = Array.from({ length: failing }, (_, index) => 3 + index * 6);
     const items = keysOf(random, random.integer(30, 40)).map((id, index) => ({
       id,

@@ -1,7 +1,7 @@
 // A TTL that follows from the type of the data, how often it is read and how old it is, with a spread against expiry all at once.
 
 import { z } from 'zod';
-import type { Random } from '../../../lab/sample/random.ts';
+import type { SeededRandom } from '../../../lab/sample/random.ts';
 import { shown, trialOf, type CodeTest, type Move } from '../code-test.ts';
 import { codingWords, type CodingKey } from '../coding-words.ts';
 
@@ -20,11 +20,11 @@ function calculate(type: string, accessCount: number, ageMs: number, otherwise: 
   return { does: ['calculate', type, accessCount, ageMs], wants: { call, answer, otherwise } };
 }
 
-const calm = (random: Random, type: string, otherwise: CodingKey): Move =>
+const calm = (random: SeededRandom, type: string, otherwise: CodingKey): Move =>
   calculate(type, random.integer(0, 99), random.integer(0, DAY_MS - 1), otherwise);
 
 /** In an order that the seed picks, so that no list of answers fits twice. */
-const shuffled = <Item>(random: Random, items: readonly Item[]): readonly Item[] =>
+const shuffled = <Item>(random: SeededRandom, items: readonly Item[]): readonly Item[] =>
   items
     .map((item) => ({ item, place: random.next() }))
     .toSorted((one, other) => one.place - other.place)

@@ -1,12 +1,12 @@
 // A cache in memory that drops what was used least recently. Two cases catch the usual faults: an overwrite that evicts, and a cached 0
 // that counts as a miss.
 
-import type { Random } from '../../../lab/sample/random.ts';
+import type { SeededRandom } from '../../../lab/sample/random.ts';
 import { keysOf, trialOf, type CodeTest, type Move, type Trial } from '../code-test.ts';
 import type { CodingKey } from '../coding-words.ts';
 
 /** Writes down moves, and knows their right answers from a cache of its own. */
-function script(random: Random, maxSize = random.integer(3, 6)) {
+function script(random: SeededRandom, maxSize = random.integer(3, 6)) {
   const held = new Map<string, unknown>();
   const moves: Move[] = [];
   const keep = (key: string, value: unknown): void => {
@@ -43,8 +43,8 @@ function script(random: Random, maxSize = random.integer(3, 6)) {
 
 /** A case that begins with a full cache. */
 const whenFull =
-  (write: (cache: ReturnType<typeof script>, random: Random) => void) =>
-  (random: Random): Trial => {
+  (write: (cache: ReturnType<typeof script>, random: SeededRandom) => void) =>
+  (random: SeededRandom): Trial => {
     const cache = script(random);
     for (const key of cache.first) cache.set(key);
     write(cache, random);

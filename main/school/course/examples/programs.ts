@@ -6,7 +6,7 @@ import { tmpdir } from 'node:os';
 import { basename, join } from 'node:path';
 import { signalProcessTree, spawnProcessTree } from '../../../kit/platform/process-tree.ts';
 import { quoteShellArg } from '../../../kit/process/shell-words.ts';
-import { findProgram, type Program } from '../../../lab/programs/programs.ts';
+import { findProgram, type InstalledProgram } from '../../../lab/programs/programs.ts';
 
 export interface ProgramOutput {
   readonly text: string;
@@ -15,9 +15,9 @@ export interface ProgramOutput {
 
 const PROGRAMS = ['redis-cli', 'redis-server', 'redis-check-rdb', 'mongod', 'nginx'] as const;
 const MAX_CHARACTERS = 100_000;
-const found = new Map<string, Program>();
+const found = new Map<string, InstalledProgram>();
 
-async function programOf(name: (typeof PROGRAMS)[number]): Promise<Program> {
+async function programOf(name: (typeof PROGRAMS)[number]): Promise<InstalledProgram> {
   if (!found.has(name)) found.set(name, await findProgram(name));
   return found.get(name)!;
 }

@@ -5,7 +5,7 @@ import { MongoClient, type Document } from 'mongodb';
 import { freePorts } from '../../../../main/lab/servers/free-ports.ts';
 import type { MongoSetHandle } from '../../../../main/lab/servers/mongo-set.ts';
 import type { MongodHandle } from '../../../../main/lab/servers/mongod.ts';
-import { startServer } from '../../../../main/lab/servers/server-process.ts';
+import { startServerProcess } from '../../../../main/lab/servers/server-process.ts';
 import type { TestServers } from '../../../fixtures/servers.ts';
 
 const addressOf = ({ name, seeds }: MongoSetHandle): string => `${name}/${seeds.join(',')}`;
@@ -23,7 +23,7 @@ export async function startRouter(servers: TestServers, shard: MongoSetHandle, p
       .command(command)
       .finally(() => client.close());
   };
-  const router = await startServer({
+  const router = await startServerProcess({
     kind: 'mongod',
     name: `mongos-${port}`,
     program: join(dirname(program), 'mongos'),

@@ -21,7 +21,7 @@ import {
   provisionedServersOfKind,
 } from '../../../../main/features/provisioning/files/layout.ts';
 import { findProgram } from '../../../../main/lab/programs/programs.ts';
-import { startServer } from '../../../../main/lab/servers/server-process.ts';
+import { startServerProcess } from '../../../../main/lab/servers/server-process.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { runRunbook, startConsole } from '../../../fixtures/console.ts';
 import { closeGaps, gapsOf } from '../../../fixtures/ready/kit.ts';
@@ -59,7 +59,7 @@ export async function tryBalancer(servers: TestServers, tell: (what: string) => 
     '-c',
     join(deploymentInstallPath(layout), 'nginx/nginx.conf'),
   ];
-  const nginx = await startServer({
+  const nginx = await startServerProcess({
     kind: 'nginx',
     name: 'nginx',
     port,

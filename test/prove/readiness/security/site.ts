@@ -9,7 +9,7 @@ import { probeSite } from '../../../../main/features/security/site/probe-site.ts
 import { findProgram } from '../../../../main/lab/programs/programs.ts';
 import { makeCertificates } from '../../../../main/lab/servers/certificates.ts';
 import { freePorts } from '../../../../main/lab/servers/free-ports.ts';
-import { startServer } from '../../../../main/lab/servers/server-process.ts';
+import { startServerProcess } from '../../../../main/lab/servers/server-process.ts';
 import { PROOF_PATH, type ProbeId } from '../../../../shared/model/ready/security.ts';
 import type { Trial } from '../../../fixtures/point-trials.ts';
 import type { TestServers } from '../../../fixtures/servers.ts';
@@ -34,7 +34,7 @@ async function startSite(servers: TestServers, lines: (https: string) => string)
       limit_req_zone $binary_remote_addr zone=slow:1m rate=1r/m; limit_req_status 429;
       server { listen 127.0.0.1:${port}; listen 127.0.0.1:${secure} ssl; ${lines(https)} } }`;
   await writeFile(join(folder, 'nginx.conf'), configuration);
-  const server = await startServer({
+  const server = await startServerProcess({
     kind: 'nginx',
     name: 'nginx',
     folder,
