@@ -35,7 +35,7 @@ import { operatorName, type Host } from './kit/host.ts';
 import type { Log } from './kit/log.ts';
 import { toClientSafeError } from './kit/handlers.ts';
 import { createLabService } from './lab/lab-service.ts';
-import type { OpenRun } from './lease/lease.ts';
+import type { OpenLeasedRun } from './lease/lease.ts';
 import { readOnlySessionError } from './connect/server-error.ts';
 import { createRunbookEngine, type RunbookEngine } from './runbook/runbook-engine.ts';
 import type { RunbookEngineOptions } from './runbook/engine-options.ts';
@@ -208,9 +208,9 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
       },
     };
   };
-  const openRun: OpenRun<RunbookContext> = async (request) => {
-    const { createOpenRun } = await import('./lease/open-run.ts');
-    const open = createOpenRun({
+  const openRun: OpenLeasedRun<RunbookContext> = async (request) => {
+    const { createOpenLeasedRun } = await import('./lease/open-run.ts');
+    const open = createOpenLeasedRun({
       contextOf,
       isReadOnly: (profileId) => fleet.session(profileId).isReadOnly(),
       keepSession: fleet.renewals.keep,

@@ -2,11 +2,11 @@
 // command that changes a server is sent. After a minute of that the holder gives up.
 
 import type { AppError } from '../../shared/errors.ts';
-import { lostError, uncertainError } from './lease-errors.ts';
-import { BEAT_EVERY_MS, CERTAIN_FOR_MS, GIVES_UP_AFTER_BEATS, type LeaseView } from './lease.ts';
+import { leaseLostError, leaseUnconfirmedError } from './lease-errors.ts';
+import { LEASE_HEARTBEAT_INTERVAL_MS, LEASE_VALIDITY_MS, MAX_UNCONFIRMED_HEARTBEATS, type LeaseView } from './lease.ts';
 import type { Wording } from '../../shared/text.ts';
 
-export interface HeartbeatOptions {
+export interface LeaseHeartbeatOptions {
   readonly area: LeaseView['area'];
   /** How long ago the servers last confirmed the lease. */
   silentMs(): number;
@@ -17,14 +17,14 @@ export interface HeartbeatOptions {
   onLost(error: AppError): void;
 }
 
-export class Heartbeat {
-  readonly #options: HeartbeatOptions;
+export class LeaseHeartbeat {
+  readonly #options: LeaseHeartbeatOptions;
   #timer: NodeJS.Timeout | undefined;
   #uncertainBeats = 0;
   #isReleased = false;
   #lost: AppError | null = null;
 
-  constructor(options: HeartbeatOptions) {
+  constructor(options: LeaseHeartbeatOptions) {
     this.#options = options;
   }
 
@@ -35,15 +35,15 @@ export class Heartbeat {
 
   start(): void {
     this.#timer = setInterval(() => {
-      this.#uncertainBeats = this.#options.silentMs() > CERTAIN_FOR_MS ? this.#uncertainBeats + 1 : 0;
-      if (this.#uncertainBeats > GIVES_UP_AFTER_BEATS) this.lose(this.#options.silence);
+      this.#uncertainBeats = this.#options.silentMs() > LEASE_VALIDITY_MS ? this.#uncertainBeats + 1 : 0;
+      if (this.#uncertainBeats > MAX_UNCONFIRMED_HEARTBEATS) this.lose(this.#options.silence);
       if (this.#lost === null) this.#options.beat();
-    }, BEAT_EVERY_MS);
+    }, LEASE_HEARTBEAT_INTERVAL_MS);
   }
 
   lose(why: Wording): void {
     if (this.isOver) return;
-    this.#lost = lostError(this.#options.area, why);
+    this.#lost = leaseLostError(this.#options.area, why);
     clearInterval(this.#timer);
     this.#options.onLost(this.#lost);
   }
@@ -55,7 +55,7 @@ export class Heartbeat {
   assertHeld(): void {
     this.assertNotLost();
     const silentMs = this.#options.silentMs();
-    if (silentMs > CERTAIN_FOR_MS) throw uncertainError(this.#options.area, silentMs);
+    if (silentMs > LEASE_VALIDITY_MS) throw leaseUnconfirmedError(this.#options.area, silentMs);
   }
 
   release(): void {

@@ -5,14 +5,14 @@ import type { MongoAccess } from '../mongo/mongo-access.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
 import type { LeaseView } from './lease.ts';
 import { readMongoLease } from './mongo-lease-document.ts';
-import { viewOf } from './mongo-lease.ts';
-import { rivalOf } from './redis-lease-names.ts';
-import { electorateOf } from './redis-lease.ts';
-import { askEach, VOTER_TIMEOUT_MS } from './redis-voters.ts';
+import { mongoLeaseView } from './mongo-lease.ts';
+import { parseCompetingLease } from './redis-lease-names.ts';
+import { leaseVoterIds } from './redis-lease.ts';
+import { collectResultsAndErrors, LEASE_VOTER_TIMEOUT_MS } from './redis-voters.ts';
 
 const SCOPES = ['change', 'content'] as const;
 
-export async function holdersOf({
+export async function readLeaseHolders({
   redis,
   mongo,
 }: {
@@ -30,13 +30,15 @@ export async function holdersOf({
 }
 
 async function redisHolders(redis: RedisAccess): Promise<readonly LeaseView[]> {
-  const options = { timeoutMs: VOTER_TIMEOUT_MS };
-  const voters = await electorateOf(redis);
-  const { answers, failures } = await askEach(voters, (nodeId) => redis.leases.clients(nodeId, options));
+  const options = { timeoutMs: LEASE_VOTER_TIMEOUT_MS };
+  const voters = await leaseVoterIds(redis);
+  const { answers, failures } = await collectResultsAndErrors(voters, (nodeId) =>
+    redis.leases.clients(nodeId, options),
+  );
   if (answers.length === 0 && failures.length > 0) throw failures[0];
   const views = new Map<string, LeaseView>();
   for (const client of answers.flat()) {
-    const found = rivalOf(client, SCOPES, '');
+    const found = parseCompetingLease(client, SCOPES, '');
     if (found?.state !== 'lease') continue;
     for (const scope of found.scopes) {
       const key = `${scope} ${found.token}`;
@@ -51,5 +53,7 @@ async function mongoHolders(mongo: MongoAccess): Promise<readonly LeaseView[]> {
   const states = await Promise.all(
     SCOPES.map(async (scope) => ({ scope, state: await readMongoLease(mongo.client(), scope) })),
   );
-  return states.flatMap(({ scope, state }) => (state?.holder == null ? [] : [viewOf(scope, state, state.holder)]));
+  return states.flatMap(({ scope, state }) =>
+    state?.holder == null ? [] : [mongoLeaseView(scope, state, state.holder)],
+  );
 }

@@ -1,11 +1,11 @@
 // Errors for a lease that cannot be had or was lost. They name the owner, so that people can talk to each other.
 
 import { AppError } from '../../shared/errors.ts';
-import { EXPIRES_AFTER_MS, type LeaseView } from './lease.ts';
+import { LEASE_EXPIRY_MS, type LeaseView } from './lease.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import { roundedAge, type Wording } from '../../shared/text.ts';
 
-export const TARGET_NAMES: Readonly<Record<LeaseView['area'], string>> = { redis: 'Redis', mongo: 'MongoDB' };
+export const LEASE_TARGET_LABELS: Readonly<Record<LeaseView['area'], string>> = { redis: 'Redis', mongo: 'MongoDB' };
 
 /** For example `redis.change`, as in `details.lease`. */
 function leaseName({ area, scope }: Pick<LeaseView, 'area' | 'scope'>): string {
@@ -13,13 +13,13 @@ function leaseName({ area, scope }: Pick<LeaseView, 'area' | 'scope'>): string {
 }
 
 /** `asked`: it was asked for with a reason to take the lease over, which is refused while the owner is alive. */
-export function heldError(view: LeaseView, asked: { readonly takeOver: unknown }): AppError {
+export function leaseHeldError(view: LeaseView, asked: { readonly takeOver: unknown }): AppError {
   const { holder, silentMs } = view;
   const owner = errorPart('lease.owner', { operator: holder.operator, host: holder.host });
   const seen = silentMs === null ? '' : errorPart('lease.last-seen', { ago: agoOf(silentMs) });
-  const takeOverPossible = isSilent(view);
+  const takeOverPossible = isLeaseHolderSilent(view);
   const why = takeOverPossible ? 'silent' : asked.takeOver !== null ? 'refused' : 'alive';
-  const times = { ago: silentMs ?? 0, limit: EXPIRES_AFTER_MS };
+  const times = { ago: silentMs ?? 0, limit: LEASE_EXPIRY_MS };
   return appError(
     'conflict',
     'lease.held-by-run',
@@ -38,16 +38,16 @@ export function heldError(view: LeaseView, asked: { readonly takeOver: unknown }
 }
 
 /** By the servers' own clock. If that does not tell, true: then watching the owner will. */
-export function isSilent({ silentMs }: Pick<LeaseView, 'silentMs'>): boolean {
-  return silentMs === null || silentMs > EXPIRES_AFTER_MS;
+export function isLeaseHolderSilent({ silentMs }: Pick<LeaseView, 'silentMs'>): boolean {
+  return silentMs === null || silentMs > LEASE_EXPIRY_MS;
 }
 
-export function lostError(area: LeaseView['area'], why: Wording): AppError {
-  return appError('conflict', 'lease.lease-lost', { value: TARGET_NAMES[area], why }, { retryable: false });
+export function leaseLostError(area: LeaseView['area'], why: Wording): AppError {
+  return appError('conflict', 'lease.lease-lost', { value: LEASE_TARGET_LABELS[area], why }, { retryable: false });
 }
 
-export function uncertainError(area: LeaseView['area'], silentMs: number): AppError {
-  const values = { target: TARGET_NAMES[area], silent: agoOf(silentMs) };
+export function leaseUnconfirmedError(area: LeaseView['area'], silentMs: number): AppError {
+  const values = { target: LEASE_TARGET_LABELS[area], silent: agoOf(silentMs) };
   return appError('unreachable', 'lease.lease-could-not-confirmed', values);
 }
 

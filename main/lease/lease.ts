@@ -27,7 +27,7 @@ export interface LeaseName {
   readonly writes: boolean;
 }
 
-export interface OpenRunRequest {
+export interface OpenLeasedRunRequest {
   readonly profileId: string;
   readonly names: readonly LeaseName[];
   /** Redis servers that are in no cluster yet. The lease on Redis is then held on them, whichever of them a console is connected to. */
@@ -51,7 +51,7 @@ export interface OpenRunRequest {
 }
 
 /** A run's connections to its servers. They send commands that change a server only while the lease is held. */
-export interface OpenedRun<Context extends LeaseTarget = LeaseTarget> {
+export interface LeasedRun<Context extends LeaseTarget = LeaseTarget> {
   readonly context: Context;
   readonly leases: readonly LeaseView[];
   /** What an operator should know of how the leases were taken: with fewer voters than usual, from whom. */
@@ -71,12 +71,12 @@ export interface OpenedRun<Context extends LeaseTarget = LeaseTarget> {
  * Takes all leases or none, and opens the connections. Throws `conflict` if somebody else holds one (`details.lease` is `redis.change`, …,
  * and the message names the owner), and `denied` if the profile is read-only or a privilege is missing.
  */
-export type OpenRun<Context extends LeaseTarget = LeaseTarget> = (
-  request: OpenRunRequest,
-) => Promise<OpenedRun<Context>>;
+export type OpenLeasedRun<Context extends LeaseTarget = LeaseTarget> = (
+  request: OpenLeasedRunRequest,
+) => Promise<LeasedRun<Context>>;
 
 /** The leases of one run on one kind of servers, taken and given back together. */
-export interface TargetLease {
+export interface AcquiredLease {
   readonly views: readonly LeaseView[];
   readonly remarks: readonly Wording[];
   /** By what is known here (see `OpenedRun.assertHeld`). */
@@ -86,13 +86,13 @@ export interface TargetLease {
   release(): Promise<void>;
 }
 
-export interface TakeOptions {
+export interface TakeLeaseOptions {
   readonly scopes: readonly LeaseView['scope'][];
   /** See `Runbook.needsNoMajority`. */
   readonly needsNoMajority?: boolean;
   /** See `Runbook.healsRedis`. */
   readonly healsRedis?: boolean;
-  /** See `OpenRunRequest`. */
+  /** See `OpenLeasedRunRequest`. */
   readonly newServers?: readonly string[];
   readonly holder: LeaseHolder;
   /** Unique to this holding: the same run gets another one next time. */
@@ -104,16 +104,16 @@ export interface TakeOptions {
 }
 
 /** How often a holder shows that it is alive. */
-export const BEAT_EVERY_MS = 1_000;
+export const LEASE_HEARTBEAT_INTERVAL_MS = 1_000;
 /** After this time without a confirmation, no command that changes a server is sent. */
-export const CERTAIN_FOR_MS = 8_000;
+export const LEASE_VALIDITY_MS = 8_000;
 /**
  * A holder that was silent for longer may be replaced. The time is measured by the servers' clock, or by a console that watched all the
  * while.
  */
-export const EXPIRES_AFTER_MS = 15_000;
+export const LEASE_EXPIRY_MS = 15_000;
 /**
  * A holder without a confirmation gives up after this many beats. They are counted, not timed: after the machine slept, the lease may still
  * be untouched.
  */
-export const GIVES_UP_AFTER_BEATS = 60;
+export const MAX_UNCONFIRMED_HEARTBEATS = 60;

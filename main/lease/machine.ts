@@ -17,7 +17,7 @@ export function ownProcessLocation(): ProcessLocation {
   return (place ??= { process: ownProcessIdentity(), machine: bootId() });
 }
 
-export function isCertainlyDead({ process, machine }: ProcessLocation): boolean {
+export function isLocalProcessDead({ process, machine }: ProcessLocation): boolean {
   return (
     machine !== null &&
     machine === ownProcessLocation().machine &&
@@ -26,12 +26,12 @@ export function isCertainlyDead({ process, machine }: ProcessLocation): boolean 
   );
 }
 
-export interface Moment {
+export interface MonotonicTime {
   readonly steadyMs: number;
   readonly bootMs: number;
 }
 
-export function thisMoment(): Moment {
+export function monotonicNow(): MonotonicTime {
   return { steadyMs: performance.now(), bootMs: uptime() * 1000 };
 }
 
@@ -39,6 +39,6 @@ export function thisMoment(): Moment {
  * Never asks the wall clock, which can jump. On some systems the steady clock stops while the machine sleeps, so the time since the start of
  * the system is asked, too, and the longer one counts.
  */
-export function elapsedMs(since: Moment, now = thisMoment()): number {
+export function elapsedMs(since: MonotonicTime, now = monotonicNow()): number {
   return Math.max(now.steadyMs - since.steadyMs, now.bootMs - since.bootMs);
 }

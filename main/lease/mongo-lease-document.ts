@@ -11,7 +11,7 @@ import { appError, errorHintOptions } from '../kit/app-error.ts';
 
 export type LeaseScope = LeaseView['scope'];
 
-export interface StoredHolder extends LeaseHolder, ProcessLocation {
+export interface StoredLeaseHolder extends LeaseHolder, ProcessLocation {
   /** Unique to this holding: the same run gets another one next time. */
   readonly token: string;
 }
@@ -22,7 +22,7 @@ interface LeaseDocument {
   readonly fence: Long;
   /** Raised by the holder as long as it is alive. */
   readonly beat: Long;
-  readonly holder: StoredHolder | null;
+  readonly holder: StoredLeaseHolder | null;
   /** By the primary's clock; only to show people how long ago it was. */
   readonly beatAt: Date;
   readonly takenOver?: { readonly from: string; readonly reason: string } | null;
@@ -31,7 +31,7 @@ interface LeaseDocument {
 export interface LeaseState {
   readonly fence: string;
   readonly beat: string;
-  readonly holder: StoredHolder | null;
+  readonly holder: StoredLeaseHolder | null;
   readonly silentMs: number | null;
 }
 
@@ -43,7 +43,7 @@ const ACKNOWLEDGED = {
   primary: { writeConcern: { w: 1 }, maxTimeMS: TIMEOUT_MS },
 } as const;
 /** Who has to have a lease before it counts. */
-export type KeptBy = keyof typeof ACKNOWLEDGED;
+export type LeaseWriteConcern = keyof typeof ACKNOWLEDGED;
 /** The primary has it at once, so there is no need to wait for long. */
 const GIVEN_BACK = { writeConcern: { w: 'majority', wtimeoutMS: 2_000 }, maxTimeMS: TIMEOUT_MS } as const;
 const DUPLICATE_KEY = 11_000;
@@ -52,16 +52,16 @@ const next = (field: string) => ({ $add: [{ $ifNull: [`$${field}`, Long.ZERO] },
 
 export class MongoLeases {
   readonly #collection: Collection<LeaseDocument>;
-  readonly #acknowledged: (typeof ACKNOWLEDGED)[KeptBy];
+  readonly #acknowledged: (typeof ACKNOWLEDGED)[LeaseWriteConcern];
 
-  constructor(client: MongoClient, keptBy: KeptBy = 'majority') {
+  constructor(client: MongoClient, keptBy: LeaseWriteConcern = 'majority') {
     this.#acknowledged = ACKNOWLEDGED[keptBy];
     // Keeps long integers exact: as a double, a fence would some day compare wrongly.
     this.#collection = client.db(OWN_DATABASE).collection<LeaseDocument>(LEASES, { promoteLongs: false });
   }
 
   /** Takes a free lease. Null if somebody holds it. */
-  async takeFree(scope: LeaseScope, holder: StoredHolder): Promise<string | null> {
+  async takeFree(scope: LeaseScope, holder: StoredLeaseHolder): Promise<string | null> {
     try {
       return await this.#take({ _id: scope, holder: null }, holder, null, true);
     } catch (error) {
@@ -71,7 +71,12 @@ export class MongoLeases {
   }
 
   /** Takes the lease from the holder in `state`. Null if anything changed since that was read. */
-  async takeFrom(scope: LeaseScope, state: LeaseState, holder: StoredHolder, reason: string): Promise<string | null> {
+  async takeFrom(
+    scope: LeaseScope,
+    state: LeaseState,
+    holder: StoredLeaseHolder,
+    reason: string,
+  ): Promise<string | null> {
     const same = { _id: scope, fence: Long.fromString(state.fence), beat: Long.fromString(state.beat) };
     const from =
       state.holder === null ? '' : `${state.holder.operator} on ${state.holder.host}, run ${state.holder.runId}`;
@@ -84,7 +89,7 @@ export class MongoLeases {
 
   async #take(
     filter: Document,
-    holder: StoredHolder,
+    holder: StoredLeaseHolder,
     takenOver: LeaseDocument['takenOver'],
     upsert: boolean,
   ): Promise<string | null> {

@@ -5,17 +5,23 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { AppError, isCancelled } from '../../shared/errors.ts';
 import { lacksMajority } from '../mongo/errors.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
-import { Heartbeat } from './heartbeat.ts';
-import { heldError } from './lease-errors.ts';
-import { BEAT_EVERY_MS, EXPIRES_AFTER_MS, type LeaseView, type TakeOptions, type TargetLease } from './lease.ts';
-import { elapsedMs, isCertainlyDead, type Moment, ownProcessLocation, thisMoment } from './machine.ts';
+import { LeaseHeartbeat } from './heartbeat.ts';
+import { leaseHeldError } from './lease-errors.ts';
 import {
-  type KeptBy,
+  LEASE_HEARTBEAT_INTERVAL_MS,
+  LEASE_EXPIRY_MS,
+  type LeaseView,
+  type TakeLeaseOptions,
+  type AcquiredLease,
+} from './lease.ts';
+import { elapsedMs, isLocalProcessDead, type MonotonicTime, ownProcessLocation, monotonicNow } from './machine.ts';
+import {
+  type LeaseWriteConcern,
   type LeaseState,
   MongoLeases,
   readMongoLease,
   type LeaseScope,
-  type StoredHolder,
+  type StoredLeaseHolder,
 } from './mongo-lease-document.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import type { Wording } from '../../shared/text.ts';
@@ -34,7 +40,7 @@ interface Taken {
 }
 
 /** Throws `conflict` if somebody else holds one of them, `denied` if the privilege is missing, `unreachable` without a primary. */
-export async function takeMongoLease(mongo: MongoAccess, options: TakeOptions): Promise<TargetLease> {
+export async function takeMongoLease(mongo: MongoAccess, options: TakeLeaseOptions): Promise<AcquiredLease> {
   try {
     return await takeAll(mongo, options, 'majority');
   } catch (error) {
@@ -45,11 +51,15 @@ export async function takeMongoLease(mongo: MongoAccess, options: TakeOptions): 
   }
 }
 
-async function takeAll(mongo: MongoAccess, options: TakeOptions, keptBy: KeptBy): Promise<TargetLease> {
+async function takeAll(
+  mongo: MongoAccess,
+  options: TakeLeaseOptions,
+  keptBy: LeaseWriteConcern,
+): Promise<AcquiredLease> {
   const leases = new MongoLeases(mongo.leaseClient(), keptBy);
-  const holder: StoredHolder = { ...options.holder, ...ownProcessLocation(), token: options.token };
+  const holder: StoredLeaseHolder = { ...options.holder, ...ownProcessLocation(), token: options.token };
   const taken: Taken[] = [];
-  const takenAt = thisMoment();
+  const takenAt = monotonicNow();
   try {
     for (const scope of options.scopes) taken.push(await takeOne(leases, scope, holder, options));
     options.signal.throwIfAborted();
@@ -65,7 +75,7 @@ async function takeAll(mongo: MongoAccess, options: TakeOptions, keptBy: KeptBy)
   const lease = hold(mongo, taken, takenAt, options);
   try {
     // Taking a lease counts as a beat. After a long wait for the next lease another beat is due.
-    if (elapsedMs(takenAt) > BEAT_EVERY_MS) await lease.confirm();
+    if (elapsedMs(takenAt) > LEASE_HEARTBEAT_INTERVAL_MS) await lease.confirm();
     return lease;
   } catch (error) {
     await lease.release();
@@ -81,8 +91,8 @@ function isUnanswered(error: unknown): boolean {
 async function takeOne(
   leases: MongoLeases,
   scope: LeaseScope,
-  holder: StoredHolder,
-  options: TakeOptions,
+  holder: StoredLeaseHolder,
+  options: TakeLeaseOptions,
 ): Promise<Taken> {
   for (let attempt = 1; ; attempt += 1) {
     options.signal.throwIfAborted();
@@ -90,12 +100,12 @@ async function takeOne(
     if (free !== null) return { scope, fence: free, remarks: [] };
     const state = await leases.read(scope);
     if (state?.holder == null) continue; // given back in between
-    const isDead = isCertainlyDead(state.holder);
+    const isDead = isLocalProcessDead(state.holder);
     if (!isDead) await watchSilence(leases, scope, state, options);
     const reason = options.takeOver?.reason ?? 'its process is dead';
     const fence = await leases.takeFrom(scope, state, holder, reason);
     if (fence !== null) return { scope, fence, remarks: isDead ? [] : [takenOver(state.holder, reason)] };
-    if (attempt === TRIES) throw heldError(viewOf(scope, state, state.holder), options);
+    if (attempt === TRIES) throw leaseHeldError(mongoLeaseView(scope, state, state.holder), options);
   }
 }
 
@@ -104,29 +114,34 @@ async function watchSilence(
   leases: MongoLeases,
   scope: LeaseScope,
   state: LeaseState,
-  options: TakeOptions,
+  options: TakeLeaseOptions,
 ): Promise<void> {
-  if (options.takeOver === null) throw heldError(viewOf(scope, state, state.holder!), options);
+  if (options.takeOver === null) throw leaseHeldError(mongoLeaseView(scope, state, state.holder!), options);
   // Only time in which this process was awake counts: during sleep it saw nothing.
   const sinceMs = performance.now();
-  while (performance.now() - sinceMs <= EXPIRES_AFTER_MS) {
+  while (performance.now() - sinceMs <= LEASE_EXPIRY_MS) {
     await delay(WATCH_EVERY_MS, undefined, { signal: options.signal });
     const now = await leases.read(scope);
     if (now?.holder == null) return; // given back meanwhile: the taking will tell
     if (now.beat === state.beat && now.fence === state.fence) continue;
-    throw heldError(
-      { ...viewOf(scope, now, now.holder), silentMs: Math.min(now.silentMs ?? 0, BEAT_EVERY_MS) },
+    throw leaseHeldError(
+      { ...mongoLeaseView(scope, now, now.holder), silentMs: Math.min(now.silentMs ?? 0, LEASE_HEARTBEAT_INTERVAL_MS) },
       options,
     );
   }
 }
 
-function hold(mongo: MongoAccess, taken: readonly Taken[], takenAt: Moment, options: TakeOptions): TargetLease {
+function hold(
+  mongo: MongoAccess,
+  taken: readonly Taken[],
+  takenAt: MonotonicTime,
+  options: TakeLeaseOptions,
+): AcquiredLease {
   const { token, holder, onLost } = options;
   // While a member is away for longer than a lease may be silent, the primary goes on confirming it.
   const leases = new MongoLeases(mongo.leaseClient(), options.needsNoMajority ? 'primary' : 'majority');
   const silentMs = (): number => elapsedMs(heardOf);
-  const heartbeat = new Heartbeat({
+  const heartbeat = new LeaseHeartbeat({
     area: 'mongo',
     silentMs,
     beat,
@@ -137,7 +152,7 @@ function hold(mongo: MongoAccess, taken: readonly Taken[], takenAt: Moment, opti
   let beating: Promise<void> | undefined;
 
   async function confirm(): Promise<void> {
-    const sentAt = thisMoment();
+    const sentAt = monotonicNow();
     const own = await Promise.all(taken.map(({ scope, fence }) => leases.beat(scope, fence, token)));
     if (own.every(Boolean)) heardOf = sentAt;
     else heartbeat.lose(errorPart('lease.lost-taken-over'));
@@ -205,17 +220,21 @@ async function tryToGiveBack(
   return left;
 }
 
-export function viewOf(scope: LeaseScope, { fence, silentMs }: LeaseState, holder: StoredHolder): LeaseView {
+export function mongoLeaseView(
+  scope: LeaseScope,
+  { fence, silentMs }: LeaseState,
+  holder: StoredLeaseHolder,
+): LeaseView {
   const { operator, host, pid, runId, runbookId } = holder;
   return { area: 'mongo', scope, holder: { operator, host, pid, runId, runbookId }, fence, silentMs };
 }
 
-function takenOver({ operator, host, runId }: StoredHolder, reason: string): Wording {
-  const values = { target: 'MongoDB', operator, host, runId, silent: EXPIRES_AFTER_MS, reason };
+function takenOver({ operator, host, runId }: StoredLeaseHolder, reason: string): Wording {
+  const values = { target: 'MongoDB', operator, host, runId, silent: LEASE_EXPIRY_MS, reason };
   return errorPart('lease.taken-over', values);
 }
 
-export interface MongoReader {
+export interface LeaseFenceWatch {
   /** Throws `conflict` if somebody has taken a lease since. */
   verify(): Promise<void>;
 }
@@ -224,14 +243,14 @@ export interface MongoReader {
  * For a run that copies and may not write. It takes no lease, but sees by the fence whether somebody held one meanwhile. Throws `conflict`
  * if somebody holds one now; with a reason, a silent holder is ignored.
  */
-export async function readBeside(mongo: MongoAccess, options: TakeOptions): Promise<MongoReader> {
+export async function watchLeaseFence(mongo: MongoAccess, options: TakeLeaseOptions): Promise<LeaseFenceWatch> {
   const before = new Map<LeaseScope, LeaseState | null>();
   for (const scope of options.scopes) {
     options.signal.throwIfAborted();
     const state = await readMongoLease(mongo.client(), scope);
-    if (state?.holder != null && !isCertainlyDead(state.holder)) {
-      const view = viewOf(scope, state, state.holder);
-      const error = heldError(view, options);
+    if (state?.holder != null && !isLocalProcessDead(state.holder)) {
+      const view = mongoLeaseView(scope, state, state.holder);
+      const error = leaseHeldError(view, options);
       if (options.takeOver === null || error.details?.['takeOverPossible'] !== true) throw error;
     }
     before.set(scope, state);

@@ -7,15 +7,23 @@ import { AppError } from '../../shared/errors.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { readOnlySessionError } from '../connect/server-error.ts';
 import type { RedisAccess } from '../redis/redis-access.ts';
-import type { LeaseName, OpenedRun, OpenRun, OpenRunRequest, TakeOptions, LeaseTarget, TargetLease } from './lease.ts';
-import { type MongoReader, readBeside, takeMongoLease } from './mongo-lease.ts';
+import type {
+  LeaseName,
+  LeasedRun,
+  OpenLeasedRun,
+  OpenLeasedRunRequest,
+  TakeLeaseOptions,
+  LeaseTarget,
+  AcquiredLease,
+} from './lease.ts';
+import { type LeaseFenceWatch, watchLeaseFence, takeMongoLease } from './mongo-lease.ts';
 import { runConnectionName } from './redis-lease-names.ts';
 import { takeRedisLease } from './redis-lease.ts';
 import { appError, errorPart, errorWording } from '../kit/app-error.ts';
-import { TARGET_NAMES } from './lease-errors.ts';
+import { LEASE_TARGET_LABELS } from './lease-errors.ts';
 import type { Wording } from '../../shared/text.ts';
 
-export interface OpenRunOptions<Context extends LeaseTarget> {
+export interface OpenLeasedRunOptions<Context extends LeaseTarget> {
   /** The connections used for planning, which only read. */
   contextOf(profileId: string, signal: AbortSignal): Context | Promise<Context>;
   /** Asked again before every command that changes a server. */
@@ -33,8 +41,8 @@ interface Part {
 
 interface Taken {
   readonly part: Part;
-  readonly lease: TargetLease | null;
-  readonly reader: MongoReader | null;
+  readonly lease: AcquiredLease | null;
+  readonly reader: LeaseFenceWatch | null;
   readonly remarks: readonly Wording[];
 }
 
@@ -46,7 +54,9 @@ async function atMost(work: Promise<void> | undefined): Promise<void> {
   await Promise.race([work, delay(CLOSE_MS, undefined, { ref: false })]);
 }
 
-export function createOpenRun<Context extends LeaseTarget>(options: OpenRunOptions<Context>): OpenRun<Context> {
+export function createOpenLeasedRun<Context extends LeaseTarget>(
+  options: OpenLeasedRunOptions<Context>,
+): OpenLeasedRun<Context> {
   const { contextOf, isReadOnly } = options;
   return async (request) => {
     const { profileId, mayWrite, signal } = request;
@@ -114,7 +124,7 @@ export function createOpenRun<Context extends LeaseTarget>(options: OpenRunOptio
         }
       },
       close,
-    } satisfies OpenedRun<Context>;
+    } satisfies LeasedRun<Context>;
   };
 }
 
@@ -128,7 +138,7 @@ function partsOf(names: readonly LeaseName[]): readonly Part[] {
 }
 
 /** Stands where no server could keep a lease. */
-const UNKEPT: TargetLease = {
+const UNKEPT: AcquiredLease = {
   views: [],
   remarks: [],
   assertHeld: () => undefined,
@@ -136,7 +146,7 @@ const UNKEPT: TargetLease = {
   release: async () => undefined,
 };
 
-type TakePart = TakeOptions & Pick<OpenRunRequest, 'withoutPrimary' | 'restartsRedis'>;
+type TakePart = TakeLeaseOptions & Pick<OpenLeasedRunRequest, 'withoutPrimary' | 'restartsRedis'>;
 
 async function take(part: Part, { redis, mongo }: LeaseTarget, options: TakePart): Promise<Taken> {
   const none: Taken = { part, lease: null, reader: null, remarks: [] };
@@ -152,7 +162,7 @@ async function take(part: Part, { redis, mongo }: LeaseTarget, options: TakePart
     }
     if (mongo === null) return none;
     if (options.withoutPrimary) return { ...none, lease: UNKEPT };
-    if (!part.writes) return { ...none, reader: await readBeside(mongo, options) };
+    if (!part.writes) return { ...none, reader: await watchLeaseFence(mongo, options) };
     const lease = await takeMongoLease(mongo, options);
     return { ...none, lease, remarks: lease.remarks };
   } catch (error) {
@@ -163,7 +173,9 @@ async function take(part: Part, { redis, mongo }: LeaseTarget, options: TakePart
     return {
       ...none,
       lease: isHealing ? UNKEPT : null,
-      remarks: [errorPart('lease.none', { target: TARGET_NAMES[part.area], message: errorWording(error as AppError) })],
+      remarks: [
+        errorPart('lease.none', { target: LEASE_TARGET_LABELS[part.area], message: errorWording(error as AppError) }),
+      ],
     };
   }
 }

@@ -3,16 +3,16 @@
 
 import { setImmediate as nextTurn } from 'node:timers/promises';
 import type { RedisAccess } from '../redis/redis-access.ts';
-import { Heartbeat } from './heartbeat.ts';
-import { elapsedMs, type Moment, thisMoment } from './machine.ts';
-import { lostError, uncertainError } from './lease-errors.ts';
-import { leaseNameOf, rivalOf } from './redis-lease-names.ts';
-import { closeVoters, openVoter, type LeaseVoter } from './redis-voters.ts';
-import type { TakeOptions, TargetLease } from './lease.ts';
+import { LeaseHeartbeat } from './heartbeat.ts';
+import { elapsedMs, type MonotonicTime, monotonicNow } from './machine.ts';
+import { leaseLostError, leaseUnconfirmedError } from './lease-errors.ts';
+import { formatRedisLeaseName, parseCompetingLease } from './redis-lease-names.ts';
+import { closeLeaseVoters, connectLeaseVoter, type LeaseVoter } from './redis-voters.ts';
+import type { TakeLeaseOptions, AcquiredLease } from './lease.ts';
 import type { Wording } from '../../shared/text.ts';
 import { errorPart } from '../kit/app-error.ts';
 
-export interface HoldOptions {
+export interface HoldRedisLeaseOptions {
   readonly redis: RedisAccess;
   readonly electorate: readonly string[];
   readonly voters: readonly LeaseVoter[];
@@ -20,7 +20,7 @@ export interface HoldOptions {
   readonly needed: number;
   readonly fence: string;
   readonly remarks: readonly Wording[];
-  readonly options: TakeOptions;
+  readonly options: TakeLeaseOptions;
 }
 
 const BEAT_TIMEOUT_MS = 3_000;
@@ -28,19 +28,19 @@ const SILENCE = errorPart('lease.lost-silent-redis');
 
 interface Held extends LeaseVoter {
   /** When the last beat was sent that the voter confirmed. */
-  heardOf: Moment;
+  heardOf: MonotonicTime;
   isAsked: boolean;
 }
 
-export async function holdRedisLease(hold: HoldOptions): Promise<TargetLease> {
+export async function holdRedisLease(hold: HoldRedisLeaseOptions): Promise<AcquiredLease> {
   const { redis, electorate, needed, fence, remarks, options } = hold;
   const { scopes, holder, token, signal, onLost } = options;
-  const name = leaseNameOf({ state: 'lease', scopes, token, fence, holder });
+  const name = formatRedisLeaseName({ state: 'lease', scopes, token, fence, holder });
   const held = new Map<string, Held>();
   const joining = new Set<string>();
-  const heartbeat = new Heartbeat({ area: 'redis', silentMs, beat: beatAll, silence: SILENCE, onLost });
+  const heartbeat = new LeaseHeartbeat({ area: 'redis', silentMs, beat: beatAll, silence: SILENCE, onLost });
 
-  function keep(voter: LeaseVoter, heardOf: Moment): void {
+  function keep(voter: LeaseVoter, heardOf: MonotonicTime): void {
     const kept: Held = Object.assign(voter, { heardOf, isAsked: false });
     kept.onClosed = check;
     held.set(voter.nodeId, kept);
@@ -50,7 +50,7 @@ export async function holdRedisLease(hold: HoldOptions): Promise<TargetLease> {
 
   /** The time since a majority last heard from us. */
   function silentMs(): number {
-    const now = thisMoment(); // once: it asks the system, and this is called before every write
+    const now = monotonicNow(); // once: it asks the system, and this is called before every write
     const ages = open().map(({ heardOf }) => elapsedMs(heardOf, now));
     return ages.toSorted((a, b) => a - b)[needed - 1] ?? Infinity;
   }
@@ -61,7 +61,7 @@ export async function holdRedisLease(hold: HoldOptions): Promise<TargetLease> {
 
   /** Resolves with true if the voter heard it. */
   async function beat(voter: Held): Promise<boolean> {
-    const sentAt = thisMoment();
+    const sentAt = monotonicNow();
     try {
       await voter.connection.rename(name, BEAT_TIMEOUT_MS);
       voter.heardOf = sentAt;
@@ -85,10 +85,10 @@ export async function holdRedisLease(hold: HoldOptions): Promise<TargetLease> {
     joining.add(nodeId);
     let voter: LeaseVoter | undefined;
     try {
-      voter = await openVoter(redis, nodeId, { timeoutMs: BEAT_TIMEOUT_MS });
-      const sentAt = thisMoment();
+      voter = await connectLeaseVoter(redis, nodeId, { timeoutMs: BEAT_TIMEOUT_MS });
+      const sentAt = monotonicNow();
       const { others } = await voter.connection.claim(name, BEAT_TIMEOUT_MS);
-      const isFree = !others.some((client) => rivalOf(client, scopes, token) !== undefined);
+      const isFree = !others.some((client) => parseCompetingLease(client, scopes, token) !== undefined);
       if (isFree && voter.isOpen && !heartbeat.isOver) keep(voter, sentAt);
       else voter.connection.close();
     } catch {
@@ -98,11 +98,11 @@ export async function holdRedisLease(hold: HoldOptions): Promise<TargetLease> {
     }
   }
 
-  const sentAt = thisMoment();
+  const sentAt = monotonicNow();
   for (const voter of hold.voters) keep(voter, sentAt);
   await Promise.all(open().map(beat));
   signal.throwIfAborted();
-  if (open().length < needed) throw lostError('redis', errorPart('lease.lost-too-few'));
+  if (open().length < needed) throw leaseLostError('redis', errorPart('lease.lost-too-few'));
   heartbeat.start();
 
   let round: Promise<void> | undefined;
@@ -113,7 +113,7 @@ export async function holdRedisLease(hold: HoldOptions): Promise<TargetLease> {
     heartbeat.assertNotLost();
     const heard = (await Promise.all(open().map(beat))).filter(Boolean).length;
     heartbeat.assertHeld();
-    if (heard < needed) throw uncertainError('redis', silentMs());
+    if (heard < needed) throw leaseUnconfirmedError('redis', silentMs());
   }
 
   return {
@@ -123,7 +123,7 @@ export async function holdRedisLease(hold: HoldOptions): Promise<TargetLease> {
     confirm: () => (round ??= nextTurn().then(confirmNow)),
     async release() {
       heartbeat.release();
-      await closeVoters([...held.values()]);
+      await closeLeaseVoters([...held.values()]);
     },
   };
 }

@@ -23,14 +23,14 @@ const Holder = z.object({
 /** Stands for a name of ours that does not contain a holder. It excludes others all the same. */
 const NOBODY: LeaseHolder = { operator: '?', host: '?', pid: 0, runId: '?', runbookId: '?' };
 
-export function leaseNameOf({ state, scopes, token, fence, holder }: RedisLeaseName): string {
+export function formatRedisLeaseName({ state, scopes, token, fence, holder }: RedisLeaseName): string {
   const { operator, host, pid, runId, runbookId } = holder;
   const text = Buffer.from(JSON.stringify({ operator, host, pid, runId, runbookId })).toString('base64url');
   return `marsad-${state}:${scopes.join('+')}:${token}:${fence}:${text}`;
 }
 
 /** A lease, or a claim to one, on one of these scopes by another holder than `token`. */
-export function rivalOf(
+export function parseCompetingLease(
   { name }: NamedClient,
   scopes: readonly LeaseView['scope'][],
   token: string,
@@ -54,7 +54,7 @@ export function runConnectionName(scopes: readonly string[], token: string): str
 }
 
 /** True if the connection belongs to another run that held one of these scopes. */
-export function isRunOfAnother({ name }: NamedClient, scopes: readonly string[], token: string): boolean {
+export function isOtherRunConnection({ name }: NamedClient, scopes: readonly string[], token: string): boolean {
   const parts = /^marsad-run:([a-z+]+):([\w-]+)$/.exec(name);
   return parts !== null && parts[2] !== token && parts[1]!.split('+').some((scope) => scopes.includes(scope));
 }

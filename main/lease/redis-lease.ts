@@ -7,16 +7,16 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import type { RedisAccess } from '../redis/redis-access.ts';
-import { heldError, isSilent } from './lease-errors.ts';
-import type { LeaseView, TakeOptions, TargetLease } from './lease.ts';
+import { leaseHeldError, isLeaseHolderSilent } from './lease-errors.ts';
+import type { LeaseView, TakeLeaseOptions, AcquiredLease } from './lease.ts';
 import {
-  askEach,
-  claimOf,
-  closeVoters,
-  endOwner,
-  openVoter,
-  VOTER_TIMEOUT_MS,
-  type LeaseRival,
+  collectResultsAndErrors,
+  claimRedisLease,
+  closeLeaseVoters,
+  fenceLeaseHolder,
+  connectLeaseVoter,
+  LEASE_VOTER_TIMEOUT_MS,
+  type CompetingLease,
   type LeaseVoter,
 } from './redis-voters.ts';
 import { holdRedisLease } from './redis-lease-hold.ts';
@@ -29,29 +29,29 @@ const TRIES = 8;
 const PAUSE_MS = { least: 5, most: 60 } as const;
 
 /** The same nodes before and after a failover: primaries and replicas keep a lease alike. */
-export async function electorateOf(redis: RedisAccess): Promise<readonly string[]> {
+export async function leaseVoterIds(redis: RedisAccess): Promise<readonly string[]> {
   return (await redis.leases.voterIds()).slice(0, MAX_VOTERS);
 }
 
 /** Throws `conflict` if somebody else holds it, `unreachable` without a majority, `denied` if a privilege is missing. */
-export async function takeRedisLease(redis: RedisAccess, options: TakeOptions): Promise<TargetLease> {
+export async function takeRedisLease(redis: RedisAccess, options: TakeLeaseOptions): Promise<AcquiredLease> {
   const { newServers = [] } = options;
-  const electorate = newServers.length > 0 ? newServers : await electorateOf(redis);
+  const electorate = newServers.length > 0 ? newServers : await leaseVoterIds(redis);
   const { voters, needed, remarks } = await openVoters(redis, electorate, options);
   try {
     const won = await win(redis, voters, needed, options);
     const hold = { redis, electorate, voters, needed, options };
     return await holdRedisLease({ ...hold, fence: won.fence, remarks: [...remarks, ...won.remarks] });
   } catch (error) {
-    await closeVoters(voters);
+    await closeLeaseVoters(voters);
     throw error;
   }
 }
 
 /** `needed`: how many voters must hold it at any moment. */
-async function openVoters(redis: RedisAccess, electorate: readonly string[], options: TakeOptions) {
+async function openVoters(redis: RedisAccess, electorate: readonly string[], options: TakeLeaseOptions) {
   const { takeOver, healsRedis, signal } = options;
-  const opening = await askEach(electorate, (nodeId) => openVoter(redis, nodeId, { signal }));
+  const opening = await collectResultsAndErrors(electorate, (nodeId) => connectLeaseVoter(redis, nodeId, { signal }));
   const { answers: voters, failures } = opening;
   const majority = majorityOf(electorate.length);
   if (voters.length >= majority) return { voters, needed: majority, remarks: [] };
@@ -59,7 +59,7 @@ async function openVoters(redis: RedisAccess, electorate: readonly string[], opt
   if ((takeOver !== null || healsRedis) && voters.length > 0) {
     return { voters, needed: majorityOf(voters.length), remarks: [errorPart('lease.by-few', { counted })] };
   }
-  await closeVoters(voters);
+  await closeLeaseVoters(voters);
   const telling = failures.find(({ code }) => code === 'denied' || code === 'cancelled');
   if (telling !== undefined) throw telling;
   throw appError(
@@ -71,20 +71,21 @@ async function openVoters(redis: RedisAccess, electorate: readonly string[], opt
 }
 
 /** Resolves when no voter shows another holder. The fence is higher than all that were seen. */
-async function win(redis: RedisAccess, voters: readonly LeaseVoter[], needed: number, options: TakeOptions) {
+async function win(redis: RedisAccess, voters: readonly LeaseVoter[], needed: number, options: TakeLeaseOptions) {
   const remarks: Wording[] = [];
   let highestFence = 0n;
   for (let attempt = 1; ; attempt += 1) {
     options.signal.throwIfAborted();
-    const { rivals, timeMicros } = await claimOf(voters, needed, options);
+    const { rivals, timeMicros } = await claimRedisLease(voters, needed, options);
     for (const { name } of rivals) highestFence = maxOf(highestFence, BigInt(name.fence));
     if (rivals.length === 0) return { fence: String(maxOf(timeMicros, highestFence + 1n)), remarks };
-    await Promise.allSettled(voters.map(({ connection }) => connection.rename('', VOTER_TIMEOUT_MS)));
-    if (attempt === TRIES) throw heldError(viewOf(rivals, rivals[0]!), options);
+    await Promise.allSettled(voters.map(({ connection }) => connection.rename('', LEASE_VOTER_TIMEOUT_MS)));
+    if (attempt === TRIES) throw leaseHeldError(viewOf(rivals, rivals[0]!), options);
     const owners = ownersIn(rivals);
-    for (const view of owners) if (options.takeOver === null || !isSilent(view)) throw heldError(view, options);
+    for (const view of owners)
+      if (options.takeOver === null || !isLeaseHolderSilent(view)) throw leaseHeldError(view, options);
     if (owners.length > 0) {
-      await endOwner(redis, options);
+      await fenceLeaseHolder(redis, options);
       remarks.push(...owners.map((view) => takenOver(view, options)));
     } else {
       await delay(PAUSE_MS.least + Math.random() * PAUSE_MS.most * attempt, undefined, { signal: options.signal });
@@ -93,20 +94,21 @@ async function win(redis: RedisAccess, voters: readonly LeaseVoter[], needed: nu
 }
 
 /** Those who hold it or fell silent while they tried, but not those who try at the same moment. */
-function ownersIn(rivals: readonly LeaseRival[]): readonly LeaseView[] {
+function ownersIn(rivals: readonly CompetingLease[]): readonly LeaseView[] {
   const each = [...new Map(rivals.map((rival) => [rival.name.token, rival])).values()];
-  const isOwner = (rival: LeaseRival): boolean => rival.name.state === 'lease' || isSilent(viewOf(rivals, rival));
+  const isOwner = (rival: CompetingLease): boolean =>
+    rival.name.state === 'lease' || isLeaseHolderSilent(viewOf(rivals, rival));
   return each.filter(isOwner).map((rival) => viewOf(rivals, rival));
 }
 
 /** The silence of a holder is that on the node that heard from it last. */
-function viewOf(rivals: readonly LeaseRival[], { name }: LeaseRival): LeaseView {
+function viewOf(rivals: readonly CompetingLease[], { name }: CompetingLease): LeaseView {
   const { scopes, holder, fence, token } = name;
   const silentMs = Math.min(...rivals.filter((rival) => rival.name.token === token).map(({ idleMs }) => idleMs));
   return { area: 'redis', scope: scopes[0] ?? 'change', holder, fence, silentMs };
 }
 
-function takenOver({ holder, silentMs }: LeaseView, { takeOver }: TakeOptions): Wording {
+function takenOver({ holder, silentMs }: LeaseView, { takeOver }: TakeLeaseOptions): Wording {
   const { operator, host, runId } = holder;
   const values = { target: 'Redis', operator, host, runId, silent: silentMs ?? 0, reason: takeOver?.reason ?? '' };
   return errorPart('lease.taken-over', values);

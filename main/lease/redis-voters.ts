@@ -3,9 +3,14 @@
 
 import type { AppError } from '../../shared/errors.ts';
 import type { LeaseConnection, RedisAccess } from '../redis/redis-access.ts';
-import { isSilent } from './lease-errors.ts';
-import type { TakeOptions } from './lease.ts';
-import { isRunOfAnother, leaseNameOf, rivalOf, type RedisLeaseName } from './redis-lease-names.ts';
+import { isLeaseHolderSilent } from './lease-errors.ts';
+import type { TakeLeaseOptions } from './lease.ts';
+import {
+  isOtherRunConnection,
+  formatRedisLeaseName,
+  parseCompetingLease,
+  type RedisLeaseName,
+} from './redis-lease-names.ts';
 
 export interface LeaseVoter {
   readonly nodeId: string;
@@ -15,10 +20,10 @@ export interface LeaseVoter {
   onClosed: () => void;
 }
 
-export const VOTER_TIMEOUT_MS = 1_500;
+export const LEASE_VOTER_TIMEOUT_MS = 1_500;
 
 /** The answers of all, and the errors of those that failed. Waits for all. */
-export async function askEach<Item, Answer>(
+export async function collectResultsAndErrors<Item, Answer>(
   items: readonly Item[],
   ask: (item: Item) => Promise<Answer>,
 ): Promise<{ readonly answers: Answer[]; readonly failures: AppError[] }> {
@@ -29,10 +34,10 @@ export async function askEach<Item, Answer>(
   };
 }
 
-export async function openVoter(
+export async function connectLeaseVoter(
   redis: RedisAccess,
   nodeId: string,
-  { timeoutMs = VOTER_TIMEOUT_MS, signal }: { readonly timeoutMs?: number; readonly signal?: AbortSignal } = {},
+  { timeoutMs = LEASE_VOTER_TIMEOUT_MS, signal }: { readonly timeoutMs?: number; readonly signal?: AbortSignal } = {},
 ): Promise<LeaseVoter> {
   const state = { isOpen: true, onClosed: () => undefined as void };
   const onClosed = (): void => {
@@ -44,36 +49,36 @@ export async function openVoter(
 }
 
 /** Removes the names first: a node may notice a closed connection later than the next claim. */
-export async function closeVoters(voters: readonly LeaseVoter[], timeoutMs = 500): Promise<void> {
+export async function closeLeaseVoters(voters: readonly LeaseVoter[], timeoutMs = 500): Promise<void> {
   const open = voters.filter(({ isOpen }) => isOpen);
   await Promise.allSettled(open.map(({ connection }) => connection.rename('', timeoutMs)));
   for (const { connection } of voters) connection.close();
 }
 
 /** Somebody else's connection on one voter. */
-export interface LeaseRival {
+export interface CompetingLease {
   readonly name: RedisLeaseName;
   readonly idleMs: number;
 }
 
 export interface LeaseClaims {
   /** Empty if this try won on every voter that answered. */
-  readonly rivals: readonly LeaseRival[];
+  readonly rivals: readonly CompetingLease[];
   /** The latest of the voters' clocks, used only to make a fence. */
   readonly timeMicros: bigint;
 }
 
 /** One try for a lease: names all connections and looks on each node who else is there. Throws if fewer than `needed` answered. */
-export async function claimOf(
+export async function claimRedisLease(
   voters: readonly LeaseVoter[],
   needed: number,
-  options: TakeOptions,
+  options: TakeLeaseOptions,
 ): Promise<LeaseClaims> {
   const { scopes, holder, token } = options;
-  const name = leaseNameOf({ state: 'claim', scopes, token, fence: '0', holder });
-  const { answers, failures } = await askEach(voters, async ({ connection }) => {
+  const name = formatRedisLeaseName({ state: 'claim', scopes, token, fence: '0', holder });
+  const { answers, failures } = await collectResultsAndErrors(voters, async ({ connection }) => {
     try {
-      return { connection, ...(await connection.claim(name, VOTER_TIMEOUT_MS)) };
+      return { connection, ...(await connection.claim(name, LEASE_VOTER_TIMEOUT_MS)) };
     } catch (error) {
       connection.close(); // joined again later, when it answers
       throw error;
@@ -81,16 +86,16 @@ export async function claimOf(
   });
   if (answers.length < needed) throw failures.find(({ code }) => code === 'denied') ?? failures[0]!;
   const rivals = answers.flatMap(({ others }) =>
-    others.flatMap((client): LeaseRival[] => {
-      const rival = rivalOf(client, scopes, token);
+    others.flatMap((client): CompetingLease[] => {
+      const rival = parseCompetingLease(client, scopes, token);
       return rival === undefined ? [] : [{ name: rival, idleMs: client.idleMs }];
     }),
   );
   // Closes connections of a run whose lease is gone, so that nothing arrives from it any more.
   if (rivals.length === 0) {
     for (const { connection, others } of answers)
-      for (const { id } of others.filter((client) => isRunOfAnother(client, scopes, token)))
-        await connection.kill(id, VOTER_TIMEOUT_MS);
+      for (const { id } of others.filter((client) => isOtherRunConnection(client, scopes, token)))
+        await connection.kill(id, LEASE_VOTER_TIMEOUT_MS);
   }
   return { rivals, timeMicros: answers.reduce((latest, { timeMicros: at }) => (at > latest ? at : latest), 0n) };
 }
@@ -100,22 +105,22 @@ export async function claimOf(
  * arrives, and a new connection of it asks for the lease first. Called only if the owner was silent for too long wherever it was seen.
  * Throws `denied` if CLIENT KILL is not allowed.
  */
-export async function endOwner(
+export async function fenceLeaseHolder(
   redis: RedisAccess,
-  { scopes, token, signal, newServers = [] }: TakeOptions,
+  { scopes, token, signal, newServers = [] }: TakeLeaseOptions,
 ): Promise<void> {
   const { leases } = redis;
   const places = new Set([...(await leases.voterIds()), ...(await leases.nodeIds()), ...newServers]);
-  const { failures } = await askEach([...places], async (nodeId) => {
-    const { connection } = await openVoter(redis, nodeId, { signal });
+  const { failures } = await collectResultsAndErrors([...places], async (nodeId) => {
+    const { connection } = await connectLeaseVoter(redis, nodeId, { signal });
     try {
-      const { others } = await connection.claim('', VOTER_TIMEOUT_MS);
+      const { others } = await connection.claim('', LEASE_VOTER_TIMEOUT_MS);
       const owned = others.filter((client) => {
-        const rival = rivalOf(client, scopes, token);
-        const isSilentOwner = rival !== undefined && isSilent({ silentMs: client.idleMs });
-        return isSilentOwner || isRunOfAnother(client, scopes, token);
+        const rival = parseCompetingLease(client, scopes, token);
+        const isSilentOwner = rival !== undefined && isLeaseHolderSilent({ silentMs: client.idleMs });
+        return isSilentOwner || isOtherRunConnection(client, scopes, token);
       });
-      for (const { id } of owned) await connection.kill(id, VOTER_TIMEOUT_MS);
+      for (const { id } of owned) await connection.kill(id, LEASE_VOTER_TIMEOUT_MS);
     } finally {
       connection.close();
     }

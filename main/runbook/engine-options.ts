@@ -5,7 +5,7 @@ import type { Lifetime } from '../../shared/lifetime.ts';
 import type { Profile } from '../../shared/model/profile.ts';
 import type { Plan, RunSummary } from '../../shared/model/run.ts';
 import type { AuditLog } from '../audit/audit-log.ts';
-import type { OpenRun } from '../lease/lease.ts';
+import type { OpenLeasedRun } from '../lease/lease.ts';
 import type { JournalEntry } from './records/journal.ts';
 import type { Runbook, RunbookContext, RunbookSource } from './runbook.ts';
 
@@ -18,7 +18,7 @@ export interface RunbookEngineOptions {
   /** For planning, which changes nothing. Throws when the profile is unknown or not connected. */
   contextOf(profileId: string, signal: AbortSignal): RunbookContext | Promise<RunbookContext>;
   /** For running: takes the leases in the servers. Without it, a run has `contextOf` and only the locks of this machine. */
-  readonly openRun?: OpenRun<RunbookContext>;
+  readonly openRun?: OpenLeasedRun<RunbookContext>;
   readonly audit: AuditLog;
   operator(): string;
   /** True if a second person must approve. Without it, only the runbook's own `asksApproval` counts. */

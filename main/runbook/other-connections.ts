@@ -2,14 +2,14 @@
 
 import { hostname } from 'node:os';
 import type { AppError } from '../../shared/errors.ts';
-import type { OpenedRun, OpenRun, LeaseTarget } from '../lease/lease.ts';
+import type { LeasedRun, OpenLeasedRun, LeaseTarget } from '../lease/lease.ts';
 import type { LeaseArea, LeaseHolder } from '../../shared/contract/runs.ts';
 
 export interface OtherConnections {
   /** Connects with the passwords that are known. The result only reads. Throws `not_found`, and `denied` if a password is missing. */
   read(profileId: string, signal: AbortSignal): Promise<LeaseTarget & { readonly isReadOnly: boolean }>;
   /** Takes the leases that a restore takes. It checks no rule but read-only: production and approvals are the caller's concern. */
-  hold(request: HoldOtherRequest): Promise<OpenedRun>;
+  hold(request: HoldOtherRequest): Promise<LeasedRun>;
 }
 
 interface HoldOtherRequest extends Pick<LeaseHolder, 'operator' | 'runId' | 'runbookId'> {
@@ -22,7 +22,7 @@ interface HoldOtherRequest extends Pick<LeaseHolder, 'operator' | 'runId' | 'run
 interface OtherConnectionsOptions {
   connect(profileId: string): Promise<{ isReadOnly(): boolean }>;
   contextOf(profileId: string, signal: AbortSignal): Promise<LeaseTarget>;
-  readonly openRun: OpenRun;
+  readonly openRun: OpenLeasedRun;
 }
 
 export function createOtherConnections({ connect, contextOf, openRun }: OtherConnectionsOptions): OtherConnections {

@@ -20,7 +20,7 @@ import {
 import { takeWay } from '../../test/fixtures/take-way.ts';
 import { createAuditLog } from '../audit/audit-log.ts';
 import { systemClock } from '../kit/system-clock.ts';
-import type { OpenRun } from '../lease/lease.ts';
+import type { OpenLeasedRun } from '../lease/lease.ts';
 import type { RunbookEngine } from './runbook-engine.ts';
 import type { RunbookContext } from './runbook.ts';
 import { differencesIn } from '../../shared/plan-differences.ts';
@@ -325,7 +325,7 @@ test('every entry of the journal is told before and after it is on the disk', ()
 
 /** Leases without a server: what was asked, and a way to lose them. */
 function fakeLeases({ silentFor = 0 } = {}): {
-  readonly openRun: OpenRun<RunbookContext>;
+  readonly openRun: OpenLeasedRun<RunbookContext>;
   readonly asked: string[];
   lose(): void;
 } {

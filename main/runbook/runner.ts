@@ -1,6 +1,6 @@
 // The runs of this process. Each works in the background until its end is in the journal, and then gives its servers back.
 
-import type { OpenedRun } from '../lease/lease.ts';
+import type { LeasedRun } from '../lease/lease.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
 import { CLOSED_WHILE_WAITING, endingError, type RunOutcome } from './execute.ts';
 import { auditRun, openJournal, type Journal, type JournalEntry, type WriteJournal } from './records/journal.ts';
@@ -16,7 +16,7 @@ interface RunToBegin {
   /** What the run locks. */
   readonly target: HoldRequest;
   /** Called once the servers are locked. Decides whether the run may begin, and returns its first entry. */
-  prepare(opened: OpenedRun<RunbookContext>): Promise<JournalEntry>;
+  prepare(opened: LeasedRun<RunbookContext>): Promise<JournalEntry>;
   /** Called once the first entries are on disk. */
   show(entries: readonly JournalEntry[]): RunView;
   readonly work: (execution: Execution) => Promise<RunOutcome>;
@@ -137,7 +137,7 @@ export function createRunner(options: RunbookEngineOptions, locks: TargetLocks):
 
 /** The journal entry about the leases. None if the run holds no lease. */
 function leaseEntries(
-  { leases, remarks }: OpenedRun<RunbookContext>,
+  { leases, remarks }: LeasedRun<RunbookContext>,
   takeOver: HoldRequest['takeOver'],
   atMs: number,
 ): readonly JournalEntry[] {

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import type { Clock } from '../../shared/clock.ts';
 import { AppError, isCancelled } from '../../shared/errors.ts';
 import { say } from '../../shared/text.ts';
-import type { OpenedRun } from '../lease/lease.ts';
+import type { LeasedRun } from '../lease/lease.ts';
 import type { WriteJournal } from './records/journal.ts';
 import { createProgressMeter } from './progress.ts';
 import type { RunView } from './records/run-list.ts';
@@ -16,7 +16,7 @@ export interface Execution {
   readonly runbook: Runbook;
   /** The steps that the plan names, in order. */
   readonly steps: readonly Step[];
-  readonly opened: OpenedRun<RunbookContext>;
+  readonly opened: LeasedRun<RunbookContext>;
   /** The session's connections, which only read. They go on working when the run has lost its leases. */
   readonly observer: RunbookContext;
   readonly view: RunView;

@@ -6,7 +6,7 @@ import { hostname } from 'node:os';
 import { join } from 'node:path';
 import lockfile from 'proper-lockfile';
 import { AppError } from '../../shared/errors.ts';
-import type { LeaseName, OpenedRun, OpenRun } from '../lease/lease.ts';
+import type { LeaseName, LeasedRun, OpenLeasedRun } from '../lease/lease.ts';
 import { readRegularFile } from '../kit/files/plain-file.ts';
 import { mayProcessBeAlive, ownProcessIdentity, type ProcessIdentity } from '../kit/process/process-identity.ts';
 import type { Runbook, RunbookContext } from './runbook.ts';
@@ -38,7 +38,7 @@ export interface HoldRequest {
 }
 
 interface TargetHold {
-  readonly opened: OpenedRun<RunbookContext>;
+  readonly opened: LeasedRun<RunbookContext>;
   /** Aborted when a lock or a lease is lost. */
   readonly controller: AbortController;
   /** Gives back the leases, then the locks. */
@@ -87,7 +87,7 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
   };
 }
 
-function withoutLeases(contextOf: RunbookEngineOptions['contextOf']): OpenRun<RunbookContext> {
+function withoutLeases(contextOf: RunbookEngineOptions['contextOf']): OpenLeasedRun<RunbookContext> {
   return async ({ profileId, signal }) => ({
     context: await contextOf(profileId, signal),
     leases: [],

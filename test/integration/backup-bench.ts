@@ -5,7 +5,7 @@ import { readdir } from 'node:fs/promises';
 import { join } from 'node:path';
 import { createAuditLog } from '../../main/audit/audit-log.ts';
 import { type BackupCatalogue, createBackupCatalogue, OPLOG_STORE_FOLDER } from '../../main/backup/catalogue.ts';
-import { createOpenRun } from '../../main/lease/open-run.ts';
+import { createOpenLeasedRun } from '../../main/lease/open-run.ts';
 import { createMongoAccess } from '../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../main/redis/create-redis-access.ts';
 import { createRunbookEngine, type RunbookEngine } from '../../main/runbook/runbook-engine.ts';
@@ -149,7 +149,7 @@ export async function backupBench({
     audit: createAuditLog({ folder: dataFolder, clock }),
     operator: () => 'tester',
     contextOf,
-    openRun: createOpenRun({ contextOf, isReadOnly: () => false }),
+    openRun: createOpenLeasedRun({ contextOf, isReadOnly: () => false }),
   });
 
   const start = async (runbookId: string, parameters: Parameters = {}): Promise<string> => {

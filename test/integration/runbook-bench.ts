@@ -3,7 +3,7 @@
 import { join } from 'node:path';
 import assert from 'node:assert/strict';
 import { Cluster } from 'ioredis';
-import { createOpenRun } from '../../main/lease/open-run.ts';
+import { createOpenLeasedRun } from '../../main/lease/open-run.ts';
 import { createMachineControl } from '../../main/machines/create-machine-control.ts';
 import { createMongoAccess } from '../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../main/redis/create-redis-access.ts';
@@ -122,7 +122,7 @@ export async function runbookBench(target: BenchTarget): Promise<RunbookBench> {
     audit: createAuditLog({ folder: dataFolder, clock }),
     operator: () => 'tester',
     contextOf,
-    openRun: createOpenRun({ contextOf, isReadOnly: () => false }),
+    openRun: createOpenLeasedRun({ contextOf, isReadOnly: () => false }),
     ...(target.onJournal && { onJournal: target.onJournal }),
   });
 

@@ -51,7 +51,7 @@ function ownHandlers({ fleet, runbooks, operator, audit }: Engine): ReturnType<t
     'runs.undo': ({ runId, hash, reason, takeOver }) => nothing(runbooks.undo(runId, { hash, reason, takeOver })),
     'runs.stop': ({ runId, hash, reason }) => nothing(runbooks.stop(runId, { hash, reason })),
     'leases.list': async ({ profileId }) =>
-      (await import('../../lease/holders.ts')).holdersOf(fleet.session(profileId)),
+      (await import('../../lease/holders.ts')).readLeaseHolders(fleet.session(profileId)),
     'runs.report': ({ runId, format, language }) => runbooks.report(runId, format, language),
   };
 }

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { once } from 'node:events';
 import { test } from 'node:test';
-import { holdersOf } from '../../../main/lease/holders.ts';
+import { readLeaseHolders } from '../../../main/lease/holders.ts';
 import type { LeaseName } from '../../../main/lease/lease.ts';
-import { createOpenRun } from '../../../main/lease/open-run.ts';
+import { createOpenLeasedRun } from '../../../main/lease/open-run.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import type { RunbookContext } from '../../../main/runbook/runbook.ts';
@@ -77,7 +77,7 @@ for (const [area, target] of BOTH) {
     await open(grace, namesOf(area, 'content'));
     const both = refusal(await ada.ask({ do: 'open', names: namesOf(area, 'content') }));
     assert.equal(both.details['lease'], `${area}.content`);
-    const { leases } = await holdersOf({ redis: null, mongo: null, [area]: accesses[area] });
+    const { leases } = await readLeaseHolders({ redis: null, mongo: null, [area]: accesses[area] });
     assert.deepEqual(leases.map(({ scope, holder }) => `${scope} ${holder.operator}`).toSorted(), [
       'change ada',
       'content grace',
@@ -88,7 +88,7 @@ for (const [area, target] of BOTH) {
     const second = await open(grace, namesOf(area));
     assert.ok(BigInt(second.leases[0]!.fence) > BigInt(first.leases[0]!.fence), 'the fence only rises');
     await grace.ask({ do: 'close' });
-    assert.deepEqual((await holdersOf({ redis: null, mongo: null, [area]: accesses[area] })).leases, []);
+    assert.deepEqual((await readLeaseHolders({ redis: null, mongo: null, [area]: accesses[area] })).leases, []);
     if (area === 'redis') {
       const keys = await Promise.all(cluster.nodes.map(async (node) => node.connect().dbsize()));
       assert.ok(
@@ -258,7 +258,7 @@ test('a user without the right to see or keep leases: what copies goes on and sa
     lifetime,
     clock: systemClock,
   });
-  const openRun = createOpenRun({
+  const openRun = createOpenLeasedRun({
     contextOf: () => ({ profile: { name: 'Limited' }, redis, mongo: null }) as unknown as RunbookContext,
     isReadOnly: () => false,
   });
