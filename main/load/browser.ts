@@ -1,16 +1,16 @@
 // Asks as browsers do: for compressed answers, and with the ETag of what it has seen before.
 
-import { httpClient, type HttpAnswer, type HttpRequest } from './http-client.ts';
+import { httpClient, type LoadHttpResponse, type HttpRequest } from './http-client.ts';
 
-export interface Browser {
+export interface SimulatedBrowser {
   /** 304 and 429 are answers: the first spares a body, and with the second a server protects itself. */
-  visit(request: HttpRequest): Promise<HttpAnswer>;
+  visit(request: HttpRequest): Promise<LoadHttpResponse>;
   close(): void;
 }
 
 const MAX_TAGS = 20_000;
 
-export function browser(url: string, { timeoutMs = 5000, remembers = true } = {}): Browser {
+export function createSimulatedBrowser(url: string, { timeoutMs = 5000, remembers = true } = {}): SimulatedBrowser {
   const client = httpClient(url, timeoutMs);
   const tags = new Map<string, string>();
   return {

@@ -7,7 +7,7 @@ import en from './en.json' with { type: 'json' };
 
 const words = wordingsOf(en, ar);
 
-export function figuresWording(figures: LoadFigures): Wording {
+export function loadFiguresWording(figures: LoadFigures): Wording {
   const {
     p50Ms: p50,
     p95Ms: p95,
@@ -21,6 +21,6 @@ export function figuresWording(figures: LoadFigures): Wording {
   return words('figures', { reached, wanted, p50, p95, p99, failed, unsent });
 }
 
-export function railWording(rail: GuardRail): Wording {
+export function guardRailWording(rail: GuardRail): Wording {
   return words(`rail.${rail}`);
 }

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { USUAL_GUARD_RAILS, type LoadFigures } from '../../shared/model/school/load.ts';
-import { startLoad } from './generator.ts';
-import { passedRail } from './guard-rails.ts';
-import { zipf } from './zipf.ts';
+import { startLoadGenerator } from './generator.ts';
+import { exceededGuardRail } from './guard-rails.ts';
+import { createZipfSampler } from './zipf.ts';
 
 test('requests leave when they are due, without any answer, up to the most that may wait', async () => {
   const { promise: answer, resolve } = Promise.withResolvers<void>();
@@ -11,7 +11,7 @@ test('requests leave when they are due, without any answer, up to the most that 
     { perSecond: 200, seconds: 0.1 },
     { perSecond: 400, seconds: 0.1 },
   ];
-  const run = startLoad({ stages, guardRails: null, mostInFlight: 25, send: () => answer });
+  const run = startLoadGenerator({ stages, guardRails: null, mostInFlight: 25, send: () => answer });
   while (run.state().total.unsent < 35) await new Promise((next) => setTimeout(next, 10));
   resolve();
   const { status, stages: ended, histogram } = await run.ended;
@@ -32,7 +32,7 @@ test('requests leave when they are due, without any answer, up to the most that 
 test('requests that come together leave in one turn, however low the rate', async () => {
   const { promise: sent, resolve } = Promise.withResolvers<void>();
   const stages = [{ perSecond: 0.001, seconds: 10_000 }];
-  const run = startLoad({ stages, guardRails: null, together: 3, send: async () => resolve() });
+  const run = startLoadGenerator({ stages, guardRails: null, together: 3, send: async () => resolve() });
   await sent;
   assert.equal((await run.stop()).total.answered, 3);
 });
@@ -41,7 +41,7 @@ test('answers that come after the end do not raise the rate that was reached', a
   const { promise: answer, resolve } = Promise.withResolvers<void>();
   const { promise: sent, resolve: send } = Promise.withResolvers<void>();
   const stages = [{ perSecond: 100, seconds: 3600 }];
-  const run = startLoad({ stages, guardRails: null, send: () => (send(), answer) });
+  const run = startLoadGenerator({ stages, guardRails: null, send: () => (send(), answer) });
   await sent;
   const ended = run.stop();
   resolve();
@@ -51,20 +51,22 @@ test('answers that come after the end do not raise the rate that was reached', a
 
 test('a stall counts for every request that was due during it', async () => {
   const send = async (n: number) => n === 0 && Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 200);
-  const { total } = await startLoad({ stages: [{ perSecond: 200, seconds: 0.1 }], guardRails: null, send }).ended;
+  const { total } = await startLoadGenerator({ stages: [{ perSecond: 200, seconds: 0.1 }], guardRails: null, send })
+    .ended;
   assert.ok(total.p50Ms! > 100, String(total.p50Ms));
 });
 
 test('failures are counted by their reason', async () => {
   const send = (n: number) => (n % 2 === 0 ? Promise.reject(new Error('HTTP 502')) : Promise.resolve());
-  const { failures } = await startLoad({ stages: [{ perSecond: 200, seconds: 0.05 }], guardRails: null, send }).ended;
+  const { failures } = await startLoadGenerator({ stages: [{ perSecond: 200, seconds: 0.05 }], guardRails: null, send })
+    .ended;
   assert.deepEqual(failures, [{ reason: 'HTTP 502', count: 5 }]);
 });
 
 test('each guard rail has its case, and a late generator is named before the servers', () => {
   const good = { answered: 100, failed: 0, unsent: 0, p95Ms: 20 } as LoadFigures;
   const railOf = (part: Partial<LoadFigures>, isLate = false) =>
-    passedRail({ ...good, ...part }, isLate, USUAL_GUARD_RAILS);
+    exceededGuardRail({ ...good, ...part }, isLate, USUAL_GUARD_RAILS);
   assert.deepEqual(
     [
       railOf({ failed: 5 }),
@@ -78,7 +80,7 @@ test('each guard rail has its case, and a late generator is named before the ser
 });
 
 test('the first rank is drawn twice as often as the second, and a seed draws the same again', () => {
-  const drawn = (): number[] => Array.from({ length: 10_000 }, zipf({ count: 50, skew: 1, seed: 7 }));
+  const drawn = (): number[] => Array.from({ length: 10_000 }, createZipfSampler({ count: 50, skew: 1, seed: 7 }));
   const ranks = drawn();
   const [first, second] = [0, 1].map((rank) => ranks.filter((one) => one === rank).length);
   assert.ok(Math.abs(first! / second! - 2) < 0.2);

@@ -9,10 +9,10 @@ import {
   type LoadStage,
   type LoadState,
 } from '../../shared/model/school/load.ts';
-import { isGeneratorLate, LATE_MS, passedRail } from './guard-rails.ts';
-import { LoadTally } from './tally.ts';
+import { isLoadGeneratorLate, LATE_REQUEST_THRESHOLD_MS, exceededGuardRail } from './guard-rails.ts';
+import { LoadRequestStats } from './tally.ts';
 
-export interface LoadOptions {
+export interface LoadGeneratorOptions {
   readonly stages: readonly LoadStage[];
   readonly guardRails: GuardRails | null;
   /** Sends request number `n`. It rejects where the request failed, and must end by itself. The error's `code` or message is the reason. */
@@ -25,7 +25,7 @@ export interface LoadOptions {
   onChange?(): void;
 }
 
-export interface LoadRun {
+export interface LoadGenerator {
   state(): LoadState;
   /** Begins a stretch of time, for before and after. The function it returns ends the stretch, and gives its figures. */
   measure(): () => LoadFigures;
@@ -40,18 +40,18 @@ const MAX_REASONS = 8;
 /** After so many, answers get their turn. */
 const MAX_IN_A_TURN = 200;
 
-export function startLoad({
+export function startLoadGenerator({
   stages,
   guardRails,
   send,
   mostInFlight = 1000,
   together = 1,
   onChange,
-}: LoadOptions): LoadRun {
+}: LoadGeneratorOptions): LoadGenerator {
   const startedMs = Date.now();
   const beganMs = performance.now();
-  const [total, second] = [new LoadTally(beganMs), new LoadTally(beganMs)];
-  const ofStages = [new LoadTally(beganMs)];
+  const [total, second] = [new LoadRequestStats(beganMs), new LoadRequestStats(beganMs)];
+  const ofStages = [new LoadRequestStats(beganMs)];
   const listening = new Set([total, second]);
   const histogram = Array.from({ length: LATENCY_BARS_MS.length + 1 }, () => 0);
   const failures = new Map<string, number>();
@@ -80,12 +80,12 @@ export function startLoad({
     };
   }
 
-  function count(ofStage: LoadTally, what: 'due' | 'failed' | 'unsent'): void {
+  function count(ofStage: LoadRequestStats, what: 'due' | 'failed' | 'unsent'): void {
     ofStage[what] += 1;
     for (const tally of listening) tally[what] += 1;
   }
 
-  async function request(ofStage: LoadTally, dueMs: number): Promise<void> {
+  async function request(ofStage: LoadRequestStats, dueMs: number): Promise<void> {
     inFlight += 1;
     try {
       await send(number++);
@@ -119,13 +119,13 @@ export function startLoad({
       }
       if (isOver) {
         ofStage.close(nowMs);
-        ofStages.push(new LoadTally(nowMs));
+        ofStages.push(new LoadRequestStats(nowMs));
         [stageBeganMs, inStage] = [nowMs, 0]; // a generator that is behind does not carry its debt into the next stage
         continue;
       }
       inStage += 1;
       count(ofStage, 'due');
-      if (nowMs - dueMs > LATE_MS) late += 1;
+      if (nowMs - dueMs > LATE_REQUEST_THRESHOLD_MS) late += 1;
       if (inFlight >= mostInFlight) count(ofStage, 'unsent');
       else {
         sent += 1;
@@ -136,12 +136,12 @@ export function startLoad({
 
   function closeSecond(nowMs: number): void {
     const figures = second.figures(nowMs);
-    const isLate = isGeneratorLate(late, second.due);
+    const isLate = isLoadGeneratorLate(late, second.due);
     if (isLate) lateSeconds += 1;
     seconds = [...seconds.slice(1 - KEPT_SECONDS), { ...figures, atMs: Date.now() }];
     second.restart(nowMs);
     [secondBeganMs, late] = [nowMs, 0];
-    const rail = guardRails && passedRail(figures, isLate, guardRails);
+    const rail = guardRails && exceededGuardRail(figures, isLate, guardRails);
     if (rail !== null) badSeconds += 1;
     else if (figures.answered > 0) badSeconds = 0; // a second without any answer proves nothing good
     if (guardRails !== null && badSeconds >= guardRails.forSeconds) {
@@ -173,7 +173,7 @@ export function startLoad({
       return ended;
     },
     measure() {
-      const tally = new LoadTally(performance.now());
+      const tally = new LoadRequestStats(performance.now());
       listening.add(tally);
       return () => {
         listening.delete(tally);

@@ -3,14 +3,14 @@
 import type { GuardRail, GuardRails, LoadFigures } from '../../shared/model/school/load.ts';
 
 /** A request that leaves later than this after it was due tells of the generator, not of the servers. */
-export const LATE_MS = 50;
+export const LATE_REQUEST_THRESHOLD_MS = 50;
 
-export function isGeneratorLate(late: number, due: number): boolean {
+export function isLoadGeneratorLate(late: number, due: number): boolean {
   return late > due / 2;
 }
 
 /** The generator comes first: while it is late, latency is its own. */
-export function passedRail(second: LoadFigures, isLate: boolean, rails: GuardRails): GuardRail | null {
+export function exceededGuardRail(second: LoadFigures, isLate: boolean, rails: GuardRails): GuardRail | null {
   if (isLate) return 'generator';
   if (second.failed > rails.errorShare * (second.answered + second.failed)) return 'errors';
   if (second.unsent > 0) return 'in-flight';

@@ -16,7 +16,7 @@ export interface HttpRequest {
   readonly accepts?: number;
 }
 
-export interface HttpAnswer {
+export interface LoadHttpResponse {
   readonly status: number;
   readonly headers: IncomingHttpHeaders;
   /** As it came over the wire, up to 64 kB. */
@@ -26,7 +26,7 @@ export interface HttpAnswer {
 
 export interface HttpClient {
   /** Rejects from status 400 on, with `HTTP 502` as the message. */
-  send(request: HttpRequest): Promise<HttpAnswer>;
+  send(request: HttpRequest): Promise<LoadHttpResponse>;
   close(): void;
 }
 
@@ -38,14 +38,14 @@ export function httpClient(url: string, timeoutMs = 5000): HttpClient {
   const agent = new (protocol === 'https:' ? SecureAgent : Agent)({ keepAlive: true });
   const where = { protocol, hostname: hostname.replace(/^\[|\]$/g, ''), port, agent };
 
-  function send(asked: HttpRequest, untilMs: number): Promise<HttpAnswer> {
+  function send(asked: HttpRequest, untilMs: number): Promise<LoadHttpResponse> {
     const { path, method = 'GET', body } = asked;
     const headers = {
       'user-agent': USER_AGENTS.load,
       ...(body !== undefined && { 'content-type': 'application/json' }),
       ...asked.headers,
     };
-    const { promise, resolve, reject } = Promise.withResolvers<HttpAnswer>();
+    const { promise, resolve, reject } = Promise.withResolvers<LoadHttpResponse>();
     let isAnswering = false;
     const sent = request({ ...where, path, method, headers }, (response) => {
       isAnswering = true;

@@ -5,7 +5,7 @@ import type { LoadFigures } from '../../shared/model/school/load.ts';
 
 const MAX_MICROS = 600_000_000;
 
-export class LoadTally {
+export class LoadRequestStats {
   due = 0;
   failed = 0;
   unsent = 0;

@@ -2,7 +2,7 @@
 
 import { createSeededRandom } from '../lab/sample/random.ts';
 
-export interface Popularity {
+export interface ZipfOptions {
   readonly count: number;
   /** 0: all alike. About 1: as on the web. */
   readonly skew: number;
@@ -10,7 +10,7 @@ export interface Popularity {
 }
 
 /** Each call draws a rank: 0 ≤ rank < count. */
-export function zipf({ count, skew, seed }: Popularity): () => number {
+export function createZipfSampler({ count, skew, seed }: ZipfOptions): () => number {
   const sums = new Float64Array(count);
   let sum = 0;
   for (let rank = 0; rank < count; rank += 1) sums[rank] = sum += (rank + 1) ** -skew;

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { ObjectId } from 'mongodb';
 import { startMongod } from '../../../main/lab/servers/mongod.ts';
-import { browser } from '../../../main/load/browser.ts';
+import { createSimulatedBrowser } from '../../../main/load/browser.ts';
 import { shopVisits } from '../../../main/school/shop/visits.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { RunState } from '../../../shared/model/run.ts';
@@ -40,7 +40,7 @@ test('one MongoDB becomes a set and one Redis a cluster, and no order fails or i
   await runRunbook({ app, profileId }, 'backup.take');
   const keys = await noteKeys(lab);
 
-  const { visit, close } = browser(lab.state.get().state.shop!.url, { timeoutMs: 3 * PATIENCE_MS });
+  const { visit, close } = createSimulatedBrowser(lab.state.get().state.shop!.url, { timeoutMs: 3 * PATIENCE_MS });
   lifetime.add(close);
   const next = shopVisits({ mix: 'checkout', seed: 1, documents: TINY_SAMPLE.documents });
   const orders: Promise<ObjectId | Error>[] = [];

@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { after, test } from 'node:test';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
-import { httpClient, type HttpAnswer, type HttpRequest } from '../../../main/load/http-client.ts';
+import { httpClient, type LoadHttpResponse, type HttpRequest } from '../../../main/load/http-client.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { FIRST_SHOP_SETTINGS, type ShopChange, type ShopCounters } from '../../../shared/model/school/shop.ts';
 import { countersSince } from '../../../shared/shop-figures.ts';
@@ -19,9 +19,9 @@ const bench = await faultBench(lifetime, 'minimal', { documents: 2500, keys: 100
 const { app, lab } = bench;
 
 const shop = () => lab.state.get().state.shop!;
-const jsonOf = ({ body }: HttpAnswer) => JSON.parse(body.toString());
+const jsonOf = ({ body }: LoadHttpResponse) => JSON.parse(body.toString());
 
-async function ask(server: string, request: string | HttpRequest): Promise<HttpAnswer> {
+async function ask(server: string, request: string | HttpRequest): Promise<LoadHttpResponse> {
   const client = httpClient(
     `http://${lab.state.get().state.servers.find(({ name }) => name === server)!.address}`,
     60_000,

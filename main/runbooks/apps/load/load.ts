@@ -6,9 +6,9 @@ import { stageOfUsers, type GuardRails } from '../../../../shared/model/school/l
 import { someOf, text, wordsText } from '../../../../shared/text.ts';
 import { readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { figuresWording, railWording } from '../../../load/figures-wording.ts';
-import { startLoad } from '../../../load/generator.ts';
-import { zipf } from '../../../load/zipf.ts';
+import { loadFiguresWording, guardRailWording } from '../../../load/figures-wording.ts';
+import { startLoadGenerator } from '../../../load/generator.ts';
+import { createZipfSampler } from '../../../load/zipf.ts';
 import { appsOf, appsReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
@@ -108,13 +108,13 @@ function stageAct({ origin, paths, seconds, guardRails }: LoadData, users: numbe
       const { httpClient } = await import('../../../load/http-client.ts'); // Node's HTTP would slow down the start of every command
       context.signal.throwIfAborted();
       const client = httpClient(origin);
-      const draw = zipf({ count: paths.length, skew: 1, seed: number });
-      const run = startLoad({
+      const draw = createZipfSampler({ count: paths.length, skew: 1, seed: number });
+      const run = startLoadGenerator({
         stages: [stage],
         guardRails,
         mostInFlight: MAX_IN_FLIGHT,
         send: () => client.send({ path: paths[draw()]! }),
-        onChange: () => context.note(wordsText(figuresWording(run.state().total))),
+        onChange: () => context.note(wordsText(loadFiguresWording(run.state().total))),
       });
       const stop = (): void => void run.stop();
       context.signal.addEventListener('abort', stop);
@@ -122,8 +122,8 @@ function stageAct({ origin, paths, seconds, guardRails }: LoadData, users: numbe
       context.signal.removeEventListener('abort', stop);
       client.close();
       context.signal.throwIfAborted();
-      const figures = figuresWording(total);
-      if (passed !== null) throw appError('limited', 'apps.guard-rail', { rail: railWording(passed), figures });
+      const figures = loadFiguresWording(total);
+      if (passed !== null) throw appError('limited', 'apps.guard-rail', { rail: guardRailWording(passed), figures });
       return wordsText(figures);
     },
   });

@@ -4,7 +4,7 @@ import { randomBytes } from 'node:crypto';
 import { withTimeout } from '../../../kit/within-time.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
-import { zipf, type Popularity } from '../../../load/zipf.ts';
+import { createZipfSampler, type ZipfOptions } from '../../../load/zipf.ts';
 import type { LabPlatform } from '../platform.ts';
 import { countDocuments, ledgerOf, PATIENCE_MS, type ClientLedger } from './clients.ts';
 import { openRedis } from './drivers.ts';
@@ -33,8 +33,8 @@ export function directClients(platform: LabPlatform, mongo: () => MongoClient) {
     ledgers: stores.map(({ ledger }) => ledger),
     /** Else the first second would measure connecting. Servers that are down show in the load itself. */
     connect: () => Promise.allSettled(stores.map((store) => inTime(store.read(0), 3000))),
-    sender(popularity: Omit<Popularity, 'count'>): (n: number) => Promise<unknown> {
-      const rank = zipf({ ...popularity, count: KEYS });
+    sender(popularity: Omit<ZipfOptions, 'count'>): (n: number) => Promise<unknown> {
+      const rank = createZipfSampler({ ...popularity, count: KEYS });
       return (n) => {
         const store = stores[n % stores.length]!;
         const isWrite = Math.floor(n / stores.length) % WRITE_EVERY === 0;

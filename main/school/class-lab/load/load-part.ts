@@ -7,8 +7,8 @@ import { appError } from '../../../kit/app-error.ts';
 import { systemClock } from '../../../kit/system-clock.ts';
 import { withTimeout } from '../../../kit/within-time.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
-import { browser } from '../../../load/browser.ts';
-import { startLoad, type LoadRun } from '../../../load/generator.ts';
+import { createSimulatedBrowser } from '../../../load/browser.ts';
+import { startLoadGenerator, type LoadGenerator } from '../../../load/generator.ts';
 import { shopVisits } from '../../shop/visits.ts';
 import type { LabPart, LabPlatform } from '../platform.ts';
 import { countDocuments, ledgerOf, PATIENCE_MS } from './clients.ts';
@@ -26,7 +26,7 @@ const LOOK_MS = 4000;
 export function loadPart(platform: LabPlatform) {
   let mongoClient: MongoClient | undefined;
   let direct: ReturnType<typeof directClients> | undefined;
-  let run: LoadRun | undefined;
+  let run: LoadGenerator | undefined;
   let shown: LoadState | null = null;
   let isStarting = false;
   let looking: Promise<number | null> | undefined;
@@ -41,7 +41,7 @@ export function loadPart(platform: LabPlatform) {
     const url = platform.profile.apps?.balancer;
     if (url === undefined) throw appError('not_found', 'shop.not-in-shape', { shape: platform.shape.name });
     const next = shopVisits({ mix, seed, skew, documents: platform.shape.size.documents });
-    const { visit, close } = browser(url, { timeoutMs: PATIENCE_MS });
+    const { visit, close } = createSimulatedBrowser(url, { timeoutMs: PATIENCE_MS });
     return {
       close,
       async send() {
@@ -87,7 +87,7 @@ export function loadPart(platform: LabPlatform) {
       try {
         const sender = clients === 'shop' ? shopSender(order) : await directSender(order);
         platform.signal.throwIfAborted();
-        const begun = (run = startLoad({
+        const begun = (run = startLoadGenerator({
           stages,
           guardRails,
           send: (n) => counted(sender.send(n)),

@@ -12,9 +12,9 @@ import type {
 import { countersSince, NO_COUNTS, shopFigures, sumOfCounters } from '../../../../shared/shop-figures.ts';
 import { appError, errorWordingWithHint } from '../../../kit/app-error.ts';
 import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
-import { browser, type Browser } from '../../../load/browser.ts';
-import { startLoad } from '../../../load/generator.ts';
-import { LoadTally } from '../../../load/tally.ts';
+import { createSimulatedBrowser, type SimulatedBrowser } from '../../../load/browser.ts';
+import { startLoadGenerator } from '../../../load/generator.ts';
+import { LoadRequestStats } from '../../../load/tally.ts';
 import { shopVisits } from '../../shop/visits.ts';
 import type { ShopInstances } from './instances.ts';
 import { tierWords } from './tier-words.ts';
@@ -56,8 +56,8 @@ export function startComparison(
   const { mix, perSecond, figures, given = {}, warmUp = 0, together = 1 } = TRIALS[name];
   const stopping = new AbortController();
   const { signal } = stopping;
-  let client: Browser | undefined;
-  const newSide = () => ({ counters: NO_COUNTS as ShopCounters, latencies: new LoadTally(0) });
+  let client: SimulatedBrowser | undefined;
+  const newSide = () => ({ counters: NO_COUNTS as ShopCounters, latencies: new LoadRequestStats(0) });
   const sides = { off: newSide(), on: newSide() };
   let state: ShopComparison = {
     name,
@@ -80,7 +80,7 @@ export function startComparison(
   /** A new browser for each stretch: it knows no ETag yet. */
   function visitor(visitSeed: number): () => Promise<unknown> {
     client?.close();
-    const { visit } = (client = browser(url, { timeoutMs: 30_000 }));
+    const { visit } = (client = createSimulatedBrowser(url, { timeoutMs: 30_000 }));
     const next = shopVisits({ mix, seed: visitSeed, documents });
     return () => visit(next());
   }
@@ -124,7 +124,7 @@ export function startComparison(
     const [side, earlier, visit] = [sides[isOn ? 'on' : 'off'], state.seconds, visitor(seed + round)];
     const beganMs = performance.now();
     const dueMs = (number: number): number => beganMs + ((number - (number % together)) * 1000) / perSecond;
-    const load = startLoad({
+    const load = startLoadGenerator({
       stages: [{ perSecond, seconds }],
       guardRails: null,
       together,

@@ -8,8 +8,8 @@ import { MongoClient, ObjectId } from 'mongodb';
 import type { ClassLab } from '../../../../main/school/class-lab/class-lab.ts';
 import { countDocuments } from '../../../../main/school/class-lab/load/clients.ts';
 import { SAMPLE_DATABASE } from '../../../../main/lab/sample/sample-shape.ts';
-import { browser } from '../../../../main/load/browser.ts';
-import { startLoad } from '../../../../main/load/generator.ts';
+import { createSimulatedBrowser } from '../../../../main/load/browser.ts';
+import { startLoadGenerator } from '../../../../main/load/generator.ts';
 import { shopVisits } from '../../../../main/school/shop/visits.ts';
 import { parseAddress } from '../../../../shared/address.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
@@ -21,12 +21,12 @@ const PATIENCE_MS = 60_000;
 const PER_SECOND = 30;
 
 export function startVisitors(lifetime: Lifetime, url: string, documents: number) {
-  const { visit, close } = browser(url, { timeoutMs: PATIENCE_MS });
+  const { visit, close } = createSimulatedBrowser(url, { timeoutMs: PATIENCE_MS });
   const usual = shopVisits({ mix: 'everyday', seed: 1, documents });
   const order = shopVisits({ mix: 'checkout', seed: 2, documents });
   const orders: ObjectId[] = [];
   let stretch = { requests: 0, failed: 0, slowestMs: 0 };
-  const load = startLoad({
+  const load = startLoadGenerator({
     stages: [{ perSecond: PER_SECOND, seconds: 3600 }],
     guardRails: null,
     mostInFlight: 5000,
