@@ -6,8 +6,13 @@ import type { ComposeTarget } from '../../shared/model/profile.ts';
 import type { Argv } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
 import { parseCheckedJson } from '../kit/files/checked-json.ts';
-import { checkDataFolder, isInside, setAsideCommands } from './data-folder.ts';
-import { START_TOLERANCE_MS, type Ask, type ServerFacts, type ServiceManager } from './machine-control.ts';
+import { checkResyncDataFolder, isInsideFolder, moveDataAsideCommands } from './data-folder.ts';
+import {
+  START_TIME_TOLERANCE_MS,
+  type RunReadOnlyProgram,
+  type ServerProcessInfo,
+  type ServiceManager,
+} from './machine-control.ts';
 import { requireSudo } from './sudo.ts';
 
 const LABEL = 'com.docker.compose';
@@ -47,7 +52,11 @@ const Project = z.object({ services: z.record(z.string(), Service) });
 
 const CREDENTIAL = /pass|secret|auth|key$|token/i;
 
-export function compose({ project, sudo, ssh }: ComposeTarget, ask: Ask, where: string): ServiceManager {
+export function composeServiceManager(
+  { project, sudo, ssh }: ComposeTarget,
+  ask: RunReadOnlyProgram,
+  where: string,
+): ServiceManager {
   const docker = (...args: readonly string[]): Argv => (sudo ? ['sudo', '-n', 'docker', ...args] : ['docker', ...args]);
 
   async function inspect(...names: readonly string[]): Promise<readonly Container[]> {
@@ -105,10 +114,10 @@ export function compose({ project, sudo, ssh }: ComposeTarget, ask: Ask, where: 
     const container = (await inspect(name))[0]!;
     const { folder } = job;
     const volumes = container.Mounts.filter(({ Type }) => Type !== 'tmpfs');
-    if (folder === null || !volumes.some(({ Destination }) => isInside(folder, Destination)))
+    if (folder === null || !volumes.some(({ Destination }) => isInsideFolder(folder, Destination)))
       throw appError('blocked', 'machines.data-on-no-volume', { name, folder: folder ?? undefined });
     if (job.kind !== 'resync') return [{ argv: await recreation(container) }];
-    await checkDataFolder(job, server, (argv) => ask(docker('exec', name, ...argv)));
+    await checkResyncDataFolder(job, server, (argv) => ask(docker('exec', name, ...argv)));
     const beside = ([program, ...args]: Argv): Argv =>
       docker(
         'run',
@@ -121,7 +130,7 @@ export function compose({ project, sudo, ssh }: ComposeTarget, ask: Ask, where: 
       );
     return [
       { argv: docker('stop', '-t', STOP_SECONDS, name) },
-      ...setAsideCommands(job, beside),
+      ...moveDataAsideCommands(job, beside),
       { argv: docker('start', name) },
     ];
   };
@@ -134,7 +143,7 @@ export function compose({ project, sudo, ssh }: ComposeTarget, ask: Ask, where: 
         name: container.Name,
         is(server) {
           const laterMs = server.startedMs - (Date.parse(container.State.StartedAt) - aheadMs);
-          return laterMs >= -START_TOLERANCE_MS && laterMs <= ENTRY_POINT_MS && hasAddressOf(container, server);
+          return laterMs >= -START_TIME_TOLERANCE_MS && laterMs <= ENTRY_POINT_MS && hasAddressOf(container, server);
         },
       }));
     },
@@ -177,7 +186,7 @@ function lostSetting(
 }
 
 /** On the host's network all containers have the same name and address, and only `--port` tells them apart. */
-function hasAddressOf({ Args, Config, HostConfig, NetworkSettings }: Container, server: ServerFacts): boolean {
+function hasAddressOf({ Args, Config, HostConfig, NetworkSettings }: Container, server: ServerProcessInfo): boolean {
   if (server.hostname !== null && server.hostname !== Config.Hostname) return false;
   if (HostConfig.NetworkMode !== 'host')
     return (

@@ -10,22 +10,22 @@ import { runProgram, localProgramHost, type Argv, type ProgramHost } from '../co
 import { appError } from '../kit/app-error.ts';
 import { quoteShellCommand } from '../kit/process/shell-words.ts';
 import type { KubeClient } from '../kubernetes/client.ts';
-import { compose } from './compose.ts';
+import { composeServiceManager } from './compose.ts';
 import type {
   ServiceCandidate,
   MachineControl,
-  ServerFacts,
+  ServerProcessInfo,
   MachineService,
   ServiceManager,
 } from './machine-control.ts';
-import { systemd } from './systemd.ts';
+import { systemdServiceManager } from './systemd.ts';
 
 const READ_MS = 60_000;
 /** A server may take minutes to stop, and an upgrade may pull an image. */
 const CHANGE_MS = 30 * 60_000;
 const SHOWN_CHARACTERS = 400;
 
-export interface MachineOptions {
+export interface MachineControlOptions {
   readonly profile: Pick<Profile, 'restarts' | 'ssh' | 'kubernetes'>;
   /** Of the connection's own SSH host. */
   readonly sshPassword: () => Promise<string | undefined>;
@@ -37,7 +37,7 @@ interface Found extends ServiceCandidate {
   readonly place: RestartTarget;
 }
 
-export function createMachineControl(options: MachineOptions): MachineControl {
+export function createMachineControl(options: MachineControlOptions): MachineControl {
   const { restarts: places = [], kubernetes } = options.profile;
   let client: KubeClient | undefined;
 
@@ -65,15 +65,20 @@ export function createMachineControl(options: MachineOptions): MachineControl {
   ): Promise<Result> {
     if (place.manager === 'kubernetes') {
       if (kubernetes === undefined) throw appError('blocked', 'machines.no-namespace');
-      const [{ pods }, { KubeClient }] = await Promise.all([import('./pods.ts'), import('../kubernetes/client.ts')]);
-      return work(pods((client ??= new KubeClient(kubernetes, { dataFolder: options.dataFolder }))));
+      const [{ podServiceManager }, { KubeClient }] = await Promise.all([
+        import('./pods.ts'),
+        import('../kubernetes/client.ts'),
+      ]);
+      return work(podServiceManager((client ??= new KubeClient(kubernetes, { dataFolder: options.dataFolder }))));
     }
     return withHost(options, place.ssh, (host) => {
       const where = whereOf(place);
       const ask = (argv: Argv) => succeed(host, where, argv, READ_MS);
       return work({
         allowsStop: async () => true,
-        ...(place.manager === 'systemd' ? systemd(place, ask, where) : compose(place, ask, where)),
+        ...(place.manager === 'systemd'
+          ? systemdServiceManager(place, ask, where)
+          : composeServiceManager(place, ask, where)),
         async run(_name, { argv, printsNothing }) {
           const { stdout } = await succeed(host, where, argv, CHANGE_MS);
           if (printsNothing && stdout.trim() !== '')
@@ -115,7 +120,7 @@ export function createMachineControl(options: MachineOptions): MachineControl {
 }
 
 /** Machines that were cloned and started together look alike. Then the one that has the server's address counts. */
-function matchesOf(server: ServerFacts, found: readonly Found[]): readonly Found[] {
+function matchesOf(server: ServerProcessInfo, found: readonly Found[]): readonly Found[] {
   const matches = found.filter((each) => each.is(server));
   const atAddress = matches.filter(
     ({ place }) => 'ssh' in place && place.ssh?.host === parseAddress(server.label).host,
@@ -125,7 +130,7 @@ function matchesOf(server: ServerFacts, found: readonly Found[]): readonly Found
 
 /** Other hosts are reached through the connection's SSH host, if it has one. Its password is sent to no other. */
 async function withHost<Result>(
-  { profile: { ssh: jump }, sshPassword }: MachineOptions,
+  { profile: { ssh: jump }, sshPassword }: MachineControlOptions,
   target: SshHost | undefined,
   work: (host: ProgramHost) => Promise<Result>,
 ): Promise<Result> {

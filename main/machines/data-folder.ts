@@ -4,24 +4,27 @@
 import { posix } from 'node:path';
 import type { Argv } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
-import type { Ask, MachineJob, ServerFacts, ServiceCommand } from './machine-control.ts';
+import type { RunReadOnlyProgram, MachineRestartJob, ServerProcessInfo, ServiceCommand } from './machine-control.ts';
 
-type Resync = Extract<MachineJob, { kind: 'resync' }>;
+type Resync = Extract<MachineRestartJob, { kind: 'resync' }>;
 
-export const ASIDE_PREFIX = '.before-resync-';
+export const PRE_RESYNC_FOLDER_PREFIX = '.before-resync-';
 
-export function isInside(path: string, folder: string): boolean {
+export function isInsideFolder(path: string, folder: string): boolean {
   return posix.join(path, '/').startsWith(posix.join(folder, '/'));
 }
 
 /** The arguments of `find` for all that is moved. `-H` follows a data directory that is a link. */
 function contentsOf(folder: string): readonly string[] {
-  const kept = [`${ASIDE_PREFIX}*`, 'lost+found'].flatMap((name) => ['!', '-name', name]);
+  const kept = [`${PRE_RESYNC_FOLDER_PREFIX}*`, 'lost+found'].flatMap((name) => ['!', '-name', name]);
   return ['-H', folder, '-mindepth', '1', '-maxdepth', '1', ...kept];
 }
 
 /** Each is safe to repeat. `wrap` makes a command run where the files are. */
-export function setAsideCommands({ folder, aside }: Resync, wrap: (argv: Argv) => Argv): readonly ServiceCommand[] {
+export function moveDataAsideCommands(
+  { folder, aside }: Resync,
+  wrap: (argv: Argv) => Argv,
+): readonly ServiceCommand[] {
   if (!/^(?:\/\w[\w.@+-]*)+\/?$/.test(folder)) throw appError('blocked', 'machines.odd-folder', { folder });
   const target = posix.join(folder, aside);
   return [
@@ -36,16 +39,20 @@ const OF_MONGOD =
   /^(?:WiredTiger.*|.*\.wt|mongod\.lock|storage\.bson|journal|diagnostic\.data|rollback|_tmp|_repair.*|moveChunk|collection|index|\.mongodb|\.dbshell)$/;
 
 /** Refuses a directory that is not this server's alone, and a disk without room for a second copy. */
-export async function checkDataFolder(job: Resync, { label, pid }: ServerFacts, ask: Ask): Promise<void> {
+export async function checkResyncDataFolder(
+  job: Resync,
+  { label, pid }: ServerProcessInfo,
+  ask: RunReadOnlyProgram,
+): Promise<void> {
   const { folder } = job;
-  setAsideCommands(job, (argv) => argv); // refuses an odd path before any program gets it
+  moveDataAsideCommands(job, (argv) => argv); // refuses an odd path before any program gets it
   const lock = await ask(['cat', posix.join(folder, 'mongod.lock')]);
   if (Number(lock.stdout) !== pid) throw appError('blocked', 'machines.folder-of-another', { folder, label });
   const paths = (await ask(['find', ...contentsOf(folder)])).stdout.split('\n').filter((path) => path !== '');
   const foreign = paths.map((path) => posix.basename(path)).find((name) => !OF_MONGOD.test(name));
   if (foreign !== undefined) throw appError('blocked', 'machines.foreign-file', { folder, name: foreign });
   const [used, disk] = [
-    await ask(['du', '-skH', `--exclude=${ASIDE_PREFIX}*`, folder]),
+    await ask(['du', '-skH', `--exclude=${PRE_RESYNC_FOLDER_PREFIX}*`, folder]),
     await ask(['df', '-Pk', folder]),
   ];
   const neededBytes = Number.parseInt(used.stdout, 10) * 1024;

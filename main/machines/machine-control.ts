@@ -3,7 +3,7 @@
 import type { Argv } from '../connect/programs.ts';
 
 /** What a running server says of itself. It is compared with what the machines say, and never becomes part of a command. */
-export interface ServerFacts {
+export interface ServerProcessInfo {
   /** `host:port`. */
   readonly label: string;
   /** Every start of a server has its own. */
@@ -21,7 +21,7 @@ export interface ServerFacts {
 }
 
 /** `folder` is the server's data directory. `aside` names the directory inside it that takes the old files. */
-export type MachineJob = (
+export type MachineRestartJob = (
   | { readonly kind: 'restart' | 'upgrade'; readonly folder: string | null }
   | { readonly kind: 'resync'; readonly folder: string; readonly aside: string }
 ) & {
@@ -62,9 +62,16 @@ export interface MachineControl {
    * The service of each `wanted` server, in their order. Throws `blocked` unless each is exactly one service, which none of the
    * `others` could be.
    */
-  identify(wanted: readonly ServerFacts[], others: readonly ServerFacts[]): Promise<readonly MachineService[]>;
+  identify(
+    wanted: readonly ServerProcessInfo[],
+    others: readonly ServerProcessInfo[],
+  ): Promise<readonly MachineService[]>;
   /** Only reads. Throws `blocked` if the job is not safe there. The last command starts the server. */
-  commandsFor(service: MachineService, server: ServerFacts, job: MachineJob): Promise<readonly ServiceCommand[]>;
+  commandsFor(
+    service: MachineService,
+    server: ServerProcessInfo,
+    job: MachineRestartJob,
+  ): Promise<readonly ServiceCommand[]>;
   stateOf(service: MachineService): Promise<ServiceState>;
   /** False: not yet, because of a PodDisruptionBudget. Throws `blocked` if somebody else manages its restarts by now. */
   allowsStop(service: MachineService): Promise<boolean>;
@@ -75,8 +82,8 @@ export interface MachineControl {
 /** What systemd and Docker each do on one host, and Kubernetes in one namespace. */
 export interface ServiceManager {
   /** The services that run now, or at least those that may be one of `servers`. */
-  list(servers: readonly ServerFacts[]): Promise<readonly ServiceCandidate[]>;
-  commandsFor(name: string, server: ServerFacts, job: MachineJob): Promise<readonly ServiceCommand[]>;
+  list(servers: readonly ServerProcessInfo[]): Promise<readonly ServiceCandidate[]>;
+  commandsFor(name: string, server: ServerProcessInfo, job: MachineRestartJob): Promise<readonly ServiceCommand[]>;
   stateOf(name: string): Promise<ServiceState>;
   /** Absent: always. */
   allowsStop?(name: string): Promise<boolean>;
@@ -87,11 +94,11 @@ export interface ServiceManager {
 export interface ServiceCandidate {
   readonly name: string;
   readonly uid?: string;
-  is(server: ServerFacts): boolean;
+  is(server: ServerProcessInfo): boolean;
 }
 
 /** Runs a program that only reads, and throws unless it succeeds. */
-export type Ask = (argv: Argv) => Promise<{ readonly stdout: string; readonly stderr: string }>;
+export type RunReadOnlyProgram = (argv: Argv) => Promise<{ readonly stdout: string; readonly stderr: string }>;
 
 /** Uptimes are whole seconds, and a slow answer makes a start seem later. */
-export const START_TOLERANCE_MS = 20_000;
+export const START_TIME_TOLERANCE_MS = 20_000;

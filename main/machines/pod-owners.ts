@@ -5,10 +5,10 @@ import type { V1Pod, V1StatefulSet } from '@kubernetes/client-node';
 import { appError } from '../kit/app-error.ts';
 import { KUBE_STATEFUL_SETS_RESOURCE, type KubeClient } from '../kubernetes/client.ts';
 import { kubeOperatorInOwnerChain, type PodOperator } from '../kubernetes/operators.ts';
-import type { MachineJob } from './machine-control.ts';
+import type { MachineRestartJob } from './machine-control.ts';
 
 /** By API group: the fields of an operator's resource whose change makes it restart or upgrade its pods. */
-const OPERATOR_FIELDS: Readonly<Record<string, Readonly<Partial<Record<MachineJob['kind'], string>>>>> = {
+const OPERATOR_FIELDS: Readonly<Record<string, Readonly<Partial<Record<MachineRestartJob['kind'], string>>>>> = {
   'mongodbcommunity.mongodb.com': {
     restart: 'spec.statefulSet.spec.template.metadata.annotations',
     upgrade: 'spec.version',
@@ -19,7 +19,7 @@ const OPERATOR_FIELDS: Readonly<Record<string, Readonly<Partial<Record<MachineJo
 };
 
 /** Throws `blocked` unless the pod is one of a StatefulSet that nobody else is working on. `job` only chooses the advice. */
-export async function statefulSetOf(client: KubeClient, pod: V1Pod, job?: MachineJob): Promise<V1StatefulSet> {
+export async function statefulSetOf(client: KubeClient, pod: V1Pod, job?: MachineRestartJob): Promise<V1StatefulSet> {
   const { name = '', ownerReferences, labels } = pod.metadata!;
   const owner = ownerReferences?.find(({ controller }) => controller);
   const set = owner?.kind === 'StatefulSet' ? await client.get(KUBE_STATEFUL_SETS_RESOURCE, owner.name) : null;
@@ -36,7 +36,7 @@ export async function statefulSetOf(client: KubeClient, pod: V1Pod, job?: Machin
   return set;
 }
 
-function refuseOperator(name: string, { owner, group = '' }: PodOperator, job: MachineJob | undefined): never {
+function refuseOperator(name: string, { owner, group = '' }: PodOperator, job: MachineRestartJob | undefined): never {
   const field = job && OPERATOR_FIELDS[group]?.[job.kind];
   if (field === undefined) throw appError('blocked', 'machines.operator', { name, owner });
   throw appError('blocked', 'machines.operator-field', { name, owner, field });

@@ -11,12 +11,15 @@ import type {
 import { appError } from '../kit/app-error.ts';
 import { quoteShellCommand } from '../kit/process/shell-words.ts';
 import type { KubeClient, KubeResource } from '../kubernetes/client.ts';
-import { isInside } from './data-folder.ts';
+import { isInsideFolder } from './data-folder.ts';
 
-export const CLAIMS: KubeResource<V1PersistentVolumeClaim> = { apiVersion: 'v1', plural: 'persistentvolumeclaims' };
+export const VOLUME_CLAIM_RESOURCE: KubeResource<V1PersistentVolumeClaim> = {
+  apiVersion: 'v1',
+  plural: 'persistentvolumeclaims',
+};
 const VOLUMES: KubeResource<V1PersistentVolume> = { apiVersion: 'v1', plural: 'persistentvolumes', isOfCluster: true };
 
-export interface DataClaim {
+export interface DataVolumeClaim {
   readonly name: string;
   /** No other claim is mounted inside the data directory. */
   readonly holdsAll: boolean;
@@ -29,36 +32,36 @@ export function serverContainers({ containers }: V1PodSpec, port: number): reado
 }
 
 /** The claim that holds `folder` for the server on `port`. The deepest mount decides: an `emptyDir` may lie inside a claim. */
-export function dataClaimOf({ metadata, spec }: V1Pod, port: number, folder: string | null): DataClaim {
+export function findDataVolumeClaim({ metadata, spec }: V1Pod, port: number, folder: string | null): DataVolumeClaim {
   const mounts = serverContainers(spec!, port)
     .flatMap(({ volumeMounts }) => volumeMounts ?? [])
     .map(({ name, mountPath }) => ({
       mountPath,
       claim: spec!.volumes?.find((volume) => volume.name === name)?.persistentVolumeClaim?.claimName,
     }));
-  const around = mounts.filter(({ mountPath }) => folder !== null && isInside(folder, mountPath));
+  const around = mounts.filter(({ mountPath }) => folder !== null && isInsideFolder(folder, mountPath));
   const depth = Math.max(...around.map(({ mountPath }) => mountPath.length));
   const [name, ...others] = new Set(
     around.filter(({ mountPath }) => mountPath.length === depth).map(({ claim }) => claim),
   );
   if (folder === null || name === undefined || others.length > 0)
     throw appError('blocked', 'machines.data-on-no-claim', { name: metadata!.name, folder: folder ?? undefined });
-  const within = mounts.filter(({ mountPath }) => isInside(mountPath, folder));
+  const within = mounts.filter(({ mountPath }) => isInsideFolder(mountPath, folder));
   return { name, holdsAll: within.every(({ claim = name }) => claim === name) };
 }
 
 /** Throws `blocked` unless the StatefulSet would create the claim again, and Kubernetes would keep its present volume. */
-export async function replaceableClaim(
+export async function requireReplaceablePvc(
   client: KubeClient,
   set: V1StatefulSet,
   pod: string,
-  { name, holdsAll }: DataClaim,
+  { name, holdsAll }: DataVolumeClaim,
 ): Promise<{ readonly uid: string; readonly volume: string }> {
   const template = set.spec!.volumeClaimTemplates?.find(({ metadata }) => `${metadata!.name}-${pod}` === name);
   // A claim that is filled from a snapshot, or tied to one volume, would not come back empty.
   const startsEmpty =
     template && !template.spec?.dataSource && !template.spec?.dataSourceRef && !template.spec?.volumeName;
-  const claim = startsEmpty && holdsAll ? await client.get(CLAIMS, name) : null;
+  const claim = startsEmpty && holdsAll ? await client.get(VOLUME_CLAIM_RESOURCE, name) : null;
   const volume = claim?.spec?.volumeName;
   if (!claim || volume === undefined)
     throw appError('blocked', 'machines.claim-not-replaceable', { name: pod, claim: name });

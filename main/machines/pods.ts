@@ -11,7 +11,7 @@ import { KUBE_PODS_RESOURCE, type KubeClient } from '../kubernetes/client.ts';
 import { resolveAddressToPod } from '../kubernetes/pod-addresses.ts';
 import type { ServiceCandidate, ServiceCommand, ServiceManager } from './machine-control.ts';
 import { statefulSetOf } from './pod-owners.ts';
-import { CLAIMS, dataClaimOf, replaceableClaim, serverContainers } from './pod-volumes.ts';
+import { VOLUME_CLAIM_RESOURCE, findDataVolumeClaim, requireReplaceablePvc, serverContainers } from './pod-volumes.ts';
 
 /** For a grace period, a volume that moves to another node, and an image that is pulled. */
 const REPLACE_MS = 15 * 60_000;
@@ -21,7 +21,7 @@ const PAUSE_MS = 500;
 const TOO_MANY_REQUESTS = 429;
 const DRY_RUN = { dryRun: 'All' };
 
-export function pods(client: KubeClient): Required<ServiceManager> {
+export function podServiceManager(client: KubeClient): Required<ServiceManager> {
   const root = `/api/v1/namespaces/${client.place.namespace}`;
   const podNamed = async (name: string): Promise<V1Pod | undefined> =>
     (await client.list(KUBE_PODS_RESOURCE, { query: { fieldSelector: `metadata.name=${name}` } }))[0];
@@ -71,14 +71,14 @@ export function pods(client: KubeClient): Required<ServiceManager> {
       const isOutdated = pod.metadata!.labels?.['controller-revision-hash'] !== set.status?.updateRevision;
       if (isOutdated && image !== undefined && job.kind !== 'upgrade')
         throw appError('blocked', 'machines.image-waits', { name, image });
-      const claim = dataClaimOf(pod, server.port, job.folder);
+      const claim = findDataVolumeClaim(pod, server.port, job.folder);
       if (!(await evict(name, uid, DRY_RUN))) throw appError('blocked', 'machines.budget', { name });
       const eviction: ServiceCommand = { argv: ['POST', `${root}/pods/${name}/eviction`, `uid=${uid}`] };
       if (job.kind !== 'resync') return [eviction];
       // Kubernetes keeps a deleted claim until its pod is gone. Then the StatefulSet creates both again.
-      const { uid: claimUid, volume } = await replaceableClaim(client, set, name, claim);
-      await client.delete(CLAIMS, claim.name, { dryRun: ['All'] }); // a missing right must show now
-      const path = `${root}/${CLAIMS.plural}/${claim.name}`;
+      const { uid: claimUid, volume } = await requireReplaceablePvc(client, set, name, claim);
+      await client.delete(VOLUME_CLAIM_RESOURCE, claim.name, { dryRun: ['All'] }); // a missing right must show now
+      const path = `${root}/${VOLUME_CLAIM_RESOURCE.plural}/${claim.name}`;
       return [{ argv: ['DELETE', path, `uid=${claimUid}`], leavesVolume: volume }, eviction];
     },
     async stateOf(name) {
@@ -94,7 +94,7 @@ export function pods(client: KubeClient): Required<ServiceManager> {
     async run(name, { argv: [method, path = '', precondition = ''] }) {
       const uid = precondition.replace('uid=', '');
       if (method === 'DELETE') {
-        await client.delete(CLAIMS, path.split('/').at(-1)!, { preconditions: { uid } });
+        await client.delete(VOLUME_CLAIM_RESOURCE, path.split('/').at(-1)!, { preconditions: { uid } });
         return;
       }
       if (!(await eventually(EVICT_MS, () => evict(name, uid)))) throw appError('blocked', 'machines.budget', { name });

@@ -2,10 +2,14 @@
 // as any other rule of the user does not.
 
 import { appError } from '../kit/app-error.ts';
-import type { Ask } from './machine-control.ts';
+import type { RunReadOnlyProgram } from './machine-control.ts';
 
 /** Throws `blocked` unless each command may run as root without a password. */
-export async function requireSudo(commands: readonly (readonly string[])[], ask: Ask, where: string): Promise<void> {
+export async function requireSudo(
+  commands: readonly (readonly string[])[],
+  ask: RunReadOnlyProgram,
+  where: string,
+): Promise<void> {
   const list = async (...args: readonly string[]): Promise<string> =>
     (await ask(['env', 'LC_ALL=C', 'sudo', '-n', ...args])).stdout;
   const rules = await list('-l', '-l');

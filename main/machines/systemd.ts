@@ -3,15 +3,24 @@
 import type { SystemdTarget } from '../../shared/model/profile.ts';
 import type { Argv } from '../connect/programs.ts';
 import { appError } from '../kit/app-error.ts';
-import { checkDataFolder, setAsideCommands } from './data-folder.ts';
-import { START_TOLERANCE_MS, type Ask, type ServiceCandidate, type ServiceManager } from './machine-control.ts';
+import { checkResyncDataFolder, moveDataAsideCommands } from './data-folder.ts';
+import {
+  START_TIME_TOLERANCE_MS,
+  type RunReadOnlyProgram,
+  type ServiceCandidate,
+  type ServiceManager,
+} from './machine-control.ts';
 import { requireSudo } from './sudo.ts';
 
 /** systemd stops and restarts these together with a unit. */
 const DEPENDENTS = ['RequiredBy', 'BoundBy', 'ConsistsOf'];
 const PROPERTIES = ['Id', 'LoadState', 'ActiveState', 'MainPID', 'InvocationID', 'Job', ...DEPENDENTS];
 
-export function systemd({ units, sudo }: SystemdTarget, ask: Ask, where: string): ServiceManager {
+export function systemdServiceManager(
+  { units, sudo }: SystemdTarget,
+  ask: RunReadOnlyProgram,
+  where: string,
+): ServiceManager {
   const asRoot = (argv: Argv): Argv => (sudo ? ['sudo', '-n', ...argv] : argv);
 
   async function show(unit: string): Promise<(property: string) => string> {
@@ -28,7 +37,7 @@ export function systemd({ units, sudo }: SystemdTarget, ask: Ask, where: string)
     const { stdout } = await ask(['ps', '-o', 'etimes=', '-p', String(pid)]);
     const startedMs = Date.now() - Number.parseInt(stdout, 10) * 1000;
     return [
-      { name, is: (server) => server.pid === pid && Math.abs(server.startedMs - startedMs) <= START_TOLERANCE_MS },
+      { name, is: (server) => server.pid === pid && Math.abs(server.startedMs - startedMs) <= START_TIME_TOLERANCE_MS },
     ];
   }
 
@@ -50,7 +59,7 @@ export function systemd({ units, sudo }: SystemdTarget, ask: Ask, where: string)
       const systemctl = (verb: string) => ({ argv: asRoot(['systemctl', verb, unit]) });
       const commands =
         job.kind === 'resync'
-          ? [systemctl('stop'), ...setAsideCommands(job, asRoot), systemctl('start')]
+          ? [systemctl('stop'), ...moveDataAsideCommands(job, asRoot), systemctl('start')]
           : [systemctl('restart')];
       // A rule that is missing in sudoers must show now, and not when the server is stopped.
       if (sudo)
@@ -59,7 +68,7 @@ export function systemd({ units, sudo }: SystemdTarget, ask: Ask, where: string)
           ask,
           where,
         );
-      if (job.kind === 'resync') await checkDataFolder(job, server, (argv) => ask(asRoot(argv)));
+      if (job.kind === 'resync') await checkResyncDataFolder(job, server, (argv) => ask(asRoot(argv)));
       return commands;
     },
     async stateOf(unit) {

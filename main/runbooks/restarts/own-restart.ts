@@ -8,9 +8,9 @@ import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import type {
-  MachineJob,
+  MachineRestartJob,
   MachineControl,
-  ServerFacts,
+  ServerProcessInfo,
   MachineService,
   ServiceCommand,
 } from '../../machines/machine-control.ts';
@@ -32,7 +32,7 @@ interface Wanted {
   readonly by: z.infer<typeof By>;
   readonly labels: readonly string[];
   readonly readFacts: ReadFacts;
-  jobOf(server: ServerFacts): MachineJob | Promise<MachineJob>;
+  jobOf(server: ServerProcessInfo): MachineRestartJob | Promise<MachineRestartJob>;
 }
 
 interface Planned {

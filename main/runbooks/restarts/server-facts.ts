@@ -2,7 +2,7 @@
 
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
-import type { ServerFacts } from '../../machines/machine-control.ts';
+import type { ServerProcessInfo } from '../../machines/machine-control.ts';
 import { nameOf } from '../../mongo/member-name.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { memberCommand } from '../../readings/mongo-command.ts';
@@ -11,7 +11,7 @@ import { parseInfo } from '../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 
 /** Of all servers of the deployment. One that is down, or does not let this user ask, is left out. */
-export type ReadFacts = (context: RunbookContext) => Promise<readonly ServerFacts[]>;
+export type ReadFacts = (context: RunbookContext) => Promise<readonly ServerProcessInfo[]>;
 
 /** Null for the error of a server. */
 export function unlessRefused(error: unknown): null {
@@ -19,7 +19,7 @@ export function unlessRefused(error: unknown): null {
   throw error;
 }
 
-async function answered(asked: readonly Promise<ServerFacts>[]): Promise<readonly ServerFacts[]> {
+async function answered(asked: readonly Promise<ServerProcessInfo>[]): Promise<readonly ServerProcessInfo[]> {
   return (await Promise.all(asked.map((facts) => facts.catch(unlessRefused)))).filter((facts) => facts !== null);
 }
 

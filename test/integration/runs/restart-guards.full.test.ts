@@ -6,7 +6,7 @@ import { chmod, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { promisify } from 'node:util';
-import { compose } from '../../../main/machines/compose.ts';
+import { composeServiceManager } from '../../../main/machines/compose.ts';
 import { requireSudo } from '../../../main/machines/sudo.ts';
 import { ensurePackagesUnpacked } from '../../../main/lab/programs/unpacked.ts';
 import { findCompose } from '../../fixtures/ready/kit.ts';
@@ -92,7 +92,7 @@ test('a container is created again only where it keeps its password', async (t) 
       ? run(join(programs, 'docker-compose'), args)
       : { stdout: verb === 'ps' ? 'a'.repeat(12) : JSON.stringify([container]) };
   const plan = () =>
-    compose({ project: 'shop' }, ask, 'here').commandsFor('db', {}, { kind: 'upgrade', folder: '/data' });
+    composeServiceManager({ project: 'shop' }, ask, 'here').commandsFor('db', {}, { kind: 'upgrade', folder: '/data' });
   const uses = ['', ':-', '-', ':-changeme'].map((fallback) => `\${DB_PASSWORD${fallback}}`);
   for (const setting of [
     { environment: ['DB_PASSWORD'] },

@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { ASIDE_PREFIX } from '../../../machines/data-folder.ts';
+import { PRE_RESYNC_FOLDER_PREFIX } from '../../../machines/data-folder.ts';
 import { findMember, nameOf, type MemberName } from '../../../mongo/member-name.ts';
 import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
@@ -39,7 +39,7 @@ export const mongoResyncMember = defineRunbook({
     if (member.arbiter) throw appError('bad_request', 'mongo.arbiter-has-no-data', { label: name.label });
     const [folder, restart] = [await dataFolderOf(context, name), await handled(context, name)];
     // Named after the process that ends: the same in every plan for it, and another for each resync.
-    const aside = ASIDE_PREFIX + (restart.process ?? '').replaceAll(/\W/g, '');
+    const aside = PRE_RESYNC_FOLDER_PREFIX + (restart.process ?? '').replaceAll(/\W/g, '');
     const planned = await planOwnRestarts(context, {
       by,
       labels: [name.label],
