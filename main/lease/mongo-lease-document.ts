@@ -4,7 +4,7 @@
 import { Long, MongoServerError, type Collection, type Document, type MongoClient } from 'mongodb';
 import { AppError } from '../../shared/errors.ts';
 import { isUnauthorized, toMongoError } from '../mongo/errors.ts';
-import { OWN_DATABASE } from '../mongo/mongo-access.ts';
+import { MARSAD_DATABASE } from '../mongo/mongo-access.ts';
 import type { LeaseHolder, LeaseView } from './lease.ts';
 import type { ProcessLocation } from './machine.ts';
 import { appError, errorHintOptions } from '../kit/app-error.ts';
@@ -57,7 +57,7 @@ export class MongoLeases {
   constructor(client: MongoClient, keptBy: LeaseWriteConcern = 'majority') {
     this.#acknowledged = ACKNOWLEDGED[keptBy];
     // Keeps long integers exact: as a double, a fence would some day compare wrongly.
-    this.#collection = client.db(OWN_DATABASE).collection<LeaseDocument>(LEASES, { promoteLongs: false });
+    this.#collection = client.db(MARSAD_DATABASE).collection<LeaseDocument>(LEASES, { promoteLongs: false });
   }
 
   /** Takes a free lease. Null if somebody holds it. */
@@ -136,7 +136,7 @@ export class MongoLeases {
 
 /** For users who may only read. */
 export async function readMongoLease(client: MongoClient, scope: LeaseScope): Promise<LeaseState | null> {
-  return readLease(client.db(OWN_DATABASE).collection<LeaseDocument>(LEASES, { promoteLongs: false }), scope);
+  return readLease(client.db(MARSAD_DATABASE).collection<LeaseDocument>(LEASES, { promoteLongs: false }), scope);
 }
 
 async function readLease(collection: Collection<LeaseDocument>, scope: LeaseScope): Promise<LeaseState | null> {
@@ -157,7 +157,7 @@ async function readLease(collection: Collection<LeaseDocument>, scope: LeaseScop
 }
 
 function explained(error: unknown): AppError {
-  const known = toMongoError(error, `the database ${OWN_DATABASE}`);
+  const known = toMongoError(error, `the database ${MARSAD_DATABASE}`);
   if (!isUnauthorized(error)) return known;
   return appError(
     'denied',

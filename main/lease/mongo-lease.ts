@@ -3,7 +3,7 @@
 
 import { setTimeout as delay } from 'node:timers/promises';
 import { AppError, isCancelled } from '../../shared/errors.ts';
-import { lacksMajority } from '../mongo/errors.ts';
+import { isWriteConcernTimeout } from '../mongo/errors.ts';
 import type { MongoAccess } from '../mongo/mongo-access.ts';
 import { LeaseHeartbeat } from './heartbeat.ts';
 import { leaseHeldError } from './lease-errors.ts';
@@ -44,7 +44,7 @@ export async function takeMongoLease(mongo: MongoAccess, options: TakeLeaseOptio
   try {
     return await takeAll(mongo, options, 'majority');
   } catch (error) {
-    if (options.needsNoMajority !== true || !lacksMajority(error)) throw error;
+    if (options.needsNoMajority !== true || !isWriteConcernTimeout(error)) throw error;
     // The first try may still be given back in the background: by its token, so this one has another.
     const lease = await takeAll(mongo, { ...options, token: `${options.token}-primary` }, 'primary');
     return { ...lease, remarks: [...lease.remarks, errorPart('lease.on-primary-alone')] };
@@ -67,7 +67,7 @@ async function takeAll(
     const scopes = taken.map(({ scope }) => scope);
     const failed = options.scopes[taken.length];
     // The primary has the lease and would replicate it as soon as there is a majority, long after this run gave up.
-    if (failed !== undefined && lacksMajority(error)) scopes.push(failed);
+    if (failed !== undefined && isWriteConcernTimeout(error)) scopes.push(failed);
     else if (failed !== undefined && isUnanswered(error)) void giveBackLater(mongo, [failed], options.token);
     await giveBack(mongo, scopes, options.token);
     throw error;

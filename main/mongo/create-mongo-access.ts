@@ -12,34 +12,34 @@ import type { MongoTarget } from '../../shared/model/profile.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import { loadTlsOptions, type CertificateValidity, type ReadFile } from '../connect/tls-files.ts';
 import { openRawSocket, type ProbeEndpoint } from '../connect/endpoint.ts';
-import { LocalProxy, type OpenConnection } from './wire/local-proxy.ts';
+import { LocalSocksProxy, type ProxyDialer } from './wire/local-proxy.ts';
 import {
-  clientSettings,
-  socketBehind,
-  throughProxy,
-  uriOf,
-  type ClientSettings,
-  type LoginParts,
-  showingCertificate,
+  mongoClientSettings,
+  decodeUnixSocketHost,
+  withProxySettings,
+  mongoUriForHosts,
+  type MongoClientSettings,
+  type MongoAuthSecrets,
+  withCertificateListener,
 } from './wire/client-settings.ts';
 import { readOnlySessionError } from '../connect/server-error.ts';
-import { closeClient, guardedClient } from './wire/guarded-client.ts';
+import { closeMongoClient, createGuardedMongoClient } from './wire/guarded-client.ts';
 import { MemberAddresses } from './wire/member-addresses.ts';
 import {
-  MONGO_PORT,
-  OWN_DATABASE,
-  addressOfKey,
+  DEFAULT_MONGO_PORT,
+  MARSAD_DATABASE,
+  addressOfNewServerKey,
   type MongoAccess,
   type MongoLogin,
   type MongoReading,
   type MongoRunOptions,
 } from './mongo-access.ts';
 import { toMongoError } from './errors.ts';
-import { CollectionReader } from './reading/read-collections.ts';
-import { SetPoller } from './reading/set-poller.ts';
+import { CollectionStatsReader } from './reading/read-collections.ts';
+import { ReplicaSetPoller } from './reading/set-poller.ts';
 import { appError } from '../kit/app-error.ts';
 
-export interface MongoAccessOptions extends LoginParts {
+export interface MongoAccessOptions extends MongoAuthSecrets {
   readonly target: MongoTarget;
   /** Member key → `host:port` of the set that the seeds once led to: asked when no seed answers. */
   readonly known?: Readonly<Record<string, string>>;
@@ -65,9 +65,9 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   const addresses = new MemberAddresses(target.addressMap);
   /** By `host:port`. The driver hears from a proxy only that it failed. */
   const wayFailures = new Map<string, AppError>();
-  const proxy = new LocalProxy(async (host, port) => {
-    const name = formatAddress({ host: socketBehind(host), port });
-    const place = parseAddress(addresses.reach(name), MONGO_PORT);
+  const proxy = new LocalSocksProxy(async (host, port) => {
+    const name = formatAddress({ host: decodeUnixSocketHost(host), port });
+    const place = parseAddress(addresses.reach(name), DEFAULT_MONGO_PORT);
     if (tunnel === null) return reach(place.host, place.port);
     try {
       const far = await tunnel.reach(place.host, place.port);
@@ -82,12 +82,12 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   const openWay = async (): Promise<void> => void (needsProxy() && (await proxy.listen()));
   const ready = openWay();
   ready.catch(() => undefined); // whoever waits for it hears
-  let loaded: ClientSettings | undefined;
-  const settings = (): ClientSettings => {
-    loaded ??= clientSettings(target, options, readFile);
-    return needsProxy() ? throughProxy(loaded, proxy.place) : loaded;
+  let loaded: MongoClientSettings | undefined;
+  const settings = (): MongoClientSettings => {
+    loaded ??= mongoClientSettings(target, options, readFile);
+    return needsProxy() ? withProxySettings(loaded, proxy.place) : loaded;
   };
-  const poller = new SetPoller({
+  const poller = new ReplicaSetPoller({
     target,
     known: target.replicaSet === undefined ? [] : Object.values(known),
     settings,
@@ -105,14 +105,14 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     const opened = new Map<string, MongoClient>();
     return (hosts: readonly string[], options: MongoClientOptions): MongoClient => {
       if (owner.ended || own.ended) throw closedError();
-      const uri = uriOf(hosts);
+      const uri = mongoUriForHosts(hosts);
       // Once members turned out to be elsewhere than they say, clients that do not know it are of no use.
       const name = `${uri} ${options.proxyPort ?? ''}`;
       const known = opened.get(name);
       if (known !== undefined) return known;
-      const client = guardedClient(uri, options, permit);
+      const client = createGuardedMongoClient(uri, options, permit);
       opened.set(name, client);
-      owner.add(() => closeClient(client));
+      owner.add(() => closeMongoClient(client));
       return client;
     };
   }
@@ -121,10 +121,10 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   const strangers = openedOnce(own, refuse);
   const follower = (): MongoClient => readOnly(poller.seeds, settings().follower);
   const lease = openedOnce(own, (database) => {
-    if (database !== OWN_DATABASE) throw readOnlySessionError();
+    if (database !== MARSAD_DATABASE) throw readOnlySessionError();
   });
   const leaseClient = (): MongoClient => lease(poller.seeds, { ...settings().follower, maxPoolSize: 3 });
-  const collections = new CollectionReader(follower, target.replicaSet ?? target.seeds[0]!);
+  const collections = new CollectionStatsReader(follower, target.replicaSet ?? target.seeds[0]!);
 
   async function read({ timeoutMs }: { readonly timeoutMs?: number } = {}): Promise<MongoReading> {
     if (own.ended) throw closedError();
@@ -157,23 +157,27 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   async function signIn({ username, password: typed, authSource }: MongoLogin): Promise<void> {
     const login = { auth: { username, password: typed }, authSource, maxPoolSize: 1 };
     const { authMechanism: _own, authMechanismProperties: _ofOwn, ...way } = settings().follower;
-    const client = guardedClient(uriOf(poller.seeds), { ...way, ...login, renewed: undefined }, refuse);
+    const client = createGuardedMongoClient(
+      mongoUriForHosts(poller.seeds),
+      { ...way, ...login, renewed: undefined },
+      refuse,
+    );
     try {
       await client.db('admin').command({ connectionStatus: 1 });
     } catch (error) {
       throw toMongoError(error, poller.seeds[0]!);
     } finally {
-      await closeClient(client);
+      await closeMongoClient(client);
     }
   }
 
   async function certificate(key: string): Promise<CertificateValidity | null> {
-    const host = addressOfKey(key) ?? required(key, poller.host(key));
+    const host = addressOfNewServerKey(key) ?? required(key, poller.host(key));
     const { unsigned } = settings();
     if (unsigned.tls !== true) return null;
     let life: CertificateValidity | null = null;
-    const shown = showingCertificate(unsigned, (known) => void (life = known));
-    const client = guardedClient(uriOf([host]), { ...shown, maxPoolSize: 1 }, refuse);
+    const shown = withCertificateListener(unsigned, (known) => void (life = known));
+    const client = createGuardedMongoClient(mongoUriForHosts([host]), { ...shown, maxPoolSize: 1 }, refuse);
     try {
       await client.connect();
       poller.sawCertificate(key, life);
@@ -181,16 +185,16 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     } catch (error) {
       throw toMongoError(error, host);
     } finally {
-      await closeClient(client);
+      await closeMongoClient(client);
     }
   }
 
   function probeEndpoint(key: string): ProbeEndpoint {
     const name = required(key, poller.host(key));
     return {
-      host: parseAddress(name, MONGO_PORT).host,
+      host: parseAddress(name, DEFAULT_MONGO_PORT).host,
       tls: target.tls === undefined ? null : loadTlsOptions(target.tls, readFile),
-      open: (signal) => openRawSocket(parseAddress(addresses.reach(name), MONGO_PORT), tunnel, signal),
+      open: (signal) => openRawSocket(parseAddress(addresses.reach(name), DEFAULT_MONGO_PORT), tunnel, signal),
     };
   }
 
@@ -204,7 +208,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
       readRestored,
       client: () => following(poller.seeds, settings().follower),
       member(key) {
-        const place = addressOfKey(key);
+        const place = addressOfNewServerKey(key);
         if (place !== null) return unsigned([place], settings().unsigned);
         return direct([required(key, poller.host(key))], settings().direct);
       },
@@ -223,7 +227,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
     readRestored,
     client: follower,
     member(key) {
-      const place = addressOfKey(key);
+      const place = addressOfNewServerKey(key);
       return place === null ? required(key, poller.client(key)) : strangers([place], settings().unsigned);
     },
     signIn,
@@ -234,7 +238,7 @@ export function createMongoAccess(options: MongoAccessOptions): MongoAccess {
   };
 }
 
-const reach: OpenConnection = async (host, port) => {
+const reach: ProxyDialer = async (host, port) => {
   const socket = connect({ ...connectOptions({ host, port }), noDelay: true, keepAlive: true });
   socket.setTimeout(CONNECT_MS, () => socket.destroy(new Error('ETIMEDOUT')));
   await once(socket, 'connect');

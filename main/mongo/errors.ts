@@ -4,7 +4,7 @@
 import { BSON } from 'mongodb';
 import { AppError, type ErrorCode } from '../../shared/errors.ts';
 import { serverError, classifyConnectionError, type ServerErrorSpec } from '../connect/server-error.ts';
-import { refusedRight } from './rights.ts';
+import { parseDeniedPrivilege } from './rights.ts';
 import { appError, errorPart, type ErrorKey } from '../kit/app-error.ts';
 import type { Wording } from '../../shared/text.ts';
 
@@ -50,7 +50,7 @@ export function toMongoError(error: unknown, where: string | Wording): AppError 
   const server = errorPart('server.mongo', { where });
   const serverCode = serverCodeOf(error);
   const said = allWords(error);
-  const missing = serverCode === 13 ? refusedRight(said) : null;
+  const missing = serverCode === 13 ? parseDeniedPrivilege(said) : null;
   const fault = missing ? { key: missing.key, code: 'denied' as const } : faultOf(serverCode, said);
   const details = {
     ...(serverCode !== undefined && { serverCode }),
@@ -87,12 +87,12 @@ const HERE: ReadonlySet<unknown> = new Set([
 ]);
 
 /** The member may serve everybody else: this machine cannot resolve its name, does not trust it, or is refused by it. */
-export function isFaultHere(error: AppError | null): boolean {
+export function isClientSideFailure(error: AppError | null): boolean {
   return error?.code === 'denied' || HERE.has(error?.details?.['fault']);
 }
 
 /** Says less than whatever was said before it. */
-export function isVague(error: AppError): boolean {
+export function isUnspecificError(error: AppError): boolean {
   return error.code === 'timeout' || VAGUE.has(error.details?.['fault']);
 }
 
@@ -104,24 +104,24 @@ export function isUnauthorized(error: unknown): boolean {
 const NO_MAJORITY_CODES: ReadonlySet<unknown> = new Set([64, 100]);
 
 /** The primary has the write, but no majority acknowledged it in time: it may still come to count. */
-export function lacksMajority(error: unknown): boolean {
+export function isWriteConcernTimeout(error: unknown): boolean {
   const code = error instanceof AppError ? error.details?.['serverCode'] : serverCodeOf(error);
   return NO_MAJORITY_CODES.has(code);
 }
 
 /** Code 13 again, but because nobody signed in. */
-export function needsSignIn(error: unknown): boolean {
+export function isAuthRequiredError(error: unknown): boolean {
   return isUnauthorized(error) && /requires authentication/i.test(allWords(error));
 }
 
 /** The server runs without a set (76), or its set has no configuration yet (94). */
-export function isNotInSet(error: unknown): boolean {
+export function isNoReplicaSetError(error: unknown): boolean {
   const code = serverCodeOf(error);
   return code === 76 || code === 94;
 }
 
 /** How a mongos refuses replSetGetStatus. */
-export function isOfRouter(error: unknown): boolean {
+export function isMongosError(error: unknown): boolean {
   return /not supported through mongos/.test(allWords(error));
 }
 

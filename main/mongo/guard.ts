@@ -33,7 +33,7 @@ const DEEPEST = 200;
 
 /** The name of a command is its first field; the fields after it may make a write of what would read. */
 export function isReadOnlyCommand(command: Document): boolean {
-  const name = nameOf(command);
+  const name = mongoCommandName(command);
   switch (name) {
     case 'aggregate':
       return isHarmless(command);
@@ -46,7 +46,7 @@ export function isReadOnlyCommand(command: Document): boolean {
   }
 }
 
-export function nameOf(command: Document): string {
+export function mongoCommandName(command: Document): string {
   return Object.keys(command)[0] ?? '';
 }
 

@@ -11,18 +11,18 @@ export interface MemberName {
   readonly label: string;
 }
 
-export function nameOf({ key, host, port }: Pick<MongoMember, 'key' | 'host' | 'port'>): MemberName {
+export function toMemberName({ key, host, port }: Pick<MongoMember, 'key' | 'host' | 'port'>): MemberName {
   return { key, label: formatAddress({ host, port }) };
 }
 
 /** A member by its key or by `host:port`. Throws `not_found` with the names there are. */
 export function findMember({ members }: MongoReading, wanted: string): MongoMember {
-  const member = members[wanted] ?? Object.values(members).find((other) => nameOf(other).label === wanted);
+  const member = members[wanted] ?? Object.values(members).find((other) => toMemberName(other).label === wanted);
   if (member) return member;
   throw appError('not_found', 'mongo.replica-set-no-member', {
     wanted,
     values: Object.values(members)
-      .map((other) => nameOf(other).label)
+      .map((other) => toMemberName(other).label)
       .join(', '),
   });
 }

@@ -26,11 +26,11 @@ export interface MongoAccess {
   readRestored(): Promise<readonly MongoCollection[]>;
   /** A client that follows the primary. Owned by the access; do not close it. */
   client(): MongoClient;
-  /** A direct connection to one member (key as in MongoMember), or to what {@link serverAt} names. Owned by the access; do not close it. */
+  /** A direct connection to one member (key as in MongoMember), or to what {@link newServerKey} names. Owned by the access; do not close it. */
   member(key: string): MongoClient;
   /** Signs in as somebody else, to see whether the servers take the password. Throws `denied` where they do not. */
   signIn(login: MongoLogin): Promise<void>;
-  /** How long the certificate of a member (or {@link serverAt}) is valid that whoever connects now is shown. Null: without TLS there is none. */
+  /** How long the certificate of a member (or {@link newServerKey}) is valid that whoever connects now is shown. Null: without TLS there is none. */
   certificate(key: string): Promise<CertificateValidity | null>;
   /** For security probes. It holds no login. */
   probeEndpoint(key: string): ProbeEndpoint;
@@ -56,20 +56,20 @@ export interface MongoRunOptions {
 const PLACE = 'at ';
 
 /** Names a server that is in no set yet, by `host:port`, for {@link MongoAccess.member}. Nobody signs in there: it has no users. */
-export function serverAt(address: string): string {
+export function newServerKey(address: string): string {
   return `${PLACE}${address}`;
 }
 
 /** `host:port`; null for the key of a member. */
-export function addressOfKey(key: string): string | null {
+export function addressOfNewServerKey(key: string): string | null {
   return key.startsWith(PLACE) ? key.slice(PLACE.length) : null;
 }
 
 /** Of members that announce none. */
-export const MONGO_PORT = 27_017;
+export const DEFAULT_MONGO_PORT = 27_017;
 
 /** What the console keeps on the servers itself: leases, and what a write probe needs for a moment. */
-export const OWN_DATABASE = 'marsad';
+export const MARSAD_DATABASE = 'marsad';
 
 /** Databases that belong to the server or to the console, not to the user. */
-export const SYSTEM_DATABASES: ReadonlySet<string> = new Set(['admin', 'config', 'local', OWN_DATABASE]);
+export const SYSTEM_DATABASES: ReadonlySet<string> = new Set(['admin', 'config', 'local', MARSAD_DATABASE]);

@@ -3,12 +3,12 @@
 
 import type { MongoClient } from 'mongodb';
 import { isUnauthorized } from './errors.ts';
-import { OWN_DATABASE, SYSTEM_DATABASES } from './mongo-access.ts';
+import { MARSAD_DATABASE, SYSTEM_DATABASES } from './mongo-access.ts';
 
 /** One document for each restore that ever made something here, by its id. */
-export const RESTORES = 'restored';
+export const RESTORES_COLLECTION = 'restored';
 
-export interface WorkingName {
+export interface RestoreCollectionName {
   readonly kind: 'side' | 'before';
   readonly id: string;
   readonly collection: string;
@@ -16,7 +16,7 @@ export interface WorkingName {
 }
 
 /** Whose a side collection or a kept one is, and what it is called otherwise. Null: neither. */
-export function parseWorkingName(name: string): WorkingName | null {
+export function parseRestoreCollectionName(name: string): RestoreCollectionName | null {
   const found = /^__(restore|before)_([a-z0-9]+)(?:_(\d+))?\.(.+)$/s.exec(name);
   if (!found) return null;
   const [, word, id, number, collection] = found;
@@ -29,32 +29,39 @@ export function parseWorkingName(name: string): WorkingName | null {
 }
 
 /** Whose a side database is. Null: it is none. */
-export function idOfSideBySideDatabase(name: string): string | null {
+export function restoreIdOfDatabase(name: string): string | null {
   return /__restore_([a-z0-9]+)$/.exec(name)?.[1] ?? null;
 }
 
-export interface OwnNames {
+export interface InternalNamespaces {
   /** Also true of those that belong to the server. */
   hasDatabase(name: string): boolean;
   hasCollection(name: string): boolean;
 }
 
-export function ownNames(restores: Iterable<string>): OwnNames {
+export function internalNamespaces(restores: Iterable<string>): InternalNamespaces {
   const ids = new Set(restores);
   return {
-    hasDatabase: (name) => SYSTEM_DATABASES.has(name) || ids.has(idOfSideBySideDatabase(name) ?? ''),
-    hasCollection: (name) => ids.has(parseWorkingName(name)?.id ?? ''),
+    hasDatabase: (name) => SYSTEM_DATABASES.has(name) || ids.has(restoreIdOfDatabase(name) ?? ''),
+    hasCollection: (name) => ids.has(parseRestoreCollectionName(name)?.id ?? ''),
   };
 }
 
 /** `further`: restores known from elsewhere. A user who may not read the records is shown everything else he may see. */
-export async function readOwnNames(client: MongoClient, further: Iterable<string> = []): Promise<OwnNames> {
+export async function readInternalNamespaces(
+  client: MongoClient,
+  further: Iterable<string> = [],
+): Promise<InternalNamespaces> {
   const options = { projection: { _id: 1 }, readPreference: 'primaryPreferred' } as const;
   try {
-    const records = await client.db(OWN_DATABASE).collection<{ _id: string }>(RESTORES).find({}, options).toArray();
-    return ownNames([...records.map(({ _id }) => _id), ...further]);
+    const records = await client
+      .db(MARSAD_DATABASE)
+      .collection<{ _id: string }>(RESTORES_COLLECTION)
+      .find({}, options)
+      .toArray();
+    return internalNamespaces([...records.map(({ _id }) => _id), ...further]);
   } catch (error) {
     if (!isUnauthorized(error)) throw error;
-    return ownNames(further);
+    return internalNamespaces(further);
   }
 }

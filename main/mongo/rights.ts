@@ -67,13 +67,13 @@ const RIGHTS: Readonly<Record<string, Right>> = {
 };
 
 /** For all databases. `privilege`: a command, and maybe what it is run on; `shown.<privilege>` of shared/texts says what is not shown without it. */
-export function missingRight(privilege: string): MongoSummary['missing'][number] {
+export function describeMissingPrivilege(privilege: string): MongoSummary['missing'][number] {
   const command = privilege.split(' ')[0]!;
   const right = RIGHTS[command] ?? RIGHTS[`$${command}`] ?? { ...MONITOR, perDatabase: false };
   return { privilege, role: right.perDatabase ? `${right.role}AnyDatabase` : right.role };
 }
 
-export interface RefusedRight {
+export interface DeniedPrivilege {
   /** What says it, in shared/errors. */
   readonly key: 'mongo.mayNotRun' | 'mongo.noRight' | 'mongo.noRead';
   readonly command: string;
@@ -86,7 +86,7 @@ export interface RefusedRight {
 }
 
 /** `words`: the server's own. Null where they tell no command. */
-export function refusedRight(words: string): RefusedRight | null {
+export function parseDeniedPrivilege(words: string): DeniedPrivilege | null {
   const [, database, command, subject = ''] =
     /not authorized on (\S+) to execute command \{ ?(\w+): ?(\w+\("|"[^"]*"?)?/.exec(words) ?? [];
   if (database === undefined || command === undefined) return null;

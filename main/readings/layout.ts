@@ -5,7 +5,7 @@ import type { MongoMember } from '../../shared/model/mongo.ts';
 import { holdsKeys, type RedisNode } from '../../shared/model/redis.ts';
 import { countSlots, SLOT_COUNT } from '../../shared/slots.ts';
 import { appError } from '../kit/app-error.ts';
-import { nameOf } from '../mongo/member-name.ts';
+import { toMemberName } from '../mongo/member-name.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { clusterReading } from './cluster-reading.ts';
 import { memberCommand } from './mongo-command.ts';
@@ -37,7 +37,7 @@ function mongoCount(name: string, counts: (member: MongoMember) => boolean): Rea
     of: 'none',
     async read(context) {
       const members = Object.values((await mongoReading(context)).members);
-      return counted(members.filter(counts).map((member) => nameOf(member).label));
+      return counted(members.filter(counts).map((member) => toMemberName(member).label));
     },
   };
 }

@@ -4,10 +4,10 @@
 import type { Document } from 'mongodb';
 import { formatDuration } from '../../shared/text.ts';
 import { toMongoError } from '../mongo/errors.ts';
-import { readOwnNames } from '../mongo/own-names.ts';
+import { readInternalNamespaces } from '../mongo/own-names.ts';
 import type { MemberName } from '../mongo/member-name.ts';
 import { memberCommand } from './mongo-command.ts';
-import { findMember, nameOf } from '../mongo/member-name.ts';
+import { findMember, toMemberName } from '../mongo/member-name.ts';
 import { mongoOf, mongoReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { appError } from '../kit/app-error.ts';
@@ -33,13 +33,13 @@ export async function primaryOf(context: RunbookContext): Promise<MemberName> {
   const reading = await mongoReading(context);
   const key =
     reading.summary.primary ?? (reading.summary.mode === 'standalone' ? Object.keys(reading.members)[0] : null);
-  if (key != null) return nameOf(findMember(reading, key));
+  if (key != null) return toMemberName(findMember(reading, key));
   throw appError('unreachable', 'readings.replica-set-no-primary-now', { name: reading.summary.name });
 }
 
 /** The named member; the primary where none is named. */
 export async function chosenMember(context: RunbookContext, wanted = ''): Promise<MemberName> {
-  return wanted === '' ? primaryOf(context) : nameOf(findMember(await mongoReading(context), wanted));
+  return wanted === '' ? primaryOf(context) : toMemberName(findMember(await mongoReading(context), wanted));
 }
 
 /** Clients' operations that run for at least that long now, the longest first; on the primary unless a member is named. */
@@ -107,7 +107,7 @@ export async function profilerStates(context: RunbookContext, named?: MemberName
   const member = named ?? (await primaryOf(context));
   const options = { signal: context.signal, timeoutMs: TIMEOUT_MS };
   const listed = await memberCommand(context, member, { listDatabases: 1, nameOnly: true }, options);
-  const own = await readOwnNames(mongoOf(context).client());
+  const own = await readInternalNamespaces(mongoOf(context).client());
   const names = ((listed['databases'] ?? []) as readonly Document[])
     .map(({ name }) => String(name))
     .filter((name) => !own.hasDatabase(name))

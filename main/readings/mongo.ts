@@ -5,7 +5,7 @@ import { mongoFiguresOf, type MongoMember } from '../../shared/model/mongo.ts';
 import { MONGO_READINGS, MONGO_SHARES } from '../../shared/readings/mongo.ts';
 import type { MongoReading } from '../mongo/mongo-access.ts';
 import { memberCommand } from './mongo-command.ts';
-import { findMember, nameOf } from '../mongo/member-name.ts';
+import { findMember, toMemberName } from '../mongo/member-name.ts';
 import { mongoReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { operationLine, primaryOf, profiled, profilerStates, runningOperations } from './mongo-operations.ts';
@@ -29,7 +29,7 @@ async function figuresOf(context: RunbookContext, of: string | null) {
   const reading = await mongoReading(context);
   return membersOf(reading, of).map((server) => ({
     server,
-    name: nameOf(server).label,
+    name: toMemberName(server).label,
     figures: mongoFiguresOf(reading.figures[server.key]),
   }));
 }
@@ -86,7 +86,7 @@ export const mongoReadings: readonly ReadingDefinition[] = [
     read: async (context) => {
       const reading = await mongoReading(context);
       const key = reading.summary.primary;
-      return { value: key === null ? 'none' : nameOf(findMember(reading, key)).label };
+      return { value: key === null ? 'none' : toMemberName(findMember(reading, key)).label };
     },
   },
   {
@@ -104,7 +104,7 @@ export const mongoReadings: readonly ReadingDefinition[] = [
     of: 'none',
     read: async (context) => {
       const down = membersOf(await mongoReading(context), null).filter((member) => member.presence !== 'live');
-      return counted(down.map((member) => behind(nameOf(member).label, member.trouble ?? member.state)));
+      return counted(down.map((member) => behind(toMemberName(member).label, member.trouble ?? member.state)));
     },
   },
   {

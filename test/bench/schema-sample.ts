@@ -5,7 +5,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import type { Collection, Document } from 'mongodb';
 import { summariseSampledDocument, sampleRawDocuments } from '../../main/features/mongo-data/sample.ts';
-import { describeFields } from '../../main/mongo/queries/describe-fields.ts';
+import { describeDocumentFields } from '../../main/mongo/queries/describe-fields.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
 import { serversIn } from '../fixtures/servers.ts';
 import type { BenchRow } from './bench.ts';
@@ -48,7 +48,7 @@ async function measure(what: string, collection: Collection): Promise<BenchRow> 
   const before = held();
   const sample = await sampleRawDocuments(collection, new AbortController().signal);
   let [most, count] = [0, 0];
-  const { fields } = describeFields(
+  const { fields } = describeDocumentFields(
     sample.map(summariseSampledDocument).map(({ id, read }) => ({
       id,
       read() {

@@ -3,7 +3,7 @@
 import type { Moment } from '../../../shared/backups/moment.ts';
 import type { MarkKind } from '../../../shared/timeline/activity.ts';
 import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
-import { idOfSideBySideDatabase, parseWorkingName } from '../../mongo/own-names.ts';
+import { restoreIdOfDatabase, parseRestoreCollectionName } from '../../mongo/own-names.ts';
 import {
   bsonDocumentField,
   bsonDocumentArrayField,
@@ -109,7 +109,7 @@ function swappedBy(fields: RawBsonFields): string | null {
   if (bsonStringField(fields, 'op') !== 'c') return null;
   const command = parseBsonFields(bsonDocumentField(fields, 'o')!);
   if (!command.has('renameCollection') || !isUserNamespace(bsonStringField(command, 'to'))) return null;
-  return parseWorkingName(parseNamespace(bsonStringField(command, 'renameCollection')).name)?.id ?? null;
+  return parseRestoreCollectionName(parseNamespace(bsonStringField(command, 'renameCollection')).name)?.id ?? null;
 }
 
 /** `prefix`: the database and a dot. */
@@ -120,7 +120,7 @@ function destroys(prefix: string, command: RawBsonFields): MarkKind | null {
   if (name !== 'renameCollection') return null;
   // `dropTarget` is the UUID of the collection that was replaced.
   const replaces = command.get('dropTarget')?.type === 0x05 || isBsonFieldTrue(command, 'dropTarget');
-  const isOwn = parseWorkingName(bsonStringField(command, name).slice(prefix.length)) !== null;
+  const isOwn = parseRestoreCollectionName(bsonStringField(command, name).slice(prefix.length)) !== null;
   return replaces && !isOwn && isUserNamespace(bsonStringField(command, 'to')) ? 'rename' : null;
 }
 
@@ -133,5 +133,5 @@ export function isUserNamespace(namespace: string): boolean {
   const dot = namespace.indexOf('.');
   const [database, collection] = [namespace.slice(0, dot), namespace.slice(dot + 1)];
   if (SYSTEM_DATABASES.has(database) || /^tmp(?:\.agg_out|\w{5})\./.test(collection)) return false;
-  return idOfSideBySideDatabase(database) === null && parseWorkingName(collection) === null;
+  return restoreIdOfDatabase(database) === null && parseRestoreCollectionName(collection) === null;
 }

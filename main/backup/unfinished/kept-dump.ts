@@ -2,7 +2,7 @@
 // still let it continue.
 
 import { BSON, type Document } from 'mongodb';
-import { fromBase64 } from '../../mongo/values/documents.ts';
+import { documentFromBase64 } from '../../mongo/values/documents.ts';
 import { readRawBatches } from '../mongo/bson/raw-batches.ts';
 import { hashKindOf } from '../mongo/bson/content-hash.ts';
 import type { ListedCollection } from '../mongo/collections/list-collections.ts';
@@ -147,5 +147,5 @@ export function encodeListedCollection(found: ListedCollection): string {
 }
 
 export function decodeListedCollection(bytes: string): ListedCollection {
-  return fromBase64(bytes) as unknown as ListedCollection;
+  return documentFromBase64(bytes) as unknown as ListedCollection;
 }

@@ -8,8 +8,8 @@ import { RECORDED, type RecordedFigure } from '../../../shared/readings/recorded
 import { appError } from '../../kit/app-error.ts';
 import { tryAcquireWriterLock } from '../../kit/files/file-lock.ts';
 import { readRegularFile } from '../../kit/files/plain-file.ts';
-import { memoryShareOf, ProcessorMeter } from '../../mongo/reading/machine.ts';
-import { MemberMeter } from '../../mongo/reading/member-figures.ts';
+import { hostMemoryUsageRatio, CpuUsageMeter } from '../../mongo/reading/machine.ts';
+import { MemberFiguresMeter } from '../../mongo/reading/member-figures.ts';
 import { openHistoryFile, type HistoryFile } from '../recorder/history-file.ts';
 import { createHistoryBatchWriter } from '../recorder/recording.ts';
 import { readFtdcMetadata, readFtdcMetrics } from './read-metrics.ts';
@@ -61,7 +61,7 @@ export async function importDiagnostics({
       readFtdcMetadata(await readRegularFile(join(folder, names[0]!))),
     );
     const recording = createHistoryBatchWriter(file, profileId);
-    const [meter, processor] = [new MemberMeter(), new ProcessorMeter()];
+    const [meter, processor] = [new MemberFiguresMeter(), new CpuUsageMeter()];
     let [readings, fromMs, toMs] = [0, Number.POSITIVE_INFINITY, 0];
     for (const name of names) {
       for (const { count, columns } of readFtdcMetrics(await readRegularFile(join(folder, name)), (column) =>
@@ -74,7 +74,7 @@ export async function importDiagnostics({
           const known = {
             ...UNKNOWN,
             processorShare: processor.share(machine),
-            machineMemoryShare: memoryShareOf(machine),
+            machineMemoryShare: hostMemoryUsageRatio(machine),
           };
           const row = meter.row(status, atMs, known);
           recording.add(atMs, 1000, figuresOf(subject, row));

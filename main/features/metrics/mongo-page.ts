@@ -4,7 +4,7 @@
 import type { Document, MongoClient } from 'mongodb';
 import type { MetricsPage } from '../../../shared/contract/metrics.ts';
 import { toMongoError } from '../../mongo/errors.ts';
-import { numberOf, readSetStatus, sectionOf } from '../../mongo/reading/set-status.ts';
+import { bsonToNumber, parseReplicaSetStatus, subdocumentOf } from '../../mongo/reading/set-status.ts';
 import { createMetricsPageBuilder, type MetricsPageBuilder } from './page.ts';
 
 const TIMEOUT = { maxTimeMS: 5000 };
@@ -131,29 +131,29 @@ function putStatus(page: MetricsPageBuilder, status: Document): void {
     const section = (at(status, path) ?? {}) as Document;
     for (const [name, field] of Object.entries(fields)) {
       const value = section[field] ?? at(section, field); // names of counters may have a dot, or a level below
-      page.put(metric, numberOf(value), { [label]: name });
+      page.put(metric, bsonToNumber(value), { [label]: name });
     }
   }
-  for (const [metric, path] of Object.entries(SINGLE)) page.put(metric, numberOf(at(status, path)));
+  for (const [metric, path] of Object.entries(SINGLE)) page.put(metric, bsonToNumber(at(status, path)));
   page.put('mongodb_version_info', 1, { mongodb: String(status['version'] ?? '') });
   for (const [type, name] of Object.entries({ read: 'reads', write: 'writes', command: 'commands' })) {
-    const latency = sectionOf(sectionOf(status, 'opLatencies'), name);
-    page.put('mongodb_mongod_op_latencies_latency_total', numberOf(latency['latency']), { type });
-    page.put('mongodb_mongod_op_latencies_ops_total', numberOf(latency['ops']), { type });
+    const latency = subdocumentOf(subdocumentOf(status, 'opLatencies'), name);
+    page.put('mongodb_mongod_op_latencies_latency_total', bsonToNumber(latency['latency']), { type });
+    page.put('mongodb_mongod_op_latencies_ops_total', bsonToNumber(latency['ops']), { type });
   }
 }
 
 function putSet(page: MetricsPageBuilder, reply: Document): void {
   const set = String(reply['set'] ?? '');
-  const { members } = readSetStatus(reply);
-  page.put('mongodb_mongod_replset_my_state', numberOf(reply['myState']), { set });
+  const { members } = parseReplicaSetStatus(reply);
+  page.put('mongodb_mongod_replset_my_state', bsonToNumber(reply['myState']), { set });
   page.put('mongodb_mongod_replset_number_of_members', members.length, { set });
   const me = (reply['members'] as readonly Document[] | undefined)?.find(({ self }) => self === true);
   if (me !== undefined) page.put('mongodb_mongod_replset_my_name', 1, { set, name: String(me['name']) });
   for (const member of (reply['members'] as readonly Document[] | undefined) ?? []) {
     const about = { set, state: String(member['stateStr']), name: String(member['name']) };
     page.put('mongodb_mongod_replset_member_election_date', secondsOf(member['electionDate']), about);
-    page.put('mongodb_mongod_replset_member_ping_ms', numberOf(member['pingMs']), about);
+    page.put('mongodb_mongod_replset_member_ping_ms', bsonToNumber(member['pingMs']), about);
     page.put('mongodb_mongod_replset_member_last_heartbeat', secondsOf(member['lastHeartbeat']), about);
   }
   const primary = members.find(({ state }) => state === 'PRIMARY');

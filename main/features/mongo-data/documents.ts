@@ -9,11 +9,22 @@ import { shortened } from '../../runbooks/data-edits/parts.ts';
 import { inTime } from '../../runbooks/mongo/indexes.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
-import { sortsInMemory, winningStages } from '../../mongo/queries/plan-stages.ts';
-import { elementsOf, entriesOf, rawDocument, rawValue, typeName } from '../../mongo/values/documents.ts';
-import { isContainer, versionOf } from '../../mongo/values/edits.ts';
-import { countOtherTypes } from '../../mongo/values/other-types.ts';
-import { jsonLines, jsonText, shellLines, shellText } from '../../mongo/values/print.ts';
+import { sortsInMemory, winningPlanStages } from '../../mongo/queries/plan-stages.ts';
+import {
+  parseBsonElements,
+  documentEntries,
+  rawBsonDocument,
+  rawBsonValue,
+  bsonTypeName,
+} from '../../mongo/values/documents.ts';
+import { isBsonObjectOrArray, documentVersionHash } from '../../mongo/values/edits.ts';
+import { countFilterTypeMismatches } from '../../mongo/values/other-types.ts';
+import {
+  formatExtendedJsonIndented,
+  formatExtendedJson,
+  formatMongoshIndented,
+  formatMongosh,
+} from '../../mongo/values/print.ts';
 import { readQueryPlan, DIRECT_READ_PREFERENCE, openCursor, parseMongoQuery, type ParsedMongoQuery } from './query.ts';
 
 const COUNT_MS = 3_000;
@@ -34,7 +45,7 @@ export async function readDocuments(
   const { collection, filter } = parsed;
   return withMongoErrors(typed.namespace, async () => {
     // Views and time series have no index on `_id`.
-    const isUnordered = orderById && typed.sort === '' && entriesOf(filter).length === 0;
+    const isUnordered = orderById && typed.sort === '' && documentEntries(filter).length === 0;
     const query: ParsedMongoQuery =
       isUnordered && (await requireCollectionExists(collection)) === 'collection'
         ? { ...parsed, sort: { _id: 1 } }
@@ -68,7 +79,8 @@ export async function readDocuments(
     ]);
     // It only explains an empty result, so the page does without it when the server is slow or refuses.
     const limited = { ...MONGO_INSPECT_READ_OPTIONS, maxTimeMS: OTHER_TYPES_MS, signal };
-    const otherTypes = count === 0 ? await countOtherTypes(collection, filter, limited).catch(() => null) : null;
+    const otherTypes =
+      count === 0 ? await countFilterTypeMismatches(collection, filter, limited).catch(() => null) : null;
     return { atMs, documents, hasMore, count, plan, tookMs, otherTypes };
   });
 }
@@ -90,23 +102,25 @@ export async function requireCollectionExists({
 }
 
 export function bsonToFoundDocument(bytes: Buffer): FoundDocument {
-  const element = elementsOf(bytes).find(([name]) => name === '_id')?.[1];
-  const id = element && rawValue(element);
+  const element = parseBsonElements(bytes).find(([name]) => name === '_id')?.[1];
+  const id = element && rawBsonValue(element);
   const isShown = bytes.length <= MAX_SHOWN_BYTES;
   return {
-    id: id === undefined ? '' : jsonText(id),
-    text: isShown ? jsonLines(rawDocument(bytes)) : null,
-    shellId: id === undefined ? '' : shellText(id),
-    shellText: isShown ? shellLines(rawDocument(bytes)) : null,
-    version: versionOf(bytes),
+    id: id === undefined ? '' : formatExtendedJson(id),
+    text: isShown ? formatExtendedJsonIndented(rawBsonDocument(bytes)) : null,
+    shellId: id === undefined ? '' : formatMongosh(id),
+    shellText: isShown ? formatMongoshIndented(rawBsonDocument(bytes)) : null,
+    version: documentVersionHash(bytes),
     bytes: bytes.length,
   };
 }
 
 function treeOf(document: Buffer): readonly FieldNode[] {
-  return elementsOf(document).map(([name, element]) => {
-    const node = { name, type: typeName(element), text: shellText(rawValue(element)) };
-    return isContainer(element) ? { ...node, text: shortened(node.text, 120), children: treeOf(element.bytes) } : node;
+  return parseBsonElements(document).map(([name, element]) => {
+    const node = { name, type: bsonTypeName(element), text: formatMongosh(rawBsonValue(element)) };
+    return isBsonObjectOrArray(element)
+      ? { ...node, text: shortened(node.text, 120), children: treeOf(element.bytes) }
+      : node;
   });
 }
 
@@ -115,7 +129,7 @@ async function countOf(
   counting: 'exact' | 'quick',
   signal: AbortSignal,
 ): Promise<number | null> {
-  if (stages !== null || (counting === 'quick' && entriesOf(filter).length > 0)) return null;
+  if (stages !== null || (counting === 'quick' && documentEntries(filter).length > 0)) return null;
   const options = { ...MONGO_INSPECT_READ_OPTIONS, maxTimeMS: COUNT_MS, signal };
   return inTime({ database: collection.dbName, collection: collection.collectionName }, () =>
     counting === 'quick' ? collection.estimatedDocumentCount(options) : collection.countDocuments(filter, options),
@@ -126,7 +140,7 @@ async function countOf(
 async function planOf(query: ParsedMongoQuery, signal: AbortSignal): Promise<DocumentPage['plan']> {
   try {
     const reported = await readQueryPlan(query, signal);
-    const stages = winningStages(reported);
+    const stages = winningPlanStages(reported);
     const names = stages.map((stage) => String(stage['stage']));
     const isById = names.some((stage) => /^(IDHACK|EXPRESS_IXSCAN|(EXPRESS_)?CLUSTERED_IXSCAN)$/.test(stage));
     const index = stages.find((stage) => stage['indexName'] !== undefined)?.['indexName'];

@@ -8,8 +8,8 @@ import { csvRow } from '../../../shared/writers/csv.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { trackBufferBytesForGc } from '../../kit/garbage.ts';
-import { entriesOf } from '../../mongo/values/documents.ts';
-import { ExportText } from '../../mongo/values/export-text.ts';
+import { documentEntries } from '../../mongo/values/documents.ts';
+import { DocumentExportFormatter } from '../../mongo/values/export-text.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { requireCollectionExists } from './documents.ts';
 import { openCursor, parseMongoQuery } from './query.ts';
@@ -37,7 +37,7 @@ export async function* exportDocuments(
     const cursor = openCursor(query, { skip, limit: limit && limit + 1, batchSize: BATCH_DOCUMENTS, signal });
     return batchesOf(cursor, limit ?? Infinity, () => (progress.hasMore = true));
   };
-  const writer = new ExportText();
+  const writer = new DocumentExportFormatter();
   const omitted = new Set<string>();
   const { head, batches, lineOf } =
     format === 'csv'
@@ -93,7 +93,7 @@ async function* batchesOf(
 
 /** Without a list of fields, a first pass over the result finds the columns. */
 async function csvLayout(
-  writer: ExportText,
+  writer: DocumentExportFormatter,
   read: () => Batches,
   fields: readonly string[] | null,
   omitted: Set<string>,
@@ -119,7 +119,7 @@ async function csvLayout(
 
 /** The top-level fields of a projection like `{ a: 1, 'b.c': true }`, in its order. Null for any other projection. */
 function includedFields(projection: Document): readonly string[] | null {
-  const entries = entriesOf(projection);
+  const entries = documentEntries(projection);
   const isIncluded = ([, value]: [string, unknown]): boolean => value === 1 || value === true;
   const isWithoutId = ([name, value]: [string, unknown]): boolean => name === '_id' && (value === 0 || value === false);
   if (!entries.some(isIncluded) || !entries.every((entry) => isIncluded(entry) || isWithoutId(entry))) return null;

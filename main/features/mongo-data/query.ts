@@ -7,8 +7,8 @@ import type { TypedQuery } from '../../../shared/contract/mongo/data.ts';
 import type { MongoMember } from '../../../shared/model/mongo.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
-import { isWriting, parsePipeline, type PipelineStage } from '../../mongo/queries/pipeline.ts';
-import { entriesOf } from '../../mongo/values/documents.ts';
+import { isWriteStage, parsePipeline, type PipelineStage } from '../../mongo/queries/pipeline.ts';
+import { documentEntries } from '../../mongo/values/documents.ts';
 import { parseDocument } from '../../mongo/values/parse.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
 import { requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
@@ -59,7 +59,7 @@ export async function parseMongoQuery(session: Session, typed: z.output<typeof T
 
 /** The driver takes a direction only as a plain number or a word, and keeps the order of integer-like names only in a map. */
 function sortOf(typed: string): Sort {
-  const fields = entriesOf(parseDocument(typed, 'sort'));
+  const fields = documentEntries(parseDocument(typed, 'sort'));
   return new Map(fields.map(([name, way]) => [name, /^-?1$/.test(`${way}`) ? Number(`${way}`) : way])) as Sort;
 }
 
@@ -82,7 +82,7 @@ export function openCursor(
   if (stages === null)
     return collection.find(filter, { ...common, sort, projection, skip, ...(limit !== null && { limit }) });
   // Only for a clear message. It is the guard of the connection that stops a write, wherever it hides.
-  const writing = stages.find(isWriting);
+  const writing = stages.find(isWriteStage);
   if (writing)
     throw appError('denied', 'mongo.pipeline-writes', { name: writing.name }, { details: { stage: writing.name } });
   const paging = [...(skip === 0 ? [] : [{ $skip: skip }]), ...(limit === null ? [] : [{ $limit: limit }])];
@@ -96,6 +96,6 @@ export function readQueryPlan(
 ): Promise<Document> {
   const options = { ...MONGO_INSPECT_READ_OPTIONS, ...DIRECT_READ_PREFERENCE, signal };
   if (stages === null) return collection.find(filter, { ...options, sort, projection }).explain('queryPlanner');
-  const reading = stages.filter((stage) => !isWriting(stage)).map(({ document }) => document);
+  const reading = stages.filter((stage) => !isWriteStage(stage)).map(({ document }) => document);
   return collection.aggregate(reading, options).explain('queryPlanner');
 }

@@ -4,7 +4,7 @@ import { ObjectId, type Collection, type Document } from 'mongodb';
 import type { CollectionSample, FieldNode } from '../../../shared/contract/mongo/data.ts';
 import { eachBsonField } from '../../backup/mongo/bson/bson.ts';
 import type { Session } from '../../fleet/session.ts';
-import { describeFields, type Sampled } from '../../mongo/queries/describe-fields.ts';
+import { describeDocumentFields, type SampledDocument } from '../../mongo/queries/describe-fields.ts';
 import { decodeDocument } from '../../mongo/values/documents.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
@@ -32,7 +32,7 @@ export async function sampleCollection(
     return {
       atMs,
       sampled: sampled.length,
-      ...describeFields(sampled.map(summariseSampledDocument)),
+      ...describeDocumentFields(sampled.map(summariseSampledDocument)),
       largest:
         largest ??
         sampled
@@ -53,7 +53,7 @@ export async function sampleFieldNames(
 ): Promise<readonly Pick<FieldNode, 'name' | 'type'>[]> {
   const collection = await openCollection(session, namespace);
   const sampled = await withMongoErrors(namespace, () => sampleRawDocuments(collection, signal, COMPLETION_SAMPLE));
-  const { fields } = describeFields(sampled.map(summariseSampledDocument));
+  const { fields } = describeDocumentFields(sampled.map(summariseSampledDocument));
   return fields
     .filter(({ path }) => !path.endsWith('[]'))
     .map(({ path, types }) => ({ name: path.replaceAll('[]', ''), type: types[0]?.name ?? '' }));
@@ -84,7 +84,7 @@ export async function sampleRawDocuments(
 
 const OBJECT_ID = 0x07;
 
-export function summariseSampledDocument(document: Buffer): Sampled {
+export function summariseSampledDocument(document: Buffer): SampledDocument {
   const field = [...eachBsonField(document)].find(([name]) => name === '_id')?.[1];
   return { id: field?.type === OBJECT_ID ? new ObjectId(field.bytes) : null, read: () => decodeDocument(document) };
 }

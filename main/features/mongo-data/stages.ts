@@ -2,10 +2,10 @@
 
 import type { Explanation, StageOutput } from '../../../shared/contract/mongo/data.ts';
 import { AppError } from '../../../shared/errors.ts';
-import { isWriting, onSample } from '../../mongo/queries/pipeline.ts';
-import { explainedQuery, winningStages } from '../../mongo/queries/plan-stages.ts';
-import { rawDocument } from '../../mongo/values/documents.ts';
-import { shellLines } from '../../mongo/values/print.ts';
+import { isWriteStage, limitPipelineToSample } from '../../mongo/queries/pipeline.ts';
+import { explainQuerySection, winningPlanStages } from '../../mongo/queries/plan-stages.ts';
+import { rawBsonDocument } from '../../mongo/values/documents.ts';
+import { formatMongoshIndented } from '../../mongo/values/print.ts';
 import { shortened } from '../../runbooks/data-edits/parts.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { requireCollectionExists } from './documents.ts';
@@ -25,9 +25,9 @@ export async function previewPipelineStages(
   const endMs = performance.now() + PREVIEW_MS;
   const outputs: StageOutput[] = [];
   for (const [index, stage] of stages.entries()) {
-    const output = { name: stage.name, text: stage.text, writes: isWriting(stage), documents: [], error: null };
+    const output = { name: stage.name, text: stage.text, writes: isWriteStage(stage), documents: [], error: null };
     if (output.writes) return [...outputs, output];
-    const pipeline = [...onSample(stages.slice(0, index + 1)), { $limit: SHOWN_DOCUMENTS }];
+    const pipeline = [...limitPipelineToSample(stages.slice(0, index + 1)), { $limit: SHOWN_DOCUMENTS }];
     const options = {
       ...DIRECT_READ_PREFERENCE,
       signal,
@@ -38,7 +38,10 @@ export async function previewPipelineStages(
       const found = await withMongoErrors(collection.namespace, () =>
         collection.aggregate<Buffer>(pipeline, options).toArray(),
       );
-      outputs.push({ ...output, documents: found.map((bytes) => shortened(shellLines(rawDocument(bytes)))) });
+      outputs.push({
+        ...output,
+        documents: found.map((bytes) => shortened(formatMongoshIndented(rawBsonDocument(bytes)))),
+      });
     } catch (error) {
       if (!(error instanceof AppError) || signal.aborted) throw error;
       return [...outputs, { ...output, error: error.toData() }];
@@ -51,14 +54,17 @@ export function explainQuery(query: ParsedMongoQuery, signal: AbortSignal): Prom
   return withMongoErrors(query.collection.namespace, async () => {
     await requireCollectionExists(query.collection);
     const reply = await readQueryPlan(query, signal);
-    const planned = winningStages(reply).filter(({ stage }) => stage !== undefined);
+    const planned = winningPlanStages(reply).filter(({ stage }) => stage !== undefined);
     const later = ((reply['stages'] ?? []) as readonly object[]).map((stage) => Object.keys(stage)[0]!);
     return {
       steps: [
         ...planned.toReversed().map(({ stage, indexName }) => (indexName ? `${stage} ${indexName}` : String(stage))),
         ...later.filter((name) => name !== '$cursor'),
       ],
-      text: shortened(shellLines(reply['stages'] ?? explainedQuery(reply)['queryPlanner'] ?? reply), 200_000),
+      text: shortened(
+        formatMongoshIndented(reply['stages'] ?? explainQuerySection(reply)['queryPlanner'] ?? reply),
+        200_000,
+      ),
     };
   });
 }

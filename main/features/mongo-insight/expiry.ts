@@ -3,7 +3,7 @@
 import type { Collection, MongoClient } from 'mongodb';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import type { LiveIndex } from '../../mongo/queries/live-index.ts';
-import { numberOf } from '../../mongo/reading/set-status.ts';
+import { bsonToNumber } from '../../mongo/reading/set-status.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 
 const AT_ONCE = 4;
@@ -26,10 +26,10 @@ export async function detectStoppedTtlMonitor(client: MongoClient, nowMs: number
     (each) => each.electionDate,
   );
   const primaryForMs = Math.min(
-    (numberOf(server?.['uptime']) ?? 0) * 1000,
+    (bsonToNumber(server?.['uptime']) ?? 0) * 1000,
     elected ? nowMs - elected.electionDate!.getTime() : Infinity,
   );
-  const isIdle = numberOf(passes) === 0 && numberOf(deletedDocuments) === 0;
+  const isIdle = bsonToNumber(passes) === 0 && bsonToNumber(deletedDocuments) === 0;
   return isIdle && primaryForMs > SURELY_LOOKED_MS ? 'metrics.ttl.passes: 0' : null;
 }
 

@@ -4,12 +4,17 @@ import type { Document } from 'mongodb';
 import type { ExplainedQuery } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
-import { filledQuery, laterStages, typedShape, unfillable } from '../../mongo/queries/typed-shape.ts';
+import {
+  fillQueryShape,
+  trailingPipelineStages,
+  parseQueryShape,
+  unfillableQueryOperator,
+} from '../../mongo/queries/typed-shape.ts';
 import { decodeDocument } from '../../mongo/values/documents.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { parseNamespace } from '../../runbooks/mongo/reindex/plan.ts';
 import { requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
-import { explainedQuery, sortsInMemory, winningStages } from '../../mongo/queries/plan-stages.ts';
+import { explainQuerySection, sortsInMemory, winningPlanStages } from '../../mongo/queries/plan-stages.ts';
 
 export async function explainQuery(
   session: Session,
@@ -19,27 +24,27 @@ export async function explainQuery(
   const { mongo } = await requireMongoWithState(session);
   const { database, collection: name } = parseNamespace(namespace);
   const collection = mongo.client().db(database).collection(name);
-  const operator = unfillable(query);
+  const operator = unfillableQueryOperator(query);
   if (operator !== null) throw appError('unsupported', 'mongo.not-to-try', { operator });
-  const shape = typedShape(query);
+  const shape = parseQueryShape(query);
   if (shape === null) throw appError('bad_request', 'mongo.no-shape', { query });
   return withMongoErrors(namespace, async () => {
     const [lender] = await collection
       .aggregate([{ $sample: { size: 1 } }], { ...MONGO_INSPECT_READ_OPTIONS, raw: true })
       .toArray();
     if (lender === undefined) throw appError('not_found', 'mongo.nothing-to-try', { namespace });
-    const { filter, ...options } = filledQuery(shape, decodeDocument(Buffer.from(lender as Uint8Array)));
+    const { filter, ...options } = fillQueryShape(shape, decodeDocument(Buffer.from(lender as Uint8Array)));
     const reported: Document = await collection
       .find(filter, { ...MONGO_INSPECT_READ_OPTIONS, ...options })
       .explain('executionStats');
-    const stats = explainedQuery(reported)['executionStats'] as Document;
-    const stages = winningStages(reported);
+    const stats = explainQuerySection(reported)['executionStats'] as Document;
+    const stages = winningPlanStages(reported);
     const reading = stages.filter(({ stage }) => /SCAN|IDHACK/.test(String(stage)));
     return {
       atMs,
       plan: reading.map(planOf).join(', '),
       sortsInMemory: sortsInMemory(reported),
-      untried: laterStages(query),
+      untried: trailingPipelineStages(query),
       keysRead: Number(stats['totalKeysExamined']),
       documentsRead: Number(stats['totalDocsExamined']),
       returned: Number((reported['stages']?.at(-1) ?? stats)['nReturned']),

@@ -9,30 +9,30 @@ import { systemClock } from '../../kit/system-clock.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import type { MongoAccess } from '../../mongo/mongo-access.ts';
-import { findRedundant } from '../../mongo/queries/ask-planner.ts';
+import { findRedundantIndexes } from '../../mongo/queries/ask-planner.ts';
 import {
-  buildParameters,
-  findDeclared,
-  parseCatalogue,
+  indexBuildParameters,
+  matchDeclaredIndexes,
+  parseIndexCatalogue,
   type IndexCatalogue,
 } from '../../mongo/queries/declared-indexes.ts';
 import {
-  beginsWith,
-  isUnused,
-  keyText,
+  hasIndexPrefix,
+  isIndexUnused,
+  formatIndexKey,
   listLiveIndexes,
-  liveIndex,
-  writtenKey,
-  type IndexUse,
+  parseLiveIndex,
+  indexKeyAsDeclared,
+  type IndexUsageStats,
   type LiveIndex,
 } from '../../mongo/queries/live-index.ts';
 import {
-  differencesText,
-  differsInExpiry,
+  formatIndexDifferences,
+  differsOnlyInTtl,
   type IndexDefinition,
   type IndexMatch,
 } from '../../mongo/queries/same-index.ts';
-import { numberOf } from '../../mongo/reading/set-status.ts';
+import { bsonToNumber } from '../../mongo/reading/set-status.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { queryEachMongoMember, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
@@ -88,7 +88,11 @@ export async function readIndexes(
     const declared = catalogue[namespace] ?? [];
     const [found, redundant] = await withMongoErrors(
       namespace,
-      async () => [await findDeclared(collection, declared, specs), await findRedundant(collection, specs)] as const,
+      async () =>
+        [
+          await matchDeclaredIndexes(collection, declared, specs),
+          await findRedundantIndexes(collection, specs),
+        ] as const,
     );
     return rowsOf(namespace, specs, {
       declared,
@@ -130,7 +134,7 @@ async function shardKeysOf(client: MongoClient): Promise<ReadonlyMap<string, Liv
     .find({}, { projection: { key: 1 }, ...MONGO_INSPECT_READ_OPTIONS, readPreference: 'primaryPreferred' })
     .toArray()
     .catch(() => []); // where nobody may look there, it is mostly no shard
-  return new Map(found.map(({ _id, key }) => [_id, liveIndex({ key }).key]));
+  return new Map(found.map(({ _id, key }) => [_id, parseLiveIndex({ key }).key]));
 }
 
 /** None for a collection that is declared and not made yet, or is a view. Null: the server refuses to list them. */
@@ -150,7 +154,7 @@ function collectionOf(client: MongoClient, namespace: string) {
   return client.db(database).collection(name.join('.'));
 }
 
-type Uses = ReadonlyMap<string, IndexUse>;
+type Uses = ReadonlyMap<string, IndexUsageStats>;
 
 /** By namespace, then by index. Null: this member may not be asked. */
 async function usesOn(
@@ -167,9 +171,9 @@ async function usesOn(
         .aggregate([{ $indexStats: {} }], MONGO_INSPECT_READ_OPTIONS)
         .toArray()
         .catch(() => null);
-      const uses = rows?.map(({ name, accesses }): [string, IndexUse] => [
+      const uses = rows?.map(({ name, accesses }): [string, IndexUsageStats] => [
         String(name),
-        { count: numberOf(accesses.ops) ?? 0, sinceMs: (accesses.since as Date).getTime() },
+        { count: bsonToNumber(accesses.ops) ?? 0, sinceMs: (accesses.since as Date).getTime() },
       ]);
       return [namespace, uses ? new Map(uses) : null] as const;
     },
@@ -180,7 +184,7 @@ async function usesOn(
 
 function declaredOf({ profile }: Session): { readonly catalogue: IndexCatalogue; readonly fault: Wording | null } {
   try {
-    const { value = {}, fault } = parseCatalogue(profile.mongo?.indexes ?? '');
+    const { value = {}, fault } = parseIndexCatalogue(profile.mongo?.indexes ?? '');
     return { catalogue: value, fault: fault ? describeFault(fault) : null };
   } catch (error) {
     return { catalogue: {}, fault: errorWording(error as Error) };
@@ -211,21 +215,21 @@ function rowsOf(namespace: string, live: readonly LiveIndex[], known: Known): re
       const [wanted, match] = [...found].find(([, each]) => each.index === index) ?? [];
       const uses = known.uses.map((each) => each?.get(index.name) ?? null);
       const isReported = uses.every((use) => use !== null);
-      const difference = wanted && differencesText(wanted, match!);
+      const difference = wanted && formatIndexDifferences(wanted, match!);
       return {
         id: `${namespace} ${index.name}`,
         namespace,
         name: index.name,
-        keys: keyText(writtenKey(index)),
+        keys: formatIndexKey(indexKeyAsDeclared(index)),
         kinds: kindsOf(index, wanted !== undefined),
         ttlSeconds: index.ttlSeconds,
-        sizeBytes: numberOf(sizes[index.name]),
+        sizeBytes: bsonToNumber(sizes[index.name]),
         uses: isReported ? uses.reduce((sum, use) => sum + use!.count, 0) : null,
         sinceMs: isReported && uses.length > 0 ? Math.max(...uses.map((use) => use!.sinceMs)) : null,
         ...(difference
           ? { finding: 'differs', because: difference }
           : findingOf(index, wanted !== undefined, uses, known)),
-        ...(wanted && differsInExpiry(wanted, match!) && { build: buildParameters(namespace, wanted) }),
+        ...(wanted && differsOnlyInTtl(wanted, match!) && { build: indexBuildParameters(namespace, wanted) }),
       };
     }),
     ...missingRows(
@@ -236,8 +240,8 @@ function rowsOf(namespace: string, live: readonly LiveIndex[], known: Known): re
 }
 
 function missingRows(namespace: string, missing: readonly IndexDefinition[]): readonly IndexRow[] {
-  const indexes = missing.map((wanted) => liveIndex({ name: '', ...wanted }));
-  const texts = indexes.map(({ key }) => keyText(key));
+  const indexes = missing.map((wanted) => parseLiveIndex({ name: '', ...wanted }));
+  const texts = indexes.map(({ key }) => formatIndexKey(key));
   return indexes.map(({ name, isUnique, ttlSeconds }, place) => {
     const keys = texts[place]!;
     return {
@@ -252,7 +256,7 @@ function missingRows(namespace: string, missing: readonly IndexDefinition[]): re
       sinceMs: null,
       finding: 'missing',
       because: null,
-      build: buildParameters(namespace, missing[place]!),
+      build: indexBuildParameters(namespace, missing[place]!),
     };
   });
 }
@@ -261,17 +265,17 @@ function missingRows(namespace: string, missing: readonly IndexDefinition[]): re
 function findingOf(
   index: LiveIndex,
   isDeclared: boolean,
-  uses: readonly (IndexUse | null)[],
+  uses: readonly (IndexUsageStats | null)[],
   { idle, stopped, shardKey, redundant, nowMs }: Known,
 ): Pick<IndexRow, 'finding' | 'because'> {
   if (index.ttlSeconds !== null && stopped !== null) return { finding: 'expiry-stopped', because: stopped };
   if (idle.has(index.name)) return { finding: 'expires-nothing', because: null };
-  if (isDeclared || (shardKey !== null && beginsWith(index.key, shardKey))) return { finding: null, because: null };
+  if (isDeclared || (shardKey !== null && hasIndexPrefix(index.key, shardKey))) return { finding: null, because: null };
   const better = redundant.get(index.name);
   if (better !== undefined) return { finding: 'redundant', because: better };
   // It takes over the queries of a redundant index: whoever followed both pieces of advice would be left with neither.
   const isCover = [...redundant.values()].includes(index.name);
-  return { finding: !isCover && isUnused(index, uses, nowMs) ? 'unused' : null, because: null };
+  return { finding: !isCover && isIndexUnused(index, uses, nowMs) ? 'unused' : null, because: null };
 }
 
 function kindsOf(index: LiveIndex, isWanted: boolean): IndexRow['kinds'] {

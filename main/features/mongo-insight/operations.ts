@@ -4,9 +4,13 @@ import type { Document, MongoClient } from 'mongodb';
 import type { ListOf } from '../../../shared/contract/redis/insight.ts';
 import type { PoolRow, RunningOperationRow } from '../../../shared/contract/mongo/insight.ts';
 import type { Session } from '../../fleet/session.ts';
-import { CLIENT_HOST, WAITS_FOR_NEWS, WATCHING } from '../../mongo/reading/sign-ins.ts';
-import { shapeOf } from '../../mongo/queries/query-shape.ts';
-import { isOfUser, type RunningEntry } from '../../mongo/queries/slow-log.ts';
+import {
+  CLIENT_HOST_EXPRESSION,
+  AWAITABLE_HELLO_EXPRESSION,
+  DRIVER_MONITOR_CONNECTIONS,
+} from '../../mongo/reading/sign-ins.ts';
+import { queryShapeOf } from '../../mongo/queries/query-shape.ts';
+import { isNonSystemNamespace, type RunningQueryEntry } from '../../mongo/queries/slow-log.ts';
 import { queryEachMongoMember, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
 
@@ -47,7 +51,7 @@ export async function readSlowRunningOperations(
   client: MongoClient,
   slowMs: number,
   atMs: number,
-): Promise<readonly RunningEntry[]> {
+): Promise<readonly RunningQueryEntry[]> {
   return (await busyOn(client))
     .map((found) => ({
       namespace: namespaceOf(found),
@@ -57,7 +61,7 @@ export async function readSlowRunningOperations(
       application: String(found['appName'] ?? ''),
       atMs,
     }))
-    .filter(({ namespace, tookMs }) => tookMs > slowMs && isOfUser(namespace));
+    .filter(({ namespace, tookMs }) => tookMs > slowMs && isNonSystemNamespace(namespace));
 }
 
 export async function readRunningOperations(
@@ -75,7 +79,7 @@ export async function readRunningOperations(
         isPrimary: member.state === 'PRIMARY',
         kind: String(found['op'] ?? ''),
         namespace: namespaceOf(found),
-        shape: shapeOf(commandOf(found))?.text ?? null,
+        shape: queryShapeOf(commandOf(found))?.text ?? null,
         runningMs: Number(found['microsecs_running'] ?? 0) / 1000,
         plan: typeof found['planSummary'] === 'string' ? found['planSummary'] : null,
         application: String(found['appName'] ?? ''),
@@ -132,9 +136,9 @@ export async function readConnectionPools(
               version: '$clientMetadata.driver.version',
             },
             connections: { $sum: 1 },
-            active: { $sum: { $cond: [{ $and: ['$active', { $not: [WAITS_FOR_NEWS] }] }, 1, 0] } },
-            watchers: { $sum: { $cond: [WAITS_FOR_NEWS, 1, 0] } },
-            hosts: { $addToSet: CLIENT_HOST },
+            active: { $sum: { $cond: [{ $and: ['$active', { $not: [AWAITABLE_HELLO_EXPRESSION] }] }, 1, 0] } },
+            watchers: { $sum: { $cond: [AWAITABLE_HELLO_EXPRESSION, 1, 0] } },
+            hosts: { $addToSet: CLIENT_HOST_EXPRESSION },
           },
         },
       ]),
@@ -150,7 +154,7 @@ export async function readConnectionPools(
         driver: name,
         hosts: (hosts as readonly unknown[]).length,
         connections: Number(connections),
-        pooled: Math.max(Number(active), Number(connections) - WATCHING * Number(watchers)),
+        pooled: Math.max(Number(active), Number(connections) - DRIVER_MONITOR_CONNECTIONS * Number(watchers)),
         active: Number(active),
         server,
       };

@@ -6,7 +6,7 @@ import { mongoFigure, type MongoMember } from '../../../shared/model/mongo.ts';
 import type { Session } from '../../fleet/session.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import { errorWording } from '../../kit/app-error.ts';
-import { MONGO_PORT, type MongoAccess, type MongoReading } from '../../mongo/mongo-access.ts';
+import { DEFAULT_MONGO_PORT, type MongoAccess, type MongoReading } from '../../mongo/mongo-access.ts';
 import { requireMongoWithState } from '../ask-members.ts';
 
 const WAYS = ['primary', 'primaryPreferred', 'secondary', 'secondaryPreferred', 'nearest'] as const;
@@ -59,7 +59,7 @@ async function tryWay(
 
 /** Null: not known. */
 function lagOf({ members, figures, summary }: MongoReading, server: string): number | null {
-  const name = formatAddress(parseAddress(server, MONGO_PORT));
+  const name = formatAddress(parseAddress(server, DEFAULT_MONGO_PORT));
   const member = Object.values(members).find((each) => formatAddress(each) === name);
   if (member === undefined) return null;
   return member.key === summary.primary ? 0 : mongoFigure(figures[member.key], 'lagMs');

@@ -6,7 +6,7 @@ import type { SetEvent } from '../../../shared/contract/mongo/insight.ts';
 import type { ListOf } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseServerJson } from '../../mongo/values/extended-json.ts';
-import { jsonText } from '../../mongo/values/print.ts';
+import { formatExtendedJson } from '../../mongo/values/print.ts';
 import { queryEachMongoMember, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
 
@@ -116,6 +116,6 @@ function detailOf(attributes: unknown): string {
   const summary = (attributes as Document | undefined)?.['summary'] as Document | undefined;
   const reported = summary ?? (attributes as Document | undefined) ?? {};
   return ['term', 'commonPoint', 'totalEntriesRolledBackIncludingNoops', 'rollbackDataFileDirectory']
-    .flatMap((name) => (reported[name] === undefined ? [] : [`${name}: ${jsonText(reported[name])}`]))
+    .flatMap((name) => (reported[name] === undefined ? [] : [`${name}: ${formatExtendedJson(reported[name])}`]))
     .join(', ');
 }

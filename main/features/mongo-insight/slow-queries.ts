@@ -6,14 +6,19 @@ import type { SlowQuery, SlowQueryList, SuggestedIndex } from '../../../shared/c
 import type { Session } from '../../fleet/session.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { normaliseQuery } from '../../mongo/queries/ask-planner.ts';
-import { adviceText, adviseIndex, indexThereNow, type IndexChoice } from '../../mongo/queries/index-advice.ts';
+import {
+  formatIndexAdvice,
+  adviseIndex,
+  existingAdvisedIndex,
+  type QueryIndexContext,
+} from '../../mongo/queries/index-advice.ts';
 import { collationText, listLiveIndexes } from '../../mongo/queries/live-index.ts';
-import { shapeOf, type QueryShape } from '../../mongo/queries/query-shape.ts';
+import { queryShapeOf, type QueryShape } from '../../mongo/queries/query-shape.ts';
 import { defaultCollationIn } from '../../mongo/queries/same-index.ts';
 import { parseDocument } from '../../mongo/values/parse.ts';
 import { queryEachMongoMember, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
-import { readSlowLog, type RunningEntry, type SlowEntry } from '../../mongo/queries/slow-log.ts';
+import { readSlowLog, type RunningQueryEntry, type SlowQueryEntry } from '../../mongo/queries/slow-log.ts';
 import { readSlowRunningOperations } from './operations.ts';
 
 /** Beyond it, shapes that cost least are forgotten. */
@@ -46,8 +51,8 @@ interface Group {
 export class SlowQueryAggregator {
   readonly #groups = new Map<string, Group>();
 
-  add(entry: SlowEntry | RunningEntry, server: string): void {
-    const shape = shapeOf(entry.command);
+  add(entry: SlowQueryEntry | RunningQueryEntry, server: string): void {
+    const shape = queryShapeOf(entry.command);
     if (shape === null) return;
     const id = `${entry.namespace} ${shape.operation} ${shape.text}`;
     const group = this.#groups.get(id) ?? emptyGroup(entry.namespace, shape);
@@ -114,7 +119,12 @@ export async function readSlowQueries(session: Session, atMs: number, signal: Ab
   };
 }
 
-function rowOf(id: string, { shape, ...group }: Group, index: SuggestedIndex | null, choice?: IndexChoice): SlowQuery {
+function rowOf(
+  id: string,
+  { shape, ...group }: Group,
+  index: SuggestedIndex | null,
+  choice?: QueryIndexContext,
+): SlowQuery {
   const ended = group.count - group.running;
   const mean = (sum: number): number | null => (ended === 0 ? null : Math.round(sum / ended));
   return {
@@ -135,16 +145,16 @@ function rowOf(id: string, { shape, ...group }: Group, index: SuggestedIndex | n
     servers: [...group.servers],
     lastMs: group.lastMs,
     index,
-    indexNow: choice === undefined ? null : indexThereNow(shape, choice),
+    indexNow: choice === undefined ? null : existingAdvisedIndex(shape, choice),
   };
 }
 
 /** By the ids of the groups. A group has none without the right, or with its collection gone; the list of queries stands by itself. */
-type Choices = ReadonlyMap<string, IndexChoice>;
+type Choices = ReadonlyMap<string, QueryIndexContext>;
 
 async function choicesOf(client: MongoClient, groups: SlowQueryAggregator['groups']): Promise<Choices> {
   const byNamespace = Map.groupBy(new Map([...worthAdvice(groups), ...groups]), ([, { namespace }]) => namespace);
-  const choices = new Map<string, IndexChoice>();
+  const choices = new Map<string, QueryIndexContext>();
   const look = async (namespace: string): Promise<void> => {
     const collection = collectionAt(client, namespace);
     const indexes = await listLiveIndexes(collection, MONGO_INSPECT_READ_OPTIONS);
@@ -205,7 +215,7 @@ const SAMPLE = 1_000;
 async function suggest(
   client: MongoClient,
   { namespace, shape, ...group }: Group,
-  choice: IndexChoice,
+  choice: QueryIndexContext,
 ): Promise<SuggestedIndex | null> {
   const collection = collectionAt(client, namespace);
   const ended = group.count - group.running;
@@ -248,7 +258,7 @@ async function suggest(
   const keyBytes = advice.key.map(([field]) => Number(size?.[`f${fields.indexOf(field)}`]) - EMPTY_BYTES);
   const entryBytes = keyBytes.reduce((sum, each) => sum + Math.max(1, each), ENTRY_BYTES);
   return {
-    keys: adviceText(advice),
+    keys: formatIndexAdvice(advice),
     ...(shape.collation !== null && { collation: shape.collation }),
     replaces: advice.replaces,
     why: advice.why,

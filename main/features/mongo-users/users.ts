@@ -4,8 +4,8 @@ import type { Document } from 'mongodb';
 import type { MongoUserList, MongoUserRow } from '../../../shared/contract/mongo/users.ts';
 import type { Session } from '../../fleet/session.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
-import { isAdministrator, powersOf } from '../../mongo/queries/user-powers.ts';
-import { signedInAt, signInsIn } from '../../mongo/reading/sign-ins.ts';
+import { isAdministrator, summariseUserPrivileges } from '../../mongo/queries/user-powers.ts';
+import { readConnectionsByUser, parseLoginHistory } from '../../mongo/reading/sign-ins.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { queryEachMongoMember, requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { buildRankedList } from '../server-lists.ts';
@@ -25,10 +25,10 @@ export async function readMongoUserList(session: Session, atMs: number, signal: 
     session,
     async (client) => {
       const [now, log] = await Promise.all([
-        signedInAt(client, MONGO_INSPECT_READ_OPTIONS),
+        readConnectionsByUser(client, MONGO_INSPECT_READ_OPTIONS),
         client.db('admin').command({ getLog: 'global' }, MONGO_INSPECT_READ_OPTIONS),
       ]);
-      return { now, past: signInsIn((log['log'] ?? []) as readonly string[]) };
+      return { now, past: parseLoginHistory((log['log'] ?? []) as readonly string[]) };
     },
     { signal },
   );
@@ -70,7 +70,7 @@ export async function readMongoUserList(session: Session, atMs: number, signal: 
       name: String(user['user']),
       database: String(user['db']),
       roles: (user['roles'] as readonly Document[]).map(({ role, db }) => `${String(role)}@${String(db)}`),
-      powers: powersOf(user['inheritedPrivileges'] ?? [], user['roles']),
+      powers: summariseUserPrivileges(user['inheritedPrivileges'] ?? [], user['roles']),
       connections: isWhole ? here.reduce((sum, { connections }) => sum + connections, 0) : null,
       applications,
       lastSeenMs: seen.length === 0 ? null : Math.max(...seen),

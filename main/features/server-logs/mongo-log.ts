@@ -3,7 +3,7 @@
 import type { Document } from 'mongodb';
 import type { Health } from '../../../shared/model/health.ts';
 import { parseServerJson } from '../../mongo/values/extended-json.ts';
-import { jsonText } from '../../mongo/values/print.ts';
+import { formatExtendedJson } from '../../mongo/values/print.ts';
 import { LogDurationTracker, type RawLogLine } from './lines.ts';
 
 /** All others are as bad as their server says. */
@@ -93,7 +93,7 @@ function wordsOf({ msg, attr }: Document): string {
   const reported = TOLD.flatMap((name) =>
     about[name] === undefined
       ? []
-      : [`${name}: ${typeof about[name] === 'string' ? about[name] : jsonText(about[name])}`],
+      : [`${name}: ${typeof about[name] === 'string' ? about[name] : formatExtendedJson(about[name])}`],
   );
   // An error in full repeats the value of a duplicate key, for example.
   const { codeName } = (about['error'] ?? {}) as Document;

@@ -6,9 +6,9 @@ import type { PreviewRequest } from '../../../shared/contract/timeline.ts';
 import type { Changes, CollectionChanges, PreviewedValue, PreviewResult } from '../../../shared/model/timeline.ts';
 import { namespaceOf, parseNamespace, type Namespace } from '../../backup/mongo/collections/names.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
-import { decodeDocument, decodeValue, elementsOf } from '../../mongo/values/documents.ts';
-import { parseValue } from '../../mongo/values/parse.ts';
-import { shellLines } from '../../mongo/values/print.ts';
+import { decodeDocument, decodeBsonElement, parseBsonElements } from '../../mongo/values/documents.ts';
+import { parseMongoshValue } from '../../mongo/values/parse.ts';
+import { formatMongoshIndented } from '../../mongo/values/print.ts';
 import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
 import type { RestoreData } from '../../runbooks/backup/restore/choice.ts';
 import { restoreWork } from '../../runbooks/backup/restore/mongo.ts';
@@ -28,7 +28,7 @@ export async function previewMongoAtTime(
   if (mongo === null) throw appError('not_found', 'readings.profile-no-mongodb', { name: context.profile.name });
   if (asked.id !== undefined && !/^[^*,.]+\.[^*,]+$/.test(asked.collections ?? ''))
     throw appError('bad_request', 'timeline.needs-collection');
-  const filter = asked.id === undefined ? null : { _id: { $eq: parseValue(asked.id, 'id') } };
+  const filter = asked.id === undefined ? null : { _id: { $eq: parseMongoshValue(asked.id, 'id') } };
   const restore = context.runbook('backup.restore');
   const parameters = { what: 'mongo', until: asked.at, collections: asked.collections };
   const data = (await restore.plan(context, restore.parameters.parse(parameters))).data as RestoreData;
@@ -73,7 +73,7 @@ async function readDocument(
   signal: AbortSignal,
 ): Promise<PreviewedValue | null> {
   for await (const bytes of rawDocuments(collection, filter, signal)) {
-    const text = shellLines(decodeDocument(bytes));
+    const text = formatMongoshIndented(decodeDocument(bytes));
     return { type: 'document', text: text.slice(0, SHOWN_CHARACTERS), isCut: text.length > SHOWN_CHARACTERS };
   }
   return null;
@@ -103,9 +103,9 @@ async function compare(past: Collection, now: Collection, signal: AbortSignal): 
 
 function idOf(document: Buffer): { readonly key: string; readonly id: unknown } {
   const [, element = { type: 0x0a, bytes: Buffer.alloc(0) }] =
-    elementsOf(document).find(([name]) => name === '_id') ?? [];
+    parseBsonElements(document).find(([name]) => name === '_id') ?? [];
   const own = { type: element.type, bytes: Buffer.from(element.bytes) };
-  return { key: `${own.type} ${own.bytes.toString('base64')}`, id: decodeValue(own) };
+  return { key: `${own.type} ${own.bytes.toString('base64')}`, id: decodeBsonElement(own) };
 }
 
 const hashOf = (document: Buffer): string => createHash('sha256').update(document).digest('base64');

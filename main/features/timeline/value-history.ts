@@ -1,6 +1,6 @@
 // Every saved change of one document or key. It is the search of a revert, with a selection of all writes to that one value.
 
-import { parseValue } from '../../mongo/values/parse.ts';
+import { parseMongoshValue } from '../../mongo/values/parse.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import type { PreviewProgressCallback } from './preview.ts';
 import { DATABASE_NAMES } from '../../../shared/backups/marks.ts';
@@ -20,7 +20,7 @@ import { RedisRevertChangeSet } from '../../backup/revert/redis/redis-mistake.ts
 import type { RedisRevertSelection } from '../../backup/revert/selection.ts';
 import { RevertWriteIndex } from '../../backup/revert/write-index.ts';
 import { appError } from '../../kit/app-error.ts';
-import { elementOf } from '../../mongo/values/documents.ts';
+import { toBsonElement } from '../../mongo/values/documents.ts';
 import { patternOfKey } from '../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { planMongoHistory, planRedisHistory } from '../../runbooks/backup/revert/histories.ts';
@@ -54,7 +54,7 @@ async function documentHistory(
 ): Promise<ValueHistory> {
   const { backups, profile, mongo } = context;
   if (mongo === null) throw appError('not_found', 'readings.profile-no-mongodb', { name: profile.name });
-  const wanted = elementOf(parseValue(id, 'id'));
+  const wanted = toBsonElement(parseMongoshValue(id, 'id'));
   const { spans } = await readMongoPitrCoverage(backups, profile.id);
   const span =
     spans.findLast(({ slices, branch }) => slices.length > 0 && branch === spans.at(-1)!.branch) ?? spans.at(-1);

@@ -6,7 +6,7 @@ import { plainTyped } from '../../../shared/input/typed-text.ts';
 import type { ColumnType } from '../../../shared/model/data/column-types.ts';
 import { BSONType } from '../values/documents.ts';
 import { BsonWriter } from './bson-writer.ts';
-import { exactDecimal, finiteDouble, writeJson } from './json-bson.ts';
+import { writeExactDecimal128, writeFiniteDouble, writeJsonAsBson } from './json-bson.ts';
 
 /** Returns the BSON type, or null if the text is no such value. */
 type WriteCell = (text: string, out: BsonWriter) => number | null;
@@ -45,13 +45,13 @@ function writeDate(text: string, out: BsonWriter): number | null {
 }
 
 const WRITERS: Readonly<Record<Exclude<ColumnType, 'string' | 'skip'>, WriteCell>> = {
-  number: withPoint((digits, out) => (/[.e]/i.test(digits) ? finiteDouble(digits, out) : out.integer(digits))),
+  number: withPoint((digits, out) => (/[.e]/i.test(digits) ? writeFiniteDouble(digits, out) : out.integer(digits))),
   int: withPoint((digits, out) => ((Number(digits) | 0) === Number(digits) ? out.int(Number(digits)) : null)),
   long: withPoint((digits, out) => (INTEGER.test(digits) ? out.long(BigInt(digits)) : null)),
-  double: withPoint(finiteDouble),
-  'double-comma': withComma(finiteDouble),
-  decimal: withPoint(exactDecimal),
-  'decimal-comma': withComma(exactDecimal),
+  double: withPoint(writeFiniteDouble),
+  'double-comma': withComma(writeFiniteDouble),
+  decimal: withPoint(writeExactDecimal128),
+  'decimal-comma': withComma(writeExactDecimal128),
   bool: (text, out) =>
     /^(?:true|yes|1|نعم)$/i.test(text) ? out.bool(true) : /^(?:false|no|0|لا)$/i.test(text) ? out.bool(false) : null,
   date: writeDate,
@@ -62,7 +62,7 @@ const WRITERS: Readonly<Record<Exclude<ColumnType, 'string' | 'skip'>, WriteCell
   json(text, out) {
     const start = out.length;
     try {
-      return writeJson(Buffer.from(text), out);
+      return writeJsonAsBson(Buffer.from(text), out);
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
       out.length = start;
@@ -72,7 +72,7 @@ const WRITERS: Readonly<Record<Exclude<ColumnType, 'string' | 'skip'>, WriteCell
 };
 
 /** `isInferred`: nobody chose the type, so a value that it would alter is refused, such as 00963 in a column of numbers. */
-export function cellWriter(type: Exclude<ColumnType, 'skip'>, isInferred: boolean): WriteCell {
+export function csvCellToBsonWriter(type: Exclude<ColumnType, 'skip'>, isInferred: boolean): WriteCell {
   if (type === 'string') return (text, out) => out.string(text);
   const write = WRITERS[type];
   const isSafe = isInferred ? SAFE[type] : undefined;
@@ -116,11 +116,11 @@ export interface ColumnTypeInference {
 }
 
 /** `mayUseComma`: the file is separated by semicolons, as spreadsheets do where the comma is the decimal mark. */
-export function inferType(cells: readonly string[], mayUseComma: boolean): ColumnTypeInference {
+export function inferColumnType(cells: readonly string[], mayUseComma: boolean): ColumnTypeInference {
   const values = cells.map((cell) => cell.trim()).filter((cell) => cell !== '' && !NULL.test(cell));
   const scratch = new BsonWriter();
   const fitting = (type: ColumnType): ((value: string) => boolean) => {
-    const write = cellWriter(type as keyof typeof WRITERS, true);
+    const write = csvCellToBsonWriter(type as keyof typeof WRITERS, true);
     return (value) => write(value, scratch) !== null;
   };
   const fitsAll = (type: ColumnType): boolean => values.length > 0 && values.every(fitting(type));

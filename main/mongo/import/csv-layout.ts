@@ -2,8 +2,8 @@
 
 import type { ColumnType } from '../../../shared/model/data/column-types.ts';
 import { appError } from '../../kit/app-error.ts';
-import { inferType, type ColumnTypeInference } from './column-types.ts';
-import { isFilled, recordsOf, type CsvRecord, type CsvDialect } from './csv-records.ts';
+import { inferColumnType, type ColumnTypeInference } from './column-types.ts';
+import { isNonBlankCell, parseCsvRecords, type CsvRecord, type CsvDialect } from './csv-records.ts';
 
 export interface CsvColumn extends ColumnTypeInference {
   /** A dotted name is a field of an embedded document. Empty: the header has no name there. */
@@ -26,49 +26,53 @@ export interface CsvOptions {
 }
 
 /** A comma comes last, because it also stands in the numbers and texts of files that use another delimiter. */
-export const DELIMITERS = { tab: '\t', semicolon: ';', pipe: '|', comma: ',' } as const;
+export const CSV_DELIMITERS = { tab: '\t', semicolon: ';', pipe: '|', comma: ',' } as const;
 
-export const SAMPLE_ROWS = 1000;
+export const CSV_SAMPLE_ROW_COUNT = 1000;
 const GUESS_LENGTH = 32_000;
 
-export function csvLayoutOf(start: string, isWhole: boolean, options: CsvOptions): CsvLayout {
+export function detectCsvLayout(start: string, isWhole: boolean, options: CsvOptions): CsvLayout {
   const newline = /^[^\n]*\r(?!\r*\n)/.test(start.slice(0, GUESS_LENGTH).replaceAll(/"[^"]*"/g, '')) ? '\r' : '\n';
   const declared = /^"?sep=(.)"?[\r\n]/.exec(start)?.[1];
   const dialect = {
     delimiter: options.delimiter ?? declared ?? guessDelimiter(start.slice(0, GUESS_LENGTH), newline),
     newline,
   } as const;
-  const records = recordsOf(start, dialect)
+  const records = parseCsvRecords(start, dialect)
     .slice(declared ? 1 : 0, isWhole ? undefined : -1)
-    .filter(({ cells }) => cells.some(isFilled))
-    .slice(0, SAMPLE_ROWS + 1);
+    .filter(({ cells }) => cells.some(isNonBlankCell))
+    .slice(0, CSV_SAMPLE_ROW_COUNT + 1);
   const header = options.names
     ? { line: declared ? 1 : 0, cells: options.names }
     : headerOf(records, options.headerLine);
   const names = header.cells.map((cell) => cell.trim());
   requireNames(names, options.types);
   const rows = records.filter(
-    ({ line, cells, hasOpenQuote }) => line > header.line && !hasOpenQuote && !isHeader(cells, names),
+    ({ line, cells, hasOpenQuote }) => line > header.line && !hasOpenQuote && !isCsvHeaderRow(cells, names),
   );
   const columns = names.map((name, index): CsvColumn => {
     const chosen = options.types.get(name);
     if (chosen) return { name, type: chosen, isInferred: false };
     const cells = rows.map((row) => row.cells[index] ?? '');
     if (name === '')
-      return { name, type: cells.filter(isFilled).length > cells.length / 2 ? 'skip' : 'string', isInferred: true };
-    return { name, ...inferType(cells, dialect.delimiter.startsWith(';')), isInferred: true };
+      return {
+        name,
+        type: cells.filter(isNonBlankCell).length > cells.length / 2 ? 'skip' : 'string',
+        isInferred: true,
+      };
+    return { name, ...inferColumnType(cells, dialect.delimiter.startsWith(';')), isInferred: true };
   });
   return { ...dialect, headerLine: header.line, columns };
 }
 
 /** Files that were joined repeat it. */
-export const isHeader = (cells: readonly string[], names: readonly string[]): boolean =>
+export const isCsvHeaderRow = (cells: readonly string[], names: readonly string[]): boolean =>
   names.length > 1 && names.every((name, index) => cells[index]?.trim() === name);
 
 /** The one that gives the most records the same number of cells. */
 function guessDelimiter(text: string, newline: CsvDialect['newline']): string {
-  const scored = Object.values(DELIMITERS).map((delimiter) => {
-    const records = recordsOf(text, { delimiter, newline }).filter(({ cells }) => cells.some(isFilled));
+  const scored = Object.values(CSV_DELIMITERS).map((delimiter) => {
+    const records = parseCsvRecords(text, { delimiter, newline }).filter(({ cells }) => cells.some(isNonBlankCell));
     const widths = records
       .filter(({ cells, hasOpenQuote }) => cells.length > 1 && !hasOpenQuote)
       .map(({ cells }) => cells.length);
@@ -98,11 +102,11 @@ function commonest(numbers: readonly number[]): readonly number[] {
 
 /** A title fills far fewer cells than the rows of the table do. */
 function headerOf(records: readonly CsvRecord[], chosenLine: number | undefined): CsvRecord {
-  const filled = records.map(({ cells }) => cells.filter(isFilled).length);
+  const filled = records.map(({ cells }) => cells.filter(isNonBlankCell).length);
   const [usual = 0] = commonest(filled);
   const header = records.find(({ line }, index) => (chosenLine ? line === chosenLine : filled[index]! > usual / 2));
   if (header === undefined) throw appError('bad_request', 'import.empty');
-  const values = header.cells.filter((cell) => inferType([cell], false).type !== 'string');
+  const values = header.cells.filter((cell) => inferColumnType([cell], false).type !== 'string');
   if (header.hasOpenQuote || (chosenLine === undefined && values.length > 0))
     throw appError('bad_request', 'import.no-header', {
       line: String(header.line),
@@ -123,7 +127,7 @@ function requireNames(all: readonly string[], types: CsvOptions['types']): void 
 }
 
 /** `address.city` and `items[0].sku` are paths. `No.` and `Qty. sold` are names. */
-export function pathOf(name: string): readonly string[] {
+export function parseColumnFieldPath(name: string): readonly string[] {
   const parts = name.replaceAll(/\[(\d+)\]/g, '.$1').split('.');
   return parts.length <= 50 && parts.every((part) => part !== '' && part === part.trim()) ? parts : [name];
 }

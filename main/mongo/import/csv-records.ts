@@ -18,7 +18,7 @@ export interface CsvRecord extends ImportRow {
 const QUOTE = 0x22;
 
 /** The last record ends where the text ends, so it may be incomplete or empty. */
-export function recordsOf(text: string, { delimiter, newline }: CsvDialect, firstLine = 1): CsvRecord[] {
+export function parseCsvRecords(text: string, { delimiter, newline }: CsvDialect, firstLine = 1): CsvRecord[] {
   const records: CsvRecord[] = [];
   const [nextDelimiter, nextNewline] = [finder(text, delimiter), finder(text, newline)];
   const endOfCell = (from: number): number => Math.min(nextDelimiter(from), nextNewline(from));
@@ -40,7 +40,7 @@ export function recordsOf(text: string, { delimiter, newline }: CsvDialect, firs
       const unit = text.charCodeAt(index);
       if (unit === QUOTE) {
         if (text.charCodeAt(index + 1) === QUOTE) index += 1;
-        else if (isFilled(text.slice(index + 1, endOfCell(index)))) hasOpenQuote = true;
+        else if (isNonBlankCell(text.slice(index + 1, endOfCell(index)))) hasOpenQuote = true;
         else break;
       }
       units.setUint16(size, unit, true);
@@ -73,4 +73,4 @@ function finder(text: string, mark: string): (from: number) => number {
   };
 }
 
-export const isFilled = (cell: string): boolean => cell.trim() !== '';
+export const isNonBlankCell = (cell: string): boolean => cell.trim() !== '';

@@ -3,15 +3,15 @@
 import { isUtf8 } from 'node:buffer';
 import { BSONType } from '../values/documents.ts';
 import type { BsonWriter } from './bson-writer.ts';
-import { cellWriter } from './column-types.ts';
-import { isHeader, pathOf, type CsvColumn, type CsvLayout } from './csv-layout.ts';
-import { isFilled, recordsOf, type CsvRecord } from './csv-records.ts';
-import { rejection, requireRowEnd, type RowReader } from './rows.ts';
+import { csvCellToBsonWriter } from './column-types.ts';
+import { isCsvHeaderRow, parseColumnFieldPath, type CsvColumn, type CsvLayout } from './csv-layout.ts';
+import { isNonBlankCell, parseCsvRecords, type CsvRecord } from './csv-records.ts';
+import { rejectedRowError, checkImportRowLength, type ImportRowReader } from './rows.ts';
 
 interface Leaf {
   readonly index: number;
   readonly column: CsvColumn;
-  readonly write: ReturnType<typeof cellWriter>;
+  readonly write: ReturnType<typeof csvCellToBsonWriter>;
 }
 
 interface Field {
@@ -21,7 +21,7 @@ interface Field {
   readonly children: readonly Field[] | null;
 }
 
-export class CsvRows implements RowReader<CsvRecord> {
+export class CsvRowReader implements ImportRowReader<CsvRecord> {
   readonly #layout: CsvLayout;
   readonly #names: readonly string[];
   readonly #fields: readonly Field[];
@@ -32,11 +32,11 @@ export class CsvRows implements RowReader<CsvRecord> {
   constructor(layout: CsvLayout) {
     this.#layout = layout;
     this.#names = layout.columns.map(({ name }) => name);
-    this.#minCells = this.#names.findLastIndex(isFilled) + 1;
+    this.#minCells = this.#names.findLastIndex(isNonBlankCell) + 1;
     const leaves = layout.columns.flatMap((column, index) =>
       column.type === 'skip' || column.name === ''
         ? []
-        : { index, column, write: cellWriter(column.type, column.isInferred) },
+        : { index, column, write: csvCellToBsonWriter(column.type, column.isInferred) },
     );
     this.#fields = fieldsOf(leaves, 0);
   }
@@ -44,34 +44,34 @@ export class CsvRows implements RowReader<CsvRecord> {
   split(utf8: Buffer, isLast: boolean): readonly CsvRecord[] {
     const { delimiter, newline, headerLine } = this.#layout;
     this.#isUtf8 &&= isUtf8(utf8);
-    const records = recordsOf(this.#rest.source + utf8.toString(), { delimiter, newline }, this.#rest.line);
+    const records = parseCsvRecords(this.#rest.source + utf8.toString(), { delimiter, newline }, this.#rest.line);
     if (!isLast) this.#rest = records.pop() ?? this.#rest;
-    requireRowEnd(this.#rest.source.length, this.#rest.line);
+    checkImportRowLength(this.#rest.source.length, this.#rest.line);
     // DOS programs end a file with Ctrl-Z.
     return records.filter(
       ({ line, cells, source }) =>
-        line > headerLine && cells.some(isFilled) && !isHeader(cells, this.#names) && source !== '\x1a',
+        line > headerLine && cells.some(isNonBlankCell) && !isCsvHeaderRow(cells, this.#names) && source !== '\x1a',
     );
   }
 
   write({ cells, source, hasOpenQuote }: CsvRecord, out: BsonWriter): void {
     const { columns } = this.#layout;
-    if (hasOpenQuote) throw rejection('import.open-quote');
-    if (!this.#isUtf8 && source.includes('\ufffd')) throw rejection('import.no-utf-8');
+    if (hasOpenQuote) throw rejectedRowError('import.open-quote');
+    if (!this.#isUtf8 && source.includes('\ufffd')) throw rejectedRowError('import.no-utf-8');
     if (cells.length < this.#minCells)
-      throw rejection('import.few-cells', { found: cells.length, expected: this.#minCells });
+      throw rejectedRowError('import.few-cells', { found: cells.length, expected: this.#minCells });
     const stray = cells.findIndex(
-      (cell, index) => !columns[index]?.name && columns[index]?.type !== 'skip' && isFilled(cell),
+      (cell, index) => !columns[index]?.name && columns[index]?.type !== 'skip' && isNonBlankCell(cell),
     );
-    if (stray >= 0) throw rejection('import.stray-cell', { position: stray + 1 });
+    if (stray >= 0) throw rejectedRowError('import.stray-cell', { position: stray + 1 });
     writeFields(this.#fields, cells, out, BSONType.object);
   }
 }
 
 function fieldsOf(all: readonly Leaf[], depth: number): readonly Field[] {
-  return [...Map.groupBy(all, ({ column }) => pathOf(column.name)[depth]!)].map(([name, leaves]) => {
-    const isCell = leaves.some(({ column }) => pathOf(column.name).length === depth + 1);
-    if (isCell && leaves.length > 1) throw rejection('import.column-twice', { name: leaves[0]!.column.name });
+  return [...Map.groupBy(all, ({ column }) => parseColumnFieldPath(column.name)[depth]!)].map(([name, leaves]) => {
+    const isCell = leaves.some(({ column }) => parseColumnFieldPath(column.name).length === depth + 1);
+    if (isCell && leaves.length > 1) throw rejectedRowError('import.column-twice', { name: leaves[0]!.column.name });
     return { name, leaves, children: isCell ? null : fieldsOf(leaves, depth + 1) };
   });
 }
@@ -99,6 +99,10 @@ function writeField({ leaves, children }: Field, cells: readonly string[], out: 
   const { index, column, write } = leaves[0]!;
   const type = write(cells[index]!, out);
   if (type === null)
-    throw rejection('import.not-of-type', { name: column.name, type: column.type, value: cells[index]!.slice(0, 60) });
+    throw rejectedRowError('import.not-of-type', {
+      name: column.name,
+      type: column.type,
+      value: cells[index]!.slice(0, 60),
+    });
   return type;
 }

@@ -7,8 +7,8 @@ import fc from 'fast-check';
 import { BSON } from 'mongodb';
 import Papa from 'papaparse';
 import type { CsvOptions } from './csv-layout.ts';
-import { recordsOf } from './csv-records.ts';
-import { batchesOf, inspectFile } from './import-file.ts';
+import { parseCsvRecords } from './csv-records.ts';
+import { readImportBatches, inspectImportFile } from './import-file.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-import-'));
 after(() => rm(folder, { recursive: true }));
@@ -17,8 +17,8 @@ async function read(content: string | Buffer, options: Partial<CsvOptions> = {},
   const path = join(folder, 'file');
   await writeFile(path, content);
   const all = { delimiter: undefined, headerLine: undefined, names: undefined, types: new Map(), ...options };
-  const file = await inspectFile(path, Buffer.byteLength(content), encoding, all);
-  const batches = await Array.fromAsync(batchesOf(file, 700, new AbortController().signal));
+  const file = await inspectImportFile(path, Buffer.byteLength(content), encoding, all);
+  const batches = await Array.fromAsync(readImportBatches(file, 700, new AbortController().signal));
   return {
     documents: batches.flatMap(({ array }) => Object.values(BSON.deserialize(array, { useBigInt64: true }))),
     rejected: batches.flatMap(({ rejected }) => rejected.map(({ line }) => line)),
@@ -104,7 +104,7 @@ test('CSV is split as Papa Parse splits it, also where its quotes are wrong', ()
       const [text, dialect] = [`${pieces.join('')}\n`, { delimiter, newline: '\n' }] as const;
       const expected: unknown[] = [];
       Papa.parse(text, { ...dialect, step: ({ data, errors }) => expected.push(errors.length > 0 ? null : data) });
-      const records = recordsOf(text, dialect);
+      const records = parseCsvRecords(text, dialect);
       assert.deepEqual(
         records.map(({ cells, hasOpenQuote }) => (hasOpenQuote ? null : cells)),
         expected,

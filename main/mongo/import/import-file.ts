@@ -9,10 +9,10 @@ import { streamRegularFile } from '../../kit/files/plain-file.ts';
 import { trackBufferBytesForGc } from '../../kit/garbage.ts';
 import { BSONType } from '../values/documents.ts';
 import { BsonWriter } from './bson-writer.ts';
-import { csvLayoutOf, type CsvLayout, type CsvOptions } from './csv-layout.ts';
-import { CsvRows } from './csv-rows.ts';
-import { jsonLayoutOf, JsonRows } from './json-rows.ts';
-import { rejection, type ImportRow, type RowReader } from './rows.ts';
+import { detectCsvLayout, type CsvLayout, type CsvOptions } from './csv-layout.ts';
+import { CsvRowReader } from './csv-rows.ts';
+import { detectJsonLayout, JsonRowReader } from './json-rows.ts';
+import { rejectedRowError, type ImportRow, type ImportRowReader } from './rows.ts';
 
 export interface ImportFile {
   readonly path: string;
@@ -33,7 +33,7 @@ const BATCH_BYTES = 1024 * 1024;
 const MAX_DOCUMENT_BYTES = 16 * 1024 * 1024;
 
 /** Looks only at the beginning of the file. */
-export async function inspectFile(
+export async function inspectImportFile(
   path: string,
   sizeBytes: number,
   chosenEncoding: string,
@@ -55,13 +55,22 @@ export async function inspectFile(
         { fault: describeFault(fault) },
         isCodePage ? { advice: 'import.encoding.hint' } : {},
       );
-    return { path, encoding, layout: jsonLayoutOf(text) ?? csvLayoutOf(text, start.length >= sizeBytes, options) };
+    return {
+      path,
+      encoding,
+      layout: detectJsonLayout(text) ?? detectCsvLayout(text, start.length >= sizeBytes, options),
+    };
   }
   throw appError('bad_request', 'import.empty');
 }
 
-export async function* batchesOf(file: ImportFile, maxRows: number, signal: AbortSignal): AsyncGenerator<ImportBatch> {
-  const reader: RowReader = typeof file.layout === 'string' ? new JsonRows(file.layout) : new CsvRows(file.layout);
+export async function* readImportBatches(
+  file: ImportFile,
+  maxRows: number,
+  signal: AbortSignal,
+): AsyncGenerator<ImportBatch> {
+  const reader: ImportRowReader =
+    typeof file.layout === 'string' ? new JsonRowReader(file.layout) : new CsvRowReader(file.layout);
   const out = new BsonWriter();
   const rows: ImportRow[] = [];
   const rejected: ImportBatch['rejected'][number][] = [];
@@ -74,7 +83,7 @@ export async function* batchesOf(file: ImportFile, maxRows: number, signal: Abor
     sourceLength += row.source.length;
     try {
       reader.write(row, out);
-      if (out.length - start > MAX_DOCUMENT_BYTES) throw rejection('import.too-large');
+      if (out.length - start > MAX_DOCUMENT_BYTES) throw rejectedRowError('import.too-large');
       out.setByte(typeAt, BSONType.object);
       rows.push({ line: row.line, source: row.source });
     } catch (error) {

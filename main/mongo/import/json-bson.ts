@@ -2,11 +2,11 @@
 // repeated ones. The common values of extended JSON are read here, and all others by the parser of typed text.
 
 import { BSON } from 'mongodb';
-import { BSONType, elementOf, elementsOf, type BsonElement } from '../values/documents.ts';
-import { isWrapperKey } from '../values/extended-json.ts';
-import { parseValue } from '../values/parse.ts';
+import { BSONType, toBsonElement, parseBsonElements, type BsonElement } from '../values/documents.ts';
+import { isExtendedJsonKey } from '../values/extended-json.ts';
+import { parseMongoshValue } from '../values/parse.ts';
 import type { BsonWriter } from './bson-writer.ts';
-import { rejection } from './rows.ts';
+import { rejectedRowError } from './rows.ts';
 
 export const [QUOTE, COMMA, BACKSLASH, OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT] = [
   0x22, 0x2c, 0x5c, 0x5b, 0x5d, 0x7b, 0x7d,
@@ -24,7 +24,7 @@ const SHELL_VALUE = /(?:new )?[A-Z]\w*\([ -'*-~]+\)|NaN|-?Infinity/y;
 const COMMENT = /\/\/[^\n]*|\/\*[^]*?\*\//y;
 
 /** Returns the BSON type of the value. The bytes must be UTF-8. Throws if they are not one JSON value. */
-export function writeJson(json: Buffer, out: BsonWriter): number {
+export function writeJsonAsBson(json: Buffer, out: BsonWriter): number {
   return new Transcoder(json, out).whole();
 }
 
@@ -87,8 +87,8 @@ class Transcoder {
     const number = this.#take(NUMBER);
     if (number) {
       const digits = number[0];
-      const type = (number[1] ?? number[2]) === undefined ? out.integer(digits) : finiteDouble(digits, out);
-      if (type === null) throw rejection('import.number-range', { value: digits.slice(0, 60) });
+      const type = (number[1] ?? number[2]) === undefined ? out.integer(digits) : writeFiniteDouble(digits, out);
+      if (type === null) throw rejectedRowError('import.number-range', { value: digits.slice(0, 60) });
       return type;
     }
     const keyword = this.#take(KEYWORD)?.[0];
@@ -99,7 +99,7 @@ class Transcoder {
   }
 
   #container(close: number, depth: number): number {
-    if (depth >= MAX_DEPTH) throw rejection('import.too-deep', { max: MAX_DEPTH });
+    if (depth >= MAX_DEPTH) throw rejectedRowError('import.too-deep', { max: MAX_DEPTH });
     const out = this.#out;
     const from = this.#at++;
     const start = out.reserve(4);
@@ -108,7 +108,7 @@ class Transcoder {
       const typeAt = close === CLOSE_ARRAY ? out.field(String(index)) : this.#name();
       if (out.bytes[typeAt + 1] === DOLLAR) {
         const name = out.bytes.toString('latin1', typeAt + 1, out.length - 1);
-        isWrapper ||= isWrapperKey(name) || name === '$options';
+        isWrapper ||= isExtendedJsonKey(name) || name === '$options';
       }
       out.setByte(typeAt, this.#value(depth + 1));
       if (this.#next() === COMMA) this.#at += 1;
@@ -170,7 +170,7 @@ class Transcoder {
   }
 
   #parsed(from: number): number {
-    return this.#out.element(elementOf(parseValue(this.#bytes.toString('utf8', from, this.#at), 'file')));
+    return this.#out.element(toBsonElement(parseMongoshValue(this.#bytes.toString('utf8', from, this.#at), 'file')));
   }
 
   /** Skips whitespace and comments. */
@@ -192,14 +192,14 @@ class Transcoder {
   }
 
   #unexpected(): Error {
-    if (this.#at >= this.#bytes.length) return rejection('import.json-ends');
-    return rejection('import.no-json', { part: this.#bytes.toString('utf8', this.#at, this.#at + 30) });
+    if (this.#at >= this.#bytes.length) return rejectedRowError('import.json-ends');
+    return rejectedRowError('import.no-json', { part: this.#bytes.toString('utf8', this.#at, this.#at + 30) });
   }
 }
 
 /** The one wrapper that holds a document, which is already written. Null for any other. */
 function codeWithScope(wrapper: Buffer): BsonElement | null {
-  const fields = new Map(elementsOf(wrapper));
+  const fields = new Map(parseBsonElements(wrapper));
   const [code, scope] = [fields.get('$code'), fields.get('$scope')];
   if (fields.size !== 2 || code?.type !== BSONType.string || scope?.type !== BSONType.object) return null;
   const bytes = Buffer.concat([Buffer.alloc(4), code.bytes, scope.bytes]);
@@ -214,16 +214,16 @@ function writeWrapped(name: string, text: string, out: BsonWriter): number | nul
   if (name === 'numberInt') return /^-?\d{1,9}$/.test(text) ? out.int(Number(text)) : null;
   if (name === 'numberLong') return /^-?\d{1,19}$/.test(text) ? out.long(BigInt(text)) : null;
   if (!/^-?\d+(?:\.\d+)?$/.test(text)) return null;
-  if (name === 'numberDouble') return finiteDouble(text, out);
-  return name === 'numberDecimal' ? exactDecimal(text, out) : null;
+  if (name === 'numberDouble') return writeFiniteDouble(text, out);
+  return name === 'numberDecimal' ? writeExactDecimal128(text, out) : null;
 }
 
-export function finiteDouble(digits: string, out: BsonWriter): number | null {
+export function writeFiniteDouble(digits: string, out: BsonWriter): number | null {
   const value = Number(digits);
   return Number.isFinite(value) ? out.double(value) : null;
 }
 
-export function exactDecimal(digits: string, out: BsonWriter): number | null {
+export function writeExactDecimal128(digits: string, out: BsonWriter): number | null {
   try {
     return out.element({ type: BSONType.decimal, bytes: BSON.Decimal128.fromString(digits).bytes as Buffer });
   } catch {

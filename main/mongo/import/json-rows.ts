@@ -3,8 +3,17 @@
 import { isUtf8 } from 'node:buffer';
 import { BSONType } from '../values/documents.ts';
 import type { BsonWriter } from './bson-writer.ts';
-import { BACKSLASH, CLOSE_ARRAY, CLOSE_OBJECT, COMMA, OPEN_ARRAY, OPEN_OBJECT, QUOTE, writeJson } from './json-bson.ts';
-import { rejection, requireRowEnd, type ImportRow, type RowReader } from './rows.ts';
+import {
+  BACKSLASH,
+  CLOSE_ARRAY,
+  CLOSE_OBJECT,
+  COMMA,
+  OPEN_ARRAY,
+  OPEN_OBJECT,
+  QUOTE,
+  writeJsonAsBson,
+} from './json-bson.ts';
+import { rejectedRowError, checkImportRowLength, type ImportRow, type ImportRowReader } from './rows.ts';
 
 interface JsonRow extends ImportRow {
   readonly source: Buffer;
@@ -13,19 +22,19 @@ interface JsonRow extends ImportRow {
 const [LINE_FEED, SPACE, STAR, SLASH] = [0x0a, 0x20, 0x2a, 0x2f];
 
 /** `start`: the beginning of the file. Null if it is not JSON. */
-export function jsonLayoutOf(start: string): 'lines' | 'documents' | null {
+export function detectJsonLayout(start: string): 'lines' | 'documents' | null {
   const text = start.slice(/^(?:\s+|\/\/.*|\/\*[^]*?\*\/)*/.exec(start)![0].length);
   if (/^\[\s*(?:[{\]/]|$)/.test(text)) return 'documents';
   if (!text.startsWith('{')) {
     // The banner of a shell may stand in front. Its lines are rejected as rows. In CSV, JSON would be inside quotes.
     const banner = /^(?:[^"\n]*\n){1,10}?(?=\[?\s*\{\s*")/.exec(text.slice(0, 2000));
-    return banner && jsonLayoutOf(text.slice(banner[0].length));
+    return banner && detectJsonLayout(text.slice(banner[0].length));
   }
   // By lines, a broken document cannot take the next ones with it.
   return /^.*\r?\n(?:\s*\n)?\{/.test(text) ? 'lines' : 'documents';
 }
 
-export class JsonRows implements RowReader<JsonRow> {
+export class JsonRowReader implements ImportRowReader<JsonRow> {
   readonly #isByLine: boolean;
   #rest: Buffer = Buffer.alloc(0);
   #line = 1;
@@ -62,14 +71,14 @@ export class JsonRows implements RowReader<JsonRow> {
       at += source.length;
     }
     this.#rest = bytes.subarray(at);
-    requireRowEnd(this.#rest.length, this.#line);
+    checkImportRowLength(this.#rest.length, this.#line);
     // A file that was cut off between two documents must not pass for a whole one.
     return isLast && this.#isInArray ? [...rows, { line: this.#line, source: this.#rest }] : rows;
   }
 
   write({ source }: JsonRow, out: BsonWriter): void {
-    if (!isUtf8(source)) throw rejection('import.no-utf-8');
-    if (writeJson(source, out) !== BSONType.object) throw rejection('import.no-document');
+    if (!isUtf8(source)) throw rejectedRowError('import.no-utf-8');
+    if (writeJsonAsBson(source, out) !== BSONType.object) throw rejectedRowError('import.no-document');
   }
 }
 

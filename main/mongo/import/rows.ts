@@ -12,7 +12,7 @@ export interface ImportRow {
   readonly source: Buffer | string;
 }
 
-export interface RowReader<Own extends ImportRow = ImportRow> {
+export interface ImportRowReader<Own extends ImportRow = ImportRow> {
   /** The rows that end in this part of the file. It keeps the rest for the next call. */
   split(utf8: Buffer, isLast: boolean): readonly Own[];
   /** Writes the row as one document, or throws an AppError that says why it is rejected. */
@@ -22,9 +22,9 @@ export interface RowReader<Own extends ImportRow = ImportRow> {
 /** A document has at most 16 MiB. A much longer row has an open quote or bracket, and would fill the memory. */
 const MAX_ROW_LENGTH = 32 * 1024 * 1024;
 
-export function requireRowEnd(length: number, line: number): void {
+export function checkImportRowLength(length: number, line: number): void {
   if (length > MAX_ROW_LENGTH) throw appError('limited', 'import.endless-row', { line: String(line) });
 }
 
-export const rejection = (key: ErrorKey, values: Readonly<Record<string, TextValue>> = {}): AppError =>
+export const rejectedRowError = (key: ErrorKey, values: Readonly<Record<string, TextValue>> = {}): AppError =>
   appError('bad_request', key, values);

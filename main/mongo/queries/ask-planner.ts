@@ -2,9 +2,9 @@
 
 import { MongoServerError, type Collection, type Document } from 'mongodb';
 import { isUnauthorized } from '../errors.ts';
-import { decodeDocument, fieldOf } from '../values/documents.ts';
-import { coversOf, type LiveIndex } from './live-index.ts';
-import { winningStages } from './plan-stages.ts';
+import { decodeDocument, getDocumentField } from '../values/documents.ts';
+import { supersedingIndexes, type LiveIndex } from './live-index.ts';
+import { winningPlanStages } from './plan-stages.ts';
 
 const ASK = { readPreference: 'primaryPreferred', maxTimeMS: 8_000, raw: true } as const;
 
@@ -39,21 +39,21 @@ export async function normaliseQuery(
 }
 
 /** By name, the indexes that another one replaces, each with that other one. */
-export async function findRedundant(
+export async function findRedundantIndexes(
   collection: Collection,
   indexes: readonly LiveIndex[],
 ): Promise<ReadonlyMap<string, string>> {
   const arrayPaths = new Map<LiveIndex, Document>();
   const redundant = new Map<string, string>();
   for (const index of indexes) {
-    const covers = coversOf(index, indexes);
+    const covers = supersedingIndexes(index, indexes);
     if (covers.length === 0) continue;
     // Without the index, the planner may take any of these. For a count or a distinct it does so without a trial.
     const heirs = indexes.filter((other) => other !== index && !other.isHidden && sharedFields(index, other) > 0);
     for (const heir of heirs) if (!arrayPaths.has(heir)) arrayPaths.set(heir, await multiKeyPathsOf(collection, heir));
     if (heirs.some((heir) => readsMore(heir, index, arrayPaths.get(heir)!))) continue;
     const cover = covers.find((each) =>
-      each.key.every(([field]) => fieldOf(arrayPaths.get(each)!, field) !== undefined),
+      each.key.every(([field]) => getDocumentField(arrayPaths.get(each)!, field) !== undefined),
     );
     if (cover !== undefined) redundant.set(index.name, cover.name);
   }
@@ -69,7 +69,7 @@ function sharedFields({ key }: LiveIndex, other: LiveIndex): number {
 /** An index has a key for each element of an array in its further fields. With another collation, it fetches the values of later fields. */
 function readsMore(heir: LiveIndex, index: LiveIndex, arrayPaths: Document): boolean {
   const shared = sharedFields(index, heir);
-  const holdsArrays = (field: string): boolean => ((fieldOf(arrayPaths, field) ?? []) as unknown[]).length > 0;
+  const holdsArrays = (field: string): boolean => ((getDocumentField(arrayPaths, field) ?? []) as unknown[]).length > 0;
   return (
     heir.key.slice(shared).some(([field]) => holdsArrays(field)) || (shared > 1 && heir.collation !== index.collation)
   );
@@ -81,5 +81,5 @@ async function multiKeyPathsOf(collection: Collection, { name }: LiveIndex): Pro
     if (error instanceof MongoServerError) return null;
     throw error;
   });
-  return winningStages({ queryPlanner }).find(({ indexName }) => indexName === name)?.['multiKeyPaths'] ?? {};
+  return winningPlanStages({ queryPlanner }).find(({ indexName }) => indexName === name)?.['multiKeyPaths'] ?? {};
 }

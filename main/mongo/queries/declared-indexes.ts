@@ -8,9 +8,9 @@
 import type { Collection, Document } from 'mongodb';
 import { z } from 'zod';
 import { parseDocument } from '../values/parse.ts';
-import { jsonText } from '../values/print.ts';
-import { keyText, liveIndex, type LiveIndex } from './live-index.ts';
-import { matchesOf, type IndexDefinition, type IndexMatch } from './same-index.ts';
+import { formatExtendedJson } from '../values/print.ts';
+import { formatIndexKey, parseLiveIndex, type LiveIndex } from './live-index.ts';
+import { findIndexMatches, type IndexDefinition, type IndexMatch } from './same-index.ts';
 import type { Parsed } from '../../../shared/input/fault.ts';
 import { parseYamlText } from '../../kit/files/yaml-text.ts';
 import { schemaIssueWithPath } from '../../kit/issue-wording.ts';
@@ -47,7 +47,7 @@ const Catalogue = z.record(z.string().regex(/^[^.\s]+\..+$/), z.array(Declared),
 export type IndexCatalogue = Readonly<Record<string, readonly IndexDefinition[]>>;
 
 /** Throws `bad_request` for a value that is no BSON. */
-export function parseCatalogue(text: string): Parsed<IndexCatalogue> {
+export function parseIndexCatalogue(text: string): Parsed<IndexCatalogue> {
   const yaml = parseYamlText(text);
   if (yaml.fault) return yaml;
   const [issue] = Catalogue.safeParse(yaml.value.data ?? {}, { reportInput: true }).error?.issues ?? [];
@@ -72,14 +72,14 @@ function typedText(value: unknown): string {
 }
 
 /** The live index that each declared one is. One that is exactly as declared goes first, and no index stands for two. */
-export async function findDeclared(
+export async function matchDeclaredIndexes(
   collection: Collection,
   declared: readonly IndexDefinition[],
   live: readonly LiveIndex[],
 ): Promise<ReadonlyMap<IndexDefinition, IndexMatch>> {
   const pairs: [IndexDefinition, IndexMatch][] = [];
   for (const wanted of declared)
-    for (const match of await matchesOf(collection, wanted, live)) pairs.push([wanted, match]);
+    for (const match of await findIndexMatches(collection, wanted, live)) pairs.push([wanted, match]);
   const found = new Map<IndexDefinition, IndexMatch>();
   for (const [wanted, match] of pairs.toSorted(([, a], [, b]) => a.differences.length - b.differences.length)) {
     const isTaken = match.differences.length > 0 && [...found.values()].some(({ index }) => index === match.index);
@@ -89,17 +89,17 @@ export async function findDeclared(
 }
 
 /** What `mongo.create-index` takes to build it. */
-export function buildParameters(namespace: string, declared: IndexDefinition): Readonly<Record<string, string>> {
+export function indexBuildParameters(namespace: string, declared: IndexDefinition): Readonly<Record<string, string>> {
   const { key, name, unique, sparse, expireAfterSeconds, partialFilterExpression, collation, ...options } = declared;
   return {
     namespace,
-    keys: keyText(liveIndex({ key }).key),
+    keys: formatIndexKey(parseLiveIndex({ key }).key),
     ...(name !== undefined && { name }),
     ...(unique && { unique: 'true' }),
     ...(sparse && { sparse: 'true' }),
     ...(expireAfterSeconds !== undefined && { expireAfterSeconds: String(expireAfterSeconds) }),
-    ...(partialFilterExpression && { only: jsonText(partialFilterExpression) }),
-    ...(collation && { collation: jsonText(collation) }),
-    ...(Object.keys(options).length > 0 && { options: jsonText(options) }),
+    ...(partialFilterExpression && { only: formatExtendedJson(partialFilterExpression) }),
+    ...(collation && { collation: formatExtendedJson(collation) }),
+    ...(Object.keys(options).length > 0 && { options: formatExtendedJson(options) }),
   };
 }

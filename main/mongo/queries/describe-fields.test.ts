@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BSON, type Document } from 'mongodb';
-import { describeFields } from './describe-fields.ts';
+import { describeDocumentFields } from './describe-fields.ts';
 
 const documents = Array.from({ length: 400 }, (_, index): Document => {
   const _id = BSON.ObjectId.createFromTime(1_700_000_000 + index);
@@ -17,7 +17,9 @@ const documents = Array.from({ length: 400 }, (_, index): Document => {
   };
 });
 const sample = documents.map((document) => ({ id: document['_id'] as BSON.ObjectId, read: () => document }));
-const fields = new Map(describeFields(sample.toSorted(() => Math.random() - 0.5)).fields.map((row) => [row.path, row]));
+const fields = new Map(
+  describeDocumentFields(sample.toSorted(() => Math.random() - 0.5)).fields.map((row) => [row.path, row]),
+);
 
 test('types and how many documents have a field', () => {
   assert.deepEqual(
@@ -46,13 +48,13 @@ test('what a field is worth as a shard key', () => {
     'items[].price': 'array',
     note: 'missing',
   });
-  assert.equal(describeFields(sample.slice(0, 20)).fields[3]!.shardKey, null, 'too few to tell');
+  assert.equal(describeDocumentFields(sample.slice(0, 20)).fields[3]!.shardKey, null, 'too few to tell');
 });
 
 test('fields beyond the list are counted once each, and not without end', () => {
   const told = (names: number) => {
     const read = () => Object.fromEntries(Array.from({ length: names }, (_, index) => [`user ${index}`, 'a']));
-    const { fields: rows, leftOut } = describeFields([null, null].map((id) => ({ id, read })));
+    const { fields: rows, leftOut } = describeDocumentFields([null, null].map((id) => ({ id, read })));
     return [rows.length, leftOut];
   };
   assert.deepEqual(told(350), [300, 50]);

@@ -3,7 +3,7 @@
 
 import { BSON, type Document } from 'mongodb';
 import type { FieldRow, ShardKeyVerdict } from '../../../shared/contract/mongo/data.ts';
-import { jsonText } from '../values/print.ts';
+import { formatExtendedJson } from '../values/print.ts';
 
 const MAX_FIELDS = 300;
 /** Of the other fields only the names are kept, and only so many: some applications use ids as names. */
@@ -25,14 +25,14 @@ interface Seen {
 }
 
 /** A decoded document takes many times its size, so only one is decoded at a time. */
-export interface Sampled {
+export interface SampledDocument {
   /** Null where its `_id` is something else, and tells no time. */
   readonly id: BSON.ObjectId | null;
   /** Decodes without promoting values, so that their types are those of the server. */
   readonly read: () => Document;
 }
 
-export function describeFields(documents: readonly Sampled[]): {
+export function describeDocumentFields(documents: readonly SampledDocument[]): {
   readonly fields: readonly FieldRow[];
   readonly leftOut: number;
 } {
@@ -121,7 +121,7 @@ function grows(inOrder: readonly (number | string)[]): boolean {
 }
 
 /** By the time that an ObjectId holds. Null where ids tell no time. */
-function inOrderOfTime(documents: readonly Sampled[]): readonly Sampled[] | null {
+function inOrderOfTime(documents: readonly SampledDocument[]): readonly SampledDocument[] | null {
   if (documents.some(({ id }) => id === null)) return null;
   return documents.toSorted((a, b) => Buffer.compare(a.id!.id, b.id!.id));
 }
@@ -151,7 +151,7 @@ function placeOf(value: unknown): number | string | null {
 }
 
 function textOf(value: unknown): string {
-  return (typeof value === 'string' ? value : jsonText(value)).slice(0, COMPARED);
+  return (typeof value === 'string' ? value : formatExtendedJson(value)).slice(0, COMPARED);
 }
 
 function add(counts: Map<string, number>, name: string): void {

@@ -1,10 +1,16 @@
 // The one index worth trying for a slow query, or none: an index costs every write, so silence is the better answer where it is not sure to
 // help. Fields come as the manual says: equality, sort, range.
 
-import { beginsWith, isCompleteIndex, isPlainIndex, keyText, type LiveIndex } from './live-index.ts';
+import {
+  hasIndexPrefix,
+  indexesAllDocuments,
+  isLookupOnlyIndex,
+  formatIndexKey,
+  type LiveIndex,
+} from './live-index.ts';
 import type { QueryShape } from './query-shape.ts';
 
-export interface IndexEvidence {
+export interface QueryExecutionStats {
   /** In the mean, one execution reads so many documents. */
   readonly examined: number;
   readonly returned: number;
@@ -14,7 +20,7 @@ export interface IndexEvidence {
 }
 
 /** The indexes of a collection, as one query sees them. */
-export interface IndexChoice {
+export interface QueryIndexContext {
   readonly indexes: readonly LiveIndex[];
   /** The collation that the query runs with, in the form of `LiveIndex`. Only an index with the same one finds and sorts its strings. */
   readonly collation: string | null;
@@ -40,8 +46,8 @@ const MAX_FIELDS = 5;
 /** `isArray`: does a field hold arrays? Two such fields cannot share an index. */
 export function adviseIndex(
   shape: QueryShape,
-  evidence: IndexEvidence,
-  { indexes, collation, plans }: IndexChoice,
+  evidence: QueryExecutionStats,
+  { indexes, collation, plans }: QueryIndexContext,
   isArray: (field: string) => boolean = () => false,
 ): IndexAdvice | null {
   if (!shape.isSimple || shape.equal.includes('_id') || evidence.examined < FEW_EXAMINED) return null;
@@ -51,7 +57,7 @@ export function adviseIndex(
   // A sort that is read off an index ends with the page that is wanted, however many match.
   if (!isSorting && !(isWasting && isChoosy)) return null;
 
-  const usable = indexes.filter((index) => isPlainIndex(index) && index.collation === collation);
+  const usable = indexes.filter((index) => isLookupOnlyIndex(index) && index.collation === collation);
   const key = keyFor(shape, usable);
   // An index with another collation serves the query too where it compares no strings, which the plans show.
   const visible = indexes.filter(
@@ -62,7 +68,9 @@ export function adviseIndex(
   return {
     key,
     replaces: usable
-      .filter((index) => beginsWith(key, index.key) && !key.slice(index.key.length).some(([field]) => isArray(field)))
+      .filter(
+        (index) => hasIndexPrefix(key, index.key) && !key.slice(index.key.length).some(([field]) => isArray(field)),
+      )
       .map(({ name }) => name),
     why: isWasting && isChoosy ? 'scan' : 'sort', // beside a scan, sorting the few that are left costs nothing
   };
@@ -93,25 +101,28 @@ function fits(index: LiveIndex, key: LiveIndex['key'], { equal }: QueryShape): b
   const start = index.key.slice(0, equal.length).map(([field]) => field);
   if (!equal.every((field) => start.includes(field))) return false;
   if (index.key.some(([, kind]) => typeof kind === 'string' && kind !== 'hashed')) return false;
-  return beginsWith(index.key.slice(equal.length), key.slice(equal.length));
+  return hasIndexPrefix(index.key.slice(equal.length), key.slice(equal.length));
 }
 
 function isUsedIn(plans: readonly string[], { key }: LiveIndex): boolean {
   const bare = (written: string): string => written.replaceAll(/[\s"']/g, '');
-  return plans.some((plan) => bare(plan).includes(bare(keyText(key))));
+  return plans.some((plan) => bare(plan).includes(bare(formatIndexKey(key))));
 }
 
 /** The name of the index that would be advised, where it is there and some of the queries ran without it. */
-export function indexThereNow(shape: QueryShape, { indexes, collation, plans }: IndexChoice): string | null {
+export function existingAdvisedIndex(
+  shape: QueryShape,
+  { indexes, collation, plans }: QueryIndexContext,
+): string | null {
   const key = shape.isSimple && !shape.equal.includes('_id') ? keyFor(shape, []) : [];
   const fitting = indexes.filter(
-    (index) => key.length > 0 && isCompleteIndex(index) && index.collation === collation && fits(index, key, shape),
+    (index) => key.length > 0 && indexesAllDocuments(index) && index.collation === collation && fits(index, key, shape),
   );
   const ranWithout = plans.some((plan) => !fitting.some((index) => isUsedIn([plan], index)));
   return ranWithout ? (fitting[0]?.name ?? null) : null;
 }
 
 /** People type it like this, and the runbook that builds it takes it. */
-export function adviceText({ key }: IndexAdvice): string {
-  return keyText(key);
+export function formatIndexAdvice({ key }: IndexAdvice): string {
+  return formatIndexKey(key);
 }

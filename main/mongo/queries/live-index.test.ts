@@ -1,9 +1,17 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { COUNTED_FOR_MS, coversOf, isUnused, liveIndex, keyText, writtenKey, type LiveIndex } from './live-index.ts';
+import {
+  UNUSED_INDEX_WINDOW_MS,
+  supersedingIndexes,
+  isIndexUnused,
+  parseLiveIndex,
+  formatIndexKey,
+  indexKeyAsDeclared,
+  type LiveIndex,
+} from './live-index.ts';
 
-const index = (name: string, key: object, more: object = {}) => liveIndex({ v: 2, name, key, ...more });
-const redundantTo = (short: LiveIndex, all: readonly LiveIndex[]) => coversOf(short, all)[0] ?? null;
+const index = (name: string, key: object, more: object = {}) => parseLiveIndex({ v: 2, name, key, ...more });
+const redundantTo = (short: LiveIndex, all: readonly LiveIndex[]) => supersedingIndexes(short, all)[0] ?? null;
 
 test('an index is redundant only to a longer one that promises nothing else', () => {
   const short = index('a', { a: 1 });
@@ -38,16 +46,16 @@ test('of two alike, one stays', () => {
 });
 
 test('unused is what no member used for a month, and what promises nothing', () => {
-  const nowMs = COUNTED_FOR_MS * 2;
+  const nowMs = UNUSED_INDEX_WINDOW_MS * 2;
   const never = { count: 0, sinceMs: 0 };
-  assert.equal(isUnused(index('a', { a: 1 }), [never, never], nowMs), true);
+  assert.equal(isIndexUnused(index('a', { a: 1 }), [never, never], nowMs), true);
   for (const other of [null, { count: 1, sinceMs: 0 }, { count: 0, sinceMs: nowMs - 1000 }])
-    assert.equal(isUnused(index('a', { a: 1 }), [never, other], nowMs), false);
+    assert.equal(isIndexUnused(index('a', { a: 1 }), [never, other], nowMs), false);
   for (const more of [{ unique: true }, { prepareUnique: true }, { expireAfterSeconds: 1 }, { clustered: true }])
-    assert.equal(isUnused(index('a', { a: 1 }, more), [never], nowMs), false, JSON.stringify(more));
+    assert.equal(isIndexUnused(index('a', { a: 1 }, more), [never], nowMs), false, JSON.stringify(more));
 });
 
 test('a text index is shown by its fields', () => {
   const search = index('search', { shop: 1, _fts: 'text', _ftsx: 1 }, { weights: { name: 1, notes: 1 } });
-  assert.equal(keyText(writtenKey(search)), '{shop: 1, name: "text", notes: "text"}');
+  assert.equal(formatIndexKey(indexKeyAsDeclared(search)), '{shop: 1, name: "text", notes: "text"}');
 });

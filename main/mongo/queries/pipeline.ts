@@ -2,8 +2,8 @@
 
 import type { Document } from 'mongodb';
 import { appError } from '../../kit/app-error.ts';
-import { entriesOf, isDocument } from '../values/documents.ts';
-import { parseList } from '../values/parse.ts';
+import { documentEntries, isDocument } from '../values/documents.ts';
+import { parseMongoshArray } from '../values/parse.ts';
 
 export interface PipelineStage {
   /** `$match` */
@@ -16,7 +16,7 @@ export interface PipelineStage {
 const PASTED =
   /^db\.(?:getCollection\(\s*['"]([^'"]+)['"]\s*\)|([\w$.]+?))\s*\.aggregate\(([^]*?)\)(?:\.(?:toArray|pretty)\(\))?;?$/;
 
-export const isWriting = ({ name }: PipelineStage): boolean => name === '$out' || name === '$merge';
+export const isWriteStage = ({ name }: PipelineStage): boolean => name === '$out' || name === '$merge';
 
 /** The brackets may be left out, and `db.orders.aggregate(…)` may stand around it. */
 export function parsePipeline(typed: string, collection: string, field = 'pipeline'): readonly PipelineStage[] {
@@ -24,8 +24,8 @@ export function parsePipeline(typed: string, collection: string, field = 'pipeli
   const details = { field };
   if (named !== collection)
     throw appError('bad_request', 'mongo.pipeline-elsewhere', { named, collection }, { details });
-  return parseList(list, field).map(({ value, text }, index) => {
-    const [name = '', ...others] = isDocument(value) ? entriesOf(value).map(([each]) => each) : [];
+  return parseMongoshArray(list, field).map(({ value, text }, index) => {
+    const [name = '', ...others] = isDocument(value) ? documentEntries(value).map(([each]) => each) : [];
     if (!name.startsWith('$') || others.length > 0)
       throw appError('bad_request', 'mongo.no-stage', { position: index + 1 }, { details });
     if (name === '$changeStream') throw appError('unsupported', 'mongo.endless-stage', { name }, { details });
@@ -33,15 +33,15 @@ export function parsePipeline(typed: string, collection: string, field = 'pipeli
   });
 }
 
-export const SAMPLE_DOCUMENTS = 1000;
+export const PIPELINE_SAMPLE_SIZE = 1000;
 
 /** They must come first, or use an index only there. A sample taken before a selective `$match` would be empty after it. */
 const LEADING = /^\$(?:match|geoNear|search|searchMeta|vectorSearch|collStats|indexStats|planCacheStats|sample)$/;
 
 /** The stages on the first documents that the leading ones select. */
-export function onSample(stages: readonly PipelineStage[]): Document[] {
+export function limitPipelineToSample(stages: readonly PipelineStage[]): Document[] {
   const first = stages.findIndex(({ name }) => !LEADING.test(name));
   return stages
     .map(({ document }) => document)
-    .toSpliced(first < 0 ? stages.length : first, 0, { $limit: SAMPLE_DOCUMENTS });
+    .toSpliced(first < 0 ? stages.length : first, 0, { $limit: PIPELINE_SAMPLE_SIZE });
 }

@@ -3,18 +3,18 @@
 import type { Document } from 'mongodb';
 
 /** The part with `queryPlanner` and `executionStats`. A time series or a view is read by a pipeline, whose first stage has them. */
-export function explainedQuery(reported: Document): Document {
+export function explainQuerySection(reported: Document): Document {
   return reported['stages']?.[0]?.['$cursor'] ?? reported;
 }
 
 /** Of the plan, not of its execution: the slot-based engine has other stages there, under other names. */
-export function winningStages(reported: Document): readonly Document[] {
-  return stagesIn(explainedQuery(reported)['queryPlanner']?.['winningPlan']);
+export function winningPlanStages(reported: Document): readonly Document[] {
+  return stagesIn(explainQuerySection(reported)['queryPlanner']?.['winningPlan']);
 }
 
 export function sortsInMemory(reported: Document): boolean {
   const later = (reported['stages'] ?? []) as readonly Document[];
-  return winningStages(reported).some(({ stage }) => stage === 'SORT') || later.some((stage) => '$sort' in stage);
+  return winningPlanStages(reported).some(({ stage }) => stage === 'SORT') || later.some((stage) => '$sort' in stage);
 }
 
 function stagesIn(plan: unknown): readonly Document[] {

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { ObjectId } from 'mongodb';
-import { shapeOf } from './query-shape.ts';
+import { queryShapeOf } from './query-shape.ts';
 
-const find = (filter: object, sort?: object) => shapeOf({ find: 'orders', filter, ...(sort && { sort }) })!;
+const find = (filter: object, sort?: object) => queryShapeOf({ find: 'orders', filter, ...(sort && { sort }) })!;
 
 test('one shape for all values, and for another order of the same conditions', () => {
   const one = find({ status: 'open', created: { $gt: new Date(5) } }, { created: -1 });
@@ -43,10 +43,10 @@ test('what no single index serves is said so', () => {
 
 test('pipelines, updates and deletes look for documents, too; inserts do not', () => {
   const pipeline = [{ $match: { user: 5 } }, { $sort: { at: 1 } }, { $group: { _id: '$x' } }, { $sort: { n: 1 } }];
-  const aggregate = shapeOf({ aggregate: 'orders', pipeline })!;
+  const aggregate = queryShapeOf({ aggregate: 'orders', pipeline })!;
   assert.equal(aggregate.text, '{user: ?} sort {at: 1} $group $sort');
   assert.deepEqual([aggregate.equal, aggregate.sort], [['user'], [['at', 1]]]);
-  assert.equal(shapeOf({ q: { a: 1 }, u: { $set: { b: 1 } } })!.operation, 'update');
-  assert.equal(shapeOf({ q: { a: 1 }, limit: 0 })!.operation, 'delete');
-  assert.equal(shapeOf({ insert: 'orders' }), null);
+  assert.equal(queryShapeOf({ q: { a: 1 }, u: { $set: { b: 1 } } })!.operation, 'update');
+  assert.equal(queryShapeOf({ q: { a: 1 }, limit: 0 })!.operation, 'delete');
+  assert.equal(queryShapeOf({ insert: 'orders' }), null);
 });

@@ -2,7 +2,7 @@
 // out for good: they are other people's data, and no list needs them.
 
 import { BSON, type Document } from 'mongodb';
-import { shellText } from '../values/print.ts';
+import { formatMongosh } from '../values/print.ts';
 
 export type SortField = readonly [field: string, direction: 1 | -1];
 
@@ -28,7 +28,7 @@ const FEW_VALUES = 200;
 const DEEPEST = 20;
 
 /** Null for what looks for nothing: inserts, commands about the server. `command`: as the profiler or the log has it. */
-export function shapeOf(command: Document): QueryShape | null {
+export function queryShapeOf(command: Document): QueryShape | null {
   const found = partsOf(command);
   if (found === null) return null;
   const { operation, filter, sort = {}, stages = [] } = found;
@@ -63,7 +63,7 @@ function collationOf(collation: Document): string | null {
   const rank = ([name]: readonly [string, unknown]): string => (name === 'locale' ? '' : name);
   return fields.length === 0
     ? null
-    : shellText(Object.fromEntries(fields.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1))));
+    : formatMongosh(Object.fromEntries(fields.toSorted((a, b) => (rank(a) < rank(b) ? -1 : 1))));
 }
 
 function hasHint({ hint }: Document): boolean {

@@ -2,11 +2,11 @@
 // so that its answers are compared with its answers.
 
 import { MongoServerError, type Collection, type Document } from 'mongodb';
-import { numberOf } from '../reading/set-status.ts';
-import { documentOf, entriesOf, fieldOf, isDocument } from '../values/documents.ts';
-import { jsonText } from '../values/print.ts';
+import { bsonToNumber } from '../reading/set-status.ts';
+import { documentFromEntries, documentEntries, getDocumentField, isDocument } from '../values/documents.ts';
+import { formatExtendedJson } from '../values/print.ts';
 import { normaliseQuery, SIMPLE_COLLATION } from './ask-planner.ts';
-import { isOn, keyText, liveIndex, type LiveIndex } from './live-index.ts';
+import { isIndexFlagSet, formatIndexKey, parseLiveIndex, type LiveIndex } from './live-index.ts';
 
 /** As `createIndexes` takes it, and as `listIndexes` tells it. */
 export type IndexDefinition = Document;
@@ -19,24 +19,26 @@ export interface IndexMatch {
 }
 
 /** The closest comes first. `live`: all indexes of the collection. */
-export async function matchesOf(
+export async function findIndexMatches(
   collection: Collection,
   wanted: IndexDefinition,
   live: readonly LiveIndex[],
 ): Promise<readonly IndexMatch[]> {
-  const alike = live.filter(({ definition }) => isSameKey(wanted, definition));
+  const alike = live.filter(({ definition }) => isSameIndexKey(wanted, definition));
   if (alike.length === 0) return [];
-  const asked = await normalised(collection, withCollation(wanted, live));
+  const asked = await normalised(collection, withEffectiveCollation(wanted, live));
   const matches: IndexMatch[] = [];
   for (const index of alike) {
-    const found = index.isPartial ? await normalised(collection, asListed(index.definition)) : index.definition;
-    matches.push({ index, differences: differencesOf(asked, found) });
+    const found = index.isPartial
+      ? await normalised(collection, withExplicitCollation(index.definition))
+      : index.definition;
+    matches.push({ index, differences: differingIndexOptions(asked, found) });
   }
   return matches.toSorted((a, b) => a.differences.length - b.differences.length);
 }
 
 /** A listed index that names no collation has the simple one, whereas `createIndexes` would give it that of the collection. */
-export function asListed<Definition extends IndexDefinition>(definition: Definition): Definition {
+export function withExplicitCollation<Definition extends IndexDefinition>(definition: Definition): Definition {
   return { ...definition, collation: definition['collation'] ?? SIMPLE_COLLATION };
 }
 
@@ -47,13 +49,13 @@ export function defaultCollationIn(live: readonly LiveIndex[]): Document | undef
 }
 
 /** Names the collation that the index gets. The server refuses a text or 2d index that would inherit one. */
-export function withCollation<Definition extends IndexDefinition>(
+export function withEffectiveCollation<Definition extends IndexDefinition>(
   wanted: Definition,
   live: readonly LiveIndex[],
 ): Definition {
   const inherited = defaultCollationIn(live);
   if (wanted['collation'] !== undefined || inherited === undefined) return wanted;
-  const isBinary = liveIndex(wanted).key.some(([, kind]) => kind === 'text' || kind === '2d');
+  const isBinary = parseLiveIndex(wanted).key.some(([, kind]) => kind === 'text' || kind === '2d');
   return { ...wanted, collation: isBinary ? SIMPLE_COLLATION : inherited };
 }
 
@@ -69,8 +71,8 @@ async function normalised(collection: Collection, definition: IndexDefinition): 
   return { ...definition, collation: query.collation, ...(filter && { partialFilterExpression: query.filter }) };
 }
 
-export function isSameKey(wanted: IndexDefinition, live: IndexDefinition): boolean {
-  return keyText(storedKey(liveIndex(wanted).key)) === keyText(storedKey(liveIndex(live).key));
+export function isSameIndexKey(wanted: IndexDefinition, live: IndexDefinition): boolean {
+  return formatIndexKey(storedKey(parseLiveIndex(wanted).key)) === formatIndexKey(storedKey(parseLiveIndex(live).key));
 }
 
 /** The server keeps all text fields of an index under one name, and the fields themselves among their weights. */
@@ -83,7 +85,7 @@ function storedKey(key: LiveIndex['key']): LiveIndex['key'] {
 
 type Comparison = (wanted: IndexDefinition, live: IndexDefinition, option: string) => boolean;
 
-const byFlag: Comparison = (wanted, live, option) => isOn(wanted[option]) === isOn(live[option]);
+const byFlag: Comparison = (wanted, live, option) => isIndexFlagSet(wanted[option]) === isIndexFlagSet(live[option]);
 const byValue: Comparison = (wanted, live, option) => comparable(wanted[option]) === comparable(live[option]);
 
 /** These count also where they were not asked for. Any other option counts only where it was: the server fills in defaults of its own. */
@@ -93,7 +95,9 @@ const ALWAYS_COMPARED: Readonly<Record<string, Comparison>> = {
   partialFilterExpression: byValue,
   collation: ({ collation: wanted = SIMPLE_COLLATION }, { collation: live = SIMPLE_COLLATION }) =>
     // The version is that of the server's ICU library, which an upgrade may change.
-    entriesOf(wanted).every(([name, value]) => name === 'version' || comparable(value) === comparable(live[name])),
+    documentEntries(wanted).every(
+      ([name, value]) => name === 'version' || comparable(value) === comparable(live[name]),
+    ),
   weights: (wanted, live) => comparable(weightsOf(wanted)) === comparable(weightsOf(live)),
   wildcardProjection: byValue,
   expireAfterSeconds: byValue,
@@ -113,8 +117,8 @@ const KIND_OF_OPTION: Readonly<Record<string, string>> = {
 };
 
 /** The options in which two indexes with the same key differ. */
-export function differencesOf(wanted: IndexDefinition, live: IndexDefinition): readonly string[] {
-  const kinds = liveIndex(live).key.map(([, kind]) => kind);
+export function differingIndexOptions(wanted: IndexDefinition, live: IndexDefinition): readonly string[] {
+  const kinds = parseLiveIndex(live).key.map(([, kind]) => kind);
   return Object.keys({ ...ALWAYS_COMPARED, ...wanted }).filter((option) => {
     if (option in KIND_OF_OPTION && !kinds.includes(KIND_OF_OPTION[option]!)) return false;
     const isSame = ALWAYS_COMPARED[option] ?? (typeof wanted[option] === 'boolean' ? byFlag : byValue);
@@ -123,21 +127,27 @@ export function differencesOf(wanted: IndexDefinition, live: IndexDefinition): r
 }
 
 /** The server keeps two indexes with one key apart by these options. */
-export const SIGNATURE_OPTIONS = ['collation', 'partialFilterExpression', 'wildcardProjection', 'unique', 'sparse'];
+export const INDEX_SIGNATURE_OPTIONS = [
+  'collation',
+  'partialFilterExpression',
+  'wildcardProjection',
+  'unique',
+  'sparse',
+];
 
 /** Both delete what is old, and only their time differs: the server changes that without a new build. */
-export function differsInExpiry(wanted: IndexDefinition, { index, differences }: IndexMatch): boolean {
+export function differsOnlyInTtl(wanted: IndexDefinition, { index, differences }: IndexMatch): boolean {
   const isBothTtl = wanted['expireAfterSeconds'] !== undefined && index.ttlSeconds !== null;
   return isBothTtl && differences.join() === 'expireAfterSeconds';
 }
 
 /** `unique, expireAfterSeconds 3600, not 86400` */
-export function differencesText(wanted: IndexDefinition, { index, differences }: IndexMatch): string {
+export function formatIndexDifferences(wanted: IndexDefinition, { index, differences }: IndexMatch): string {
   const inWords = (option: string): string => {
-    const fields = entriesOf(weightsOf(index.definition)).map(([field]) => field);
+    const fields = documentEntries(weightsOf(index.definition)).map(([field]) => field);
     if (option === 'weights' && wanted['weights'] === undefined) return `text: ${fields.toSorted().join(', ')}`;
     if (option !== 'expireAfterSeconds') return option;
-    return `${option} ${index.ttlSeconds ?? '–'}, not ${numberOf(wanted[option]) ?? '–'}`;
+    return `${option} ${index.ttlSeconds ?? '–'}, not ${bsonToNumber(wanted[option]) ?? '–'}`;
   };
   return differences.map(inWords).join(', ');
 }
@@ -145,15 +155,15 @@ export function differencesText(wanted: IndexDefinition, { index, differences }:
 /** A text field weighs 1 unless `weights` says otherwise. */
 function weightsOf(definition: IndexDefinition): Document {
   const weights = (definition['weights'] ?? {}) as Document;
-  const unweighted = liveIndex(definition).key.filter(
-    ([field, kind]) => kind === 'text' && field !== '_fts' && fieldOf(weights, field) === undefined,
+  const unweighted = parseLiveIndex(definition).key.filter(
+    ([field, kind]) => kind === 'text' && field !== '_fts' && getDocumentField(weights, field) === undefined,
   );
-  return documentOf([...entriesOf(weights), ...unweighted.map(([field]) => [field, 1] as const)]);
+  return documentFromEntries([...documentEntries(weights), ...unweighted.map(([field]) => [field, 1] as const)]);
 }
 
 /** The same for equal numbers of any type, and for the same fields in another order. Inside a value of a filter, the order counts. */
 function comparable(value: unknown): string {
   if (value === undefined) return '';
-  if (!isDocument(value)) return jsonText(value);
-  return jsonText(documentOf(entriesOf(value).toSorted(([a], [b]) => (a < b ? -1 : 1))));
+  if (!isDocument(value)) return formatExtendedJson(value);
+  return formatExtendedJson(documentFromEntries(documentEntries(value).toSorted(([a], [b]) => (a < b ? -1 : 1))));
 }

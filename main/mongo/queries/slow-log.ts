@@ -3,11 +3,11 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { SYSTEM_DATABASES } from '../mongo-access.ts';
-import { numberOf } from '../reading/set-status.ts';
+import { bsonToNumber } from '../reading/set-status.ts';
 import { parseServerJson } from '../values/extended-json.ts';
-import { shapeOf } from './query-shape.ts';
+import { queryShapeOf } from './query-shape.ts';
 
-export interface SlowEntry {
+export interface SlowQueryEntry {
   readonly namespace: string;
   readonly command: Document;
   readonly tookMs: number;
@@ -20,10 +20,10 @@ export interface SlowEntry {
 }
 
 /** A server does not tell how much an operation has read before it ends. */
-export type RunningEntry = Omit<SlowEntry, 'examined' | 'returned' | 'sortsInMemory'>;
+export type RunningQueryEntry = Omit<SlowQueryEntry, 'examined' | 'returned' | 'sortsInMemory'>;
 
 export interface SlowLog {
-  readonly entries: readonly SlowEntry[];
+  readonly entries: readonly SlowQueryEntry[];
   /** The oldest line that is left. Null: the log is whole, or cannot be read. */
   readonly sinceMs: number | null;
   readonly slowMs: number | null;
@@ -43,11 +43,11 @@ export async function readSlowLog(client: MongoClient): Promise<SlowLog> {
     ...profiled.names.map((name) => readProfile(client, name)),
   ]);
   const lines = (log['log'] ?? []) as readonly string[];
-  const logged = lines.flatMap((line) => entryOfLine(line) ?? []);
+  const logged = lines.flatMap((line) => parseSlowQueryLine(line) ?? []);
   const isWhole = Number(log['totalLinesWritten'] ?? 0) <= lines.length;
   return {
     entries: withoutTwins(profiles.flat(), logged).filter(
-      ({ namespace, application }) => isOfUser(namespace) && application !== OWN,
+      ({ namespace, application }) => isNonSystemNamespace(namespace) && application !== OWN,
     ),
     sinceMs: isWhole ? null : timeOfLine(lines[0] ?? ''),
     slowMs: profiled.slowMs,
@@ -58,9 +58,12 @@ export async function readSlowLog(client: MongoClient): Promise<SlowLog> {
 const TWIN_MS = 5_000;
 
 /** The log also has what was slow before the profiler began, and what the profiler has dropped for lack of room. */
-function withoutTwins(profiled: readonly SlowEntry[], logged: readonly SlowEntry[]): readonly SlowEntry[] {
-  const marksOf = ({ namespace, command, application, tookMs, examined, returned, plan }: SlowEntry): string =>
-    JSON.stringify([namespace, shapeOf(command)?.text, application, tookMs, examined, returned, plan]);
+function withoutTwins(
+  profiled: readonly SlowQueryEntry[],
+  logged: readonly SlowQueryEntry[],
+): readonly SlowQueryEntry[] {
+  const marksOf = ({ namespace, command, application, tookMs, examined, returned, plan }: SlowQueryEntry): string =>
+    JSON.stringify([namespace, queryShapeOf(command)?.text, application, tookMs, examined, returned, plan]);
   const unmatched = Map.groupBy(profiled, marksOf);
   const onlyLogged = logged.filter((entry) => {
     const alike = unmatched.get(marksOf(entry)) ?? [];
@@ -71,7 +74,7 @@ function withoutTwins(profiled: readonly SlowEntry[], logged: readonly SlowEntry
   return [...profiled, ...onlyLogged];
 }
 
-export function isOfUser(namespace: string): boolean {
+export function isNonSystemNamespace(namespace: string): boolean {
   const [database = '', ...collection] = namespace.split('.');
   return !SYSTEM_DATABASES.has(database) && !collection.join('.').startsWith('system.');
 }
@@ -98,14 +101,14 @@ async function profiledDatabases(
     );
     return {
       names: names.filter((_, index) => Number(states[index]?.['was'] ?? 0) > 0),
-      slowMs: numberOf(states.find((state) => state !== null)?.['slowms']),
+      slowMs: bsonToNumber(states.find((state) => state !== null)?.['slowms']),
     };
   } catch {
     return { names: [], slowMs: null }; // may not list them: the log tells all the same
   }
 }
 
-async function readProfile(client: MongoClient, database: string): Promise<readonly SlowEntry[]> {
+async function readProfile(client: MongoClient, database: string): Promise<readonly SlowQueryEntry[]> {
   const found = await client
     .db(database)
     .collection('system.profile')
@@ -134,7 +137,7 @@ async function readProfile(client: MongoClient, database: string): Promise<reado
 const SLOW_QUERY_ID = '"id":51803';
 
 /** Null for any other line, and for one that was cut off. */
-export function entryOfLine(line: string): SlowEntry | null {
+export function parseSlowQueryLine(line: string): SlowQueryEntry | null {
   if (!line.includes(SLOW_QUERY_ID)) return null;
   try {
     const { attr, t } = parseServerJson(line);
@@ -149,14 +152,15 @@ function timeOfLine(line: string): number | null {
   return Number.isNaN(atMs) ? null : atMs;
 }
 
-function entryOf(found: Document, tookMs: number, atMs: number): SlowEntry {
+function entryOf(found: Document, tookMs: number, atMs: number): SlowQueryEntry {
   return {
     namespace: String(found['ns'] ?? ''),
     // A further page belongs to the query that began it.
     command: (found['originatingCommand'] ?? found['command'] ?? {}) as Document,
     tookMs,
-    examined: numberOf(found['docsExamined']) ?? 0,
-    returned: numberOf(found['nreturned']) ?? numberOf(found['nMatched']) ?? numberOf(found['ndeleted']) ?? 0,
+    examined: bsonToNumber(found['docsExamined']) ?? 0,
+    returned:
+      bsonToNumber(found['nreturned']) ?? bsonToNumber(found['nMatched']) ?? bsonToNumber(found['ndeleted']) ?? 0,
     sortsInMemory: found['hasSortStage'] === true,
     plan: String(found['planSummary'] ?? ''),
     application: String(found['appName'] ?? ''),

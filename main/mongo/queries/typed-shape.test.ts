@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { filledQuery, laterStages, typedShape, unfillable } from './typed-shape.ts';
-import { shapeOf } from './query-shape.ts';
+import { fillQueryShape, trailingPipelineStages, parseQueryShape, unfillableQueryOperator } from './typed-shape.ts';
+import { queryShapeOf } from './query-shape.ts';
 
 test('the text of a shape is read back, and filled with what a document has', () => {
   const filter = { user: 5, at: { $gt: new Date(0) }, 'items.sku': { $in: ['a', 'b'] }, state: { $ne: 'x' } };
-  const { text } = shapeOf({ find: 'orders', filter, sort: { at: -1 } })!;
-  const shape = typedShape(text)!;
+  const { text } = queryShapeOf({ find: 'orders', filter, sort: { at: -1 } })!;
+  const shape = parseQueryShape(text)!;
   assert.deepEqual(shape.sort, { at: -1 });
   const at = new Date(5);
-  assert.deepEqual(filledQuery(shape, { user: 7, at, items: [{ sku: 'c' }], state: 'open' }).filter, {
+  assert.deepEqual(fillQueryShape(shape, { user: 7, at, items: [{ sku: 'c' }], state: 'open' }).filter, {
     at: { $gte: at },
     'items.sku': { $in: ['c'] },
     state: { $ne: null },
@@ -18,14 +18,23 @@ test('the text of a shape is read back, and filled with what a document has', ()
 });
 
 test('stages behind the sort are left out, and other texts are refused', () => {
-  assert.deepEqual(typedShape('{a: ?} sort {b: 1} $group $limit')!.sort, { b: 1 });
-  assert.deepEqual(typedShape('{a: ?}'), { filter: { a: '?' }, sort: {} });
-  assert.equal(typedShape('words'), null);
+  assert.deepEqual(parseQueryShape('{a: ?} sort {b: 1} $group $limit')!.sort, { b: 1 });
+  assert.deepEqual(parseQueryShape('{a: ?}'), { filter: { a: '?' }, sort: {} });
+  assert.equal(parseQueryShape('words'), null);
 });
 
 test('a pipeline without a sort is read back, and what cannot be tried is named', () => {
-  const { text } = shapeOf({ aggregate: 'orders', pipeline: [{ $match: { a: 1 } }, { $lookup: {} }, { $group: {} }] })!;
-  assert.deepEqual(typedShape(text), { filter: { a: '?' }, sort: {} });
-  assert.deepEqual([laterStages(text), laterStages('{a: ?}'), unfillable(text)], ['$lookup $group', null, null]);
-  assert.equal(unfillable(shapeOf({ find: 'orders', filter: { a: 1, $where: 'true' } })!.text), '$where');
+  const { text } = queryShapeOf({
+    aggregate: 'orders',
+    pipeline: [{ $match: { a: 1 } }, { $lookup: {} }, { $group: {} }],
+  })!;
+  assert.deepEqual(parseQueryShape(text), { filter: { a: '?' }, sort: {} });
+  assert.deepEqual(
+    [trailingPipelineStages(text), trailingPipelineStages('{a: ?}'), unfillableQueryOperator(text)],
+    ['$lookup $group', null, null],
+  );
+  assert.equal(
+    unfillableQueryOperator(queryShapeOf({ find: 'orders', filter: { a: 1, $where: 'true' } })!.text),
+    '$where',
+  );
 });

@@ -5,7 +5,7 @@ import type { CollationOptions, Document } from 'mongodb';
 import { parse } from 'yaml';
 import { parseDocument } from '../values/parse.ts';
 
-export interface TypedShape {
+export interface ParsedQueryShape {
   readonly filter: Document;
   readonly sort: Document;
   readonly collation?: CollationOptions;
@@ -16,17 +16,17 @@ const LATER_STAGES = /(?<=\})( \$\w+)+$/;
 const COLLATION = /(?<=\})\s+collation\s+(\{[^{}]*\})\s*$/;
 
 /** The stages of a pipeline behind its filter and its sort: `$lookup $group`. Only their names were kept. */
-export function laterStages(text: string): string | null {
+export function trailingPipelineStages(text: string): string | null {
   return LATER_STAGES.exec(text)?.[0].trim() ?? null;
 }
 
 /** An operator that takes code or search words, for which no document can lend a value. */
-export function unfillable(text: string): string | null {
+export function unfillableQueryOperator(text: string): string | null {
   return /[{ ](\$(?:where|expr|text|jsonSchema)):/.exec(text)?.[1] ?? null;
 }
 
 /** `{user: ?, at: {$gt: ?}} sort {at: -1} collation {locale: 'en'}`. Null: it is no such text. */
-export function typedShape(whole: string): TypedShape | null {
+export function parseQueryShape(whole: string): ParsedQueryShape | null {
   const [text = '', collation] = whole.replace(LATER_STAGES, '').split(COLLATION);
   const [filter = '', sort = '{}'] = text.split(/\}\s+sort\s+(?=\{)/);
   try {
@@ -45,7 +45,7 @@ export function typedShape(whole: string): TypedShape | null {
 }
 
 /** Every place takes the value that this document has there, so that it is found. What it lacks is looked for as missing. */
-export function filledQuery(shape: TypedShape, document: Document): TypedShape {
+export function fillQueryShape(shape: ParsedQueryShape, document: Document): ParsedQueryShape {
   return { ...shape, filter: filled(shape.filter, document) };
 }
 

@@ -16,7 +16,7 @@ const WORDS = Object.entries(ACTIONS) as [keyof typeof ACTIONS, readonly string[
 const OF_SERVER: ReadonlySet<string> = new Set(['admin', 'config', 'local']);
 
 /** `privileges`: `inheritedPrivileges` of `usersInfo`. What matters most comes first. */
-export function powersOf(
+export function summariseUserPrivileges(
   privileges: readonly Document[],
   roles: readonly { readonly role: string }[],
 ): readonly UserPower[] {

@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { mongoFigure } from '../../../shared/model/mongo.ts';
-import { composeSet, type ObservedMember } from './compose-set.ts';
-import { LagMeter, MemberMeter } from './member-figures.ts';
+import { buildMongoReading, type ObservedMember } from './compose-set.ts';
+import { LagMeter, MemberFiguresMeter } from './member-figures.ts';
 
 function observed(memberId: number, state: string, presence: ObservedMember['presence']): ObservedMember {
   const status = {
@@ -29,7 +29,7 @@ function observed(memberId: number, state: string, presence: ObservedMember['pre
 }
 
 function composed(members: readonly ObservedMember[]) {
-  return composeSet(
+  return buildMongoReading(
     {
       mode: 'replica-set',
       status: {
@@ -47,7 +47,7 @@ function composed(members: readonly ObservedMember[]) {
       oplogFull: null,
       missing: [],
     },
-    { meterOf: () => new MemberMeter(), lag: new LagMeter() },
+    { meterOf: () => new MemberFiguresMeter(), lag: new LagMeter() },
   );
 }
 

@@ -4,18 +4,18 @@ import type { Document } from 'mongodb';
 import { parseAddress } from '../../../shared/address.ts';
 import type { FiguresRow } from '../../../shared/model/redis.ts';
 import { acknowledgesWrites, type MongoMember, type MongoSummary } from '../../../shared/model/mongo.ts';
-import { MemberMeter, oplogWindowOf, silentRow, type LagMeter } from './member-figures.ts';
-import { countVotes, memberHealth, setHealth } from './set-health.ts';
-import type { MemberAnswer } from './member-watch.ts';
+import { MemberFiguresMeter, oplogWindowOf, unreachableMemberFigures, type LagMeter } from './member-figures.ts';
+import { countVotes, memberHealth, replicaSetHealth } from './set-health.ts';
+import type { MemberPollResult } from './member-watch.ts';
 import { hasFailureCounts } from './refusals.ts';
-import { MONGO_PORT, type MongoReading } from '../mongo-access.ts';
+import { DEFAULT_MONGO_PORT, type MongoReading } from '../mongo-access.ts';
 import {
-  defaultWIn,
-  writeBlockIn,
+  parseDefaultWriteConcern,
+  parseUserWriteBlock,
   type MemberConfig,
   type MemberStatus,
-  type SetConfig,
-  type SetStatus,
+  type ReplicaSetConfig,
+  type ReplicaSetStatus,
 } from './set-status.ts';
 import type { Wording } from '../../../shared/text.ts';
 
@@ -26,7 +26,7 @@ export interface ObservedMember {
   readonly presence: 'live' | 'late' | 'down';
   readonly lastSeenMs: number;
   /** The newest answer, however old. */
-  readonly answer: MemberAnswer | null;
+  readonly answer: MemberPollResult | null;
   readonly trouble: Wording | null;
   /** It accepts a connection and closes it at once, as a server at its connection limit does. */
   readonly closesConnections?: boolean;
@@ -36,29 +36,29 @@ export interface ObservedMember {
   readonly isLostHere: boolean;
 }
 
-export interface SetObservation {
+export interface ReplicaSetObservation {
   readonly mode: MongoSummary['mode'];
-  readonly status: SetStatus;
+  readonly status: ReplicaSetStatus;
   /** Null where the user may not read it. */
-  readonly config: SetConfig | null;
+  readonly config: ReplicaSetConfig | null;
   readonly members: readonly ObservedMember[];
   readonly oplogSizeBytes: number | null;
   readonly oplogFull: boolean | null;
   readonly missing: MongoSummary['missing'];
 }
 
-export interface SetMemory {
-  readonly meterOf: (key: string) => MemberMeter;
+export interface ReplicaSetMeters {
+  readonly meterOf: (key: string) => MemberFiguresMeter;
   readonly lag: LagMeter;
 }
 
-export const STANDALONE_KEY = 'standalone';
+export const STANDALONE_MEMBER_KEY = 'standalone';
 
 export function memberKey(setName: string, memberId: number): string {
-  return setName === '' ? STANDALONE_KEY : `${setName}/${memberId}`;
+  return setName === '' ? STANDALONE_MEMBER_KEY : `${setName}/${memberId}`;
 }
 
-export function composeSet(observation: SetObservation, memory: SetMemory): MongoReading {
+export function buildMongoReading(observation: ReplicaSetObservation, memory: ReplicaSetMeters): MongoReading {
   const { status, config, members } = observation;
   const rows: MongoMember[] = [];
   const figures: Record<string, FiguresRow> = {};
@@ -71,7 +71,7 @@ export function composeSet(observation: SetObservation, memory: SetMemory): Mong
     const serverStatus = presence === 'live' ? (answer?.serverStatus ?? null) : null;
     figures[key] =
       serverStatus === null
-        ? silentRow(replication)
+        ? unreachableMemberFigures(replication)
         : memory.meterOf(key).row(
             serverStatus,
             answer!.atMs,
@@ -95,7 +95,7 @@ export function composeSet(observation: SetObservation, memory: SetMemory): Mong
 }
 
 /** Right after it died, others may still call it the primary. One that is lost by a fault of this machine leads all the same. */
-function primaryOf({ status: set, members }: SetObservation): ObservedMember | undefined {
+function primaryOf({ status: set, members }: ReplicaSetObservation): ObservedMember | undefined {
   return members.find(
     (member) =>
       member.status.state === 'PRIMARY' &&
@@ -104,13 +104,13 @@ function primaryOf({ status: set, members }: SetObservation): ObservedMember | u
 }
 
 /** Null: nobody can tell, since the user may not read what the set hears. */
-function isCutOffHere({ presence, isLostHere, status }: ObservedMember, set: SetStatus): boolean | null {
+function isCutOffHere({ presence, isLostHere, status }: ObservedMember, set: ReplicaSetStatus): boolean | null {
   return presence === 'down' && (set.byHello === true ? null : isLostHere && isHeardByTheSet(status));
 }
 
 function rowOf(
   member: ObservedMember,
-  { status: set }: SetObservation,
+  { status: set }: ReplicaSetObservation,
   config: MemberConfig | undefined,
   lagMs: number | null,
 ): MongoMember {
@@ -130,7 +130,7 @@ function rowOf(
   return {
     key,
     memberId: status.memberId,
-    ...parseAddress(status.host, MONGO_PORT),
+    ...parseAddress(status.host, DEFAULT_MONGO_PORT),
     ...facts,
     ...obstacles,
     ...(config?.tags !== undefined && { tags: config.tags }),
@@ -150,9 +150,9 @@ function rowOf(
 }
 
 /** What keeps the member from serving its clients; empty where nothing does. */
-function obstaclesIn(answer: MemberAnswer): Pick<MongoMember, 'isFsyncLocked' | 'writeBlock' | 'refusals'> {
+function obstaclesIn(answer: MemberPollResult): Pick<MongoMember, 'isFsyncLocked' | 'writeBlock' | 'refusals'> {
   const { serverStatus, refusals = [], isFsyncLocked = false } = answer;
-  const writeBlock = serverStatus === null ? null : writeBlockIn(serverStatus);
+  const writeBlock = serverStatus === null ? null : parseUserWriteBlock(serverStatus);
   return {
     ...(isFsyncLocked && { isFsyncLocked }),
     ...(writeBlock !== null && { writeBlock }),
@@ -164,13 +164,13 @@ function isHeardByTheSet({ isUp, lastHeardMs, state }: MemberStatus): boolean {
   return isUp && lastHeardMs !== null && state !== 'DOWN';
 }
 
-function ownState(answer: MemberAnswer | null): string {
+function ownState(answer: MemberPollResult | null): string {
   const state = answer?.hello.state ?? 'OTHER';
   return state === 'OTHER' ? 'UNKNOWN' : state;
 }
 
 function summaryOf(
-  observation: SetObservation,
+  observation: ReplicaSetObservation,
   rows: readonly MongoMember[],
   acknowledging: ReadonlySet<number>,
 ): MongoSummary {
@@ -188,8 +188,8 @@ function summaryOf(
   };
   return {
     ...facts,
-    health: setHealth(facts, rows),
-    defaultW: defaultWIn(holder?.answer?.serverStatus ?? {}),
+    health: replicaSetHealth(facts, rows),
+    defaultW: parseDefaultWriteConcern(holder?.answer?.serverStatus ?? {}),
     writeConcernModes: config?.modes ?? null,
     ...(members.some(({ answer }) => hasFailureCounts(answer?.serverStatus ?? {})) && { hasFailureCounts: true }),
     name: status.name,

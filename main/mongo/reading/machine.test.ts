@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Document } from 'mongodb';
 import { manualClock } from '../../../test/fixtures/manual-clock.ts';
-import { MachineWatch, NO_MACHINE } from './machine.ts';
+import { HostMetricsPoller, EMPTY_HOST_METRICS } from './machine.ts';
 
 const settled = (): Promise<void> => new Promise((resolve) => setImmediate(resolve));
 const cpu = (busy: number, idle: number): Document => ({
@@ -21,7 +21,7 @@ test('shares of the machine, from two answers on; none where the server does not
   let times = cpu(1000, 9000);
   let asked = 0;
   let busyMs = 1000;
-  const watch = new MachineWatch(async (command) => {
+  const watch = new HostMetricsPoller(async (command) => {
     asked += 1;
     if ('dbStats' in command) return { fsTotalSize: 1000, fsUsedSize: 900 };
     return {
@@ -34,7 +34,7 @@ test('shares of the machine, from two answers on; none where the server does not
       },
     };
   }, clock);
-  assert.deepEqual(watch.read(), NO_MACHINE);
+  assert.deepEqual(watch.read(), EMPTY_HOST_METRICS);
   await settled();
   assert.deepEqual(watch.read(), {
     processorShare: null,
@@ -52,8 +52,8 @@ test('shares of the machine, from two answers on; none where the server does not
   assert.equal(watch.read().processorShare?.toFixed(3), '0.300');
   assert.equal(watch.read().diskBusyShare, 0.25);
 
-  const silent = new MachineWatch(async () => Promise.reject(new Error('not authorized')), manualClock());
+  const silent = new HostMetricsPoller(async () => Promise.reject(new Error('not authorized')), manualClock());
   silent.read();
   await settled();
-  assert.deepEqual(silent.read(), NO_MACHINE);
+  assert.deepEqual(silent.read(), EMPTY_HOST_METRICS);
 });

@@ -5,9 +5,9 @@ import type { Document } from 'mongodb';
 import { isRested, type Clock } from '../../../shared/clock.ts';
 import { shareOf } from '../../../shared/readings/reading.ts';
 import { toMongoError } from '../errors.ts';
-import { numberOf, sectionOf } from './set-status.ts';
+import { bsonToNumber, subdocumentOf } from './set-status.ts';
 
-export interface Machine {
+export interface HostMetrics {
   /** Shares, 0–1. */
   readonly processorShare: number | null;
   readonly machineMemoryShare: number | null;
@@ -16,7 +16,7 @@ export interface Machine {
   readonly diskBusyShare: number | null;
 }
 
-export const NO_MACHINE: Machine = {
+export const EMPTY_HOST_METRICS: HostMetrics = {
   processorShare: null,
   machineMemoryShare: null,
   diskShare: null,
@@ -30,14 +30,14 @@ const IDLE = ['idle_ms', 'iowait_ms'];
 /** `guest` is counted in `user` as well. */
 const TIMES = ['user_ms', 'nice_ms', 'system_ms', 'irq_ms', 'softirq_ms', 'steal_ms', ...IDLE];
 
-export class MachineWatch {
+export class HostMetricsPoller {
   readonly #run: (command: Document) => Promise<Document>;
   readonly #clock: Clock;
   #askedMs = Number.NEGATIVE_INFINITY;
-  readonly #processor = new ProcessorMeter();
+  readonly #processor = new CpuUsageMeter();
   readonly #disks = new DiskMeter();
   readonly #refusedMs = new Map<string, number>();
-  #known = NO_MACHINE;
+  #known = EMPTY_HOST_METRICS;
 
   /** `run`: on the database `admin` of the member. */
   constructor(run: (command: Document) => Promise<Document>, clock: Clock) {
@@ -46,7 +46,7 @@ export class MachineWatch {
   }
 
   /** What was answered last. Never waits: a new answer is for the next tick. */
-  read(): Machine {
+  read(): HostMetrics {
     const nowMs = this.#clock.now();
     if (Math.abs(nowMs - this.#askedMs) >= EVERY_MS) {
       this.#askedMs = nowMs;
@@ -69,11 +69,11 @@ export class MachineWatch {
     const [diagnostics, disk] = await Promise.all(
       [{ getDiagnosticData: 1 }, { dbStats: 1 }].map((command) => this.#tell(command)),
     );
-    const metrics = sectionOf(sectionOf(diagnostics!, 'data'), 'systemMetrics');
-    const [diskTotal, diskUsed] = [numberOf(disk!['fsTotalSize']), numberOf(disk!['fsUsedSize'])];
+    const metrics = subdocumentOf(subdocumentOf(diagnostics!, 'data'), 'systemMetrics');
+    const [diskTotal, diskUsed] = [bsonToNumber(disk!['fsTotalSize']), bsonToNumber(disk!['fsUsedSize'])];
     this.#known = {
       processorShare: this.#processor.share(metrics),
-      machineMemoryShare: memoryShareOf(metrics),
+      machineMemoryShare: hostMemoryUsageRatio(metrics),
       diskShare: shareOf(diskUsed, diskTotal),
       diskBusyShare: this.#disks.share(metrics, this.#clock.now()),
       diskFreeBytes: diskTotal === null || diskUsed === null ? null : diskTotal - diskUsed,
@@ -82,9 +82,9 @@ export class MachineWatch {
 }
 
 /** `metrics`: the section `systemMetrics` of the server's diagnostics. */
-export function memoryShareOf(metrics: Document): number | null {
-  const memory = sectionOf(metrics, 'memory');
-  const [total, available] = [numberOf(memory['MemTotal_kb']), numberOf(memory['MemAvailable_kb'])];
+export function hostMemoryUsageRatio(metrics: Document): number | null {
+  const memory = subdocumentOf(metrics, 'memory');
+  const [total, available] = [bsonToNumber(memory['MemTotal_kb']), bsonToNumber(memory['MemAvailable_kb'])];
   return available === null || total === null ? null : shareOf(total - available, total);
 }
 
@@ -94,10 +94,10 @@ class DiskMeter {
 
   /** Since the answer before. `metrics`: as above. */
   share(metrics: Document, atMs: number): number | null {
-    const disks = Object.entries(sectionOf(metrics, 'disks') as Readonly<Record<string, Document>>);
+    const disks = Object.entries(subdocumentOf(metrics, 'disks') as Readonly<Record<string, Document>>);
     const busyMs = new Map(
       disks.flatMap(([name, disk]) => {
-        const ms = numberOf(disk['io_time_ms']);
+        const ms = bsonToNumber(disk['io_time_ms']);
         return ms === null ? [] : [[name, ms] as const];
       }),
     );
@@ -112,14 +112,14 @@ class DiskMeter {
   }
 }
 
-export class ProcessorMeter {
+export class CpuUsageMeter {
   #times: readonly number[] | null = null;
 
   /** Since the answer before. `metrics`: as above. */
   share(metrics: Document): number | null {
-    const cpu = sectionOf(metrics, 'cpu');
+    const cpu = subdocumentOf(metrics, 'cpu');
     const before = this.#times;
-    const now = TIMES.map((name) => numberOf(cpu[name]));
+    const now = TIMES.map((name) => bsonToNumber(cpu[name]));
     this.#times = now.every((time) => time !== null) ? now : null;
     if (before === null || this.#times === null) return null;
     const spent = this.#times.map((time, place) => time - before[place]!);

@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import { Long, Timestamp, type Document } from 'mongodb';
 import { mongoFigure } from '../../../shared/model/mongo.ts';
-import { LagMeter, MemberMeter, oplogWindowOf, silentRow } from './member-figures.ts';
+import { LagMeter, MemberFiguresMeter, oplogWindowOf, unreachableMemberFigures } from './member-figures.ts';
 import type { MemberStatus } from './set-status.ts';
 import assert from 'node:assert/strict';
 
@@ -22,7 +22,7 @@ function status(uptimeMillis: number, insert: number, command = 0): Document {
 const none = { lagMs: null, appliedAtMs: null };
 
 test('levels at once, rates from the second reading, none across a restart', () => {
-  const meter = new MemberMeter();
+  const meter = new MemberFiguresMeter();
   const first = meter.row(status(5000, 100), 1000, { lagMs: 7, appliedAtMs: 900 });
   assert.deepEqual(
     (
@@ -46,8 +46,8 @@ test('levels at once, rates from the second reading, none across a restart', () 
 });
 
 test('a reply without figures has none', () => {
-  assert.ok(new MemberMeter().row({}, 1000, none).every((value) => value === null));
-  assert.equal(mongoFigure(silentRow({ lagMs: 5, appliedAtMs: 1 }), 'lagMs'), 5);
+  assert.ok(new MemberFiguresMeter().row({}, 1000, none).every((value) => value === null));
+  assert.equal(mongoFigure(unreachableMemberFigures({ lagMs: 5, appliedAtMs: 1 }), 'lagMs'), 5);
 });
 
 test('the oplog window', () => {

@@ -5,9 +5,9 @@ import { MONGO_FIGURES } from '../../../shared/model/mongo.ts';
 import type { MongoFigure, MongoFigures } from '../../../shared/readings/mongo.ts';
 import type { FiguresRow } from '../../../shared/model/redis.ts';
 import { RateMeter, type CounterValues } from '../../connect/rate-meter.ts';
-import { NO_OPERATIONS, OPCOUNTERS, type Opcounter, type Operations } from '../wire/own-operations.ts';
-import { OperationMeter } from './operation-meter.ts';
-import { numberOf, sectionOf, type MemberStatus } from './set-status.ts';
+import { ZERO_OPCOUNTERS, OPCOUNTERS, type Opcounter, type OpcounterValues } from '../wire/own-operations.ts';
+import { OpcounterRateMeter } from './operation-meter.ts';
+import { bsonToNumber, subdocumentOf, type MemberStatus } from './set-status.ts';
 
 /** Sections of serverStatus that cost the server time and that nobody here reads. Unknown names are ignored by the server. */
 // prettier-ignore
@@ -22,7 +22,7 @@ const UNREAD_SECTIONS = [
 ] as const;
 
 /** With `oplog` the server adds the first and last time of its oplog. */
-export const SERVER_STATUS: Document = {
+export const SERVER_STATUS_COMMAND: Document = {
   serverStatus: 1,
   ...Object.fromEntries(UNREAD_SECTIONS.map((section) => [section, 0])),
   oplog: 1,
@@ -53,48 +53,52 @@ export interface ReplicationFigures {
 const ANSWERED = ['reads', 'writes'];
 
 /** Remembers the last reading of one member. */
-export class MemberMeter {
-  readonly #operations = new OperationMeter();
+export class MemberFiguresMeter {
+  readonly #operations = new OpcounterRateMeter();
   readonly #answers = new RateMeter<'micros' | 'count'>();
   readonly #errors = new RateMeter<'errors' | 'operations'>(ERRORS_WINDOW_MS);
   readonly #signIns = new RateMeter<'tried' | 'done'>(SIGN_INS_WINDOW_MS);
 
   /** Takes a reading in and returns the member's row. `known`: figures that serverStatus does not tell. `sent`: by this process. */
-  row(status: Document, atMs: number, known: Partial<MongoFigures>, sent = NO_OPERATIONS): FiguresRow {
-    const operations = sectionOf(status, 'opcounters');
+  row(status: Document, atMs: number, known: Partial<MongoFigures>, sent = ZERO_OPCOUNTERS): FiguresRow {
+    const operations = subdocumentOf(status, 'opcounters');
     const counts = Object.fromEntries(
-      OPCOUNTERS.map((name) => [name, numberOf(operations[name])]),
+      OPCOUNTERS.map((name) => [name, bsonToNumber(operations[name])]),
     ) as CounterValues<Opcounter>;
     const { others, own } = this.#operations.take(
       atMs,
-      { ...counts, uptimeMs: numberOf(status['uptimeMillis']) },
+      { ...counts, uptimeMs: bsonToNumber(status['uptimeMillis']) },
       sent,
     );
     const rates = RATES.map((rate) => [rate, others[OPERATIONS[rate]]] as const);
-    const connections = sectionOf(status, 'connections');
-    const cache = sectionOf(sectionOf(status, 'wiredTiger'), 'cache');
+    const connections = subdocumentOf(status, 'connections');
+    const cache = subdocumentOf(subdocumentOf(status, 'wiredTiger'), 'cache');
     const figures: Partial<Record<MongoFigure, number | null>> = {
       ...known,
       ...Object.fromEntries(rates),
       opsPerSecond: sumOf(rates.map(([, rate]) => rate)),
-      responseMs: this.#responseMs(sectionOf(status, 'opLatencies'), atMs, own),
-      errorShare: this.#errorShare(numberOf(sectionOf(status, 'asserts')['user']), sumOf(Object.values(counts)), atMs),
-      connections: numberOf(connections['current']),
-      connectionsAvailable: numberOf(connections['available']),
-      cacheUsedBytes: numberOf(cache['bytes currently in the cache']),
-      cacheMaxBytes: numberOf(cache['maximum bytes configured']),
-      cacheDirtyBytes: numberOf(cache['tracked dirty bytes in the cache']),
-      queuedOperations: numberOf(sectionOf(sectionOf(status, 'globalLock'), 'currentQueue')['total']),
-      slowsWriters: slowsWriters(sectionOf(status, 'flowControl')),
+      responseMs: this.#responseMs(subdocumentOf(status, 'opLatencies'), atMs, own),
+      errorShare: this.#errorShare(
+        bsonToNumber(subdocumentOf(status, 'asserts')['user']),
+        sumOf(Object.values(counts)),
+        atMs,
+      ),
+      connections: bsonToNumber(connections['current']),
+      connectionsAvailable: bsonToNumber(connections['available']),
+      cacheUsedBytes: bsonToNumber(cache['bytes currently in the cache']),
+      cacheMaxBytes: bsonToNumber(cache['maximum bytes configured']),
+      cacheDirtyBytes: bsonToNumber(cache['tracked dirty bytes in the cache']),
+      queuedOperations: bsonToNumber(subdocumentOf(subdocumentOf(status, 'globalLock'), 'currentQueue')['total']),
+      slowsWriters: slowsWriters(subdocumentOf(status, 'flowControl')),
       failedSignInsPerSecond: this.#failedSignIns(status, atMs),
     };
     return MONGO_FIGURES.map((figure) => figures[figure] ?? null);
   }
 
   /** The time of Marsad's operations cannot be subtracted. So there is none while it copies data, or where most operations are its own. */
-  #responseMs(latencies: Document, atMs: number, own: Operations): number | null {
+  #responseMs(latencies: Document, atMs: number, own: OpcounterValues): number | null {
     const sum = (field: string): number | null =>
-      sumOf(ANSWERED.map((kind) => numberOf(sectionOf(latencies, kind)[field])));
+      sumOf(ANSWERED.map((kind) => bsonToNumber(subdocumentOf(latencies, kind)[field])));
     this.#answers.take(atMs, '', { micros: sum('latency'), count: sum('ops') });
     const [micros, count] = [this.#answers.perSecond('micros'), this.#answers.perSecond('count')];
     const isOwn = own.getmore + own.insert > 0 || (own.query + own.update + own.delete) * 2 > (count ?? 0);
@@ -108,21 +112,21 @@ export class MemberMeter {
   }
 
   #failedSignIns(status: Document, atMs: number): number | null {
-    this.#signIns.take(atMs, '', signInCounts(status));
+    this.#signIns.take(atMs, '', authenticationCounters(status));
     const [tried, right] = [this.#signIns.average('tried'), this.#signIns.average('done')];
     return tried === null || right === null ? null : Math.max(0, tried - right);
   }
 }
 
 /** A client of a user with an old password tries SCRAM-SHA-256 in vain before SCRAM-SHA-1, which is no failure. */
-export function signInCounts(status: Document): CounterValues<'tried' | 'done'> {
-  const mechanisms = sectionOf(sectionOf(sectionOf(status, 'security'), 'authentication'), 'mechanisms');
-  const all = Object.keys(mechanisms).map((name) => sectionOf(sectionOf(mechanisms, name), 'authenticate'));
+export function authenticationCounters(status: Document): CounterValues<'tried' | 'done'> {
+  const mechanisms = subdocumentOf(subdocumentOf(subdocumentOf(status, 'security'), 'authentication'), 'mechanisms');
+  const all = Object.keys(mechanisms).map((name) => subdocumentOf(subdocumentOf(mechanisms, name), 'authenticate'));
   const sum = (field: string): number | null => {
-    const counts = all.flatMap((each) => numberOf(each[field]) ?? []);
+    const counts = all.flatMap((each) => bsonToNumber(each[field]) ?? []);
     return counts.length === 0 ? null : counts.reduce((total, count) => total + count, 0);
   };
-  const old = numberOf(sectionOf(sectionOf(mechanisms, 'SCRAM-SHA-1'), 'authenticate')['successful']) ?? 0;
+  const old = bsonToNumber(subdocumentOf(subdocumentOf(mechanisms, 'SCRAM-SHA-1'), 'authenticate')['successful']) ?? 0;
   const done = sum('successful');
   return { tried: sum('received'), done: done === null ? null : done + old };
 }
@@ -138,13 +142,13 @@ function slowsWriters({ enabled, isLagged }: Document): number | null {
 }
 
 /** The row of a member that gave no serverStatus: only what another member says about its replication. */
-export function silentRow(replication: ReplicationFigures): FiguresRow {
+export function unreachableMemberFigures(replication: ReplicationFigures): FiguresRow {
   return MONGO_FIGURES.map((figure) => (figure === 'lagMs' || figure === 'appliedAtMs' ? replication[figure] : null));
 }
 
 /** Newest minus oldest entry, of the `oplog` section. */
 export function oplogWindowOf(status: Document): number | null {
-  const oplog = sectionOf(status, 'oplog');
+  const oplog = subdocumentOf(status, 'oplog');
   const earliest = secondsOf(oplog['earliestOptime']);
   const latest = secondsOf(oplog['latestOptime']);
   return earliest === null || latest === null || latest < earliest ? null : (latest - earliest) * 1000;

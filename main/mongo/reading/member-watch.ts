@@ -8,35 +8,48 @@ import { readOnlySessionError } from '../../connect/server-error.ts';
 import { CERT_RECHECK_INTERVAL_MS, certificateRemainingMs, type CertificateValidity } from '../../connect/tls-files.ts';
 import { SERVER_DOWN_AFTER_MS, AUTH_FAILURE_BACKOFF_MS, ServerPoller } from '../../connect/server-watch.ts';
 import { withTimeout } from '../../kit/within-time.ts';
-import { uriOf, showingCertificate } from '../wire/client-settings.ts';
-import { isNotInSet, isOfRouter, isUnauthorized, isVague, needsSignIn, toMongoError } from '../errors.ts';
-import { closeClient, guardedClient } from '../wire/guarded-client.ts';
-import { ownOperations, type Operations } from '../wire/own-operations.ts';
-import { MachineWatch, NO_MACHINE, type Machine } from './machine.ts';
-import { SERVER_STATUS } from './member-figures.ts';
-import { RefusalWatch } from './refusals.ts';
-import { readHello, readSetStatus, sectionOf, type Hello, type SetStatus } from './set-status.ts';
+import { mongoUriForHosts, withCertificateListener } from '../wire/client-settings.ts';
+import {
+  isNoReplicaSetError,
+  isMongosError,
+  isUnauthorized,
+  isUnspecificError,
+  isAuthRequiredError,
+  toMongoError,
+} from '../errors.ts';
+import { closeMongoClient, createGuardedMongoClient } from '../wire/guarded-client.ts';
+import { marsadOpcounters, type OpcounterValues } from '../wire/own-operations.ts';
+import { HostMetricsPoller, EMPTY_HOST_METRICS, type HostMetrics } from './machine.ts';
+import { SERVER_STATUS_COMMAND } from './member-figures.ts';
+import { ClientRefusalWatch } from './refusals.ts';
+import {
+  parseHelloReply,
+  parseReplicaSetStatus,
+  subdocumentOf,
+  type MongoHelloReply,
+  type ReplicaSetStatus,
+} from './set-status.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 
-export interface MemberAnswer {
+export interface MemberPollResult {
   /** The middle of the round trip. */
   readonly atMs: number;
   /** Null where the user may not run serverStatus. */
   readonly serverStatus: Document | null;
   /** What this process had sent to the member by then. */
-  readonly own?: Operations;
-  readonly hello: Hello;
+  readonly own?: OpcounterValues;
+  readonly hello: MongoHelloReply;
   /** replSetGetStatus, when it was asked for and allowed. */
-  readonly setStatus: SetStatus | null;
+  readonly setStatus: ReplicaSetStatus | null;
   readonly version: string;
-  readonly machine: Machine;
+  readonly machine: HostMetrics;
   /** How long its certificate is still valid, when it ends soon. */
   readonly certificateMs: number | null;
   readonly refusals?: readonly MongoRefusal[];
   readonly isFsyncLocked?: boolean;
 }
 
-export interface MemberWatchOptions {
+export interface MongoMemberWatchOptions {
   readonly host: string;
   readonly options: MongoClientOptions;
   readonly isArbiter: boolean;
@@ -48,13 +61,13 @@ export interface MemberWatchOptions {
 /** The figures of the storage engine cost the server almost as much as all others, and only three of its cache are used. */
 const ENGINE_EVERY_MS = 10_000;
 
-export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetStatus: boolean }> {
+export class MongoMemberWatch extends ServerPoller<MemberPollResult, { readonly withSetStatus: boolean }> {
   readonly host: string;
   readonly client: MongoClient;
   readonly #isArbiter: boolean;
-  readonly #wayFailure: MemberWatchOptions['wayFailure'];
-  readonly #machine: MachineWatch;
-  readonly #refusals = new RefusalWatch((command) => this.#run(command));
+  readonly #wayFailure: MongoMemberWatchOptions['wayFailure'];
+  readonly #machine: HostMetricsPoller;
+  readonly #refusals = new ClientRefusalWatch((command) => this.#run(command));
   #mayServerStatus = true;
   #maySetStatus = true;
   #engineReadMs = 0;
@@ -65,17 +78,17 @@ export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetSt
   #certificateSeenMs = 0;
   #isLookingAnew = false;
 
-  constructor({ host, options, isArbiter, clock, wayFailure }: MemberWatchOptions) {
+  constructor({ host, options, isArbiter, clock, wayFailure }: MongoMemberWatchOptions) {
     super(errorPart('server.mongo', { where: host }), clock);
     this.host = host;
-    const withCheck = showingCertificate(options, (life) => this.sawCertificate(life));
+    const withCheck = withCertificateListener(options, (life) => this.sawCertificate(life));
     this.#open = () =>
-      guardedClient(uriOf([host]), withCheck, () => {
+      createGuardedMongoClient(mongoUriForHosts([host]), withCheck, () => {
         throw readOnlySessionError();
       });
     this.client = this.#open();
     this.#isArbiter = isArbiter;
-    this.#machine = new MachineWatch((command) => this.#run(command), clock);
+    this.#machine = new HostMetricsPoller((command) => this.#run(command), clock);
     this.#wayFailure = wayFailure;
     this.client.on('serverDescriptionChanged', ({ newDescription: { topologyVersion } }) => {
       if (topologyVersion) this.#processId = String(topologyVersion.processId);
@@ -95,7 +108,7 @@ export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetSt
   /** The first true reason stays until a better one comes: what follows is often only that a connection was closed. */
   #note(said: AppError): void {
     const failure = (said.code === 'unreachable' && this.#wayFailure(this.host)) || said;
-    if (this.lastError === null || !isVague(failure))
+    if (this.lastError === null || !isUnspecificError(failure))
       this.lastError = failure.code === 'timeout' ? this.silence() : failure;
   }
 
@@ -113,7 +126,7 @@ export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetSt
     ];
   }
 
-  protected async exchange({ withSetStatus }: { readonly withSetStatus: boolean }): Promise<MemberAnswer> {
+  protected async exchange({ withSetStatus }: { readonly withSetStatus: boolean }): Promise<MemberPollResult> {
     try {
       // First, and alone: of two commands that connect at once, one would only hear that the other gave up.
       await this.#connected();
@@ -124,15 +137,24 @@ export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetSt
         this.#serverStatus(),
         withSetStatus && !isAlone ? this.#setStatus() : null,
       ]);
-      const own = ownOperations(this.#processId);
+      const own = marsadOpcounters(this.#processId);
       // Without a set it is a server by itself or a mongos, and only hello tells which.
       const needsHello = serverStatus === null || (serverStatus['repl'] === undefined && !isAlone);
-      const hello = needsHello ? await this.#run({ hello: 1 }) : sectionOf(serverStatus, 'repl');
+      const hello = needsHello ? await this.#run({ hello: 1 }) : subdocumentOf(serverStatus, 'repl');
       const version = serverStatus === null ? await this.#version() : String(serverStatus['version'] ?? '');
       const atMs = (sentMs + this.clock.now()) / 2;
-      const machine = serverStatus === null ? NO_MACHINE : this.#machine.read();
+      const machine = serverStatus === null ? EMPTY_HOST_METRICS : this.#machine.read();
       const certificateMs = this.#certificateMs(atMs);
-      const answer = { atMs, serverStatus, own, hello: readHello(hello), setStatus, version, machine, certificateMs };
+      const answer = {
+        atMs,
+        serverStatus,
+        own,
+        hello: parseHelloReply(hello),
+        setStatus,
+        version,
+        machine,
+        certificateMs,
+      };
       if (serverStatus === null) return answer;
       // One after the other: a member at its connection limit has no further connection to give.
       const refusals = await this.#refusals.read(serverStatus, atMs);
@@ -151,7 +173,7 @@ export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetSt
       const another = this.#open();
       const end = (): Promise<void> => {
         this.#isLookingAnew = false;
-        return closeClient(another);
+        return closeMongoClient(another);
       };
       void another.connect().then(end, end); // the next tick says what is wrong
     }
@@ -166,7 +188,7 @@ export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetSt
       const nowMs = this.clock.now();
       // The counters of commands are large, and matter only where clients write.
       const takesWrites = !['SECONDARY', 'ARBITER'].includes(this.answer?.hello.state ?? '');
-      const command = { ...SERVER_STATUS, metrics: takesWrites ? 1 : 0 };
+      const command = { ...SERVER_STATUS_COMMAND, metrics: takesWrites ? 1 : 0 };
       const engine = this.answer?.serverStatus?.['wiredTiger'] as Document | undefined;
       if (engine !== undefined && !isRested(this.#engineReadMs + ENGINE_EVERY_MS, ENGINE_EVERY_MS, nowMs))
         return { ...(await this.#run({ ...command, wiredTiger: 0 })), wiredTiger: engine };
@@ -181,12 +203,12 @@ export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetSt
   }
 
   /** Null where the user may not run it, or the member belongs to no set. */
-  async #setStatus(): Promise<SetStatus | null> {
+  async #setStatus(): Promise<ReplicaSetStatus | null> {
     if (!this.#maySetStatus) return null;
     try {
-      return readSetStatus(await this.#run({ replSetGetStatus: 1 }));
+      return parseReplicaSetStatus(await this.#run({ replSetGetStatus: 1 }));
     } catch (error) {
-      if (isNotInSet(error) || isOfRouter(error)) return null;
+      if (isNoReplicaSetError(error) || isMongosError(error)) return null;
       this.#throwUnlessRefused(error);
       this.#maySetStatus = false;
       return null;
@@ -195,11 +217,11 @@ export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetSt
 
   /** A missing privilege costs a part of the page; a missing sign-in is an error, but for an arbiter, which has no users. */
   #throwUnlessRefused(error: unknown): void {
-    if (!isUnauthorized(error) || (needsSignIn(error) && !this.#isArbiter)) throw error;
+    if (!isUnauthorized(error) || (isAuthRequiredError(error) && !this.#isArbiter)) throw error;
   }
 
   /** What the member says of the set, now: for a tick in which the member that was to be asked did not answer. */
-  async readSetStatus(timeoutMs: number): Promise<SetStatus | null> {
+  async readSetStatus(timeoutMs: number): Promise<ReplicaSetStatus | null> {
     const asked = withTimeout(this.#setStatus(), { clock: this.clock, timeoutMs });
     return asked.catch(() => null); // the next tick says why
   }
@@ -224,6 +246,6 @@ export class MemberWatch extends ServerPoller<MemberAnswer, { readonly withSetSt
   async close(): Promise<void> {
     this.#closed = true;
     this.client.removeAllListeners();
-    await closeClient(this.client);
+    await closeMongoClient(this.client);
   }
 }

@@ -1,31 +1,31 @@
 // The rates of a member's `opcounters`, without what this process sent.
 
 import { RateMeter, type CounterValues } from '../../connect/rate-meter.ts';
-import { NO_OPERATIONS, OPCOUNTERS, type Opcounter, type Operations } from '../wire/own-operations.ts';
+import { ZERO_OPCOUNTERS, OPCOUNTERS, type Opcounter, type OpcounterValues } from '../wire/own-operations.ts';
 
 export interface OperationRates {
   /** Per second. */
   readonly others: CounterValues<Opcounter>;
-  readonly own: Operations;
+  readonly own: OpcounterValues;
 }
 
-export class OperationMeter {
+export class OpcounterRateMeter {
   readonly #all = new RateMeter<Opcounter | 'uptimeMs'>();
   readonly #own = new RateMeter<Opcounter>();
   #lastMs: number | null = null;
   #rates: OperationRates | null = null;
   /** Operations that were sent before the last reading, and that the server had not counted yet. */
-  readonly #inFlight = { ...NO_OPERATIONS };
+  readonly #inFlight = { ...ZERO_OPCOUNTERS };
 
   /** `uptimeMs` falls with every start of the process. */
-  take(atMs: number, counts: CounterValues<Opcounter | 'uptimeMs'>, own: Operations): OperationRates {
+  take(atMs: number, counts: CounterValues<Opcounter | 'uptimeMs'>, own: OpcounterValues): OperationRates {
     if (this.#rates !== null && atMs === this.#lastMs) return this.#rates;
     const seconds = (atMs - (this.#lastMs ?? atMs)) / 1000;
     this.#lastMs = atMs;
     this.#all.take(atMs, '', counts);
     this.#own.take(atMs, '', own);
-    const others: Record<Opcounter, number | null> = { ...NO_OPERATIONS };
-    const ownRates = { ...NO_OPERATIONS };
+    const others: Record<Opcounter, number | null> = { ...ZERO_OPCOUNTERS };
+    const ownRates = { ...ZERO_OPCOUNTERS };
     for (const counter of OPCOUNTERS) {
       const all = this.#all.perSecond(counter);
       const sent = (ownRates[counter] = this.#own.perSecond(counter) ?? 0);

@@ -5,9 +5,9 @@ import type { Collection, Document, MongoClient } from 'mongodb';
 import type { MongoCollection, MongoSummary } from '../../../shared/model/mongo.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { isUnauthorized, toMongoError } from '../errors.ts';
-import { idOfSideBySideDatabase, readOwnNames, type OwnNames } from '../own-names.ts';
-import { numberOf, sectionOf } from './set-status.ts';
-import { missingRight } from '../rights.ts';
+import { restoreIdOfDatabase, readInternalNamespaces, type InternalNamespaces } from '../own-names.ts';
+import { bsonToNumber, subdocumentOf } from './set-status.ts';
+import { describeMissingPrivilege } from '../rights.ts';
 
 type Index = MongoCollection['indexes'][number];
 
@@ -15,7 +15,7 @@ const AT_ONCE = 4;
 const TIMEOUT_MS = 10_000;
 const OPTIONS = { readPreference: 'secondaryPreferred', maxTimeMS: TIMEOUT_MS } as const;
 
-export class CollectionReader {
+export class CollectionStatsReader {
   readonly #client: () => MongoClient;
   readonly #where: string;
   #refused: ReadonlySet<string> = new Set();
@@ -29,7 +29,7 @@ export class CollectionReader {
 
   /** Privileges the last reading missed. */
   get missing(): MongoSummary['missing'] {
-    return [...this.#refused].toSorted().map((privilege) => missingRight(privilege));
+    return [...this.#refused].toSorted().map((privilege) => describeMissingPrivilege(privilege));
   }
 
   /** `in-turn`: of those that were measured before, only one is measured again. Each costs the server milliseconds. */
@@ -57,7 +57,7 @@ export class CollectionReader {
     try {
       const collections = await this.#list(
         refused,
-        (own, name) => own.hasDatabase(name) && idOfSideBySideDatabase(name) !== null,
+        (own, name) => own.hasDatabase(name) && restoreIdOfDatabase(name) !== null,
       );
       const rows = await mapConcurrently(collections, AT_ONCE, (collection) => readCollection(collection, refused));
       return rows.filter((row) => row !== null);
@@ -66,13 +66,16 @@ export class CollectionReader {
     }
   }
 
-  async #list(refused: Set<string>, isWanted: (own: OwnNames, database: string) => boolean): Promise<Collection[]> {
+  async #list(
+    refused: Set<string>,
+    isWanted: (own: InternalNamespaces, database: string) => boolean,
+  ): Promise<Collection[]> {
     const client = this.#client();
     const reply = await allowed('listDatabases', refused, () =>
       client.db('admin').command({ listDatabases: 1, nameOnly: true, authorizedDatabases: true }, OPTIONS),
     );
     const names = ((reply?.['databases'] ?? []) as Document[]).map((database) => String(database['name']));
-    const own = await readOwnNames(client);
+    const own = await readInternalNamespaces(client);
     const found: Collection[] = [];
     for (const name of names.filter((database) => isWanted(own, database))) {
       const database = client.db(name);
@@ -102,15 +105,15 @@ async function readCollection(collection: Collection, refused: Set<string>): Pro
       ),
       allowed('indexStats', refused, () => ask({ $indexStats: {} })),
     ]);
-    const storage = sectionOf(stats?.[0] ?? {}, 'storageStats');
-    const sizes = sectionOf(storage, 'indexSizes');
+    const storage = subdocumentOf(stats?.[0] ?? {}, 'storageStats');
+    const sizes = subdocumentOf(storage, 'indexSizes');
     return {
       namespace: collection.namespace,
-      documents: numberOf(storage['count']) ?? 0,
-      dataBytes: numberOf(storage['size']) ?? 0,
-      storageBytes: numberOf(storage['storageSize']) ?? 0,
-      reusableBytes: numberOf(
-        sectionOf(sectionOf(storage, 'wiredTiger'), 'block-manager')['file bytes available for reuse'],
+      documents: bsonToNumber(storage['count']) ?? 0,
+      dataBytes: bsonToNumber(storage['size']) ?? 0,
+      storageBytes: bsonToNumber(storage['storageSize']) ?? 0,
+      reusableBytes: bsonToNumber(
+        subdocumentOf(subdocumentOf(storage, 'wiredTiger'), 'block-manager')['file bytes available for reuse'],
       ),
       indexes: (specs ?? []).map((spec) => indexOf(spec, sizes, uses)),
     };
@@ -125,18 +128,18 @@ function indexOf(spec: Document, sizes: Document, uses: readonly Document[] | nu
   const used = uses?.find((row) => row['name'] === name);
   return {
     name,
-    key: keyOf(sectionOf(spec, 'key')),
-    sizeBytes: numberOf(sizes[name]) ?? 0,
+    key: keyOf(subdocumentOf(spec, 'key')),
+    sizeBytes: bsonToNumber(sizes[name]) ?? 0,
     unique: spec['unique'] === true || name === '_id_',
-    ttlSeconds: numberOf(spec['expireAfterSeconds']),
-    uses: used === undefined ? null : numberOf(sectionOf(used, 'accesses')['ops']),
+    ttlSeconds: bsonToNumber(spec['expireAfterSeconds']),
+    uses: used === undefined ? null : bsonToNumber(subdocumentOf(used, 'accesses')['ops']),
   };
 }
 
 /** Directions are numbers (1, -1), kinds are names (`text`, `2dsphere`, `hashed`). */
 function keyOf(key: Document): Index['key'] {
   return Object.fromEntries(
-    Object.entries(key).map(([field, kind]) => [field, typeof kind === 'string' ? kind : (numberOf(kind) ?? 0)]),
+    Object.entries(key).map(([field, kind]) => [field, typeof kind === 'string' ? kind : (bsonToNumber(kind) ?? 0)]),
   );
 }
 

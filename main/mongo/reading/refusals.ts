@@ -4,9 +4,9 @@ import type { Document } from 'mongodb';
 import { isRested } from '../../../shared/clock.ts';
 import type { MongoRefusal } from '../../../shared/model/mongo.ts';
 import { RateMeter } from '../../connect/rate-meter.ts';
-import { OWN_DATABASE } from '../mongo-access.ts';
-import { signInCounts } from './member-figures.ts';
-import { numberOf, sectionOf } from './set-status.ts';
+import { MARSAD_DATABASE } from '../mongo-access.ts';
+import { authenticationCounters } from './member-figures.ts';
+import { bsonToNumber, subdocumentOf } from './set-status.ts';
 
 /** A refusal counts for this long. */
 const REFUSAL_WINDOW_MS = 15_000;
@@ -24,17 +24,17 @@ const WRITE_COMMANDS = [...COUNTED_COMMANDS, 'findAndModify'];
 type Counter = 'writes' | 'allWrites' | 'wtimeouts' | 'connections';
 
 /** A refusal in the server's log. */
-export interface LoggedRefusal {
+export interface LoggedClientRefusal {
   readonly kind: 'logins' | 'writes' | 'connections';
   /** By the server's clock. */
   readonly atMs: number;
   readonly reason: string;
 }
 
-export class RefusalWatch {
+export class ClientRefusalWatch {
   readonly #run: (command: Document) => Promise<Document>;
   readonly #counters = new RateMeter<Counter>(REFUSAL_WINDOW_MS);
-  #logged: readonly LoggedRefusal[] = [];
+  #logged: readonly LoggedClientRefusal[] = [];
   #logReadMs = 0;
   /** The sum of all failure counters when the log was last read. */
   #explained = 0;
@@ -48,21 +48,21 @@ export class RefusalWatch {
   async read(status: Document, atMs: number): Promise<readonly MongoRefusal[]> {
     const counts = countsIn(status);
     this.#counters.take(atMs, String(counts.allWrites === null), counts);
-    const { tried, done } = signInCounts(status);
+    const { tried, done } = authenticationCounters(status);
     const failures = (tried ?? 0) - (done ?? 0) + (counts.writes ?? 0) + (counts.connections ?? 0);
     this.#explained = Math.min(this.#explained, failures); // a restart, or a sign-in that was still under way
     if (failures > this.#explained && isRested(this.#logReadMs + LOG_EVERY_MS, LOG_EVERY_MS, atMs)) {
       [this.#explained, this.#logReadMs] = [failures, atMs];
       // Without the right to read the log, the counters still speak.
       const reply = await this.#run({ getLog: 'global' }).catch((): Document => ({}));
-      this.#logged = refusalsIn(Array.isArray(reply['log']) ? reply['log'] : []);
+      this.#logged = parseLoggedRefusals(Array.isArray(reply['log']) ? reply['log'] : []);
     }
     const sinceMs = Number(status['localTime']) - REFUSAL_WINDOW_MS;
-    const logged = (kind: LoggedRefusal['kind']) =>
+    const logged = (kind: LoggedClientRefusal['kind']) =>
       this.#logged.filter((each) => each.kind === kind && each.atMs > sinceMs);
     const grown = (name: Counter): number => this.#counters.change(name) ?? 0;
     const failsWrites = grown('writes') >= Math.max(MIN_REPEATS, grown('allWrites') * MIN_FAILED_SHARE);
-    const isFull = (numberOf(sectionOf(status, 'connections')['available']) ?? 1) <= 0;
+    const isFull = (bsonToNumber(subdocumentOf(status, 'connections')['available']) ?? 1) <= 0;
     const refused = {
       logins: logged('logins').length >= MIN_REPEATS,
       writes: failsWrites || logged('writes').length >= MIN_REPEATS,
@@ -78,7 +78,8 @@ export class RefusalWatch {
 
   /** Only currentOp tells of db.fsyncLock(). The lock shows as a reader in serverStatus, so an idle member is not asked. */
   async isFsyncLocked(status: Document): Promise<boolean> {
-    if (numberOf(sectionOf(sectionOf(status, 'globalLock'), 'activeClients')['readers']) === 0) return false;
+    if (bsonToNumber(subdocumentOf(subdocumentOf(status, 'globalLock'), 'activeClients')['readers']) === 0)
+      return false;
     // Asking for one's own operations needs no privilege, and no operation has this id.
     const reply = await this.#run({ currentOp: 1, $ownOps: true, opid: -1 }).catch((): Document => ({}));
     return reply['fsyncLock'] === true;
@@ -86,31 +87,34 @@ export class RefusalWatch {
 }
 
 /** Summed over commands that write. Null where the server does not count commands. */
-export function writeCounts(status: Document, field: 'failed' | 'total'): number | null {
-  const metrics = sectionOf(status, 'metrics');
+export function writeCommandCount(status: Document, field: 'failed' | 'total'): number | null {
+  const metrics = subdocumentOf(status, 'metrics');
   if (!('commands' in metrics)) return null;
-  return COUNTED_COMMANDS.reduce((sum, name) => sum + (numberOf(sectionOf(metrics['commands'], name)[field]) ?? 0), 0);
+  return COUNTED_COMMANDS.reduce(
+    (sum, name) => sum + (bsonToNumber(subdocumentOf(metrics['commands'], name)[field]) ?? 0),
+    0,
+  );
 }
 
 /** True if a login, a write or a connection has failed since the member started. */
 export function hasFailureCounts(status: Document): boolean {
   const { writes, wtimeouts, connections } = countsIn(status);
-  const { tried, done } = signInCounts(status);
+  const { tried, done } = authenticationCounters(status);
   return [writes, wtimeouts, connections, (tried ?? 0) - (done ?? 0)].some((count) => count !== null && count > 0);
 }
 
 function countsIn(status: Document): Readonly<Record<Counter, number | null>> {
-  const metrics = sectionOf(status, 'metrics');
+  const metrics = subdocumentOf(status, 'metrics');
   return {
-    writes: writeCounts(status, 'failed'),
-    allWrites: writeCounts(status, 'total'),
-    wtimeouts: numberOf(sectionOf(metrics, 'getLastError')['wtimeouts']),
-    connections: numberOf(sectionOf(status, 'connections')['rejected']),
+    writes: writeCommandCount(status, 'failed'),
+    allWrites: writeCommandCount(status, 'total'),
+    wtimeouts: bsonToNumber(subdocumentOf(metrics, 'getLastError')['wtimeouts']),
+    connections: bsonToNumber(subdocumentOf(status, 'connections')['rejected']),
   };
 }
 
 /** By the id of a log message: "Authentication failed" (two ids over the versions), "Checking authorization failed", "Connection refused". */
-const LOG_IDS: Readonly<Record<string, LoggedRefusal['kind']>> = {
+const LOG_IDS: Readonly<Record<string, LoggedClientRefusal['kind']>> = {
   20_249: 'logins',
   5_286_307: 'logins',
   20_436: 'writes',
@@ -118,35 +122,36 @@ const LOG_IDS: Readonly<Record<string, LoggedRefusal['kind']>> = {
 };
 
 /** `lines`: of `getLog: global`, the oldest first. */
-export function refusalsIn(lines: readonly string[]): readonly LoggedRefusal[] {
+export function parseLoggedRefusals(lines: readonly string[]): readonly LoggedClientRefusal[] {
   return lines.flatMap((line) => {
     const kind = LOG_IDS[/"id":(\d+)/.exec(line)?.[1] ?? ''];
     const entry = kind === undefined ? null : entryOf(line);
     if (kind === undefined || entry === null) return [];
-    const reason = REASONS[kind](sectionOf(entry, 'attr'), String(entry['msg']));
-    const atMs = Date.parse(String(sectionOf(entry, 't')['$date']));
+    const reason = REASONS[kind](subdocumentOf(entry, 'attr'), String(entry['msg']));
+    const atMs = Date.parse(String(subdocumentOf(entry, 't')['$date']));
     return reason === null ? [] : [{ kind, atMs, reason: reason.slice(0, MAX_REASON_LENGTH) }];
   });
 }
 
 /** The server's words, without documents. Null: no client was turned away. */
-const REASONS: Readonly<Record<LoggedRefusal['kind'], (attributes: Document, message: string) => string | null>> = {
-  logins({ user, principalName, db, authenticationDatabase, error, doc }) {
-    // A driver tries SCRAM-SHA-256 before it falls back to the SCRAM-SHA-1 of an old password.
-    if (String(error).startsWith('MechanismUnavailable') || doc?.['application']?.['name'] === 'marsad') return null;
-    return `${String(user ?? principalName)}@${String(db ?? authenticationDatabase)}: ${String(error)}`;
-  },
-  writes({ error }) {
-    const words = String(error?.['errmsg'] ?? error);
-    const [start, command = ''] =
-      /not authorized on \S+ to execute command \{ (\w+): "[^"]*"/.exec(words) ??
-      /command (\w+) requires authentication/i.exec(words) ??
-      [];
-    if (!WRITE_COMMANDS.includes(command) || words.includes(`authorized on ${OWN_DATABASE} `)) return null;
-    return `Unauthorized: ${start!}${start!.includes('{') ? ' … }' : ''}`;
-  },
-  connections: (_attributes, message) => message,
-};
+const REASONS: Readonly<Record<LoggedClientRefusal['kind'], (attributes: Document, message: string) => string | null>> =
+  {
+    logins({ user, principalName, db, authenticationDatabase, error, doc }) {
+      // A driver tries SCRAM-SHA-256 before it falls back to the SCRAM-SHA-1 of an old password.
+      if (String(error).startsWith('MechanismUnavailable') || doc?.['application']?.['name'] === 'marsad') return null;
+      return `${String(user ?? principalName)}@${String(db ?? authenticationDatabase)}: ${String(error)}`;
+    },
+    writes({ error }) {
+      const words = String(error?.['errmsg'] ?? error);
+      const [start, command = ''] =
+        /not authorized on \S+ to execute command \{ (\w+): "[^"]*"/.exec(words) ??
+        /command (\w+) requires authentication/i.exec(words) ??
+        [];
+      if (!WRITE_COMMANDS.includes(command) || words.includes(`authorized on ${MARSAD_DATABASE} `)) return null;
+      return `Unauthorized: ${start!}${start!.includes('{') ? ' … }' : ''}`;
+    },
+    connections: (_attributes, message) => message,
+  };
 
 /** Null for a line that the server cut off. */
 function entryOf(line: string): Document | null {

@@ -1,12 +1,12 @@
 import { test } from 'node:test';
-import { countVotes as countVotesWith, memberHealth, setHealth, type MemberFacts } from './set-health.ts';
-import type { MemberConfig, MemberStatus, SetConfig, SetStatus } from './set-status.ts';
+import { countVotes as countVotesWith, memberHealth, replicaSetHealth, type MemberHealthInput } from './set-health.ts';
+import type { MemberConfig, MemberStatus, ReplicaSetConfig, ReplicaSetStatus } from './set-status.ts';
 import assert from 'node:assert/strict';
 
-const well: MemberFacts = { presence: 'live', state: 'SECONDARY', delaySeconds: 0, trouble: null };
+const well: MemberHealthInput = { presence: 'live', state: 'SECONDARY', delaySeconds: 0, trouble: null };
 
 test('health of a member', () => {
-  const cases: readonly [MemberFacts, number | null, string][] = [
+  const cases: readonly [MemberHealthInput, number | null, string][] = [
     [well, 0, 'healthy'],
     [well, 1000, 'healthy'],
     [well, 1001, 'attention'],
@@ -31,18 +31,18 @@ test('health of the set', () => {
     voters: 3,
     writeMajority: { up: 2, needed: 2 },
   } as const;
-  assert.equal(setHealth(set, []), 'healthy');
-  assert.equal(setHealth({ ...set, votersUp: 2 }, []), 'attention');
-  assert.equal(setHealth({ ...set, votersUp: 4, voters: 5 }, []), 'healthy');
-  assert.equal(setHealth({ ...set, votersUp: 1 }, []), 'critical');
-  assert.equal(setHealth({ ...set, writeMajority: { up: 1, needed: 2 } }, []), 'critical');
-  assert.equal(setHealth({ ...set, voters: null, votersUp: null, writeMajority: null }, []), 'healthy');
-  assert.equal(setHealth({ ...set, primary: null }, []), 'critical');
-  assert.equal(setHealth({ ...set, votersUp: 1, voters: 1 }, []), 'healthy');
-  assert.equal(setHealth({ ...set, mode: 'standalone', primary: null }, []), 'healthy');
+  assert.equal(replicaSetHealth(set, []), 'healthy');
+  assert.equal(replicaSetHealth({ ...set, votersUp: 2 }, []), 'attention');
+  assert.equal(replicaSetHealth({ ...set, votersUp: 4, voters: 5 }, []), 'healthy');
+  assert.equal(replicaSetHealth({ ...set, votersUp: 1 }, []), 'critical');
+  assert.equal(replicaSetHealth({ ...set, writeMajority: { up: 1, needed: 2 } }, []), 'critical');
+  assert.equal(replicaSetHealth({ ...set, voters: null, votersUp: null, writeMajority: null }, []), 'healthy');
+  assert.equal(replicaSetHealth({ ...set, primary: null }, []), 'critical');
+  assert.equal(replicaSetHealth({ ...set, votersUp: 1, voters: 1 }, []), 'healthy');
+  assert.equal(replicaSetHealth({ ...set, mode: 'standalone', primary: null }, []), 'healthy');
 });
 
-function status(states: readonly string[], counted: Partial<SetStatus> = {}): SetStatus {
+function status(states: readonly string[], counted: Partial<ReplicaSetStatus> = {}): ReplicaSetStatus {
   const members = states.map((state, memberId): MemberStatus => ({
     memberId,
     host: `m${memberId}:1`,
@@ -65,7 +65,7 @@ function status(states: readonly string[], counted: Partial<SetStatus> = {}): Se
     ...counted,
   };
 }
-function config(members: readonly Partial<MemberConfig>[]): SetConfig {
+function config(members: readonly Partial<MemberConfig>[]): ReplicaSetConfig {
   const usual = { host: '', priority: 1, votes: 1, hidden: false, arbiter: false, delaySeconds: 0 };
   return {
     version: 1,
@@ -74,7 +74,7 @@ function config(members: readonly Partial<MemberConfig>[]): SetConfig {
   };
 }
 
-function countVotes(set: SetStatus, configured: SetConfig | null) {
+function countVotes(set: ReplicaSetStatus, configured: ReplicaSetConfig | null) {
   const serving = set.members.filter(({ state }) => state === 'PRIMARY' || state === 'SECONDARY');
   return countVotesWith(set, configured, new Set(serving.map(({ memberId }) => memberId)));
 }

@@ -4,11 +4,11 @@ import { worse, type Health } from '../../../shared/model/health.ts';
 import type { MongoMember, MongoSummary } from '../../../shared/model/mongo.ts';
 import { majorityRequirement } from '../../../shared/readings/write-concern.ts';
 import { isBehind } from '../../../shared/readings/reading.ts';
-import type { SetConfig, SetStatus } from './set-status.ts';
+import type { ReplicaSetConfig, ReplicaSetStatus } from './set-status.ts';
 
 const WELL: ReadonlySet<string> = new Set(['PRIMARY', 'SECONDARY', 'ARBITER', 'STANDALONE']);
 
-export type MemberFacts = Pick<MongoMember, 'presence' | 'state' | 'delaySeconds' | 'trouble'>;
+export type MemberHealthInput = Pick<MongoMember, 'presence' | 'state' | 'delaySeconds' | 'trouble'>;
 
 /**
  * - attention: it is down, starting, recovering, rolling back or removed, more than a second behind (beyond the delay it is
@@ -16,7 +16,7 @@ export type MemberFacts = Pick<MongoMember, 'presence' | 'state' | 'delaySeconds
  * - unknown: it did not answer in time, or is no longer part of the set.
  * Whether the set as a whole is in danger is the summary's business.
  */
-export function memberHealth(member: MemberFacts, lagMs: number | null): Health {
+export function memberHealth(member: MemberHealthInput, lagMs: number | null): Health {
   if (member.presence === 'gone' || member.presence === 'late') return 'unknown';
   if (member.presence === 'down' || !WELL.has(member.state) || member.trouble !== null) return 'attention';
   return isBehind({ lagMs, delaySeconds: member.delaySeconds }) ? 'attention' : 'healthy';
@@ -27,7 +27,7 @@ export function memberHealth(member: MemberFacts, lagMs: number | null): Health 
  * - attention: one more failure would cost the majority although the set was built to bear it, or a member is not well.
  * What is not known does not count.
  */
-export function setHealth(
+export function replicaSetHealth(
   summary: Pick<MongoSummary, 'mode' | 'primary' | 'votersUp' | 'voters' | 'writeMajority'>,
   members: readonly MongoMember[],
 ): Health {
@@ -43,13 +43,17 @@ export function setHealth(
   return worse(worst, bearsNoFailure ? 'attention' : 'healthy');
 }
 
-export type SetVotes = Pick<MongoSummary, 'voters' | 'votersUp' | 'writeMajority'>;
+export type ReplicaSetVotes = Pick<MongoSummary, 'voters' | 'votersUp' | 'writeMajority'>;
 
 /**
  * Who votes, and whether writes with `w: majority` are answered now, as the server counts. Without the configuration nobody knows how many
  * members vote (hello hides some): then there is no figure. `acknowledging`: ids of the members that a write reaches now.
  */
-export function countVotes(status: SetStatus, config: SetConfig | null, acknowledging: ReadonlySet<number>): SetVotes {
+export function countVotes(
+  status: ReplicaSetStatus,
+  config: ReplicaSetConfig | null,
+  acknowledging: ReadonlySet<number>,
+): ReplicaSetVotes {
   const voting = votingIds(status, config);
   if (voting === null) return { voters: status.votingMembers, votersUp: null, writeMajority: null };
   const { available, needed } = majorityRequirement(
@@ -68,7 +72,7 @@ export function countVotes(status: SetStatus, config: SetConfig | null, acknowle
 }
 
 /** Null: not known. Where the server counts as many voters as members, all of them vote. */
-function votingIds(status: SetStatus, config: SetConfig | null): ReadonlySet<number> | null {
+function votingIds(status: ReplicaSetStatus, config: ReplicaSetConfig | null): ReadonlySet<number> | null {
   if (config !== null) return new Set(config.members.filter(({ votes }) => votes > 0).map(({ memberId }) => memberId));
   return status.votingMembers === status.members.length
     ? new Set(status.members.map(({ memberId }) => memberId))

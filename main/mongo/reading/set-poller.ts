@@ -9,39 +9,39 @@ import type { MongoTarget } from '../../../shared/model/profile.ts';
 import type { MongoSummary } from '../../../shared/model/mongo.ts';
 import { fallBackIfNoResponse, mostSpecificError } from '../../connect/most-specific-error.ts';
 import type { CertificateValidity } from '../../connect/tls-files.ts';
-import { uriOf, type ClientSettings } from '../wire/client-settings.ts';
-import { closeClient, guardedClient } from '../wire/guarded-client.ts';
-import { composeSet, memberKey, STANDALONE_KEY, type ObservedMember } from './compose-set.ts';
+import { mongoUriForHosts, type MongoClientSettings } from '../wire/client-settings.ts';
+import { closeMongoClient, createGuardedMongoClient } from '../wire/guarded-client.ts';
+import { buildMongoReading, memberKey, STANDALONE_MEMBER_KEY, type ObservedMember } from './compose-set.ts';
 import { readOnlySessionError, noResponseError } from '../../connect/server-error.ts';
-import { isFaultHere } from '../errors.ts';
-import { LagMeter, MemberMeter } from './member-figures.ts';
+import { isClientSideFailure } from '../errors.ts';
+import { LagMeter, MemberFiguresMeter } from './member-figures.ts';
 import type { MemberAddresses } from '../wire/member-addresses.ts';
-import { MemberWatch, type MemberWatchOptions } from './member-watch.ts';
-import { MONGO_PORT, type MongoReading } from '../mongo-access.ts';
+import { MongoMemberWatch, type MongoMemberWatchOptions } from './member-watch.ts';
+import { DEFAULT_MONGO_PORT, type MongoReading } from '../mongo-access.ts';
 import {
-  awaitsConfiguration,
-  readHello,
+  isUninitiatedMember,
+  parseHelloReply,
   statusFromHello,
-  shardsIn,
-  shardText,
+  parseListShards,
+  formatMongoShard,
   type MemberStatus,
-  type SetStatus,
+  type ReplicaSetStatus,
 } from './set-status.ts';
-import { missingRight } from '../rights.ts';
-import { SlowReads } from './slow-reads.ts';
+import { describeMissingPrivilege } from '../rights.ts';
+import { ReplicaSetMetadataCache } from './slow-reads.ts';
 import { appError, errorPart, errorWording } from '../../kit/app-error.ts';
 import type { Wording } from '../../../shared/text.ts';
 
-export interface SetPollerOptions {
+export interface ReplicaSetPollerOptions {
   readonly target: MongoTarget;
   /** `host:port` of members that the seeds once led to. */
   readonly known: readonly string[];
-  readonly settings: () => ClientSettings;
+  readonly settings: () => MongoClientSettings;
   readonly clock: Clock;
   readonly addresses: MemberAddresses;
   /** Where members are elsewhere than they say, the way there has to be open before a client is made. */
   readonly openWay: () => Promise<void>;
-  readonly wayFailure: MemberWatchOptions['wayFailure'];
+  readonly wayFailure: MongoMemberWatchOptions['wayFailure'];
 }
 
 type Privilege = MongoSummary['missing'][number];
@@ -49,21 +49,21 @@ type Privilege = MongoSummary['missing'][number];
 /** A member that just died is still up for the others, until they miss its heartbeats. */
 const HEARTBEATS_MISSED_MS = 15_000;
 
-export class SetPoller {
-  readonly #options: SetPollerOptions;
-  readonly #watches = new Map<string, MemberWatch>();
+export class ReplicaSetPoller {
+  readonly #options: ReplicaSetPollerOptions;
+  readonly #watches = new Map<string, MongoMemberWatch>();
   /** Every connection that was opened and not closed, members or only seeds. */
-  readonly #opened = new Set<MemberWatch>();
+  readonly #opened = new Set<MongoMemberWatch>();
   #closed = false;
-  readonly #meters = new Map<string, MemberMeter>();
+  readonly #meters = new Map<string, MemberFiguresMeter>();
   readonly #lag = new LagMeter();
-  readonly #slow = new SlowReads();
+  readonly #slow = new ReplicaSetMetadataCache();
   /** Key of the member whose word on the set counted last. */
   #asked: string | null = null;
   /** Where clients that follow the primary begin: the profile's seeds, which may be dead by then, and the members they led to. */
   seeds: readonly string[];
 
-  constructor(options: SetPollerOptions) {
+  constructor(options: ReplicaSetPollerOptions) {
     this.#options = options;
     this.seeds = options.target.seeds;
   }
@@ -94,7 +94,7 @@ export class SetPoller {
     this.#learnSeeds(status);
     await this.#readSlowThings(status);
     await this.#adopt(status, leftMs());
-    return composeSet(
+    return buildMongoReading(
       {
         mode: status.name === '' ? 'standalone' : 'replica-set',
         status,
@@ -159,19 +159,19 @@ export class SetPoller {
   }
 
   /** A server without a configuration has no users either, so one that refuses the login is asked without it. */
-  async #lacksConfiguration({ answer, error, host }: MemberWatch, timeoutMs: number): Promise<boolean> {
-    if (answer !== null) return this.#options.target.replicaSet !== undefined && awaitsConfiguration(answer.hello);
+  async #lacksConfiguration({ answer, error, host }: MongoMemberWatch, timeoutMs: number): Promise<boolean> {
+    if (answer !== null) return this.#options.target.replicaSet !== undefined && isUninitiatedMember(answer.hello);
     if (error?.code !== 'denied') return false;
-    const client = guardedClient(uriOf([host]), this.#options.settings().unsigned, () => {
+    const client = createGuardedMongoClient(mongoUriForHosts([host]), this.#options.settings().unsigned, () => {
       throw readOnlySessionError();
     });
     const hello = client.db('admin').command({ hello: 1 }, { maxTimeMS: timeoutMs });
     return hello
       .then(
-        (reply) => awaitsConfiguration(readHello(reply)),
+        (reply) => isUninitiatedMember(parseHelloReply(reply)),
         () => false,
       )
-      .finally(() => closeClient(client));
+      .finally(() => closeMongoClient(client));
   }
 
   /** Initiating is offered only where every known server lacks a configuration: beside a silent member it could begin a second set. */
@@ -188,14 +188,14 @@ export class SetPoller {
   }
 
   /** Addresses may have gone to another set of the same name since: it has to have most of the members that were known. */
-  #checkKnown(status: SetStatus): void {
+  #checkKnown(status: ReplicaSetStatus): void {
     const { known } = this.#options;
     const hosts = hostsOf(status);
     if (known.filter((host) => hosts.includes(host)).length * 2 <= known.length) throw NOTHING_READ;
   }
 
   /** Stays the same list while the members do: each new one makes new clients. */
-  #learnSeeds(status: SetStatus): void {
+  #learnSeeds(status: ReplicaSetStatus): void {
     if (status.name === '') return;
     const seeds = [...new Set([...this.#options.target.seeds, ...hostsOf(status)])];
     const isSame = seeds.length === this.seeds.length && seeds.every((seed) => this.seeds.includes(seed));
@@ -203,9 +203,9 @@ export class SetPoller {
   }
 
   /** A seed that answers to another name is how its member is reached; then every seed is worth waiting for. */
-  async #learnWhere(first: MemberWatch, asked: readonly Promise<MemberWatch>[]): Promise<void> {
+  async #learnWhere(first: MongoMemberWatch, asked: readonly Promise<MongoMemberWatch>[]): Promise<void> {
     const { addresses, openWay } = this.#options;
-    const note = async ({ host, answer }: MemberWatch): Promise<void> => {
+    const note = async ({ host, answer }: MongoMemberWatch): Promise<void> => {
       if (answer!.hello.me !== null) await addresses.learn(answer!.hello.me, host);
     };
     await note(first);
@@ -215,7 +215,7 @@ export class SetPoller {
     await openWay();
   }
 
-  #checkName({ host, answer }: MemberWatch): void {
+  #checkName({ host, answer }: MongoMemberWatch): void {
     const wanted = this.#options.target.replicaSet;
     const found = answer!.hello.setName;
     if (wanted === undefined || found === wanted) return;
@@ -236,7 +236,7 @@ export class SetPoller {
   }
 
   /** What the asked member says of the set; another one where it did not answer; what hello tells where none may say. */
-  async #statusOf(asked: string | undefined, startMs: number, timeoutMs: number): Promise<SetStatus | null> {
+  async #statusOf(asked: string | undefined, startMs: number, timeoutMs: number): Promise<ReplicaSetStatus | null> {
     const live = [...this.#watches].filter(([, watch]) => watch.presence(startMs) === 'live');
     const isPrimary = ([, watch]: (typeof live)[number]): boolean => watch.answer?.hello.state === 'PRIMARY';
     // A primary that was elected since the last tick is asked at once: its word is newer.
@@ -254,7 +254,7 @@ export class SetPoller {
     return statusFromHello(hellos, this.#slow.config);
   }
 
-  async #readSlowThings(status: SetStatus): Promise<void> {
+  async #readSlowThings(status: ReplicaSetStatus): Promise<void> {
     const source =
       this.#watches.get(this.#asked ?? '') ?? [...this.#watches.values()].find((watch) => watch.answer !== null);
     if (status.name === '' || source === undefined) return;
@@ -262,13 +262,13 @@ export class SetPoller {
   }
 
   /** Opens and closes clients as the set says. New members are asked at once. */
-  async #adopt(status: SetStatus, timeoutMs: number): Promise<void> {
+  async #adopt(status: ReplicaSetStatus, timeoutMs: number): Promise<void> {
     const hosts = new Map(status.members.map((member) => [memberKey(status.name, member.memberId), member]));
     for (const [key, watch] of this.#watches) {
       const announced = hosts.get(key)?.host;
       const isWhereItWas =
         announced !== undefined && [announced, this.#options.addresses.reach(announced)].includes(watch.host);
-      if (key === STANDALONE_KEY || isWhereItWas) continue;
+      if (key === STANDALONE_MEMBER_KEY || isWhereItWas) continue;
       this.#watches.delete(key);
       this.#unwatch(watch);
     }
@@ -281,7 +281,7 @@ export class SetPoller {
     await this.#askAll(met, undefined, timeoutMs);
   }
 
-  #observe(status: SetStatus, startMs: number): ObservedMember[] {
+  #observe(status: ReplicaSetStatus, startMs: number): ObservedMember[] {
     return status.members.map((member) => {
       const key = memberKey(status.name, member.memberId);
       const watch = this.#watches.get(key);
@@ -290,7 +290,7 @@ export class SetPoller {
       const isLongSilent = watch !== undefined && this.#options.clock.now() - watch.lastSeenMs >= HEARTBEATS_MISSED_MS;
       const closesConnections =
         watch?.error?.details?.['fault'] === 'connect.closed' && (watch.answer === null || isLongSilent);
-      const isFault = closesConnections || isFaultHere(watch?.error ?? null);
+      const isFault = closesConnections || isClientSideFailure(watch?.error ?? null);
       return {
         key,
         status: member,
@@ -308,7 +308,7 @@ export class SetPoller {
   #missing(): Privilege[] {
     const refused = new Set(this.#slow.refused);
     for (const watch of this.#watches.values()) for (const command of watch.refused) refused.add(command);
-    return [...refused].toSorted().map((privilege) => missingRight(privilege));
+    return [...refused].toSorted().map((privilege) => describeMissingPrivilege(privilege));
   }
 
   #noAnswer(): AppError {
@@ -318,9 +318,9 @@ export class SetPoller {
     );
   }
 
-  #watch(host: string, isArbiter: boolean): MemberWatch {
+  #watch(host: string, isArbiter: boolean): MongoMemberWatch {
     if (this.#closed) throw appError('cancelled', 'mongo.connection-mongodb-closed');
-    const watch = new MemberWatch({
+    const watch = new MongoMemberWatch({
       host,
       options: this.#options.settings().direct,
       isArbiter,
@@ -332,26 +332,26 @@ export class SetPoller {
   }
 
   /** Closing waits for what is under way, seconds with a silent server: no tick waits for it, only the end does. */
-  #unwatch(watch: MemberWatch): void {
+  #unwatch(watch: MongoMemberWatch): void {
     void watch.close().finally(() => this.#opened.delete(watch));
   }
 
-  #meterOf(key: string): MemberMeter {
-    const meter = this.#meters.get(key) ?? new MemberMeter();
+  #meterOf(key: string): MemberFiguresMeter {
+    const meter = this.#meters.get(key) ?? new MemberFiguresMeter();
     this.#meters.set(key, meter);
     return meter;
   }
 }
 
-function hostsOf({ members }: SetStatus): readonly string[] {
-  return members.map(({ host }) => formatAddress(parseAddress(host, MONGO_PORT)));
+function hostsOf({ members }: ReplicaSetStatus): readonly string[] {
+  return members.map(({ host }) => formatAddress(parseAddress(host, DEFAULT_MONGO_PORT)));
 }
 
 /** Names the shards, where the user may know them: each can have a connection of its own. */
-async function routerError({ client, host }: MemberWatch, timeoutMs: number): Promise<AppError> {
+async function routerError({ client, host }: MongoMemberWatch, timeoutMs: number): Promise<AppError> {
   const asked = client.db('admin').command({ listShards: 1 }, { maxTimeMS: timeoutMs });
-  const shards = await asked.then(shardsIn, () => []);
-  const values = { host, shards: shards.map(shardText).join('; ') };
+  const shards = await asked.then(parseListShards, () => []);
+  const values = { host, shards: shards.map(formatMongoShard).join('; ') };
   return appError('unsupported', 'mongo.mongodb-at-mongos-router-sharded', values, {
     details: { shards: shards.map(({ name, seeds }) => `${name}/${seeds.join(',')}`).join(' ') },
     ...(shards.length > 0 && { advice: 'mongo.shards.hint' }),

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { anything, assert as holds, property } from 'fast-check';
-import { readHello, readSetConfig, readSetStatus } from './set-status.ts';
+import { parseHelloReply, parseReplicaSetConfig, parseReplicaSetStatus } from './set-status.ts';
 
 const APPLIED = new Date('2026-11-20T06:43:37.326Z');
 
 test('a set as its primary tells it', () => {
-  const status = readSetStatus({
+  const status = parseReplicaSetStatus({
     set: 'rs',
     date: APPLIED,
     term: 6,
@@ -61,7 +61,7 @@ test('a set as its primary tells it', () => {
 });
 
 test('a configuration with old and new names of the delay', () => {
-  const config = readSetConfig({
+  const config = parseReplicaSetConfig({
     config: {
       version: 3,
       settings: { electionTimeoutMillis: 10_000 },
@@ -86,12 +86,12 @@ test('a configuration with old and new names of the delay', () => {
 });
 
 test('hello tells a standalone server from a member', () => {
-  assert.equal(readHello({ isWritablePrimary: true }).state, 'STANDALONE');
-  assert.equal(readHello({ isreplicaset: true }).state, 'OTHER');
-  assert.equal(readHello({ setName: 'rs', isWritablePrimary: true }).state, 'PRIMARY');
-  assert.equal(readHello({ setName: 'rs', secondary: true }).state, 'SECONDARY');
-  assert.equal(readHello({ setName: 'rs', arbiterOnly: true }).state, 'ARBITER');
-  assert.deepEqual(readHello({ setName: 'rs', hosts: ['a:1'], passives: ['b:1'], arbiters: ['c:1'] }).hosts, [
+  assert.equal(parseHelloReply({ isWritablePrimary: true }).state, 'STANDALONE');
+  assert.equal(parseHelloReply({ isreplicaset: true }).state, 'OTHER');
+  assert.equal(parseHelloReply({ setName: 'rs', isWritablePrimary: true }).state, 'PRIMARY');
+  assert.equal(parseHelloReply({ setName: 'rs', secondary: true }).state, 'SECONDARY');
+  assert.equal(parseHelloReply({ setName: 'rs', arbiterOnly: true }).state, 'ARBITER');
+  assert.deepEqual(parseHelloReply({ setName: 'rs', hosts: ['a:1'], passives: ['b:1'], arbiters: ['c:1'] }).hosts, [
     'a:1',
     'b:1',
     'c:1',
@@ -106,9 +106,9 @@ test('whatever a server says, nothing throws', () => {
         members: [value, other, { _id: 1, name: 'a:1', optimeDate: value, health: other }],
         date: other,
       };
-      readSetStatus(reply);
-      readSetConfig({ config: { members: [value, { _id: 1, host: 'a:1', priority: other }], version: value } });
-      readHello({ hosts: value, electionId: other, setName: value });
+      parseReplicaSetStatus(reply);
+      parseReplicaSetConfig({ config: { members: [value, { _id: 1, host: 'a:1', priority: other }], version: value } });
+      parseHelloReply({ hosts: value, electionId: other, setName: value });
     }),
   );
 });

@@ -19,7 +19,7 @@ export interface MemberStatus {
   readonly message: string | null;
 }
 
-export interface SetStatus {
+export interface ReplicaSetStatus {
   /** Put together from what each member says of itself: nobody told whom the set hears from. */
   readonly byHello?: true;
   readonly name: string;
@@ -45,7 +45,7 @@ export interface MemberConfig {
   readonly tags?: Readonly<Record<string, string>>;
 }
 
-export interface SetConfig {
+export interface ReplicaSetConfig {
   readonly modes?: WriteConcernModes;
   readonly version: number;
   readonly electionTimeoutMs: number | null;
@@ -53,7 +53,7 @@ export interface SetConfig {
 }
 
 /** What any client may know, signed in or not. */
-export interface Hello {
+export interface MongoHelloReply {
   readonly setName: string | null;
   /** In the order of the configuration: data members, then passive ones, then arbiters. */
   readonly hosts: readonly string[];
@@ -73,29 +73,29 @@ export interface Hello {
 /** Member state 8; `stateStr` then says `(not reachable/healthy)`. */
 const STATE_DOWN = 8;
 
-export function readSetStatus(reply: Document): SetStatus {
+export function parseReplicaSetStatus(reply: Document): ReplicaSetStatus {
   const rows = listOf(reply['members']);
   const self = rows.find((row) => row['self'] === true);
   return {
     name: textOf(reply['set']) ?? '',
-    term: numberOf(reply['term']) ?? 0,
+    term: bsonToNumber(reply['term']) ?? 0,
     dateMs: dateOf(reply['date']) ?? 0,
-    configVersion: numberOf(self?.['configVersion']) ?? 0,
-    votingMembers: numberOf(reply['votingMembersCount']),
-    writeMajority: numberOf(reply['writeMajorityCount']),
+    configVersion: bsonToNumber(self?.['configVersion']) ?? 0,
+    votingMembers: bsonToNumber(reply['votingMembersCount']),
+    writeMajority: bsonToNumber(reply['writeMajorityCount']),
     members: rows.flatMap((row) => memberStatus(row) ?? []),
   };
 }
 
 function memberStatus(row: Document): MemberStatus | undefined {
-  const memberId = numberOf(row['_id']);
+  const memberId = bsonToNumber(row['_id']);
   const host = textOf(row['name']);
   if (memberId === null || host === null) return undefined;
-  const isUp = row['self'] === true || numberOf(row['health']) === 1;
+  const isUp = row['self'] === true || bsonToNumber(row['health']) === 1;
   return {
     memberId,
     host,
-    state: isUp && numberOf(row['state']) !== STATE_DOWN ? (textOf(row['stateStr']) ?? 'UNKNOWN') : 'DOWN',
+    state: isUp && bsonToNumber(row['state']) !== STATE_DOWN ? (textOf(row['stateStr']) ?? 'UNKNOWN') : 'DOWN',
     isUp,
     appliedAtMs: appliedAt(row),
     syncSourceHost: textOf(row['syncSourceHost']),
@@ -110,32 +110,32 @@ function appliedAt(row: Document): number | null {
   return dateOf(row['lastAppliedWallTime']) || dateOf(row['optimeDate']) || null;
 }
 
-export function readSetConfig(reply: Document): SetConfig {
-  const config = sectionOf(reply, 'config');
-  const settings = sectionOf(config, 'settings');
+export function parseReplicaSetConfig(reply: Document): ReplicaSetConfig {
+  const config = subdocumentOf(reply, 'config');
+  const settings = subdocumentOf(config, 'settings');
   return {
-    version: numberOf(config['version']) ?? 0,
-    electionTimeoutMs: numberOf(settings['electionTimeoutMillis']),
+    version: bsonToNumber(config['version']) ?? 0,
+    electionTimeoutMs: bsonToNumber(settings['electionTimeoutMillis']),
     members: listOf(config['members']).flatMap((row) => memberConfig(row) ?? []),
-    modes: modesIn(config),
+    modes: parseWriteConcernModes(config),
   };
 }
 
 /** The custom write concerns of a replica set's configuration. */
-export function modesIn(config: Document): WriteConcernModes {
-  const modes = sectionOf(sectionOf(config, 'settings'), 'getLastErrorModes');
-  return Object.fromEntries(Object.keys(modes).map((name) => [name, tagCountsIn(sectionOf(modes, name))]));
+export function parseWriteConcernModes(config: Document): WriteConcernModes {
+  const modes = subdocumentOf(subdocumentOf(config, 'settings'), 'getLastErrorModes');
+  return Object.fromEntries(Object.keys(modes).map((name) => [name, tagCountsIn(subdocumentOf(modes, name))]));
 }
 
 function tagCountsIn(counts: Document): TagCounts {
-  return Object.fromEntries(Object.entries(counts).map(([tag, count]) => [tag, numberOf(count) ?? 0]));
+  return Object.fromEntries(Object.entries(counts).map(([tag, count]) => [tag, bsonToNumber(count) ?? 0]));
 }
 
 /** The `w` that applies to writes that name none, from serverStatus. Before MongoDB 5 it is 1 unless somebody set another. */
-export function defaultWIn(serverStatus: Document): W | null {
+export function parseDefaultWriteConcern(serverStatus: Document): W | null {
   if (serverStatus['defaultRWConcern'] === undefined) return null;
-  const w: unknown = sectionOf(sectionOf(serverStatus, 'defaultRWConcern'), 'defaultWriteConcern')['w'] ?? 1;
-  return textOf(w) ?? numberOf(w) ?? tagCountsIn(w as Document);
+  const w: unknown = subdocumentOf(subdocumentOf(serverStatus, 'defaultRWConcern'), 'defaultWriteConcern')['w'] ?? 1;
+  return textOf(w) ?? bsonToNumber(w) ?? tagCountsIn(w as Document);
 }
 
 /** `repl.userWriteBlockMode` of serverStatus while setUserWriteBlockMode is on. */
@@ -147,30 +147,30 @@ const BLOCK_REASONS: Readonly<Record<number, string>> = {
 };
 
 /** Null where user writes are not blocked. */
-export function writeBlockIn(serverStatus: Document): { readonly reason: string | null } | null {
-  const { userWriteBlockMode: mode, userWriteBlockReason: reason } = sectionOf(serverStatus, 'repl');
-  return numberOf(mode) === WRITES_BLOCKED ? { reason: BLOCK_REASONS[numberOf(reason) ?? 0] ?? null } : null;
+export function parseUserWriteBlock(serverStatus: Document): { readonly reason: string | null } | null {
+  const { userWriteBlockMode: mode, userWriteBlockReason: reason } = subdocumentOf(serverStatus, 'repl');
+  return bsonToNumber(mode) === WRITES_BLOCKED ? { reason: BLOCK_REASONS[bsonToNumber(reason) ?? 0] ?? null } : null;
 }
 
 function memberConfig(row: Document): MemberConfig | undefined {
-  const memberId = numberOf(row['_id']);
+  const memberId = bsonToNumber(row['_id']);
   const host = textOf(row['host']);
   if (memberId === null || host === null) return undefined;
   return {
     memberId,
     host,
-    priority: numberOf(row['priority']) ?? 1,
-    votes: numberOf(row['votes']) ?? 1,
+    priority: bsonToNumber(row['priority']) ?? 1,
+    votes: bsonToNumber(row['votes']) ?? 1,
     hidden: row['hidden'] === true,
     arbiter: row['arbiterOnly'] === true,
     // Called slaveDelay before MongoDB 5.
-    delaySeconds: numberOf(row['secondaryDelaySecs']) ?? numberOf(row['slaveDelay']) ?? 0,
-    ...(Object.keys(sectionOf(row, 'tags')).length > 0 && { tags: sectionOf(row, 'tags') }),
+    delaySeconds: bsonToNumber(row['secondaryDelaySecs']) ?? bsonToNumber(row['slaveDelay']) ?? 0,
+    ...(Object.keys(subdocumentOf(row, 'tags')).length > 0 && { tags: subdocumentOf(row, 'tags') }),
   };
 }
 
 /** A hello reply, or the `repl` section of serverStatus, which says the same. */
-export function readHello(reply: Document): Hello {
+export function parseHelloReply(reply: Document): MongoHelloReply {
   const setName = textOf(reply['setName']);
   const arbiters = namesOf(reply['arbiters']);
   return {
@@ -184,11 +184,11 @@ export function readHello(reply: Document): Hello {
     isRouter: reply['msg'] === 'isdbgrid',
     isPassive: reply['passive'] === true,
     isHidden: reply['hidden'] === true,
-    delaySeconds: numberOf(reply['secondaryDelaySecs']) ?? numberOf(reply['slaveDelay']) ?? 0,
+    delaySeconds: bsonToNumber(reply['secondaryDelaySecs']) ?? bsonToNumber(reply['slaveDelay']) ?? 0,
   };
 }
 
-function helloState(reply: Document, setName: string | null): Hello['state'] {
+function helloState(reply: Document, setName: string | null): MongoHelloReply['state'] {
   if (reply['arbiterOnly'] === true) return 'ARBITER';
   if (reply['secondary'] === true) return 'SECONDARY';
   if (setName === null) return reply['isreplicaset'] === true ? 'OTHER' : 'STANDALONE';
@@ -196,12 +196,12 @@ function helloState(reply: Document, setName: string | null): Hello['state'] {
 }
 
 /** It runs with --replSet, and has no configuration. */
-export function awaitsConfiguration({ setName, state }: Hello): boolean {
+export function isUninitiatedMember({ setName, state }: MongoHelloReply): boolean {
   return setName === null && state === 'OTHER';
 }
 
 /** A document inside a document; empty where there is none. */
-export function sectionOf(document: Document, name: string): Document {
+export function subdocumentOf(document: Document, name: string): Document {
   const section: unknown = document[name];
   return typeof section === 'object' && section !== null ? (section as Document) : {};
 }
@@ -221,7 +221,7 @@ function textOf(value: unknown): string | null {
 }
 
 /** Numbers arrive as number, bigint, Long, Int32 or Double. */
-export function numberOf(value: unknown): number | null {
+export function bsonToNumber(value: unknown): number | null {
   const isBson = value instanceof Long || value instanceof Int32 || value instanceof Double;
   const number = isBson || typeof value === 'bigint' ? Number(value) : value;
   return typeof number === 'number' && Number.isFinite(number) ? number : null;
@@ -239,7 +239,10 @@ function idOf(value: unknown): string | null {
  * The set as its members' hello tells it, for users who may not run replSetGetStatus, and for standalone servers. Applied times and sync
  * sources stay empty rather than guessed. `hellos`: by host; one that did not answer is absent.
  */
-export function statusFromHello(hellos: ReadonlyMap<string, Hello>, config: SetConfig | null): SetStatus | null {
+export function statusFromHello(
+  hellos: ReadonlyMap<string, MongoHelloReply>,
+  config: ReplicaSetConfig | null,
+): ReplicaSetStatus | null {
   const [informant] = [...hellos.values()].toSorted((a, b) => b.hosts.length - a.hosts.length);
   if (informant === undefined) return null;
   const hosts = hostsOf(informant, hellos, config);
@@ -258,7 +261,11 @@ export function statusFromHello(hellos: ReadonlyMap<string, Hello>, config: SetC
 }
 
 /** The configuration names all. Hello leaves out hidden members, but for one that was asked itself. */
-function hostsOf(informant: Hello, hellos: ReadonlyMap<string, Hello>, config: SetConfig | null): readonly string[] {
+function hostsOf(
+  informant: MongoHelloReply,
+  hellos: ReadonlyMap<string, MongoHelloReply>,
+  config: ReplicaSetConfig | null,
+): readonly string[] {
   if (informant.setName === null) return [...hellos.keys()].slice(0, 1);
   if (config !== null) return config.members.map(({ host }) => host);
   const asked = [...hellos].flatMap(([host, { setName }]) => (setName === informant.setName ? [host] : []));
@@ -266,11 +273,16 @@ function hostsOf(informant: Hello, hellos: ReadonlyMap<string, Hello>, config: S
 }
 
 /** Without the configuration the ids are not told; hello lists hosts in their order. */
-function memberIdOf(host: string, index: number, config: SetConfig | null): number {
+function memberIdOf(host: string, index: number, config: ReplicaSetConfig | null): number {
   return config?.members.find((member) => member.host === host)?.memberId ?? index;
 }
 
-function memberFromHello(host: string, memberId: number, own: Hello | undefined, informant: Hello): MemberStatus {
+function memberFromHello(
+  host: string,
+  memberId: number,
+  own: MongoHelloReply | undefined,
+  informant: MongoHelloReply,
+): MemberStatus {
   const isArbiter = informant.arbiters.includes(host);
   const reported = informant.primary === host ? 'PRIMARY' : isArbiter ? 'ARBITER' : 'UNKNOWN';
   return {
@@ -288,21 +300,21 @@ function memberFromHello(host: string, memberId: number, own: Hello | undefined,
 
 // What a router (mongos) knows of its cluster: the shards, each a replica set that can be watched by itself.
 
-export interface Shard {
+export interface MongoShard {
   /** Of its replica set. */
   readonly name: string;
   readonly seeds: readonly string[];
 }
 
 /** `reply`: of `listShards`. A host stands there as `rs0/db-1:27018,db-2:27018`. */
-export function shardsIn(reply: Document): readonly Shard[] {
+export function parseListShards(reply: Document): readonly MongoShard[] {
   return ((reply['shards'] ?? []) as readonly Document[]).flatMap(({ host }) => {
     const [name = '', hosts = ''] = String(host).split('/');
     return hosts === '' ? [] : [{ name, seeds: hosts.split(',') }];
   });
 }
 
-export function shardText({ name, seeds }: Shard): string {
+export function formatMongoShard({ name, seeds }: MongoShard): string {
   return `${name} (${seeds.join(', ')})`;
 }
 

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { shardsIn } from './set-status.ts';
+import { parseListShards } from './set-status.ts';
 
 test('the shards of a cluster, as its router lists them', () => {
   const reply = {
@@ -10,9 +10,9 @@ test('the shards of a cluster, as its router lists them', () => {
     ],
     ok: 1,
   };
-  assert.deepEqual(shardsIn(reply), [
+  assert.deepEqual(parseListShards(reply), [
     { name: 'rs0', seeds: ['db-1.example:27018', 'db-2.example:27018'] },
     { name: 'rs1', seeds: ['db-3.example:27018'] },
   ]);
-  assert.deepEqual(shardsIn({ ok: 1 }), []);
+  assert.deepEqual(parseListShards({ ok: 1 }), []);
 });

@@ -3,13 +3,16 @@
 import type { Document, MongoClient } from 'mongodb';
 import { parseServerJson } from '../values/extended-json.ts';
 
-export interface SignedIn {
+export interface UserConnections {
   readonly connections: number;
   readonly applications: readonly string[];
 }
 
 /** By `<database>.<name>`. Consoles count like everybody else. */
-export async function signedInAt(client: MongoClient, options: Document = {}): Promise<ReadonlyMap<string, SignedIn>> {
+export async function readConnectionsByUser(
+  client: MongoClient,
+  options: Document = {},
+): Promise<ReadonlyMap<string, UserConnections>> {
   const stages: Document[] = [
     { $currentOp: { allUsers: true, idleConnections: true } },
     { $match: { effectiveUsers: { $exists: true } } },
@@ -35,7 +38,7 @@ export async function signedInAt(client: MongoClient, options: Document = {}): P
 }
 
 /** The machine a connection comes from: `10.0.0.5`, `[2001:db8::1]`. */
-export const CLIENT_HOST: Document = {
+export const CLIENT_HOST_EXPRESSION: Document = {
   $let: {
     vars: { found: { $regexFind: { input: '$client', regex: '^(.*):[0-9]+$' } } },
     in: { $arrayElemAt: ['$$found.captures', 0] },
@@ -43,8 +46,8 @@ export const CLIENT_HOST: Document = {
 };
 
 /** A driver watches a member through a connection that waits for news, and through one that measures the way. Both never sign in. */
-export const WATCHING = 2;
-export const WAITS_FOR_NEWS: Document = { $gt: [{ $ifNull: ['$command.maxAwaitTimeMS', 0] }, 0] };
+export const DRIVER_MONITOR_CONNECTIONS = 2;
+export const AWAITABLE_HELLO_EXPRESSION: Document = { $gt: [{ $ifNull: ['$command.maxAwaitTimeMS', 0] }, 0] };
 
 /**
  * Applications that work here without signing in, with their machines. Told by their connections: there are more without a login than it takes to
@@ -67,12 +70,12 @@ export async function unauthenticatedClientsAt(
     },
     {
       $group: {
-        _id: { application: { $ifNull: ['$appName', '$clientMetadata.driver.name'] }, host: CLIENT_HOST },
+        _id: { application: { $ifNull: ['$appName', '$clientMetadata.driver.name'] }, host: CLIENT_HOST_EXPRESSION },
         unsigned: { $sum: { $cond: [isUnsigned, 1, 0] } },
-        watching: { $sum: { $cond: [WAITS_FOR_NEWS, 1, 0] } },
+        watching: { $sum: { $cond: [AWAITABLE_HELLO_EXPRESSION, 1, 0] } },
       },
     },
-    { $match: { $expr: { $gt: ['$unsigned', { $multiply: ['$watching', WATCHING] }] } } },
+    { $match: { $expr: { $gt: ['$unsigned', { $multiply: ['$watching', DRIVER_MONITOR_CONNECTIONS] }] } } },
   ];
   const rows = await client.db('admin').aggregate(stages, options).toArray();
   return rows.map(({ _id }) => `${String(_id['application'])} (${String(_id['host'])})`);
@@ -81,7 +84,7 @@ export async function unauthenticatedClientsAt(
 /** "Authentication succeeded", up to MongoDB 5 and from then on. */
 const SIGN_IN = /"id":(?:20250|5286306)\b/;
 
-export interface PastSignIns {
+export interface LoginHistory {
   /** By `<database>.<name>`. */
   readonly lastMs: ReadonlyMap<string, number>;
   /** Of the first line there is. */
@@ -89,7 +92,7 @@ export interface PastSignIns {
 }
 
 /** `lines`: of `getLog: global`, the oldest first. */
-export function signInsIn(lines: readonly string[]): PastSignIns {
+export function parseLoginHistory(lines: readonly string[]): LoginHistory {
   const lastMs = new Map<string, number>();
   for (const line of lines) {
     if (!SIGN_IN.test(line)) continue;

@@ -3,22 +3,22 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { isUnauthorized } from '../errors.ts';
-import { numberOf, readSetConfig, type SetConfig, type SetStatus } from './set-status.ts';
+import { bsonToNumber, parseReplicaSetConfig, type ReplicaSetConfig, type ReplicaSetStatus } from './set-status.ts';
 
 const EVERY_MS = 60_000;
 const TIMEOUT_MS = 2000;
 /** A full oplog drops up to a tenth of its size at once. */
 const FULL_FROM_SHARE = 0.85;
 
-export class SlowReads {
-  #config: SetConfig | null = null;
+export class ReplicaSetMetadataCache {
+  #config: ReplicaSetConfig | null = null;
   #configReadMs = -EVERY_MS;
   #oplogSizeBytes: number | null = null;
   #oplogFull: boolean | null = null;
   #oplogReadMs = -EVERY_MS;
   readonly #refused = new Set<string>();
 
-  get config(): SetConfig | null {
+  get config(): ReplicaSetConfig | null {
     return this.#config;
   }
 
@@ -36,19 +36,19 @@ export class SlowReads {
     return this.#refused;
   }
 
-  async refresh(status: SetStatus, source: MongoClient, nowMs: number): Promise<void> {
+  async refresh(status: ReplicaSetStatus, source: MongoClient, nowMs: number): Promise<void> {
     const isOutdated =
       status.configVersion !== 0 && this.#config !== null && this.#config.version !== status.configVersion;
     if (isOutdated || nowMs - this.#configReadMs >= EVERY_MS) {
       this.#configReadMs = nowMs;
       const reply = await this.#read('replSetGetConfig', source, 'admin', { replSetGetConfig: 1 });
-      if (reply !== null) this.#config = readSetConfig(reply);
+      if (reply !== null) this.#config = parseReplicaSetConfig(reply);
     }
     if (nowMs - this.#oplogReadMs >= EVERY_MS) {
       this.#oplogReadMs = nowMs;
       const reply = await this.#read('collStats on local.oplog.rs', source, 'local', { collStats: 'oplog.rs' });
-      this.#oplogSizeBytes = reply === null ? null : numberOf(reply['maxSize']);
-      const usedBytes = reply === null ? null : numberOf(reply['size']);
+      this.#oplogSizeBytes = reply === null ? null : bsonToNumber(reply['maxSize']);
+      const usedBytes = reply === null ? null : bsonToNumber(reply['size']);
       this.#oplogFull =
         this.#oplogSizeBytes === null || usedBytes === null
           ? null

@@ -14,7 +14,7 @@ export interface BsonElement {
 }
 
 /** A document with these fields in this order. It is a plain object if that keeps them as they are, and a `Map` otherwise. */
-export function documentOf(fields: readonly BsonEntry[]): Document {
+export function documentFromEntries(fields: readonly BsonEntry[]): Document {
   if (fields.some(([name, value]) => value instanceof RawValue && name.includes('\x07')))
     throw new BSON.BSONError('U+0007'); // RawValue would take that character for its type byte.
   const plain = Object.fromEntries(fields);
@@ -23,20 +23,20 @@ export function documentOf(fields: readonly BsonEntry[]): Document {
   return isFaithful ? plain : new FieldList(fields);
 }
 
-export function entriesOf(document: Document): [name: string, value: unknown][] {
+export function documentEntries(document: Document): [name: string, value: unknown][] {
   return document instanceof Map ? [...(document as Map<string, unknown>)] : Object.entries(document);
 }
 
-export function fieldOf(document: Document, name: string): unknown {
+export function getDocumentField(document: Document, name: string): unknown {
   if (document instanceof Map) return document.get(name);
   return Object.hasOwn(document, name) ? document[name] : undefined;
 }
 
 /** `items.0.price`, as the server reads paths. Undefined: there is no such field. */
-export function valueAt(document: unknown, path: string): unknown {
+export function valueAtFieldPath(document: unknown, path: string): unknown {
   return path.split('.').reduce<unknown>((at, name) => {
     if (Array.isArray(at)) return at[Number(name)];
-    return isDocument(at) ? fieldOf(at, name) : undefined;
+    return isDocument(at) ? getDocumentField(at, name) : undefined;
   }, document);
 }
 
@@ -51,25 +51,25 @@ export function encodeDocument(document: Document): Buffer {
 
 /** Numbers stay `Int32`, `Long` and `Double`. Encoding the result gives the same bytes again. */
 export function decodeDocument(bytes: Buffer): Document {
-  return documentOf(elementsOf(bytes).map(([name, element]) => [name, decodeValue(element)]));
+  return documentFromEntries(parseBsonElements(bytes).map(([name, element]) => [name, decodeBsonElement(element)]));
 }
 
 /** For plan data and journals, which are JSON. */
-export const toBase64 = (document: Document): string => encodeDocument(document).toString('base64');
+export const documentToBase64 = (document: Document): string => encodeDocument(document).toString('base64');
 
-export const fromBase64 = (text: string): Document => decodeDocument(Buffer.from(text, 'base64'));
+export const documentFromBase64 = (text: string): Document => decodeDocument(Buffer.from(text, 'base64'));
 
 /** The driver writes it as these bytes. It can be a field of a command, but not the command itself. */
-export function rawDocument(bytes: Buffer): Document {
+export function rawBsonDocument(bytes: Buffer): Document {
   return new RawValue({ type: BSONType.object, bytes });
 }
 
-export function rawValue(element: BsonElement): unknown {
+export function rawBsonValue(element: BsonElement): unknown {
   return new RawValue(element);
 }
 
 /** The fields of an encoded document or array, in their order. They share its memory. */
-export function elementsOf(bytes: Buffer): readonly BsonEntry<BsonElement>[] {
+export function parseBsonElements(bytes: Buffer): readonly BsonEntry<BsonElement>[] {
   return Array.from(BSON.onDemand.parseToElements(bytes, 0), ([type, nameAt, nameLength, at, length]) => [
     bytes.toString('utf8', nameAt, nameAt + nameLength),
     { type, bytes: bytes.subarray(at, at + length) },
@@ -77,26 +77,27 @@ export function elementsOf(bytes: Buffer): readonly BsonEntry<BsonElement>[] {
 }
 
 /** What the driver sends for this value. */
-export function elementOf(value: unknown): BsonElement {
+export function toBsonElement(value: unknown): BsonElement {
   if (value instanceof RawValue) return value.element;
-  return elementsOf(encodeDocument({ v: value ?? null }))[0]![1];
+  return parseBsonElements(encodeDocument({ v: value ?? null }))[0]![1];
 }
 
 const TYPE_NAMES = new Map(Object.entries(BSONType).map(([name, type]) => [type & 0xff, name]));
 
 /** As `$type` names it. */
-export const typeName = ({ type }: BsonElement): string => TYPE_NAMES.get(type)!;
+export const bsonTypeName = ({ type }: BsonElement): string => TYPE_NAMES.get(type)!;
 
-export function isSameElement(one: BsonElement, other: BsonElement): boolean {
+export function isSameBsonElement(one: BsonElement, other: BsonElement): boolean {
   return one.type === other.type && one.bytes.equals(other.bytes);
 }
 
-export function decodeValue(element: BsonElement): unknown {
+export function decodeBsonElement(element: BsonElement): unknown {
   if (element.type === BSONType.object) return decodeDocument(element.bytes);
-  if (element.type === BSONType.array) return elementsOf(element.bytes).map(([, item]) => decodeValue(item));
+  if (element.type === BSONType.array)
+    return parseBsonElements(element.bytes).map(([, item]) => decodeBsonElement(item));
   try {
-    const value = driverValueOf(element);
-    if (isSameElement(elementOf(value), element)) return value;
+    const value = bsonToDriverValue(element);
+    if (isSameBsonElement(toBsonElement(value), element)) return value;
   } catch (error) {
     if (!BSON.BSONError.isBSONError(error)) throw error;
   }
@@ -106,17 +107,17 @@ export function decodeValue(element: BsonElement): unknown {
 const KEEP_TYPES = { promoteValues: false, bsonRegExp: true, validation: { utf8: false } } as const;
 
 /** The nearest value that the driver has. It is not exact for distant dates, deprecated types and text that is not UTF-8. */
-export function driverValueOf({ type, bytes }: BsonElement): unknown {
+export function bsonToDriverValue({ type, bytes }: BsonElement): unknown {
   const document = Buffer.concat([Buffer.from([0, 0, 0, 0, type, 0x76, 0]), bytes, Buffer.alloc(1)]);
   document.writeInt32LE(document.length);
   return BSON.deserialize(document, KEEP_TYPES)['v'];
 }
 
 /** A BSON date is any 64-bit count of milliseconds, of which JavaScript's `Date` holds only a part. */
-export function dateOf(milliseconds: bigint): unknown {
+export function bsonDateFromMs(milliseconds: bigint): unknown {
   const bytes = Buffer.alloc(8);
   bytes.writeBigInt64LE(milliseconds);
-  return decodeValue({ type: BSONType.date, bytes });
+  return decodeBsonElement({ type: BSONType.date, bytes });
 }
 
 /** The driver lets an ObjectId write its own bytes. This one writes any value, and corrects the type byte before the field's name. */

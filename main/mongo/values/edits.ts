@@ -6,20 +6,27 @@ import { BSON } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
 import {
   BSONType,
-  elementOf,
-  elementsOf,
-  isSameElement,
-  rawDocument,
+  toBsonElement,
+  parseBsonElements,
+  isSameBsonElement,
+  rawBsonDocument,
   type BsonElement,
   type BsonEntry,
 } from './documents.ts';
-import { isWrapperKey } from './extended-json.ts';
-import { outlineOf, UnreadableText, type OutlineNode } from './outline.ts';
-import { nameOf, parseValue, reading, valueOf, volatileText, type TypedField } from './parse.ts';
-import { shellLines, shellText } from './print.ts';
-import { isNumber } from './scalars.ts';
+import { isExtendedJsonKey } from './extended-json.ts';
+import { parseMongoshSyntax, MongoshParseError, type MongoshSyntaxNode } from './outline.ts';
+import {
+  syntaxNodeFieldName,
+  parseMongoshValue,
+  withMongoshParseErrors,
+  syntaxNodeToBson,
+  volatileValueSource,
+  type ParsedDocumentField,
+} from './parse.ts';
+import { formatMongoshIndented, formatMongosh } from './print.ts';
+import { isNumberLiteral } from './scalars.ts';
 
-export const versionOf = (document: Buffer): string => hash('sha256', document, 'hex');
+export const documentVersionHash = (document: Buffer): string => hash('sha256', document, 'hex');
 
 export interface EditedDocument {
   readonly bytes: Buffer;
@@ -28,22 +35,22 @@ export interface EditedDocument {
 }
 
 interface Stored {
-  readonly node: OutlineNode;
+  readonly node: MongoshSyntaxNode;
   readonly element: BsonElement;
 }
 
-export function parseEdited(typed: string, stored: Buffer, field: string): EditedDocument {
+export function parseEditedDocument(typed: string, stored: Buffer, field: string): EditedDocument {
   const volatile = new Map<string, string>();
 
-  function merge(node: OutlineNode, before: Stored | undefined): BsonElement {
+  function merge(node: MongoshSyntaxNode, before: Stored | undefined): BsonElement {
     if (node.source === before?.node.source) return before.element;
     const children = childrenOf(node);
     if (children === null) {
-      const value = valueOf(node, true);
-      const source = volatileText(node, value);
-      if (source !== null) volatile.set(shellText(value), source);
-      const digits = node.kind === 'word' && isNumber(node.source) ? node.source : null;
-      return elementOf(likeBefore(before?.element.type, { value, digits }));
+      const value = syntaxNodeToBson(node, true);
+      const source = volatileValueSource(node, value);
+      if (source !== null) volatile.set(formatMongosh(value), source);
+      const digits = node.kind === 'word' && isNumberLiteral(node.source) ? node.source : null;
+      return toBsonElement(keepBsonNumberType(before?.element.type, { value, digits }));
     }
     const isArray = node.kind === 'array';
     const former = before === undefined ? [] : storedChildren(before);
@@ -58,40 +65,44 @@ export function parseEdited(typed: string, stored: Buffer, field: string): Edite
     return { type: isArray ? BSONType.array : BSONType.object, bytes: joinElements(fields) };
   }
 
-  return reading(typed, field, () => {
-    const whole = rawDocument(stored);
-    const { type, bytes } = merge(outlineOf(typed), { node: outlineOf(shellLines(whole)), element: elementOf(whole) });
-    if (type !== BSONType.object) throw new UnreadableText('syntax', typed);
+  return withMongoshParseErrors(typed, field, () => {
+    const whole = rawBsonDocument(stored);
+    const { type, bytes } = merge(parseMongoshSyntax(typed), {
+      node: parseMongoshSyntax(formatMongoshIndented(whole)),
+      element: toBsonElement(whole),
+    });
+    if (type !== BSONType.object) throw new MongoshParseError('syntax', typed);
     const print = (value: unknown): string =>
-      [...volatile].reduce((text, [printed, source]) => text.split(printed).join(source), shellText(value));
+      [...volatile].reduce((text, [printed, source]) => text.split(printed).join(source), formatMongosh(value));
     return { bytes, print };
   });
 }
 
 /** Null for a single value. */
-function childrenOf(node: OutlineNode): readonly BsonEntry<OutlineNode>[] | null {
+function childrenOf(node: MongoshSyntaxNode): readonly BsonEntry<MongoshSyntaxNode>[] | null {
   if (node.kind === 'array') return node.items.map((item, index) => [String(index), item]);
   if (node.kind === 'document') {
-    const fields = node.fields.map(([name, value]): BsonEntry<OutlineNode> => [nameOf(name), value]);
+    const fields = node.fields.map(([name, value]): BsonEntry<MongoshSyntaxNode> => [syntaxNodeFieldName(name), value]);
     const names = new Set(fields.map(([name]) => name));
     // The ordinary parser refuses a repeated name.
-    return names.size < fields.length || [...names].some(isWrapperKey) ? null : fields;
+    return names.size < fields.length || [...names].some(isExtendedJsonKey) ? null : fields;
   }
   const [list] = node.kind === 'call' && node.name === 'Map' && node.args.length === 1 ? node.args : [];
   if (list?.kind !== 'array') return null;
   return list.items.map((pair) => {
-    if (pair.kind !== 'array' || pair.items.length !== 2) throw new UnreadableText('syntax', pair.source);
-    return [nameOf(pair.items[0]!), pair.items[1]!];
+    if (pair.kind !== 'array' || pair.items.length !== 2) throw new MongoshParseError('syntax', pair.source);
+    return [syntaxNodeFieldName(pair.items[0]!), pair.items[1]!];
   });
 }
 
 function storedChildren({ node, element }: Stored): readonly BsonEntry<Stored>[] {
-  if (!isContainer(element)) return [];
-  const elements = elementsOf(element.bytes);
+  if (!isBsonObjectOrArray(element)) return [];
+  const elements = parseBsonElements(element.bytes);
   return (childrenOf(node) ?? []).map(([name, child], index) => [name, { node: child, element: elements[index]![1] }]);
 }
 
-export const isContainer = ({ type }: BsonElement): boolean => type === BSONType.object || type === BSONType.array;
+export const isBsonObjectOrArray = ({ type }: BsonElement): boolean =>
+  type === BSONType.object || type === BSONType.array;
 
 function joinElements(fields: readonly BsonEntry<BsonElement>[]): Buffer {
   const parts = fields.flatMap(([name, { type, bytes }]) => [Buffer.of(type), Buffer.from(`${name}\0`), bytes]);
@@ -108,38 +119,38 @@ const NUMBER_TYPES = new Map<number | undefined, string>([
 ]);
 
 /** A number that is typed without a type takes the type that the field has, which the application expects, if it fits that type exactly. */
-export function likeBefore(
+export function keepBsonNumberType(
   bsonType: number | undefined,
-  { value, digits }: Pick<TypedField, 'value' | 'digits'>,
+  { value, digits }: Pick<ParsedDocumentField, 'value' | 'digits'>,
 ): unknown {
   const type = NUMBER_TYPES.get(bsonType);
   if (digits === null || type === undefined) return value;
   if (type === 'Double' && value instanceof BSON.Long && BigInt(value.toNumber()) !== value.toBigInt()) return value;
   try {
-    return parseValue(`${type}('${digits}')`, 'set');
+    return parseMongoshValue(`${type}('${digits}')`, 'set');
   } catch (error) {
     if (error instanceof AppError) return value; // the plan warns that the type changes
     throw error;
   }
 }
 
-export interface Difference {
+export interface DocumentFieldDiff {
   readonly path: string;
   readonly before: BsonElement | undefined;
   readonly after: BsonElement | undefined;
 }
 
 /** `isUpdate`: `$set` and `$unset` of these paths give exactly the new document. */
-export function differencesOf(
+export function diffDocuments(
   before: Buffer,
   after: Buffer,
-): { readonly differences: readonly Difference[]; readonly isUpdate: boolean } {
-  const [old, fresh] = [elementsOf(before), elementsOf(after)];
+): { readonly differences: readonly DocumentFieldDiff[]; readonly isUpdate: boolean } {
+  const [old, fresh] = [parseBsonElements(before), parseBsonElements(after)];
   const [oldByName, freshByName] = [new Map(old), new Map(fresh)];
   const names = [...new Set([...oldByName.keys(), ...freshByName.keys()])];
   const changed = names
     .map((path) => ({ path, before: oldByName.get(path), after: freshByName.get(path) }))
-    .filter((each) => !each.before || !each.after || !isSameElement(each.before, each.after));
+    .filter((each) => !each.before || !each.after || !isSameBsonElement(each.before, each.after));
   const kept = names.filter((name) => freshByName.has(name));
   const isUpdate =
     oldByName.size === old.length &&
@@ -150,11 +161,12 @@ export function differencesOf(
   return { differences: changed.flatMap(narrowed), isUpdate };
 }
 
-function narrowed(difference: Difference): readonly Difference[] {
+function narrowed(difference: DocumentFieldDiff): readonly DocumentFieldDiff[] {
   const { path, before, after } = difference;
-  if (!before || !after || before.type !== after.type || !isContainer(before)) return [difference];
-  const { differences, isUpdate } = differencesOf(before.bytes, after.bytes);
+  if (!before || !after || before.type !== after.type || !isBsonObjectOrArray(before)) return [difference];
+  const { differences, isUpdate } = diffDocuments(before.bytes, after.bytes);
   // `$unset` would leave null in the array.
-  const isShorter = before.type === BSONType.array && elementsOf(after.bytes).length < elementsOf(before.bytes).length;
+  const isShorter =
+    before.type === BSONType.array && parseBsonElements(after.bytes).length < parseBsonElements(before.bytes).length;
   return isUpdate && !isShorter ? differences.map((each) => ({ ...each, path: `${path}.${each.path}` })) : [difference];
 }

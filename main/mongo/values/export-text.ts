@@ -6,10 +6,10 @@
 
 import { BSON } from 'mongodb';
 import type { CsvValue } from '../../../shared/writers/csv.ts';
-import { BSONType, rawValue } from './documents.ts';
-import { isWrapperKey } from './extended-json.ts';
-import { JsonBytes } from './json-bytes.ts';
-import { isoDate, jsonText } from './print.ts';
+import { BSONType, rawBsonValue } from './documents.ts';
+import { isExtendedJsonKey } from './extended-json.ts';
+import { JsonByteWriter } from './json-bytes.ts';
+import { isoDate, formatExtendedJson } from './print.ts';
 
 interface FieldName {
   readonly bytes: Buffer;
@@ -20,13 +20,13 @@ const NAME_SLOTS = 1024;
 const MIN_KEY = BSONType.minKey & 0xff;
 const DOLLAR = 0x24;
 
-export class ExportText {
+export class DocumentExportFormatter {
   /**
    * Documents that no reader can get back as they are: their text is not UTF-8, or a field is named like a type of extended JSON (`$oid`).
    */
   inexactDocuments = 0;
   #hasTypeName = false;
-  readonly #out = new JsonBytes();
+  readonly #out = new JsonByteWriter();
   /** The documents of a collection repeat their field names, and decoding a name costs more than comparing its bytes. */
   readonly #names = Array.from<FieldName | undefined>({ length: NAME_SLOTS });
 
@@ -97,7 +97,7 @@ export class ExportText {
       let nameEnd = at + 1;
       while (bytes[nameEnd] !== 0) nameEnd += 1;
       if (!isArray) {
-        if (bytes[at + 1] === DOLLAR) this.#hasTypeName ||= isWrapperKey(this.#name(bytes, at + 1).text);
+        if (bytes[at + 1] === DOLLAR) this.#hasTypeName ||= isExtendedJsonKey(this.#name(bytes, at + 1).text);
         out.string(bytes, at + 1, nameEnd);
         out.ascii(':');
       }
@@ -115,7 +115,7 @@ export class ExportText {
     const scalar = scalarText(bytes, type, from, to);
     if (scalar !== null) return out.ascii(scalar);
     if (type !== BSONType.javascriptWithScope)
-      return out.text(jsonText(rawValue({ type, bytes: bytes.subarray(from, to) })));
+      return out.text(formatExtendedJson(rawBsonValue({ type, bytes: bytes.subarray(from, to) })));
     const scopeAt = endOfValue(bytes, BSONType.string, from + 4);
     out.ascii('{"$code":');
     out.string(bytes, from + 8, scopeAt - 1);

@@ -4,7 +4,7 @@ import { isUtf8 } from 'node:buffer';
 
 const [QUOTE, BACKSLASH, SPACE] = [0x22, 0x5c, 0x20];
 
-export class JsonBytes {
+export class JsonByteWriter {
   #bytes = Buffer.allocUnsafeSlow(64 * 1024);
   #length = 0;
 

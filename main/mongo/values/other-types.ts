@@ -3,7 +3,7 @@
 
 import type { AggregateOptions, Collection, Document } from 'mongodb';
 import type { OtherTypes } from '../../../shared/contract/mongo/data.ts';
-import { BSONType, documentOf, elementOf, entriesOf, isDocument } from './documents.ts';
+import { BSONType, documentFromEntries, toBsonElement, documentEntries, isDocument } from './documents.ts';
 
 interface Comparison {
   readonly path: string;
@@ -18,7 +18,7 @@ const MAX_COUNTED = 100_000;
 const MAX_COMPARISONS = 20;
 
 /** One aggregation, which `options` must limit in time. Throws what the driver throws. */
-export async function countOtherTypes(
+export async function countFilterTypeMismatches(
   collection: Collection,
   filter: Document,
   options: AggregateOptions,
@@ -58,16 +58,16 @@ export async function countOtherTypes(
 
 /** A missing field, null and an empty array hold no value, so they are not of another type. */
 function hasOtherType({ path, types }: Comparison): Document {
-  return documentOf([[path, { $nin: [null, []], $not: { $type: types } }]]);
+  return documentFromEntries([[path, { $nin: [null, []], $not: { $type: types } }]]);
 }
 
 const branchesOf = (value: unknown): readonly Document[] => (Array.isArray(value) ? value.filter(isDocument) : []);
 
 /** The filter as if each comparison also held for the values of other types. */
 function widened(filter: Document): Document {
-  const conditions = entriesOf(filter).map(([name, value]): Document => {
+  const conditions = documentEntries(filter).map(([name, value]): Document => {
     if (name === '$and' || name === '$or') return { [name]: branchesOf(value).map(widened) };
-    const condition = documentOf([[name, value]]);
+    const condition = documentFromEntries([[name, value]]);
     const others = merged(comparisonsIn(condition, '', false)).filter(({ isException }) => !isException);
     return others.length === 0 ? condition : { $or: [condition, ...others.map(hasOtherType)] };
   });
@@ -76,12 +76,14 @@ function widened(filter: Document): Document {
 
 /** The server takes `$text` only once, and not under `$nor`. */
 function withoutText(filter: Document): Document {
-  const kept = entriesOf(filter).filter(([name]) => name !== '$text');
-  return documentOf(kept.map(([name, value]) => [name, name === '$and' ? branchesOf(value).map(withoutText) : value]));
+  const kept = documentEntries(filter).filter(([name]) => name !== '$text');
+  return documentFromEntries(
+    kept.map(([name, value]) => [name, name === '$and' ? branchesOf(value).map(withoutText) : value]),
+  );
 }
 
 function comparisonsIn(filter: Document, prefix: string, isException: boolean): Comparison[] {
-  return entriesOf(filter).flatMap(([name, value]) => {
+  return documentEntries(filter).flatMap(([name, value]) => {
     if (name === '$and' || name === '$or' || name === '$nor')
       return branchesOf(value).flatMap((branch) => comparisonsIn(branch, prefix, isException !== (name === '$nor')));
     return name.startsWith('$') ? [] : comparisonsAt(prefix + name, value, isException);
@@ -90,10 +92,10 @@ function comparisonsIn(filter: Document, prefix: string, isException: boolean): 
 
 function comparisonsAt(path: string, condition: unknown, isException: boolean): Comparison[] {
   const against = (value: unknown, isNegated = false): Comparison[] => {
-    const types = TYPES.get(elementOf(value).type);
+    const types = TYPES.get(toBsonElement(value).type);
     return types === undefined ? [] : [{ path, types, isException: isException !== isNegated }];
   };
-  const operators = isDocument(condition) ? entriesOf(condition) : [];
+  const operators = isDocument(condition) ? documentEntries(condition) : [];
   if (!/^\$(?!ref$|id$|db$)/.test(operators[0]?.[0] ?? '')) return against(condition);
   return operators.flatMap(([operator, operand]) => {
     if (/^\$(?:eq|ne|[gl]te?|regex)$/.test(operator)) return against(operand, operator === '$ne');

@@ -2,15 +2,18 @@
 // cannot do this part: it returns JavaScript objects, which reorder integer-like keys, drop a repeated key and round 64-bit numbers. It
 // also rejects words without quotes, which Marsad accepts.
 
-export type OutlineNode = { readonly source: string } & (
-  | { readonly kind: 'document'; readonly fields: readonly (readonly [name: OutlineNode, value: OutlineNode])[] }
-  | { readonly kind: 'array'; readonly items: readonly OutlineNode[] }
-  | { readonly kind: 'call'; readonly name: string; readonly args: readonly OutlineNode[] }
+export type MongoshSyntaxNode = { readonly source: string } & (
+  | {
+      readonly kind: 'document';
+      readonly fields: readonly (readonly [name: MongoshSyntaxNode, value: MongoshSyntaxNode])[];
+    }
+  | { readonly kind: 'array'; readonly items: readonly MongoshSyntaxNode[] }
+  | { readonly kind: 'call'; readonly name: string; readonly args: readonly MongoshSyntaxNode[] }
   | { readonly kind: 'regex'; readonly pattern: string; readonly flags: string }
   | { readonly kind: 'string' | 'word' | 'expression' }
 );
 
-export type Reason =
+export type MongoshParseErrorCode =
   | 'syntax'
   | 'too-deep'
   | 'repeated-key'
@@ -23,11 +26,11 @@ export type Reason =
   | 'extra-keys';
 
 /** `part` is the piece of the text that is wrong. */
-export class UnreadableText extends Error {
-  readonly reason: Reason;
+export class MongoshParseError extends Error {
+  readonly reason: MongoshParseErrorCode;
   readonly part: string;
 
-  constructor(reason: Reason, part: string) {
+  constructor(reason: MongoshParseErrorCode, part: string) {
     super(`${reason}: ${part}`);
     this.reason = reason;
     this.part = part;
@@ -49,7 +52,7 @@ const WORD = /(?:[^\s,:[\]{}]|:(?!\s)|\s+(?![\s#,[\]{}]|\/[/*]|$))+/y;
 const EXPRESSION_START = /['"]|\([\s\d.()+*/-]*[+*/][\s\d.()+*/-]*(?=[,\]}])|\(\s*\)\s*=>|[^,[\]{}()]*?[\w$]\s*\(/y;
 const EXPRESSION_PART = new RegExp(`${STRING.source}|[^]`, 'y');
 
-export function outlineOf(text: string): OutlineNode {
+export function parseMongoshSyntax(text: string): MongoshSyntaxNode {
   return new Reader(text).whole();
 }
 
@@ -61,17 +64,17 @@ class Reader {
     this.#text = text;
   }
 
-  whole(): OutlineNode {
+  whole(): MongoshSyntaxNode {
     const node = this.#value('', 0);
     if (this.#next() !== '') throw this.#unexpected();
     return node;
   }
 
   /** `close` ends the document, array or call that the value is in. */
-  #value(close: string, depth: number): OutlineNode {
+  #value(close: string, depth: number): MongoshSyntaxNode {
     const first = this.#next();
     const from = this.#at;
-    if (depth > MAX_DEPTH) throw new UnreadableText('too-deep', this.#text.slice(from));
+    if (depth > MAX_DEPTH) throw new MongoshParseError('too-deep', this.#text.slice(from));
     const source = () => this.#text.slice(from, this.#at).trim();
     const isWhole = () => this.#isBefore(close === ']' ? [',', ']', ':'] : [',', close]);
     if (first === '{') {
@@ -103,7 +106,7 @@ class Reader {
     return { kind: isExpression ? 'expression' : 'word', source: source() };
   }
 
-  #field(close: string, depth: number): readonly [OutlineNode, OutlineNode] {
+  #field(close: string, depth: number): readonly [MongoshSyntaxNode, MongoshSyntaxNode] {
     const quoted = this.#take(STRING);
     const name = quoted ?? this.#take(NAME);
     if (name === null || this.#next() !== ':') throw this.#unexpected();
@@ -112,7 +115,7 @@ class Reader {
   }
 
   /** In an array, a document of one field needs no braces: `[a: 1, b: 2]`. */
-  #item(depth: number): OutlineNode {
+  #item(depth: number): MongoshSyntaxNode {
     const from = this.#at;
     const item = this.#value(']', depth + 1);
     if (this.#next() !== ':' || (item.kind !== 'word' && item.kind !== 'string')) return item;
@@ -160,7 +163,7 @@ class Reader {
     return found;
   }
 
-  #unexpected(): UnreadableText {
-    return new UnreadableText('syntax', this.#text.slice(Math.max(0, this.#at - 20), this.#at + 20).trim());
+  #unexpected(): MongoshParseError {
+    return new MongoshParseError('syntax', this.#text.slice(Math.max(0, this.#at - 20), this.#at + 20).trim());
   }
 }

@@ -3,8 +3,8 @@ import { test } from 'node:test';
 import { BSON, type Document } from 'mongodb';
 import type { AppError } from '../../../shared/errors.ts';
 import { parseServerJson } from './extended-json.ts';
-import { parseDocument, parseFields } from './parse.ts';
-import { plannedText } from './print.ts';
+import { parseDocument, parseDocumentFields } from './parse.ts';
+import { formatFieldsForPlan } from './print.ts';
 
 const { Binary, BSONRegExp, Decimal128, Double, Long, ObjectId, Timestamp, UUID } = BSON;
 const ID = '65a000000000000000000001';
@@ -67,7 +67,7 @@ test('a plan prints what is sent, and only what depends on the clock as it was t
   const typed =
     '$or: [state: open, {at: {$gt: ISODate("2026-01-02"), $lt: new Date(Date.now() - 5)}}], n: 9007199254740993';
   assert.equal(
-    plannedText(parseFields(typed, 'only')),
+    formatFieldsForPlan(parseDocumentFields(typed, 'only')),
     "{ $or: [{ state: 'open' }, { at: { $gt: ISODate('2026-01-02T00:00:00.000Z'), $lt: new Date(Date.now() - 5) } }], n: Long('9007199254740993') }",
   );
 });

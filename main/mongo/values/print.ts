@@ -2,33 +2,40 @@
 // back: mongosh notation to the same bytes, and extended JSON to an equal value.
 
 import { BSON } from 'mongodb';
-import { BSONType, driverValueOf, elementOf, elementsOf, type BsonElement, type BsonEntry } from './documents.ts';
-import { isWrapperKey } from './extended-json.ts';
+import {
+  BSONType,
+  bsonToDriverValue,
+  toBsonElement,
+  parseBsonElements,
+  type BsonElement,
+  type BsonEntry,
+} from './documents.ts';
+import { isExtendedJsonKey } from './extended-json.ts';
 
 /** In mongosh notation, on one line. */
-export const shellText = (value: unknown): string => print(elementOf(value), SHELL, null);
+export const formatMongosh = (value: unknown): string => print(toBsonElement(value), SHELL, null);
 
 /** In mongosh notation, with a line for each field unless all of them fit on one. */
-export const shellLines = (value: unknown): string => print(elementOf(value), SHELL, '');
+export const formatMongoshIndented = (value: unknown): string => print(toBsonElement(value), SHELL, '');
 
 /**
  * Typed fields as a plan shows them. A plan is made again when its run starts and must then read the same, so a value that depends on the
  * clock or on chance stays as it was typed.
  */
-export function plannedText(
+export function formatFieldsForPlan(
   fields: readonly { readonly name: string; readonly value: unknown; readonly volatile: string | null }[],
 ): string {
-  const parts = fields.map(({ name, value, volatile }) => `${SHELL.name(name)}: ${volatile ?? shellText(value)}`);
+  const parts = fields.map(({ name, value, volatile }) => `${SHELL.name(name)}: ${volatile ?? formatMongosh(value)}`);
   return parts.length === 0 ? '{}' : `{ ${parts.join(', ')} }`;
 }
 
 /** For programs: relaxed extended JSON on one line, but canonical for each number that a JSON reader would round. */
-export const jsonText = (value: unknown): string => print(elementOf(value), COMPACT_JSON, null);
+export const formatExtendedJson = (value: unknown): string => print(toBsonElement(value), COMPACT_JSON, null);
 
-export const jsonLines = (value: unknown): string => print(elementOf(value), SPACED_JSON, '');
+export const formatExtendedJsonIndented = (value: unknown): string => print(toBsonElement(value), SPACED_JSON, '');
 
 /** Canonical extended JSON on one line, as MongoDB's tools write it. */
-export const canonicalJsonText = (value: unknown): string => print(elementOf(value), CANONICAL_JSON, null);
+export const formatCanonicalEjson = (value: unknown): string => print(toBsonElement(value), CANONICAL_JSON, null);
 
 interface Notation {
   readonly space: string;
@@ -44,7 +51,7 @@ function print(element: BsonElement, notation: Notation, indent: string | null):
   if (!isArray && element.type !== BSONType.object) return notation.scalar(element);
   const { space } = notation;
   const inner = indent === null ? null : `${indent}  `;
-  const fields = elementsOf(element.bytes).map(([name, each]): BsonEntry<string> => [
+  const fields = parseBsonElements(element.bytes).map(([name, each]): BsonEntry<string> => [
     name,
     print(each, notation, inner),
   ]);
@@ -63,7 +70,7 @@ function print(element: BsonElement, notation: Notation, indent: string | null):
 
 /** Between braces, these names would be read as something else or refused. */
 function needsMap(names: readonly string[]): boolean {
-  return names.some(isWrapperKey) || new Set(names).size < names.length;
+  return names.some(isExtendedJsonKey) || new Set(names).size < names.length;
 }
 
 const SHORT_ESCAPES: Readonly<Record<string, string>> = { '\n': '\\n', '\r': '\\r', '\t': '\\t' };
@@ -111,7 +118,7 @@ function shellScalar(element: BsonElement): string {
       return Number.isInteger(value) ? `Double(${Object.is(value, -0) ? '-0' : value})` : String(value);
     }
     case BSONType.decimal:
-      return `Decimal128('${String(driverValueOf(element))}')`;
+      return `Decimal128('${String(bsonToDriverValue(element))}')`;
     case BSONType.objectId:
       return `ObjectId('${bytes.toString('hex')}')`;
     case BSONType.date: {
@@ -124,7 +131,7 @@ function shellScalar(element: BsonElement): string {
     case BSONType.timestamp:
       return `Timestamp({ t: ${bytes.readUInt32LE(4)}, i: ${bytes.readUInt32LE(0)} })`;
     case BSONType.binData: {
-      const binary = driverValueOf(element) as BSON.Binary;
+      const binary = bsonToDriverValue(element) as BSON.Binary;
       if (binary instanceof BSON.UUID) return `UUID('${binary.toHexString()}')`;
       return `Binary.createFromBase64('${binary.toString('base64')}', ${binary.sub_type})`;
     }
@@ -145,7 +152,7 @@ function shellScalar(element: BsonElement): string {
     case BSONType.minKey & 0xff:
       return 'MinKey()';
     default:
-      return String(driverValueOf(element));
+      return String(bsonToDriverValue(element));
   }
 }
 
@@ -192,7 +199,7 @@ function jsonScalar(element: BsonElement): string {
     case BSONType.undefined:
       return '{"$undefined":true}';
     default:
-      return BSON.EJSON.stringify(driverValueOf(element), { relaxed: true });
+      return BSON.EJSON.stringify(bsonToDriverValue(element), { relaxed: true });
   }
 }
 
@@ -200,7 +207,7 @@ function canonicalScalar(element: BsonElement): string {
   const { type, bytes } = element;
   if (type === BSONType.date) return `{"$date":{"$numberLong":"${bytes.readBigInt64LE()}"}}`;
   const isNumber = type === BSONType.int || type === BSONType.long || type === BSONType.double;
-  return isNumber ? BSON.EJSON.stringify(driverValueOf(element), { relaxed: false }) : jsonScalar(element);
+  return isNumber ? BSON.EJSON.stringify(bsonToDriverValue(element), { relaxed: false }) : jsonScalar(element);
 }
 
 const SHELL: Notation = {

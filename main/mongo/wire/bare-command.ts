@@ -8,7 +8,7 @@ const OP_MSG = 2013;
 /** Length, two ids, the operation, its flags, and the kind of its one section. */
 const HEAD_BYTES = 21;
 
-export function bareCommand(command: Document): SocketProbeRequest<Document> {
+export function encodeMongoProbeCommand(command: Document): SocketProbeRequest<Document> {
   const bytes = Buffer.concat([Buffer.alloc(HEAD_BYTES), BSON.serialize({ ...command, $db: 'admin' })]);
   bytes.writeInt32LE(bytes.length, 0);
   bytes.writeInt32LE(OP_MSG, 12);

@@ -7,7 +7,7 @@ import { createRequire } from 'node:module';
 import type { Writable } from 'node:stream';
 import { BSON, MongoServerError, type Binary, type Document, type MongoClient } from 'mongodb';
 
-export interface Namespace {
+export interface MongoDriverNamespace {
   readonly db: string;
 }
 
@@ -27,8 +27,8 @@ interface DriverConnection {
   /** The reply to the handshake. */
   readonly hello: Document | null;
   on(event: 'clusterTimeReceived', listener: (time: { readonly signature?: { readonly hash?: Binary } }) => void): this;
-  command(namespace: Namespace, command: Document, ...rest: unknown[]): Promise<Document>;
-  exhaustCommand(namespace: Namespace, command: Document, ...rest: unknown[]): void;
+  command(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): Promise<Document>;
+  exhaustCommand(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): void;
   writeCommand(message: Message, options: WriteOptions): Promise<void>;
 }
 
@@ -53,7 +53,7 @@ const sequenceLengths = new WeakMap<object, number>();
  * A field of a command: `{ insert: 'orders', documents: rawSequence('documents', parts) }`. A part may hold many documents. The parts are not
  * copied, so they must stay as they are until the command has settled.
  */
-export function rawSequence(field: string, parts: readonly Buffer[]): object {
+export function rawDocumentSequence(field: string, parts: readonly Buffer[]): object {
   const sequence = new DocumentSequence(field);
   for (const part of parts) sequence.push(NO_DOCUMENT, part); // on the wire they have nothing between
   sequenceLengths.set(
@@ -64,7 +64,7 @@ export function rawSequence(field: string, parts: readonly Buffer[]): object {
 }
 
 /** Of a field such as `documents`, which is an array or a raw sequence. */
-export function documentsIn(field: object): number {
+export function batchDocumentCount(field: object): number {
   return Array.isArray(field) ? field.length : (sequenceLengths.get(field) ?? 0);
 }
 
@@ -75,13 +75,14 @@ function countDocuments(part: Buffer): number {
 }
 
 /** True if who asks this client for a raw reply may free its memory. The connections of any other client keep a part of it. */
-export function keepsNoReply({ options }: MongoClient): boolean {
+export function canFreeReplyBuffers({ options }: MongoClient): boolean {
   return (
-    (options as { readonly connectionType?: typeof Connection }).connectionType?.prototype instanceof BulkConnection
+    (options as { readonly connectionType?: typeof Connection }).connectionType?.prototype instanceof
+    MongoBulkConnection
   );
 }
 
-export class BulkConnection extends Connection {
+export class MongoBulkConnection extends Connection {
   constructor(...parameters: unknown[]) {
     super(...parameters);
     // Sessions and the topology keep this very object, and send it with later commands.
@@ -91,7 +92,7 @@ export class BulkConnection extends Connection {
   }
 
   /** The driver leaves the error of a raw command undecoded too, and then fails on its `topologyVersion` when a primary steps down. */
-  override async command(namespace: Namespace, command: Document, ...rest: unknown[]): Promise<Document> {
+  override async command(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): Promise<Document> {
     try {
       return await super.command(namespace, command, ...rest);
     } catch (error) {

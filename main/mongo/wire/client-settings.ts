@@ -14,19 +14,19 @@ import {
 } from '../../connect/tls-files.ts';
 import { checkServerIdentity as checkName } from 'node:tls';
 
-export interface ClientOptions extends MongoClientOptions {
+export interface GuardedMongoClientOptions extends MongoClientOptions {
   /** Takes the place of `auth`, which is then a placeholder. */
   readonly renewed?: CredentialsProvider | undefined;
 }
 
 /** What the connection's way of authenticating needs. */
-export interface LoginParts {
+export interface MongoAuthSecrets {
   readonly password?: string | undefined;
   readonly credentials?: CredentialsProvider;
   readonly awsKeys?: CredentialsProvider<AwsKeys>;
 }
 
-export interface ClientSettings {
+export interface MongoClientSettings {
   /** Follows the primary of the set. */
   readonly follower: MongoClientOptions;
   /** Talks to one member, whatever its state. (The driver does not sign in to an arbiter, which has no users.) */
@@ -36,7 +36,7 @@ export interface ClientSettings {
 }
 
 /** The driver shows a certificate only to whoever checks its name. */
-export function showingCertificate(
+export function withCertificateListener(
   options: MongoClientOptions,
   onShown: (life: CertificateValidity | null) => void,
 ): MongoClientOptions {
@@ -48,7 +48,11 @@ export function showingCertificate(
   return { ...options, checkServerIdentity };
 }
 
-export function clientSettings(target: MongoTarget, parts: LoginParts, readFile?: ReadFile): ClientSettings {
+export function mongoClientSettings(
+  target: MongoTarget,
+  parts: MongoAuthSecrets,
+  readFile?: ReadFile,
+): MongoClientSettings {
   const common: MongoClientOptions = {
     appName: 'marsad',
     serverSelectionTimeoutMS: 5000,
@@ -78,7 +82,10 @@ export function clientSettings(target: MongoTarget, parts: LoginParts, readFile?
   };
 }
 
-function loginOptions(target: MongoTarget, { password = '', credentials, awsKeys }: LoginParts): ClientOptions {
+function loginOptions(
+  target: MongoTarget,
+  { password = '', credentials, awsKeys }: MongoAuthSecrets,
+): GuardedMongoClientOptions {
   const { signIn, username, authSource = 'admin' } = target;
   if (credentials) return { auth: { username: 'renewed', password: 'renewed' }, authSource, renewed: credentials };
   if (awsKeys)
@@ -94,7 +101,10 @@ function loginOptions(target: MongoTarget, { password = '', credentials, awsKeys
 }
 
 /** The same by way of a proxy, which knows where each name leads. */
-export function throughProxy({ follower, direct, unsigned }: ClientSettings, place: ProxyAddress): ClientSettings {
+export function withProxySettings(
+  { follower, direct, unsigned }: MongoClientSettings,
+  place: ProxyAddress,
+): MongoClientSettings {
   const way: MongoClientOptions = {
     proxyHost: place.host,
     proxyPort: place.port,
@@ -105,7 +115,7 @@ export function throughProxy({ follower, direct, unsigned }: ClientSettings, pla
 }
 
 /** A URI without credentials: those travel as options, so that no text ever holds them. */
-export function uriOf(hosts: readonly string[]): string {
+export function mongoUriForHosts(hosts: readonly string[]): string {
   return `mongodb://${hosts.map((host) => (isSocketPath(host) ? socketName(host) : host)).join(',')}/`;
 }
 
@@ -113,7 +123,7 @@ export function uriOf(hosts: readonly string[]): string {
 const socketName = (path: string): string => `${Buffer.from(path).toString('hex')}.socket.invalid`;
 
 /** The path behind such a name; any other name as it is. */
-export function socketBehind(host: string): string {
+export function decodeUnixSocketHost(host: string): string {
   const [, hex] = /^([\da-f]+)\.socket\.invalid$/.exec(host) ?? [];
   return hex === undefined ? host : Buffer.from(hex, 'hex').toString();
 }

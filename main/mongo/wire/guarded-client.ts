@@ -6,12 +6,12 @@ import { setTimeout as delay } from 'node:timers/promises';
 import type { Document, MongoClient, MongoClientOptions } from 'mongodb';
 import { AppError } from '../../../shared/errors.ts';
 import { commandNotSentError } from '../../connect/server-error.ts';
-import { nameOf, isReadOnlyCommand } from '../guard.ts';
+import { mongoCommandName, isReadOnlyCommand } from '../guard.ts';
 import { appError } from '../../kit/app-error.ts';
-import { BulkConnection, type Namespace } from './bulk-connection.ts';
-import { countOperation } from './own-operations.ts';
-import { followingCredentials } from './renewed-login.ts';
-import type { ClientOptions } from './client-settings.ts';
+import { MongoBulkConnection, type MongoDriverNamespace } from './bulk-connection.ts';
+import { countMarsadOperation } from './own-operations.ts';
+import { withRotatingCredentials } from './renewed-login.ts';
+import type { GuardedMongoClientOptions } from './client-settings.ts';
 import { TimeLimitedClient } from './time-limit.ts';
 
 /** Given the database the command is for. Throws an AppError where it may not be sent. */
@@ -29,9 +29,13 @@ const ANY_TEXT = { enableUtf8Validation: false } as const;
  * A client that asks `permit` in the moment a command that changes a server is about to be sent; where that throws, nothing
  * is sent and its error comes back.
  */
-export function guardedClient(uri: string, { renewed, ...options }: ClientOptions, permit: Permit): MongoClient {
+export function createGuardedMongoClient(
+  uri: string,
+  { renewed, ...options }: GuardedMongoClientOptions,
+  permit: Permit,
+): MongoClient {
   const guarded = guardedType(permit);
-  const connectionType = renewed ? followingCredentials(guarded, renewed) : guarded;
+  const connectionType = renewed ? withRotatingCredentials(guarded, renewed) : guarded;
   const client = new TimeLimitedClient(uri, { ...options, ...ANY_TEXT, connectionType } as MongoClientOptions);
   const taken = (client.options as { readonly connectionType?: unknown }).connectionType;
   if (taken !== connectionType) throw appError('internal', 'mongo.mongodb-driver-does-not-take');
@@ -42,17 +46,17 @@ export function guardedClient(uri: string, { renewed, ...options }: ClientOption
   return client;
 }
 
-function guardedType(permit: Permit): typeof BulkConnection {
-  return class GuardedConnection extends BulkConnection {
-    override async command(namespace: Namespace, command: Document, ...rest: unknown[]): Promise<Document> {
+function guardedType(permit: Permit): typeof MongoBulkConnection {
+  return class GuardedConnection extends MongoBulkConnection {
+    override async command(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): Promise<Document> {
       const [options, responseType] = rest as [object | undefined, unknown];
       requirePermit(namespace, command, permit);
-      countOperation(this.hello, command);
+      countMarsadOperation(this.hello, command);
       const reply = await super.command(namespace, withEnd(command), { ...options, ...ANY_TEXT }, responseType);
       return responseType ? withAnyText(reply) : reply;
     }
 
-    override exhaustCommand(namespace: Namespace, command: Document, ...rest: unknown[]): void {
+    override exhaustCommand(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): void {
       requirePermit(namespace, command, permit);
       super.exhaustCommand(namespace, command, ...rest);
     }
@@ -73,12 +77,12 @@ function withEnd(command: Document): Document {
   return { ...command, writeConcern: { ...concern, wtimeout: WRITE_CONCERN_WAIT_MS } };
 }
 
-function requirePermit({ db }: Namespace, command: Document, permit: Permit): void {
+function requirePermit({ db }: MongoDriverNamespace, command: Document, permit: Permit): void {
   if (isReadOnlyCommand(command)) return;
   try {
     permit(db);
   } catch (error) {
-    throw error instanceof AppError ? commandNotSentError(nameOf(command), error) : error;
+    throw error instanceof AppError ? commandNotSentError(mongoCommandName(command), error) : error;
   }
 }
 
@@ -88,7 +92,7 @@ const GOODBYE_MS = 500;
  * Resolves when the client is closed, or soon. The driver says goodbye to each server and waits for the answer, many seconds where one is
  * paused or cut off; nobody who quits waits for that: the connections go with the process.
  */
-export async function closeClient(client: MongoClient): Promise<void> {
+export async function closeMongoClient(client: MongoClient): Promise<void> {
   const closed = client.close();
   closed.catch(() => undefined); // after the race nobody listens
   await Promise.race([closed, delay(GOODBYE_MS, undefined, { ref: false })]);

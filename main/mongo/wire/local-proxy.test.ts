@@ -4,7 +4,7 @@ import { connect, createServer, type AddressInfo } from 'node:net';
 import { test } from 'node:test';
 import { SocksClient } from 'socks';
 import { Lifetime } from '../../../shared/lifetime.ts';
-import { LocalProxy } from './local-proxy.ts';
+import { LocalSocksProxy } from './local-proxy.ts';
 
 test('an IPv6 address is asked for as servers announce it, so that an address map finds it', async (context) => {
   const server = createServer((socket) => socket.end('here')).listen(0, '127.0.0.1');
@@ -15,7 +15,7 @@ test('an IPv6 address is asked for as servers announce it, so that an address ma
     server.close();
   });
   const asked: string[] = [];
-  const proxy = new LocalProxy(async (host) => {
+  const proxy = new LocalSocksProxy(async (host) => {
     asked.push(host);
     const far = connect((server.address() as AddressInfo).port, '127.0.0.1');
     await once(far, 'connect');

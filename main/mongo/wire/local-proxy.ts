@@ -10,7 +10,7 @@ import { pipeBothWays } from '../../connect/tunnel.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** Opens a connection to what is called so; rejects with why there is none. */
-export type OpenConnection = (host: string, port: number) => Promise<Duplex>;
+export type ProxyDialer = (host: string, port: number) => Promise<Duplex>;
 
 export interface ProxyAddress {
   readonly host: string;
@@ -25,14 +25,14 @@ const HANDSHAKE_MS = 5_000;
 const [VERSION, WITH_PASSWORD, NOTHING_FITS, CONNECT] = [5, 2, 0xff, 1];
 const [GRANTED, FAILED, NAME_UNKNOWN, REFUSED] = [0, 1, 4, 5];
 
-export class LocalProxy {
-  readonly #reach: OpenConnection;
+export class LocalSocksProxy {
+  readonly #reach: ProxyDialer;
   readonly #lifetime: Lifetime;
   readonly #password = randomBytes(32).toString('hex');
   #listening: Promise<ProxyAddress> | undefined;
   #place: ProxyAddress | undefined;
 
-  constructor(reach: OpenConnection, lifetime: Lifetime) {
+  constructor(reach: ProxyDialer, lifetime: Lifetime) {
     this.#reach = reach;
     this.#lifetime = lifetime;
   }

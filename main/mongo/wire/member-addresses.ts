@@ -4,7 +4,7 @@
 import { lookup } from 'node:dns/promises';
 import { setTimeout as delay } from 'node:timers/promises';
 import { parseAddress } from '../../../shared/address.ts';
-import { MONGO_PORT } from '../mongo-access.ts';
+import { DEFAULT_MONGO_PORT } from '../mongo-access.ts';
 
 const LOOK_UP_MS = 1_000;
 
@@ -34,7 +34,7 @@ export class MemberAddresses {
 }
 
 async function isOnePlace(one: string, other: string): Promise<boolean> {
-  const [a, b] = [parseAddress(one, MONGO_PORT), parseAddress(other, MONGO_PORT)];
+  const [a, b] = [parseAddress(one, DEFAULT_MONGO_PORT), parseAddress(other, DEFAULT_MONGO_PORT)];
   if (a.port !== b.port) return false;
   const [first, second] = await Promise.all([addressesOf(a.host), addressesOf(b.host)]);
   return first.some((address) => second.includes(address));

@@ -1,14 +1,14 @@
 // Counts what this process sends to each mongod, as the server counts it in `opcounters`, so that the figures can leave it out.
 
 import type { Document } from 'mongodb';
-import { nameOf } from '../guard.ts';
-import { documentsIn } from './bulk-connection.ts';
+import { mongoCommandName } from '../guard.ts';
+import { batchDocumentCount } from './bulk-connection.ts';
 
 export const OPCOUNTERS = ['insert', 'query', 'update', 'delete', 'getmore', 'command'] as const;
 export type Opcounter = (typeof OPCOUNTERS)[number];
-export type Operations = Readonly<Record<Opcounter, number>>;
+export type OpcounterValues = Readonly<Record<Opcounter, number>>;
 
-export const NO_OPERATIONS: Operations = { insert: 0, query: 0, update: 0, delete: 0, getmore: 0, command: 0 };
+export const ZERO_OPCOUNTERS: OpcounterValues = { insert: 0, query: 0, update: 0, delete: 0, getmore: 0, command: 0 };
 
 /** From MongoDB 7.1 on, an aggregation counts as a query. */
 const AGGREGATE_IS_QUERY_WIRE_VERSION = 22;
@@ -17,27 +17,27 @@ const AGGREGATE_IS_QUERY_WIRE_VERSION = 22;
 const sent = new Map<string, Record<Opcounter, number>>();
 
 /** `hello`: the server's reply to the handshake of the connection; null during it. */
-export function countOperation(hello: Document | null, command: Document): void {
+export function countMarsadOperation(hello: Document | null, command: Document): void {
   const processId: unknown = hello?.['topologyVersion']?.processId;
   if (processId === undefined) return;
   const key = String(processId);
-  if (!sent.has(key)) sent.set(key, { ...NO_OPERATIONS });
+  if (!sent.has(key)) sent.set(key, { ...ZERO_OPCOUNTERS });
   const [counter, count] = countOf(command, Number(hello!['maxWireVersion']));
   sent.get(key)![counter] += count;
 }
 
-export function ownOperations(processId: string): Operations {
-  return { ...(sent.get(processId) ?? NO_OPERATIONS) };
+export function marsadOpcounters(processId: string): OpcounterValues {
+  return { ...(sent.get(processId) ?? ZERO_OPCOUNTERS) };
 }
 
 function countOf(command: Document, wireVersion: number): readonly [Opcounter, number] {
-  switch (nameOf(command)) {
+  switch (mongoCommandName(command)) {
     case 'insert':
-      return ['insert', documentsIn(command['documents'])];
+      return ['insert', batchDocumentCount(command['documents'])];
     case 'update':
-      return ['update', documentsIn(command['updates'])];
+      return ['update', batchDocumentCount(command['updates'])];
     case 'delete':
-      return ['delete', documentsIn(command['deletes'])];
+      return ['delete', batchDocumentCount(command['deletes'])];
     case 'find':
       return ['query', 1];
     case 'aggregate':

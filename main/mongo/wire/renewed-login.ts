@@ -5,7 +5,7 @@
 
 import type { Document } from 'mongodb';
 import type { CredentialsProvider, IssuedLogin } from '../../connect/sign-in/credentials.ts';
-import type { BulkConnection, Namespace } from './bulk-connection.ts';
+import type { MongoBulkConnection, MongoDriverNamespace } from './bulk-connection.ts';
 
 interface DriverCredentials {
   readonly source: string;
@@ -31,10 +31,10 @@ const AUTHENTICATES = /^(saslStart|saslContinue|logout)$/;
 const CONTINUES_CURSOR = /^(getMore|killCursors)$/;
 const LOGIN_REJECTED = /Authentication failed|requires authentication/i;
 
-export function followingCredentials(
-  Base: typeof BulkConnection,
+export function withRotatingCredentials(
+  Base: typeof MongoBulkConnection,
   credentials: CredentialsProvider,
-): typeof BulkConnection {
+): typeof MongoBulkConnection {
   /** MongoDB lets only the user who began a cursor or a transaction go on with it. */
   const sessionLogins = new WeakMap<Session, IssuedLogin>();
 
@@ -49,7 +49,7 @@ export function followingCredentials(
     declare readonly authContext?: AuthContext;
     #login: IssuedLogin | undefined;
 
-    override async command(namespace: Namespace, command: Document, ...rest: unknown[]): Promise<Document> {
+    override async command(namespace: MongoDriverNamespace, command: Document, ...rest: unknown[]): Promise<Document> {
       const context = this.authContext;
       if (context?.credentials === undefined || this.hello?.['arbiterOnly'])
         return super.command(namespace, command, ...rest);
@@ -87,12 +87,12 @@ export function followingCredentials(
       return context.credentials;
     }
 
-    async #become(namespace: Namespace, context: AuthContext, login: IssuedLogin): Promise<void> {
+    async #become(namespace: MongoDriverNamespace, context: AuthContext, login: IssuedLogin): Promise<void> {
       // A connection stays authenticated when only the password of its user changes.
       if (this.#login?.username === login.username) return void (this.#login = login);
       try {
         const next = this.#use(context, login);
-        const Place = namespace.constructor as new (db: string, collection: string) => Namespace;
+        const Place = namespace.constructor as new (db: string, collection: string) => MongoDriverNamespace;
         // It fails where the old user has been dropped, which has logged the connection out already.
         await super.command(new Place(next.source, '$cmd'), { logout: 1 }).catch(() => undefined);
         const { mechanism } = next.resolveAuthMechanism(this.hello);

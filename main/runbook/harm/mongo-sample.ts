@@ -8,9 +8,9 @@ import { inBoth, type Wording } from '../../../shared/text.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { isUnauthorized } from '../../mongo/errors.ts';
-import { OWN_DATABASE, type MongoAccess } from '../../mongo/mongo-access.ts';
-import { signInCounts } from '../../mongo/reading/member-figures.ts';
-import { writeCounts } from '../../mongo/reading/refusals.ts';
+import { MARSAD_DATABASE, type MongoAccess } from '../../mongo/mongo-access.ts';
+import { authenticationCounters } from '../../mongo/reading/member-figures.ts';
+import { writeCommandCount } from '../../mongo/reading/refusals.ts';
 import type { RunbookContext } from '../runbook.ts';
 import { countCollections, countDatabases } from './mongo-stock.ts';
 import {
@@ -72,7 +72,7 @@ function serverSample(
   { isPrimary, watchesWrites }: { readonly isPrimary: boolean; readonly watchesWrites: boolean },
 ): ServerSample {
   const { asserts, metrics, opcounters, pid, uptimeMillis } = status;
-  const { tried, done } = signInCounts(status);
+  const { tried, done } = authenticationCounters(status);
   return {
     id: `${formatAddress(member)}/${String(pid)}`,
     name: formatAddress(member),
@@ -86,7 +86,7 @@ function serverSample(
       deleted: Number(metrics?.document?.deleted ?? 0),
       AuthenticationFailed: (tried ?? 0) - (done ?? 0),
       ...(watchesWrites && {
-        failedWrites: writeCounts(status, 'failed') ?? 0,
+        failedWrites: writeCommandCount(status, 'failed') ?? 0,
         // A document that a validator rejects fails no command.
         rejectedInserts: Number(opcounters?.insert ?? 0) - Number(metrics?.document?.inserted ?? 0),
       }),
@@ -101,7 +101,7 @@ function serverSample(
 async function tryWrite(client: MongoClient, clock: Clock): Promise<Wording | null | undefined> {
   const updates = [{ q: { _id: 'write-probe' }, u: { $inc: { count: 1 } }, upsert: true }];
   // The default write concern may have no `wtimeout`.
-  const write = client.db(OWN_DATABASE).command({ update: 'leases', updates, maxTimeMS: WRITE_TIMEOUT_MS });
+  const write = client.db(MARSAD_DATABASE).command({ update: 'leases', updates, maxTimeMS: WRITE_TIMEOUT_MS });
   const silence = appError('timeout', 'kit.no-answer-time');
   try {
     const reply = await withTimeout(write, { clock, timeoutMs: 2 * WRITE_TIMEOUT_MS, late: () => silence });

@@ -4,10 +4,10 @@ import type { Document } from 'mongodb';
 import type { ParameterField, PlannedCommand } from '../../../shared/model/run.ts';
 import { readRawCursorDocuments } from '../../backup/mongo/bson/raw-batches.ts';
 import { appError } from '../../kit/app-error.ts';
-import { elementsOf, rawDocument, rawValue } from '../../mongo/values/documents.ts';
-import { versionOf } from '../../mongo/values/edits.ts';
-import { parseValue } from '../../mongo/values/parse.ts';
-import { shellText } from '../../mongo/values/print.ts';
+import { parseBsonElements, rawBsonDocument, rawBsonValue } from '../../mongo/values/documents.ts';
+import { documentVersionHash } from '../../mongo/values/edits.ts';
+import { parseMongoshValue } from '../../mongo/values/parse.ts';
+import { formatMongosh } from '../../mongo/values/print.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { collectionOf, mongoCall, runCommand, type Namespace } from '../mongo/indexes.ts';
@@ -30,11 +30,12 @@ export const ON_COLLECTION = {
 export function shellCommand(namespace: Namespace, method: string, ...args: readonly string[]): PlannedCommand {
   return {
     where: namespaceText(namespace),
-    command: `db.getCollection(${shellText(namespace.collection)}).${method}(${shortened(args.join(', '), 20_000)})`,
+    command: `db.getCollection(${formatMongosh(namespace.collection)}).${method}(${shortened(args.join(', '), 20_000)})`,
   };
 }
 
-export const idOf = (document: Buffer): unknown => rawValue(elementsOf(document).find(([name]) => name === '_id')![1]);
+export const idOf = (document: Buffer): unknown =>
+  rawBsonValue(parseBsonElements(document).find(([name]) => name === '_id')![1]);
 
 /** With `$eq`, a regular expression or an operator that was typed as the `_id` cannot select some other document. */
 export async function findById(context: RunbookContext, namespace: Namespace, id: unknown): Promise<Buffer | null> {
@@ -52,10 +53,10 @@ export async function shownDocument(
   id: string,
   expected: string | undefined,
 ): Promise<Buffer> {
-  const document = await findById(context, namespace, parseValue(id, 'id'));
+  const document = await findById(context, namespace, parseMongoshValue(id, 'id'));
   if (document === null)
     throw appError('not_found', 'mongo.no-such-document', { id, namespace: namespaceText(namespace) });
-  requireSeen(expected, versionOf(document));
+  requireSeen(expected, documentVersionHash(document));
   return document;
 }
 
@@ -67,8 +68,8 @@ export async function writeIfUnchanged(
   commandFor: (filter: Document) => Document,
 ): Promise<void> {
   const document = await findById(context, namespace, id);
-  if (document !== null && versionOf(document) === version) {
-    const filter = { _id: { $eq: id }, $expr: { $eq: ['$$ROOT', { $literal: rawDocument(document) }] } };
+  if (document !== null && documentVersionHash(document) === version) {
+    const filter = { _id: { $eq: id }, $expr: { $eq: ['$$ROOT', { $literal: rawBsonDocument(document) }] } };
     if (Number((await write(context, namespace, commandFor(filter)))['n']) > 0) return;
   }
   throw appError('conflict', 'mongo.document-changed', {}, { retryable: false });
@@ -84,7 +85,7 @@ export async function write(context: RunbookContext, namespace: Namespace, comma
 
 /** With the rule that a validator names. After many errors in one batch, the server sends only their codes. */
 export function refusalText({ errmsg, code, errInfo }: Document): string {
-  const rule = errInfo?.details === undefined ? '' : `: ${shortened(shellText(errInfo.details), 500)}`;
+  const rule = errInfo?.details === undefined ? '' : `: ${shortened(formatMongosh(errInfo.details), 500)}`;
   return `${errmsg || `E${code}`}${rule}`;
 }
 

@@ -5,10 +5,10 @@ import type { PlannedChange, PlanOutcome } from '../../../shared/model/run.ts';
 import { text, type Text } from '../../../shared/text.ts';
 import { otherTypesText } from '../../../shared/views/mongo/data.ts';
 import { appError } from '../../kit/app-error.ts';
-import { documentOf, fromBase64, toBase64 } from '../../mongo/values/documents.ts';
-import { countOtherTypes } from '../../mongo/values/other-types.ts';
-import { parseFields } from '../../mongo/values/parse.ts';
-import { plannedText, shellText } from '../../mongo/values/print.ts';
+import { documentFromEntries, documentFromBase64, documentToBase64 } from '../../mongo/values/documents.ts';
+import { countFilterTypeMismatches } from '../../mongo/values/other-types.ts';
+import { parseDocumentFields } from '../../mongo/values/parse.ts';
+import { formatFieldsForPlan, formatMongosh } from '../../mongo/values/print.ts';
 import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
 import { collectionOf, lookAtPresent, mongoCall, type Namespace } from '../mongo/indexes.ts';
 import { idOf } from './documents.ts';
@@ -37,11 +37,11 @@ export async function selectDocuments(
   outcome: PlanOutcome;
   warnings: readonly Text[];
 }> {
-  const fields = parseFields(typed, 'filter');
+  const fields = parseDocumentFields(typed, 'filter');
   // A shell variable that holds only spaces must not select everything.
   if (fields.length === 0 && !typed.trim().startsWith('{'))
     throw appError('bad_request', 'mongo.needs-filter', {}, { details: { field: 'filter' } });
-  const filter = documentOf(fields.map(({ name, value }) => [name, value]));
+  const filter = documentFromEntries(fields.map(({ name, value }) => [name, value]));
   const collection = collectionOf(context, namespace);
   const { signal } = context;
   const [sample, count, others] = await Promise.all([
@@ -55,7 +55,7 @@ export async function selectDocuments(
     ),
     // It only informs, so the plan does without it when the server is slow or refuses.
     lookAtPresent(context, namespace, (options) =>
-      countOtherTypes(collection, filter, { ...options, maxTimeMS: OTHER_TYPES_MS }),
+      countFilterTypeMismatches(collection, filter, { ...options, maxTimeMS: OTHER_TYPES_MS }),
     ).catch(() => null),
   ]);
   if (sample?.length === 0) throw appError('not_found', 'mongo.none-match', { namespace: collection.namespace });
@@ -66,7 +66,7 @@ export async function selectDocuments(
       ? text('match.uncounted')
       : text(mixed === '' ? 'match.count' : 'match.mixed', { documents: count, fields: mixed });
   return {
-    selection: { ...namespace, filter: toBase64(filter), shownFilter: plannedText(fields), count },
+    selection: { ...namespace, filter: documentToBase64(filter), shownFilter: formatFieldsForPlan(fields), count },
     sample: sample ?? [],
     outcome: { sentence, figures: [] },
     warnings: fields.length === 0 ? [text('warning.all')] : [],
@@ -75,7 +75,7 @@ export async function selectDocuments(
 
 /** The values stand in `seen`, outside the plan's hash: what is confirmed is the filter, and applications go on writing meanwhile. */
 export function sampleChange(index: number, document: Buffer, before: string, after?: string): PlannedChange {
-  const values = { id: shellText(idOf(document)), before: shortened(before, 500) };
+  const values = { id: formatMongosh(idOf(document)), before: shortened(before, 500) };
   return {
     where: `#${index + 1}`,
     now: text('sample.now'),
@@ -96,7 +96,7 @@ export async function changeInBatches(
   selection: DocumentSelection,
   change: (filter: Document) => Promise<number>,
 ): Promise<number> {
-  const filter = fromBase64(selection.filter);
+  const filter = documentFromBase64(selection.filter);
   const options = {
     projection: { _id: 1 },
     sort: { _id: 1 },

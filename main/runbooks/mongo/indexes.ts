@@ -7,10 +7,10 @@ import { readRawCursorDocuments } from '../../backup/mongo/bson/raw-batches.ts';
 import { withoutIndexNamespace } from '../../backup/mongo/collections/list-collections.ts';
 import { parseMetadataEjson } from '../../backup/mongo/collections/metadata.ts';
 import { toMongoError } from '../../mongo/errors.ts';
-import { liveIndex, type LiveIndex } from '../../mongo/queries/live-index.ts';
-import { asListed } from '../../mongo/queries/same-index.ts';
-import { decodeDocument, fromBase64, toBase64 } from '../../mongo/values/documents.ts';
-import { shellText } from '../../mongo/values/print.ts';
+import { parseLiveIndex, type LiveIndex } from '../../mongo/queries/live-index.ts';
+import { withExplicitCollation } from '../../mongo/queries/same-index.ts';
+import { decodeDocument, documentFromBase64, documentToBase64 } from '../../mongo/values/documents.ts';
+import { formatMongosh } from '../../mongo/values/print.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
 import type { IndexSpec } from './reindex/shield.ts';
@@ -32,12 +32,12 @@ const WORKED_MS = 30_000;
 
 /** What is journalled of a spec, and what two specs are compared by: its BSON, as extended JSON loses the order of numeric names. */
 export function specText(spec: IndexSpec): string {
-  return toBase64(withoutIndexNamespace(spec));
+  return documentToBase64(withoutIndexNamespace(spec));
 }
 
 /** Also from journals of before, which hold extended JSON. */
 export function specFromText(value: string): IndexSpec {
-  return (value.startsWith('{') ? parseMetadataEjson(value) : fromBase64(value)) as IndexSpec;
+  return (value.startsWith('{') ? parseMetadataEjson(value) : documentFromBase64(value)) as IndexSpec;
 }
 
 export function isSameSpec(spec: IndexSpec | undefined, planned: string): boolean {
@@ -94,7 +94,7 @@ export function runCommand(context: RunbookContext, namespace: Namespace, comman
 
 /** A command as it can be pasted into mongosh. */
 export function pastedCommand({ database }: Namespace, command: Document): string {
-  return `db.getSiblingDB(${JSON.stringify(database)}).runCommand(${shellText(command)})`;
+  return `db.getSiblingDB(${JSON.stringify(database)}).runCommand(${formatMongosh(command)})`;
 }
 
 export async function isOutsideSet(context: RunbookContext, namespace: Namespace): Promise<boolean> {
@@ -118,7 +118,7 @@ export function listIndexes(context: RunbookContext, namespace: Namespace): Prom
 }
 
 export async function readyIndexes(context: RunbookContext, namespace: Namespace): Promise<readonly LiveIndex[]> {
-  return [...(await listIndexes(context, namespace)).ready.values()].map(liveIndex);
+  return [...(await listIndexes(context, namespace)).ready.values()].map(parseLiveIndex);
 }
 
 /** Builds on all voting members before it is ready on any, but waits no longer than `leaveOutMs` for one that is away. Goes on through an election; throws when the build fails. */
@@ -128,7 +128,7 @@ export async function buildIndexes(
   specs: readonly IndexSpec[],
   leaveOutMs = LEAVE_OUT_MS,
 ): Promise<void> {
-  const indexes = specs.map((spec) => asListed(withoutIndexNamespace(spec)));
+  const indexes = specs.map((spec) => withExplicitCollation(withoutIndexNamespace(spec)));
   const watching = new AbortController();
   const names = specs.map(({ name }) => name);
   const watch = watchBuild(context, namespace, { names, leaveOutMs, signal: watching.signal });

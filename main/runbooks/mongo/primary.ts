@@ -7,7 +7,7 @@ import { joinedWords, text, type Wording } from '../../../shared/text.ts';
 import { hasMajority } from '../../backup/mongo/copy/moment.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import type { MemberName } from '../../mongo/member-name.ts';
-import { OWN_DATABASE } from '../../mongo/mongo-access.ts';
+import { MARSAD_DATABASE } from '../../mongo/mongo-access.ts';
 import { memberCommand } from '../../readings/mongo-command.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../runbook/runbook.ts';
@@ -65,7 +65,7 @@ interface Need {
 }
 
 /** Leases and records of restores are kept there. */
-const OWN: Need = { database: OWN_DATABASE, actions: ['find', 'insert', 'update'], role: 'readWrite' };
+const OWN: Need = { database: MARSAD_DATABASE, actions: ['find', 'insert', 'update'], role: 'readWrite' };
 
 export function needsOfRenames(databases: readonly string[]): readonly Need[] {
   const actions = ['renameCollectionSameDB'];

@@ -3,7 +3,7 @@
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { ServerProcessInfo } from '../../machines/machine-control.ts';
-import { nameOf } from '../../mongo/member-name.ts';
+import { toMemberName } from '../../mongo/member-name.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { memberCommand } from '../../readings/mongo-command.ts';
 import { mongoReading, redisOf } from '../../readings/shared-reading.ts';
@@ -43,7 +43,7 @@ export const redisFacts: ReadFacts = async (context) =>
 export const mongoFacts: ReadFacts = async (context) =>
   answered(
     Object.values((await mongoReading(context)).members).map(async (member) => {
-      const name = nameOf(member);
+      const name = toMemberName(member);
       const status = await memberCommand(context, name, { serverStatus: 1 }, { timeoutMs: 5_000 });
       const [hostname = '', port = 27_017] = String(status['host']).split(':');
       return {

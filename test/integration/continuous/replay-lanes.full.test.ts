@@ -7,7 +7,7 @@ import { parseOplogEntry, type OplogEntry } from '../../../main/backup/mongo/opl
 import { replayOplog, type OplogReplayOptions } from '../../../main/backup/mongo/oplog/replay.ts';
 import { surveyOplog } from '../../../main/backup/mongo/oplog/survey.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
-import { ownNames } from '../../../main/mongo/own-names.ts';
+import { internalNamespaces } from '../../../main/mongo/own-names.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { oneOf, seededRandom } from '../../prove/proof.ts';
 
@@ -61,7 +61,7 @@ async function replayed(db: Db, write: () => Promise<unknown>, options: Partial<
     })),
     apart: new Set(),
     isWanted: (name) => name === database,
-    own: ownNames([]),
+    own: internalNamespaces([]),
     only: null,
     placeOf: ({ name }) => ({ database: copyOf(db).databaseName, name }),
     scratchName: 'scratch',

@@ -6,7 +6,7 @@ import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { BSON, Decimal128, Double, Long, type Document } from 'mongodb';
-import { rawDocument } from '../../../main/mongo/values/documents.ts';
+import { rawBsonDocument } from '../../../main/mongo/values/documents.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { chunksOf } from '../../../shared/views/mongo/export.ts';
 import { anyDocuments } from '../../fixtures/backup/any-bson.ts';
@@ -33,7 +33,7 @@ const shown = async (name: string, id: number) =>
     .documents[0]!;
 
 async function insertRaw(name: string, documents: readonly Buffer[]): Promise<void> {
-  const reply = await db.command({ insert: name, documents: documents.map(rawDocument) });
+  const reply = await db.command({ insert: name, documents: documents.map(rawBsonDocument) });
   assert.equal(reply['n'], documents.length, JSON.stringify(reply['writeErrors']));
 }
 

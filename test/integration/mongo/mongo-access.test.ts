@@ -7,7 +7,7 @@ import { dirname } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
-import { guardedClient } from '../../../main/mongo/wire/guarded-client.ts';
+import { createGuardedMongoClient } from '../../../main/mongo/wire/guarded-client.ts';
 import type { MongoAccess, MongoReading } from '../../../main/mongo/mongo-access.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { AppError } from '../../../shared/errors.ts';
@@ -218,7 +218,7 @@ test('a client whose server was down when it first connected works once the serv
   const server = await servers.mongod();
   await server.kill();
   const options = { directConnection: true, serverSelectionTimeoutMS: 100 };
-  const client = guardedClient(`mongodb://127.0.0.1:${server.port}/`, options, () => undefined);
+  const client = createGuardedMongoClient(`mongodb://127.0.0.1:${server.port}/`, options, () => undefined);
   const ask = () => client.db('admin').command({ hello: 1 });
   await assert.rejects(ask(), /ECONNREFUSED/);
   await assert.rejects(ask(), /ECONNREFUSED/, 'the reason stays the true one');

@@ -4,8 +4,8 @@ import assert from 'node:assert/strict';
 import { Socket } from 'node:net';
 import { test } from 'node:test';
 import { BSON, MongoClient, type MongoClientOptions } from 'mongodb';
-import { keepsNoReply, rawSequence } from '../../../main/mongo/wire/bulk-connection.ts';
-import { guardedClient } from '../../../main/mongo/wire/guarded-client.ts';
+import { canFreeReplyBuffers, rawDocumentSequence } from '../../../main/mongo/wire/bulk-connection.ts';
+import { createGuardedMongoClient } from '../../../main/mongo/wire/guarded-client.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
 import { testServers } from '../../fixtures/servers.ts';
 
@@ -22,7 +22,7 @@ const parts = [documents.slice(0, 1000), documents.slice(1000)].map((some) =>
 );
 
 function open(options: MongoClientOptions = {}) {
-  const client = guardedClient(`mongodb://${set.seeds[0]}/`, { auth, ...options }, () => undefined);
+  const client = createGuardedMongoClient(`mongodb://${set.seeds[0]}/`, { auth, ...options }, () => undefined);
   servers.lifetime.add(() => client.close());
   return client.db('bulk');
 }
@@ -30,7 +30,7 @@ function open(options: MongoClientOptions = {}) {
 test('documents go to the socket as they were given, without a copy', async (context) => {
   const write = context.mock.method(Socket.prototype, 'write');
   const db = open();
-  await db.command({ insert: 'plain', documents: rawSequence('documents', parts) });
+  await db.command({ insert: 'plain', documents: rawDocumentSequence('documents', parts) });
   const written: unknown[] = write.mock.calls.map((call) => call.arguments[0]);
   assert.ok(parts.every((part) => written.includes(part)));
   assert.deepEqual(await db.collection('plain').find().sort('_id').toArray(), documents);
@@ -38,14 +38,14 @@ test('documents go to the socket as they were given, without a copy', async (con
 
 test('a connection that compresses sends them in the driver’s own way', async () => {
   const db = open({ compressors: ['zlib'] });
-  await db.command({ insert: 'packed', documents: rawSequence('documents', parts) });
+  await db.command({ insert: 'packed', documents: rawDocumentSequence('documents', parts) });
   assert.deepEqual(await db.collection('packed').find().sort('_id').toArray(), documents);
 });
 
 test('a raw reply may be freed: the next commands do not need it', async () => {
   const db = open();
-  assert.equal(keepsNoReply(db.client), true);
-  assert.equal(keepsNoReply(new MongoClient(set.uri)), false);
+  assert.equal(canFreeReplyBuffers(db.client), true);
+  assert.equal(canFreeReplyBuffers(new MongoClient(set.uri)), false);
   const { cursor } = await db.command({ find: 'plain', batchSize: 500, singleBatch: true }, { raw: true });
   ((cursor as Buffer).buffer as ArrayBuffer).transfer(0);
   assert.equal(await db.collection('plain').countDocuments(), documents.length);
@@ -59,7 +59,7 @@ test('text that is not UTF-8 fails no command, no cursor and no error reply', as
       .replace('?', 'é'),
     'latin1',
   );
-  await db.command({ insert: 'legacy', documents: rawSequence('documents', [latin1]) });
+  await db.command({ insert: 'legacy', documents: rawDocumentSequence('documents', [latin1]) });
   const shown = [{ _id: 'caf\uFFFD' }];
   assert.deepEqual((await db.command({ find: 'legacy' })).cursor.firstBatch, shown);
   assert.deepEqual(await db.collection('legacy').find().toArray(), shown);

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
-import { OWN_DATABASE } from '../../../main/mongo/mongo-access.ts';
+import { MARSAD_DATABASE } from '../../../main/mongo/mongo-access.ts';
 import { poolFindings } from '../../../shared/views/mongo/pool-settings.ts';
 import { startConsole, runRunbook } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -62,11 +62,11 @@ test('which member answers a read preference, and what writes cost', async () =>
   const { run, measures } = await runRunbook(console, 'mongo.measure-writes');
   assert.deepEqual(Object.keys(measures).toSorted(), ['all', 'majority', 'one']);
   for (const { value } of Object.values(measures)) assert.ok(value > 0 && value < run.endedMs! - run.startedMs);
-  const ns = `${OWN_DATABASE}.writes-${run.id}`;
+  const ns = `${MARSAD_DATABASE}.writes-${run.id}`;
   assert.equal(await client.db('local').collection('oplog.rs').countDocuments({ ns, op: 'i' }), 90);
   assert.deepEqual(
     await client
-      .db(OWN_DATABASE)
+      .db(MARSAD_DATABASE)
       .listCollections({ name: /^writes-/ })
       .toArray(),
     [],

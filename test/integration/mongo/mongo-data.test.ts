@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { Decimal128, Double, Long, type Document } from 'mongodb';
-import { rawDocument } from '../../../main/mongo/values/documents.ts';
+import { rawBsonDocument } from '../../../main/mongo/values/documents.ts';
 import { streamToFile } from '../../../main/terminal/stream-out.ts';
 import type { RequestOf } from '../../../shared/contract/index.ts';
 import type { ExportSummary } from '../../../shared/contract/mongo/data.ts';
@@ -86,7 +86,7 @@ test(
   { skip: mongoimport === null && 'no mongoimport' },
   async () => {
     const database = client.db('types');
-    await database.command({ insert: 'source', documents: anyDocuments(500, 1).map(rawDocument) });
+    await database.command({ insert: 'source', documents: anyDocuments(500, 1).map(rawBsonDocument) });
     const { file, documents, inexactDocuments } = await exported({ namespace: 'types.source', format: 'jsonl' });
     assert.deepEqual([documents, inexactDocuments], [500, 0]);
     await promisify(execFile)(mongoimport!, [

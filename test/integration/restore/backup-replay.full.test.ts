@@ -11,7 +11,7 @@ import type { ReplayCheckpoint } from '../../../main/backup/mongo/oplog/replay-p
 import { surveyOplog } from '../../../main/backup/mongo/oplog/survey.ts';
 import { journalFile, runsFolder } from '../../../main/runbook/records/journal.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
-import { ownNames } from '../../../main/mongo/own-names.ts';
+import { internalNamespaces } from '../../../main/mongo/own-names.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 import { oneOf, seededRandom } from '../../prove/proof.ts';
@@ -129,7 +129,7 @@ async function replayInterrupted(
         collections: [{ ...OF_SET, database: of, options: OPTIONS[of] }],
         apart: new Set(),
         isWanted: (database) => database === of,
-        own: ownNames([]),
+        own: internalNamespaces([]),
         only: null,
         placeOf: ({ name }) => ({ database: side, name }),
         scratchName: 'scratch',

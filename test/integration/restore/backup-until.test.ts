@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { before, test } from 'node:test';
 import { BSON, type ClientSession, type Document, type MongoClient, type Timestamp } from 'mongodb';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
-import { rawSequence } from '../../../main/mongo/wire/bulk-connection.ts';
+import { rawDocumentSequence } from '../../../main/mongo/wire/bulk-connection.ts';
 import type { CollectionExpiry } from '../../../main/backup/mongo/collections/expiry.ts';
 import { momentText } from '../../../shared/backups/moment.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -116,7 +116,7 @@ async function writeOddValues(): Promise<void> {
     return bytes;
   };
   const db = client.db('shop');
-  await db.command({ insert: 'orders', documents: rawSequence('documents', [odd(150), odd(151)]) });
+  await db.command({ insert: 'orders', documents: rawDocumentSequence('documents', [odd(150), odd(151)]) });
   await collection('orders')
     .aggregate([{ $match: { _id: 150 } }, { $set: { _id: 13 } }, { $merge: { into: 'orders' } }])
     .toArray();

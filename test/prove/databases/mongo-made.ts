@@ -1,7 +1,7 @@
 // Makes a database with every kind of collection, index and option, and documents of every type.
 
 import { Long, Timestamp, type Document, type MongoClient } from 'mongodb';
-import { rawSequence } from '../../../main/mongo/wire/bulk-connection.ts';
+import { rawDocumentSequence } from '../../../main/mongo/wire/bulk-connection.ts';
 import { oneOf } from '../proof.ts';
 import {
   anyDocument,
@@ -222,7 +222,7 @@ async function insertDocuments(
   const db = client.db(database);
   const reply = await db.command({
     insert: collection,
-    documents: rawSequence('documents', documents),
+    documents: rawDocumentSequence('documents', documents),
     bypassDocumentValidation: true,
   });
   if (reply['writeErrors']) throw new Error(`${collection}: ${JSON.stringify(reply['writeErrors'])}`);

@@ -3,7 +3,7 @@
 
 import type { MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
+import { rawDocumentSequence } from '../../../mongo/wire/bulk-connection.ts';
 import type { StorageNamespace } from '../collections/list-collections.ts';
 import { timeSeriesName } from '../collections/names.ts';
 import { isServerWideErrorCode } from '../server-errors.ts';
@@ -24,7 +24,7 @@ export async function insertRawDocuments(
 ): Promise<readonly RefusedDocument[]> {
   const reply = await client.db(database).command({
     insert: collection,
-    documents: rawSequence('documents', parts),
+    documents: rawDocumentSequence('documents', parts),
     ordered: false,
     // A time series has no validator of its user, and MongoDB 8.3 refuses every bucket that comes with this.
     bypassDocumentValidation: !raw.rawData && timeSeriesName(collection) === null,
@@ -100,7 +100,7 @@ export async function restoreEmptyTimestamps(
   });
   const command = {
     update: collection,
-    updates: rawSequence('updates', updates),
+    updates: rawDocumentSequence('updates', updates),
     bypassDocumentValidation: true,
     writeConcern: { w: 'majority' },
   };

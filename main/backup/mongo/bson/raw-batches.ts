@@ -4,8 +4,8 @@
 import { type Binary, type Document, type MongoClient, MongoServerError, type Timestamp } from 'mongodb';
 import { trackBufferBytesForGc } from '../../../kit/garbage.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { rawDocument } from '../../../mongo/values/documents.ts';
-import { keepsNoReply } from '../../../mongo/wire/bulk-connection.ts';
+import { rawBsonDocument } from '../../../mongo/values/documents.ts';
+import { canFreeReplyBuffers } from '../../../mongo/wire/bulk-connection.ts';
 import { freeChunk } from '../../set/compression.ts';
 import { damaged } from '../../set/errors.ts';
 import { eachBsonDocument } from './bson.ts';
@@ -55,7 +55,7 @@ export function readRawBatches({
   ...options
 }: ReadRawBatchesOptions): AsyncGenerator<RawBsonBatch> {
   const time = at && (level === 'snapshot' ? { atClusterTime: at } : { afterClusterTime: at });
-  const boundOf = (bound: string): Document => rawDocument(Buffer.from(bound, 'base64'));
+  const boundOf = (bound: string): Document => rawBsonDocument(Buffer.from(bound, 'base64'));
   return rawBatchesOf(
     {
       find: options.collection,
@@ -102,7 +102,7 @@ async function* rawBatchesOf(
       const next = cursorId === 0n ? undefined : more(cursorId);
       next?.catch(() => undefined); // it is awaited below, or given up together with the cursor
       const { array } = reply;
-      yield { array, isLast: !next, free: () => void (keepsNoReply(client) && freeChunk(array)) };
+      yield { array, isLast: !next, free: () => void (canFreeReplyBuffers(client) && freeChunk(array)) };
       if (!next) return;
       reply = await next;
     }

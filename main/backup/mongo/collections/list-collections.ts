@@ -4,7 +4,7 @@ import { type AggregateOptions, type BSON, type Document, type MongoClient, Mong
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
-import { type OwnNames, readOwnNames } from '../../../mongo/own-names.ts';
+import { type InternalNamespaces, readInternalNamespaces } from '../../../mongo/own-names.ts';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { readRawCursorDocuments } from '../bson/raw-batches.ts';
 import type { Namespace } from './names.ts';
@@ -36,7 +36,7 @@ export async function listDatabases(client: MongoClient): Promise<readonly strin
 
 /** Leaves out what the console made: otherwise a backup would grow with each restore. */
 export async function listUserDatabases(client: MongoClient): Promise<readonly string[]> {
-  const [names, own] = await Promise.all([listDatabases(client), readOwnNames(client)]);
+  const [names, own] = await Promise.all([listDatabases(client), readInternalNamespaces(client)]);
   return names.filter((name) => !own.hasDatabase(name));
 }
 
@@ -76,7 +76,7 @@ export async function listCollections(
   database: string,
   wanted?: (entry: Document) => boolean,
 ): Promise<readonly ListedCollection[]> {
-  const isWanted = wanted ?? userCollectionFilter(await readOwnNames(client));
+  const isWanted = wanted ?? userCollectionFilter(await readInternalNamespaces(client));
   const entries = (await readRawCursorDocuments(client, database, { listCollections: 1 })).map(decodeDocument);
   const uuids = new Map(entries.map((entry) => [String(entry.name), uuidOf(entry)]));
   const found = await mapConcurrently(entries.filter(isWanted), INDEX_LISTS_AT_ONCE, async (entry) => {
@@ -91,7 +91,7 @@ export async function listCollections(
 
 /** Tells the entries of `listCollections` that a backup takes. */
 export const userCollectionFilter =
-  (own: OwnNames) =>
+  (own: InternalNamespaces) =>
   ({ name, type = 'collection' }: Document): boolean => {
     const collection = String(name);
     if ((collection.startsWith('system.') && collection !== STORED_FUNCTIONS) || own.hasCollection(collection))

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { BSON, Double, Int32, Long } from 'mongodb';
-import { dateOf, decodeDocument, toBase64 } from '../../../mongo/values/documents.ts';
+import { bsonDateFromMs, decodeDocument, documentToBase64 } from '../../../mongo/values/documents.ts';
 import { parseMetadataEjson, formatCollectionMetadata, parseCollectionMetadata } from './metadata.ts';
 
 const options = decodeDocument(
@@ -14,7 +14,7 @@ const options = decodeDocument(
         {
           $match: { mail: { $regex: '@', $nin: ['a@x'] }, n: { $gt: new Double(1), $in: [/a/i, Long.fromNumber(1)] } },
         },
-        { $match: { ends: dateOf(2n ** 63n - 1n) } },
+        { $match: { ends: bsonDateFromMs(2n ** 63n - 1n) } },
         {
           $project: new Map([
             ['10', 1],
@@ -37,8 +37,8 @@ test('a definition comes back to the byte', () => {
     indexes,
   });
   const parsed = parseCollectionMetadata(content);
-  assert.equal(toBase64(parsed.options), toBase64(options));
-  assert.deepEqual(parsed.indexes.map(toBase64), indexes.map(toBase64));
+  assert.equal(documentToBase64(parsed.options), documentToBase64(options));
+  assert.deepEqual(parsed.indexes.map(documentToBase64), indexes.map(documentToBase64));
   assert.match(
     JSON.stringify(JSON.parse(content).options),
     /"\$regex":"@","\$nin":\["a@x"\]/,

@@ -3,8 +3,8 @@
 // names.
 
 import { BSON, type Document } from 'mongodb';
-import { fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
-import { canonicalJsonText, jsonText } from '../../../mongo/values/print.ts';
+import { documentFromBase64, documentToBase64 } from '../../../mongo/values/documents.ts';
+import { formatCanonicalEjson, formatExtendedJson } from '../../../mongo/values/print.ts';
 import type { ListedCollection } from './list-collections.ts';
 
 export interface CollectionMetadata {
@@ -20,20 +20,20 @@ export function formatCollectionMetadata({
   uuid,
   indexes,
 }: Omit<ListedCollection, 'storedUuid'>): string {
-  return canonicalJsonText({
+  return formatCanonicalEjson({
     ...(Object.keys(options).length === 0 ? {} : { options }),
     indexes,
     ...(uuid === null ? {} : { uuid }),
     collectionName: name,
     type,
-    definition: toBase64({ options, indexes }),
+    definition: documentToBase64({ options, indexes }),
   });
 }
 
 /** Older sets have no `definition`. */
 export function parseCollectionMetadata(content: string): CollectionMetadata {
   const { definition } = JSON.parse(content) as { readonly definition?: unknown };
-  const whole = typeof definition === 'string' ? fromBase64(definition) : parseMetadataEjson(content);
+  const whole = typeof definition === 'string' ? documentFromBase64(definition) : parseMetadataEjson(content);
   const { indexes = [], options = {} } = whole as Partial<CollectionMetadata>;
   return { indexes, options };
 }
@@ -95,8 +95,10 @@ const OFF: ReadonlySet<string> = new Set(['false', '{"locale":"simple"}']);
 /** The order of options does not count, and a number that is only a setting counts by its value: `size: 4096` is the same in any type. */
 function comparable(definition: Document): string {
   return Object.entries(withoutIcuVersion(definition))
-    .filter(([name, value]) => !OBSOLETE.has(name) && !OFF.has(jsonText(value)))
-    .map(([name, value]) => (VERBATIM.has(name) ? toBase64({ [name]: value }) : jsonText({ [name]: value })))
+    .filter(([name, value]) => !OBSOLETE.has(name) && !OFF.has(formatExtendedJson(value)))
+    .map(([name, value]) =>
+      VERBATIM.has(name) ? documentToBase64({ [name]: value }) : formatExtendedJson({ [name]: value }),
+    )
     .sort()
     .join(' ');
 }

@@ -3,7 +3,7 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { entriesOf } from '../../../mongo/values/documents.ts';
+import { documentEntries } from '../../../mongo/values/documents.ts';
 import type { CollectionMetadata } from './metadata.ts';
 
 const COLLECTION_OPTIONS: Readonly<Record<string, string>> = {
@@ -31,7 +31,7 @@ export function mongoFeaturesNewerThan(
 }
 
 function ofIndex({ name, key, prepareUnique }: Document): readonly NewerMongoFeature[] {
-  const fields = entriesOf(key as Document).map(([field]) => field);
+  const fields = documentEntries(key as Document).map(([field]) => field);
   const hasWildcard = fields.some((field) => field === '$**' || field.endsWith('.$**'));
   const features = [
     ...(prepareUnique === true ? [{ what: 'prepareUnique', since: '6.0' }] : []),

@@ -6,7 +6,7 @@ import type { Clock } from '../../../../shared/clock.ts';
 import type { TimeSpan } from '../../../../shared/model/backup.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
-import { readOwnNames } from '../../../mongo/own-names.ts';
+import { readInternalNamespaces } from '../../../mongo/own-names.ts';
 import type {
   InconsistentCollection,
   CollectionManifest,
@@ -188,7 +188,7 @@ async function followOplog(
   kept: readonly OplogPart[],
   onNote: (note: DumpCheckpoint) => Promise<void>,
 ): Promise<OplogCapture> {
-  const own = await retryOnTransientError(() => readOwnNames(source.client()), source, signal);
+  const own = await retryOnTransientError(() => readInternalNamespaces(source.client()), source, signal);
   const isWanted = (database: string): boolean =>
     (databases?.includes(database) ?? !own.hasDatabase(database)) && !without?.has(database);
   return new OplogCapture({ source, format, start, kept, isWanted, onPart: (part) => onNote({ kind: 'oplog', part }) });

@@ -4,7 +4,7 @@
 import type { Document } from 'mongodb';
 import { compareMoments } from '../../../../shared/backups/moment.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { readOwnNames } from '../../../mongo/own-names.ts';
+import { readInternalNamespaces } from '../../../mongo/own-names.ts';
 import {
   type ListedCollection,
   listCollections,
@@ -58,7 +58,7 @@ async function listAgain(
   const databases = (only ?? (await listUserDatabases(client))).filter((name) => !without?.has(name));
   const touched = new Set([...changed].map((namespace) => parseNamespace(namespace).database));
   const known = Map.groupBy(before.collections, ({ database }) => database);
-  const isOfUser = userCollectionFilter(await readOwnNames(client));
+  const isOfUser = userCollectionFilter(await readInternalNamespaces(client));
   const collections: (readonly ListedCollection[])[] = [];
   for (const database of databases) {
     const mine = known.get(database) ?? [];

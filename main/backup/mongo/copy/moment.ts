@@ -2,7 +2,7 @@
 // before and after: what is the same in both answers was there in between.
 
 import { type MongoClient, MongoError, type Timestamp } from 'mongodb';
-import { toBase64 } from '../../../mongo/values/documents.ts';
+import { documentToBase64 } from '../../../mongo/values/documents.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { TimeSpan } from '../../../../shared/model/backup.ts';
 import { type ListedCollection, listCollections, listUserDatabases } from '../collections/list-collections.ts';
@@ -74,10 +74,10 @@ export async function listCollectionsToDump({
 
 /** Namespaces that are in only one of the lists, or differ. */
 function changedBetween(before: readonly ListedCollection[], after: readonly ListedCollection[]): ReadonlySet<string> {
-  const changed = new Map(before.map((each) => [namespaceOf(each), toBase64(each)]));
+  const changed = new Map(before.map((each) => [namespaceOf(each), documentToBase64(each)]));
   for (const each of after) {
     const namespace = namespaceOf(each);
-    if (changed.get(namespace) === toBase64(each)) changed.delete(namespace);
+    if (changed.get(namespace) === documentToBase64(each)) changed.delete(namespace);
     else changed.set(namespace, '');
   }
   return new Set(changed.keys());

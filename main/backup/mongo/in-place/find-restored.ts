@@ -3,7 +3,7 @@
 
 import type { MongoClient } from 'mongodb';
 import type { RestoreLeft } from '../../../../shared/model/backup.ts';
-import { idOfSideBySideDatabase, parseWorkingName } from '../../../mongo/own-names.ts';
+import { restoreIdOfDatabase, parseRestoreCollectionName } from '../../../mongo/own-names.ts';
 import { listDatabases } from '../collections/list-collections.ts';
 import { namespaceOf, type Namespace } from '../collections/names.ts';
 import { readCollectionTotals } from './collection-figures.ts';
@@ -60,16 +60,16 @@ export async function findRestoresOnServer(client: MongoClient): Promise<readonl
     [...names]
       .sort(([a], [b]) => (a < b ? -1 : 1))
       .flatMap(([name, { uuid }]) => {
-        const { id, kind } = parseWorkingName(name) ?? {};
+        const { id, kind } = parseRestoreCollectionName(name) ?? {};
         return id === undefined ? [] : [{ id, kind, collection: { database, name, uuid } }];
       }),
   );
   const ids = [...records, ...working]
     .map(({ id }) => id)
-    .concat(databases.flatMap((name) => idOfSideBySideDatabase(name) ?? []));
+    .concat(databases.flatMap((name) => restoreIdOfDatabase(name) ?? []));
   return [...new Set(ids)].flatMap((id) => {
     const record = records.find((each) => each.id === id) ?? null;
-    const sideDatabases = databases.filter((name) => idOfSideBySideDatabase(name) === id);
+    const sideDatabases = databases.filter((name) => restoreIdOfDatabase(name) === id);
     const mine = working.filter((each) => each.id === id);
     const of = (kind: 'side' | 'before') => mine.filter((each) => each.kind === kind).map((each) => each.collection);
     const [side, kept] = [of('side'), of('before')];
@@ -82,7 +82,7 @@ export async function findRestoresOnServer(client: MongoClient): Promise<readonl
 /** Older versions wrote no record: the collection that has the name now is the restored one. */
 function fromNames(kept: readonly Namespace[], all: AllNames): readonly RestoredCollection[] {
   return kept.flatMap(({ database, name }) => {
-    const working = parseWorkingName(name)!;
+    const working = parseRestoreCollectionName(name)!;
     const old = all.get(database)?.get(name);
     const live = all.get(database)?.get(working.collection);
     if (working.number !== 1 || old === undefined || live === undefined || live.type === 'timeseries') return [];

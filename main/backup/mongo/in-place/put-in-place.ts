@@ -2,7 +2,7 @@
 // it leaves what is already right. Never drops documents.
 
 import { type Document, type MongoClient, MongoServerError } from 'mongodb';
-import { decodeDocument, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
+import { decodeDocument, documentFromBase64, documentToBase64 } from '../../../mongo/values/documents.ts';
 import { readRawCursorDocuments } from '../bson/raw-batches.ts';
 import { parseMetadataEjson, withoutIcuVersion } from '../collections/metadata.ts';
 import { namespaceOf, type Namespace } from '../collections/names.ts';
@@ -64,7 +64,7 @@ export function collectionIdentityOf({ type, options, uuid }: CollectionEntry): 
 
 export function viewDefinition(options: Document): string {
   const { viewOn, pipeline, collation } = withoutIcuVersion(options);
-  return toBase64({ viewOn, pipeline: pipeline ?? [], ...(collation === undefined ? {} : { collation }) });
+  return documentToBase64({ viewOn, pipeline: pipeline ?? [], ...(collation === undefined ? {} : { collation }) });
 }
 
 export interface CutOverResult {
@@ -244,7 +244,8 @@ async function putAside(client: MongoClient, change: Change, names: CollectionsB
 /** MongoDB can change everything of a view except its collation. */
 function canBecome(view: CollectionEntry, comes: CollectionIdentity | null): comes is CollectionIdentity {
   if (comes?.type !== 'view') return false;
-  const collationOf = (options: Document): string => toBase64({ collation: withoutIcuVersion(options)['collation'] });
+  const collationOf = (options: Document): string =>
+    documentToBase64({ collation: withoutIcuVersion(options)['collation'] });
   return collationOf(view.options) === collationOf(parse(comes));
 }
 
@@ -263,7 +264,7 @@ function parse(view: CollectionIdentity): Document {
   if (view.type !== 'view') return {};
   return view.definition.startsWith('{')
     ? (parseMetadataEjson(view.definition) as Document)
-    : fromBase64(view.definition);
+    : documentFromBase64(view.definition);
 }
 
 async function rename(client: MongoClient, database: string, from: string, to: string): Promise<void> {

@@ -3,8 +3,8 @@
 
 import { z } from 'zod';
 import type { Collection, MongoClient } from 'mongodb';
-import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
-import { RESTORES } from '../../../mongo/own-names.ts';
+import { MARSAD_DATABASE } from '../../../mongo/mongo-access.ts';
+import { RESTORES_COLLECTION } from '../../../mongo/own-names.ts';
 import { CollectionExpiry } from '../collections/expiry.ts';
 
 const Bearer = z.union([
@@ -47,7 +47,7 @@ interface Stored {
 }
 
 function stored(client: MongoClient): Collection<Stored> {
-  return client.db(OWN_DATABASE).collection<Stored>(RESTORES, { writeConcern: { w: 'majority' } });
+  return client.db(MARSAD_DATABASE).collection<Stored>(RESTORES_COLLECTION, { writeConcern: { w: 'majority' } });
 }
 
 export async function writeRestoredRecord(client: MongoClient, record: RestoredRecord): Promise<void> {

@@ -2,8 +2,8 @@
 // prelude, but no documents.
 
 import { stat } from 'node:fs/promises';
-import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
-import { RESTORES } from '../../../mongo/own-names.ts';
+import { MARSAD_DATABASE } from '../../../mongo/mongo-access.ts';
+import { RESTORES_COLLECTION } from '../../../mongo/own-names.ts';
 import { COMPRESSED_SUFFIX_PATTERN, isCompressed } from '../../dumps/decompress.ts';
 import { damaged, toBackupStoreError } from '../../set/errors.ts';
 import { BoundedTextBuffer } from '../../set/read-file.ts';
@@ -156,7 +156,9 @@ async function pair(
     if (unpaired.has(keyOf(file))) throw damaged('damage.there-twice-packed-and-not', { key: keyOf(file) });
     unpaired.set(keyOf(file), file);
   }
-  const restores = await readRestoreIdsInDump(unpaired.get(keyOf({ database: OWN_DATABASE, stem: RESTORES }))?.path);
+  const restores = await readRestoreIdsInDump(
+    unpaired.get(keyOf({ database: MARSAD_DATABASE, stem: RESTORES_COLLECTION }))?.path,
+  );
   const take = (collection: DumpedCollection | null, name: string, file: MongodumpFile | undefined): void => {
     if (collection === null || isMarsadCollectionInDump(collection, restores)) return void leftOut.push(name);
     const isTwice = taken.some((each) => namespaceOf(each.collection) === namespaceOf(collection));

@@ -1,7 +1,7 @@
 // What in a dump is the console's own. A database counts as that only by the record of restores in the same dump, never by its name alone.
 
 import { AppError } from '../../../../shared/errors.ts';
-import { idOfSideBySideDatabase, parseWorkingName } from '../../../mongo/own-names.ts';
+import { restoreIdOfDatabase, parseRestoreCollectionName } from '../../../mongo/own-names.ts';
 import { validateBsonDocument, parseBsonFields, bsonStringField } from '../bson/bson.ts';
 import { eachDumpedDocument, readDumpFile, splitDumpedDocuments } from './dump-stream.ts';
 
@@ -31,7 +31,7 @@ export function isMarsadCollectionInDump(
   { database, name }: { readonly database: string; readonly name: string },
   restores: RestoreIdsInDump,
 ): boolean {
-  const ofCollection = parseWorkingName(name)?.id;
+  const ofCollection = parseRestoreCollectionName(name)?.id;
   if (restores === null) return ofCollection !== undefined;
-  return [ofCollection, idOfSideBySideDatabase(database)].some((id) => typeof id === 'string' && restores.has(id));
+  return [ofCollection, restoreIdOfDatabase(database)].some((id) => typeof id === 'string' && restores.has(id));
 }

@@ -6,7 +6,7 @@ import { type MongoClient, MongoServerError } from 'mongodb';
 import { FIRST_BRANCH, tipsOf, type BranchTip } from '../../../../shared/backups/branches.ts';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
 import type { BaseSet, Fork, Lineage, SetLineage, Slice } from '../../../../shared/model/coverage.ts';
-import { parseWorkingName } from '../../../mongo/own-names.ts';
+import { parseRestoreCollectionName } from '../../../mongo/own-names.ts';
 import { parseBsonFields, bsonNumberField, type RawBsonFields } from '../bson/bson.ts';
 import { readRawCursorDocuments } from '../bson/raw-batches.ts';
 import { formatClusterTime } from '../copy/moment.ts';
@@ -93,7 +93,7 @@ export async function readBackupLineage(
   for (const database of databases) {
     const filter = { name: /^__(restore|before)_/ };
     for await (const { name } of client.db(database).listCollections(filter, { nameOnly: true }))
-      omits.add(parseWorkingName(name)?.id ?? '');
+      omits.add(parseRestoreCollectionName(name)?.id ?? '');
   }
   omits.delete('');
   const entry = await readOplogFingerprintAt(client, moment);

@@ -5,7 +5,7 @@
 import type { Document, MongoClient } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
-import type { OwnNames } from '../../../mongo/own-names.ts';
+import type { InternalNamespaces } from '../../../mongo/own-names.ts';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../bson/insert-raw.ts';
 import { findStorageNamespace, storageCollectionName } from '../collections/list-collections.ts';
@@ -57,7 +57,7 @@ export interface OplogReplayOptions {
   /** Collections that were read at another moment. What an entry changes may already be gone from them. */
   readonly apart: ReadonlySet<string>;
   readonly isWanted: (database: string) => boolean;
-  readonly own: OwnNames;
+  readonly own: InternalNamespaces;
   /** Only these collections, as `database.collection`. `needed`: followed on the way; `asked`: wanted in the end. Null for all. */
   readonly only: { readonly needed: ReadonlySet<string>; readonly asked: ReadonlySet<string> } | null;
   /** Where a collection of that name is made. */

@@ -3,8 +3,8 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { compareMoments, type Moment } from '../../../../shared/backups/moment.ts';
-import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
-import { RESTORES } from '../../../mongo/own-names.ts';
+import { MARSAD_DATABASE } from '../../../mongo/mongo-access.ts';
+import { RESTORES_COLLECTION } from '../../../mongo/own-names.ts';
 import { isAccountNamespace, parseUserNamespace, namespaceOf, parseNamespace } from '../collections/names.ts';
 import { parseBsonFields, bsonStringField } from '../bson/bson.ts';
 import {
@@ -53,7 +53,7 @@ export async function surveyOplog(entries: AsyncIterable<OplogEntry>, after: Mom
       databases.add(databaseOfNamespace(namespace));
       if (isAccountNamespace(namespace) && compareMoments(entry.at, after) > 0) accountChanges += 1;
     }
-    if (entry.namespace === `${OWN_DATABASE}.${RESTORES}`)
+    if (entry.namespace === `${MARSAD_DATABASE}.${RESTORES_COLLECTION}`)
       restores.add(bsonStringField(parseBsonFields(entry.o2 ?? entry.o), '_id'));
     operations += Math.max(inner.length, 1);
     const part = partOfTransaction(entry);

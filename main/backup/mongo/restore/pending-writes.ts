@@ -3,8 +3,8 @@
 
 import { BSON, type MongoClient, MongoServerError } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
-import { encodeDocument, rawDocument, rawValue } from '../../../mongo/values/documents.ts';
-import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
+import { encodeDocument, rawBsonDocument, rawBsonValue } from '../../../mongo/values/documents.ts';
+import { rawDocumentSequence } from '../../../mongo/wire/bulk-connection.ts';
 import { buildBsonDocument, parseBsonFields, type RawBsonField } from '../bson/bson.ts';
 import { findDocumentId } from '../bson/id-order.ts';
 import { insertRawDocuments } from '../bson/insert-raw.ts';
@@ -98,14 +98,21 @@ async function updateOddDocument(client: MongoClient, to: StorageNamespace, { id
   if (code === DOLLAR_PREFIXED_FIELD_NAME && diff !== undefined) {
     const oneLevelDown = [
       { $replaceWith: { _id: '$_id', inner: '$$ROOT' } },
-      { $_internalApplyOplogUpdate: { oplogUpdate: { $v: 2, diff: { sinner: rawValue(diff) } } } },
+      { $_internalApplyOplogUpdate: { oplogUpdate: { $v: 2, diff: { sinner: rawBsonValue(diff) } } } },
       { $replaceWith: '$inner' },
     ];
-    const { matched } = await run(client, to, 'update', [encodeDocument({ q: rawValue(byId(id)), u: oneLevelDown })]);
+    const { matched } = await run(client, to, 'update', [
+      encodeDocument({ q: rawBsonValue(byId(id)), u: oneLevelDown }),
+    ]);
     if (matched > 0) return true;
   }
   // Only `applyOps` is left. If the user may not run it, the collection is reported as different.
-  const operation = { op: 'u', ns: `${to.database}.${to.name}`, o2: { _id: rawValue(id) }, o: rawDocument(change) };
+  const operation = {
+    op: 'u',
+    ns: `${to.database}.${to.name}`,
+    o2: { _id: rawBsonValue(id) },
+    o: rawBsonDocument(change),
+  };
   const options = { alwaysUpsert: false, bypassDocumentValidation: true, writeConcern: { w: 'majority' } };
   try {
     await client.db('admin').command({ applyOps: [operation], ...options });
@@ -128,7 +135,7 @@ async function run(
   for (let rest = all; rest.length > 0;) {
     const reply = await client.db(database).command({
       [command]: name,
-      [`${command}s`]: rawSequence(`${command}s`, rest),
+      [`${command}s`]: rawDocumentSequence(`${command}s`, rest),
       ...(command === 'update' && { bypassDocumentValidation: !raw.rawData && timeSeriesName(name) === null }),
       ...raw,
       writeConcern: { w: 'majority' },

@@ -1,7 +1,7 @@
 // Merges documents field by field, as bytes, so that every BSON type stays exact. An array is one value.
 
-import { isSameElement, rawValue } from '../../../mongo/values/documents.ts';
-import { shellText } from '../../../mongo/values/print.ts';
+import { isSameBsonElement, rawBsonValue } from '../../../mongo/values/documents.ts';
+import { formatMongosh } from '../../../mongo/values/print.ts';
 import {
   buildBsonDocument,
   eachBsonField,
@@ -27,7 +27,7 @@ export function packDocumentId({ type, bytes }: RawBsonField): Buffer {
 export const unpackDocumentId = (id: Buffer): RawBsonField => ({ type: id[0]!, bytes: id.subarray(1) });
 
 const asField = (document: Buffer | null): Field => (document ? { type: DOCUMENT, bytes: document } : undefined);
-const isSame = (a: Field, b: Field): boolean => (a && b ? isSameElement(a, b) : a === b);
+const isSame = (a: Field, b: Field): boolean => (a && b ? isSameBsonElement(a, b) : a === b);
 
 /** Null for any other value, and for a document that could not be put together again from its names. */
 function childrenOf(field: Field): RawBsonFields | null {
@@ -130,10 +130,10 @@ export const documentMergeStrategy: RevertMergeStrategy<Buffer> = {
   differences: (a, b) => fieldDifferences(a, b).map(({ path }) => path),
   valueText(document, path) {
     const field = bsonFieldAtPath(document, path);
-    return field ? shellText(rawValue(field)) : null;
+    return field ? formatMongosh(rawBsonValue(field)) : null;
   },
   fieldText: (path) => splitFieldPath(path).join('.'),
-  idText: (id) => shellText(rawValue(unpackDocumentId(id))),
+  idText: (id) => formatMongosh(rawBsonValue(unpackDocumentId(id))),
   encode: (document) => document.toString('base64'),
   decode: (text) => Buffer.from(text, 'base64'),
 };

@@ -2,8 +2,8 @@
 // the role readWrite.
 
 import { MongoServerError, type MongoClient } from 'mongodb';
-import { rawValue } from '../../../mongo/values/documents.ts';
-import { rawSequence } from '../../../mongo/wire/bulk-connection.ts';
+import { rawBsonValue } from '../../../mongo/values/documents.ts';
+import { rawDocumentSequence } from '../../../mongo/wire/bulk-connection.ts';
 import { requireDocumentId } from '../../mongo/bson/id-order.ts';
 import { readRawCursorDocuments } from '../../mongo/bson/raw-batches.ts';
 import { listCollections, type ListedCollection } from '../../mongo/collections/list-collections.ts';
@@ -46,7 +46,7 @@ export function createLiveDocumentAccess(client: MongoClient, signal: AbortSigna
       const keyOf = (namespace: string, id: Buffer): string => `${namespace}\0${id.toString('latin1')}`;
       for (const [namespace, group] of Map.groupBy(subjects, ({ container }) => container)) {
         const { database, name } = parseNamespace(namespace);
-        const filter = { _id: { $in: group.map(({ id }) => rawValue(unpackDocumentId(id))) } };
+        const filter = { _id: { $in: group.map(({ id }) => rawBsonValue(unpackDocumentId(id))) } };
         for (const document of await retryReadAfterElection(
           () => readRawCursorDocuments(client, database, { find: name, filter }),
           signal,
@@ -94,7 +94,7 @@ async function send(
   try {
     const reply = await client.db(database).command({
       [command]: name,
-      [field]: rawSequence(
+      [field]: rawDocumentSequence(
         field,
         statements.map(({ bytes }) => bytes),
       ),

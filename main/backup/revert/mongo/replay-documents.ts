@@ -1,7 +1,7 @@
 // Has a temporary server apply updates of the oplog to single documents, and match them against a query. Marsad interprets neither.
 
 import type { Document, MongoClient } from 'mongodb';
-import { BSONType, rawDocument } from '../../../mongo/values/documents.ts';
+import { BSONType, rawBsonDocument } from '../../../mongo/values/documents.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { buildBsonDocument, eachBsonField, parseBsonFields, type RawBsonField } from '../../mongo/bson/bson.ts';
 import { findDocumentId, requireDocumentId } from '../../mongo/bson/id-order.ts';
@@ -70,9 +70,9 @@ async function applyTogether(client: MongoClient, group: readonly Pending[]): Pr
     group.map(({ document }, index) => [`d${index}`, { type: BSONType.object, bytes: document! }]),
   );
   const pipeline = [
-    { $documents: [{ $literal: rawDocument(joined) }] },
+    { $documents: [{ $literal: rawBsonDocument(joined) }] },
     ...diffs.map((diff) => ({
-      $_internalApplyOplogUpdate: { oplogUpdate: { $v: 2, diff: rawDocument(buildBsonDocument(diff)) } },
+      $_internalApplyOplogUpdate: { oplogUpdate: { $v: 2, diff: rawBsonDocument(buildBsonDocument(diff)) } },
     })),
   ];
   const [result] = await readRawCursorDocuments(client, WORK.database, { aggregate: 1, pipeline });
@@ -103,7 +103,7 @@ export async function matchingDocuments(
     const group = documents
       .slice(from)
       .filter(({ length }, index) => (bytes += length) <= MAX_COMMAND_BYTES || index === 0);
-    const pipeline = [{ $documents: { $literal: group.map(rawDocument) } }, { $match: filter }];
+    const pipeline = [{ $documents: { $literal: group.map(rawBsonDocument) } }, { $match: filter }];
     for (const match of await readRawCursorDocuments(await server(), WORK.database, {
       aggregate: 1,
       pipeline,

@@ -1,7 +1,7 @@
 // The conditional writes of a revert. Each matches only while the document has the values that were read. Pure.
 
 import type { Document } from 'mongodb';
-import { BSONType, encodeDocument, rawDocument, rawValue } from '../../../mongo/values/documents.ts';
+import { BSONType, encodeDocument, rawBsonDocument, rawBsonValue } from '../../../mongo/values/documents.ts';
 import { hasEmptyTimestamp } from '../../mongo/bson/insert-raw.ts';
 import { buildBsonDocument, type RawBsonField } from '../../mongo/bson/bson.ts';
 import type { RevertMergeResult } from '../merge.ts';
@@ -66,7 +66,7 @@ function canShare({ edit: { subject, result }, changed }: Compared): boolean {
 /** Each document looks its own values up by its `_id`. The server then plans one query for a batch, and not one for each document. */
 function sharedUpdate(group: readonly Compared[]): WriteStatement {
   const listOf = (value: (each: Compared) => RawBsonField): unknown =>
-    rawValue({
+    rawBsonValue({
       type: BSONType.array,
       bytes: buildBsonDocument(group.map((each, index) => [String(index), value(each)])),
     });
@@ -94,8 +94,8 @@ function singleStatement({ edit, changed }: Compared, isCollated: boolean, tries
     edits: [edit],
     bytes: encodeDocument(statement),
   });
-  const _id = { $eq: rawValue(unpackDocumentId(subject.id)) };
-  const replacement = result && [{ $replaceWith: { $literal: rawDocument(result) } }];
+  const _id = { $eq: rawBsonValue(unpackDocumentId(subject.id)) };
+  const replacement = result && [{ $replaceWith: { $literal: rawBsonDocument(result) } }];
   // An insert would replace an empty timestamp by the current time. This upsert matches nothing, so it fails where an insert would.
   if (now === null) return made({ q: { _id, $nor: [{ _id: { $exists: true } }] }, u: replacement, upsert: true });
 
@@ -104,12 +104,12 @@ function singleStatement({ edit, changed }: Compared, isCollated: boolean, tries
     !changed.every(canBeNamed) ||
     (fitsWhole && tries < TRIES_IN_ORDER && changed.some(({ from }) => from === undefined))
   ) {
-    const q = { _id, $expr: isStill('$$ROOT', { $literal: rawDocument(now) }, isCollated) };
+    const q = { _id, $expr: isStill('$$ROOT', { $literal: rawBsonDocument(now) }, isCollated) };
     return fitsWhole ? made(replacement ? { q, u: replacement } : { q, limit: 1 }) : null;
   }
   if (sizeOf(changed) > MAX_STATEMENT_BYTES) return null;
   const conditions = changed.flatMap(({ path, from }) => {
-    if (from) return isStill(`$${dotted(path)}`, { $literal: rawValue(from) }, isCollated);
+    if (from) return isStill(`$${dotted(path)}`, { $literal: rawBsonValue(from) }, isCollated);
     // `$set` would create the parent again if a client has just removed it.
     const parent = ['$$ROOT', ...splitFieldPath(path).slice(0, -1)].join('.');
     return {
@@ -119,7 +119,7 @@ function singleStatement({ edit, changed }: Compared, isCollated: boolean, tries
       ],
     };
   });
-  const $set = new Map(changed.flatMap(({ path, to }) => (to ? [[dotted(path), rawValue(to)]] : [])));
+  const $set = new Map(changed.flatMap(({ path, to }) => (to ? [[dotted(path), rawBsonValue(to)]] : [])));
   const $unset = new Map(changed.flatMap(({ path, to }) => (to ? [] : [[dotted(path), 1]])));
   return made({
     q: { _id, $expr: { $and: conditions } },

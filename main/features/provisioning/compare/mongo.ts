@@ -4,7 +4,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { MongoMember, MongoSummary } from '../../../../shared/model/mongo.ts';
 import type { ComparedServer, GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
-import { nameOf } from '../../../mongo/member-name.ts';
+import { toMemberName } from '../../../mongo/member-name.ts';
 import { memberCommand } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
@@ -83,7 +83,7 @@ async function compareMember(
   member: MongoMember,
   { mode }: MongoSummary,
 ): Promise<ComparedServer> {
-  const name = nameOf(member);
+  const name = toMemberName(member);
   const { server, file, holds } = matchServerToConfig(layout, 'mongod', member);
   const valueOf = await readRunningMongodSettings((command, database = 'admin') =>
     memberCommand(context, name, command, { database, signal: context.signal, timeoutMs: ANSWER_MS }),

@@ -6,8 +6,8 @@ import type { SlowCommand } from '../../../../shared/contract/redis/insight.ts';
 import type { FleetEvent } from '../../../../shared/model/health.ts';
 import type { Text } from '../../../../shared/text.ts';
 import { sharedText } from '../../../../shared/texts/texts.ts';
-import { shapeOf } from '../../../mongo/queries/query-shape.ts';
-import { entryOfLine } from '../../../mongo/queries/slow-log.ts';
+import { queryShapeOf } from '../../../mongo/queries/query-shape.ts';
+import { parseSlowQueryLine } from '../../../mongo/queries/slow-log.ts';
 import type { NodeReplies } from '../../redis-insight/each-node.ts';
 import { redisReplyRows } from '../../server-logs/redis-log.ts';
 import type { HistoryFile } from '../history-file.ts';
@@ -25,12 +25,12 @@ const MAX_READ = 10_000;
 /** Of a member that has hundreds of them, the slowest. `lines`: new ones only, or old queries would keep their places from them. */
 export function slowQueryEvents(lines: readonly string[], server: string): FleetEvent[] {
   return lines
-    .flatMap((line) => entryOfLine(line) ?? [])
+    .flatMap((line) => parseSlowQueryLine(line) ?? [])
     .filter(({ tookMs }) => tookMs >= SLOW_QUERY_MS)
     .sort((a, b) => b.tookMs - a.tookMs)
     .slice(0, MAX_QUERIES)
     .map(({ atMs, tookMs, namespace, command, plan, examined, returned, application }): FleetEvent => {
-      const shape = shapeOf(command);
+      const shape = queryShapeOf(command);
       const operation = shape?.operation ?? Object.keys(command)[0] ?? '';
       const more = [shape && truncateEventText(shape.text), plan === 'COLLSCAN' && plan]
         .filter(Boolean)

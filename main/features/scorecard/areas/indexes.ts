@@ -4,7 +4,7 @@ import type { IndexList, IndexRow, SlowQuery } from '../../../../shared/contract
 import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { suggestedParameters } from '../../../../shared/views/mongo/insight.ts';
-import { COUNTED_FOR_MS } from '../../../mongo/queries/live-index.ts';
+import { UNUSED_INDEX_WINDOW_MS } from '../../../mongo/queries/live-index.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
 import { detectStoppedTtlMonitor } from '../../mongo-insight/expiry.ts';
 import { readIndexes } from '../../mongo-insight/indexes.ts';
@@ -216,7 +216,7 @@ const used: ScorecardPoint = {
       const values = { ...about(row), spanMs: Math.max(0, context.nowMs - row.sinceMs) };
       if (row.finding === 'unused') return [{ ...pointMissing(w('used.never', values)), remedy: dropping(row) }];
       // After a month, one that has no such finding is the index of a shard key, or is named as redundant.
-      return row.uses === 0 && values.spanMs < COUNTED_FOR_MS ? [pointUnknown(w('used.not-yet', values))] : [];
+      return row.uses === 0 && values.spanMs < UNUSED_INDEX_WINDOW_MS ? [pointUnknown(w('used.not-yet', values))] : [];
     });
     const spanMs = Math.max(
       0,

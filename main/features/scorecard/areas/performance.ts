@@ -5,7 +5,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
+import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
 import { isOwnClientName } from '../../../redis/wire/work-mark.ts';
 import { queryEachRedisNode } from '../../redis-insight/each-node.ts';
 import {
@@ -61,12 +61,14 @@ const mongoLatency: ScorecardPoint = {
     );
     const verdicts = serving.flatMap(({ server, answer }) =>
       (['reads', 'writes'] as const).flatMap((kind): Verdict[] => {
-        const bars = sectionOf(sectionOf(answer, 'opLatencies'), kind)['histogram'] as readonly Document[] | undefined;
+        const bars = subdocumentOf(subdocumentOf(answer, 'opLatencies'), kind)['histogram'] as
+          | readonly Document[]
+          | undefined;
         if (bars === undefined) return [pointUnknown(w('untold', { server, figure: 'opLatencies' }))];
-        const countOf = (some: readonly Document[]): number => sum(some.map(({ count }) => numberOf(count) ?? 0));
+        const countOf = (some: readonly Document[]): number => sum(some.map(({ count }) => bsonToNumber(count) ?? 0));
         const all = countOf(bars);
         if (all < FEWEST) return [];
-        const slow = countOf(bars.filter(({ micros }) => (numberOf(micros) ?? 0) >= SLOW_MICROS)) / all;
+        const slow = countOf(bars.filter(({ micros }) => (bsonToNumber(micros) ?? 0) >= SLOW_MICROS)) / all;
         const line = w(`mongo-latency.${kind}`, {
           server,
           all,
@@ -219,16 +221,17 @@ const mongoCache: ScorecardPoint = {
     // On a secondary those threads are the ones that replicate, and no client has waited.
     const leading = statuses.answered.filter(({ of }) => of.state !== 'SECONDARY');
     const verdicts = leading.map(({ server, answer }): Verdict => {
-      const engine = sectionOf(answer, 'wiredTiger');
-      const times = Object.entries({ ...sectionOf(engine, 'thread-yield'), ...sectionOf(engine, 'cache') }).filter(
-        ([name]) => HELD_UP.test(name),
-      );
-      const latencies = sectionOf(answer, 'opLatencies');
+      const engine = subdocumentOf(answer, 'wiredTiger');
+      const times = Object.entries({
+        ...subdocumentOf(engine, 'thread-yield'),
+        ...subdocumentOf(engine, 'cache'),
+      }).filter(([name]) => HELD_UP.test(name));
+      const latencies = subdocumentOf(answer, 'opLatencies');
       const workMicros = sum(
-        ['reads', 'writes', 'commands'].map((kind) => numberOf(sectionOf(latencies, kind)['latency']) ?? 0),
+        ['reads', 'writes', 'commands'].map((kind) => bsonToNumber(subdocumentOf(latencies, kind)['latency']) ?? 0),
       );
       if (times.length === 0 || workMicros === 0) return pointUnknown(w('untold', { server, figure: 'wiredTiger' }));
-      const share = Math.min(1, sum(times.map(([, micros]) => numberOf(micros) ?? 0)) / workMicros);
+      const share = Math.min(1, sum(times.map(([, micros]) => bsonToNumber(micros) ?? 0)) / workMicros);
       const line = w('mongo-cache.share', { server, share, spanMs: mongoUptimeMs(answer), most: MAX_HELD_UP });
       return share > MAX_HELD_UP ? pointMissing(line) : pointEarned(line);
     });

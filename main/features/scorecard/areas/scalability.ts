@@ -6,7 +6,7 @@ import type { Remedy, Verdict } from '../../../../shared/model/ready/scorecard.t
 import { holdsKeys, redisFigure } from '../../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
-import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
+import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn, keyspaceOf } from '../../../redis/reading/parse-info.ts';
 import { noEvictionMemoryLimit } from '../../recorder/outlook-of.ts';
 import { predictLimitReachedMs } from '../../recorder/outlook.ts';
@@ -98,13 +98,13 @@ async function resourcesOf(context: ScorecardContext) {
     ...disks.answered.map(({ server, answer }): Resource => ({
       kind: 'disk',
       server,
-      used: numberOf(answer['fsUsedSize']),
-      limit: numberOf(answer['fsTotalSize']),
+      used: bsonToNumber(answer['fsUsedSize']),
+      limit: bsonToNumber(answer['fsTotalSize']),
     })),
     ...statuses.answered.map(({ server, answer }): Resource => {
-      const { current, available } = sectionOf(answer, 'connections');
-      const used = numberOf(current);
-      return { kind: 'connections', server, used, limit: (used ?? 0) + (numberOf(available) ?? 0) };
+      const { current, available } = subdocumentOf(answer, 'connections');
+      const used = bsonToNumber(current);
+      return { kind: 'connections', server, used, limit: (used ?? 0) + (bsonToNumber(available) ?? 0) };
     }),
     ...infos.answered.flatMap(({ of, server, answer }): Resource[] => {
       const limit = figureIn(answer, 'maxmemory');

@@ -5,7 +5,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { machineOf } from '../../../../shared/model/redis.ts';
 import { someOf, wordingsOf } from '../../../../shared/text.ts';
-import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
+import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn } from '../../../redis/reading/parse-info.ts';
 import { queryEachRedisNode } from '../../redis-insight/each-node.ts';
 import {
@@ -98,7 +98,7 @@ const mongoMemory: ScorecardPoint = {
     ]);
     const members = statuses.answered.flatMap(({ server, answer }) => {
       const host = hosts.answered.find((each) => each.server === server)?.answer;
-      return host === undefined ? [] : [{ server, ...memoryOf(answer, sectionOf(host, 'system')) }];
+      return host === undefined ? [] : [{ server, ...memoryOf(answer, subdocumentOf(host, 'system')) }];
     });
     // A container has a limit of its own. Members without one share their machine.
     const sharing = Map.groupBy(members, ({ server, machine }) => machine ?? server);
@@ -115,10 +115,11 @@ const mongoMemory: ScorecardPoint = {
 
 /** A connection takes up to a megabyte. */
 function memoryOf(status: Document, system: Document) {
-  const cache = numberOf(sectionOf(sectionOf(status, 'wiredTiger'), 'cache')['maximum bytes configured']) ?? Number.NaN;
-  const connections = numberOf(sectionOf(status, 'connections')['current']) ?? 0;
-  const whole = numberOf(system['memSizeMB']) ?? 0;
-  const limit = numberOf(system['memLimitMB']) ?? whole;
+  const cache =
+    bsonToNumber(subdocumentOf(subdocumentOf(status, 'wiredTiger'), 'cache')['maximum bytes configured']) ?? Number.NaN;
+  const connections = bsonToNumber(subdocumentOf(status, 'connections')['current']) ?? 0;
+  const whole = bsonToNumber(system['memSizeMB']) ?? 0;
+  const limit = bsonToNumber(system['memLimitMB']) ?? whole;
   const machine = limit < whole ? null : String(system['hostname']).replace(/:\d+$/, '');
   return { needed: cache + connections * MIB, limit: limit * MIB, machine };
 }

@@ -8,9 +8,9 @@ import { AppError } from '../../../../shared/errors.ts';
 import { errorWordingWithHint, errorPart } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { readOwnNames } from '../../../mongo/own-names.ts';
-import { liveIndex, type LiveIndex } from '../../../mongo/queries/live-index.ts';
-import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
+import { readInternalNamespaces } from '../../../mongo/own-names.ts';
+import { parseLiveIndex, type LiveIndex } from '../../../mongo/queries/live-index.ts';
+import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
 import { withMongoErrors } from '../../../runbooks/mongo/primary.ts';
 import { requireMongoWithState, MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
 import { pointUnknown, type ScorecardContext } from '../point.ts';
@@ -103,7 +103,7 @@ async function listAll({ session, signal }: ScorecardContext): Promise<readonly 
     throw error;
   });
   if (reply === null) return null;
-  const own = await readOwnNames(client);
+  const own = await readInternalNamespaces(client);
   const names = (reply['databases'] as readonly Document[])
     .map(({ name }) => String(name))
     .filter((name) => !own.hasDatabase(name));
@@ -142,11 +142,11 @@ async function measure(listed: Listed): Promise<MeasuredCollection> {
   const [stats = {}] = await listed.collection
     .aggregate([{ $collStats: { storageStats: {} } }], MONGO_INSPECT_READ_OPTIONS)
     .toArray();
-  const storage = sectionOf(stats, 'storageStats');
+  const storage = subdocumentOf(stats, 'storageStats');
   return {
     ...listed,
-    documents: numberOf(storage['count']) ?? 0,
-    dataBytes: numberOf(storage['size']) ?? 0,
-    indexes: (await listed.collection.listIndexes(MONGO_INSPECT_READ_OPTIONS).toArray()).map(liveIndex),
+    documents: bsonToNumber(storage['count']) ?? 0,
+    dataBytes: bsonToNumber(storage['size']) ?? 0,
+    indexes: (await listed.collection.listIndexes(MONGO_INSPECT_READ_OPTIONS).toArray()).map(parseLiveIndex),
   };
 }

@@ -10,8 +10,8 @@ import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { errorWordingWithHint } from '../../../kit/app-error.ts';
-import { isOfUser } from '../../../mongo/queries/slow-log.ts';
-import { numberOf, sectionOf } from '../../../mongo/reading/set-status.ts';
+import { isNonSystemNamespace } from '../../../mongo/queries/slow-log.ts';
+import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
 import { numberOf as figureIn, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import { withMongoErrors } from '../../../runbooks/mongo/primary.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../../ask-members.ts';
@@ -88,20 +88,25 @@ export interface ApplicationTraffic {
   readonly spanMs: number;
 }
 
-export const mongoUptimeMs = (status: Document): number => numberOf(status['uptimeMillis']) ?? 0;
+export const mongoUptimeMs = (status: Document): number => bsonToNumber(status['uptimeMillis']) ?? 0;
 
 const callsOf = (status: Document, ...names: readonly string[]): number =>
   sum(
-    names.map((name) => numberOf(sectionOf(sectionOf(sectionOf(status, 'metrics'), 'commands'), name)['total']) ?? 0),
+    names.map(
+      (name) =>
+        bsonToNumber(subdocumentOf(subdocumentOf(subdocumentOf(status, 'metrics'), 'commands'), name)['total']) ?? 0,
+    ),
   );
 
 /** Operations on the server's own collections, and on those in which Marsad keeps its leases and restores its backups. */
 function internalCalls(status: Document, ...kinds: readonly string[]): number {
-  const internal = Object.entries(sectionOf(status, 'totals')).filter(
-    ([namespace]) => !isOfUser(namespace) || /__restore_[a-z0-9_]+\./.test(namespace),
+  const internal = Object.entries(subdocumentOf(status, 'totals')).filter(
+    ([namespace]) => !isNonSystemNamespace(namespace) || /__restore_[a-z0-9_]+\./.test(namespace),
   );
   return sum(
-    internal.flatMap(([, use]) => kinds.map((kind) => numberOf(sectionOf(use as Document, kind)['count']) ?? 0)),
+    internal.flatMap(([, use]) =>
+      kinds.map((kind) => bsonToNumber(subdocumentOf(use as Document, kind)['count']) ?? 0),
+    ),
   );
 }
 
@@ -110,8 +115,8 @@ const MONITORING_STAGES = ['$collStats', '$indexStats', '$currentOp'];
 
 /** At least so many of the reads in `opLatencies` are of applications. The rest includes monitoring, replication and backups. */
 export function countApplicationReads(status: Document): number {
-  const stages = sectionOf(sectionOf(status, 'metrics'), 'aggStageCounters');
-  const monitoring = sum(MONITORING_STAGES.map((stage) => numberOf(stages[stage]) ?? 0));
+  const stages = subdocumentOf(subdocumentOf(status, 'metrics'), 'aggStageCounters');
+  const monitoring = sum(MONITORING_STAGES.map((stage) => bsonToNumber(stages[stage]) ?? 0));
   return (
     findsOf(status) + Math.max(0, callsOf(status, 'aggregate') - monitoring) + callsOf(status, 'count', 'distinct')
   );

@@ -5,9 +5,9 @@ import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import type { Exchange, Fix } from '../../../../shared/model/ready/security.ts';
 import type { Session } from '../../../fleet/session.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
-import { nameOf } from '../../../mongo/member-name.ts';
+import { toMemberName } from '../../../mongo/member-name.ts';
 import type { MongoAccess } from '../../../mongo/mongo-access.ts';
-import { bareCommand } from '../../../mongo/wire/bare-command.ts';
+import { encodeMongoProbeCommand } from '../../../mongo/wire/bare-command.ts';
 import { readMongoUserList } from '../../mongo-users/users.ts';
 import {
   probeFailed,
@@ -36,7 +36,7 @@ const NO_SET = [76, 94];
 const ANSWER_MS = 5000;
 
 const asking = (command: Document): DatabaseProbeRequest<Document> => ({
-  ...bareCommand(command),
+  ...encodeMongoProbeCommand(command),
   sent: JSON.stringify(command),
   told: ({ ok, code, codeName }) => JSON.stringify({ ok, code, codeName }),
 });
@@ -65,7 +65,7 @@ export function mongoMemberSecurityProbes(
     try {
       return await mongo.member(member.key).db('admin').command(command, { maxTimeMS: ANSWER_MS, signal });
     } catch (error) {
-      throw toMongoError(error, nameOf(member).label);
+      throw toMongoError(error, toMemberName(member).label);
     }
   };
   const started = memoiseAsync(async (): Promise<Document> => (await send({ getCmdLineOpts: 1 }))['parsed'] ?? {});

@@ -18,7 +18,7 @@ import { listRegularFilesOrThrow, sumFileSizes } from '../../../backup/set/files
 import type { MongoManifest } from '../../../backup/set/manifest.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { idOfSideBySideDatabase } from '../../../mongo/own-names.ts';
+import { restoreIdOfDatabase } from '../../../mongo/own-names.ts';
 import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../../runbook/runbook.ts';
 import { blocked, check, field, timeText, wordsIn } from '../../parts.ts';
 import {
@@ -62,7 +62,7 @@ export const backupAdoptDump = defineRunbook({
     };
     const hasOplog = dump.kind === 'folder' ? dump.oplogFile !== null : dump.hasOplog;
     const databases = [...new Set(ofUsers.map((each) => each.database))];
-    const alike = databases.filter((name) => idOfSideBySideDatabase(name) !== null);
+    const alike = databases.filter((name) => restoreIdOfDatabase(name) !== null);
     return {
       title: text('plan.title', { path }),
       changes: stores.map(({ place }) => ({

@@ -7,7 +7,7 @@ import { diffCollectionMetadata } from '../../../backup/mongo/collections/metada
 import { namespaceOf } from '../../../backup/mongo/collections/names.ts';
 import { readCollectionTotals, readCollectionDefinitions } from '../../../backup/mongo/in-place/collection-figures.ts';
 import { readCollectionsByName, type CollectionsByName } from '../../../backup/mongo/in-place/put-in-place.ts';
-import { nameOf } from '../../../mongo/member-name.ts';
+import { toMemberName } from '../../../mongo/member-name.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
 import { leastFreeSpace, primaryCheck } from '../../mongo/primary.ts';
@@ -85,7 +85,7 @@ export const spaceCheck = ({ entries }: CutOverData): CheckStep =>
     for (const { at } of entries.filter(isElsewhere)) neededBytes += (await readCollectionTotals(client, at)).sizeBytes;
     const members = Object.values((await mongoReading(context)).members);
     const serving = members.filter(({ presence, arbiter }) => presence === 'live' && !arbiter);
-    const least = await leastFreeSpace(context, serving.map(nameOf));
+    const least = await leastFreeSpace(context, serving.map(toMemberName));
     if (!least) return { ok: true, text: text('space.unknown', { neededBytes }) };
     const ok = least.freeBytes > neededBytes * 1.2;
     return { ok, text: text(ok ? 'space.ok' : 'space.short', { ...least, neededBytes }) };

@@ -9,7 +9,7 @@ import { readFunctionLibraries } from '../../../backup/redis/restore/functions.t
 import { removeKeys } from '../../../backup/redis/restore/remove-keys.ts';
 import { primariesOf } from '../../../backup/redis/restore/target.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { idOfSideBySideDatabase } from '../../../mongo/own-names.ts';
+import { restoreIdOfDatabase } from '../../../mongo/own-names.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { NEVER_ABORTED } from '../../../runbook/step-context.ts';
@@ -112,7 +112,7 @@ async function removeOwn(context: StepContext, data: NamedDrill, { mongo, redis,
 /** A restore beside makes only databases whose names end with the id of its run. */
 async function removeDatabases(client: MongoClient, id: string): Promise<void> {
   for (const name of await databaseNames(client))
-    if (idOfSideBySideDatabase(name) === id) await dropSideBySideDatabase(client, name);
+    if (restoreIdOfDatabase(name) === id) await dropSideBySideDatabase(client, name);
   await clearRestoredRecord(client, id);
 }
 

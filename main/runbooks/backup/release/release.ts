@@ -17,7 +17,7 @@ import { readCollectionsByName } from '../../../backup/mongo/in-place/put-in-pla
 import { preRestoreCollectionName } from '../../../backup/mongo/in-place/restore-names.ts';
 import { clearRestoredRecord } from '../../../backup/mongo/in-place/restored-record.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
-import { parseWorkingName } from '../../../mongo/own-names.ts';
+import { parseRestoreCollectionName } from '../../../mongo/own-names.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import {
   defineRunbook,
@@ -119,7 +119,7 @@ const notNeededCheck = ({ collections }: ReleaseData): CheckStep =>
     for (const [database, mine] of Map.groupBy(collections, (each) => each.database)) {
       const names = await readCollectionsByName(client, database);
       for (const { name } of mine) {
-        const working = parseWorkingName(name);
+        const working = parseRestoreCollectionName(name);
         if (working?.kind !== 'before' || names.has(working.collection)) continue;
         // A very long name is kept in a shortened form.
         const isKeptFor = (live: string): boolean =>

@@ -22,7 +22,7 @@ import {
 import type { CollectionManifest } from '../../../backup/set/manifest.ts';
 import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
-import { parseWorkingName } from '../../../mongo/own-names.ts';
+import { parseRestoreCollectionName } from '../../../mongo/own-names.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { MAJORITY, onPrimary } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
@@ -96,7 +96,7 @@ async function keptCollections(
   id: string,
 ): Promise<readonly { readonly database: string; readonly name: string }[]> {
   const isKept = (name: string): boolean => {
-    const working = parseWorkingName(name);
+    const working = parseRestoreCollectionName(name);
     return working?.kind === 'before' && working.id === id;
   };
   const found = await Promise.all(

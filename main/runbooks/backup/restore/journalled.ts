@@ -14,7 +14,7 @@ import {
 } from '../../../backup/mongo/server-errors.ts';
 import type { IndexBuildFailures } from '../../../backup/mongo/restore/build-indexes.ts';
 import type { CollectionManifest } from '../../../backup/set/manifest.ts';
-import { fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
+import { documentFromBase64, documentToBase64 } from '../../../mongo/values/documents.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { reportIndexFaults } from '../restored.ts';
 import type { MadeCollection, RestoreData } from './choice.ts';
@@ -182,10 +182,10 @@ export async function forgetPoints(context: StepContext): Promise<void> {
 type Recorded = readonly string[] | string;
 
 function textOf(collections: readonly ReplayCollectionState[]): Recorded {
-  return collections.map(toBase64);
+  return collections.map(documentToBase64);
 }
 
 function collectionsOf(recorded: Recorded): readonly ReplayCollectionState[] {
   if (typeof recorded === 'string') return parseMetadataEjson(recorded) as readonly ReplayCollectionState[];
-  return recorded.map((each) => fromBase64(each) as ReplayCollectionState);
+  return recorded.map((each) => documentFromBase64(each) as ReplayCollectionState);
 }

@@ -9,7 +9,7 @@ import { readCollectionsByName } from '../../../backup/mongo/in-place/put-in-pla
 import { readPersistenceModes } from '../../../backup/redis/restore/target.ts';
 import type { Manifest, CollectionManifest } from '../../../backup/set/manifest.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { readOwnNames } from '../../../mongo/own-names.ts';
+import { readInternalNamespaces } from '../../../mongo/own-names.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import { chosenCopy } from '../stored-set.ts';
@@ -190,7 +190,7 @@ async function mongoChanges(
   replay: Replay | undefined,
 ): Promise<Plan['changes']> {
   const client = mongo!.client();
-  const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(client));
+  const own = await withMongoErrors(errorPart('server.primary'), () => readInternalNamespaces(client));
   const younger = (chosen.younger ?? []).map((namespace) => ({ ...parseNamespace(namespace), documents: 0 }));
   const placed = [...collections, ...younger].map((collection) => ({
     ...targetOf(chosen, collection),

@@ -5,7 +5,7 @@ import { readCollectionsByName } from '../../../backup/mongo/in-place/put-in-pla
 import { shortRestoreId, sideBySideDatabase } from '../../../backup/mongo/in-place/restore-names.ts';
 import { clearRestoredRecord } from '../../../backup/mongo/in-place/restored-record.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
-import { parseWorkingName } from '../../../mongo/own-names.ts';
+import { parseRestoreCollectionName } from '../../../mongo/own-names.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { MAJORITY } from '../../mongo/primary.ts';
 import { placementsOf } from '../restored.ts';
@@ -27,7 +27,7 @@ export async function removeStaged(context: StepContext, data: RestoreData): Pro
   if (placementsOf(context) !== undefined) return;
   for (const database of targetDatabases(data.mongo!)) {
     const isOwn = (name: string): boolean => {
-      const working = parseWorkingName(name);
+      const working = parseRestoreCollectionName(name);
       return working?.kind === 'side' && working.id === id;
     };
     for (const side of [...(await readCollectionsByName(client, database)).keys()].filter(isOwn))

@@ -17,7 +17,7 @@ import { openOplogSlice, type OpenOplogSlice, type PlannedOplogSlice } from '../
 import { buildOplogSliceHeader } from '../../../backup/set/manifest-figures.ts';
 import type { MongodumpManifest, Manifest, UnreadableNamespace } from '../../../backup/set/manifest.ts';
 import { backupFileFault, verifyBackupSet } from '../../../backup/verify-set.ts';
-import { readOwnNames } from '../../../mongo/own-names.ts';
+import { readInternalNamespaces } from '../../../mongo/own-names.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { onPrimary, withMongoErrors } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
@@ -135,7 +135,7 @@ export async function namesCreatedIn(
       yield* readOplogEntries([await openPlanned(context, replayOf, slice)], upTo);
     }
   }
-  const own = await withMongoErrors(errorPart('server.primary'), () => readOwnNames(context.mongo!.client()));
+  const own = await withMongoErrors(errorPart('server.primary'), () => readInternalNamespaces(context.mongo!.client()));
   return [...(await namespacesCreatedAfter(entries(), after))].sort().filter((namespace) => {
     const { database, name } = parseNamespace(namespace);
     const isOfServer = name.startsWith('system.') && name !== 'system.js';
@@ -250,7 +250,7 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
   const opened = isOfDump ? [set] : await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
   const paced = opened.map((slice) => ({ ...slice, ...(set.pace && { pace: set.pace }) }));
   const found = await surveyOplog(readOplogEntries(opened, upTo, { isLent: true }), after);
-  const own = await readOwnNames(client, found.restores);
+  const own = await readInternalNamespaces(client, found.restores);
   const isWanted = (database: string): boolean =>
     data.mongo!.databases.includes(database) || (everyDatabase && !own.hasDatabase(database));
   await recordDatabases(context, [...found.databases].filter(isWanted));

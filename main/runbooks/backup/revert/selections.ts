@@ -1,6 +1,6 @@
 // Turns the parameters of a revert into the selection of each database. Throws `bad_request` for any that could have no effect.
 
-import { parseDocument, parseValue } from '../../../mongo/values/parse.ts';
+import { parseDocument, parseMongoshValue } from '../../../mongo/values/parse.ts';
 import { DATABASE_KINDS, DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import { compareMoments, momentOfMs, msOfMoment, parseMoment, type Moment } from '../../../../shared/backups/moment.ts';
 import { parseDateTime } from '../../../../shared/input/date-time.ts';
@@ -23,7 +23,7 @@ import type { MongoRevertRule, MongoRevertSelection, RedisRevertSelection } from
 import { findUndoLog } from '../../../backup/revert/undo-log.ts';
 import { appError, type ErrorKey } from '../../../kit/app-error.ts';
 import { isReadOnlyCommand } from '../../../mongo/guard.ts';
-import { elementOf } from '../../../mongo/values/documents.ts';
+import { toBsonElement } from '../../../mongo/values/documents.ts';
 import { compilePattern } from '../../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { AskedRevert } from './parameters.ts';
@@ -125,7 +125,7 @@ export async function mongoSelection(
   const selection: MongoRevertSelection = {
     rules: asked.mark ? marks.map(({ rule }) => rule) : [windowRule()],
     hasCollection: (namespace) => known.get(namespace) ?? known.set(namespace, isAsked(namespace)).get(namespace)!,
-    id: id === undefined ? undefined : elementOf(parseValue(id, 'id')),
+    id: id === undefined ? undefined : toBsonElement(parseMongoshValue(id, 'id')),
     fields: fields === undefined ? undefined : wordsOf(fields).map((name) => toFieldPath(...name.split('.'))),
     filter: filter === undefined ? undefined : parseDocument(filter, 'filter'),
   };

@@ -3,8 +3,8 @@
 import type { Document, MongoClient } from 'mongodb';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { isAdministrator, powersOf } from '../../../mongo/queries/user-powers.ts';
-import { signedInAt, signInsIn, unauthenticatedClientsAt } from '../../../mongo/reading/sign-ins.ts';
+import { isAdministrator, summariseUserPrivileges } from '../../../mongo/queries/user-powers.ts';
+import { readConnectionsByUser, parseLoginHistory, unauthenticatedClientsAt } from '../../../mongo/reading/sign-ins.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { MAJORITY, withMongoErrors } from '../primary.ts';
@@ -147,7 +147,7 @@ export async function usersOf(
   context: RunbookContext,
   account: Pick<Account, 'name' | 'database'>,
 ): Promise<readonly string[]> {
-  const found = (await onEach(context, (client) => signedInAt(client, LOOK))).flatMap(
+  const found = (await onEach(context, (client) => readConnectionsByUser(client, LOOK))).flatMap(
     (each) => each.get(accountId(account)) ?? [],
   );
   return [...new Set(found.flatMap(({ applications }) => (applications.length === 0 ? ['?'] : applications)))];
@@ -159,7 +159,9 @@ export async function lastSignIn(
   account: Pick<Account, 'name' | 'database'>,
 ): Promise<number | null> {
   const logs = await onEach(context, (client) => client.db('admin').command({ getLog: 'global' }, LOOK));
-  const times = logs.flatMap(({ log }) => signInsIn(log as readonly string[]).lastMs.get(accountId(account)) ?? []);
+  const times = logs.flatMap(
+    ({ log }) => parseLoginHistory(log as readonly string[]).lastMs.get(accountId(account)) ?? [],
+  );
   return times.length === 0 ? null : Math.max(...times);
 }
 
@@ -175,7 +177,10 @@ export async function isLastAdministrator(context: RunbookContext, account: Acco
   const managesUsers = async (user: unknown, db: unknown): Promise<boolean> => {
     const reported = await ask(context, 'admin', { usersInfo: { user, db }, showPrivileges: true });
     const [found] = reported['users'] as readonly Document[];
-    return found !== undefined && isAdministrator(powersOf(found['inheritedPrivileges'] ?? [], found['roles']));
+    return (
+      found !== undefined &&
+      isAdministrator(summariseUserPrivileges(found['inheritedPrivileges'] ?? [], found['roles']))
+    );
   };
   if (!(await managesUsers(account.name, account.database))) return false;
   const { users } = await ask(context, 'admin', { usersInfo: { forAllDBs: true } });

@@ -34,14 +34,14 @@ import { evenVotes, MAX_VOTERS, votesCheck, votesOf, votesText, withVote } from 
 import { writeConcernCheck } from '../members/write-concern.ts';
 import { setWrites, wouldChangeWrites, WRITES, type Writes } from '../members/writes.ts';
 import { serverAddress } from '../../server-address.ts';
-import { MONGO_PORT } from '../../../mongo/mongo-access.ts';
+import { DEFAULT_MONGO_PORT } from '../../../mongo/mongo-access.ts';
 import { majorityCheck, onPrimary } from '../primary.ts';
 import { typedNumber } from '../../typed-number.ts';
 
 const KINDS = ['data', 'hidden', 'arbiter'] as const;
 
 const Parameters = z.strictObject({
-  address: serverAddress(MONGO_PORT, 'address'),
+  address: serverAddress(DEFAULT_MONGO_PORT, 'address'),
   kind: z.enum(KINDS).default('data'),
   priority: typedNumber(z.number().min(0).max(1000)).default(1),
   writes: z.enum(WRITES).default('majority'),

@@ -3,9 +3,20 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { isWriting, onSample, parsePipeline, type PipelineStage } from '../../../mongo/queries/pipeline.ts';
-import { fieldOf, fromBase64, isDocument, rawDocument, toBase64 } from '../../../mongo/values/documents.ts';
-import { shellText } from '../../../mongo/values/print.ts';
+import {
+  isWriteStage,
+  limitPipelineToSample,
+  parsePipeline,
+  type PipelineStage,
+} from '../../../mongo/queries/pipeline.ts';
+import {
+  getDocumentField,
+  documentFromBase64,
+  isDocument,
+  rawBsonDocument,
+  documentToBase64,
+} from '../../../mongo/values/documents.ts';
+import { formatMongosh } from '../../../mongo/values/print.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { exists, namespaceField, ON_COLLECTION, shellCommand, write } from '../../data-edits/documents.ts';
@@ -39,7 +50,7 @@ export const mongoAggregate = defineRunbook({
     const source = parseNamespace(name);
     const stages = parsePipeline(pipeline, source.collection);
     const last = stages.at(-1);
-    if (last === undefined || stages.find(isWriting) !== last)
+    if (last === undefined || stages.find(isWriteStage) !== last)
       throw appError('bad_request', 'mongo.needs-output', {}, { details: { field: 'pipeline' } });
     const targetName = targetOf(last, source);
     const target = parseNamespace(targetName);
@@ -49,7 +60,7 @@ export const mongoAggregate = defineRunbook({
     const documents = await mongoCall(target, () => collectionOf(context, target).estimatedDocumentCount());
     const sample = await lookAtPresent(context, source, (options) =>
       collectionOf(context, source)
-        .aggregate<Buffer>([...onSample(stages.slice(0, -1)), { $limit: 1 }], {
+        .aggregate<Buffer>([...limitPipelineToSample(stages.slice(0, -1)), { $limit: 1 }], {
           ...options,
           raw: true,
           signal: context.signal,
@@ -58,7 +69,7 @@ export const mongoAggregate = defineRunbook({
     );
     const replaces = isThere && last.name === '$out';
     const sentence = sample?.[0]
-      ? text('output.example', { document: shortened(shellText(rawDocument(sample[0])), 400) })
+      ? text('output.example', { document: shortened(formatMongosh(rawBsonDocument(sample[0])), 400) })
       : text(sample ? 'output.none' : 'output.unknown');
     return {
       title: text('plan.title', { source: name, target: targetName }),
@@ -78,7 +89,7 @@ export const mongoAggregate = defineRunbook({
         ...target,
         source,
         replaces,
-        pipeline: toBase64({ pipeline: stages.map(({ document }) => document) }),
+        pipeline: documentToBase64({ pipeline: stages.map(({ document }) => document) }),
         shown: `[${stages.map((stage) => stage.text).join(', ')}]`,
       } satisfies AggregateData,
     };
@@ -94,7 +105,7 @@ export const mongoAggregate = defineRunbook({
         const comment = `marsad ${context.runId}`;
         const command = {
           aggregate: source.collection,
-          ...fromBase64(pipeline),
+          ...documentFromBase64(pipeline),
           cursor: {},
           allowDiskUse: true,
           comment,
@@ -108,10 +119,10 @@ export const mongoAggregate = defineRunbook({
 });
 
 function targetOf({ name, document }: PipelineStage, source: Namespace): string {
-  const argument = fieldOf(document, name);
-  const into = name === '$merge' && isDocument(argument) ? fieldOf(argument, 'into') : argument;
+  const argument = getDocumentField(document, name);
+  const into = name === '$merge' && isDocument(argument) ? getDocumentField(argument, 'into') : argument;
   const [database = source.database, collection] = isDocument(into)
-    ? [fieldOf(into, 'db'), fieldOf(into, 'coll')]
+    ? [getDocumentField(into, 'db'), getDocumentField(into, 'coll')]
     : [undefined, into];
   if (typeof database === 'string' && typeof collection === 'string') return `${database}.${collection}`;
   throw appError('bad_request', 'mongo.needs-output', {}, { details: { field: 'pipeline' } });

@@ -7,10 +7,16 @@ import { AppError } from '../../../../shared/errors.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { otherTypesText } from '../../../../shared/views/mongo/data.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { decodeDocument, documentOf, entriesOf, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
-import { countOtherTypes } from '../../../mongo/values/other-types.ts';
-import { parseDocument, parseFields } from '../../../mongo/values/parse.ts';
-import { plannedText, shellText } from '../../../mongo/values/print.ts';
+import {
+  decodeDocument,
+  documentFromEntries,
+  documentEntries,
+  documentFromBase64,
+  documentToBase64,
+} from '../../../mongo/values/documents.ts';
+import { countFilterTypeMismatches } from '../../../mongo/values/other-types.ts';
+import { parseDocument, parseDocumentFields } from '../../../mongo/values/parse.ts';
+import { formatFieldsForPlan, formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, choice, field, wordsIn, Duration } from '../../parts.ts';
 import { type Namespace, inTime, collectionOf, LOOK, lookAtPresent } from '../indexes.ts';
@@ -76,7 +82,7 @@ export const mongoArchive = defineRunbook({
   async plan(context, { namespace, what, only, date, olderThan, into: typed }) {
     const from = parseNamespace(namespace);
     await requireCollection(context, from);
-    const conditions = parseFields(only, 'only');
+    const conditions = parseDocumentFields(only, 'only');
     const isDated = date.trim() !== '';
     if (!isDated && conditions.every(({ name }) => name === '$comment'))
       throw appError('bad_request', 'mongo.no-rule', {}, { details: { field: 'only' } });
@@ -88,8 +94,8 @@ export const mongoArchive = defineRunbook({
     const data: ArchiveData = {
       from,
       into,
-      only: conditions.length === 0 ? '' : plannedText(conditions),
-      filter: toBase64(documentOf(conditions.map(({ name, value }) => [name, value]))),
+      only: conditions.length === 0 ? '' : formatFieldsForPlan(conditions),
+      filter: documentToBase64(documentFromEntries(conditions.map(({ name, value }) => [name, value]))),
       date: isDated ? date.trim() : null,
       olderThanMs: olderThan ?? 0,
     };
@@ -138,7 +144,7 @@ export const mongoArchive = defineRunbook({
         if (taken.length > 0)
           await context.missing(
             'taken',
-            text('missing.taken', { count: taken.length, ids: someOf(taken.map(shellText)) }),
+            text('missing.taken', { count: taken.length, ids: someOf(taken.map(formatMongosh)) }),
           );
         if (recount && recount.found < recount.expected)
           await context.missing('lost', text('missing.lost', { ...recount, count: recount.expected - recount.found }));
@@ -150,9 +156,9 @@ export const mongoArchive = defineRunbook({
 });
 
 function filterOf({ only, filter: bson, date }: ArchiveData, beforeMs: number): Document {
-  const filter = bson === undefined ? parseDocument(only, 'only') : fromBase64(bson);
+  const filter = bson === undefined ? parseDocument(only, 'only') : documentFromBase64(bson);
   if (date === null) return filter;
-  const isOld = documentOf([[date, { $lt: new Date(beforeMs) }]]);
+  const isOld = documentFromEntries([[date, { $lt: new Date(beforeMs) }]]);
   return only.trim() === '' ? isOld : { $and: [filter, isOld] };
 }
 
@@ -184,15 +190,15 @@ async function samplesOf(context: RunbookContext, from: Namespace, filter: Docum
 
 /** Leaves out whole fields, because a value that is cut short could not be pasted into a filter. */
 function sampleText(document: Document): string {
-  const fields = entriesOf(document);
+  const fields = documentEntries(document);
   let room = SAMPLE_LENGTH;
   const shown = fields.filter((entry) => {
-    const { length } = shellText(documentOf([entry]));
+    const { length } = formatMongosh(documentFromEntries([entry]));
     const fits = length <= room || entry[0] === '_id';
     if (fits) room -= length;
     return fits;
   });
-  return shellText(documentOf(shown)) + (shown.length < fields.length ? ' …' : '');
+  return formatMongosh(documentFromEntries(shown)) + (shown.length < fields.length ? ' …' : '');
 }
 
 /** Null: it would take too long. */
@@ -218,7 +224,7 @@ async function readOtherTypes(context: RunbookContext, data: ArchiveData): Promi
   const unknown = { ok: true, text: text('types.unknown') };
   const filter = filterNow(context, data);
   const found = await lookAtPresent(context, data.from, (options) =>
-    countOtherTypes(collectionOf(context, data.from), filter, { ...options, maxTimeMS: OTHER_TYPES_MS }),
+    countFilterTypeMismatches(collectionOf(context, data.from), filter, { ...options, maxTimeMS: OTHER_TYPES_MS }),
   ).catch((error: unknown) => {
     // The server has accepted the rule for the count. It can still refuse one of its paths in an expression.
     if (error instanceof AppError && !error.retryable) return null;
@@ -238,9 +244,11 @@ async function readOtherTypes(context: RunbookContext, data: ArchiveData): Promi
 /** The same filter as `filterOf`, with the age in place of the date that the run will compute. */
 function commandText({ from, into, only, date, olderThanMs }: ArchiveData): string {
   const cutOff = `{ $lt: new Date(Date.now() - ${olderThanMs}) }`;
-  const isOld = date === null ? null : plannedText([{ name: date, value: null, volatile: cutOff }]);
+  const isOld = date === null ? null : formatFieldsForPlan([{ name: date, value: null, volatile: cutOff }]);
   const rule = isOld === null ? only : only.trim() === '' ? isOld : `{ $and: [${only}, ${isOld}] }`;
-  const source = /^[a-z]\w*$/i.test(from.collection) ? from.collection : `getCollection(${shellText(from.collection)})`;
+  const source = /^[a-z]\w*$/i.test(from.collection)
+    ? from.collection
+    : `getCollection(${formatMongosh(from.collection)})`;
   return into === null
     ? `db.${source}.deleteMany(${rule})  // in batches, each document only if it is unchanged`
     : `db.${source}.find(${rule}) → ${into.database}.${into.collection}, compared, then deleted if unchanged`;

@@ -12,7 +12,13 @@ import { hasEmptyTimestamp, restoreEmptyTimestamps } from '../../../backup/mongo
 import { readRawCursorDocuments, readRawBatches } from '../../../backup/mongo/bson/raw-batches.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
-import { elementOf, elementsOf, rawDocument, rawValue, type BsonElement } from '../../../mongo/values/documents.ts';
+import {
+  toBsonElement,
+  parseBsonElements,
+  rawBsonDocument,
+  rawBsonValue,
+  type BsonElement,
+} from '../../../mongo/values/documents.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import type { Namespace } from '../indexes.ts';
@@ -77,7 +83,7 @@ export async function moveDocuments(
     );
     moved = sumOf(moved, counts);
     if (into !== null && movedIdBytes < MAX_RECOUNTED_BYTES) {
-      movedIds.push(elementOf(gone.map(idOf)));
+      movedIds.push(toBsonElement(gone.map(idOf)));
       movedIdBytes += movedIds.at(-1)!.bytes.length;
     }
     open = [];
@@ -117,8 +123,8 @@ export async function moveDocuments(
 async function recount(client: MongoClient, into: Namespace, idLists: readonly BsonElement[]): Promise<Recount> {
   let [expected, found] = [0, 0];
   for (const ids of idLists) {
-    const command = { count: into.collection, query: { _id: { $in: rawValue(ids) } } };
-    expected += elementsOf(ids.bytes).length;
+    const command = { count: into.collection, query: { _id: { $in: rawBsonValue(ids) } } };
+    expected += parseBsonElements(ids.bytes).length;
     found += Number((await client.db(into.database).command(command))['n']);
   }
   return { expected, found };
@@ -186,7 +192,7 @@ async function deleteUnchanged(
   for (let first = 0; first < documents.length; first += IN_A_STATEMENT) {
     const some = documents.slice(first, first + IN_A_STATEMENT);
     deletes.push({
-      q: { _id: { $in: some.map(idOf) }, $expr: { $in: ['$$ROOT', { $literal: some.map(rawDocument) }] } },
+      q: { _id: { $in: some.map(idOf) }, $expr: { $in: ['$$ROOT', { $literal: some.map(rawBsonDocument) }] } },
       limit: 0,
       ...(byLanguage && { collation: { locale: 'simple' } }),
     });
@@ -232,7 +238,7 @@ interface Copied {
 async function copy(client: MongoClient, into: Namespace, documents: readonly Buffer[]): Promise<Copied> {
   const { refused: failed } = await write(client, into, {
     insert: into.collection,
-    documents: documents.map(rawDocument),
+    documents: documents.map(rawBsonDocument),
   });
   // An insert replaces an empty timestamp with the current time.
   const stamped = documents.filter((document, index) => !failed.has(index) && hasEmptyTimestamp(document));
@@ -267,7 +273,7 @@ async function comparesByLanguage(client: MongoClient, { database, collection }:
 }
 
 function idElement(document: Buffer): BsonElement {
-  return elementsOf(document).find(([name]) => name === '_id')![1];
+  return parseBsonElements(document).find(([name]) => name === '_id')![1];
 }
 
 function idText(document: Buffer): string {
@@ -277,7 +283,7 @@ function idText(document: Buffer): string {
 
 function idOf(document: Buffer): unknown {
   const { type, bytes } = idElement(document);
-  return rawValue({ type, bytes: Buffer.from(bytes) }); // a copy, which does not keep the whole batch in memory
+  return rawBsonValue({ type, bytes: Buffer.from(bytes) }); // a copy, which does not keep the whole batch in memory
 }
 
 const LOOK_EVERY_MS = 2_000;

@@ -4,7 +4,7 @@ import { z } from 'zod';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { findMember, nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { findMember, toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type CheckStep, type Step } from '../../../runbook/runbook.ts';
 import { choice, field, wordsIn, verdictOf } from '../../parts.ts';
@@ -73,13 +73,18 @@ export const mongoChangeMember = defineRunbook({
   async plan(context, parameters) {
     const [reading, configuration] = await Promise.all([mongoReading(context), readConfiguration(context)]);
     const member = findMember(reading, parameters.member);
-    const label = nameOf(member).label;
+    const label = toMemberName(member).label;
     const now = configuration.members.find(({ _id }) => _id === member.memberId);
     if (now === undefined) throw appError('conflict', 'mongo.member-changed-meanwhile', { label });
     const before = standingOf(now);
     const wanted = wantedOf(before, parameters, now.arbiterOnly === true);
     const tags = parameters.tags === '' ? undefined : parseTags(parameters.tags);
-    const plain: ChangeData = { member: nameOf(member), memberId: member.memberId, wanted, ...(tags && { tags }) };
+    const plain: ChangeData = {
+      member: toMemberName(member),
+      memberId: member.memberId,
+      wanted,
+      ...(tags && { tags }),
+    };
     const after = changeTo(plain)(configuration);
     if (after === null) throw appError('bad_request', 'mongo.member-is-so', { label });
     const data: ChangeData = {

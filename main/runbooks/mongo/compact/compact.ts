@@ -6,7 +6,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { memberCommand } from '../../../readings/mongo-command.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
@@ -70,14 +70,14 @@ export const mongoCompact = defineRunbook({
       }),
       warnings: [
         ...(slow.length > 0 ? [text('warning.standsStill', { nodes: slow.map(formatAddress).join(', ') })] : []),
-        ...stopWarnings(reading, slow.map(nameOf)),
+        ...stopWarnings(reading, slow.map(toMemberName)),
         ...(chosen.some(isPrimary) ? [text('warning.election')] : []),
         ...(isSet ? [] : [text('warning.alone')]),
       ],
       wayBack: text('wayBack'),
       data: {
         collections,
-        members: chosen.map(nameOf),
+        members: chosen.map(toMemberName),
         stepDown: chosen.some(isPrimary) ? (await planStepDown(context, {})).data : null,
         isSet,
       } satisfies CompactData,

@@ -6,9 +6,9 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { SIMPLE_COLLATION } from '../../../mongo/queries/ask-planner.ts';
-import { coversOf, keyText, liveIndex } from '../../../mongo/queries/live-index.ts';
-import { differsInExpiry, matchesOf } from '../../../mongo/queries/same-index.ts';
-import { entriesOf } from '../../../mongo/values/documents.ts';
+import { supersedingIndexes, formatIndexKey, parseLiveIndex } from '../../../mongo/queries/live-index.ts';
+import { differsOnlyInTtl, findIndexMatches } from '../../../mongo/queries/same-index.ts';
+import { documentEntries } from '../../../mongo/values/documents.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, Duration, field, wordsIn } from '../../parts.ts';
 import {
@@ -84,17 +84,17 @@ export const mongoCreateIndex = defineRunbook({
     const { spec, collation, matches, rival } = await mongoCall(namespace, () =>
       compareWithExistingIndexes(collectionOf(context, namespace), parameters, there),
     );
-    const wanted = liveIndex({ ...spec, collation });
+    const wanted = parseLiveIndex({ ...spec, collation });
     const acceptDeletes = parameters.acceptDeletes === 'true';
-    const timed = matches.find((match) => differsInExpiry(spec, match));
+    const timed = matches.find((match) => differsOnlyInTtl(spec, match));
     if (timed !== undefined) return planOtherExpiry(namespace, timed.index, { spec, acceptDeletes });
     if (rival !== undefined)
       throw appError('conflict', 'mongo.index-there', { name: rival.name }, { retryable: false });
     const isAlone = await isOutsideSet(context, namespace);
-    const [better] = coversOf(wanted, there);
-    const replaced = there.filter((index) => coversOf(index, [wanted]).length > 0).map(({ name }) => name);
+    const [better] = supersedingIndexes(wanted, there);
+    const replaced = there.filter((index) => supersedingIndexes(index, [wanted]).length > 0).map(({ name }) => name);
     return {
-      title: text('plan.title', { keys: keyText(wanted.key), namespace: parameters.namespace }),
+      title: text('plan.title', { keys: formatIndexKey(wanted.key), namespace: parameters.namespace }),
       changes: [
         { where: parameters.namespace, now: text('now.none'), after: text('after.built', { name: spec.name }) },
       ],
@@ -122,7 +122,7 @@ export const mongoCreateIndex = defineRunbook({
     const spec = specFromText(data.spec);
     const isThere = async (context: RunbookContext): Promise<boolean> => {
       const live = await readyIndexes(context, data);
-      const matches = await mongoCall(data, () => matchesOf(collectionOf(context, data), spec, live));
+      const matches = await mongoCall(data, () => findIndexMatches(collectionOf(context, data), spec, live));
       return matches.some(({ index, differences }) => index.name === spec.name && differences.length === 0);
     };
     const expired = check('expired', (context) => fewExpired(context, data));
@@ -184,7 +184,7 @@ export const mongoCreateIndex = defineRunbook({
 /** A build that fails does so at its very end. Where nobody could look, that needs consent. */
 async function noDuplicates(context: RunbookContext, data: CreateData): Promise<Reading> {
   const { key, partialFilterExpression: only = {}, sparse, collation = SIMPLE_COLLATION } = specFromText(data.spec);
-  const fields = entriesOf(key).map(([name]) => name);
+  const fields = documentEntries(key).map(([name]) => name);
   const values = Object.fromEntries(fields.map((name, index) => [`k${index}`, entryOf(`$${name}`)]));
   const pipeline = [
     { $match: only as Document },

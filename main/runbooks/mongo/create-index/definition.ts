@@ -4,8 +4,13 @@ import type { Collection, Document } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
 import { normaliseQuery } from '../../../mongo/queries/ask-planner.ts';
 import type { LiveIndex } from '../../../mongo/queries/live-index.ts';
-import { matchesOf, SIGNATURE_OPTIONS, withCollation, type IndexMatch } from '../../../mongo/queries/same-index.ts';
-import { entriesOf, fieldOf } from '../../../mongo/values/documents.ts';
+import {
+  findIndexMatches,
+  INDEX_SIGNATURE_OPTIONS,
+  withEffectiveCollation,
+  type IndexMatch,
+} from '../../../mongo/queries/same-index.ts';
+import { documentEntries, getDocumentField } from '../../../mongo/values/documents.ts';
 import { parseDocument } from '../../../mongo/values/parse.ts';
 import type { IndexSpec } from '../reindex/shield.ts';
 
@@ -32,12 +37,12 @@ const OWN_PARAMETERS = new Map([
 export function specOf(typed: TypedIndex): IndexSpec {
   const { keys, name = '', unique, sparse, expireAfterSeconds, only = '', collation = '', options = '' } = typed;
   const key = parseDocument(keys, 'keys');
-  const kinds = entriesOf(key).map(([field, kind]) => [field, kindText(kind)] as const);
+  const kinds = documentEntries(key).map(([field, kind]) => [field, kindText(kind)] as const);
   if (kinds.length === 0 || kinds.some(([, kind]) => kind === null))
     throw appError('bad_request', 'mongo.no-index-keys', { keys }, { details: { field: 'keys' } });
   if (expireAfterSeconds !== undefined && kinds.length > 1)
     throw appError('bad_request', 'mongo.ttl-one-field', {}, { details: { field: 'expireAfterSeconds' } });
-  const further = entriesOf(parseDocument(options, 'options'));
+  const further = documentEntries(parseDocument(options, 'options'));
   for (const [option] of further) {
     const parameter = OWN_PARAMETERS.get(option);
     if (parameter !== undefined)
@@ -83,11 +88,11 @@ export async function compareWithExistingIndexes(
   typed: TypedIndex,
   live: readonly LiveIndex[],
 ): Promise<ComparedIndex> {
-  const wanted = withCollation(specOf(typed), live);
+  const wanted = withEffectiveCollation(specOf(typed), live);
   const query = await normaliseQuery(collection, wanted['partialFilterExpression'] ?? {}, wanted['collation']);
-  const matches = await matchesOf(collection, wanted, live);
+  const matches = await findIndexMatches(collection, wanted, live);
   // A second index that differs only in being unique or sparse is seldom meant, so it takes a name of its own to get one.
-  const apart = SIGNATURE_OPTIONS.filter((option) => typed.name || (option !== 'unique' && option !== 'sparse'));
+  const apart = INDEX_SIGNATURE_OPTIONS.filter((option) => typed.name || (option !== 'unique' && option !== 'sparse'));
   const twin = matches.find(({ differences }) => !differences.some((option) => apart.includes(option)));
   const isTaken = (name: string): boolean => live.some((index) => index.name === name);
   const name = typed.name || matches.length === 0 ? wanted.name : freeName(wanted, isTaken);
@@ -102,7 +107,7 @@ export async function compareWithExistingIndexes(
 /** `mail_1`, else `mail_1_en`, else `mail_1_en_2`. */
 function freeName({ name, collation }: IndexSpec, isTaken: (name: string) => boolean): string {
   if (!isTaken(name)) return name;
-  const stem = collation === undefined ? name : `${name}_${String(fieldOf(collation, 'locale'))}`;
+  const stem = collation === undefined ? name : `${name}_${String(getDocumentField(collation, 'locale'))}`;
   let candidate = stem;
   for (let number = 2; isTaken(candidate); number += 1) candidate = `${stem}_${number}`;
   return candidate;

@@ -3,7 +3,7 @@
 import type { Document } from 'mongodb';
 import { text } from '../../../../shared/text.ts';
 import type { LiveIndex } from '../../../mongo/queries/live-index.ts';
-import { entriesOf } from '../../../mongo/values/documents.ts';
+import { documentEntries } from '../../../mongo/values/documents.ts';
 import type { ActStep, PlanDraft, Reading, RunbookContext } from '../../../runbook/runbook.ts';
 import {
   collectionOf,
@@ -31,7 +31,7 @@ const MAX_AT_ONCE = 10_000;
 export async function fewExpired(context: RunbookContext, data: Expiring): Promise<Reading> {
   const { key, expireAfterSeconds, partialFilterExpression: only = {}, collation } = specFromText(data.spec);
   const before = new Date(context.clock.now() - Number(expireAfterSeconds) * 1000);
-  const filter = { $and: [{ [entriesOf(key)[0]![0]]: { $lt: before } }, only as Document] };
+  const filter = { $and: [{ [documentEntries(key)[0]![0]]: { $lt: before } }, only as Document] };
   const count = await lookAtPresent(context, data, (options) =>
     collectionOf(context, data).countDocuments(filter, {
       limit: MAX_AT_ONCE + 1,

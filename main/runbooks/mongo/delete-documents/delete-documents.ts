@@ -3,9 +3,9 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { fromBase64, rawDocument, toBase64 } from '../../../mongo/values/documents.ts';
-import { versionOf } from '../../../mongo/values/edits.ts';
-import { shellLines, shellText } from '../../../mongo/values/print.ts';
+import { documentFromBase64, rawBsonDocument, documentToBase64 } from '../../../mongo/values/documents.ts';
+import { documentVersionHash } from '../../../mongo/values/edits.ts';
+import { formatMongoshIndented, formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type ActStep, type PlanDraft, type Step } from '../../../runbook/runbook.ts';
 import {
   findById,
@@ -58,7 +58,9 @@ export const mongoDeleteDocuments = defineRunbook({
     await requireCollection(context, namespace);
     if (id === undefined) {
       const { selection, sample, ...summary } = await selectDocuments(context, namespace, filter);
-      const changes = sample.map((document, index) => sampleChange(index, document, shellText(rawDocument(document))));
+      const changes = sample.map((document, index) =>
+        sampleChange(index, document, formatMongosh(rawBsonDocument(document))),
+      );
       return {
         ...summary,
         title: text('plan.many', { namespace: name }),
@@ -68,13 +70,13 @@ export const mongoDeleteDocuments = defineRunbook({
       };
     }
     const document = await shownDocument(context, namespace, id, expected);
-    const shownId = shellText(idOf(document));
+    const shownId = formatMongosh(idOf(document));
     return {
       title: text('plan.one', { id: shownId, namespace: name }),
-      changes: [valueChange(shownId, shellLines(rawDocument(document)), undefined)],
+      changes: [valueChange(shownId, formatMongoshIndented(rawBsonDocument(document)), undefined)],
       warnings: [],
       wayBack: text('wayBack'),
-      data: { ...namespace, id: toBase64({ _id: idOf(document) }), version: versionOf(document) },
+      data: { ...namespace, id: documentToBase64({ _id: idOf(document) }), version: documentVersionHash(document) },
     };
   },
   steps: (data: DocumentSelection | OneDocument): readonly Step[] => [
@@ -84,12 +86,12 @@ export const mongoDeleteDocuments = defineRunbook({
 });
 
 function deleteOne(data: OneDocument): ActStep {
-  const id: unknown = fromBase64(data.id)['_id'];
+  const id: unknown = documentFromBase64(data.id)['_id'];
   return {
     kind: 'act',
     id: 'delete',
     title: text('act.one'),
-    commands: [shellCommand(data, 'deleteOne', shellText({ _id: id }))],
+    commands: [shellCommand(data, 'deleteOne', formatMongosh({ _id: id }))],
     cancellable: false,
     observe: (context) => verdictOf(async () => (await findById(context, data, id)) === null),
     async act(context) {

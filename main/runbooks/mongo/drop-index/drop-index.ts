@@ -4,9 +4,9 @@
 import { z } from 'zod';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { liveIndex, type LiveIndex } from '../../../mongo/queries/live-index.ts';
-import { asListed, defaultCollationIn } from '../../../mongo/queries/same-index.ts';
-import { shellText } from '../../../mongo/values/print.ts';
+import { parseLiveIndex, type LiveIndex } from '../../../mongo/queries/live-index.ts';
+import { withExplicitCollation, defaultCollationIn } from '../../../mongo/queries/same-index.ts';
+import { formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, choice, field, wordsIn } from '../../parts.ts';
 import {
@@ -59,7 +59,7 @@ export const mongoDropIndex = defineRunbook({
     const spec = ready.get(name);
     if (spec === undefined || name === '_id_')
       throw appError('not_found', 'mongo.no-index-drop', { wanted: name, names: [...ready.keys()].join(', ') });
-    const index = liveIndex(spec);
+    const index = parseLiveIndex(spec);
     if (action !== 'drop' && index.isHidden === (action === 'hide'))
       throw appError(
         'conflict',
@@ -84,7 +84,7 @@ export const mongoDropIndex = defineRunbook({
       ],
       wayBack:
         action === 'drop'
-          ? text('wayBack.drop', { command: buildAgain(namespace, spec, [...ready.values()].map(liveIndex)) })
+          ? text('wayBack.drop', { command: buildAgain(namespace, spec, [...ready.values()].map(parseLiveIndex)) })
           : text(`wayBack.${action}`),
       data: {
         ...namespace,
@@ -102,7 +102,7 @@ export const mongoDropIndex = defineRunbook({
       kind: 'act',
       id: data.action,
       title: text(`act.${data.action}`, { name: data.name }),
-      commands: [{ where: `${data.database}.${data.collection}`, command: shellText(commandOf(data)) }],
+      commands: [{ where: `${data.database}.${data.collection}`, command: formatMongosh(commandOf(data)) }],
       cancellable: false,
       observe: async (context) => ((await isDone(context, data)) ? 'done' : 'not-done'),
       async act(context) {
@@ -131,14 +131,14 @@ function commandOf({ action, collection, name }: DropData) {
 }
 
 function buildAgain(namespace: Namespace, { hidden: _hidden, ...spec }: IndexSpec, all: readonly LiveIndex[]): string {
-  const index = defaultCollationIn(all) === undefined ? spec : asListed(spec);
+  const index = defaultCollationIn(all) === undefined ? spec : withExplicitCollation(spec);
   return pastedCommand(namespace, { createIndexes: namespace.collection, indexes: [index] });
 }
 
 async function isDone(context: RunbookContext, data: DropData): Promise<boolean> {
   const spec = (await listIndexes(context, data)).ready.get(data.name);
   if (data.action === 'drop') return spec === undefined;
-  return spec !== undefined && liveIndex(spec).isHidden === (data.action === 'hide');
+  return spec !== undefined && parseLiveIndex(spec).isHidden === (data.action === 'hide');
 }
 
 /** Whoever needs it shows up while it is hidden, if somebody looks for a day. */
@@ -146,7 +146,7 @@ const WATCHED_MS = 86_400_000;
 
 async function wasWatched(context: RunbookContext, { name, spec, acceptVisible, ...namespace }: DropData) {
   const now = (await listIndexes(context, namespace)).ready.get(name) ?? specFromText(spec);
-  if (!liveIndex(now).isHidden)
+  if (!parseLiveIndex(now).isHidden)
     return { ok: acceptVisible, text: text(acceptVisible ? 'hidden.accepted' : 'hidden.not') };
   const sinceMs = await hiddenSince(context, namespace, name);
   const hiddenMs = sinceMs === null ? null : Math.max(0, context.clock.now() - sinceMs);

@@ -3,19 +3,24 @@
 import { appError } from '../../../kit/app-error.ts';
 import {
   decodeDocument,
-  elementOf,
-  isSameElement,
-  rawValue,
-  valueAt,
+  toBsonElement,
+  isSameBsonElement,
+  rawBsonValue,
+  valueAtFieldPath,
   type BsonElement,
 } from '../../../mongo/values/documents.ts';
-import { differencesOf, likeBefore, parseEdited, type Difference } from '../../../mongo/values/edits.ts';
-import { parseFields } from '../../../mongo/values/parse.ts';
-import { shellText } from '../../../mongo/values/print.ts';
+import {
+  diffDocuments,
+  keepBsonNumberType,
+  parseEditedDocument,
+  type DocumentFieldDiff,
+} from '../../../mongo/values/edits.ts';
+import { parseDocumentFields } from '../../../mongo/values/parse.ts';
+import { formatMongosh } from '../../../mongo/values/print.ts';
 
 export interface Edit {
   /** `shown`: the new value as the plan shows it. */
-  readonly differences: readonly (Difference & { readonly shown: string | undefined })[];
+  readonly differences: readonly (DocumentFieldDiff & { readonly shown: string | undefined })[];
   /** The whole new document, if `$set` and `$unset` cannot make it: its fields have another order, or names that no path reaches. */
   readonly replacement?: Buffer;
 }
@@ -23,35 +28,37 @@ export interface Edit {
 export function editOfFields(stored: Buffer, typedSet: string, typedUnset: string): Edit {
   const document = decodeDocument(stored);
   const elementAt = (path: string): BsonElement | undefined => {
-    const value = valueAt(document, path);
-    return value === undefined ? undefined : elementOf(value);
+    const value = valueAtFieldPath(document, path);
+    return value === undefined ? undefined : toBsonElement(value);
   };
-  const set = parseFields(typedSet, 'set', { isData: true }).map((field) => {
+  const set = parseDocumentFields(typedSet, 'set', { isData: true }).map((field) => {
     const before = elementAt(field.name);
-    const value = likeBefore(before?.type, field);
-    return { path: field.name, before, after: elementOf(value), shown: field.volatile ?? shellText(value) };
+    const value = keepBsonNumberType(before?.type, field);
+    return { path: field.name, before, after: toBsonElement(value), shown: field.volatile ?? formatMongosh(value) };
   });
   const unset = typedUnset
     .split(/[\s,]+/)
     .map((path) => ({ path, before: elementAt(path), after: undefined, shown: undefined }))
     .filter(({ path, before }) => path !== '' && before);
   // Of a list, MongoDB would leave null in the place.
-  const inList = unset.find(({ path }) => Array.isArray(valueAt(document, path.split('.').slice(0, -1).join('.'))));
+  const inList = unset.find(({ path }) =>
+    Array.isArray(valueAtFieldPath(document, path.split('.').slice(0, -1).join('.'))),
+  );
   const odd = [...set, ...unset].find(({ path }) => path === '_id' || path.startsWith('$')) ?? inList;
   if (odd) throw appError('bad_request', 'mongo.field-stays', { path: odd.path }, { details: { field: 'set' } });
-  const differences = [...set.filter(({ before, after }) => !before || !isSameElement(before, after)), ...unset];
+  const differences = [...set.filter(({ before, after }) => !before || !isSameBsonElement(before, after)), ...unset];
   if (differences.length === 0) throw appError('bad_request', 'mongo.nothing-to-change');
   return { differences };
 }
 
 export function editOfText(stored: Buffer, typed: string): Edit {
-  const { bytes, print } = parseEdited(typed, stored, 'document');
-  const { differences, isUpdate } = differencesOf(stored, bytes);
+  const { bytes, print } = parseEditedDocument(typed, stored, 'document');
+  const { differences, isUpdate } = diffDocuments(stored, bytes);
   if (bytes.equals(stored) || (isUpdate && differences.length === 0)) throw appError('bad_request', 'data.unchanged');
   if (differences.some(({ path }) => path.split('.')[0] === '_id'))
     throw appError('bad_request', 'mongo.field-stays', { path: '_id' }, { details: { field: 'document' } });
   return {
-    differences: differences.map((each) => ({ ...each, shown: each.after && print(rawValue(each.after)) })),
+    differences: differences.map((each) => ({ ...each, shown: each.after && print(rawBsonValue(each.after)) })),
     ...(!isUpdate && { replacement: bytes }),
   };
 }

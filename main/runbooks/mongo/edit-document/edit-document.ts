@@ -7,19 +7,19 @@ import { appError } from '../../../kit/app-error.ts';
 import {
   BSONType,
   decodeDocument,
-  documentOf,
-  elementOf,
-  elementsOf,
-  entriesOf,
-  fromBase64,
-  isSameElement,
-  rawDocument,
-  rawValue,
-  toBase64,
-  valueAt,
+  documentFromEntries,
+  toBsonElement,
+  parseBsonElements,
+  documentEntries,
+  documentFromBase64,
+  isSameBsonElement,
+  rawBsonDocument,
+  rawBsonValue,
+  documentToBase64,
+  valueAtFieldPath,
 } from '../../../mongo/values/documents.ts';
-import { versionOf } from '../../../mongo/values/edits.ts';
-import { plannedText, shellText } from '../../../mongo/values/print.ts';
+import { documentVersionHash } from '../../../mongo/values/edits.ts';
+import { formatFieldsForPlan, formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import {
   findById,
@@ -91,13 +91,13 @@ export const mongoEditDocument = defineRunbook({
     const undo = shellCommand(
       namespace,
       'updateOne',
-      shellText(byId),
-      shellText(operatorsOf(updateTo('before', byPath))),
+      formatMongosh(byId),
+      formatMongosh(operatorsOf(updateTo('before', byPath))),
     );
     return {
-      title: text('plan.title', { id: shellText(idOf(stored)), namespace: name }),
+      title: text('plan.title', { id: formatMongosh(idOf(stored)), namespace: name }),
       changes: differences.map(({ path, before, shown }) =>
-        valueChange(path, before && shellText(rawValue(before)), shown),
+        valueChange(path, before && formatMongosh(rawBsonValue(before)), shown),
       ),
       warnings: [
         ...retyped.map(({ path }) => text('warning.type', { path })),
@@ -107,9 +107,9 @@ export const mongoEditDocument = defineRunbook({
       data: {
         ...namespace,
         ...updateTo('after', byPath),
-        id: toBase64(byId),
-        before: versionOf(stored),
-        shown: plannedText(
+        id: documentToBase64(byId),
+        before: documentVersionHash(stored),
+        shown: formatFieldsForPlan(
           byPath.flatMap(({ path, shown }) =>
             shown === undefined ? [] : { name: path, value: null, volatile: shown },
           ),
@@ -124,15 +124,15 @@ export const mongoEditDocument = defineRunbook({
       kind: 'act',
       id: 'write',
       title: text('act.write'),
-      commands: [shellCommand(data, 'updateOne', shellText(fromBase64(data.id)), updateText(data))],
+      commands: [shellCommand(data, 'updateOne', formatMongosh(documentFromBase64(data.id)), updateText(data))],
       cancellable: false,
       observe: (context) => verdictOf(() => isWritten(context, data)),
       async act(context) {
         // Unlike a replacement, a pipeline takes any field name, and only the difference goes into the oplog.
         const u = data.replacement
-          ? [{ $replaceWith: { $literal: rawDocument(Buffer.from(data.replacement, 'base64')) } }]
+          ? [{ $replaceWith: { $literal: rawBsonDocument(Buffer.from(data.replacement, 'base64')) } }]
           : operatorsOf(data);
-        const shown = { id: fromBase64(data.id)['_id'], version: data.before };
+        const shown = { id: documentFromBase64(data.id)['_id'], version: data.before };
         await writeIfUnchanged(context, data, shown, (q) => ({ update: data.collection, updates: [{ q, u }] }));
         await context.record('written', true);
         return undefined;
@@ -145,9 +145,9 @@ type Update = Pick<EditData, 'set' | 'unset'>;
 
 function updateTo(state: 'before' | 'after', differences: Edit['differences']): Update {
   return {
-    set: toBase64(
-      documentOf(
-        differences.flatMap(({ path, [state]: element }) => (element ? [[path, rawValue(element)] as const] : [])),
+    set: documentToBase64(
+      documentFromEntries(
+        differences.flatMap(({ path, [state]: element }) => (element ? [[path, rawBsonValue(element)] as const] : [])),
       ),
     ),
     unset: differences.filter((each) => !each[state]).map(({ path }) => path),
@@ -157,15 +157,15 @@ function updateTo(state: 'before' | 'after', differences: Edit['differences']): 
 function operatorsOf({ set, unset }: Update): Document {
   const fields = Buffer.from(set, 'base64');
   return {
-    ...(elementsOf(fields).length === 0 ? {} : { $set: rawDocument(fields) }),
-    ...(unset.length === 0 ? {} : { $unset: documentOf(unset.map((path) => [path, ''])) }),
+    ...(parseBsonElements(fields).length === 0 ? {} : { $set: rawBsonDocument(fields) }),
+    ...(unset.length === 0 ? {} : { $unset: documentFromEntries(unset.map((path) => [path, ''])) }),
   };
 }
 
 function updateText(data: EditData): string {
   if (data.replacement) return '[{ $replaceWith: { $literal: <document> } }]';
-  const parts = entriesOf(operatorsOf(data)).map(
-    ([name, value]) => `${name}: ${(name === '$set' ? data.shown : undefined) ?? shellText(value)}`,
+  const parts = documentEntries(operatorsOf(data)).map(
+    ([name, value]) => `${name}: ${(name === '$set' ? data.shown : undefined) ?? formatMongosh(value)}`,
   );
   return `{ ${parts.join(', ')} }`;
 }
@@ -173,16 +173,16 @@ function updateText(data: EditData): string {
 /** An application may change the document again at once, so a write that was acknowledged counts without a look. */
 async function isWritten(context: StepContext, data: EditData): Promise<boolean> {
   if (context.recorded('written') === true) return true;
-  const stored = await findById(context, data, fromBase64(data.id)['_id']);
+  const stored = await findById(context, data, documentFromBase64(data.id)['_id']);
   if (stored === null) return false;
   if (data.replacement) return stored.toString('base64') === data.replacement;
   const document = decodeDocument(stored);
   const holds = (path: string, value: unknown): boolean => {
-    const present = valueAt(document, path);
-    return present !== undefined && isSameElement(elementOf(present), elementOf(value));
+    const present = valueAtFieldPath(document, path);
+    return present !== undefined && isSameBsonElement(toBsonElement(present), toBsonElement(value));
   };
   return (
-    entriesOf(fromBase64(data.set)).every(([path, value]) => holds(path, value)) &&
-    data.unset.every((path) => valueAt(document, path) === undefined)
+    documentEntries(documentFromBase64(data.set)).every(([path, value]) => holds(path, value)) &&
+    data.unset.every((path) => valueAtFieldPath(document, path) === undefined)
   );
 }

@@ -2,7 +2,7 @@
 
 import { FAILOVER_LAG_MS } from '../../../../shared/readings/reading.ts';
 import { text } from '../../../../shared/text.ts';
-import { findMember, nameOf } from '../../../mongo/member-name.ts';
+import { findMember, toMemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
@@ -23,11 +23,11 @@ function primary({ summary, members }: MongoReading, data: StepDownData): Readin
   if (summary.primary === null) return { ok: false, text: text('primary.none') };
   const ok = summary.primary === data.primary.key;
   const now = members[summary.primary];
-  if (ok && now?.cutOffHere) return { ok: false, text: text('primary.cutOff', { node: nameOf(now).label }) };
+  if (ok && now?.cutOffHere) return { ok: false, text: text('primary.cutOff', { node: toMemberName(now).label }) };
   return {
     ok,
     text: text(ok ? 'primary.ok' : 'primary.other', {
-      node: now ? nameOf(now).label : summary.primary,
+      node: now ? toMemberName(now).label : summary.primary,
       term: summary.term,
     }),
   };
@@ -45,7 +45,7 @@ function majority({ summary: { voters, votersUp } }: MongoReading): Reading {
 
 function successor(reading: MongoReading, data: StepDownData): Reading {
   if (data.successor === null) {
-    const names = candidatesOf(reading).map((member) => nameOf(member).label);
+    const names = candidatesOf(reading).map((member) => toMemberName(member).label);
     return names.length > 0
       ? { ok: true, text: text('successor.any', { nodes: names.join(', ') }) }
       : { ok: false, text: text('successor.none') };
@@ -65,14 +65,14 @@ function lag(reading: MongoReading, data: StepDownData): Reading {
   const ok = lagMs < FAILOVER_LAG_MS;
   return {
     ok,
-    text: text(ok ? 'lag.ok' : 'lag.high', { node: nameOf(member).label, lagMs, limitMs: FAILOVER_LAG_MS }),
+    text: text(ok ? 'lag.ok' : 'lag.high', { node: toMemberName(member).label, lagMs, limitMs: FAILOVER_LAG_MS }),
   };
 }
 
 function calm({ members, summary }: MongoReading, _data: StepDownData, { clock }: RunbookContext): Reading {
   const restless = Object.values(members).find((member) => ['ROLLBACK', 'STARTUP', 'STARTUP2'].includes(member.state));
   if (restless)
-    return { ok: false, text: text('calm.restless', { node: nameOf(restless).label, state: restless.state }) };
+    return { ok: false, text: text('calm.restless', { node: toMemberName(restless).label, state: restless.state }) };
   const electedMs = summary.primary === null ? null : (members[summary.primary]?.electedMs ?? null);
   if (electedMs === null) return { ok: true, text: text('calm.ok') };
   const agoMs = Math.max(0, clock.now() - electedMs);

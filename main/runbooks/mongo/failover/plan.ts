@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { isElectable, mongoFigure, type MongoMember } from '../../../../shared/model/mongo.ts';
 import { text, type Text } from '../../../../shared/text.ts';
-import { findMember, nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { findMember, toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
@@ -60,7 +60,7 @@ export async function planFailover(
     throw appError(
       'bad_request',
       'mongo.primary-already',
-      { label: nameOf(primary).label },
+      { label: toMemberName(primary).label },
       { details: { field: 'successor' } },
     );
   }
@@ -68,7 +68,7 @@ export async function planFailover(
     (member) =>
       successor && member !== primary && member !== successor && canLead(member) && member.presence === 'live',
   );
-  const names = { primary: nameOf(primary).label, successor: successor ? nameOf(successor).label : '' };
+  const names = { primary: toMemberName(primary).label, successor: successor ? toMemberName(successor).label : '' };
   return {
     title: text(successor ? 'plan.title' : 'plan.anyTitle', names),
     outcome: {
@@ -87,10 +87,10 @@ export async function planFailover(
     wayBack: text('wayBack', { ...names, seconds: STEP_DOWN_SECONDS }),
     data: {
       setName: reading.summary.name,
-      primary: nameOf(primary),
-      successor: successor && nameOf(successor),
-      frozen: frozen.map(nameOf),
-      members: members.filter((member) => !member.arbiter).map(nameOf),
+      primary: toMemberName(primary),
+      successor: successor && toMemberName(successor),
+      frozen: frozen.map(toMemberName),
+      members: members.filter((member) => !member.arbiter).map(toMemberName),
       voters: dataVoters(reading, members),
     },
   };
@@ -108,7 +108,7 @@ function changeOf(member: MongoMember, successor: MongoMember | null) {
       : member === successor
         ? text('after.primary')
         : text('after.secondary', { seconds: FREEZE_SECONDS });
-  return { where: nameOf(member).label, now: text('now.secondary', { priority: member.priority ?? '?' }), after };
+  return { where: toMemberName(member).label, now: text('now.secondary', { priority: member.priority ?? '?' }), after };
 }
 
 function priorityWarnings(members: readonly MongoMember[], successor: MongoMember | null): readonly Text[] {
@@ -118,8 +118,8 @@ function priorityWarnings(members: readonly MongoMember[], successor: MongoMembe
   );
   return higher.map((member) =>
     text('warning.priority', {
-      node: nameOf(member).label,
-      successor: nameOf(successor).label,
+      node: toMemberName(member).label,
+      successor: toMemberName(successor).label,
       seconds: STEP_DOWN_SECONDS,
     }),
   );

@@ -2,12 +2,12 @@
 // no driver hides who refused. It touches nothing but a collection of its own, which is dropped at the end.
 
 import type { MemberName } from '../../../mongo/member-name.ts';
-import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
+import { MARSAD_DATABASE } from '../../../mongo/mongo-access.ts';
 import { memberCommand } from '../../../readings/mongo-command.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { startWriteProbe, type WriteProbe } from '../../write-probe.ts';
 
-const WRITE = { database: OWN_DATABASE, timeoutMs: 2000 } as const;
+const WRITE = { database: MARSAD_DATABASE, timeoutMs: 2000 } as const;
 
 /** `members`: who may be primary, the present one first. */
 export function startMongoProbe(context: StepContext, members: readonly MemberName[]): WriteProbe<MemberName> {

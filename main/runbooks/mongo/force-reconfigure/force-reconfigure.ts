@@ -6,7 +6,7 @@ import type { Document } from 'mongodb';
 import { z } from 'zod';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { memberCommand } from '../../../readings/mongo-command.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import {
@@ -128,7 +128,7 @@ async function lookAround(context: RunbookContext): Promise<Outlook> {
   const { members } = await mongoOf(context).read({ timeoutMs: ANSWER_MS });
   const live = Object.values(members).filter(({ presence }) => presence === 'live');
   const asked = await Promise.allSettled(
-    live.map(nameOf).map(async (member) => ({
+    live.map(toMemberName).map(async (member) => ({
       member,
       status: await memberCommand(context, member, { replSetGetStatus: 1 }, { timeoutMs: ANSWER_MS }),
     })),

@@ -8,9 +8,9 @@ import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { DataImportFileStore } from '../../../kit/files/import-files.ts';
 import { openRegularFile } from '../../../kit/files/plain-file.ts';
-import { DELIMITERS } from '../../../mongo/import/csv-layout.ts';
-import { inspectFile, type ImportFile } from '../../../mongo/import/import-file.ts';
-import { parseFields } from '../../../mongo/values/parse.ts';
+import { CSV_DELIMITERS } from '../../../mongo/import/csv-layout.ts';
+import { inspectImportFile, type ImportFile } from '../../../mongo/import/import-file.ts';
+import { parseDocumentFields } from '../../../mongo/values/parse.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { exists, namespaceField, ON_COLLECTION, shellCommand } from '../../data-edits/documents.ts';
 import { unrepeatableAct } from '../../data-edits/parts.ts';
@@ -70,8 +70,8 @@ export const mongoImport = defineRunbook({
       throw appError('bad_request', 'data.not-together', { one: 'header', other: 'columns' });
     const path = filesOf(context).pathOf(file);
     const state = await stateOf(path);
-    const inspected = await inspectFile(path, state.sizeBytes, encoding, {
-      delimiter: delimiter === 'auto' ? undefined : DELIMITERS[delimiter],
+    const inspected = await inspectImportFile(path, state.sizeBytes, encoding, {
+      delimiter: delimiter === 'auto' ? undefined : CSV_DELIMITERS[delimiter],
       headerLine: csv.header,
       names: csv.columns?.split(/[,،]/),
       types: typesOf(csv.types),
@@ -128,7 +128,7 @@ async function stateOf(path: string): Promise<FileState> {
 
 function typesOf(typed: string): ReadonlyMap<string, ColumnType> {
   return new Map(
-    parseFields(typed, 'types').map(({ name, value }) => {
+    parseDocumentFields(typed, 'types').map(({ name, value }) => {
       const type = COLUMN_TYPES.find((each) => each === value);
       if (type === undefined)
         throw appError(

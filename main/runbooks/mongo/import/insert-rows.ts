@@ -4,8 +4,8 @@ import type { Document } from 'mongodb';
 import { text, type Text } from '../../../../shared/text.ts';
 import { CSV_BOM, csvRow } from '../../../../shared/writers/csv.ts';
 import type { DataImportFileStore } from '../../../kit/files/import-files.ts';
-import { batchesOf, type ImportBatch, type ImportFile } from '../../../mongo/import/import-file.ts';
-import { BSONType, rawValue } from '../../../mongo/values/documents.ts';
+import { readImportBatches, type ImportBatch, type ImportFile } from '../../../mongo/import/import-file.ts';
+import { BSONType, rawBsonValue } from '../../../mongo/values/documents.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { refusalText } from '../../data-edits/documents.ts';
 import { runCommand, type Namespace } from '../indexes.ts';
@@ -22,7 +22,7 @@ export async function insertRows(
   const total = { documents: 0, rejected: 0 };
 
   async function insert({ array, rows, rejected, readBytes }: ImportBatch): Promise<void> {
-    const documents = rawValue({ type: BSONType.array, bytes: array });
+    const documents = rawBsonValue({ type: BSONType.array, bytes: array });
     const reply: Document =
       rows.length === 0
         ? { n: 0 }
@@ -48,7 +48,7 @@ export async function insertRows(
 
   let sending = Promise.resolve();
   try {
-    for await (const batch of batchesOf(data, BATCH_ROWS, context.signal)) {
+    for await (const batch of readImportBatches(data, BATCH_ROWS, context.signal)) {
       await sending;
       await context.untilContinued();
       sending = insert(batch);

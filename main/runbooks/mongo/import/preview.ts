@@ -3,11 +3,11 @@
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
-import { pathOf, SAMPLE_ROWS, type CsvLayout } from '../../../mongo/import/csv-layout.ts';
-import { batchesOf, type ImportFile } from '../../../mongo/import/import-file.ts';
-import { elementsOf, rawValue, typeName, type BsonElement } from '../../../mongo/values/documents.ts';
-import { isContainer } from '../../../mongo/values/edits.ts';
-import { shellText } from '../../../mongo/values/print.ts';
+import { parseColumnFieldPath, CSV_SAMPLE_ROW_COUNT, type CsvLayout } from '../../../mongo/import/csv-layout.ts';
+import { readImportBatches, type ImportFile } from '../../../mongo/import/import-file.ts';
+import { parseBsonElements, rawBsonValue, bsonTypeName, type BsonElement } from '../../../mongo/values/documents.ts';
+import { isBsonObjectOrArray } from '../../../mongo/values/edits.ts';
+import { formatMongosh } from '../../../mongo/values/print.ts';
 import { shortened } from '../../data-edits/parts.ts';
 
 const MAX_JSON_FIELDS = 100;
@@ -16,11 +16,11 @@ export async function previewFile(
   file: ImportFile,
   signal: AbortSignal,
 ): Promise<{ changes: readonly PlannedChange[]; warnings: readonly Text[] }> {
-  for await (const { array, rows, rejected } of batchesOf(file, SAMPLE_ROWS, signal)) {
+  for await (const { array, rows, rejected } of readImportBatches(file, CSV_SAMPLE_ROW_COUNT, signal)) {
     const first = rejected[0] && { line: String(rejected[0].line), reason: errorWording(rejected[0].error) };
     if (rows.length === 0 && first) throw appError('bad_request', 'import.all-rejected', first);
     if (rows.length === 0) break;
-    const documents = elementsOf(array).map(([, document]) => document);
+    const documents = parseBsonElements(array).map(([, document]) => document);
     const { layout } = file;
     const warnings = first
       ? [text('warning.rejected', { ...first, rejected: rejected.length, rows: rows.length + rejected.length })]
@@ -29,7 +29,7 @@ export async function previewFile(
     const changes = layout.columns
       .filter(({ name }) => name !== '')
       .map(({ name, type }) => {
-        const path = pathOf(name);
+        const path = parseColumnFieldPath(name);
         const example = elementAt(
           documents.find((document) => elementAt(document, path)),
           path,
@@ -49,25 +49,27 @@ function fieldChange(
 ): PlannedChange {
   return {
     where,
-    now: text('value', { value: example ? shortened(shellText(rawValue(example)), 80) : '–' }),
+    now: text('value', { value: example ? shortened(formatMongosh(rawBsonValue(example)), 80) : '–' }),
     after: text(`type.${kind}`, { type }),
   };
 }
 
 function jsonFields(documents: readonly BsonElement[]): readonly PlannedChange[] {
   const byName = Map.groupBy(
-    documents.flatMap(({ bytes }) => elementsOf(bytes)),
+    documents.flatMap(({ bytes }) => parseBsonElements(bytes)),
     ([name]) => name,
   );
   return [...byName].slice(0, MAX_JSON_FIELDS).map(([name, fields]) => {
-    const types = new Set(fields.map(([, element]) => typeName(element)));
+    const types = new Set(fields.map(([, element]) => bsonTypeName(element)));
     return fieldChange(name, 'field', [...types].join(', '), fields[0]![1]);
   });
 }
 
 function elementAt(element: BsonElement | undefined, [name, ...rest]: readonly string[]): BsonElement | undefined {
   if (name === undefined || element === undefined) return element;
-  return isContainer(element) ? elementAt(new Map(elementsOf(element.bytes)).get(name), rest) : undefined;
+  return isBsonObjectOrArray(element)
+    ? elementAt(new Map(parseBsonElements(element.bytes)).get(name), rest)
+    : undefined;
 }
 
 function csvWarnings({ headerLine, columns }: CsvLayout): readonly Text[] {

@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { isNotInSet, toMongoError } from '../../../mongo/errors.ts';
-import { MONGO_PORT, serverAt } from '../../../mongo/mongo-access.ts';
+import { isNoReplicaSetError, toMongoError } from '../../../mongo/errors.ts';
+import { DEFAULT_MONGO_PORT, newServerKey } from '../../../mongo/mongo-access.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type CheckStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { checkStep, field, wordsIn } from '../../parts.ts';
@@ -18,7 +18,7 @@ const Parameters = z.strictObject({
     .trim()
     .regex(/^[\w.-]{1,100}$/),
   servers: serverAddresses('27017-27019'),
-  arbiter: serverAddress(MONGO_PORT, 'arbiter').optional(),
+  arbiter: serverAddress(DEFAULT_MONGO_PORT, 'arbiter').optional(),
 });
 
 interface InitiateData {
@@ -76,7 +76,7 @@ export const mongoInitiate = defineRunbook({
         if ((await setNameOf(context, data)) === data.name) return undefined;
         const first = data.servers[0]!;
         try {
-          const admin = mongoOf(context).member(serverAt(first)).db('admin');
+          const admin = mongoOf(context).member(newServerKey(first)).db('admin');
           await admin.command({ replSetInitiate: configurationOf(data) }, { maxTimeMS: 60_000 });
         } catch (error) {
           const { code, message } = error as { readonly code?: unknown; readonly message: string };
@@ -94,7 +94,7 @@ export const mongoInitiate = defineRunbook({
       timeoutMs: 60_000,
       pollMs: 250,
       async read(context) {
-        const hello = await mongoOf(context).member(serverAt(data.servers[0]!)).db('admin').command({ hello: 1 });
+        const hello = await mongoOf(context).member(newServerKey(data.servers[0]!)).db('admin').command({ hello: 1 });
         const primary = hello['primary'] === undefined ? null : String(hello['primary']);
         if (primary === null) return { ok: false, text: text('elected.not') };
         return { ok: true, text: text('elected.ok', { node: primary }) };
@@ -107,7 +107,7 @@ export const mongoInitiate = defineRunbook({
       timeoutMs: 14 * 86_400_000,
       pollMs: 500,
       async read(context) {
-        const hello = await mongoOf(context).member(serverAt(server)).db('admin').command({ hello: 1 });
+        const hello = await mongoOf(context).member(newServerKey(server)).db('admin').command({ hello: 1 });
         const ok = hello['secondary'] === true || hello['isWritablePrimary'] === true;
         return { ok, text: text(ok ? 'copied.ok' : 'copied.not') };
       },
@@ -150,7 +150,7 @@ async function setNameOf(context: RunbookContext, { servers }: InitiateData): Pr
   try {
     return (await askNewcomer(context, servers[0]!)).setName;
   } catch (error) {
-    if (isNotInSet(error)) return null;
+    if (isNoReplicaSetError(error)) return null;
     throw error;
   }
 }

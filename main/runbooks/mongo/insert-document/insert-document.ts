@@ -4,9 +4,14 @@ import { ObjectId } from 'mongodb';
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { documentOf, fieldOf, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
-import { parseFields } from '../../../mongo/values/parse.ts';
-import { plannedText, shellText } from '../../../mongo/values/print.ts';
+import {
+  documentFromEntries,
+  getDocumentField,
+  documentFromBase64,
+  documentToBase64,
+} from '../../../mongo/values/documents.ts';
+import { parseDocumentFields } from '../../../mongo/values/parse.ts';
+import { formatFieldsForPlan, formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import {
   findById,
@@ -38,30 +43,30 @@ export const mongoInsertDocument = defineRunbook({
   async plan(context, { namespace: name, document }) {
     const namespace = parseNamespace(name);
     await requireCollection(context, namespace);
-    const fields = parseFields(document, 'document', { isData: true });
+    const fields = parseDocumentFields(document, 'document', { isData: true });
     const id = fields.find((each) => each.name === '_id') ?? {
       name: '_id',
       value: new ObjectId(),
       volatile: 'ObjectId()',
     };
     if (await findById(context, namespace, id.value))
-      throw appError('bad_request', 'mongo.id-taken', { id: shellText(id.value) });
+      throw appError('bad_request', 'mongo.id-taken', { id: formatMongosh(id.value) });
     const all = [id, ...fields.filter((each) => each !== id)];
     return {
       title: text('plan.title', { namespace: name }),
-      changes: all.map((each) => valueChange(each.name, undefined, each.volatile ?? shellText(each.value))),
+      changes: all.map((each) => valueChange(each.name, undefined, each.volatile ?? formatMongosh(each.value))),
       warnings: [],
       wayBack: text('wayBack'),
       data: {
         ...namespace,
-        document: toBase64(documentOf(all.map((each) => [each.name, each.value]))),
-        shown: plannedText(all),
+        document: documentToBase64(documentFromEntries(all.map((each) => [each.name, each.value]))),
+        shown: formatFieldsForPlan(all),
       } satisfies InsertData,
     };
   },
   steps(data: InsertData): readonly Step[] {
-    const document = fromBase64(data.document);
-    const id = fieldOf(document, '_id');
+    const document = documentFromBase64(data.document);
+    const id = getDocumentField(document, '_id');
     return [
       majorityCheck(),
       {
@@ -79,8 +84,8 @@ export const mongoInsertDocument = defineRunbook({
         async act(context) {
           await write(context, data, { insert: data.collection, documents: [document] });
           // An application may change or take the document at once.
-          await Promise.all([context.record('inserted', true), context.output('id', shellText(id))]);
-          return text('act.done', { id: shellText(id) });
+          await Promise.all([context.record('inserted', true), context.output('id', formatMongosh(id))]);
+          return text('act.done', { id: formatMongosh(id) });
         },
       },
     ];

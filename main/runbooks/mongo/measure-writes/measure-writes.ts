@@ -3,7 +3,7 @@
 import type { Document } from 'mongodb';
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
-import { OWN_DATABASE } from '../../../mongo/mongo-access.ts';
+import { MARSAD_DATABASE } from '../../../mongo/mongo-access.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { journalledAct, wordsIn } from '../../parts.ts';
@@ -38,7 +38,7 @@ export const mongoMeasureWrites = defineRunbook({
       title: text('plan.title'),
       changes: [
         {
-          where: OWN_DATABASE,
+          where: MARSAD_DATABASE,
           now: text('now.none'),
           after: text('after.removed', { count: WRITES * concerns.length }),
         },
@@ -61,7 +61,7 @@ export const mongoMeasureWrites = defineRunbook({
 });
 
 async function measure(context: StepContext, { name, w, j }: Concern) {
-  const writes = mongoOf(context).client().db(OWN_DATABASE).collection(collectionOf(context));
+  const writes = mongoOf(context).client().db(MARSAD_DATABASE).collection(collectionOf(context));
   const tookMs: number[] = [];
   try {
     for (let turn = 0; turn < WRITES; turn += 1) {
@@ -69,7 +69,7 @@ async function measure(context: StepContext, { name, w, j }: Concern) {
       const beganMs = performance.now();
       const options = { writeConcern: { w, j, wtimeoutMS: ANSWER_MS } };
       try {
-        await withMongoErrors(OWN_DATABASE, () => writes.insertOne({ turn } as Document, options));
+        await withMongoErrors(MARSAD_DATABASE, () => writes.insertOne({ turn } as Document, options));
       } catch (error) {
         if (name !== 'all' || context.signal.aborted) throw error;
         await context.missing(name, text('all.late', { limit: ANSWER_MS }));
@@ -91,7 +91,7 @@ const collectionOf = ({ runId }: StepContext): string => `writes-${runId}`;
 async function removeAll(context: StepContext): Promise<void> {
   await mongoOf(context)
     .client()
-    .db(OWN_DATABASE)
+    .db(MARSAD_DATABASE)
     .dropCollection(collectionOf(context))
     .catch(() => undefined); // the next run has a name of its own
 }

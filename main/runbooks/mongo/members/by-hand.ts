@@ -7,7 +7,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { mongoFigure, type MongoMember } from '../../../../shared/model/mongo.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
 import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
@@ -207,7 +207,7 @@ export async function restartOrder(
     members
       .toSorted((a, b) => Number(a.key === primary) - Number(b.key === primary))
       .map(async (member) => ({
-        ...(await handled(context, nameOf(member))),
+        ...(await handled(context, toMemberName(member))),
         stepDown: member.key === primary ? (await planStepDown(context, {})).data : null,
       })),
   );

@@ -5,7 +5,7 @@ import type { Document } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { text } from '../../../../shared/text.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
-import { serverAt } from '../../../mongo/mongo-access.ts';
+import { newServerKey } from '../../../mongo/mongo-access.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
 
@@ -24,7 +24,7 @@ const ANSWER_MS = 5_000;
 export async function askNewcomer(context: RunbookContext, address: string): Promise<NewMember> {
   const ask = async (command: Document): Promise<Document> => {
     try {
-      const admin = mongoOf(context).member(serverAt(address)).db('admin');
+      const admin = mongoOf(context).member(newServerKey(address)).db('admin');
       return await admin.command(command, { maxTimeMS: ANSWER_MS });
     } catch (error) {
       throw toMongoError(error, address);

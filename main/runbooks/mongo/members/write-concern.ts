@@ -14,7 +14,7 @@ import { text, type Text, type Wording } from '../../../../shared/text.ts';
 import { shortfallWording } from '../../../../shared/texts/say-server.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
-import { modesIn } from '../../../mongo/reading/set-status.ts';
+import { parseWriteConcernModes } from '../../../mongo/reading/set-status.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading } from '../../../runbook/runbook.ts';
 import { check } from '../../parts.ts';
@@ -57,7 +57,7 @@ function reconfiguring(reading: MongoReading, now: ReplicaSetConfiguration, next
     );
   const membersOf = ({ members }: ReplicaSetConfiguration) =>
     members.map((member) => asAcknowledger(member, isUp(member)));
-  return { modes: modesIn(now), before: membersOf(now), after: membersOf(next) };
+  return { modes: parseWriteConcernModes(now), before: membersOf(now), after: membersOf(next) };
 }
 
 function stopping(reading: MongoReading, { key }: Pick<MemberName, 'key'>): Transition {
@@ -106,7 +106,7 @@ export function reconfigureWarnings(
 export function forcedWarnings(reading: MongoReading, next: ReplicaSetConfiguration): readonly Text[] {
   const { defaultW = null } = reading.summary;
   const members = next.members.map((member) => asAcknowledger(member, true));
-  const shortfall = defaultW === null ? null : shortfallOf(defaultW, modesIn(next), members);
+  const shortfall = defaultW === null ? null : shortfallOf(defaultW, parseWriteConcernModes(next), members);
   return shortfall === null
     ? []
     : [text('warning.forcedConcern', { shortfall: shortfallWording(defaultW!, shortfall) })];

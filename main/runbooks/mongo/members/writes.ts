@@ -3,7 +3,7 @@
 
 import { text } from '../../../../shared/text.ts';
 import type { ActStep, RunbookContext } from '../../../runbook/runbook.ts';
-import { lacksMajority } from '../../../mongo/errors.ts';
+import { isWriteConcernTimeout } from '../../../mongo/errors.ts';
 import { verdictOf } from '../../parts.ts';
 import { onPrimary } from '../primary.ts';
 import type { ReplicaSetConfiguration } from './configuration.ts';
@@ -48,7 +48,7 @@ export function setWrites(writes: Writes): ActStep {
         .db('admin')
         .command({ ...command, writeConcern: { w: 'majority' } })
         .catch((error: unknown) => {
-          if (!lacksMajority(error)) throw error;
+          if (!isWriteConcernTimeout(error)) throw error;
         });
       return undefined;
     }),

@@ -4,7 +4,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { text } from '../../../../shared/text.ts';
 import { isServerWideErrorCode } from '../../../backup/mongo/server-errors.ts';
 import { errorWording } from '../../../kit/app-error.ts';
-import { shellText } from '../../../mongo/values/print.ts';
+import { formatMongosh } from '../../../mongo/values/print.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { specFromText } from '../indexes.ts';
 import type { PlannedIndex } from './plan.ts';
@@ -26,7 +26,7 @@ export async function giveUp(
   outcome: Outcome,
   error: AppError,
 ): Promise<undefined> {
-  const values = { index: index.name, reason: errorWording(error), spec: shellText(specFromText(index.spec)) };
+  const values = { index: index.name, reason: errorWording(error), spec: formatMongosh(specFromText(index.spec)) };
   await context.missing(`index:${index.name}`, text(`missing.${outcome}`, values));
   await context.record(`givenUp:${index.name}`, outcome);
 }

@@ -3,7 +3,7 @@
 
 import { z } from 'zod';
 import { text, type Text } from '../../../../shared/text.ts';
-import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
@@ -86,8 +86,8 @@ export async function planReindex(
     data: {
       ...namespace,
       mode,
-      where: primary ? nameOf(primary).label : parameters.namespace,
-      members: members.map(nameOf),
+      where: primary ? toMemberName(primary).label : parameters.namespace,
+      members: members.map(toMemberName),
       indexes,
       acceptUnguarded: parameters.acceptUnguarded === 'true',
       acceptShortOplog: parameters.acceptShortOplog === 'true',

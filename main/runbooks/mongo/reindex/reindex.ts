@@ -26,8 +26,8 @@ import {
 import { giveUp, giveUpIfRejected, outcomeOf } from './give-up.ts';
 import { differingIndexes, Parameters, planReindex, type PlannedIndex, type ReindexData } from './plan.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { shellText } from '../../../mongo/values/print.ts';
-import { asListed } from '../../../mongo/queries/same-index.ts';
+import { formatMongosh } from '../../../mongo/values/print.ts';
+import { withExplicitCollation } from '../../../mongo/queries/same-index.ts';
 import { awaitMajorityCommitTime } from '../../../backup/mongo/copy/moment.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
@@ -200,7 +200,7 @@ function changed({ name }: PlannedIndex): AppError {
 function createCommand(data: ReindexData, specs: readonly string[]) {
   return {
     createIndexes: data.collection,
-    indexes: specs.map(specFromText).map(asListed),
+    indexes: specs.map(specFromText).map(withExplicitCollation),
     commitQuorum: 'votingMembers',
   };
 }
@@ -208,7 +208,7 @@ function createCommand(data: ReindexData, specs: readonly string[]) {
 function command(data: ReindexData, body: object) {
   return {
     where: data.where,
-    command: `db.getSiblingDB(${JSON.stringify(data.database)}).runCommand(${shellText(body)})`,
+    command: `db.getSiblingDB(${JSON.stringify(data.database)}).runCommand(${formatMongosh(body)})`,
   };
 }
 
@@ -260,7 +260,7 @@ async function restoreMissing(context: StepContext, data: ReindexData): Promise<
   const { ready } = await listIndexes(context, data);
   const missing = data.indexes.filter(({ name }) => !ready.has(name));
   if (missing.length === 0) return;
-  const indexes = missing.map(({ spec }) => asListed(specFromText(spec)));
+  const indexes = missing.map(({ spec }) => withExplicitCollation(specFromText(spec)));
   await runCommand(context, data, { createIndexes: data.collection, indexes });
 }
 

@@ -6,8 +6,8 @@
 
 import { createHash } from 'node:crypto';
 import type { Document } from 'mongodb';
-import { isOn, liveIndex } from '../../../mongo/queries/live-index.ts';
-import { documentOf, entriesOf, isDocument } from '../../../mongo/values/documents.ts';
+import { isIndexFlagSet, parseLiveIndex } from '../../../mongo/queries/live-index.ts';
+import { documentFromEntries, documentEntries, isDocument } from '../../../mongo/values/documents.ts';
 
 /** An index as listIndexes gives it. */
 export interface IndexSpec extends Document {
@@ -40,7 +40,7 @@ export function isShieldName(name: string): boolean {
 }
 
 export function shieldingOf(spec: IndexSpec, serverMajor: number): Shielding {
-  const { isHidden, isUnique } = liveIndex(spec);
+  const { isHidden, isUnique } = parseLiveIndex(spec);
   const query = isHidden ? 'needless' : queryShield(spec);
   const unique = !isUnique ? 'needless' : uniqueShield(spec, serverMajor);
   return {
@@ -53,17 +53,17 @@ export function shieldingOf(spec: IndexSpec, serverMajor: number): Shielding {
 }
 
 export function isTextIndex({ key }: IndexSpec): boolean {
-  return entriesOf(key).some(([, order]) => order === 'text');
+  return documentEntries(key).some(([, order]) => order === 'text');
 }
 
 function queryShield(spec: IndexSpec): IndexSpec | 'none' {
-  const fields = entriesOf(spec.key).map(([field]) => field);
+  const fields = documentEntries(spec.key).map(([field]) => field);
   if (isTextIndex(spec)) return 'none'; // one text index per collection, says the server
   const wildcard = fields.find((field) => field === '$**' || field.endsWith('.$**'));
   const name = shieldName('shield', spec);
   if (wildcard !== undefined) return { ...wildcardShield(spec, wildcard), name, ...shared(spec) };
   if (fields.length >= MAX_KEY_FIELDS) return 'none';
-  return { key: documentOf([...entriesOf(spec.key), [SHIELD_FIELD, 1]]), name, ...shared(spec) };
+  return { key: documentFromEntries([...documentEntries(spec.key), [SHIELD_FIELD, 1]]), name, ...shared(spec) };
 }
 
 /** A wildcard takes no further field, but a projection that names one more field makes it another index. */
@@ -72,40 +72,49 @@ function wildcardShield(
   wildcard: string,
 ): { readonly key: Document; readonly wildcardProjection: Document } {
   if (wildcard !== '$**') {
-    const entries = entriesOf(spec.key).map(([field, order]) => [field === wildcard ? '$**' : field, order] as const);
+    const entries = documentEntries(spec.key).map(
+      ([field, order]) => [field === wildcard ? '$**' : field, order] as const,
+    );
     return {
-      key: documentOf(entries),
+      key: documentFromEntries(entries),
       wildcardProjection: { [wildcard.slice(0, -'.$**'.length)]: 1 },
     };
   }
-  const projection = entriesOf((spec['wildcardProjection'] ?? {}) as Document);
+  const projection = documentEntries((spec['wildcardProjection'] ?? {}) as Document);
   const others = projection.filter(([field]) => field !== '_id');
   const isInclusion = (others.length > 0 ? others : projection).some(([, value]) => includes(value));
-  return { key: spec.key, wildcardProjection: documentOf([...projection, [SHIELD_FIELD, isInclusion ? 1 : 0]]) };
+  return {
+    key: spec.key,
+    wildcardProjection: documentFromEntries([...projection, [SHIELD_FIELD, isInclusion ? 1 : 0]]),
+  };
 }
 
 function includes(projected: unknown): boolean {
-  return isDocument(projected) ? entriesOf(projected).some(([, value]) => includes(value)) : isOn(projected);
+  return isDocument(projected)
+    ? documentEntries(projected).some(([, value]) => includes(value))
+    : isIndexFlagSet(projected);
 }
 
 function uniqueShield(spec: IndexSpec, serverMajor: number): IndexSpec | 'none' {
-  const fields = entriesOf(spec.key).map(([field]) => field);
+  const fields = documentEntries(spec.key).map(([field]) => field);
   if (serverMajor < 5) return 'none';
-  const isSparse = isOn(spec['sparse']);
+  const isSparse = isIndexFlagSet(spec['sparse']);
   if (isSparse && fields.length > 1 && serverMajor < 6) return 'none'; // needs $or in a filter
   const { sparse: _sparse, partialFilterExpression, ...options } = shared(spec);
   const every = { _id: { $exists: true } };
   const filter = isSparse ? existsAny(fields) : ((partialFilterExpression ?? {}) as Document);
-  const parts = entriesOf(filter);
+  const parts = documentEntries(filter);
   const hasId = parts.some(([field]) => field === '_id');
   return {
     key: spec.key,
     name: shieldName('guard', spec),
     ...options,
     // Such an index may hold old duplicates, over which a unique one cannot be built.
-    ...(isOn(spec['unique']) ? { unique: true } : { prepareUnique: true }),
+    ...(isIndexFlagSet(spec['unique']) ? { unique: true } : { prepareUnique: true }),
     hidden: true,
-    partialFilterExpression: hasId ? { $and: [filter, every] } : documentOf([...parts, ...entriesOf(every)]),
+    partialFilterExpression: hasId
+      ? { $and: [filter, every] }
+      : documentFromEntries([...parts, ...documentEntries(every)]),
   };
 }
 

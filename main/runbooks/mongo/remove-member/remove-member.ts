@@ -3,7 +3,7 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { findMember, nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { findMember, toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn, verdictOf } from '../../parts.ts';
@@ -46,10 +46,10 @@ export const mongoRemoveMember = defineRunbook({
   async plan(context, parameters) {
     const [reading, configuration] = await Promise.all([mongoReading(context), readConfiguration(context)]);
     const member = findMember(reading, parameters.member);
-    const { label } = nameOf(member);
+    const { label } = toMemberName(member);
     const configured = configuration.members.find(({ _id }) => _id === member.memberId);
     if (configured === undefined) throw appError('conflict', 'mongo.member-changed-meanwhile', { label });
-    const plain: RemoveData = { member: nameOf(member), memberId: member.memberId, host: configured.host };
+    const plain: RemoveData = { member: toMemberName(member), memberId: member.memberId, host: configured.host };
     const after = without(plain)(configuration)!;
     const { members } = after;
     const data: RemoveData = { ...plain, setsWrites: await wouldChangeWrites(context, configuration, after) };

@@ -3,8 +3,8 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { text } from '../../../../shared/text.ts';
-import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
-import { serverAt } from '../../../mongo/mongo-access.ts';
+import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
+import { newServerKey } from '../../../mongo/mongo-access.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { PlanDraft, RunbookContext, Step, VerifyStep } from '../../../runbook/runbook.ts';
 import { timeText } from '../../parts.ts';
@@ -25,9 +25,9 @@ export async function expiredMembers(context: RunbookContext): Promise<readonly 
     ({ members: all, summary: { primary } }) =>
       Object.values(all)
         .toSorted((a, b) => Number(a.key === primary) - Number(b.key === primary))
-        .map(nameOf),
+        .map(toMemberName),
     // Whatever else is wrong, the ordinary plan says it.
-    () => (context.profile.mongo?.seeds ?? []).map((label) => ({ key: serverAt(label), label })),
+    () => (context.profile.mongo?.seeds ?? []).map((label) => ({ key: newServerKey(label), label })),
   );
   const mongo = mongoOf(context);
   const found = await Promise.all(members.map(({ key }) => mongo.certificate(key).then(() => false, isExpiry)));
@@ -97,6 +97,6 @@ const primaryStep: VerifyStep = {
     });
     const primary = reading?.members[reading.summary.primary ?? ''];
     if (primary === undefined) return { ok: false, text: text('primary.none') };
-    return { ok: true, text: text('primary.is', { node: nameOf(primary).label }) };
+    return { ok: true, text: text('primary.is', { node: toMemberName(primary).label }) };
   },
 };

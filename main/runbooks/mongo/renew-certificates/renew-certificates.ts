@@ -4,7 +4,7 @@
 import { z } from 'zod';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { memberCommand } from '../../../readings/mongo-command.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import {
@@ -46,13 +46,13 @@ export const mongoRenewCertificates = defineRunbook({
     const members = Object.values((await mongoReading(context)).members);
     // Nobody can sign in to an arbiter, so nobody can tell it to read its file again.
     const live = members.filter(({ presence, arbiter }) => presence === 'live' && !arbiter);
-    const arbiters = members.filter(({ arbiter }) => arbiter).map((member) => nameOf(member).label);
+    const arbiters = members.filter(({ arbiter }) => arbiter).map((member) => toMemberName(member).label);
     if (live.some(({ version }) => Number.parseInt(version, 10) < FIRST_MAJOR))
       throw appError('unsupported', 'mongo.certificates-need-restart');
-    const renewed = await Promise.all(live.map((member) => look(context, nameOf(member))));
+    const renewed = await Promise.all(live.map((member) => look(context, toMemberName(member))));
     const silent = members
       .filter(({ presence, arbiter }) => presence !== 'live' && !arbiter)
-      .map((member) => nameOf(member).label);
+      .map((member) => toMemberName(member).label);
     return {
       title: text('plan.title', { count: renewed.length }),
       changes: renewed.map(({ member, endMs }) => ({

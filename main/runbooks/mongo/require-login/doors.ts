@@ -4,7 +4,7 @@ import type { Document } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
-import { serverAt } from '../../../mongo/mongo-access.ts';
+import { newServerKey } from '../../../mongo/mongo-access.ts';
 import { memberCommand } from '../../../readings/mongo-command.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
@@ -40,7 +40,7 @@ export async function entranceOf(context: RunbookContext, member: MemberName): P
 /** False only where it refuses a stranger. One that is silent may still be open. */
 export async function isOpen(context: RunbookContext, { label }: MemberName): Promise<boolean> {
   try {
-    const admin = mongoOf(context).member(serverAt(label)).db('admin');
+    const admin = mongoOf(context).member(newServerKey(label)).db('admin');
     await admin.command({ hostInfo: 1 }, { maxTimeMS: 5_000 });
     return true;
   } catch (error) {

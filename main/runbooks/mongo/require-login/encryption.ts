@@ -4,7 +4,7 @@
 import { text, type Text } from '../../../../shared/text.ts';
 import { sendProbe, probeTlsHandshake } from '../../../connect/probe.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
-import { bareCommand } from '../../../mongo/wire/bare-command.ts';
+import { encodeMongoProbeCommand } from '../../../mongo/wire/bare-command.ts';
 import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { RunbookContext, Step } from '../../../runbook/runbook.ts';
@@ -12,7 +12,7 @@ import { check, journalledAct } from '../../parts.ts';
 import type { Encryption } from './change.ts';
 import { settingsOf } from './doors.ts';
 
-const HELLO = bareCommand({ hello: 1 });
+const HELLO = encodeMongoProbeCommand({ hello: 1 });
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 const LIMIT = { timeoutMs: 10_000 };
 

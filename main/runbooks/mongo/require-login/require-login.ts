@@ -9,7 +9,7 @@ import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { someOf, inBoth, say, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, choice, journalledAct, verdictOf, wordsIn } from '../../parts.ts';
@@ -109,7 +109,7 @@ export const mongoRequireLogin = defineRunbook({
         tls,
         set,
         restarts,
-        members: members.map(nameOf),
+        members: members.map(toMemberName),
         silent: members.flatMap(({ key, arbiter }, index) => (arbiter && found[index]!.door === 'closed' ? [key] : [])),
         keyFile: context.passwords.fileOf(keyName(set)),
       } satisfies LoginData,
@@ -147,7 +147,7 @@ export function guideFor(change: LoginChange, key: string): Text {
 }
 
 async function lookAt(context: RunbookContext, member: MongoMember, { tls }: LoginRequest): Promise<Found> {
-  const name = nameOf(member);
+  const name = toMemberName(member);
   const encryption = tls ? await encryptionOf(context, name) : 'unknown';
   return { ...(await entranceOf(context, name)), host: member.host, encryption };
 }

@@ -5,7 +5,7 @@ import { Double } from 'mongodb';
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { findMember, nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { findMember, toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { memberCommand } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
@@ -37,7 +37,7 @@ export const mongoResizeOplog = defineRunbook({
     const reading = await mongoReading(context);
     if (reading.summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.no-oplog');
     const chosen = wanted === undefined ? Object.values(reading.members) : [findMember(reading, wanted)];
-    const holding = chosen.filter(({ arbiter }) => !arbiter).map(nameOf);
+    const holding = chosen.filter(({ arbiter }) => !arbiter).map(toMemberName);
     const members = await Promise.all(
       holding.map(async (member) => ({ member, formerMb: Math.round((await oplogBytes(context, member)) / MEGABYTE) })),
     );

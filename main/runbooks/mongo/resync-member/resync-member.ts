@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { PRE_RESYNC_FOLDER_PREFIX } from '../../../machines/data-folder.ts';
-import { findMember, nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { findMember, toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
@@ -35,7 +35,7 @@ export const mongoResyncMember = defineRunbook({
   async plan(context, { member: wanted, by }) {
     const reading = await mongoReading(context);
     const member = findMember(reading, wanted);
-    const name = nameOf(member);
+    const name = toMemberName(member);
     if (member.arbiter) throw appError('bad_request', 'mongo.arbiter-has-no-data', { label: name.label });
     const [folder, restart] = [await dataFolderOf(context, name), await handled(context, name)];
     // Named after the process that ends: the same in every plan for it, and another for each resync.

@@ -4,9 +4,9 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { nameOf, type MemberName } from '../../../mongo/member-name.ts';
-import { keyText, listLiveIndexes, liveIndex } from '../../../mongo/queries/live-index.ts';
-import { matchesOf, withCollation } from '../../../mongo/queries/same-index.ts';
+import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
+import { formatIndexKey, listLiveIndexes, parseLiveIndex } from '../../../mongo/queries/live-index.ts';
+import { findIndexMatches, withEffectiveCollation } from '../../../mongo/queries/same-index.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type VerifyStep } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
@@ -52,22 +52,22 @@ export const mongoRollIndex = defineRunbook({
     const { summary, members } = reading;
     if (summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     await requireCollection(context, parseNamespace(namespace));
-    const spec = withCollation(specOf({ keys, only }), await readyIndexes(context, parseNamespace(namespace)));
+    const spec = withEffectiveCollation(specOf({ keys, only }), await readyIndexes(context, parseNamespace(namespace)));
     const wanted: Wanted = { ...parseNamespace(namespace), spec: specText(spec) };
     const holders = Object.values(members).filter(({ arbiter }) => !arbiter);
-    const found = await Promise.all(holders.map((member) => indexOn(context, nameOf(member), wanted)));
+    const found = await Promise.all(holders.map((member) => indexOn(context, toMemberName(member), wanted)));
     const lacking = holders.filter((_, index) => found[index] === 'none');
     if (lacking.length === 0 || found.includes('other'))
       throw appError('conflict', 'mongo.index-there', { name: spec.name }, { retryable: false });
     const turns = await restartOrder(context, lacking);
     return {
-      title: text('plan.title', { keys: keyText(liveIndex(spec).key), namespace }),
+      title: text('plan.title', { keys: formatIndexKey(parseLiveIndex(spec).key), namespace }),
       changes: turns.map(({ member }) => ({
         where: member.label,
         now: text('now.none'),
         after: text('after.built', { name: spec.name }),
       })),
-      warnings: [text('warning.spare'), text('warning.window'), ...stopWarnings(reading, lacking.map(nameOf))],
+      warnings: [text('warning.spare'), text('warning.window'), ...stopWarnings(reading, lacking.map(toMemberName))],
       wayBack: text('wayBack'),
       data: { ...wanted, turns } satisfies RollData,
     };
@@ -117,7 +117,7 @@ function indexOn(context: RunbookContext, member: MemberName, wanted: Wanted): P
   const collection = mongoOf(context).member(member.key).db(wanted.database).collection(wanted.collection);
   return withMongoErrors(member.label, async () => {
     const live = await listLiveIndexes(collection, { maxTimeMS: 5_000 });
-    const matches = await matchesOf(collection, spec, live);
+    const matches = await findIndexMatches(collection, spec, live);
     if (matches.some(({ index, differences }) => index.name === spec.name && differences.length === 0)) return 'same';
     return matches.length > 0 || live.some(({ name }) => name === spec.name) ? 'other' : 'none';
   });

@@ -6,9 +6,15 @@ import { z } from 'zod';
 import { text, type Text } from '../../../../shared/text.ts';
 import { readRawCursorDocuments } from '../../../backup/mongo/bson/raw-batches.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { decodeDocument, documentOf, entriesOf, fromBase64, toBase64 } from '../../../mongo/values/documents.ts';
-import { parseFields } from '../../../mongo/values/parse.ts';
-import { shellText } from '../../../mongo/values/print.ts';
+import {
+  decodeDocument,
+  documentFromEntries,
+  documentEntries,
+  documentFromBase64,
+  documentToBase64,
+} from '../../../mongo/values/documents.ts';
+import { parseDocumentFields } from '../../../mongo/values/parse.ts';
+import { formatMongosh } from '../../../mongo/values/print.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, choice, field, verdictOf, wordsIn } from '../../parts.ts';
@@ -63,8 +69,8 @@ export const mongoSetValidator = defineRunbook({
       title: text('plan.title', { namespace: typed }),
       changes: [{ where: typed, now: inWords(former), after: inWords({ validator, mode }) }],
       warnings: refuses ? [text('warning.writes')] : [],
-      wayBack: text('wayBack', { validator: shellText(former.validator), mode: former.mode }),
-      data: { ...namespace, validator: toBase64(validator), mode } satisfies ValidatorData,
+      wayBack: text('wayBack', { validator: formatMongosh(former.validator), mode: former.mode }),
+      data: { ...namespace, validator: documentToBase64(validator), mode } satisfies ValidatorData,
     };
   },
   steps: (data: ValidatorData): readonly Step[] => [
@@ -74,7 +80,7 @@ export const mongoSetValidator = defineRunbook({
       kind: 'act',
       id: 'set',
       title: text('act.set'),
-      commands: [{ where: `${data.database}.${data.collection}`, command: shellText(commandOf(data)) }],
+      commands: [{ where: `${data.database}.${data.collection}`, command: formatMongosh(commandOf(data)) }],
       cancellable: false,
       observe: (context) => verdictOf(() => isSet(context, data)),
       async act(context) {
@@ -101,22 +107,22 @@ interface Rule {
   readonly mode: Mode;
 }
 
-const isEmpty = (validator: Document): boolean => entriesOf(validator).length === 0;
+const isEmpty = (validator: Document): boolean => documentEntries(validator).length === 0;
 
 /** The server would store `new Date()` as the moment of the run, which is hardly ever what a validator means. */
 function typedValidator(typed: string): Document {
-  const fields = parseFields(typed, 'validator');
+  const fields = parseDocumentFields(typed, 'validator');
   const part = fields.find(({ volatile }) => volatile !== null)?.volatile;
   if (part) throw appError('bad_request', 'mongo.volatile-validator', { part }, { details: { field: 'validator' } });
-  return documentOf(fields.map(({ name, value }) => [name, value]));
+  return documentFromEntries(fields.map(({ name, value }) => [name, value]));
 }
 
 function inWords({ validator, mode }: Rule): Text {
-  return isEmpty(validator) ? text('rule.none') : text(`rule.${mode}`, { validator: shellText(validator) });
+  return isEmpty(validator) ? text('rule.none') : text(`rule.${mode}`, { validator: formatMongosh(validator) });
 }
 
 function commandOf({ collection, validator, mode }: ValidatorData): Document {
-  return { collMod: collection, validator: fromBase64(validator), ...MODES[mode] };
+  return { collMod: collection, validator: documentFromBase64(validator), ...MODES[mode] };
 }
 
 async function ruleOf(context: RunbookContext, namespace: Namespace): Promise<Rule> {
@@ -132,12 +138,12 @@ async function ruleOf(context: RunbookContext, namespace: Namespace): Promise<Ru
 
 async function isSet(context: RunbookContext, data: ValidatorData): Promise<boolean> {
   const { validator, mode } = await ruleOf(context, data);
-  return mode === data.mode && toBase64(validator) === data.validator;
+  return mode === data.mode && documentToBase64(validator) === data.validator;
 }
 
 /** The count also lets the server read the rule, so a rule that it cannot understand stops here. */
 async function documentsFit(context: RunbookContext, data: ValidatorData): Promise<Reading> {
-  const validator = fromBase64(data.validator);
+  const validator = documentFromBase64(data.validator);
   if (isEmpty(validator) || data.mode === 'off') return { ok: true, text: text('fit.free') };
   const misfits = await lookAtPresent(context, data, (options) =>
     collectionOf(context, data).countDocuments({ $nor: [validator] }, { ...options, limit: MAX_COUNTED }),

@@ -6,9 +6,9 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { listLiveIndexes, type LiveIndex } from '../../../mongo/queries/live-index.ts';
-import { winningStages } from '../../../mongo/queries/plan-stages.ts';
-import { asListed, defaultCollationIn } from '../../../mongo/queries/same-index.ts';
-import { filledQuery, typedShape } from '../../../mongo/queries/typed-shape.ts';
+import { winningPlanStages } from '../../../mongo/queries/plan-stages.ts';
+import { withExplicitCollation, defaultCollationIn } from '../../../mongo/queries/same-index.ts';
+import { fillQueryShape, parseQueryShape } from '../../../mongo/queries/typed-shape.ts';
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
@@ -51,7 +51,7 @@ export const mongoTryIndex = defineRunbook({
     const namespace = parseNamespace(typed);
     await requireCollection(context, namespace);
     specOf({ keys, collation });
-    if (typedShape(query) === null)
+    if (parseQueryShape(query) === null)
       throw appError('bad_request', 'mongo.no-shape', { query }, { details: { field: 'query' } });
     return {
       title: text('plan.title', { keys, namespace: typed }),
@@ -128,7 +128,7 @@ async function copyIndexes(live: readonly LiveIndex[], copy: Collection): Promis
   const refused: string[] = [];
   for (const { name, isHidden, definition } of live) {
     if (isHidden || name === '_id_' || definition['clustered'] !== undefined) continue;
-    const { expireAfterSeconds: _ttl, ns: _namespace, collation, ...rest } = asListed(definition);
+    const { expireAfterSeconds: _ttl, ns: _namespace, collation, ...rest } = withExplicitCollation(definition);
     const index = { ...rest, collation: withoutVersion(collation) };
     await copy.db.command({ createIndexes: copy.collectionName, indexes: [index] }).catch((error: unknown) => {
       if (!(error instanceof MongoServerError)) throw error;
@@ -186,10 +186,10 @@ async function measure(copy: Collection, { query }: TryData, sample: readonly Do
   let examined = 0;
   let isUsed = false;
   for (const document of sample) {
-    const { filter, ...options } = filledQuery(typedShape(query)!, document);
+    const { filter, ...options } = fillQueryShape(parseQueryShape(query)!, document);
     const explained = (await copy.find(filter, options).limit(100).explain('executionStats')) as Document;
     examined += Number(explained['executionStats'].totalDocsExamined);
-    isUsed ||= winningStages(explained).some(({ indexName }) => indexName === name);
+    isUsed ||= winningPlanStages(explained).some(({ indexName }) => indexName === name);
     const beganMs = performance.now();
     await copy.find(filter, options).limit(100).toArray();
     took.push(performance.now() - beganMs);

@@ -3,9 +3,16 @@
 
 import type { Document } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
-import { decodeDocument, entriesOf, fieldOf, isDocument, rawValue, valueAt } from '../../../mongo/values/documents.ts';
-import { differencesOf } from '../../../mongo/values/edits.ts';
-import { shellText } from '../../../mongo/values/print.ts';
+import {
+  decodeDocument,
+  documentEntries,
+  getDocumentField,
+  isDocument,
+  rawBsonValue,
+  valueAtFieldPath,
+} from '../../../mongo/values/documents.ts';
+import { diffDocuments } from '../../../mongo/values/edits.ts';
+import { formatMongosh } from '../../../mongo/values/print.ts';
 
 /** Runs stages on the document. */
 export type Compute = (stages: readonly Document[]) => Promise<Buffer>;
@@ -25,7 +32,7 @@ const literal = (value: unknown): Document => ({ $literal: value });
 const ABSENT = '$$REMOVE';
 
 const itemsOf = (argument: unknown): Document =>
-  literal((isDocument(argument) && fieldOf(argument, '$each')) || [argument]);
+  literal((isDocument(argument) && getDocumentField(argument, '$each')) || [argument]);
 const without = (now: unknown, items: unknown): unknown =>
   now === undefined
     ? ABSENT
@@ -62,9 +69,9 @@ const EXPRESSIONS: Readonly<Record<string, (now: unknown, argument: unknown) => 
 /** Throws unless the document consists of update operators: without them, it would replace every document. */
 export function operationsOf(update: Document): readonly Operation[] {
   const refuse = () => appError('bad_request', 'mongo.needs-operators', {}, { details: { field: 'update' } });
-  const operations = entriesOf(update).flatMap(([operator, fields]) => {
+  const operations = documentEntries(update).flatMap(([operator, fields]) => {
     if (!isDocument(fields) || !(Object.hasOwn(EXPRESSIONS, operator) || operator === '$bit')) throw refuse();
-    return entriesOf(fields).map(([path, argument]) => ({ operator, path, argument }));
+    return documentEntries(fields).map(([path, argument]) => ({ operator, path, argument }));
   });
   if (operations.length === 0) throw refuse();
   return operations;
@@ -73,13 +80,13 @@ export function operationsOf(update: Document): readonly Operation[] {
 /** False for positional paths, conditions and modifiers, which have no expression that is sure to give the same. */
 export function canPreview({ operator, path, argument }: Operation): boolean {
   if (operator === '$bit' || path.includes('$')) return false;
-  if (operator === '$pull') return !/^(?:[{/]|new Map|BSONRegExp)/.test(shellText(argument));
+  if (operator === '$pull') return !/^(?:[{/]|new Map|BSONRegExp)/.test(formatMongosh(argument));
   if (operator === '$currentDate') return !isDocument(argument);
   return !(
     operator === '$push' &&
     isDocument(argument) &&
-    fieldOf(argument, '$each') &&
-    entriesOf(argument).length > 1
+    getDocumentField(argument, '$each') &&
+    documentEntries(argument).length > 1
   );
 }
 
@@ -91,20 +98,20 @@ export async function previewOperators(
   const document = decodeDocument(bytes);
   const operations = typed.flatMap((operation): readonly Operation[] => {
     const { operator, path, argument } = operation;
-    const now = valueAt(document, path);
+    const now = valueAtFieldPath(document, path);
     if (now === undefined) return [operation];
     if (operator === '$rename') return [operation, { operator: '$set', path: String(argument), argument: now }];
-    const isInArray = Array.isArray(valueAt(document, path.split('.').slice(0, -1).join('.')));
+    const isInArray = Array.isArray(valueAtFieldPath(document, path.split('.').slice(0, -1).join('.')));
     return [operator === '$unset' && isInArray ? { operator: '$set', path, argument: null } : operation];
   });
   const expressions = operations.map((each, index) => [
     `v${index}`,
-    canPreview(each) ? EXPRESSIONS[each.operator]!(valueAt(document, each.path), each.argument) : ABSENT,
+    canPreview(each) ? EXPRESSIONS[each.operator]!(valueAtFieldPath(document, each.path), each.argument) : ABSENT,
   ]);
   const computed = decodeDocument(await compute([{ $project: Object.fromEntries(expressions) }]));
   return {
     before: operations
-      .map(({ path }) => (path.includes('$') ? `${path}: ?` : fieldText(path, valueAt(document, path))))
+      .map(({ path }) => (path.includes('$') ? `${path}: ?` : fieldText(path, valueAtFieldPath(document, path))))
       .join(', '),
     after: operations
       .map((each, index) => (canPreview(each) ? fieldText(each.path, computed[`v${index}`]) : `${each.path}: ?`))
@@ -118,12 +125,13 @@ export async function previewPipeline(
   compute: Compute,
 ): Promise<UpdatePreview> {
   // An update keeps the `_id` that a stage leaves out.
-  const differences = differencesOf(bytes, await compute(stages)).differences.filter(
+  const differences = diffDocuments(bytes, await compute(stages)).differences.filter(
     ({ path, after }) => path !== '_id' || after,
   );
   const fields = (when: keyof UpdatePreview): string =>
-    differences.map(({ path, [when]: element }) => fieldText(path, element && rawValue(element))).join(', ') || '=';
+    differences.map(({ path, [when]: element }) => fieldText(path, element && rawBsonValue(element))).join(', ') || '=';
   return { before: fields('before'), after: fields('after') };
 }
 
-const fieldText = (path: string, value: unknown): string => `${path}: ${value === undefined ? '–' : shellText(value)}`;
+const fieldText = (path: string, value: unknown): string =>
+  `${path}: ${value === undefined ? '–' : formatMongosh(value)}`;

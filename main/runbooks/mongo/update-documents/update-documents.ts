@@ -5,9 +5,14 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { parsePipeline } from '../../../mongo/queries/pipeline.ts';
-import { documentOf, fromBase64, rawDocument, toBase64 } from '../../../mongo/values/documents.ts';
-import { parseFields } from '../../../mongo/values/parse.ts';
-import { plannedText } from '../../../mongo/values/print.ts';
+import {
+  documentFromEntries,
+  documentFromBase64,
+  rawBsonDocument,
+  documentToBase64,
+} from '../../../mongo/values/documents.ts';
+import { parseDocumentFields } from '../../../mongo/values/parse.ts';
+import { formatFieldsForPlan } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { namespaceField, ON_COLLECTION, shellCommand, write } from '../../data-edits/documents.ts';
 import {
@@ -58,7 +63,7 @@ export const mongoUpdateDocuments = defineRunbook({
     const { selection, sample, outcome, warnings } = await selectDocuments(context, namespace, filter);
     const changes = sample.map(async (document, index) => {
       const { before, after } = await update.preview(document, async (stages) => {
-        const pipeline = [{ $limit: 1 }, { $replaceWith: { $literal: rawDocument(document) } }, ...stages];
+        const pipeline = [{ $limit: 1 }, { $replaceWith: { $literal: rawBsonDocument(document) } }, ...stages];
         const options = { ...LOOK, readPreference: 'primaryPreferred', raw: true } as const;
         const [result] = await mongoCall(namespace, () =>
           collectionOf(context, namespace).aggregate<Buffer>(pipeline, options).toArray(),
@@ -74,7 +79,11 @@ export const mongoUpdateDocuments = defineRunbook({
       changes: await Promise.all(changes),
       warnings: [...warnings, ...update.unpreviewed.map((path) => text('warning.unpreviewed', { path }))],
       wayBack: text('wayBack'),
-      data: { ...selection, update: toBase64({ u: update.value }), shownUpdate: update.shown } satisfies UpdateData,
+      data: {
+        ...selection,
+        update: documentToBase64({ u: update.value }),
+        shownUpdate: update.shown,
+      } satisfies UpdateData,
     };
   },
   steps: (data: UpdateData): readonly Step[] => [
@@ -85,7 +94,7 @@ export const mongoUpdateDocuments = defineRunbook({
       commands: [shellCommand(data, 'updateMany', data.shownFilter, data.shownUpdate)],
       cancellable: true,
       async act(context) {
-        const { u } = fromBase64(data.update);
+        const { u } = documentFromBase64(data.update);
         const documents = await changeInBatches(context, data, async (q) =>
           Number(
             (await write(context, data, { update: data.collection, updates: [{ q, u, multi: true }] }))['nModified'],
@@ -115,12 +124,12 @@ function parseUpdate(typed: string, collection: string): Update {
     const shown = `[${stages.map((stage) => stage.text).join(', ')}]`;
     return { value, shown, unpreviewed: [], preview: (document, compute) => previewPipeline(document, value, compute) };
   }
-  const fields = parseFields(typed, 'update');
-  const value = documentOf(fields.map((each) => [each.name, each.value]));
+  const fields = parseDocumentFields(typed, 'update');
+  const value = documentFromEntries(fields.map((each) => [each.name, each.value]));
   const operations = operationsOf(value);
   return {
     value,
-    shown: plannedText(fields),
+    shown: formatFieldsForPlan(fields),
     unpreviewed: operations.filter((each) => !canPreview(each)).map(({ path }) => path),
     preview: (document, compute) => previewOperators(document, operations, compute),
   };

@@ -6,7 +6,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { MongoMember } from '../../../../shared/model/mongo.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { findMember, nameOf, type MemberName } from '../../../mongo/member-name.ts';
+import { findMember, toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
@@ -53,7 +53,7 @@ export const mongoValidate = defineRunbook({
       changes: names.map((name) => ({ where: name, now: text('now.served'), after: text('after.same') })),
       warnings: [text('warning.lock', { node: formatAddress(member) })],
       wayBack: text('wayBack'),
-      data: { collections, member: nameOf(member), isSet, full: depth === 'full' } satisfies ValidateData,
+      data: { collections, member: toMemberName(member), isSet, full: depth === 'full' } satisfies ValidateData,
     };
   },
   steps: ({ collections, member, isSet, full }: ValidateData): readonly Step[] => [

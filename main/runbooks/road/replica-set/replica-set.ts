@@ -6,8 +6,8 @@ import { z } from 'zod';
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { MONGO_PORT, serverAt, SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
-import { STANDALONE_KEY } from '../../../mongo/reading/compose-set.ts';
+import { DEFAULT_MONGO_PORT, newServerKey, SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
+import { STANDALONE_MEMBER_KEY } from '../../../mongo/reading/compose-set.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { onPrimary, primaryCheck, withMongoErrors } from '../../mongo/primary.ts';
@@ -50,7 +50,7 @@ export const roadReplicaSet = defineRunbook({
       .trim()
       .regex(/^[\w.-]{1,100}$/)
       .optional(),
-    address: serverAddress(MONGO_PORT, 'address').optional(),
+    address: serverAddress(DEFAULT_MONGO_PORT, 'address').optional(),
     hold: HoldLimit,
   }),
   async plan(context, { name = context.lab?.replicaSetName ?? 'rs0', address: given, hold }) {
@@ -131,7 +131,7 @@ const mayInitiate = primaryCheck('rights', async (_context, client) => {
 
 const helloOf = (context: RunbookContext, { server }: SetData): Promise<Document> =>
   withMongoErrors(server, () =>
-    mongoOf(context).member(serverAt(server)).db('admin').command({ hello: 1 }, { maxTimeMS: 2000 }),
+    mongoOf(context).member(newServerKey(server)).db('admin').command({ hello: 1 }, { maxTimeMS: 2000 }),
   );
 
 const configurationOf = ({ name, address }: SetData) => ({ _id: name, members: [{ _id: 0, host: address }] });
@@ -174,7 +174,7 @@ function restartOf(data: SetData): Restart {
 
 /** The id of the newest start that the server's folder has noted and that fits. Null: this user cannot read them. */
 async function startsOf(context: StepContext, { server }: SetData, filter: Document): Promise<string[] | null> {
-  const starts = mongoOf(context).member(STANDALONE_KEY).db('local').collection('startup_log');
+  const starts = mongoOf(context).member(STANDALONE_MEMBER_KEY).db('local').collection('startup_log');
   const options = { projection: { _id: 1 }, sort: { $natural: -1 }, limit: 1, maxTimeMS: 5000 } as const;
   try {
     return (await withMongoErrors(server, () => starts.find(filter, options).toArray())).map(({ _id }) => String(_id));
@@ -200,7 +200,7 @@ const REFUSED = [74, 93];
 
 /** Requests are waiting. So a name or an address that is wrong does not end the run: the server then chooses its own, and the run says so. */
 async function initiate(context: StepContext, data: SetData): Promise<void> {
-  const admin = mongoOf(context).member(STANDALONE_KEY).db('admin');
+  const admin = mongoOf(context).member(STANDALONE_MEMBER_KEY).db('admin');
   const send = (replSetInitiate: Document) =>
     withMongoErrors(data.server, () =>
       admin.command({ replSetInitiate }, { maxTimeMS: 60_000 }).catch((error: Error & { readonly code?: number }) => {

@@ -2,7 +2,7 @@
 
 import { MongoServerError, type MongoClient } from 'mongodb';
 import { appError } from '../../../../kit/app-error.ts';
-import { rawDocument } from '../../../../mongo/values/documents.ts';
+import { rawBsonDocument } from '../../../../mongo/values/documents.ts';
 import { namespaceOf } from '../../collections/names.ts';
 import { isPerItemMongoError } from '../../server-errors.ts';
 import type { BatchedOplogOperation, OplogWriteTarget } from './lanes.ts';
@@ -81,7 +81,7 @@ async function lacksDocument(
   if (!(error instanceof MongoServerError)) return false;
   if (error.code !== UNKNOWN_ERROR || op !== 'u' || !o2) return error.code === UPDATE_FAILED;
   const there = client.db(to.place.database).collection(to.place.name);
-  return (await there.countDocuments(rawDocument(o2), { limit: 1 })) === 0;
+  return (await there.countDocuments(rawBsonDocument(o2), { limit: 1 })) === 0;
 }
 
 async function send(
@@ -92,7 +92,9 @@ async function send(
   await client.db('admin').command({
     applyOps: operations.map(({ op, to, o, o2 }) => {
       const ns = namespaceOf(to.place);
-      return op === 'u' && o2 ? { op, ns, o: rawDocument(o), o2: rawDocument(o2) } : { op, ns, o: rawDocument(o) };
+      return op === 'u' && o2
+        ? { op, ns, o: rawBsonDocument(o), o2: rawBsonDocument(o2) }
+        : { op, ns, o: rawBsonDocument(o) };
     }),
     alwaysUpsert: false,
     bypassDocumentValidation: true,

@@ -2,8 +2,8 @@
 // server does not take in this way is handed back, for `applyOps`.
 
 import type { Document, MongoClient } from 'mongodb';
-import { rawValue } from '../../../../mongo/values/documents.ts';
-import { rawSequence } from '../../../../mongo/wire/bulk-connection.ts';
+import { rawBsonValue } from '../../../../mongo/values/documents.ts';
+import { rawDocumentSequence } from '../../../../mongo/wire/bulk-connection.ts';
 import { requireDocumentId } from '../../bson/id-order.ts';
 import { isPerItemMongoError } from '../../server-errors.ts';
 import type { BatchedOplogOperation, OplogWriteTarget } from './lanes.ts';
@@ -41,7 +41,7 @@ async function isTaken(
 }
 
 function insertCommand(collection: string, writes: readonly BatchedOplogOperation[]): Document {
-  const documents = rawSequence('documents', joined(writes.map(({ o }) => o)));
+  const documents = rawDocumentSequence('documents', joined(writes.map(({ o }) => o)));
   return { insert: collection, documents, bypassDocumentValidation: true };
 }
 
@@ -57,7 +57,7 @@ function joined(documents: readonly Buffer[]): readonly Buffer[] {
 }
 
 function deleteCommand(collection: string, writes: readonly BatchedOplogOperation[]): Document {
-  const ids = writes.map(({ o }) => rawValue(requireDocumentId(o)));
+  const ids = writes.map(({ o }) => rawBsonValue(requireDocumentId(o)));
   return { delete: collection, deletes: [{ q: { _id: { $in: ids } }, limit: 0 }] };
 }
 

@@ -19,7 +19,7 @@ import {
 import { OTHER_KEY_FAMILIES_LABEL } from '../../../../backup/redis/restore/keys.ts';
 import type { CollectionManifest } from '../../../../backup/set/manifest.ts';
 import { mapConcurrently } from '../../../../kit/at-once.ts';
-import { readOwnNames } from '../../../../mongo/own-names.ts';
+import { readInternalNamespaces } from '../../../../mongo/own-names.ts';
 import type { ChangeEstimate, StepContext } from '../../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../../mongo/primary.ts';
 import { openChosen } from '../../stored-set.ts';
@@ -113,7 +113,7 @@ async function untouched(
 ): Promise<readonly string[]> {
   if (mongo.mode === 'beside') return [];
   const named = new Set(targets.map(({ database, name }) => `${database}.${name}`));
-  const own = await readOwnNames(client);
+  const own = await readInternalNamespaces(client);
   const isOfUser = ([name, { type }]: readonly [string, CollectionEntry]): boolean =>
     !name.startsWith('system.') && !own.hasCollection(name) && type !== 'view';
   const found = await Promise.all(

@@ -13,7 +13,7 @@ import { RdbReader } from '../../../../backup/redis/rdb/rdb-reader.ts';
 import type { OpenedBackup } from '../../../../backup/set/open-set.ts';
 import { readBackupFile } from '../../../../backup/set/read-file.ts';
 import { mapConcurrently } from '../../../../kit/at-once.ts';
-import { BSONType, entriesOf as fieldsIn } from '../../../../mongo/values/documents.ts';
+import { BSONType, documentEntries as fieldsIn } from '../../../../mongo/values/documents.ts';
 import { compilePattern } from '../../../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
 import { openChosen } from '../../stored-set.ts';
