@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import envPaths from 'env-paths';
 import { findEngine } from '../main/cli/package/find-engine.mjs';
 import { ENGINE_FLAGS, ENGINE_MEMORY } from '../main/kit/engine-memory.mjs';
-import type { FromEngine, ToEngine } from '../main/process/engine-messages.ts';
+import type { EngineToShellMessage, ShellToEngineMessage } from '../main/process/engine-messages.ts';
 
 export interface EngineExit {
   readonly code: number | null;
@@ -18,8 +18,8 @@ export interface EngineExit {
 }
 
 export interface EngineChildProcess {
-  send(message: ToEngine): void;
-  onMessage(listener: (message: FromEngine) => void): void;
+  send(message: ShellToEngineMessage): void;
+  onMessage(listener: (message: EngineToShellMessage) => void): void;
   /** Called once, when the process has ended, also if that was before. */
   onEnd(listener: (end: EngineExit) => void): void;
   /** Asks it to finish safely; `onEnd` tells when it has. */
@@ -62,10 +62,10 @@ export function spawnEngineProcess(folder: string): EngineChildProcess {
   child.once('close', end);
   // Without a pid it never started. Any other error is of a message to a process that has just ended.
   child.on('error', ({ message }) => child.pid === undefined && end(null, null, message));
-  const send = (message: ToEngine): void => void (child.connected && child.send(message));
+  const send = (message: ShellToEngineMessage): void => void (child.connected && child.send(message));
   return {
     send,
-    onMessage: (listener) => void child.on('message', (message) => listener(message as FromEngine)),
+    onMessage: (listener) => void child.on('message', (message) => listener(message as EngineToShellMessage)),
     onEnd: (listener) => void ended.then(listener),
     stop: () => send({ kind: 'stop' }),
     kill: () => void child.kill('SIGKILL'),

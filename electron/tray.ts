@@ -4,7 +4,7 @@ import { existsSync } from 'node:fs';
 import { writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { app, dialog, Menu, nativeImage, Tray, type BrowserWindow } from 'electron';
-import type { FromEngine } from '../main/process/engine-messages.ts';
+import type { EngineToShellMessage } from '../main/process/engine-messages.ts';
 import type { EngineChildProcess } from './engine.ts';
 import { escapeMenuLabel } from './menu.ts';
 import { showAndFocusWindow } from './window.ts';
@@ -26,7 +26,7 @@ export interface TrayHandle {
   stay(): Promise<boolean>;
 }
 
-type Glance = Extract<FromEngine, { kind: 'schedules' }>;
+type Glance = Extract<EngineToShellMessage, { kind: 'schedules' }>;
 
 export function showInTray({ window, engine, icon, stateFolder }: TrayOptions): TrayHandle {
   const toldFile = join(stateFolder, 'told-tray');

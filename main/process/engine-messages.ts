@@ -3,7 +3,7 @@ import type { KeystoreGap } from '../../shared/contract/app.ts';
 // shell can reach (keystore, tray, notifications), and about the end. They are plain data, so any message channel can carry them.
 
 /** From the shell. `start` comes first and once. */
-export type ToEngine =
+export type ShellToEngineMessage =
   | {
       readonly kind: 'start';
       readonly secretStorage: {
@@ -25,7 +25,7 @@ export type ToEngine =
   | { readonly kind: 'stop' };
 
 /** From the engine. */
-export type FromEngine =
+export type EngineToShellMessage =
   | { readonly kind: 'ready' }
   /** The runs that would be cancelled by an end now, as sentences. Told whenever they change. */
   | { readonly kind: 'runs'; readonly running: readonly string[] }

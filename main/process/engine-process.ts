@@ -4,34 +4,34 @@
 import { createApp, type App } from '../app.ts';
 import { installForcedExitGuard, restrictUmask } from '../kit/process/exit-guard.ts';
 import { loginShellVariables } from '../kit/process/login-shell.ts';
-import type { FromEngine, ToEngine } from './engine-messages.ts';
+import type { EngineToShellMessage, ShellToEngineMessage } from './engine-messages.ts';
 import type { Host } from '../kit/host.ts';
 import { createLog } from '../kit/log.ts';
 import { createNodeHost } from '../kit/node-host.ts';
-import { followOwnRuns, followSchedules, type OwnRuns } from './own-runs.ts';
-import { createPageWires } from './page-wires.ts';
-import { createRemoteNotifications } from './remote-notifications.ts';
-import { createRemoteSecrets } from './remote-secrets.ts';
+import { watchLocalActiveRuns, watchScheduleSummary, type LocalActiveRuns } from './own-runs.ts';
+import { createPageRpcChannels } from './page-wires.ts';
+import { createDesktopNotifierProxy } from './remote-notifications.ts';
+import { createDesktopKeystoreProxy } from './remote-secrets.ts';
 import { systemClock } from '../kit/system-clock.ts';
 import '../terminal/passwords.ts'; // takes them out of the environment, which the commands of runbooks inherit
 
-const send = (message: FromEngine): void => {
+const send = (message: EngineToShellMessage): void => {
   // A shell that died a moment ago is no error of ours: `disconnect` follows, and runs are ended in order.
   if (process.connected) process.send?.(message, undefined, undefined, () => undefined);
 };
 
-type PageMessage = Extract<ToEngine, { kind: 'open' | 'frame' | 'taken' | 'close' }>;
+type PageMessage = Extract<ShellToEngineMessage, { kind: 'open' | 'frame' | 'taken' | 'close' }>;
 const ofShell = loginShellVariables(process.env);
-const pages = createPageWires(send);
-const secrets = createRemoteSecrets(send);
-const notifications = createRemoteNotifications(send);
+const pages = createPageRpcChannels(send);
+const secrets = createDesktopKeystoreProxy(send);
+const notifications = createDesktopNotifierProxy(send);
 let app: App | undefined;
-let runs: OwnRuns | undefined;
+let runs: LocalActiveRuns | undefined;
 let isStopping = false;
 /** What pages said before the engine was ready; said again, in order, when it is. */
 const early: PageMessage[] = [];
 
-function receive(message: ToEngine): void {
+function receive(message: ShellToEngineMessage): void {
   switch (message.kind) {
     case 'start':
       start(message.secretStorage).catch(fail);
@@ -68,7 +68,7 @@ function carry(engine: App, message: PageMessage): void {
   }
 }
 
-async function start(secretStorage: Extract<ToEngine, { kind: 'start' }>['secretStorage']): Promise<void> {
+async function start(secretStorage: Extract<ShellToEngineMessage, { kind: 'start' }>['secretStorage']): Promise<void> {
   Object.assign(process.env, await ofShell);
   const plain = createNodeHost('desktop');
   const host: Host = {
@@ -79,8 +79,8 @@ async function start(secretStorage: Extract<ToEngine, { kind: 'start' }>['secret
   const engine = await createApp({ host, clock: systemClock, log: createLog(host.paths) });
   if (isStopping) return engine.dispose();
   app = engine;
-  runs = followOwnRuns(engine, (running) => send({ kind: 'runs', running }));
-  followSchedules(engine, (glance) => send({ kind: 'schedules', ...glance }));
+  runs = watchLocalActiveRuns(engine, (running) => send({ kind: 'runs', running }));
+  watchScheduleSummary(engine, (glance) => send({ kind: 'schedules', ...glance }));
   send({ kind: 'ready' });
   for (const message of early.splice(0)) carry(engine, message);
 }
@@ -105,7 +105,7 @@ function fail(error: unknown): void {
 restrictUmask();
 installForcedExitGuard();
 process.stderr.on('error', () => undefined); // a pipe to the shell, which may be gone while runs are still being ended
-process.on('message', (message) => receive(message as ToEngine));
+process.on('message', (message) => receive(message as ShellToEngineMessage));
 // The shell is gone, however it ended: nobody takes frames any more.
 process.on('disconnect', () => {
   pages.endAll();

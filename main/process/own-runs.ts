@@ -5,13 +5,13 @@ import type { RunSummary } from '../../shared/model/run.ts';
 import { say } from '../../shared/text.ts';
 import type { App } from '../app.ts';
 
-export interface OwnRuns {
+export interface LocalActiveRuns {
   /** Asks every one to stop where that is safe, and resolves when none runs any more. */
   cancelAll(): Promise<void>;
 }
 
 /** `tell` hears the titles of the running ones, whenever they change. */
-export function followOwnRuns(app: App, tell: (titles: readonly string[]) => void): OwnRuns {
+export function watchLocalActiveRuns(app: App, tell: (titles: readonly string[]) => void): LocalActiveRuns {
   let running: readonly RunSummary[] = [];
   let onChange = (): void => {};
   app.watch(
@@ -39,16 +39,16 @@ export function followOwnRuns(app: App, tell: (titles: readonly string[]) => voi
   };
 }
 
-export interface SchedulesGlance {
+export interface TrayScheduleSummary {
   /** Schedules, and connections with continuous backup. */
   readonly switchedOn: number;
   readonly next: { readonly name: string; readonly atMs: number } | null;
 }
 
 /** `tell` hears of every change, as long as the engine lives. */
-export function followSchedules(app: App, tell: (glance: SchedulesGlance) => void): void {
+export function watchScheduleSummary(app: App, tell: (glance: TrayScheduleSummary) => void): void {
   let last = '';
-  let ofSchedules: SchedulesGlance = { switchedOn: 0, next: null };
+  let ofSchedules: TrayScheduleSummary = { switchedOn: 0, next: null };
   let continuous = 0;
   function tellIfChanged(): void {
     const glance = { ...ofSchedules, switchedOn: ofSchedules.switchedOn + continuous };

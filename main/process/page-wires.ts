@@ -2,9 +2,9 @@
 // sent more and more.
 
 import type { Wire } from '../../shared/wire/wire.ts';
-import type { FromEngine } from './engine-messages.ts';
+import type { EngineToShellMessage } from './engine-messages.ts';
 
-export interface PageWires {
+export interface PageRpcChannels {
   /** A page was opened: its wire, to be served. */
   open(number: number): Wire;
   deliver(number: number, text: string): void;
@@ -22,7 +22,7 @@ interface Page {
   end(): void;
 }
 
-export function createPageWires(send: (message: FromEngine) => void): PageWires {
+export function createPageRpcChannels(send: (message: EngineToShellMessage) => void): PageRpcChannels {
   const pages = new Map<number, Page>();
 
   function open(number: number): Wire {

@@ -2,11 +2,11 @@
 
 import { appError } from '../kit/app-error.ts';
 import type { Host } from '../kit/host.ts';
-import type { FromEngine, ToEngine } from './engine-messages.ts';
+import type { EngineToShellMessage, ShellToEngineMessage } from './engine-messages.ts';
 
-type Answer = Extract<ToEngine, { kind: 'notified' }>;
+type Answer = Extract<ShellToEngineMessage, { kind: 'notified' }>;
 
-export interface RemoteNotifications {
+export interface DesktopNotifierProxy {
   readonly notify: NonNullable<Host['notify']>;
   answer(answer: Answer): void;
 }
@@ -14,7 +14,7 @@ export interface RemoteNotifications {
 /** Not every system confirms a notification. One that was not refused in this time counts as handed over. */
 const ANSWER_LIMIT_MS = 3_000;
 
-export function createRemoteNotifications(send: (message: FromEngine) => void): RemoteNotifications {
+export function createDesktopNotifierProxy(send: (message: EngineToShellMessage) => void): DesktopNotifierProxy {
   const waiting = new Map<number, (failure: string | null) => void>();
   let nextId = 1;
   return {

@@ -1,19 +1,19 @@
 // Reaches the keystore by asking the shell. It keeps no secret itself.
 
 import { AppError } from '../../shared/errors.ts';
-import type { FromEngine, ToEngine } from './engine-messages.ts';
+import type { EngineToShellMessage, ShellToEngineMessage } from './engine-messages.ts';
 import type { SecretStore } from '../kit/host.ts';
 import { appError } from '../kit/app-error.ts';
 
-type Answer = Extract<ToEngine, { kind: 'secret' }>;
+type Answer = Extract<ShellToEngineMessage, { kind: 'secret' }>;
 
-export interface RemoteSecrets {
+export interface DesktopKeystoreProxy {
   readonly store: Pick<SecretStore, 'get' | 'set' | 'remove'>;
   /** The shell has answered. */
   answer(answer: Answer): void;
 }
 
-export function createRemoteSecrets(send: (message: FromEngine) => void): RemoteSecrets {
+export function createDesktopKeystoreProxy(send: (message: EngineToShellMessage) => void): DesktopKeystoreProxy {
   const waiting = new Map<number, (answer: Answer) => void>();
   let nextId = 1;
 

@@ -8,7 +8,7 @@ import { setTimeout as delay } from 'node:timers/promises';
 import { promisify } from 'node:util';
 import { findEngine } from '../../../main/cli/package/find-engine.mjs';
 import { ENGINE_FLAGS, ENGINE_MEMORY } from '../../../main/kit/engine-memory.mjs';
-import type { FromEngine, ToEngine } from '../../../main/process/engine-messages.ts';
+import type { EngineToShellMessage, ShellToEngineMessage } from '../../../main/process/engine-messages.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { createPipe } from '../../../shared/wire/pipe-wire.ts';
 import { createRpcClient, type RpcClient } from '../../../shared/wire/rpc-client.ts';
@@ -93,11 +93,12 @@ async function withBoard<Result>(
 }
 
 function pageOn(engine: ChildProcess): RpcClient {
-  const send = (message: ToEngine): void => void (engine.connected && engine.send(message, () => undefined));
+  const send = (message: ShellToEngineMessage): void =>
+    void (engine.connected && engine.send(message, () => undefined));
   const { client, server } = createPipe();
   server.onFrame((text) => send({ kind: 'frame', wire: 1, text }));
   engine.on('exit', () => server.close());
-  engine.on('message', (message: FromEngine) => {
+  engine.on('message', (message: EngineToShellMessage) => {
     if (message.kind === 'secret') send({ kind: 'secret', id: message.id, value: null, failure: null });
     if (message.kind !== 'frame') return;
     server.send(message.text);

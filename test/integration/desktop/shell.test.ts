@@ -11,8 +11,8 @@ import type { DesktopOptions } from '../../../electron/desktop.ts';
 import en from '../../../electron/en.json' with { type: 'json' };
 import { spawnEngineProcess, type EngineChildProcess, type EngineExit } from '../../../electron/engine.ts';
 import { CONSOLE_START_URL } from '../../../electron/origin.ts';
-import type { FromEngine, ToEngine } from '../../../main/process/engine-messages.ts';
-import { createRemoteNotifications } from '../../../main/process/remote-notifications.ts';
+import type { EngineToShellMessage, ShellToEngineMessage } from '../../../main/process/engine-messages.ts';
+import { createDesktopNotifierProxy } from '../../../main/process/remote-notifications.ts';
 import * as electron from './electron-stand-in.ts';
 
 const [{ runDesktop }, { DESKTOP_START_TIMEOUT_MS }, { ENGINE_STOP_TIMEOUT_MS }] = await electron.importShell(() =>
@@ -36,7 +36,7 @@ async function launch(context: TestContext, system: Partial<electron.System> = {
   context.mock.timers.enable({ apis: ['setTimeout'] });
   const dataFolder = own.dataFolder ?? (await mkdtemp(join(base, 'data-')));
   const events = new EventEmitter();
-  const heard: ToEngine[] = [];
+  const heard: ShellToEngineMessage[] = [];
   const end = (how: Partial<EngineExit>) => events.emit('end', { code: 0, signal: null, output: '', ...how });
   const engine: EngineChildProcess = {
     send: (message) => void heard.push(message),
@@ -56,8 +56,8 @@ async function launch(context: TestContext, system: Partial<electron.System> = {
     ownProcess,
     heard,
     end,
-    say: (message: FromEngine) => void events.emit('message', message),
-    hasHeard: (kind: ToEngine['kind']) => heard.some((message) => message.kind === kind),
+    say: (message: EngineToShellMessage) => void events.emit('message', message),
+    hasHeard: (kind: ShellToEngineMessage['kind']) => heard.some((message) => message.kind === kind),
   };
 }
 
@@ -177,7 +177,7 @@ test('quitting from the tray asks in a visible window, and kills an engine that 
 test('a notification that the system refuses is an error of its channel, and the window calls for attention', async (context) => {
   for (const showsNotifications of [true, false]) {
     const { window, say, heard } = await started(context, { platform: 'darwin', showsNotifications });
-    const { notify, answer } = createRemoteNotifications(say);
+    const { notify, answer } = createDesktopNotifierProxy(say);
     const sent = notify({ title: 'Failed', body: '', runId: null });
     answer(heard.find((message) => message.kind === 'notified')!);
     await (showsNotifications ? sent : assert.rejects(sent, { code: 'denied' }));
