@@ -2,7 +2,15 @@
 
 import type { AppServer } from '../../shared/model/app-tier.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
-import { behind, bounded, counted, largest, words, type ReadingDefinition, type ReadingValue } from './reading.ts';
+import {
+  labelledDetailLine,
+  truncateDetailLines,
+  lineCountReading,
+  maxOrNull,
+  readingWords,
+  type ReadingDefinition,
+  type ReadingValue,
+} from './reading.ts';
 import { appsReading } from './shared-reading.ts';
 
 function reading(
@@ -29,7 +37,7 @@ function reading(
 }
 
 const count = (servers: readonly AppServer[]): ReadingValue =>
-  counted(servers.map(({ name, why }) => (why === null ? name : behind(name, why))));
+  lineCountReading(servers.map(({ name, why }) => (why === null ? name : labelledDetailLine(name, why))));
 
 /** Nothing can be counted while the upstream file does not tell. */
 function countByTraffic(servers: readonly AppServer[], counts: (server: AppServer) => boolean): ReadingValue {
@@ -37,7 +45,7 @@ function countByTraffic(servers: readonly AppServer[], counts: (server: AppServe
   return why ? { value: null, why } : count(servers.filter(counts));
 }
 
-export const appReadings: readonly ReadingDefinition[] = [
+export const appServerReadings: readonly ReadingDefinition[] = [
   reading('apps.healthy', 'number', (all) => count(all.filter(({ state }) => state === 'healthy'))),
   reading('apps.unhealthy', 'number', (all) => count(all.filter(({ state }) => state !== 'healthy'))),
   reading('apps.serving', 'number', (all) =>
@@ -46,15 +54,16 @@ export const appReadings: readonly ReadingDefinition[] = [
   reading('apps.drained', 'number', (all) => countByTraffic(all, ({ traffic }) => traffic === 'drained')),
   reading('apps.version', 'text', (all) => {
     const untold = all.find(({ version }) => version === null);
-    if (untold) return { value: null, why: behind(untold.name, untold.why ?? words('apps.no-version')) };
+    if (untold)
+      return { value: null, why: labelledDetailLine(untold.name, untold.why ?? readingWords('apps.no-version')) };
     return {
       value: [...new Set(all.map(({ version }) => version))].sort().join(', '),
-      lines: bounded(all.map(({ name, version }) => behind(name, version ?? ''))),
+      lines: truncateDetailLines(all.map(({ name, version }) => labelledDetailLine(name, version ?? ''))),
     };
   }),
   reading('apps.latency', 'ms', (all) => {
     const silent = all.find(({ latencyMs }) => latencyMs === null);
-    if (silent) return { value: null, why: behind(silent.name, silent.why ?? '') };
-    return { value: largest(all.map(({ latencyMs }) => latencyMs)) };
+    if (silent) return { value: null, why: labelledDetailLine(silent.name, silent.why ?? '') };
+    return { value: maxOrNull(all.map(({ latencyMs }) => latencyMs)) };
   }),
 ];

@@ -2,13 +2,13 @@
 
 import { holdsAll, type BackupSet } from '../../shared/model/backup.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
-import { words, type Line, type ReadingDefinition, type ReadingValue } from './reading.ts';
+import { readingWords, type ReadingDetailLine, type ReadingDefinition, type ReadingValue } from './reading.ts';
 
 async function newest(context: RunbookContext): Promise<BackupSet | undefined> {
   return (await context.backups.list()).find(holdsAll);
 }
 
-function ageOf(context: RunbookContext, atMs: number | undefined, why: Line): ReadingValue {
+function ageOf(context: RunbookContext, atMs: number | undefined, why: ReadingDetailLine): ReadingValue {
   return atMs === undefined ? { value: null, why } : { value: Math.max(0, context.clock.now() - atMs) };
 }
 
@@ -20,7 +20,7 @@ export const backupReadings: readonly ReadingDefinition[] = [
     read: async (context) => {
       const set = await newest(context);
       return {
-        ...ageOf(context, set?.finishedMs, words('noBackup')),
+        ...ageOf(context, set?.finishedMs, readingWords('noBackup')),
         ...(set ? { lines: [set.id] } : {}),
       };
     },
@@ -32,7 +32,7 @@ export const backupReadings: readonly ReadingDefinition[] = [
     read: async (context) => {
       const set = (await context.backups.list()).find(({ verified }) => verified?.ok === true);
       return {
-        ...ageOf(context, set?.finishedMs, words('noVerified')),
+        ...ageOf(context, set?.finishedMs, readingWords('noVerified')),
         ...(set ? { lines: [set.id] } : {}),
       };
     },

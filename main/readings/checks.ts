@@ -2,7 +2,7 @@
 
 import type { Check, Reading } from '../../shared/readings/reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
-import { largest, words, type Unit, type ReadingDefinition, type ReadingValue } from './reading.ts';
+import { maxOrNull, readingWords, type ReadingUnit, type ReadingDefinition, type ReadingValue } from './reading.ts';
 
 export interface ServerFigures<Server, Figures> {
   readonly server: Server;
@@ -12,7 +12,7 @@ export interface ServerFigures<Server, Figures> {
 }
 
 /** `read`: all servers, or the one that is meant. */
-export function checksOf<Server, Figures extends object>(
+export function figureCheckReadings<Server, Figures extends object>(
   readings: Readonly<Record<string, Reading<Server, Figures>>>,
   read: (context: RunbookContext, of: string | null) => Promise<readonly ServerFigures<Server, Figures>[]>,
 ): readonly ReadingDefinition[] {
@@ -31,7 +31,7 @@ export function checksOf<Server, Figures extends object>(
   });
 }
 
-function unitOf(as: Reading['as']): Unit {
+function unitOf(as: Reading['as']): ReadingUnit {
   return as === 'rate' || as === 'ratio' ? 'number' : as;
 }
 
@@ -41,8 +41,8 @@ function highest<Server, Figures>(
   valueOf: (figures: Figures) => number | null,
 ): ReadingValue {
   const asked = among === undefined ? servers : servers.filter(({ server }) => among(server));
-  if (among !== undefined && asked.length === 0) return { value: 0, lines: [words('noReplicas')] };
+  if (among !== undefined && asked.length === 0) return { value: 0, lines: [readingWords('noReplicas')] };
   const silent = among === undefined ? [] : asked.filter(({ figures }) => valueOf(figures) === null);
-  if (silent.length === 0) return { value: largest(asked.map(({ figures }) => valueOf(figures))) };
-  return { value: null, why: words('lagUnknown', { names: silent.map(({ name }) => name).join(', ') }) };
+  if (silent.length === 0) return { value: maxOrNull(asked.map(({ figures }) => valueOf(figures))) };
+  return { value: null, why: readingWords('lagUnknown', { names: silent.map(({ name }) => name).join(', ') }) };
 }

@@ -2,7 +2,7 @@
 
 import type { RecordedFigure } from '../../shared/readings/recorded.ts';
 import { serverWording } from '../../shared/texts/say-server.ts';
-import { counted, words, type Line, type ReadingValue } from './reading.ts';
+import { lineCountReading, readingWords, type ReadingDetailLine, type ReadingValue } from './reading.ts';
 
 type Figures = readonly RecordedFigure[];
 
@@ -27,18 +27,20 @@ type Question = keyof typeof ANSWERS;
 /** What a visitor feels. */
 const SYMPTOMS: Figures = [...ANSWERS.latency, ...ANSWERS.errors];
 
-const nameOf = (figure: RecordedFigure): Line => serverWording({ key: `figure.${figure}` });
+const nameOf = (figure: RecordedFigure): ReadingDetailLine => serverWording({ key: `figure.${figure}` });
 
 export const DASHBOARD_READINGS: Readonly<Record<string, (figures: Figures) => ReadingValue>> = {
   'dashboard.charts': (figures) => ({ value: figures.length }),
   'dashboard.unanswered': (figures) =>
-    counted(
+    lineCountReading(
       (Object.keys(ANSWERS) as Question[])
         .filter((question) => !ANSWERS[question].some((figure) => figures.includes(figure)))
-        .map((question) => words(`dashboard.question.${question}`)),
+        .map((question) => readingWords(`dashboard.question.${question}`)),
     ),
   'dashboard.causes-first': (figures) => {
     const lastSymptom = figures.findLastIndex((figure) => SYMPTOMS.includes(figure));
-    return counted(figures.filter((figure, place) => place < lastSymptom && !SYMPTOMS.includes(figure)).map(nameOf));
+    return lineCountReading(
+      figures.filter((figure, place) => place < lastSymptom && !SYMPTOMS.includes(figure)).map(nameOf),
+    );
   },
 };

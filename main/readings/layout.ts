@@ -8,10 +8,16 @@ import { appError } from '../kit/app-error.ts';
 import { toMemberName } from '../mongo/member-name.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { clusterReading } from './cluster-reading.ts';
-import { memberCommand } from './mongo-command.ts';
-import { primaryOf } from './mongo-operations.ts';
-import { bounded, counted, words, type ReadingDefinition, type ReadingValue } from './reading.ts';
-import { nodesOf } from './redis.ts';
+import { runMemberCommand } from './mongo-command.ts';
+import { requireMongoPrimary } from './mongo-operations.ts';
+import {
+  truncateDetailLines,
+  lineCountReading,
+  readingWords,
+  type ReadingDefinition,
+  type ReadingValue,
+} from './reading.ts';
+import { namedOrAllNodes } from './redis.ts';
 import { mongoReading, redisOf } from './shared-reading.ts';
 
 const TIMEOUT_MS = 5000;
@@ -24,8 +30,10 @@ function redisCount(name: string, counts: (node: RedisNode, all: readonly RedisN
     as: 'number',
     of: 'none',
     async read(context) {
-      const all = nodesOf(await clusterReading(context), null).filter(({ flags }) => !flags.includes('handshake'));
-      return counted(all.filter((node) => counts(node, all)).map(formatAddress));
+      const all = namedOrAllNodes(await clusterReading(context), null).filter(
+        ({ flags }) => !flags.includes('handshake'),
+      );
+      return lineCountReading(all.filter((node) => counts(node, all)).map(formatAddress));
     },
   };
 }
@@ -37,7 +45,7 @@ function mongoCount(name: string, counts: (member: MongoMember) => boolean): Rea
     of: 'none',
     async read(context) {
       const members = Object.values((await mongoReading(context)).members);
-      return counted(members.filter(counts).map((member) => toMemberName(member).label));
+      return lineCountReading(members.filter(counts).map((member) => toMemberName(member).label));
     },
   };
 }
@@ -46,15 +54,18 @@ function mongoCount(name: string, counts: (member: MongoMember) => boolean): Rea
 async function setting(context: RunbookContext, name: string | null): Promise<ReadingValue> {
   if (name === null || !/^[a-z][\w.-]*$/i.test(name) || SECRET_SETTING.test(name))
     throw appError('bad_request', 'readings.no-such-setting', { name: name ?? '' });
-  const nodes = nodesOf(await clusterReading(context), null).filter(({ presence }) => presence === 'live');
+  const nodes = namedOrAllNodes(await clusterReading(context), null).filter(({ presence }) => presence === 'live');
   const options = { timeoutMs: TIMEOUT_MS, signal: context.signal };
   const replies = await Promise.all(
     nodes.map(({ id }) => redisOf(context).command(id, ['CONFIG', 'GET', name], options)),
   );
   const values = replies.map((reply) => (Array.isArray(reply) && reply.length === 2 ? String(reply[1]) : null));
-  if (values.length === 0 || values.includes(null)) return { value: null, why: words('notTold') };
+  if (values.length === 0 || values.includes(null)) return { value: null, why: readingWords('notTold') };
   if (new Set(values).size === 1) return { value: values[0]! };
-  return { value: 'mixed', lines: bounded(nodes.map((node, index) => `${formatAddress(node)}  ${values[index]}`)) };
+  return {
+    value: 'mixed',
+    lines: truncateDetailLines(nodes.map((node, index) => `${formatAddress(node)}  ${values[index]}`)),
+  };
 }
 
 /** `of`: `shop.orders customerId,createdAt`. An index of all documents counts when it begins with these fields, whatever it is called. */
@@ -64,7 +75,7 @@ async function index(context: RunbookContext, of: string | null): Promise<Readin
     throw appError('bad_request', 'readings.no-such-index', { of: of ?? '' });
   const options = { database, signal: context.signal, timeoutMs: TIMEOUT_MS };
   const command = { listIndexes: collection, includeBuildUUIDs: true };
-  const listed = await memberCommand(context, await primaryOf(context), command, options);
+  const listed = await runMemberCommand(context, await requireMongoPrimary(context), command, options);
   type Spec = { readonly key: object; readonly hidden?: boolean; readonly partialFilterExpression?: object };
   const states = (listed['cursor'].firstBatch as readonly (Spec | { readonly spec: Spec })[]).flatMap((entry) => {
     const { key, hidden, partialFilterExpression } = 'spec' in entry ? entry.spec : entry;
@@ -74,7 +85,7 @@ async function index(context: RunbookContext, of: string | null): Promise<Readin
   return { value: ['ready', 'building', 'hidden'].find((state) => states.includes(state)) ?? 'none' };
 }
 
-export const layoutReadings: readonly ReadingDefinition[] = [
+export const topologyReadings: readonly ReadingDefinition[] = [
   redisCount('redis.nodes', () => true),
   redisCount('redis.primaries', holdsKeys),
   redisCount(
@@ -91,7 +102,7 @@ export const layoutReadings: readonly ReadingDefinition[] = [
     as: 'percent',
     of: 'needed',
     read: async (context, of) => ({
-      value: countSlots(nodesOf(await clusterReading(context), of)[0]!.ranges) / SLOT_COUNT,
+      value: countSlots(namedOrAllNodes(await clusterReading(context), of)[0]!.ranges) / SLOT_COUNT,
     }),
   },
   {
@@ -99,10 +110,10 @@ export const layoutReadings: readonly ReadingDefinition[] = [
     as: 'number',
     of: 'none',
     read: async (context) => {
-      const slots = nodesOf(await clusterReading(context), null).flatMap(({ open }) =>
+      const slots = namedOrAllNodes(await clusterReading(context), null).flatMap(({ open }) =>
         open.map(({ slot }) => String(slot)),
       );
-      return counted([...new Set(slots)]);
+      return lineCountReading([...new Set(slots)]);
     },
   },
   { name: 'redis.config', as: 'text', of: 'needed', read: setting },

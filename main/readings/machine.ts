@@ -4,7 +4,7 @@
 import { statfs } from 'node:fs/promises';
 import { availableParallelism, cpus, freemem, loadavg, totalmem } from 'node:os';
 import type { RunbookContext } from '../runbook/runbook.ts';
-import { words, type Line, type ReadingDefinition } from './reading.ts';
+import { readingWords, type ReadingDetailLine, type ReadingDefinition } from './reading.ts';
 import { currentOs } from '../kit/platform/system.ts';
 
 const SAMPLE_MS = 1000;
@@ -27,8 +27,8 @@ async function disks({ profile }: RunbookContext): Promise<readonly Disk[]> {
   return readable.filter((disk) => disk !== null).toSorted((a, b) => a.free / a.total - b.free / b.total);
 }
 
-function linesOf(all: readonly Disk[]): readonly Line[] {
-  return all.map(({ path, free, total }) => words('disk', { path, free, total }));
+function linesOf(all: readonly Disk[]): readonly ReadingDetailLine[] {
+  return all.map(({ path, free, total }) => readingWords('disk', { path, free, total }));
 }
 
 function cpuTimes(): { readonly busy: number; readonly all: number } {
@@ -63,7 +63,7 @@ export const machineReadings: readonly ReadingDefinition[] = [
     read: async () =>
       currentOs.isPosix
         ? { value: loadavg()[0]! / availableParallelism() }
-        : { value: null, why: words('loadNotTold') },
+        : { value: null, why: readingWords('loadNotTold') },
   },
   {
     name: 'machine.cpu.share',

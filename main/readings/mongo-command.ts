@@ -14,7 +14,7 @@ export interface MemberCommandOptions {
   readonly timeoutMs?: number;
 }
 
-export async function memberCommand(
+export async function runMemberCommand(
   context: RunbookContext,
   member: MemberName,
   command: Document,
@@ -29,7 +29,7 @@ export async function memberCommand(
 }
 
 /** For `catch`: null where the member refuses the user. */
-export function unlessDenied(error: unknown): null {
+export function nullIfDenied(error: unknown): null {
   if (error instanceof AppError && error.code === 'denied') return null;
   throw error;
 }

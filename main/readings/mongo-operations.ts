@@ -6,7 +6,7 @@ import { formatDuration } from '../../shared/text.ts';
 import { toMongoError } from '../mongo/errors.ts';
 import { readInternalNamespaces } from '../mongo/own-names.ts';
 import type { MemberName } from '../mongo/member-name.ts';
-import { memberCommand } from './mongo-command.ts';
+import { runMemberCommand } from './mongo-command.ts';
 import { findMember, toMemberName } from '../mongo/member-name.ts';
 import { mongoOf, mongoReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
@@ -29,7 +29,7 @@ export interface RunningOperation {
 }
 
 /** The primary, where writes and their trouble are. Throws `unreachable` while there is none. */
-export async function primaryOf(context: RunbookContext): Promise<MemberName> {
+export async function requireMongoPrimary(context: RunbookContext): Promise<MemberName> {
   const reading = await mongoReading(context);
   const key =
     reading.summary.primary ?? (reading.summary.mode === 'standalone' ? Object.keys(reading.members)[0] : null);
@@ -38,8 +38,8 @@ export async function primaryOf(context: RunbookContext): Promise<MemberName> {
 }
 
 /** The named member; the primary where none is named. */
-export async function chosenMember(context: RunbookContext, wanted = ''): Promise<MemberName> {
-  return wanted === '' ? primaryOf(context) : toMemberName(findMember(await mongoReading(context), wanted));
+export async function namedMemberOrPrimary(context: RunbookContext, wanted = ''): Promise<MemberName> {
+  return wanted === '' ? requireMongoPrimary(context) : toMemberName(findMember(await mongoReading(context), wanted));
 }
 
 /** Clients' operations that run for at least that long now, the longest first; on the primary unless a member is named. */
@@ -48,7 +48,7 @@ export async function runningOperations(
   minMs: number,
   member?: MemberName,
 ): Promise<readonly RunningOperation[]> {
-  const primary = member ?? (await primaryOf(context));
+  const primary = member ?? (await requireMongoPrimary(context));
   const match: Document = {
     active: true,
     microsecs_running: { $gte: Math.round(minMs * 1000) },
@@ -91,7 +91,7 @@ function toOperation(found: Document): RunningOperation {
   };
 }
 
-export function operationLine({ opid, kind, namespace, runningMs, plan, client }: RunningOperation): string {
+export function formatRunningOperation({ opid, kind, namespace, runningMs, plan, client }: RunningOperation): string {
   return [`opid ${opid}`, formatDuration(runningMs), kind, namespace, plan, client].filter(Boolean).join('  ');
 }
 
@@ -104,9 +104,9 @@ export interface ProfilerState {
 
 /** Of every user database; on the primary unless a member is named. */
 export async function profilerStates(context: RunbookContext, named?: MemberName): Promise<readonly ProfilerState[]> {
-  const member = named ?? (await primaryOf(context));
+  const member = named ?? (await requireMongoPrimary(context));
   const options = { signal: context.signal, timeoutMs: TIMEOUT_MS };
-  const listed = await memberCommand(context, member, { listDatabases: 1, nameOnly: true }, options);
+  const listed = await runMemberCommand(context, member, { listDatabases: 1, nameOnly: true }, options);
   const own = await readInternalNamespaces(mongoOf(context).client());
   const names = ((listed['databases'] ?? []) as readonly Document[])
     .map(({ name }) => String(name))
@@ -114,22 +114,22 @@ export async function profilerStates(context: RunbookContext, named?: MemberName
     .slice(0, MAX_DATABASES);
   return Promise.all(
     names.map(async (database) => {
-      const reply = await memberCommand(context, member, { profile: -1 }, { ...options, database });
+      const reply = await runMemberCommand(context, member, { profile: -1 }, { ...options, database });
       return { database, level: Number(reply['was'] ?? 0), slowMs: Number(reply['slowms'] ?? 0) };
     }),
   );
 }
 
 /** What the profiler wrote down since then, the newest first: `[how many, lines]`. */
-export async function profiled(
+export async function readProfilerEntries(
   context: RunbookContext,
   databases: readonly string[],
   { sinceMs, minMs }: { readonly sinceMs: number; readonly minMs: number },
 ): Promise<{ readonly count: number; readonly lines: readonly string[] }> {
-  const primary = await primaryOf(context);
+  const primary = await requireMongoPrimary(context);
   const perDatabase = await Promise.all(
     databases.map(async (database) => {
-      const reply = await memberCommand(
+      const reply = await runMemberCommand(
         context,
         primary,
         {

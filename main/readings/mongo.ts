@@ -4,13 +4,26 @@ import type { Document } from 'mongodb';
 import { mongoFiguresOf, type MongoMember } from '../../shared/model/mongo.ts';
 import { MONGO_READINGS, MONGO_SHARES } from '../../shared/readings/mongo.ts';
 import type { MongoReading } from '../mongo/mongo-access.ts';
-import { memberCommand } from './mongo-command.ts';
+import { runMemberCommand } from './mongo-command.ts';
 import { findMember, toMemberName } from '../mongo/member-name.ts';
 import { mongoReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
-import { operationLine, primaryOf, profiled, profilerStates, runningOperations } from './mongo-operations.ts';
-import { checksOf } from './checks.ts';
-import { behind, bounded, counted, type ReadingDefinition, type ReadingValue, words } from './reading.ts';
+import {
+  formatRunningOperation,
+  requireMongoPrimary,
+  readProfilerEntries,
+  profilerStates,
+  runningOperations,
+} from './mongo-operations.ts';
+import { figureCheckReadings } from './checks.ts';
+import {
+  labelledDetailLine,
+  truncateDetailLines,
+  lineCountReading,
+  type ReadingDefinition,
+  type ReadingValue,
+  readingWords,
+} from './reading.ts';
 
 const LONG_MS = 1000;
 const SLOW_MS = 100;
@@ -18,7 +31,7 @@ const SLOW_WINDOW_MS = 15 * 60_000;
 const SAMPLE_MS = 1000;
 const TIMEOUT_MS = 5000;
 
-const NOT_TOLD: ReadingValue = { value: null, why: words('notTold') };
+const NOT_TOLD: ReadingValue = { value: null, why: readingWords('notTold') };
 
 function membersOf(reading: MongoReading, of: string | null): readonly MongoMember[] {
   if (of !== null) return [findMember(reading, of)];
@@ -35,9 +48,9 @@ async function figuresOf(context: RunbookContext, of: string | null) {
 }
 
 async function serverStatus(context: RunbookContext): Promise<Document> {
-  return memberCommand(
+  return runMemberCommand(
     context,
-    await primaryOf(context),
+    await requireMongoPrimary(context),
     { serverStatus: 1 },
     { signal: context.signal, timeoutMs: TIMEOUT_MS },
   );
@@ -53,7 +66,7 @@ async function cpuShare(context: RunbookContext): Promise<ReadingValue> {
   const after = usedUs(await serverStatus(context));
   const tookMs = performance.now() - beganMs;
   const options = { signal: context.signal, timeoutMs: TIMEOUT_MS };
-  const host = await memberCommand(context, await primaryOf(context), { hostInfo: 1 }, options);
+  const host = await runMemberCommand(context, await requireMongoPrimary(context), { hostInfo: 1 }, options);
   const cores = Number(host['system']?.['numCores']);
   const share = (after - before) / 1000 / tookMs / cores;
   return Number.isFinite(share) ? { value: Math.min(1, Math.max(0, share)) } : NOT_TOLD;
@@ -63,22 +76,22 @@ async function slowQueries(context: RunbookContext): Promise<ReadingValue> {
   const on = (await profilerStates(context)).filter(({ level }) => level > 0);
   if (on.length > 0) {
     const databases = on.map(({ database }) => database);
-    const { count, lines } = await profiled(context, databases, {
+    const { count, lines } = await readProfilerEntries(context, databases, {
       sinceMs: context.clock.now() - SLOW_WINDOW_MS,
       minMs: SLOW_MS,
     });
-    return { value: count, lines: bounded(lines) };
+    return { value: count, lines: truncateDetailLines(lines) };
   }
   const running = await runningOperations(context, SLOW_MS);
   return {
     value: running.length,
-    lines: [words('profilerOff'), ...bounded(running.map(operationLine))],
+    lines: [readingWords('profilerOff'), ...truncateDetailLines(running.map(formatRunningOperation))],
   };
 }
 
 export const mongoReadings: readonly ReadingDefinition[] = [
-  ...checksOf(MONGO_READINGS, figuresOf),
-  ...checksOf(MONGO_SHARES, figuresOf),
+  ...figureCheckReadings(MONGO_READINGS, figuresOf),
+  ...figureCheckReadings(MONGO_SHARES, figuresOf),
   {
     name: 'mongo.primary',
     as: 'text',
@@ -104,7 +117,9 @@ export const mongoReadings: readonly ReadingDefinition[] = [
     of: 'none',
     read: async (context) => {
       const down = membersOf(await mongoReading(context), null).filter((member) => member.presence !== 'live');
-      return counted(down.map((member) => behind(toMemberName(member).label, member.trouble ?? member.state)));
+      return lineCountReading(
+        down.map((member) => labelledDetailLine(toMemberName(member).label, member.trouble ?? member.state)),
+      );
     },
   },
   {
@@ -116,7 +131,7 @@ export const mongoReadings: readonly ReadingDefinition[] = [
       if (oplogFull === false)
         return {
           value: Number.MAX_SAFE_INTEGER,
-          lines: [words('oplogNotFull')],
+          lines: [readingWords('oplogNotFull')],
         };
       return { value: oplogWindowMs };
     },
@@ -147,7 +162,7 @@ export const mongoReadings: readonly ReadingDefinition[] = [
     as: 'number',
     of: 'none',
     read: async (context) => {
-      return counted((await runningOperations(context, LONG_MS)).map(operationLine));
+      return lineCountReading((await runningOperations(context, LONG_MS)).map(formatRunningOperation));
     },
   },
   {
@@ -156,7 +171,7 @@ export const mongoReadings: readonly ReadingDefinition[] = [
     of: 'none',
     read: async (context) => {
       const [longest] = await runningOperations(context, LONG_MS);
-      return longest ? { value: longest.runningMs, lines: [operationLine(longest)] } : { value: 0 };
+      return longest ? { value: longest.runningMs, lines: [formatRunningOperation(longest)] } : { value: 0 };
     },
   },
   {
@@ -167,7 +182,7 @@ export const mongoReadings: readonly ReadingDefinition[] = [
       const states = await profilerStates(context);
       const level = Math.max(0, ...states.map((state) => state.level));
       const lines = states.map(({ database, level: one, slowMs }) => `${database}  level ${one}, ${slowMs} ms`);
-      return { value: ['off', 'slow', 'all'][level] ?? 'off', lines: bounded(lines) };
+      return { value: ['off', 'slow', 'all'][level] ?? 'off', lines: truncateDetailLines(lines) };
     },
   },
 ];

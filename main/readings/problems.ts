@@ -8,7 +8,7 @@ import { toRunError } from '../runbook/step-context.ts';
 import { initialFleetState, applyPollToFleetState, withFleetProblems } from '../fleet/state.ts';
 import { appsReading, redisReading, mongoReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
-import { bounded, words, type ReadingDefinition, type ReadingValue } from './reading.ts';
+import { truncateDetailLines, readingWords, type ReadingDefinition, type ReadingValue } from './reading.ts';
 import { sayServer } from '../../shared/texts/say-server.ts';
 
 async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
@@ -54,10 +54,10 @@ async function findNow(context: RunbookContext): Promise<readonly Problem[]> {
 
 function reported(problems: readonly Problem[]): ReadingValue {
   const lines = problems.map(({ health, title }) => ({
-    en: words(health, { problem: sayServer(title) }).en,
-    ar: words(health, { problem: sayServer(title, 'ar') }).ar,
+    en: readingWords(health, { problem: sayServer(title) }).en,
+    ar: readingWords(health, { problem: sayServer(title, 'ar') }).ar,
   }));
-  return { value: problems.length, lines: bounded(lines) };
+  return { value: problems.length, lines: truncateDetailLines(lines) };
 }
 
 export const problemReadings: readonly ReadingDefinition[] = [

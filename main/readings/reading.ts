@@ -9,21 +9,21 @@ import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 /** Words in both languages, or names and figures that are the same in every language. */
-export type Line = string | Wording;
+export type ReadingDetailLine = string | Wording;
 
 export interface ReadingValue {
   /** In the reading's unit: ms, bytes, 0–1, a count, or a word. Null: not known. */
   readonly value: number | string | null;
   /** What stands behind it, line by line; for people. */
-  readonly lines?: readonly Line[];
+  readonly lines?: readonly ReadingDetailLine[];
   /** Why it is not known. */
-  readonly why?: Line;
+  readonly why?: ReadingDetailLine;
 }
 
 export interface ReadingDefinition {
   /** What it is called in words stands under this name in `en.json`. */
   readonly name: string;
-  readonly as: Unit;
+  readonly as: ReadingUnit;
   /** Says whether it can be, or must be, of one node (`host:port`). */
   readonly of: 'none' | 'optional' | 'needed';
   read(context: RunbookContext, of: string | null): Promise<ReadingValue>;
@@ -32,13 +32,13 @@ export interface ReadingDefinition {
 /** Enough to check a condition without reading anything. */
 export type KnownReadings = ReadonlyMap<string, Omit<ReadingDefinition, 'read'>>;
 
-export const words = wordingsOf(en, ar);
+export const readingWords = wordingsOf(en, ar);
 
 const MAX_LINES = 20;
 const MAX_LINE = 200;
 
 /** Lines that fit a screen and a journal, however many there are. */
-export function bounded(lines: readonly Line[]): readonly Line[] {
+export function truncateDetailLines(lines: readonly ReadingDetailLine[]): readonly ReadingDetailLine[] {
   const shown = lines
     .slice(0, MAX_LINES)
     .map((line) => (typeof line === 'string' ? cut(line) : { en: cut(line.en), ar: cut(line.ar) }));
@@ -50,7 +50,7 @@ function cut(line: string): string {
 }
 
 /** The largest number that is known; null where none is. */
-export function largest(values: readonly (number | null)[]): number | null {
+export function maxOrNull(values: readonly (number | null)[]): number | null {
   return values.reduce<number | null>(
     (most, value) => (value !== null && (most === null || value > most) ? value : most),
     null,
@@ -58,21 +58,21 @@ export function largest(values: readonly (number | null)[]): number | null {
 }
 
 /** A line with a name and what is known of it. */
-export function behind(name: string, known: Line): Line {
+export function labelledDetailLine(name: string, known: ReadingDetailLine): ReadingDetailLine {
   return typeof known === 'string' ? `${name}  ${known}` : { en: `${name}  ${known.en}`, ar: `${name}  ${known.ar}` };
 }
 
 /** How many there are, each on a line of its own. */
-export function counted(lines: readonly Line[]): ReadingValue {
-  return { value: lines.length, lines: bounded(lines) };
+export function lineCountReading(lines: readonly ReadingDetailLine[]): ReadingValue {
+  return { value: lines.length, lines: truncateDetailLines(lines) };
 }
 
 // Numbers with their unit, as people write them in a runbook file: `10 s`, `85 %`, `2 GB`, `3`.
 
 /** What a reading is measured in, by the names that texts have for it too. `percent`: 0 to 1. */
-export type Unit = 'ms' | 'bytes' | 'percent' | 'number' | 'text';
+export type ReadingUnit = 'ms' | 'bytes' | 'percent' | 'number' | 'text';
 
-const EXAMPLES: Readonly<Record<Unit, string>> = {
+const EXAMPLES: Readonly<Record<ReadingUnit, string>> = {
   ms: '500 ms, 10 s, 5 min, 24 h or 7 d',
   bytes: '500 kB, 10 MB or 2 GB',
   percent: '85 %',
@@ -81,12 +81,15 @@ const EXAMPLES: Readonly<Record<Unit, string>> = {
 };
 
 /** How a value of that unit is written, for messages. */
-export function exampleOf(unit: Unit): string {
+export function exampleValueForUnit(unit: ReadingUnit): string {
   return EXAMPLES[unit];
 }
 
 /** The number in the unit's own measure; undefined where it is not one. */
-export function parseQuantity(written: string | number | boolean, unit: Exclude<Unit, 'text'>): number | undefined {
+export function parseQuantity(
+  written: string | number | boolean,
+  unit: Exclude<ReadingUnit, 'text'>,
+): number | undefined {
   const text = plainTyped(String(written));
   if (unit === 'ms') return parseDuration(text);
   if (unit === 'bytes') return parseSize(text);

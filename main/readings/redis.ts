@@ -9,9 +9,16 @@ import { numberOf, parseInfo, type RedisInfo } from '../redis/reading/parse-info
 import type { RedisReading } from '../redis/redis-access.ts';
 import { redisOf, redisReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
-import { checksOf } from './checks.ts';
+import { figureCheckReadings } from './checks.ts';
 import { clusterReading } from './cluster-reading.ts';
-import { behind, counted, largest, type ReadingDefinition, type ReadingValue, words } from './reading.ts';
+import {
+  labelledDetailLine,
+  lineCountReading,
+  maxOrNull,
+  type ReadingDefinition,
+  type ReadingValue,
+  readingWords,
+} from './reading.ts';
 import { appError } from '../kit/app-error.ts';
 
 const PING_TIMEOUT_MS = 2000;
@@ -19,7 +26,7 @@ const PING_TIMEOUT_MS = 2000;
 const SAMPLE_MS = 1000;
 
 /** All nodes that are part of the cluster, or the one that is meant. Throws `not_found`. */
-export function nodesOf(reading: RedisReading, of: string | null): readonly RedisNode[] {
+export function namedOrAllNodes(reading: RedisReading, of: string | null): readonly RedisNode[] {
   const present = Object.values(reading.nodes);
   if (of === null) return present;
   const node = present.find((candidate) => candidate.id === of || formatAddress(candidate) === of);
@@ -29,7 +36,7 @@ export function nodesOf(reading: RedisReading, of: string | null): readonly Redi
 
 async function figuresOf(context: RunbookContext, of: string | null) {
   const reading = await redisReading(context);
-  return nodesOf(reading, of).map((server) => ({
+  return namedOrAllNodes(reading, of).map((server) => ({
     server,
     name: formatAddress(server),
     figures: redisFiguresOf(reading.figures[server.id]),
@@ -38,7 +45,7 @@ async function figuresOf(context: RunbookContext, of: string | null) {
 
 async function pings(context: RunbookContext, of: string | null): Promise<ReadingValue> {
   const redis = redisOf(context);
-  const nodes = nodesOf(await redisReading(context), of);
+  const nodes = namedOrAllNodes(await redisReading(context), of);
   const times = await Promise.all(
     nodes.map(async (node): Promise<[RedisNode, number | null]> => {
       try {
@@ -52,10 +59,10 @@ async function pings(context: RunbookContext, of: string | null): Promise<Readin
     }),
   );
   const silent = times.filter(([, ms]) => ms === null).map(([node]) => formatAddress(node));
-  if (silent.length > 0) return { value: null, why: words('noAnswer', { names: silent.join(', ') }) };
+  if (silent.length > 0) return { value: null, why: readingWords('noAnswer', { names: silent.join(', ') }) };
   const slowest = times.toSorted((a, b) => b[1]! - a[1]!).slice(0, 3);
   return {
-    value: largest(times.map(([, ms]) => ms)),
+    value: maxOrNull(times.map(([, ms]) => ms)),
     lines: slowest.map(([node, ms]) => `${formatAddress(node)}  ${ms!.toFixed(1)} ms`),
   };
 }
@@ -63,7 +70,7 @@ async function pings(context: RunbookContext, of: string | null): Promise<Readin
 /** Two looks at the servers' own counters, a second apart: their rates since some earlier moment would say less. */
 async function twoLooks(context: RunbookContext): Promise<readonly (readonly [before: RedisInfo, after: RedisInfo])[]> {
   const redis = redisOf(context);
-  const nodes = nodesOf(await redisReading(context), null).filter((node) => node.presence === 'live');
+  const nodes = namedOrAllNodes(await redisReading(context), null).filter((node) => node.presence === 'live');
   const options = { timeoutMs: PING_TIMEOUT_MS, signal: context.signal };
   const look = () =>
     Promise.all(nodes.map(async ({ id }) => parseInfo(String(await redis.command(id, ['INFO', 'all'], options)))));
@@ -77,11 +84,11 @@ async function hitRate(context: RunbookContext): Promise<ReadingValue> {
   let [hits, misses] = [0, 0];
   for (const [before, after] of await twoLooks(context)) {
     const lookups = lookupsBetween(before, after);
-    if (lookups === null) return { value: null, why: words('ownLookups') };
+    if (lookups === null) return { value: null, why: readingWords('ownLookups') };
     hits += lookups.hits;
     misses += lookups.misses;
   }
-  return hits + misses > 0 ? { value: hits / (hits + misses) } : { value: null, why: words('noLookups') };
+  return hits + misses > 0 ? { value: hits / (hits + misses) } : { value: null, why: readingWords('noLookups') };
 }
 
 async function evictedKeys(context: RunbookContext): Promise<ReadingValue> {
@@ -90,8 +97,8 @@ async function evictedKeys(context: RunbookContext): Promise<ReadingValue> {
 }
 
 export const redisReadings: readonly ReadingDefinition[] = [
-  ...checksOf(REDIS_READINGS, figuresOf),
-  ...checksOf(REDIS_SHARES, figuresOf),
+  ...figureCheckReadings(REDIS_READINGS, figuresOf),
+  ...figureCheckReadings(REDIS_SHARES, figuresOf),
   {
     name: 'redis.state',
     as: 'text',
@@ -104,7 +111,7 @@ export const redisReadings: readonly ReadingDefinition[] = [
     of: 'none',
     async read(context) {
       const { mode, slotsCovered } = (await redisReading(context)).summary;
-      return mode === 'cluster' ? { value: slotsCovered } : { value: null, why: words('noSlots') };
+      return mode === 'cluster' ? { value: slotsCovered } : { value: null, why: readingWords('noSlots') };
     },
   },
   {
@@ -112,8 +119,10 @@ export const redisReadings: readonly ReadingDefinition[] = [
     as: 'number',
     of: 'none',
     read: async (context) => {
-      const down = nodesOf(await redisReading(context), null).filter((node) => node.presence !== 'live');
-      return counted(down.map((node) => behind(formatAddress(node), node.trouble ?? node.presence)));
+      const down = namedOrAllNodes(await redisReading(context), null).filter((node) => node.presence !== 'live');
+      return lineCountReading(
+        down.map((node) => labelledDetailLine(formatAddress(node), node.trouble ?? node.presence)),
+      );
     },
   },
   {
@@ -121,7 +130,7 @@ export const redisReadings: readonly ReadingDefinition[] = [
     as: 'text',
     of: 'needed',
     // As the node says it of itself: after a failover the map of another one may still have its old role.
-    read: async (context, of) => ({ value: nodesOf(await clusterReading(context), of)[0]?.role ?? null }),
+    read: async (context, of) => ({ value: namedOrAllNodes(await clusterReading(context), of)[0]?.role ?? null }),
   },
   {
     name: 'redis.ping.max',

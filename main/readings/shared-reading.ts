@@ -20,7 +20,7 @@ export function mongoOf(context: RunbookContext): MongoAccess {
 }
 
 /** Throws `bad_request` where the profile has no application servers. */
-export function appsOf({ profile }: RunbookContext): AppsTarget {
+export function requireAppServers({ profile }: RunbookContext): AppsTarget {
   if (profile.apps) return profile.apps;
   throw appError('bad_request', 'apps.none', { name: profile.name });
 }
@@ -43,7 +43,7 @@ export function mongoReading(context: RunbookContext): Promise<MongoReading> {
 }
 
 export function appsReading(context: RunbookContext): Promise<readonly AppServer[]> {
-  return readOnce(appsReadings, context, () => readAppServers(appsOf(context), context.signal));
+  return readOnce(appsReadings, context, () => readAppServers(requireAppServers(context), context.signal));
 }
 
 function readOnce<T>(

@@ -4,8 +4,14 @@
 import { AppError } from '../../shared/errors.ts';
 import { UNMET } from '../../shared/unmet.ts';
 import { wordsText, type Language, type Wording } from '../../shared/text.ts';
-import { READINGS } from '../readings/all-readings.ts';
-import { exampleOf, parseQuantity, type KnownReadings, type Unit, type ReadingValue } from '../readings/reading.ts';
+import { READING_DEFINITIONS } from '../readings/all-readings.ts';
+import {
+  exampleValueForUnit,
+  parseQuantity,
+  type KnownReadings,
+  type ReadingUnit,
+  type ReadingValue,
+} from '../readings/reading.ts';
 import type { Reading, RunbookContext } from '../runbook/runbook.ts';
 import {
   OPERATORS,
@@ -70,7 +76,7 @@ export function conditionData(conditions: Conditions, round: LoopRound): readonl
 export function readingTest(
   condition: ReadingCondition,
   values: TemplateValues,
-  known: KnownReadings = READINGS,
+  known: KnownReadings = READING_DEFINITIONS,
 ): ReadingTest {
   const unit = known.get(condition.reading)?.as ?? 'text';
   const comparison = comparisonOf(condition);
@@ -84,7 +90,7 @@ export function readingTest(
     throw appError('bad_request', 'runbook-files.cannot-compared-with', {
       reading: condition.reading,
       written: String(written),
-      exampleOf: exampleOf(unit),
+      exampleOf: exampleValueForUnit(unit),
     });
   };
   return {
@@ -96,7 +102,7 @@ export function readingTest(
 }
 
 /** Undefined where it is not a value of that unit. */
-export function convertValue(value: Value, unit: Unit): TestValue | undefined {
+export function convertValue(value: Value, unit: ReadingUnit): TestValue | undefined {
   return unit === 'text' ? String(value) : parseQuantity(value, unit);
 }
 
@@ -128,7 +134,7 @@ export async function conditionHolds(
 }
 
 async function readTest(test: ReadingTest, context: RunbookContext): Promise<{ ok: boolean; words: Wording }> {
-  const definition = READINGS.get(test.reading);
+  const definition = READING_DEFINITIONS.get(test.reading);
   if (definition === undefined) {
     throw appError('unsupported', 'runbook-files.version-console-no-reading', { reading: test.reading });
   }

@@ -3,7 +3,7 @@
 import { RECORDED } from '../../shared/readings/recorded.ts';
 import { isolate, say, type Catalogue, type Language, type TextValue, type Wording } from '../../shared/text.ts';
 import { sayServer } from '../../shared/texts/say-server.ts';
-import type { Line, ReadingDefinition, ReadingValue } from '../readings/reading.ts';
+import type { ReadingDetailLine, ReadingDefinition, ReadingValue } from '../readings/reading.ts';
 import readingsAr from '../readings/ar.json' with { type: 'json' };
 import readingsEn from '../readings/en.json' with { type: 'json' };
 import ar from './ar.json' with { type: 'json' };
@@ -49,7 +49,7 @@ function figureName(figure: string, language: Language): string {
   return sayServer({ key: `figure.${figure}` }, language);
 }
 
-function lineWords(line: Line, language: Language): string {
+function lineWords(line: ReadingDetailLine, language: Language): string {
   return typeof line === 'string' ? isolate(line, language) : line[language];
 }
 

@@ -13,7 +13,7 @@ import type { Wording } from '../../../shared/text.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
 import { toMemberName } from '../../mongo/member-name.ts';
-import { memberCommand } from '../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../readings/mongo-command.ts';
 import { mongoReading, redisOf, redisReading } from '../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { parseProvisioningAnswers } from './answers.ts';
@@ -115,7 +115,7 @@ async function ofMongo(context: RunbookContext): Promise<Found> {
   const asked = members.find(({ presence, arbiter }) => presence === 'live' && !arbiter);
   const listed =
     asked &&
-    (await memberCommand(context, toMemberName(asked), { listDatabases: 1 }, { timeoutMs: 5000 }).catch(() => null));
+    (await runMemberCommand(context, toMemberName(asked), { listDatabases: 1 }, { timeoutMs: 5000 }).catch(() => null));
   const [largest] = ((listed?.['databases'] ?? []) as readonly { name: string; sizeOnDisk: number }[])
     .filter(({ name }) => !SYSTEM_DATABASES.has(name))
     .toSorted((a, b) => Number(b.sizeOnDisk) - Number(a.sizeOnDisk));

@@ -10,7 +10,7 @@ import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
 import { errorWordingWithHint } from '../../kit/app-error.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { waitForStreamState, withTimeout } from '../../kit/within-time.ts';
-import { READINGS } from '../../readings/all-readings.ts';
+import { READING_DEFINITIONS } from '../../readings/all-readings.ts';
 import { compare, comparesWords, comparisonOf, readingTest, readSafely } from '../../runbook-files/conditions.ts';
 import type { ReadingCondition } from '../../runbook-files/format.ts';
 import { testWords } from '../../runbook-files/test-words.ts';
@@ -169,7 +169,7 @@ async function kitEvidence(
 }
 
 async function readingEvidence(condition: ReadingCondition, context: RunbookContext): Promise<ExpiringEvidence> {
-  const definition = READINGS.get(condition.reading);
+  const definition = READING_DEFINITIONS.get(condition.reading);
   if (definition === undefined) return unknown(roadmapWording('gone', { name: condition.reading }));
   const absent = (['redis', 'mongo'] as const).find((kind) => definition.name.startsWith(`${kind}.`) && !context[kind]);
   if (absent !== undefined) return { state: 'not-used', says: [roadmapWording(`without.${absent}`)], place: null };

@@ -1,8 +1,8 @@
 // One step of a file: exactly one part, options only where they mean something, conditions that compare one thing in one way.
 
 import type { RunbookInfo } from '../../../shared/model/run.ts';
-import { READINGS } from '../../readings/all-readings.ts';
-import { exampleOf, type KnownReadings } from '../../readings/reading.ts';
+import { READING_DEFINITIONS } from '../../readings/all-readings.ts';
+import { exampleValueForUnit, type KnownReadings } from '../../readings/reading.ts';
 import { comparesWords, comparisonOf, convertValue, listOf } from '../conditions.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { didYouMean, faultIf, finding, inWords, type LintFinding } from './findings.ts';
@@ -230,7 +230,7 @@ export function lintReading(
   condition: ReadingCondition,
   path: YamlPath,
   mustCompare = true,
-  known: KnownReadings = READINGS,
+  known: KnownReadings = READING_DEFINITIONS,
 ): readonly LintFinding[] {
   const { reading, of } = condition;
   const definition = known.get(reading);
@@ -261,7 +261,7 @@ export function lintReading(
     (one) =>
       !(typeof one === 'string' && placeholdersIn(one).length > 0) && convertValue(one, definition.as) === undefined,
   );
-  const hint = inWords('write', { what: exampleOf(definition.as) });
+  const hint = inWords('write', { what: exampleValueForUnit(definition.as) });
   return [
     ...found,
     ...faultIf(isNoWord, at, 'is-a-word', { name: reading }, { hint: inWords('for-words'), at: 'key' }),

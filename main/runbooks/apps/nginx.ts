@@ -13,7 +13,7 @@ import {
 import { appError } from '../../kit/app-error.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { writeAtomically } from '../../kit/platform/files.ts';
-import { appsOf } from '../../readings/shared-reading.ts';
+import { requireAppServers } from '../../readings/shared-reading.ts';
 import { commandFault, runLocally, shownOutput } from '../../runbook/local-command.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { NEVER_ABORTED } from '../../runbook/step-context.ts';
@@ -25,7 +25,7 @@ export type Upstream = AppInstance & { readonly upstream: string };
 const [TEST, RELOAD] = [['-t'], ['-s', 'reload']] as const;
 
 export function tierOf(context: RunbookContext): Tier {
-  const apps = appsOf(context);
+  const apps = requireAppServers(context);
   if (apps.nginx === undefined) throw appError('bad_request', 'apps.no-nginx');
   return { ...apps, nginx: apps.nginx };
 }

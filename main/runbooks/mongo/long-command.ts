@@ -2,7 +2,7 @@
 
 import type { Document, MongoClient } from 'mongodb';
 import type { MemberName } from '../../mongo/member-name.ts';
-import { memberCommand } from '../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../readings/mongo-command.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { StepContext } from '../../runbook/runbook.ts';
 
@@ -16,7 +16,7 @@ export async function longCommand(
   const [name, collection] = Object.entries(command)[0]!;
   const match = { [`command.${name}`]: collection, 'command.$db': database };
   const operation = { client: mongoOf(context).member(member.key), allUsers: true, match };
-  return killedOnCancel(context.signal, operation, () => memberCommand(context, member, command, { database }));
+  return killedOnCancel(context.signal, operation, () => runMemberCommand(context, member, command, { database }));
 }
 
 /** How `$currentOp` finds it. A user needs no privilege to see and kill their own operations. */

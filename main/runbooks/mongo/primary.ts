@@ -8,7 +8,7 @@ import { hasMajority } from '../../backup/mongo/copy/moment.ts';
 import { toMongoError } from '../../mongo/errors.ts';
 import type { MemberName } from '../../mongo/member-name.ts';
 import { MARSAD_DATABASE } from '../../mongo/mongo-access.ts';
-import { memberCommand } from '../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../readings/mongo-command.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../runbook/runbook.ts';
 import { blocked, check } from '../parts.ts';
@@ -127,7 +127,7 @@ export async function leastFreeSpace(
   const frees = await Promise.all(
     members.map(async (member) => {
       // Whether a member answers is asked by a check of its own; here it only has no figure.
-      const stats = await memberCommand(context, member, { dbStats: 1 }, { database, timeoutMs: 10_000 }).catch(
+      const stats = await runMemberCommand(context, member, { dbStats: 1 }, { database, timeoutMs: 10_000 }).catch(
         () => null,
       );
       return { node: member.label, freeBytes: Number(stats?.['fsTotalSize']) - Number(stats?.['fsUsedSize']) };

@@ -5,7 +5,7 @@ import { AppError } from '../../../shared/errors.ts';
 import type { ServerProcessInfo } from '../../machines/machine-control.ts';
 import { toMemberName } from '../../mongo/member-name.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
-import { memberCommand } from '../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../readings/mongo-command.ts';
 import { mongoReading, redisOf } from '../../readings/shared-reading.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
@@ -44,7 +44,7 @@ export const mongoFacts: ReadFacts = async (context) =>
   answered(
     Object.values((await mongoReading(context)).members).map(async (member) => {
       const name = toMemberName(member);
-      const status = await memberCommand(context, name, { serverStatus: 1 }, { timeoutMs: 5_000 });
+      const status = await runMemberCommand(context, name, { serverStatus: 1 }, { timeoutMs: 5_000 });
       const [hostname = '', port = 27_017] = String(status['host']).split(':');
       return {
         label: name.label,

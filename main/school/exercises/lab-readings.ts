@@ -8,11 +8,11 @@ import type { ClientTally } from '../../../shared/model/school/load.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import { sendHttp } from '../../connect/http.ts';
 import { appError } from '../../kit/app-error.ts';
-import { READINGS } from '../../readings/all-readings.ts';
+import { READING_DEFINITIONS } from '../../readings/all-readings.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { DASHBOARD_READINGS } from '../../readings/dashboard.ts';
-import { counted, type ReadingDefinition, type ReadingValue } from '../../readings/reading.ts';
-import { nodesOf } from '../../readings/redis.ts';
+import { lineCountReading, type ReadingDefinition, type ReadingValue } from '../../readings/reading.ts';
+import { namedOrAllNodes } from '../../readings/redis.ts';
 import { redisOf } from '../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import type { Grounds } from './grounds.ts';
@@ -81,7 +81,7 @@ async function firing(look: Look, figure: string | null): Promise<ReadingValue> 
   const ids = (await rulesOf(look, figure)).map(({ id }) => id);
   const { problems } = await look.grounds.board();
   const fired = Object.values(problems).filter(({ id }) => ids.some((rule) => id.endsWith(`.own-rule/${rule}`)));
-  return counted(fired.map(({ title }) => serverWording(title)));
+  return lineCountReading(fired.map(({ title }) => serverWording(title)));
 }
 
 /** Clients that were stopped, or have sent nothing, prove nothing by having seen no harm. */
@@ -119,7 +119,7 @@ function ofIncident(name: string, none: string | number, of: (state: IncidentSta
 async function countKeys(look: Look, pattern: string | null): Promise<ReadingValue> {
   const context = await look.context();
   const keys = new Set<string>();
-  for (const { id } of nodesOf(await clusterReading(context), null).filter(holdsKeys)) {
+  for (const { id } of namedOrAllNodes(await clusterReading(context), null).filter(holdsKeys)) {
     let cursor = '0';
     do {
       const scan = ['SCAN', cursor, 'MATCH', pattern ?? '*', 'COUNT', '10000'];
@@ -147,14 +147,15 @@ const OF_THE_LAB: readonly LabReading[] = [
     name: 'lab.stopped',
     as: 'number',
     of: 'none',
-    read: ({ lab }) => counted(lab.servers.filter(({ process }) => process !== 'running').map(({ name }) => name)),
+    read: ({ lab }) =>
+      lineCountReading(lab.servers.filter(({ process }) => process !== 'running').map(({ name }) => name)),
   },
   { name: 'lab.keys', as: 'number', of: 'needed', read: countKeys },
   {
     name: 'lab.refusing',
     as: 'number',
     of: 'none',
-    read: async ({ grounds }) => counted(await grounds.lab.refusals()),
+    read: async ({ grounds }) => lineCountReading(await grounds.lab.refusals()),
   },
   { name: 'lab.rpo', as: 'ms', of: 'none', read: async ({ grounds }) => ({ value: await grounds.continuous.rpoMs() }) },
   ofClients('client.errors', ({ requests, errors }) => [requests, errors]),
@@ -203,7 +204,7 @@ const OF_THE_LAB: readonly LabReading[] = [
 /** What runbook files read of this machine is no part of the lab. */
 export const EXERCISE_READINGS: ReadonlyMap<string, LabReading> = new Map(
   [
-    ...[...READINGS.values()]
+    ...[...READING_DEFINITIONS.values()]
       .filter(({ name }) => !name.startsWith('machine.'))
       .map((reading): LabReading => ({ ...reading, read: async (look, of) => reading.read(await look.context(), of) })),
     ...OF_THE_LAB,

@@ -10,7 +10,7 @@ import { say } from '../../../shared/text.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { readFolder, shippedFolder } from '../../../main/runbook-files/file-library.ts';
 import { resolveFiles } from '../../../main/runbook-files/resolve-files.ts';
-import { READINGS } from '../../../main/readings/all-readings.ts';
+import { READING_DEFINITIONS } from '../../../main/readings/all-readings.ts';
 import { library as codeRunbooks } from '../../../main/runbooks/index.ts';
 import type { Runbook } from '../../../main/runbook/runbook.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -61,7 +61,7 @@ test('every reading says something of servers that are well', async () => {
   const { members } = await bench.context.mongo!.read();
   const member = Object.values(members)[0]!;
   const node = Object.values((await bench.context.redis!.read()).nodes)[0]!;
-  for (const { name, of, read, as } of READINGS.values()) {
+  for (const { name, of, read, as } of READING_DEFINITIONS.values()) {
     const which = of === 'needed' ? (name.startsWith('redis') ? node : member) : null;
     const other = { 'redis.config': 'maxmemory-policy', 'mongo.index': 'local.startup_log _id' }[name];
     const found = await read({ ...bench.context }, other ?? (which && `${which.host}:${which.port}`));
@@ -241,7 +241,7 @@ test('mongo.kill-operation ends the very operation, and no other', async () => {
   const slow = orders.find({ $where: 'sleep(300) || true' }).toArray();
   const ended = assert.rejects(slow, /interrupted/i);
   const found = await waitFor(async () => {
-    const { value, lines } = await READINGS.get('mongo.long-operations')!.read({ ...bench.context }, null);
+    const { value, lines } = await READING_DEFINITIONS.get('mongo.long-operations')!.read({ ...bench.context }, null);
     const [line] = lines ?? [];
     return value === 1 && typeof line === 'string' && line;
   });
@@ -254,7 +254,7 @@ test('mongo.kill-operation ends the very operation, and no other', async () => {
 
 test('mongo.profiler sets it, its readings follow, and the way back is the former setting', async () => {
   assertDone(await bench.run('mongo.profiler', { level: 'slow', slowMs: '20', for: '0' }));
-  const read = (name: string) => READINGS.get(name)!.read({ ...bench.context }, null);
+  const read = (name: string) => READING_DEFINITIONS.get(name)!.read({ ...bench.context }, null);
   assert.equal((await read('mongo.profiler')).value, 'slow');
   await bench.context
     .mongo!.client()

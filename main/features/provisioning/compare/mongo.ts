@@ -5,7 +5,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import type { MongoMember, MongoSummary } from '../../../../shared/model/mongo.ts';
 import type { ComparedServer, GapRemedy } from '../../../../shared/model/ready/provisioning.ts';
 import { toMemberName } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { DeploymentLayout, ServerSetting } from '../files/layout.ts';
@@ -86,7 +86,7 @@ async function compareMember(
   const name = toMemberName(member);
   const { server, file, holds } = matchServerToConfig(layout, 'mongod', member);
   const valueOf = await readRunningMongodSettings((command, database = 'admin') =>
-    memberCommand(context, name, command, { database, signal: context.signal, timeoutMs: ANSWER_MS }),
+    runMemberCommand(context, name, command, { database, signal: context.signal, timeoutMs: ANSWER_MS }),
   );
   const remedyOf = ({ name: setting, value }: ServerSetting): GapRemedy => {
     if (setting === 'replication.replSetName')

@@ -9,7 +9,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { loadFiguresWording, guardRailWording } from '../../../load/figures-wording.ts';
 import { startLoadGenerator } from '../../../load/generator.ts';
 import { createZipfSampler } from '../../../load/zipf.ts';
-import { appsOf, appsReading } from '../../../readings/shared-reading.ts';
+import { requireAppServers, appsReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
 import { UpToFiveMinutes } from '../traffic.ts';
@@ -59,7 +59,7 @@ export const appsLoad = defineRunbook({
     errorPercent: typedNumber(z.number().min(0).max(5), '%').default(1),
   }),
   async plan(context, { users, each: eachMs, paths, p95Ms, errorPercent }) {
-    const { balancer } = appsOf(context);
+    const { balancer } = requireAppServers(context);
     if (balancer === undefined) throw appError('bad_request', 'apps.no-balancer');
     const { origin } = new URL(balancer);
     const guardRails = { errorShare: errorPercent / 100, p95Ms, forSeconds: BAD_SECONDS };

@@ -7,7 +7,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { choice, field, wordsIn } from '../../parts.ts';
@@ -147,7 +147,7 @@ async function fileBytes(
   member: MemberName,
   { database, collection }: Namespace,
 ): Promise<number> {
-  const { storageSize } = await memberCommand(
+  const { storageSize } = await runMemberCommand(
     context,
     member,
     { collStats: collection },

@@ -5,7 +5,7 @@ import type { Document } from 'mongodb';
 import { AppError } from '../../../../shared/errors.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { field, majorityOf, wordsIn } from '../../parts.ts';
 import { measureMs } from '../../write-probe.ts';
@@ -92,7 +92,7 @@ export const mongoFailover = defineRunbook({
       timeoutMs: 60_000,
       pollMs: 20,
       async read(context) {
-        const hello = await memberCommand(context, data.primary, { hello: 1 }, { timeoutMs: HELLO_TIMEOUT_MS });
+        const hello = await runMemberCommand(context, data.primary, { hello: 1 }, { timeoutMs: HELLO_TIMEOUT_MS });
         const isPrimary = hello['isWritablePrimary'] === true;
         const state = hello['secondary'] === true ? 'SECONDARY' : isPrimary ? 'PRIMARY' : 'changing';
         return { ok: state === 'SECONDARY', text: text('follows.is', { node: data.primary.label, state }) };
@@ -120,7 +120,7 @@ async function stepDown(context: StepContext, data: StepDownData): Promise<Text>
     await probe.warm(WARM_MS);
     await freeze(context, data, FREEZE_SECONDS);
     sentAtMs = performance.now();
-    await memberCommand(context, data.primary, STEP_DOWN);
+    await runMemberCommand(context, data.primary, STEP_DOWN);
     measureMs(context, 'accepted', performance.now() - sentAtMs);
     const now = await awaitElection(context, data);
     measureMs(context, 'promotion', performance.now() - sentAtMs);
@@ -141,7 +141,9 @@ function othersOf({ members, primary }: StepDownData): readonly MemberName[] {
 /** Null for a member that does not answer: it has no say. */
 function hellos(context: StepContext, members: readonly MemberName[]): Promise<readonly (Document | null)[]> {
   const options = { timeoutMs: HELLO_TIMEOUT_MS };
-  return Promise.all(members.map((member) => memberCommand(context, member, { hello: 1 }, options).catch(() => null)));
+  return Promise.all(
+    members.map((member) => runMemberCommand(context, member, { hello: 1 }, options).catch(() => null)),
+  );
 }
 
 /** The member that calls itself primary and is not the old one. */
@@ -153,7 +155,7 @@ async function elected(context: StepContext, data: StepDownData): Promise<Member
 
 async function freeze(context: StepContext, data: StepDownData, seconds: number): Promise<void> {
   const freezes = await Promise.allSettled(
-    data.frozen.map((member) => memberCommand(context, member, { replSetFreeze: seconds }, { timeoutMs: 5000 })),
+    data.frozen.map((member) => runMemberCommand(context, member, { replSetFreeze: seconds }, { timeoutMs: 5000 })),
   );
   const failure = freezes.find((result) => result.status === 'rejected');
   // Thawing fails on a member that was elected after all: it is not frozen then.
@@ -176,7 +178,7 @@ async function awaitElection(context: StepContext, data: StepDownData): Promise<
     }
     if (data.successor && performance.now() >= standAtMs) {
       // Refused while another is better placed or a vote is going on: asked again until somebody is elected.
-      await memberCommand(context, data.successor, { replSetStepUp: 1 }, { timeoutMs: 2000 }).catch(() => undefined);
+      await runMemberCommand(context, data.successor, { replSetStepUp: 1 }, { timeoutMs: 2000 }).catch(() => undefined);
       standAtMs = performance.now() + STAND_EVERY_MS;
     }
     await context.clock.sleep(POLL_MS);

@@ -3,7 +3,7 @@
 
 import type { MemberName } from '../../../mongo/member-name.ts';
 import { MARSAD_DATABASE } from '../../../mongo/mongo-access.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { startWriteProbe, type WriteProbe } from '../../write-probe.ts';
 
@@ -22,7 +22,7 @@ export function startMongoProbe(context: StepContext, members: readonly MemberNa
         upsert: true,
         writeConcern: { w: 'majority', wtimeout: WRITE.timeoutMs },
       };
-      const reply = await memberCommand(context, member, command, WRITE);
+      const reply = await runMemberCommand(context, member, command, WRITE);
       if (reply['writeConcernError']) throw new Error('writeConcernError');
       return Number(reply['value']?.['counter'] ?? 0);
     },
@@ -37,7 +37,7 @@ export async function whoTakesWrites(
 ): Promise<MemberName | undefined> {
   const write = { insert: collectionOf(context), documents: [{}], writeConcern: { w: 'majority', wtimeout: 5000 } };
   const replies = await Promise.allSettled(
-    members.map((member) => memberCommand(context, member, write, { ...WRITE, timeoutMs: 6000 })),
+    members.map((member) => runMemberCommand(context, member, write, { ...WRITE, timeoutMs: 6000 })),
   );
   return members[replies.findIndex((reply) => reply.status === 'fulfilled' && !reply.value['writeConcernError'])];
 }
@@ -45,7 +45,7 @@ export async function whoTakesWrites(
 /** Asks every member, for only the primary can drop it. */
 export async function dropProbe(context: StepContext, members: readonly MemberName[]): Promise<void> {
   const drop = { drop: collectionOf(context) };
-  await Promise.allSettled(members.map((member) => memberCommand(context, member, drop, WRITE)));
+  await Promise.allSettled(members.map((member) => runMemberCommand(context, member, drop, WRITE)));
 }
 
 /** The same for a run and whoever goes on with it, so that nothing is left behind. */

@@ -7,7 +7,7 @@ import { z } from 'zod';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import {
   defineRunbook,
@@ -105,7 +105,7 @@ export const mongoForceReconfigure = defineRunbook({
         if (heard.some((id) => !data.left.includes(id))) throw appError('conflict', 'mongo.member-is-back');
         const now = await configurationAt(context, data.member);
         const replSetReconfig = { ...without(now, data.left), version: now.version + 1 };
-        await memberCommand(context, data.member, { replSetReconfig, force: true }, { timeoutMs: 60_000 });
+        await runMemberCommand(context, data.member, { replSetReconfig, force: true }, { timeoutMs: 60_000 });
         return undefined;
       },
     },
@@ -116,7 +116,7 @@ export const mongoForceReconfigure = defineRunbook({
       timeoutMs: 60_000,
       pollMs: 250,
       async read(context) {
-        const { primary } = await memberCommand(context, data.member, { hello: 1 }, { timeoutMs: ANSWER_MS });
+        const { primary } = await runMemberCommand(context, data.member, { hello: 1 }, { timeoutMs: ANSWER_MS });
         if (primary === undefined) return { ok: false, text: text('elected.not') };
         return { ok: true, text: text('elected.ok', { node: String(primary) }) };
       },
@@ -130,7 +130,7 @@ async function lookAround(context: RunbookContext): Promise<Outlook> {
   const asked = await Promise.allSettled(
     live.map(toMemberName).map(async (member) => ({
       member,
-      status: await memberCommand(context, member, { replSetGetStatus: 1 }, { timeoutMs: ANSWER_MS }),
+      status: await runMemberCommand(context, member, { replSetGetStatus: 1 }, { timeoutMs: ANSWER_MS }),
     })),
   );
   const answers = asked
@@ -155,7 +155,7 @@ async function lookAround(context: RunbookContext): Promise<Outlook> {
 
 /** The usual way asks the primary, and there is none. */
 async function configurationAt(context: RunbookContext, member: MemberName): Promise<ReplicaSetConfiguration> {
-  return (await memberCommand(context, member, { replSetGetConfig: 1 }, { timeoutMs: ANSWER_MS }))[
+  return (await runMemberCommand(context, member, { replSetGetConfig: 1 }, { timeoutMs: ANSWER_MS }))[
     'config'
   ] as ReplicaSetConfiguration;
 }

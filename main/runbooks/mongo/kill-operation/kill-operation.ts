@@ -4,8 +4,8 @@
 import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
-import { chosenMember, runningOperations, type RunningOperation } from '../../../readings/mongo-operations.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
+import { namedMemberOrPrimary, runningOperations, type RunningOperation } from '../../../readings/mongo-operations.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { majorityCheck } from '../primary.ts';
@@ -37,7 +37,7 @@ export const mongoKillOperation = defineRunbook({
     member: z.string().optional(),
   }),
   async plan(context, { opid, member: wanted }) {
-    const member = await chosenMember(context, wanted);
+    const member = await namedMemberOrPrimary(context, wanted);
     const found = (await runningOperations(context, 0, member)).find((operation) => operation.opid === opid);
     if (!found) throw appError('not_found', 'mongo.no-such-operation', { opid, label: member.label });
     const { kind, namespace, client } = found;
@@ -79,7 +79,7 @@ export const mongoKillOperation = defineRunbook({
       },
       async act(context) {
         if ((await same(context, data)) === null) return text('kill.ended');
-        await memberCommand(context, data.member, { killOp: 1, op: Number(data.opid) }, { timeoutMs: 10_000 });
+        await runMemberCommand(context, data.member, { killOp: 1, op: Number(data.opid) }, { timeoutMs: 10_000 });
         await context.record('killed', true);
         return undefined;
       },

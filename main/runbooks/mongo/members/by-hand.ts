@@ -9,7 +9,7 @@ import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
-import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
+import { runMemberCommand, nullIfDenied } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext, Step, VerifyStep } from '../../../runbook/runbook.ts';
 import { majorityOf } from '../../parts.ts';
@@ -37,7 +37,7 @@ export async function handled(context: RunbookContext, member: MemberName): Prom
 }
 
 function askMember(context: RunbookContext, member: MemberName): Promise<Document> {
-  return memberCommand(context, member, { hello: 1 }, { timeoutMs: 5_000 });
+  return runMemberCommand(context, member, { hello: 1 }, { timeoutMs: 5_000 });
 }
 
 function processIn(hello: Document): string | null {
@@ -104,7 +104,7 @@ export function byHandSteps(
       pollMs: 500,
       when: async (context) => context.answerOf(question) !== 'skip',
       read: whilePodStarts(async (context) => {
-        const hello = await askMember(context, member).catch(unlessDenied);
+        const hello = await askMember(context, member).catch(nullIfDenied);
         // An emptied member has no users yet, and the driver signs in at an arbiter that does not yet know that it is one.
         if (hello === null) return { ok: false, text: text('back.refuses') };
         if (process !== null && processIn(hello) === process) return { ok: false, text: text('back.same') };

@@ -1,7 +1,7 @@
 // Where a member keeps its files, by its own word.
 
 import type { MemberName } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 
 /** What mongod takes when no `dbPath` is set, as in the official image. */
@@ -9,7 +9,9 @@ const DEFAULT_FOLDER = '/data/db';
 
 /** Null: it does not tell. */
 export async function dataFolderOf(context: RunbookContext, member: MemberName): Promise<string | null> {
-  const options = await memberCommand(context, member, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }).catch(() => null);
+  const options = await runMemberCommand(context, member, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }).catch(
+    () => null,
+  );
   if (options === null) return null;
   const folder: unknown = options['parsed']?.['storage']?.['dbPath'];
   return typeof folder === 'string' ? folder : DEFAULT_FOLDER;

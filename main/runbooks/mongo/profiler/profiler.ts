@@ -5,8 +5,8 @@ import { z } from 'zod';
 import type { PlannedCommand } from '../../../../shared/model/run.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
-import { chosenMember, profilerStates, type ProfilerState } from '../../../readings/mongo-operations.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
+import { namedMemberOrPrimary, profilerStates, type ProfilerState } from '../../../readings/mongo-operations.ts';
 import {
   defineRunbook,
   type ActStep,
@@ -60,7 +60,7 @@ export const mongoProfiler = defineRunbook({
     database: z.string().max(64).default(''),
   }),
   async plan(context, { level, slowMs, for: wantedMs, member: wanted, database }) {
-    const member = await chosenMember(context, wanted);
+    const member = await namedMemberOrPrimary(context, wanted);
     const states = await profilerStates(context, member);
     const former = database === '' ? states : states.filter((state) => state.database === database);
     if (former.length === 0) {
@@ -162,7 +162,7 @@ async function setOne(
   member: MemberName,
   { database, level, slowMs }: ProfilerState,
 ): Promise<void> {
-  await memberCommand(context, member, { profile: level, slowms: slowMs }, { database, timeoutMs: 10_000 });
+  await runMemberCommand(context, member, { profile: level, slowms: slowMs }, { database, timeoutMs: 10_000 });
 }
 
 const isSet = (data: ProfilerData): VerifyStep => ({

@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import {
   defineRunbook,
@@ -76,7 +76,9 @@ export const mongoRenewCertificates = defineRunbook({
 async function look(context: RunbookContext, member: MemberName): Promise<Renewed> {
   const life = await mongoOf(context).certificate(member.key);
   if (life === null) throw appError('bad_request', 'mongo.no-tls', { label: member.label });
-  const options = await memberCommand(context, member, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }).catch(() => null);
+  const options = await runMemberCommand(context, member, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }).catch(
+    () => null,
+  );
   const file: unknown = options?.['parsed']?.['net']?.['tls']?.['certificateKeyFile'];
   return { member, file: typeof file === 'string' ? file : null, endMs: life.toMs };
 }
@@ -111,7 +113,7 @@ function stepsFor({ member, file, endMs }: Renewed, index: number): readonly Ste
       when: isWanted,
       observe: (context) => verdictOf(async () => (await endNow(context)) > endMs),
       async act(context) {
-        await memberCommand(context, member, { rotateCertificates: 1 }, { timeoutMs: 30_000 });
+        await runMemberCommand(context, member, { rotateCertificates: 1 }, { timeoutMs: 30_000 });
         // MongoDB answers "ok" to the old file, too.
         const nowMs = await endNow(context);
         if (nowMs <= endMs)

@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { toMongoError } from '../../../mongo/errors.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
 import { newServerKey } from '../../../mongo/mongo-access.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 
@@ -20,7 +20,7 @@ export interface Entrance {
 
 /** Throws an AppError. */
 export async function settingsOf(context: RunbookContext, member: MemberName): Promise<Document> {
-  return (await memberCommand(context, member, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }))['parsed'] ?? {};
+  return (await runMemberCommand(context, member, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }))['parsed'] ?? {};
 }
 
 export async function entranceOf(context: RunbookContext, member: MemberName): Promise<Entrance> {

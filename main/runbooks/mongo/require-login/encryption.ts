@@ -5,7 +5,7 @@ import { text, type Text } from '../../../../shared/text.ts';
 import { sendProbe, probeTlsHandshake } from '../../../connect/probe.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
 import { encodeMongoProbeCommand } from '../../../mongo/wire/bare-command.ts';
-import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
+import { runMemberCommand, nullIfDenied } from '../../../readings/mongo-command.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { RunbookContext, Step } from '../../../runbook/runbook.ts';
 import { check, journalledAct } from '../../parts.ts';
@@ -40,7 +40,7 @@ async function faultOf(context: RunbookContext, member: MemberName): Promise<Tex
   if (distrust !== null) return text('certificates.untrusted', { node, why: distrust });
   if (certificate?.keyUsage?.includes(CLIENT_AUTH) ?? true) return null;
   // A member that calls another shows its certificate as a client, unless it has a second one or is told to show none.
-  const settings = await settingsOf(context, member).catch(unlessDenied);
+  const settings = await settingsOf(context, member).catch(nullIfDenied);
   const showsIt =
     settings !== null &&
     settings['net']?.tls?.clusterFile === undefined &&
@@ -101,9 +101,9 @@ const membersUseTls = (members: readonly MemberName[]): Step =>
     cancellable: false,
     async act(context) {
       for (const member of members) {
-        const { tlsMode } = await memberCommand(context, member, { getParameter: 1, tlsMode: 1 }, LIMIT);
+        const { tlsMode } = await runMemberCommand(context, member, { getParameter: 1, tlsMode: 1 }, LIMIT);
         if (tlsMode === 'allowTLS')
-          await memberCommand(context, member, { setParameter: 1, tlsMode: 'preferTLS' }, LIMIT);
+          await runMemberCommand(context, member, { setParameter: 1, tlsMode: 'preferTLS' }, LIMIT);
       }
       return undefined;
     },

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn, verdictOf } from '../../parts.ts';
@@ -77,7 +77,7 @@ export const mongoResizeOplog = defineRunbook({
       observe: (context) => verdictOf(async () => (await oplogBytes(context, member)) === data.sizeMb * MEGABYTE),
       async act(context) {
         const command = { replSetResizeOplog: 1, size: new Double(data.sizeMb) };
-        await memberCommand(context, member, command, { timeoutMs: 60_000 });
+        await runMemberCommand(context, member, command, { timeoutMs: 60_000 });
         return undefined;
       },
     })),
@@ -100,5 +100,7 @@ export const mongoResizeOplog = defineRunbook({
 /** Tells how large it may grow. */
 async function oplogBytes(context: RunbookContext, member: MemberName): Promise<number> {
   const command = { collStats: 'oplog.rs' };
-  return Number((await memberCommand(context, member, command, { database: 'local', timeoutMs: 10_000 }))['maxSize']);
+  return Number(
+    (await runMemberCommand(context, member, command, { database: 'local', timeoutMs: 10_000 }))['maxSize'],
+  );
 }

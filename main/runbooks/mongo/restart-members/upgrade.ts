@@ -3,8 +3,8 @@
 
 import { text } from '../../../../shared/text.ts';
 import type { MemberName } from '../../../mongo/member-name.ts';
-import { memberCommand } from '../../../readings/mongo-command.ts';
-import { primaryOf } from '../../../readings/mongo-operations.ts';
+import { runMemberCommand } from '../../../readings/mongo-command.ts';
+import { requireMongoPrimary } from '../../../readings/mongo-operations.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, VerifyStep } from '../../../runbook/runbook.ts';
 import { check } from '../../parts.ts';
@@ -35,7 +35,7 @@ export const upgradeCheck = (wanted: string): CheckStep =>
     const { members } = await mongoReading(context);
     const versions = Object.values(members).flatMap(({ version }) => (version === '' ? [] : [version]));
     const asked = { getParameter: 1, featureCompatibilityVersion: 1 };
-    const reported = await memberCommand(context, await primaryOf(context), asked, { timeoutMs: 5_000 });
+    const reported = await runMemberCommand(context, await requireMongoPrimary(context), asked, { timeoutMs: 5_000 });
     const compatible = String(reported['featureCompatibilityVersion']?.['version']);
     return mayUpgrade(wanted, {
       oldest: versions.toSorted((a, b) => majorOf(a) - majorOf(b) || minorOf(a) - minorOf(b))[0]!,
@@ -52,7 +52,7 @@ export const versionStep = (member: MemberName, wanted: string, number: number):
   pollMs: 1_000,
   when: async (context) => context.answerOf(`restart-${number}`) !== 'skip',
   async read(context) {
-    const { version } = await memberCommand(context, member, { buildInfo: 1 }, { timeoutMs: 5_000 });
+    const { version } = await runMemberCommand(context, member, { buildInfo: 1 }, { timeoutMs: 5_000 });
     const ok = `${String(version)}.`.startsWith(`${wanted}.`);
     return { ok, text: text('version.is', { version: String(version) }) };
   },

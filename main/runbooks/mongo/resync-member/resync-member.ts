@@ -6,7 +6,7 @@ import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { PRE_RESYNC_FOLDER_PREFIX } from '../../../machines/data-folder.ts';
 import { findMember, toMemberName, type MemberName } from '../../../mongo/member-name.ts';
-import { memberCommand, unlessDenied } from '../../../readings/mongo-command.ts';
+import { runMemberCommand, nullIfDenied } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
@@ -88,7 +88,7 @@ export const mongoResyncMember = defineRunbook({
 
 /** A member that starts on its old files is SECONDARY again too, and as corrupt as before. */
 async function ranInitialSync(context: RunbookContext, member: MemberName): Promise<Reading> {
-  const status = await memberCommand(context, member, { serverStatus: 1 }, { timeoutMs: 5_000 }).catch(unlessDenied);
+  const status = await runMemberCommand(context, member, { serverStatus: 1 }, { timeoutMs: 5_000 }).catch(nullIfDenied);
   const completed = Number(status?.['metrics']?.['repl']?.['initialSync']?.['completed']);
   if (Number.isNaN(completed)) return { ok: true, text: text('synced.unknown') };
   return { ok: completed > 0, text: text(completed > 0 ? 'synced.ok' : 'synced.not') };
