@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { parseClients } from '../redis/wire/lease-connection.ts';
+import { parseNamedClients } from '../redis/wire/lease-connection.ts';
 import {
   isOtherRunConnection,
   formatRedisLeaseName,
@@ -55,5 +55,5 @@ test('CLIENT LIST: those with a name, and how long the server has not heard from
     'id=4 addr=[::1]:5 laddr=[::1]:6 fd=9 name= age=3 idle=0 flags=N db=0 cmd=info user=default',
     '',
   ].join('\n');
-  assert.deepEqual(parseClients(list), [{ id: '3', name, idleMs: 16_000 }]);
+  assert.deepEqual(parseNamedClients(list), [{ id: '3', name, idleMs: 16_000 }]);
 });

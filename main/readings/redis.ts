@@ -4,8 +4,8 @@ import { formatAddress } from '../../shared/address.ts';
 import { redisFiguresOf, type RedisNode } from '../../shared/model/redis.ts';
 import { sumOf } from '../../shared/readings/cache-totals.ts';
 import { REDIS_READINGS, REDIS_SHARES } from '../../shared/readings/redis.ts';
-import { lookupsBetween } from '../redis/traffic/own-traffic.ts';
-import { numberOf, parseInfo, type RedisInfo } from '../redis/reading/parse-info.ts';
+import { hitsAndMissesBetween } from '../redis/traffic/own-traffic.ts';
+import { numericInfoField, parseInfo, type RedisInfo } from '../redis/reading/parse-info.ts';
 import type { RedisReading } from '../redis/redis-access.ts';
 import { redisOf, redisReading } from './shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
@@ -83,7 +83,7 @@ async function twoLooks(context: RunbookContext): Promise<readonly (readonly [be
 async function hitRate(context: RunbookContext): Promise<ReadingValue> {
   let [hits, misses] = [0, 0];
   for (const [before, after] of await twoLooks(context)) {
-    const lookups = lookupsBetween(before, after);
+    const lookups = hitsAndMissesBetween(before, after);
     if (lookups === null) return { value: null, why: readingWords('ownLookups') };
     hits += lookups.hits;
     misses += lookups.misses;
@@ -92,7 +92,7 @@ async function hitRate(context: RunbookContext): Promise<ReadingValue> {
 }
 
 async function evictedKeys(context: RunbookContext): Promise<ReadingValue> {
-  const evicted = (info: RedisInfo): number => numberOf(info, 'evicted_keys') ?? 0;
+  const evicted = (info: RedisInfo): number => numericInfoField(info, 'evicted_keys') ?? 0;
   return { value: sumOf((await twoLooks(context)).map(([before, after]) => evicted(after) - evicted(before))) };
 }
 

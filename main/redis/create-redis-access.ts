@@ -12,22 +12,22 @@ import type { CredentialsProvider } from '../connect/sign-in/credentials.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import { openRawSocket } from '../connect/endpoint.ts';
 import { readOnlySessionError } from '../connect/server-error.ts';
-import { openLeaseConnection, parseClients } from './wire/lease-connection.ts';
-import { openCommandPipe } from './wire/command-pipe.ts';
-import { openEventListener } from './wire/event-listener.ts';
-import { openKeyPipe } from './wire/key-pipe.ts';
-import { NodeActors } from './wire/node-actors.ts';
+import { openLeaseConnection, parseNamedClients } from './wire/lease-connection.ts';
+import { openRedisCommandPipe } from './wire/command-pipe.ts';
+import { subscribeKeyspaceEvents } from './wire/event-listener.ts';
+import { openKeyScanPipe } from './wire/key-pipe.ts';
+import { NodeCommandConnections } from './wire/node-actors.ts';
 import { withTimeout } from '../kit/within-time.ts';
-import { openNodeConnection, type ConnectionSettings, type WriteGuard } from './wire/node-connection.ts';
-import type { ClientSettings } from './wire/open-client.ts';
-import { ExportedServers } from './exporter/exported-servers.ts';
-import { NodePoller, type PollerOptions } from './reading/node-poller.ts';
+import { openNodeConnection, type NodeConnectionSettings, type WriteGuard } from './wire/node-connection.ts';
+import type { RedisClientSettings } from './wire/open-client.ts';
+import { RedisExporterCache } from './exporter/exported-servers.ts';
+import { NodePoller, type NodePollerOptions } from './reading/node-poller.ts';
 import { parseClusterNodes } from './reading/parse-cluster-nodes.ts';
 import {
-  addressIn,
-  sentinelAt,
-  sentinelIn,
-  type CommandOptions,
+  unjoinedNodeAddress,
+  sentinelNodeId,
+  sentinelAddressFromId,
+  type RedisCommandOptions,
   type RedisAccess,
   type RedisBufferReply,
   type RedisEndpoint,
@@ -55,7 +55,7 @@ export interface RedisAccessOptions {
   /** Of a Prometheus that may know the nodes; null while none is set. */
   readonly prometheus?: (() => string | null) | undefined;
   /** See the poller. */
-  readonly limits?: PollerOptions['limits'];
+  readonly limits?: NodePollerOptions['limits'];
   /** How PEM files are read; default: from disk. */
   readonly readFile?: ReadFile;
 }
@@ -82,8 +82,8 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   let tlsOptions: TlsMaterial | undefined;
   const tls = (): TlsMaterial | null =>
     target.tls === undefined ? null : (tlsOptions ??= loadTlsOptions(target.tls, readFile));
-  const login = (nodeId = ''): ClientSettings => {
-    const isSentinel = sentinelIn(nodeId) !== undefined;
+  const login = (nodeId = ''): RedisClientSettings => {
+    const isSentinel = sentinelAddressFromId(nodeId) !== undefined;
     if (!isSentinel && (credentials !== undefined || target.signIn !== undefined)) {
       const { username = null, password: newest = null } = credentials?.newest() ?? {};
       const isByCertificate = target.signIn?.method === 'certificate';
@@ -99,10 +99,10 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
       tunnel,
     };
   };
-  const settings = (): ConnectionSettings => ({ ...login(), clock, safety: READ_ONLY });
-  const sentinelSettings = (): ConnectionSettings => ({ ...login(sentinelAt('')), clock, safety: READ_ONLY });
+  const settings = (): NodeConnectionSettings => ({ ...login(), clock, safety: READ_ONLY });
+  const sentinelSettings = (): NodeConnectionSettings => ({ ...login(sentinelNodeId('')), clock, safety: READ_ONLY });
   const own = lifetime.child('redis');
-  const exported = options.prometheus && new ExportedServers(options.prometheus, clock);
+  const exported = options.prometheus && new RedisExporterCache(options.prometheus, clock);
   const { limits } = options;
   const poller = new NodePoller({
     target,
@@ -120,9 +120,9 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
   let running: Promise<RedisReading> | undefined;
 
   function endpoint(nodeId: string): RedisEndpoint {
-    const sentinel = sentinelIn(nodeId);
+    const sentinel = sentinelAddressFromId(nodeId);
     if (sentinel !== undefined) return parseAddress(sentinel);
-    const address = addressIn(nodeId);
+    const address = unjoinedNodeAddress(nodeId);
     if (address !== undefined) return parseAddress(target.addressMap?.[address] ?? address);
     const known = poller.endpoint(nodeId);
     if (known === undefined) {
@@ -165,7 +165,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     return poller.nodeIds().toSorted();
   }
 
-  async function sentinels(options: CommandOptions = {}): Promise<SentinelGroup> {
+  async function sentinels(options: RedisCommandOptions = {}): Promise<SentinelGroup> {
     const known = poller.sentinels;
     if (known === null) throw appError('unsupported', 'redis.profile-without-sentinels');
     await abortable(known.ask(options.timeoutMs ?? FIRST_READ_TIMEOUT_MS), options.signal);
@@ -179,12 +179,12 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     return members.toSorted((a, b) => (a.runId < b.runId ? -1 : 1)).map(({ id }) => id);
   }
 
-  let watchers: NodeActors;
+  let watchers: NodeCommandConnections;
 
   /** Also for a run on the connections of the session: they are open already, and a run may watch every node of a cluster. */
   async function viewOf(
     nodeId: string,
-    { signal, timeoutMs = COMMAND_TIMEOUT_MS }: CommandOptions = {},
+    { signal, timeoutMs = COMMAND_TIMEOUT_MS }: RedisCommandOptions = {},
   ): Promise<readonly RedisNodeView[]> {
     const [map = null] = await watchers.send(nodeId, endpoint(nodeId), [['CLUSTER', 'NODES']], { timeoutMs, signal });
     if (map instanceof Error) throw map;
@@ -196,7 +196,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     const safety = run ?? READ_ONLY;
     const name = run === null || run.connectionName === null ? {} : { name: run.connectionName };
     const owner = run === null ? own : run.lifetime;
-    const actors = new NodeActors((place, nodeId) =>
+    const actors = new NodeCommandConnections((place, nodeId) =>
       openNodeConnection(place, { ...login(nodeId), ...name, database, clock, safety }, owner),
     );
     if (run === null && database === 0) watchers = actors;
@@ -204,7 +204,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     async function pipeline(
       nodeId: string,
       commands: readonly (readonly (string | Buffer)[])[],
-      { signal, timeoutMs = COMMAND_TIMEOUT_MS }: CommandOptions = {},
+      { signal, timeoutMs = COMMAND_TIMEOUT_MS }: RedisCommandOptions = {},
     ): Promise<(RedisBufferReply | Error)[]> {
       return actors.send(nodeId, endpoint(nodeId), commands, { timeoutMs, signal });
     }
@@ -212,7 +212,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     async function commandBuffer(
       nodeId: string,
       argv: readonly (string | Buffer)[],
-      options?: CommandOptions,
+      options?: RedisCommandOptions,
     ): Promise<RedisBufferReply> {
       const [reply = null] = await pipeline(nodeId, [argv], options);
       if (reply instanceof Error) throw reply;
@@ -222,7 +222,7 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
     const command = async (
       nodeId: string,
       argv: readonly (string | Buffer)[],
-      options?: CommandOptions,
+      options?: RedisCommandOptions,
     ): Promise<RedisReply> => wordsText(await commandBuffer(nodeId, argv, options));
 
     function placeOf(nodeId: string): RedisSocketOptions {
@@ -258,10 +258,10 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
         return { host: place.host, tls: tls(), open: (signal) => openRawSocket(place, tunnel, signal) };
       },
       socketOptions,
-      openKeyPipe: async (nodeId, role, options) => openKeyPipe(placeOf(nodeId), role, owner, options),
+      openKeyPipe: async (nodeId, role, options) => openKeyScanPipe(placeOf(nodeId), role, owner, options),
       openKeyEvents: async (nodeId, onEvent) =>
-        openEventListener(endpoint(nodeId), { ...login(), ...name, clock, safety }, onEvent, owner),
-      openPipe: async (nodeId, options) => openCommandPipe(socketOptions(nodeId), safety, owner, options),
+        subscribeKeyspaceEvents(endpoint(nodeId), { ...login(), ...name, clock, safety }, onEvent, owner),
+      openPipe: async (nodeId, options) => openRedisCommandPipe(socketOptions(nodeId), safety, owner, options),
       assertMayWrite: () => safety.permit(),
       inDatabase(other) {
         // `this`, so that a caller who wrapped this access keeps the wrapper.
@@ -272,7 +272,8 @@ export function createRedisAccess(options: RedisAccessOptions): RedisAccess {
         nodeIds,
         voterIds,
         open: (nodeId, options) => openLeaseConnection(endpoint(nodeId), { ...login(nodeId), clock }, options),
-        clients: async (nodeId, options) => parseClients(String(await command(nodeId, ['CLIENT', 'LIST'], options))),
+        clients: async (nodeId, options) =>
+          parseNamedClients(String(await command(nodeId, ['CLIENT', 'LIST'], options))),
       },
     };
     siblings.set(database, access);

@@ -67,7 +67,7 @@ export function toRedisError(error: unknown, endpoint: RedisEndpoint): AppError 
 }
 
 /** The error for a SELECT that failed. */
-export function selectError(error: unknown, endpoint: RedisEndpoint, database: number): AppError {
+export function selectDatabaseError(error: unknown, endpoint: RedisEndpoint, database: number): AppError {
   const message = error instanceof Error ? error.message : '';
   const values = { server: errorPart('server.redis', { where: formatAddress(endpoint) }), database };
   if (/not allowed in cluster mode/i.test(message)) return appError('unsupported', 'redis.cluster-database', values);

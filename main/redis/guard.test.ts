@@ -1,6 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { isKnownToRead, nameOf, parseCommandInfo, isReadOnlyCommand, type CommandInfo } from './guard.ts';
+import {
+  isKnownReadOnlyCommand,
+  redisCommandName,
+  parseCommandInfo,
+  isReadOnlyCommand,
+  type RedisCommandInfo,
+} from './guard.ts';
 import type { RedisBufferReply } from './redis-access.ts';
 
 /** An entry of COMMAND INFO as Redis 7 sends it: name, arity, flags, keys, categories, tips, key specs, subcommands. */
@@ -41,7 +47,7 @@ const SERVER: Readonly<Record<string, RedisBufferReply>> = {
   'module.get': entry('module.get', ['readonly'], []),
 };
 
-function infoOf(command: readonly string[]): CommandInfo | undefined {
+function infoOf(command: readonly string[]): RedisCommandInfo | undefined {
   return parseCommandInfo(SERVER[(command[0] ?? '').toLowerCase()] ?? null);
 }
 
@@ -122,7 +128,7 @@ test('whatever changes a server, may change it, or is not known, is refused', ()
 test('a server that tells nothing of its commands: only what is known by name passes', () => {
   assert.equal(isReadOnlyCommand(['GET', 'key'], undefined), false);
   assert.equal(isReadOnlyCommand(['CLUSTER', 'NODES'], undefined), true);
-  assert.equal(isKnownToRead(['GET', 'key']), false);
+  assert.equal(isKnownReadOnlyCommand(['GET', 'key']), false);
 });
 
 test('before Redis 7 a container is flagged as a whole', () => {
@@ -135,6 +141,6 @@ test('before Redis 7 a container is flagged as a whole', () => {
 
 test('bytes are judged like text, and an error names the command without its arguments', () => {
   assert.equal(isReadOnlyCommand([Buffer.from('set'), Buffer.from('key')], infoOf(['set'])), false);
-  assert.equal(nameOf(['SET', 'secret-key', 'secret']), 'SET');
-  assert.equal(nameOf(['config', 'set', 'requirepass', 'secret']), 'CONFIG SET');
+  assert.equal(redisCommandName(['SET', 'secret-key', 'secret']), 'SET');
+  assert.equal(redisCommandName(['config', 'set', 'requirepass', 'secret']), 'CONFIG SET');
 });

@@ -4,11 +4,11 @@
 import type { RedisBufferReply, RedisCommand } from './redis-access.ts';
 
 /** What the server says of one command. */
-export interface CommandInfo {
+export interface RedisCommandInfo {
   readonly flags: ReadonlySet<string>;
   readonly categories: ReadonlySet<string>;
   /** By bare lower-case name; empty before Redis 7, which flags a container as a whole. */
-  readonly subcommands: ReadonlyMap<string, CommandInfo>;
+  readonly subcommands: ReadonlyMap<string, RedisCommandInfo>;
 }
 
 /**
@@ -57,15 +57,15 @@ const SCRIPTING: ReadonlySet<string> = new Set(['EVAL', 'EVALSHA', 'FCALL', 'FUN
 const REFUSED_FLAGS = ['write', 'may_replicate', 'admin'] as const;
 
 /** Needs no answer of a server: it reads, whatever its parameters. */
-export function isKnownToRead(command: RedisCommand): boolean {
+export function isKnownReadOnlyCommand(command: RedisCommand): boolean {
   if (wordOf(command, 0) === 'ACL' && wordOf(command, 1) === 'LOG') return /^\d*$/.test(wordOf(command, 2)); // `RESET` clears it
   const subcommands = READING.get(wordOf(command, 0));
   return subcommands !== undefined && (subcommands === null || subcommands.includes(wordOf(command, 1)));
 }
 
 /** By what the server says of it. `undefined`: the server does not know it. */
-export function isReadOnlyCommand(command: RedisCommand, info: CommandInfo | undefined): boolean {
-  if (isKnownToRead(command)) return true;
+export function isReadOnlyCommand(command: RedisCommand, info: RedisCommandInfo | undefined): boolean {
+  if (isKnownReadOnlyCommand(command)) return true;
   if (info === undefined || SCRIPTING.has(wordOf(command, 0))) return false;
   const exact = info.subcommands.size === 0 ? info : info.subcommands.get(wordOf(command, 1).toLowerCase());
   if (exact === undefined) return false;
@@ -77,7 +77,7 @@ export function isReadOnlyCommand(command: RedisCommand, info: CommandInfo | und
 }
 
 /** One entry of a COMMAND INFO reply; undefined where the server does not know the command. */
-export function parseCommandInfo(entry: RedisBufferReply | undefined): CommandInfo | undefined {
+export function parseCommandInfo(entry: RedisBufferReply | undefined): RedisCommandInfo | undefined {
   if (!Array.isArray(entry)) return undefined;
   const subcommands = Array.isArray(entry[9]) ? entry[9] : [];
   return {
@@ -94,7 +94,7 @@ export function parseCommandInfo(entry: RedisBufferReply | undefined): CommandIn
 }
 
 /** `CLUSTER FAILOVER`, `SET`: what may stand in an error. Never the arguments. */
-export function nameOf(command: RedisCommand): string {
+export function redisCommandName(command: RedisCommand): string {
   const name = wordOf(command, 0);
   const isContainer = READING.get(name) != null || name === 'SCRIPT' || name === 'FUNCTION';
   return (isContainer ? `${name} ${wordOf(command, 1)}` : name).trim().slice(0, 60);

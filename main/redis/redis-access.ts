@@ -8,8 +8,8 @@ import type { SentinelGroup } from '../../shared/sentinel.ts';
 import type { LoginSource } from '../connect/sign-in/credentials.ts';
 import type { Tunnel } from '../connect/tunnel.ts';
 import type { ProbeEndpoint } from '../connect/endpoint.ts';
-import type { KeyNames } from './keys/key-names.ts';
-import type { PlainReply } from './wire/resp.ts';
+import type { PackedKeyNames } from './keys/key-names.ts';
+import type { FlatRespReply } from './wire/resp.ts';
 
 /** One tick's truth. Pure data; `main/fleet` joins it into the snapshot. */
 export interface RedisReading {
@@ -49,7 +49,7 @@ export interface RedisSocketOptions extends RedisEndpoint, LoginSource {
 }
 
 /** A raw socket to one node, for very many commands. */
-export interface Pipe<Reply> {
+export interface RedisPipelineSocket<Reply> {
   /** Sends whole commands in one go; resolves with their `count` replies. Rejects when the connection breaks or is silent for long. */
   exchange(bytes: Buffer, count: number): Promise<readonly Reply[]>;
   /** One command whose bytes come piece by piece, at the pace the server takes them. Nothing else may be sent meanwhile. */
@@ -58,14 +58,14 @@ export interface Pipe<Reply> {
 }
 
 /** The one of a run. */
-export type CommandPipe = Pipe<PlainReply>;
-export interface PipeOptions {
+export type RedisCommandPipe = RedisPipelineSocket<FlatRespReply>;
+export interface RedisPipeOptions {
   /** A server that owes an answer for so long is given up. Default: a minute. */
   readonly silenceMs?: number;
 }
 
 /** What a server says of one key. */
-export interface KeyFacts {
+export interface KeyMetadata {
   /** MEMORY USAGE, which looks at five elements of a collection. */
   readonly bytes: number;
   /** As TYPE names it; null: it was not asked, nor was the expiry. */
@@ -75,49 +75,49 @@ export interface KeyFacts {
 }
 
 /** A raw socket that can only ask about keys. All of it rejects when the server refuses, the connection breaks, or it is silent for long. */
-export interface KeyPipe {
+export interface KeyScanPipe {
   /** How many keys the node has. */
   size(): Promise<number>;
   /** A page of SCAN. It begins with the cursor `0`, and has seen all when it gives that back. */
-  scan(cursor: string, count: number): Promise<KeyPage>;
+  scan(cursor: string, count: number): Promise<KeyScanPage>;
   /** How many keys these slots have. */
   countsOf(slots: readonly number[]): Promise<readonly number[]>;
   /** The names in each slot, at most so many of them. */
-  namesIn(slots: readonly SlotCount[]): Promise<readonly KeyNames[]>;
+  namesIn(slots: readonly SlotKeyCount[]): Promise<readonly PackedKeyNames[]>;
   /** In the order of the names; null for a key that is gone. Of all of them the size, of each `every`th the type and the expiry, too. */
-  factsOf(names: readonly KeyNames[], every?: number): Promise<readonly (KeyFacts | null)[]>;
+  factsOf(names: readonly PackedKeyNames[], every?: number): Promise<readonly (KeyMetadata | null)[]>;
   /** MEMORY USAGE alone. `isExact`: of up to 10,000 elements of a collection instead of five. */
-  sizesOf(names: readonly KeyNames[], isExact: boolean): Promise<readonly (number | null)[]>;
+  sizesOf(names: readonly PackedKeyNames[], isExact: boolean): Promise<readonly (number | null)[]>;
   /** How often they are used, where an LFU policy counts: up to 255, ever slower. A replica counts only what it is told to write. */
-  frequenciesOf(names: readonly KeyNames[]): Promise<readonly (number | null)[]>;
+  frequenciesOf(names: readonly PackedKeyNames[]): Promise<readonly (number | null)[]>;
   /** How long ago each `every`th was read or written, in ms, where no LFU policy counts instead. Only a primary knows of reads. */
-  idleTimesOf(names: readonly KeyNames[], every?: number): Promise<readonly (number | null)[]>;
+  idleTimesOf(names: readonly PackedKeyNames[], every?: number): Promise<readonly (number | null)[]>;
   close(): void;
 }
 
-export interface KeyPage {
+export interface KeyScanPage {
   /** Where the next one begins. */
   readonly cursor: string;
-  readonly names: KeyNames;
+  readonly names: PackedKeyNames;
 }
 
-export interface SlotCount {
+export interface SlotKeyCount {
   readonly slot: number;
   readonly count: number;
 }
 
 /** `missed`: somebody looked for a key that is not there. */
-export type KeyEvent = 'missed' | 'evicted' | 'expired';
+export type KeyspaceEvent = 'missed' | 'evicted' | 'expired';
 
-export type OnKeyEvent = (event: KeyEvent, key: Buffer, database: number) => void;
+export type OnKeyspaceEvent = (event: KeyspaceEvent, key: Buffer, database: number) => void;
 
-export interface KeyEvents {
+export interface KeyspaceSubscription {
   /** False: the connection broke, or the server ended it because it was not heard out fast enough. */
   readonly isOpen: boolean;
   close(): void;
 }
 
-export interface CommandOptions {
+export interface RedisCommandOptions {
   readonly signal?: AbortSignal;
   /** Default 5000. */
   readonly timeoutMs?: number;
@@ -127,12 +127,12 @@ export interface CommandOptions {
  * What a server is called that is in no cluster yet: by its address, as the nodes of the cluster would reach it. Stands for a node id in
  * every call, with the profile's sign-in, address map and tunnel, and under the same guard.
  */
-export function serverAt(address: string): string {
+export function unjoinedNodeId(address: string): string {
   return `${OUTSIDE}${address}`;
 }
 
 /** The address in such a name; undefined for a node id. */
-export function addressIn(nodeId: string): string | undefined {
+export function unjoinedNodeAddress(nodeId: string): string | undefined {
   return nodeId.startsWith(OUTSIDE) ? nodeId.slice(OUTSIDE.length) : undefined;
 }
 
@@ -140,12 +140,12 @@ export function addressIn(nodeId: string): string | undefined {
 const OUTSIDE = '@';
 
 /** A Sentinel, by where it is reached from here. Stands for a node id, too, with the sign-in for Sentinels. */
-export function sentinelAt(address: string): string {
+export function sentinelNodeId(address: string): string {
   return `${SENTINEL}${address}`;
 }
 
 /** The address in such a name; undefined for any other id. */
-export function sentinelIn(nodeId: string): string | undefined {
+export function sentinelAddressFromId(nodeId: string): string | undefined {
   return nodeId.startsWith(SENTINEL) ? nodeId.slice(SENTINEL.length) : undefined;
 }
 
@@ -158,30 +158,32 @@ export interface RedisAccess {
    * Throws AppError only when no node at all could be read. `isExact`: figures of a Prometheus do not do, because something is decided by them.
    * `maxAgeMs`: an exact reading that began so recently is returned again.
    */
-  read(options?: CommandOptions & { readonly isExact?: boolean; readonly maxAgeMs?: number }): Promise<RedisReading>;
+  read(
+    options?: RedisCommandOptions & { readonly isExact?: boolean; readonly maxAgeMs?: number },
+  ): Promise<RedisReading>;
   /** What each Sentinel thinks now, whether or not its servers can be read. Throws `unsupported` where the profile names none. */
-  sentinels(options?: CommandOptions): Promise<SentinelGroup>;
+  sentinels(options?: RedisCommandOptions): Promise<SentinelGroup>;
   /** What the node says its view of the cluster is, now: CLUSTER NODES of that one node, parsed. */
-  viewOf(nodeId: string, options?: CommandOptions): Promise<readonly RedisNodeView[]>;
-  command(nodeId: string, argv: RedisCommand, options?: CommandOptions): Promise<RedisReply>;
-  commandBuffer(nodeId: string, argv: RedisCommand, options?: CommandOptions): Promise<RedisBufferReply>;
+  viewOf(nodeId: string, options?: RedisCommandOptions): Promise<readonly RedisNodeView[]>;
+  command(nodeId: string, argv: RedisCommand, options?: RedisCommandOptions): Promise<RedisReply>;
+  commandBuffer(nodeId: string, argv: RedisCommand, options?: RedisCommandOptions): Promise<RedisBufferReply>;
   /** Many commands on one node in one round trip; errors come back in place. */
   pipeline(
     nodeId: string,
     commands: readonly RedisCommand[],
-    options?: CommandOptions,
+    options?: RedisCommandOptions,
   ): Promise<(RedisBufferReply | Error)[]>;
   endpoint(nodeId: string): RedisEndpoint;
   /** For security probes. It holds no login. */
   probeEndpoint(nodeId: string): ProbeEndpoint;
   /** For looking at very many keys of one node. Rejects where a replica may not be read. */
-  openKeyPipe(nodeId: string, role: RedisNode['role'], options?: PipeOptions): Promise<KeyPipe>;
+  openKeyPipe(nodeId: string, role: RedisNode['role'], options?: RedisPipeOptions): Promise<KeyScanPipe>;
   /** Keyspace notifications of all databases, as far as `notify-keyspace-events` enables them. */
-  openKeyEvents(nodeId: string, onEvent: OnKeyEvent): Promise<KeyEvents>;
+  openKeyEvents(nodeId: string, onEvent: OnKeyspaceEvent): Promise<KeyspaceSubscription>;
   /** Only for runs: a raw socket passes no guard. Throws `denied` otherwise. */
   socketOptions(nodeId: string): RedisSocketOptions;
   /** Only for runs: a connection of its own for very many commands. Throws `denied` otherwise. */
-  openPipe(nodeId: string, options?: PipeOptions): Promise<CommandPipe>;
+  openPipe(nodeId: string, options?: RedisPipeOptions): Promise<RedisCommandPipe>;
   /** For whoever writes on a raw socket, before each write. Throws where nothing that changes a server may be sent now. */
   assertMayWrite(): void;
   /**
@@ -218,7 +220,7 @@ export interface RedisLeases {
   /** Opens a connection that can do nothing but hold a lease. `onClosed` is called once, whoever closed it. */
   open(nodeId: string, options: LeaseConnectionOptions): Promise<LeaseConnection>;
   /** Who is connected to that node, and under which name. */
-  clients(nodeId: string, options?: CommandOptions): Promise<readonly NamedClient[]>;
+  clients(nodeId: string, options?: RedisCommandOptions): Promise<readonly NamedClient[]>;
 }
 
 export interface LeaseConnectionOptions {
@@ -229,7 +231,7 @@ export interface LeaseConnectionOptions {
 
 export interface LeaseConnection {
   /** Gives the connection this name, then tells who else has one. */
-  claim(name: string, timeoutMs: number): Promise<Claim>;
+  claim(name: string, timeoutMs: number): Promise<LeaseClaimReply>;
   /** Resolves when the server has heard it, which is also a sign of life. Without a name it is no lease any more. */
   rename(name: string, timeoutMs: number): Promise<void>;
   /** Ends another client's connection: nothing it has not sent yet arrives any more. */
@@ -237,7 +239,7 @@ export interface LeaseConnection {
   close(): void;
 }
 
-export interface Claim {
+export interface LeaseClaimReply {
   readonly others: readonly NamedClient[];
   /** The server's clock. */
   readonly timeMicros: bigint;

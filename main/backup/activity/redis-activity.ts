@@ -1,7 +1,7 @@
 // Tells the recorder what a command of the replication stream is. Most are decided by the length and first letter of their name.
 
 import { WriteActivityRecorder } from './recorder.ts';
-import { USUAL_FAMILY, writeUsualFamily } from '../../redis/keys/key-family.ts';
+import { KEY_FAMILY_BUFFER, writeKeyFamilyFastPath } from '../../redis/keys/key-family.ts';
 import { hashOfBytes } from './bulk-detector.ts';
 import { OVERWRITING_COMMANDS } from './write-shapes.ts';
 
@@ -52,10 +52,10 @@ export class RedisWriteActivityRecorder extends WriteActivityRecorder {
   }
 
   #overwrite(command: number, keyBytes: number, keys: number, atMs: number): void {
-    const length = writeUsualFamily(this.key, 0, keyBytes);
+    const length = writeKeyFamilyFastPath(this.key, 0, keyBytes);
     const prefix = length > 0 || keyBytes === 0 ? 0 : this.key.lastIndexOf(COLON, keyBytes - 1);
     if (length === 0 && prefix <= 0) return;
-    const shape = hashOfBytes(length > 0 ? USUAL_FAMILY : this.key, 0, length + prefix, command);
+    const shape = hashOfBytes(length > 0 ? KEY_FAMILY_BUFFER : this.key, 0, length + prefix, command);
     this.bulk.write(shape, 'unknown', hashOfBytes(this.key, 0, keyBytes), atMs, keys);
   }
 }

@@ -1,6 +1,6 @@
 // The shape of a write is what the writes of one bulk change have in common. It holds names, so it never stands in a header.
 
-import { familyOf } from '../../redis/keys/key-family.ts';
+import { keyFamilyPattern } from '../../redis/keys/key-family.ts';
 import { bsonDocumentField, eachBsonField, parseBsonFields } from '../mongo/bson/bson.ts';
 import { ROOT_FIELD_PATH, toFieldPath, type FieldPath } from '../revert/paths.ts';
 
@@ -47,5 +47,5 @@ export const OVERWRITING_COMMANDS: ReadonlySet<string> = new Set([
 
 /** Of a command on one key. For a hash it includes the first field, without the ids in its name. */
 export function redisWriteShape(name: string, [, key, field]: readonly Buffer[]): string {
-  return `${name}\0${key ? familyOf(key) : ''}\0${field && name.startsWith('H') ? familyOf(field) : ''}`;
+  return `${name}\0${key ? keyFamilyPattern(key) : ''}\0${field && name.startsWith('H') ? keyFamilyPattern(field) : ''}`;
 }

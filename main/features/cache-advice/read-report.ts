@@ -8,14 +8,14 @@ import { databaseOf } from '../../../shared/model/profile.ts';
 import { holdsKeys, type RedisNode } from '../../../shared/model/redis.ts';
 import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { errorWording } from '../../kit/app-error.ts';
-import { coarseFamilyOf, familyOf } from '../../redis/keys/key-family.ts';
+import { topLevelKeyFamily, keyFamilyPattern } from '../../redis/keys/key-family.ts';
 import { KeyTally } from '../../redis/keys/key-tally.ts';
-import { hasTableForEachSlot, scanNode } from '../../redis/keys/scan-node.ts';
-import { largestFamilies } from '../../redis/keys/summarise.ts';
-import type { FactsOfKey } from '../../redis/keys/top-keys.ts';
+import { hasPerSlotHashTables, scanNodeKeys } from '../../redis/keys/scan-node.ts';
+import { largestKeyFamilies } from '../../redis/keys/summarise.ts';
+import type { KeyUsageStats } from '../../redis/keys/top-keys.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
-import { lookupsSinceStart } from '../../redis/traffic/own-traffic.ts';
-import { keyspaceOf, numberOf, parseInfo, type RedisInfo } from '../../redis/reading/parse-info.ts';
+import { hitsAndMissesSinceStart } from '../../redis/traffic/own-traffic.ts';
+import { totalKeyspaceCounts, numericInfoField, parseInfo, type RedisInfo } from '../../redis/reading/parse-info.ts';
 import { formatAddress } from '../../../shared/address.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { UnreadNode } from '../../../shared/contract/redis/insight.ts';
@@ -63,7 +63,7 @@ export async function readCacheReport(
   const parts = samples.flatMap((sample) => ('parts' in sample ? sample.parts : []));
   const unread = samples.flatMap((sample) => ('unread' in sample ? [sample.unread] : []));
   const tallies = parts.map(({ tally }) => tally);
-  const { families, more } = largestFamilies(tallies, LISTED_FAMILIES);
+  const { families, more } = largestKeyFamilies(tallies, LISTED_FAMILIES);
   const [largest] = tallies.flatMap((tally) => tally.largest).toSorted((a, b) => b.bytes - a.bytes);
   const cells = cellsOf(parts);
   const isCounting = primaries.some(({ maxMemoryPolicy }) => maxMemoryPolicy.includes('lfu'));
@@ -80,16 +80,16 @@ export async function readCacheReport(
     total: tallies.reduce((sum, { total, groups }) => sum + Math.max(total, groups.seen), 0),
     families: families.map((family): FamilyUse => ({ ...family, cells: cells.get(family.pattern) ?? [] })),
     moreFamilies: more,
-    largestKey: largest === undefined ? null : { pattern: familyOf(largest.key), bytes: largest.bytes },
+    largestKey: largest === undefined ? null : { pattern: keyFamilyPattern(largest.key), bytes: largest.bytes },
     idleKnownMs: isCounting || watchedMs.length === 0 ? null : Math.min(...watchedMs),
   };
 }
 
 function serverOf({ role }: RedisNode, server: string, reply: string): CacheServer {
   const info = parseInfo(reply);
-  const figure = (name: string): number => numberOf(info, name) ?? 0;
-  const { keys, keysWithTtl } = keyspaceOf(info);
-  const counted = lookupsSinceStart(info);
+  const figure = (name: string): number => numericInfoField(info, name) ?? 0;
+  const { keys, keysWithTtl } = totalKeyspaceCounts(info);
+  const counted = hitsAndMissesSinceStart(info);
   const isMixed = counted.doubtful > (counted.hits + counted.misses) * MAX_DOUBTFUL_SHARE;
   const { hits, misses } = isMixed ? { hits: 0, misses: 0 } : counted;
   return {
@@ -115,8 +115,8 @@ function serverOf({ role }: RedisNode, server: string, reply: string): CacheServ
  */
 function usesSeenMs(info: RedisInfo, replicas: NodeReply | undefined): number {
   const hasBeenReplica =
-    (numberOf(info, 'total_net_repl_input_bytes') ?? Number(/[^0]/.test(info.get('master_replid2') ?? ''))) > 0;
-  if (!hasBeenReplica) return (numberOf(info, 'uptime_in_seconds') ?? 0) * 1000;
+    (numericInfoField(info, 'total_net_repl_input_bytes') ?? Number(/[^0]/.test(info.get('master_replid2') ?? ''))) > 0;
+  if (!hasBeenReplica) return (numericInfoField(info, 'uptime_in_seconds') ?? 0) * 1000;
   const links = Buffer.isBuffer(replicas) ? replicas.toString() : '';
   return Math.max(0, ...Array.from(links.matchAll(/ age=(\d+)/g), ([, seconds]) => Number(seconds) * 1000));
 }
@@ -131,7 +131,7 @@ interface SampleWork {
   readonly endsMs: number;
 }
 
-interface SeenUse extends Pick<FactsOfKey, 'bytes' | 'ttlMs'> {
+interface SeenUse extends Pick<KeyUsageStats, 'bytes' | 'ttlMs'> {
   readonly family: string;
   readonly idleMs: number | null;
 }
@@ -151,12 +151,12 @@ async function sampleNode({
 }: SampleWork): Promise<{ readonly parts: readonly SampledPart[] } | { readonly unread: UnreadNode }> {
   let parts: readonly SampledPart[] = [];
   try {
-    const isWhole = await scanNode({
+    const isWhole = await scanNodeKeys({
       ...access,
       nodeId: node.id,
       role: node.role,
       clockedBy: node.maxMemoryPolicy.includes('lfu') ? null : node.id,
-      slots: hasTableForEachSlot(node, isCluster) ? node.ranges : null,
+      slots: hasPerSlotHashTables(node, isCluster) ? node.ranges : null,
       onTotals: (totals) => (parts = totals.map((total) => ({ tally: new KeyTally(total), keys: [] }))),
       onGroup(stratum, { names, isOpen }, facts) {
         const part = parts[stratum]!;
@@ -164,7 +164,7 @@ async function sampleNode({
           if (each === null) continue;
           part.tally.add(names, index, each);
           part.keys.push({
-            family: familyOf(names.at(index)),
+            family: keyFamilyPattern(names.at(index)),
             bytes: each.bytes,
             ttlMs: each.ttlMs,
             idleMs: each.idleMs ?? null,
@@ -189,7 +189,7 @@ function cellsOf(parts: readonly SampledPart[]): ReadonlyMap<string, readonly Us
   for (const { tally, keys } of parts) {
     const weight = Math.max(1, tally.total / Math.max(1, tally.groups.seen));
     for (const { family, bytes, ttlMs, idleMs } of keys) {
-      const name = [family, coarseFamilyOf(family)].find((each) => tally.families.has(each)) ?? '*';
+      const name = [family, topLevelKeyFamily(family)].find((each) => tally.families.has(each)) ?? '*';
       const cells = families.get(name) ?? new Map<string, UseCell>();
       families.set(name, cells);
       const idle = idleMs === null ? null : spanOf(idleMs);

@@ -5,7 +5,11 @@ import type { MetricsPage } from '../../../shared/contract/metrics.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import { attachedReplicas, parseInfo, type RedisInfo } from '../../redis/reading/parse-info.ts';
 import { createMetricsPageBuilder, type MetricsPageBuilder } from './page.ts';
-import { REDIS_FIELDS, REPLICA_FIELDS, type NamedField } from '../../redis/exporter/exporter-names.ts';
+import {
+  REDIS_EXPORTER_METRICS,
+  REPLICA_EXPORTER_METRICS,
+  type ExporterMetricMapping,
+} from '../../redis/exporter/exporter-names.ts';
 
 const TIMEOUT_MS = 5000;
 
@@ -13,7 +17,7 @@ export async function redisMetricsPage(redis: RedisAccess, nodeId: string): Prom
   const page = createMetricsPageBuilder();
   try {
     const info = parseInfo(String(await redis.command(nodeId, ['INFO', 'everything'], { timeoutMs: TIMEOUT_MS })));
-    put(page, info, REDIS_FIELDS);
+    put(page, info, REDIS_EXPORTER_METRICS);
     putIdentity(page, info);
     putDatabases(page, info);
     putReplicas(page, info);
@@ -22,7 +26,7 @@ export async function redisMetricsPage(redis: RedisAccess, nodeId: string): Prom
       put(
         page,
         parseInfo(String(await redis.command(nodeId, ['CLUSTER', 'INFO'], { timeoutMs: TIMEOUT_MS }))),
-        REDIS_FIELDS,
+        REDIS_EXPORTER_METRICS,
       );
     page.put('redis_up', 1);
   } catch (error) {
@@ -34,7 +38,7 @@ export async function redisMetricsPage(redis: RedisAccess, nodeId: string): Prom
 function put(
   page: MetricsPageBuilder,
   info: RedisInfo,
-  fields: Readonly<Record<string, NamedField>>,
+  fields: Readonly<Record<string, ExporterMetricMapping>>,
   labels = {},
 ): void {
   for (const [field, { metric, of = Number }] of Object.entries(fields)) {
@@ -57,7 +61,7 @@ function putIdentity(page: MetricsPageBuilder, info: RedisInfo): void {
   page.put('redis_instance_info', 1, Object.fromEntries(names.map((name) => [name, info.get(name) ?? ''])));
   if (info.get('role') !== 'slave') return;
   const primary = { master_host: info.get('master_host') ?? '', master_port: info.get('master_port') ?? '' };
-  put(page, info, REPLICA_FIELDS, primary);
+  put(page, info, REPLICA_EXPORTER_METRICS, primary);
   page.put('redis_slave_info', 1, { ...primary, read_only: info.get('slave_read_only') ?? '' });
 }
 

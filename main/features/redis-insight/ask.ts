@@ -8,9 +8,9 @@ import { presentIn } from '../../../shared/model/health.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import type { Session } from '../../fleet/session.ts';
 import { appError } from '../../kit/app-error.ts';
-import { commandHelp } from '../../redis/typed/command-help.ts';
-import { nodeOfCommand, splitCommand } from '../../redis/typed/typed-command.ts';
-import { replyText, withoutSecrets } from '../../redis/typed/reply-text.ts';
+import { readRedisCommandDocs } from '../../redis/typed/command-help.ts';
+import { routeCommandToNode, parseRedisCommandLine } from '../../redis/typed/typed-command.ts';
+import { formatRedisReply, redactRedisReply } from '../../redis/typed/reply-text.ts';
 import { troubleError } from '../../../shared/model/fleet.ts';
 
 const ANSWER_TIMEOUT_MS = 10_000;
@@ -22,7 +22,7 @@ export async function runUserRedisCommand(
   signal: AbortSignal,
 ): Promise<TypedAnswer> {
   if (session.redis === null) throw appError('not_found', 'fleet.profile-no-redis');
-  const command = splitCommand(typed.command);
+  const command = parseRedisCommandLine(typed.command);
   const database = databaseOf(session.profile, typed.database);
   const lifetime = new Lifetime('typed command');
   try {
@@ -37,7 +37,7 @@ export async function runUserRedisCommand(
     const { redisNodes, trouble } = await session.reading();
     if (trouble.redis?.code === 'denied') throw troubleError(trouble.redis);
     const nodes = presentIn(redisNodes);
-    const node = await nodeOfCommand(redis, nodes, { wanted: typed.node, command });
+    const node = await routeCommandToNode(redis, nodes, { wanted: typed.node, command });
     const startMs = performance.now();
     const replies = await redis
       .inDatabase(database)
@@ -51,7 +51,7 @@ export async function runUserRedisCommand(
       server: formatAddress(node),
       database,
       tookMs: performance.now() - startMs,
-      ...replyText(withoutSecrets(command, reply)),
+      ...formatRedisReply(redactRedisReply(command, reply)),
     };
   } finally {
     await lifetime.dispose();
@@ -62,5 +62,5 @@ export async function runUserRedisCommand(
 export async function readRedisCommandHelp(session: Session, name: string): Promise<CommandHelp | null> {
   if (session.redis === null) throw appError('not_found', 'fleet.profile-no-redis');
   const live = presentIn(session.fleet.get().state.redisNodes).find(({ presence }) => presence === 'live');
-  return live ? commandHelp(session.redis, live.id, name) : null;
+  return live ? readRedisCommandDocs(session.redis, live.id, name) : null;
 }

@@ -2,7 +2,7 @@
 
 import type { CommandList, CommandUse, ServerTrouble } from '../../../shared/contract/redis/insight.ts';
 import type { Session } from '../../fleet/session.ts';
-import { ownErrors, senderOf } from '../../redis/traffic/own-traffic.ts';
+import { marsadCausedErrorCount, classifyCommandSender } from '../../redis/traffic/own-traffic.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
 import { queryEachRedisNode, type NodeReplies, type NodeReply } from './each-node.ts';
 import { buildRankedList } from '../server-lists.ts';
@@ -68,7 +68,7 @@ export function mergeCommandStats(nodes: readonly (readonly NodeUse[])[]): reado
     const p99s = uses.flatMap(({ p99Ms }) => p99Ms ?? []);
     return {
       command,
-      sender: senderOf(command.toLowerCase().replace(' ', '|')),
+      sender: classifyCommandSender(command.toLowerCase().replace(' ', '|')),
       calls,
       totalMs,
       meanMs: calls === 0 ? 0 : totalMs / calls,
@@ -89,7 +89,8 @@ function troublesOf({ server, replies }: NodeReplies): readonly ServerTrouble[] 
   const errorRows = [...parseInfo(textOf(errors))].flatMap(([field, value]): readonly ServerTrouble[] => {
     if (!field.startsWith('errorstat_')) return [];
     const name = field.slice('errorstat_'.length);
-    const count = (pairsOf(value).get('count') ?? 0) - (name === 'ERR' ? ownErrors(parseInfo(textOf(stats))) : 0);
+    const count =
+      (pairsOf(value).get('count') ?? 0) - (name === 'ERR' ? marsadCausedErrorCount(parseInfo(textOf(stats))) : 0);
     if (count <= 0) return [];
     return [{ id: `error ${name}`, kind: 'error', name, server, nodes: 1, count, worstMs: null, lastMs: null }];
   });

@@ -3,7 +3,7 @@
 import type { DatabaseKeys } from '../../../shared/contract/redis/insight.ts';
 import { holdsKeys } from '../../../shared/model/redis.ts';
 import type { Session } from '../../fleet/session.ts';
-import { databasesIn } from '../../redis/keys/databases.ts';
+import { parseDatabaseKeyCounts } from '../../redis/keys/databases.ts';
 import { queryEachRedisNode, type RedisFanOutResult } from './each-node.ts';
 
 export async function readDatabaseKeyCounts(session: Session, signal: AbortSignal): Promise<readonly DatabaseKeys[]> {
@@ -12,5 +12,7 @@ export async function readDatabaseKeyCounts(session: Session, signal: AbortSigna
 
 /** From nodes whose first reply is that to INFO. */
 export function databaseKeyCountsOfNodes({ answered }: RedisFanOutResult): readonly DatabaseKeys[] {
-  return databasesIn(answered.filter(({ node }) => holdsKeys(node)).map(({ replies: [info] }) => String(info)));
+  return parseDatabaseKeyCounts(
+    answered.filter(({ node }) => holdsKeys(node)).map(({ replies: [info] }) => String(info)),
+  );
 }

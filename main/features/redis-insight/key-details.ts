@@ -5,17 +5,23 @@ import type { KeyDetails, KeyElement } from '../../../shared/contract/redis/insi
 import { JSON_TYPE } from '../../../shared/model/data/key-types.ts';
 import { slotOfKey } from '../../../shared/slots.ts';
 import { appError } from '../../kit/app-error.ts';
-import { keyName, LONGEST_NAME, nameOfBytes, printableBytes, wholeCharacters } from '../../redis/keys/key-name.ts';
-import { keyOfPattern, patternBytes, patternOfKey } from '../../redis/keys/key-pattern.ts';
-import { askAll } from '../../redis/keys/scan-node.ts';
+import {
+  keyName,
+  MAX_KEY_NAME_BYTES,
+  escapeKeyName,
+  printableBytes,
+  trimPartialUtf8,
+} from '../../redis/keys/key-name.ts';
+import { literalKeyOfPattern, keyPatternToBytes, exactKeyPattern } from '../../redis/keys/key-pattern.ts';
+import { sendReadonlyPipeline } from '../../redis/keys/scan-node.ts';
 import type { RedisBufferReply, RedisCommand, RedisAccess } from '../../redis/redis-access.ts';
 import {
   LAST_ARRAY_INDEX,
-  LENGTH_OF,
-  observeKey,
-  observeValue,
-  withKey,
-  type AskKey,
+  LENGTH_COMMAND_BY_TYPE,
+  readKeyVersion,
+  readValueWithVersion,
+  insertKeyArgument,
+  type SendKeyCommand,
 } from '../../redis/values/versions.ts';
 import { readFromKeyOwner, type SendRedisCommands, type KeyBrowserContext } from './browse/key-nodes.ts';
 
@@ -42,18 +48,18 @@ interface PageRequest {
 type Value = Omit<KeyDetails, 'key' | 'name' | 'version' | 'database' | 'pattern' | 'slot' | 'server'>;
 
 const about =
-  (ask: SendRedisCommands, key: Buffer): AskKey =>
+  (ask: SendRedisCommands, key: Buffer): SendKeyCommand =>
   async (command) =>
-    (await ask([withKey(key, command)]))[0]!;
+    (await ask([insertKeyArgument(key, command)]))[0]!;
 
 /** Null where the key is not there. */
 export function readKeyDetails(keyspace: KeyBrowserContext, request: PageRequest): Promise<KeyDetails | null> {
   const { key } = request;
   return readFromKeyOwner(keyspace, key, async (ask, node) => {
     // The version comes first: a write in between then refuses an edit, instead of being overwritten unseen.
-    const { version } = await observeKey(about(ask, key), String((await ask([['TYPE', key]]))[0]));
+    const { version } = await readKeyVersion(about(ask, key), String((await ask([['TYPE', key]]))[0]));
     const value = await valueOf(ask, request);
-    const names = { key: keyName(key), name: nameOfBytes(key), pattern: patternOfKey(key) };
+    const names = { key: keyName(key), name: escapeKeyName(key), pattern: exactKeyPattern(key) };
     return (
       value && {
         ...names,
@@ -74,7 +80,7 @@ export function readKeyValuePage(
   request: PageRequest,
   signal: AbortSignal,
 ): Promise<Value | null> {
-  return valueOf((commands) => askAll(redis, nodeId, commands, signal), request);
+  return valueOf((commands) => sendReadonlyPipeline(redis, nodeId, commands, signal), request);
 }
 
 async function valueOf(ask: SendRedisCommands, { key, from, match = '' }: PageRequest): Promise<Value | null> {
@@ -86,7 +92,7 @@ async function valueOf(ask: SendRedisCommands, { key, from, match = '' }: PageRe
   ]);
   const typeName = String(type);
   if (typeName === 'none') return null;
-  const lengthOf = LENGTH_OF[typeName];
+  const lengthOf = LENGTH_COMMAND_BY_TYPE[typeName];
   const length = lengthOf === undefined ? null : Number((await ask([[lengthOf, key]]))[0]);
   // Of a collection the server looks at the first elements only, unless it is asked for all.
   const exact = await readExactKeySize(ask, { key, type: typeName });
@@ -141,7 +147,7 @@ async function pageOf(
     case 'string': {
       const part = bytesOf(await read('GETRANGE', key, String(start), String(start + STRING_PAGE_BYTES - 1)));
       // A character that is cut in two belongs to the next page.
-      const kept = start + part.length < length ? wholeCharacters(part) : part;
+      const kept = start + part.length < length ? trimPartialUtf8(part) : part;
       const end = start + kept.length;
       const value = printableBytes(kept);
       return shown([{ name: null, element: null, value, isCut: end < length }], end < length ? String(end) : null);
@@ -186,7 +192,7 @@ async function pageOf(
 const SCANS: Readonly<Record<string, string>> = { hash: 'HSCAN', set: 'SSCAN', zset: 'ZSCAN' };
 
 async function scanElements(
-  ask: AskKey,
+  ask: SendKeyCommand,
   {
     type,
     cursor: from,
@@ -196,16 +202,18 @@ async function scanElements(
 ): Promise<Page> {
   const scan = SCANS[type];
   if (scan === undefined) throw appError('bad_request', 'redis.not-for-type', { what: 'match', type });
-  const exact = match === '' ? null : keyOfPattern(match);
+  const exact = match === '' ? null : literalKeyOfPattern(match);
   if (exact !== null) {
-    const { bytes } = await observeValue(ask, type, exact);
+    const { bytes } = await readValueWithVersion(ask, type, exact);
     return { elements: bytes === null ? [] : [namedElement(type, exact, bytes)], next: null, hidden: null };
   }
   const elements: KeyElement[] = [];
   const endMs = performance.now() + SEARCH_MS;
   let [cursor, step] = [from, count];
   do {
-    const [next, found] = listOf(await ask([scan, cursor, 'MATCH', patternBytes(match || '*'), 'COUNT', String(step)]));
+    const [next, found] = listOf(
+      await ask([scan, cursor, 'MATCH', keyPatternToBytes(match || '*'), 'COUNT', String(step)]),
+    );
     const pairs = type === 'set' ? listOf(found).map((member) => [member, member] as const) : pairsOf(listOf(found));
     elements.push(...pairs.map(([name, value]) => namedElement(type, name, value)));
     cursor = String(next);
@@ -221,7 +229,7 @@ function namedElement(type: string, name: RedisBufferReply, value: RedisBufferRe
     type === 'hash'
       ? element(printableBytes(bytes, SHOWN_BYTES), value)
       : element(type === 'zset' ? String(value) : null, name);
-  return { ...shown, element: bytes.length > LONGEST_NAME ? null : nameOfBytes(bytes) };
+  return { ...shown, element: bytes.length > MAX_KEY_NAME_BYTES ? null : escapeKeyName(bytes) };
 }
 
 function element(name: string | null, value: RedisBufferReply | undefined): KeyElement {
@@ -262,7 +270,7 @@ export async function readExactKeySize(
   ask: SendRedisCommands,
   { key, type }: { readonly key: Buffer; readonly type: string },
 ): Promise<number | null> {
-  const length = LENGTH_OF[type];
+  const length = LENGTH_COMMAND_BY_TYPE[type];
   if (length === undefined) return null;
   const [elements] = await ask([[length, key]]);
   if (type !== 'string' && Number(elements) > MAX_ELEMENTS) return null;

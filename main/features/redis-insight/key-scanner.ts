@@ -16,9 +16,9 @@ import { requireRedisWithState, type Session } from '../../fleet/session.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
 import { KeyTally } from '../../redis/keys/key-tally.ts';
-import { hasTableForEachSlot, scanNode, type NodeScan } from '../../redis/keys/scan-node.ts';
+import { hasPerSlotHashTables, scanNodeKeys, type NodeKeyScanOptions } from '../../redis/keys/scan-node.ts';
 import { SlotSizes } from '../../redis/keys/slot-sizes.ts';
-import { estimate, largestFamilies } from '../../redis/keys/summarise.ts';
+import { estimateFromKeySamples, largestKeyFamilies } from '../../redis/keys/summarise.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import { nodesInReadOrder } from './browse/key-nodes.ts';
 import { readDatabaseKeyCounts } from './databases.ts';
@@ -195,7 +195,7 @@ function useKnown(shards: readonly Shard[]): KeyScan['use'] {
 }
 
 /** Reads do not reach a replica, so only a primary can tell which keys are used. */
-function tellsUse({ primary }: Shard, shards: readonly Shard[]): Pick<NodeScan, 'countedBy' | 'clockedBy'> {
+function tellsUse({ primary }: Shard, shards: readonly Shard[]): Pick<NodeKeyScanOptions, 'countedBy' | 'clockedBy'> {
   if (primary.presence !== 'live') return {};
   if (useKnown(shards) === 'dated') return { clockedBy: primary.id };
   return primary.maxMemoryPolicy.includes('lfu') ? { countedBy: primary.id } : {};
@@ -209,7 +209,7 @@ async function scanShard(scan: ShardScan, work: Work, onPage: () => void): Promi
     const { ranges } = scan.shard.primary;
     sizes?.forget(ranges);
     try {
-      const isWhole = await scanNode({
+      const isWhole = await scanNodeKeys({
         redis,
         clock,
         signal,
@@ -217,7 +217,7 @@ async function scanShard(scan: ShardScan, work: Work, onPage: () => void): Promi
         role: node.role,
         isBrief: true,
         ...tellsUse(scan.shard, work.shards),
-        slots: hasTableForEachSlot(node, isCluster) ? ranges : null,
+        slots: hasPerSlotHashTables(node, isCluster) ? ranges : null,
         onTotals: (totals) => (scan.tallies = totals.map((total) => new KeyTally(total))),
         onGroup(stratum, { names, isOpen }, facts, every) {
           const tally = scan.tallies[stratum]!;
@@ -266,7 +266,7 @@ function stateOf(
   const tallies = readable.flatMap((scan) => scan.tallies);
   const seen = seenOf(tallies);
   const total = readable.every((scan) => scan.tallies.length > 0) ? totalOf(tallies) : null;
-  const { families, more } = largestFamilies(tallies, LISTED_FAMILIES);
+  const { families, more } = largestKeyFamilies(tallies, LISTED_FAMILIES);
   const nowMs = work.clock.now();
   const tookMs = nowMs - work.startedMs;
   const isWhole = readable.length === scans.length;
@@ -282,8 +282,8 @@ function stateOf(
       seen,
       total,
       share: total === null || !isWhole ? null : total === 0 ? 1 : seen / total,
-      bytes: estimate(tallies, ({ all }) => all, 'bytes'),
-      withoutExpiry: estimate(tallies, ({ all }) => all, 'withoutExpiry'),
+      bytes: estimateFromKeySamples(tallies, ({ all }) => all, 'bytes'),
+      withoutExpiry: estimateFromKeySamples(tallies, ({ all }) => all, 'withoutExpiry'),
       perSecond: tookMs > 0 ? (seen / tookMs) * 1000 : null,
       use,
       moreFamilies: more,

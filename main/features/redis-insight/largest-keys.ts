@@ -3,12 +3,12 @@
 
 import type { HotKey, LargeKey } from '../../../shared/contract/redis/insight.ts';
 import { keyName } from '../../redis/keys/key-name.ts';
-import type { SeenKey } from '../../redis/keys/top-keys.ts';
-import { askAll } from '../../redis/keys/scan-node.ts';
+import type { KeyWithUsageStats } from '../../redis/keys/top-keys.ts';
+import { sendReadonlyPipeline } from '../../redis/keys/scan-node.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import { readExactKeySize } from './key-details.ts';
 
-export interface ScannedKeyOnNode extends SeenKey {
+export interface ScannedKeyOnNode extends KeyWithUsageStats {
   readonly nodeId: string;
   readonly server: string;
 }
@@ -55,7 +55,7 @@ export async function refreshKeyDetails(
       ['TYPE', key],
       ['PTTL', key],
     ]);
-    const replies = await askAll(redis, nodeId, questions, signal);
+    const replies = await sendReadonlyPipeline(redis, nodeId, questions, signal);
     for (const [index, each] of keys.entries()) {
       const { key, bytes } = each;
       const type = String(replies[index * 2]);
@@ -63,7 +63,7 @@ export async function refreshKeyDetails(
       if (type === 'none') continue;
       const exact =
         sizes && first.has(each)
-          ? await readExactKeySize((commands) => askAll(redis, nodeId, commands, signal), { key, type })
+          ? await readExactKeySize((commands) => sendReadonlyPipeline(redis, nodeId, commands, signal), { key, type })
           : null;
       asked.set(key.toString('latin1'), {
         type,

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { usersIn } from '../../redis/acl/acl-user.ts';
+import { parseAclList } from '../../redis/acl/acl-user.ts';
 import { parseConfigFile } from '../../runbooks/redis/configure/config-file.ts';
 import { comparable, settingName } from '../../runbooks/redis/configure/settings.ts';
 import { compareNodeSettings, type NodeSettings } from './settings.ts';
-import { loginOf } from '../../redis/acl/node-logins.ts';
+import { toReplicationLogin } from '../../redis/acl/node-logins.ts';
 import { compareAclUsers, nodesFailingReplicationAuth } from './users.ts';
 
 const node = (server: string, settings: Record<string, string>, file?: string): NodeSettings => ({
@@ -107,9 +107,9 @@ test('users are compared by rules and passwords, and no hash leaves', () => {
   const [A, B] = ['a'.repeat(64), 'b'.repeat(64)];
   const usersOf = (server: string, ...lines: string[]) => ({
     server,
-    users: usersIn(lines.map((line) => `user ${line}`)),
+    users: parseAclList(lines.map((line) => `user ${line}`)),
     marsad: 'admin',
-    login: loginOf('', server === 'd' ? 'sesame' : ''),
+    login: toReplicationLogin('', server === 'd' ? 'sesame' : ''),
   });
   const nodes = [
     usersOf('a', `app on #${A} #${B} ~x +get`, 'default on nopass ~* &* +@all'),

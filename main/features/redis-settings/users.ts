@@ -3,9 +3,9 @@
 import type { UserList, UserRow, UserVersion } from '../../../shared/contract/redis/settings.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { requireRedisWithState, type Session } from '../../fleet/session.ts';
-import { usersIn, type AclUser } from '../../redis/acl/acl-user.ts';
-import { effectOf, knownToAll, type AclCategories } from '../../redis/acl/effective-rules.ts';
-import { isLetIn, loginOf, type NodeLogin } from '../../redis/acl/node-logins.ts';
+import { parseAclList, type AclUser } from '../../redis/acl/acl-user.ts';
+import { effectiveAclRules, commandsOnAllServers, type AclCategories } from '../../redis/acl/effective-rules.ts';
+import { isReplicationLoginValid, toReplicationLogin, type ReplicationLogin } from '../../redis/acl/node-logins.ts';
 import type { RedisReply } from '../../redis/redis-access.ts';
 import { queryEachRedisNode, type NodeReply } from '../redis-insight/each-node.ts';
 
@@ -21,9 +21,9 @@ export async function readAclUserList(session: Session, atMs: number, signal: Ab
     server,
     nodeId: node.id,
     version: node.version,
-    users: usersIn(textOf(list)),
+    users: parseAclList(textOf(list)),
     marsad: Buffer.isBuffer(self) ? self.toString() : null,
-    login: Array.isArray(user) && Array.isArray(password) ? loginOf(valueIn(user), valueIn(password)) : null,
+    login: Array.isArray(user) && Array.isArray(password) ? toReplicationLogin(valueIn(user), valueIn(password)) : null,
   }));
   const rows = compareAclUsers(asked);
   const isEven = rows.every(({ versions }) => versions.length === 1);
@@ -63,9 +63,9 @@ async function effects(
     if (!(error instanceof AppError) || signal.aborted) throw error;
     return (_server, rules) => rules;
   }
-  const known = knownToAll([...tables.values()]);
+  const known = commandsOnAllServers([...tables.values()]);
   const versions = new Map(nodes.map(({ server, version }) => [server, version]));
-  return (server, rules) => effectOf(rules, tables.get(versions.get(server)!)!, known);
+  return (server, rules) => effectiveAclRules(rules, tables.get(versions.get(server)!)!, known);
 }
 
 const valueIn = (pair: readonly NodeReply[]): string => (Buffer.isBuffer(pair[1]) ? pair[1].toString() : '');
@@ -74,7 +74,8 @@ const valueIn = (pair: readonly NodeReply[]): string => (Buffer.isBuffer(pair[1]
 export function nodesFailingReplicationAuth(nodes: readonly NodeAclUsers[]): readonly string[] {
   return nodes
     .filter(
-      ({ server, login }) => login && nodes.some((other) => other.server !== server && !isLetIn(login, other.users)),
+      ({ server, login }) =>
+        login && nodes.some((other) => other.server !== server && !isReplicationLoginValid(login, other.users)),
     )
     .map(({ server }) => server);
 }
@@ -88,7 +89,7 @@ export interface NodeAclUsers {
   readonly users: ReadonlyMap<string, AclUser>;
   /** Marsad is signed in there as this user; null where that is not known. */
   readonly marsad: string | null;
-  readonly login: NodeLogin | null;
+  readonly login: ReplicationLogin | null;
 }
 
 /** Pure. `effect`: equal for rules that come to the same. */

@@ -6,7 +6,7 @@ import { createServer as createSite } from 'node:http';
 import { Socket, createServer, type AddressInfo, type Server } from 'node:net';
 import { test, type TestContext } from 'node:test';
 import { openRawSocket } from '../../connect/endpoint.ts';
-import { aclUser } from '../../redis/acl/acl-user.ts';
+import { parseAclUser } from '../../redis/acl/acl-user.ts';
 import { canAclUserRun } from './databases/redis-rights.ts';
 import { runSecurityProbes } from './finding.ts';
 import { isPrivateAddress } from './networks.ts';
@@ -90,7 +90,7 @@ test('only this machine and private networks need no proof', () => {
 
 test('the last rule about a command counts, and a selector gives it back', () => {
   const info = { flags: new Set<string>(), categories: new Set(['@write', '@dangerous']), subcommands: new Map() };
-  const may = (...rules: string[]): boolean => canAclUserRun(aclUser('shop', ['on', ...rules]), 'flushall', info);
+  const may = (...rules: string[]): boolean => canAclUserRun(parseAclUser('shop', ['on', ...rules]), 'flushall', info);
   assert.deepEqual(
     [may('+@all'), may('+@all', '-@dangerous'), may('-@dangerous', '+@write'), may('-@all', '(~a:* +flushall)'), may()],
     [true, false, true, true, false],

@@ -21,7 +21,7 @@ import type { RedisRevertSelection } from '../../backup/revert/selection.ts';
 import { RevertWriteIndex } from '../../backup/revert/write-index.ts';
 import { appError } from '../../kit/app-error.ts';
 import { toBsonElement } from '../../mongo/values/documents.ts';
-import { patternOfKey } from '../../redis/keys/key-pattern.ts';
+import { exactKeyPattern } from '../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { planMongoHistory, planRedisHistory } from '../../runbooks/backup/revert/histories.ts';
 import { withTemporaryMongo } from '../../runbooks/backup/revert/open-mistake.ts';
@@ -120,7 +120,7 @@ async function keyHistory(
     const revert = {
       from: new Date(atMs).toISOString(),
       to: new Date(atMs + 1).toISOString(),
-      redisKeys: patternOfKey(key),
+      redisKeys: exactKeyPattern(key),
       redisDatabase: String(database),
     };
     return { atMs, operation: command, ...changedFields(keyMergeStrategy(clock, 0), change), revert };

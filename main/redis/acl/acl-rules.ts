@@ -2,7 +2,7 @@
 // write them differently, and people write `allkeys` for `~*`.
 
 /** Without `on` and `off`, and without anything about passwords. `(…)` is one word. */
-export function normalRules(words: readonly string[]): string {
+export function normaliseAclRules(words: readonly string[]): string {
   const keys = new Set<string>();
   const channels = new Set<string>();
   const databases = new Set<string>();
@@ -10,7 +10,7 @@ export function normalRules(words: readonly string[]): string {
   let commands: string[] = [];
   for (const word of words) {
     const small = word.toLowerCase();
-    if (word.startsWith('(')) selectors.add(`(${normalRules(splitRules(word.slice(1, -1)))})`);
+    if (word.startsWith('(')) selectors.add(`(${normaliseAclRules(splitAclRules(word.slice(1, -1)))})`);
     else if (small === 'clearselectors') selectors.clear();
     else if (small === 'resetkeys') keys.clear();
     else if (small === 'resetchannels') channels.clear();
@@ -35,7 +35,7 @@ export function normalRules(words: readonly string[]): string {
 }
 
 /** At blanks, but for those inside of a selector. */
-export function splitRules(line: string): readonly string[] {
+export function splitAclRules(line: string): readonly string[] {
   return line.match(/\(.*?\)(?=\s|$)|\S+/g) ?? [];
 }
 
@@ -75,15 +75,15 @@ const CATEGORIES: Readonly<Record<string, readonly string[]>> = {
 };
 
 /** Whether rules, in their normal form, allow this command: `psync`, `acl|setuser`. */
-export function allows(rules: string, command: string): boolean {
-  const words = splitRules(rules);
-  const sets = [words, ...words.filter((word) => word.startsWith('(')).map((word) => splitRules(word.slice(1, -1)))];
+export function aclAllowsCommand(rules: string, command: string): boolean {
+  const words = splitAclRules(rules);
+  const sets = [words, ...words.filter((word) => word.startsWith('(')).map((word) => splitAclRules(word.slice(1, -1)))];
   const [container = ''] = command.split('|');
   const names = new Set([command, container, '@all', ...CATEGORIES[container]!.map((name) => `@${name}`)]);
   return sets.some((set) => set.findLast((word) => names.has(word.slice(1)))?.startsWith('+') === true);
 }
 
 /** Whether a user with these rules may be the one by which replicas copy from their primary. */
-export function mayReplicate(rules: string): boolean {
-  return ['ping', 'psync', 'replconf'].every((command) => allows(rules, command));
+export function aclAllowsReplication(rules: string): boolean {
+  return ['ping', 'psync', 'replconf'].every((command) => aclAllowsCommand(rules, command));
 }

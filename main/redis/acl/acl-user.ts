@@ -3,7 +3,7 @@
 
 import { createHash } from 'node:crypto';
 import type { RedisReply } from '../redis-access.ts';
-import { normalRules, splitRules } from './acl-rules.ts';
+import { normaliseAclRules, splitAclRules } from './acl-rules.ts';
 
 export interface AclUser {
   readonly name: string;
@@ -20,31 +20,31 @@ export interface AclUser {
 
 const HASH = /^#[0-9a-f]{64}$/;
 
-export function aclUser(name: string, words: readonly string[]): AclUser {
+export function parseAclUser(name: string, words: readonly string[]): AclUser {
   const rules = words.filter((word) => !HASH.test(word) && !['on', 'off', 'nopass'].includes(word));
   return {
     name,
     isOn: words.includes('on'),
     isOpen: words.includes('nopass'),
     passwords: words.filter((word) => HASH.test(word)).map((word) => word.slice(1)),
-    rules: normalRules(rules),
+    rules: normaliseAclRules(rules),
     words: rules,
   };
 }
 
 /** The reply to ACL LIST, by name. */
-export function usersIn(list: RedisReply): ReadonlyMap<string, AclUser> {
+export function parseAclList(list: RedisReply): ReadonlyMap<string, AclUser> {
   const lines = Array.isArray(list) ? list.map(String) : [];
   return new Map(
     lines.map((line) => {
-      const [, name = '', ...words] = splitRules(line);
-      return [name, aclUser(name, words)];
+      const [, name = '', ...words] = splitAclRules(line);
+      return [name, parseAclUser(name, words)];
     }),
   );
 }
 
 /** What makes a user exactly this one, whatever it was before. Servers take all of it at once or nothing. */
-export function setUser({ name, isOn, isOpen, passwords, words }: AclUser): readonly string[] {
+export function aclSetUserCommand({ name, isOn, isOpen, passwords, words }: AclUser): readonly string[] {
   return [
     ...['ACL', 'SETUSER', name, 'reset', 'resetchannels', isOn ? 'on' : 'off'],
     ...(isOpen ? ['nopass'] : passwords.map((hash) => `#${hash}`)),
@@ -52,6 +52,6 @@ export function setUser({ name, isOn, isOpen, passwords, words }: AclUser): read
   ];
 }
 
-export function hashOf(password: string): string {
+export function aclPasswordHash(password: string): string {
   return createHash('sha256').update(password).digest('hex');
 }

@@ -1,11 +1,11 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { allows, mayReplicate, normalRules, splitRules } from './acl-rules.ts';
-import { effectOf, knownToAll } from './effective-rules.ts';
-import { setUser, usersIn } from './acl-user.ts';
-import { isLetIn, loginOf } from './node-logins.ts';
+import { aclAllowsCommand, aclAllowsReplication, normaliseAclRules, splitAclRules } from './acl-rules.ts';
+import { effectiveAclRules, commandsOnAllServers } from './effective-rules.ts';
+import { aclSetUserCommand, parseAclList } from './acl-user.ts';
+import { isReplicationLoginValid, toReplicationLogin } from './node-logins.ts';
 
-const rules = (line: string): string => normalRules(splitRules(line));
+const rules = (line: string): string => normaliseAclRules(splitAclRules(line));
 
 test('spellings of the same rules are equal', () => {
   const same = [
@@ -41,13 +41,13 @@ test('other rules are not', () => {
 const [A, B] = ['a'.repeat(64), 'b'.repeat(64)];
 
 test('a user is read from ACL LIST, and written as a server takes it', () => {
-  const users = usersIn([
+  const users = parseAclList([
     `user app on sanitize-payload #${A} #${B} ~app:* resetchannels -@all +get (~x resetchannels +set)`,
   ]);
   const user = users.get('app')!;
   assert.deepEqual([user.isOn, user.isOpen, user.passwords], [true, false, [A, B]]);
   assert.equal(user.rules, '~app:* +get (~x +set)');
-  assert.deepEqual(setUser(user), [
+  assert.deepEqual(aclSetUserCommand(user), [
     ...['ACL', 'SETUSER', 'app', 'reset', 'resetchannels', 'on', `#${A}`, `#${B}`, 'sanitize-payload', '~app:*'],
     ...['resetchannels', '-@all', '+get', '(~x resetchannels +set)'],
   ]);
@@ -61,13 +61,13 @@ test('who may copy from a primary', () => {
     '+@all -@write',
     '(+psync +replconf) +ping',
   ])
-    assert.ok(mayReplicate(rules(enough)), enough);
+    assert.ok(aclAllowsReplication(rules(enough)), enough);
   for (const little of ['', '+psync +ping', '+@all -@dangerous', '+@all -psync', '+@read'])
-    assert.ok(!mayReplicate(rules(little)), little);
+    assert.ok(!aclAllowsReplication(rules(little)), little);
 });
 
 test('who may change users', () => {
-  const may = (line: string, command: string): boolean => allows(rules(line), command);
+  const may = (line: string, command: string): boolean => aclAllowsCommand(rules(line), command);
   assert.ok(may('+@all', 'acl|setuser'));
   assert.ok(may('+@all -acl +acl|setuser', 'acl|setuser'));
   assert.ok(!may('+@all -acl +acl|list', 'acl|setuser'));
@@ -75,16 +75,19 @@ test('who may change users', () => {
 });
 
 test('a node is let in by its own password, or where none is needed', () => {
-  const on = (line: string) => usersIn([`user copier ${line}`, 'user default on nopass ~* &* +@all']);
-  const login = { ...loginOf('copier', 'any'), password: A };
-  assert.ok(isLetIn(login, on(`on #${B} #${A} +psync +replconf +ping`)));
-  assert.ok(!isLetIn(login, on(`on #${B} +psync +replconf +ping`)));
-  assert.ok(!isLetIn(login, on(`off #${A} +psync +replconf +ping`)));
-  assert.ok(!isLetIn(login, on(`on #${A} +psync`)));
-  assert.ok(isLetIn(loginOf('', ''), on('off')));
-  assert.ok(isLetIn(loginOf('default', 'any'), on('off')));
-  assert.ok(!isLetIn(loginOf('', 'any'), on('off')), 'a password alone is refused by a server that needs none');
-  assert.ok(!isLetIn(loginOf('', ''), usersIn([`user default on #${A} +@all`])));
+  const on = (line: string) => parseAclList([`user copier ${line}`, 'user default on nopass ~* &* +@all']);
+  const login = { ...toReplicationLogin('copier', 'any'), password: A };
+  assert.ok(isReplicationLoginValid(login, on(`on #${B} #${A} +psync +replconf +ping`)));
+  assert.ok(!isReplicationLoginValid(login, on(`on #${B} +psync +replconf +ping`)));
+  assert.ok(!isReplicationLoginValid(login, on(`off #${A} +psync +replconf +ping`)));
+  assert.ok(!isReplicationLoginValid(login, on(`on #${A} +psync`)));
+  assert.ok(isReplicationLoginValid(toReplicationLogin('', ''), on('off')));
+  assert.ok(isReplicationLoginValid(toReplicationLogin('default', 'any'), on('off')));
+  assert.ok(
+    !isReplicationLoginValid(toReplicationLogin('', 'any'), on('off')),
+    'a password alone is refused by a server that needs none',
+  );
+  assert.ok(!isReplicationLoginValid(toReplicationLogin('', ''), parseAclList([`user default on #${A} +@all`])));
 });
 
 test('rules that come to the same are equal, also between versions', () => {
@@ -94,8 +97,8 @@ test('rules that come to the same are equal, also between versions', () => {
     ['admin', ['config', 'config|get', 'config|set']],
   ]);
   const newer = new Map([...older, ['read', ['get', 'mget', 'hgetex']]]);
-  const known = knownToAll([older, newer]);
-  const effect = (line: string, table = older): string => effectOf(rules(line), table, known);
+  const known = commandsOnAllServers([older, newer]);
+  const effect = (line: string, table = older): string => effectiveAclRules(rules(line), table, known);
   assert.equal(effect('~a +@read +get'), effect('~a +@read', newer));
   assert.equal(effect('+@all -@admin'), effect('+@read +@write'));
   assert.equal(effect('+config'), effect('+config|get +config|set'));

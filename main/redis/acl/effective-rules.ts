@@ -1,7 +1,7 @@
 // Which commands rules come to. Some versions keep rules as they were typed, others write them anew: `+@read +get` and `+@read` look different
 // and are the same.
 
-import { splitRules } from './acl-rules.ts';
+import { splitAclRules } from './acl-rules.ts';
 
 /** The commands of each category, as one server tells them in ACL CAT: `read` → `get`, `config|get`. */
 export type AclCategories = ReadonlyMap<string, readonly string[]>;
@@ -26,15 +26,15 @@ function commandsOf(rules: readonly string[], categories: AclCategories): Readon
  * Equal where the rules (in their normal form) come to the same. `known`: commands that all compared servers have; what only some have says
  * nothing about the rules.
  */
-export function effectOf(rules: string, categories: AclCategories, known: ReadonlySet<string>): string {
-  const words = splitRules(rules);
+export function effectiveAclRules(rules: string, categories: AclCategories, known: ReadonlySet<string>): string {
+  const words = splitAclRules(rules);
   const isCommand = (word: string): boolean => /^[+-]/.test(word);
   const allowed = [...commandsOf(words.filter(isCommand), categories)].filter((command) => known.has(command));
   return [...words.filter((word) => !isCommand(word)), ...allowed.toSorted()].join(' ');
 }
 
 /** Containers are left out: their subcommands say all. */
-export function knownToAll(tables: readonly AclCategories[]): ReadonlySet<string> {
+export function commandsOnAllServers(tables: readonly AclCategories[]): ReadonlySet<string> {
   const [first = new Set<string>(), ...others] = tables.map((table) => new Set([...table.values()].flat()));
   const common = [...first].filter((command) => others.every((other) => other.has(command)));
   const containers = new Set(

@@ -1,26 +1,26 @@
 // Where a client that one node serves would be refused by another, because Redis does not replicate ACL users. Pure. The results name users and
 // never hold a password hash.
 
-import { splitRules } from './acl-rules.ts';
+import { splitAclRules } from './acl-rules.ts';
 import type { AclUser } from './acl-user.ts';
 
 export type AclUsers = ReadonlyMap<string, AclUser>;
 
-export interface UserDifference {
+export interface AclUserDifference {
   readonly user: string;
   /** `password`: a login that works on the first node fails on the second. `rules`: the second may allow less. */
   readonly kind: 'missing' | 'disabled' | 'password' | 'rules';
 }
 
 /** The users who can sign in on `serving` and whom `other` may refuse. Users and rights that only `other` has harm no client. */
-export function userDifferences(serving: AclUsers, other: AclUsers): readonly UserDifference[] {
+export function aclUserDifferences(serving: AclUsers, other: AclUsers): readonly AclUserDifference[] {
   return [...serving.values()].flatMap((user) => {
     const kind = canSignIn(user) ? differenceOf(user, other.get(user.name)) : null;
     return kind === null ? [] : [{ user: user.name, kind }];
   });
 }
 
-export interface UnevenUser extends UserDifference {
+export interface InconsistentAclUser extends AclUserDifference {
   /** A server that accepts the user. */
   readonly from: string;
   /** The servers that may refuse the clients of `from`. */
@@ -28,9 +28,9 @@ export interface UnevenUser extends UserDifference {
 }
 
 /** One entry for each user that differs among these nodes. The version of the user that most nodes have is taken as the intended one. */
-export function unevenUsers(
+export function inconsistentAclUsers(
   nodes: readonly { readonly server: string; readonly users: AclUsers }[],
-): readonly UnevenUser[] {
+): readonly InconsistentAclUser[] {
   const names = new Set(nodes.flatMap(({ users }) => [...users.keys()]));
   return [...names].toSorted().flatMap((name) => {
     const accepting = nodes.filter(({ users }) => users.has(name) && canSignIn(users.get(name)!));
@@ -51,11 +51,11 @@ export function unevenUsers(
 
 const canSignIn = ({ isOn, isOpen, passwords }: AclUser): boolean => isOn && (isOpen || passwords.length > 0);
 
-function differenceOf(user: AclUser, other: AclUser | undefined): UserDifference['kind'] | null {
+function differenceOf(user: AclUser, other: AclUser | undefined): AclUserDifference['kind'] | null {
   if (other === undefined) return 'missing';
   if (!other.isOn) return 'disabled';
   if (!acceptsLogins(user, other)) return 'password';
-  const own = new Set(splitRules(other.rules));
+  const own = new Set(splitAclRules(other.rules));
   const allowsAll = own.size === 3 && ['~*', '&*', '+@all'].every((rule) => own.has(rule));
   return allowsAll || other.rules === user.rules ? null : 'rules';
 }

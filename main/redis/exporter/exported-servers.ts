@@ -4,9 +4,9 @@
 import type { Clock } from '../../../shared/clock.ts';
 import { queryPrometheusInstant, type PrometheusSeries } from '../../connect/prometheus.ts';
 import type { RedisInfo } from '../reading/parse-info.ts';
-import { REDIS_FIELDS, REPLICA_FIELDS } from './exporter-names.ts';
+import { REDIS_EXPORTER_METRICS, REPLICA_EXPORTER_METRICS } from './exporter-names.ts';
 
-export interface ExportedServer {
+export interface RedisExporterSample {
   /** When the exporter was asked. */
   readonly atMs: number;
   readonly info: RedisInfo;
@@ -17,10 +17,10 @@ const ASKED_EVERY_MS = 5000;
 /** An older value says nothing of now: the server itself is asked instead. */
 const OLDEST_MS = 75_000;
 
-export class ExportedServers {
+export class RedisExporterCache {
   readonly #url: () => string | null;
   readonly #clock: Clock;
-  #byRun: ReadonlyMap<string, ExportedServer> = new Map();
+  #byRun: ReadonlyMap<string, RedisExporterSample> = new Map();
   #askedMs = -Infinity;
   #isAsking = false;
 
@@ -35,7 +35,7 @@ export class ExportedServers {
   }
 
   /** What is known now. It never waits: a newer answer counts at the next tick, and a Prometheus that is silent leaves nothing behind. */
-  find(runId: string): ExportedServer | undefined {
+  find(runId: string): RedisExporterSample | undefined {
     this.#refresh();
     const found = this.#byRun.get(runId);
     return found === undefined || Math.abs(this.#clock.now() - found.atMs) > OLDEST_MS ? undefined : found;
@@ -48,7 +48,7 @@ export class ExportedServers {
     if (url === null || this.#isAsking || Math.abs(nowMs - this.#askedMs) < ASKED_EVERY_MS) return;
     this.#isAsking = true;
     this.#askedMs = nowMs;
-    readExported(url)
+    readRedisExporterSamples(url)
       .then((read) => (this.#byRun = read))
       .catch(() => undefined) // what is known grows old, and then the servers are asked
       .finally(() => (this.#isAsking = false));
@@ -64,7 +64,7 @@ const WORDS: Readonly<Record<string, readonly [no: string, yes: string]>> = {
 };
 /** Epochs, states and counts of nodes are asked of the nodes themselves: what was true half a minute ago would outvote a failover. */
 const FIELDS: ReadonlyMap<string, Field> = new Map(
-  Object.entries({ ...REDIS_FIELDS, ...REPLICA_FIELDS })
+  Object.entries({ ...REDIS_EXPORTER_METRICS, ...REPLICA_EXPORTER_METRICS })
     .filter(([field]) => !field.startsWith('cluster_') && field !== 'latest_fork_usec')
     .map(([field, { metric }]) => [metric, [field, textOf(field)] as const]),
 );
@@ -80,14 +80,14 @@ const EXPIRING = 'redis_db_keys_expiring';
 const ATTACHED = 'redis_connected_slave_offset_bytes';
 
 /** By `run_id`. A server that its exporter does not reach is in no answer. Throws as `queryPrometheusInstant`. */
-export async function readExported(url: string): Promise<ReadonlyMap<string, ExportedServer>> {
+export async function readRedisExporterSamples(url: string): Promise<ReadonlyMap<string, RedisExporterSample>> {
   const names = [...FIELDS.keys(), IDENTITY, KEYS, EXPIRING, ATTACHED].join('|');
   const [series, scraped] = await Promise.all([
     queryPrometheusInstant(url, `{__name__=~"${names}"}`),
     queryPrometheusInstant(url, `timestamp(${IDENTITY})`), // the other query answers with the time of asking
   ]);
   const byInstance = Map.groupBy(series, ({ labels }) => labels['instance'] ?? '');
-  const servers = new Map<string, ExportedServer>();
+  const servers = new Map<string, RedisExporterSample>();
   for (const { labels, points } of scraped) {
     const own = byInstance.get(labels['instance'] ?? '') ?? [];
     const runId = labels['run_id'] ?? '';

@@ -1,7 +1,7 @@
 // Fields of INFO and CLUSTER INFO by the names that redis_exporter gives them, so that dashboards and rules made for it work here. A field
 // that a server does not send has no metric, and is never 0. Names were compared with redis_exporter 1.45 and 1.97.
 
-export interface NamedField {
+export interface ExporterMetricMapping {
   readonly metric: string;
   /** Into the unit that the name says. */
   readonly of?: (value: string) => number;
@@ -10,7 +10,7 @@ export interface NamedField {
 const isOk = (value: string): number => Number(value === 'ok');
 const fromMicros = (value: string): number => Number(value) / 1e6;
 
-export const REDIS_FIELDS: Readonly<Record<string, NamedField>> = {
+export const REDIS_EXPORTER_METRICS: Readonly<Record<string, ExporterMetricMapping>> = {
   uptime_in_seconds: { metric: 'redis_uptime_in_seconds' },
   loading: { metric: 'redis_loading_dump_file' },
   connected_clients: { metric: 'redis_connected_clients' },
@@ -60,7 +60,7 @@ export const REDIS_FIELDS: Readonly<Record<string, NamedField>> = {
 };
 
 /** Of a replica; all of them carry its primary's address. */
-export const REPLICA_FIELDS: Readonly<Record<string, NamedField>> = {
+export const REPLICA_EXPORTER_METRICS: Readonly<Record<string, ExporterMetricMapping>> = {
   master_link_status: { metric: 'redis_master_link_up', of: (value) => Number(value === 'up') },
   master_sync_in_progress: { metric: 'redis_master_sync_in_progress' },
   master_last_io_seconds_ago: { metric: 'redis_master_last_io_seconds_ago' },

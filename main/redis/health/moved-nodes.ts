@@ -7,16 +7,16 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import { isBeingMet } from '../../../shared/model/redis.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
-import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
+import { openNodeConnection, type NodeConnectionSettings } from '../wire/node-connection.ts';
 import { isSameEndpoint } from '../reading/addresses.ts';
-import type { NodeWatch } from '../reading/node-watch.ts';
+import type { RedisNodeWatch } from '../reading/node-watch.ts';
 import { parseClusterNodes, type ClusterNodeLine } from '../reading/parse-cluster-nodes.ts';
 import {
-  isHeard,
-  isHeardByMost,
-  isMissedByMost,
-  isWithoutAddress,
-  linesAbout,
+  isPeerLinkHealthy,
+  isReachableByMostPeers,
+  isSuspectedByMostPeers,
+  isFlaggedNoaddr,
+  peerViewsOfNode,
   peerReportOn,
   type ClusterMap,
   type ClusterMaps,
@@ -24,14 +24,14 @@ import {
 
 interface MovedNodesOptions {
   readonly target: { readonly seeds: readonly string[] };
-  readonly settings: () => ConnectionSettings;
+  readonly settings: () => NodeConnectionSettings;
   readonly lifetime: Lifetime;
   readonly clock: Clock;
 }
 
-export interface ClusterSight {
+export interface ClusterPollSnapshot {
   readonly lines: readonly ClusterNodeLine[];
-  readonly watches: ReadonlyMap<string, NodeWatch>;
+  readonly watches: ReadonlyMap<string, RedisNodeWatch>;
   readonly maps: ClusterMaps;
 }
 
@@ -48,7 +48,7 @@ interface SeedAnswer {
 const SEARCH_EVERY_MS = 5000;
 const SEED_TIMEOUT_MS = 2000;
 
-export class MovedNodes {
+export class NodeAddressChangeFinder {
   readonly #options: MovedNodesOptions;
   readonly #moved = new Map<string, SeedAnswer>();
   #answers: SeedAnswer[] = [];
@@ -64,21 +64,26 @@ export class MovedNodes {
   }
 
   /** Of a node that answers. A peer that once found another node at its address has no address of it from then on. */
-  hasMoved(id: string, { ownLine, connection: { endpoint } }: NodeWatch, maps: ClusterMaps, placeOf: PlaceOf): boolean {
+  hasMoved(
+    id: string,
+    { ownLine, connection: { endpoint } }: RedisNodeWatch,
+    maps: ClusterMaps,
+    placeOf: PlaceOf,
+  ): boolean {
     if (ownLine?.id !== id) return false;
-    if (this.#moved.has(id) || isWithoutAddress(id, maps)) return true;
+    if (this.#moved.has(id) || isFlaggedNoaddr(id, maps)) return true;
     // Marsad never missed it, so no search found it.
-    return isMissedByMost(id, maps, (line) => !isSameEndpoint(placeOf(line, endpoint) ?? endpoint, endpoint));
+    return isSuspectedByMostPeers(id, maps, (line) => !isSameEndpoint(placeOf(line, endpoint) ?? endpoint, endpoint));
   }
 
   /** True for a map that has an address at which it does not hear a node, while that node answers at another one. */
   isStale(
     map: ClusterMap,
-    watches: ClusterSight['watches'],
+    watches: ClusterPollSnapshot['watches'],
     placeOf: (line: ClusterNodeLine) => RedisEndpoint | null,
   ): boolean {
     return [...map.values()].some((line) => {
-      if (line.isMyself || isHeard(line) || this.#moved.has(line.id)) return false;
+      if (line.isMyself || isPeerLinkHealthy(line) || this.#moved.has(line.id)) return false;
       const [watch, place] = [watches.get(line.id), placeOf(line)];
       const answers = watch?.error === null && watch.ownLine?.id === line.id;
       return answers && place !== null && !isSameEndpoint(place, watch.connection.endpoint);
@@ -86,7 +91,7 @@ export class MovedNodes {
   }
 
   /** True if an endpoint has changed. Only the first search of an outage is waited for; later answers count in the next tick. */
-  async update({ lines, watches, maps }: ClusterSight, patienceMs: number): Promise<boolean> {
+  async update({ lines, watches, maps }: ClusterPollSnapshot, patienceMs: number): Promise<boolean> {
     const settled = [...this.#moved].filter(([id, { localAddress }]) => {
       const watch = watches.get(id);
       if (watch === undefined || watch.presence(0) === 'down' || isOtherNode(id, watch)) return true;
@@ -110,7 +115,7 @@ export class MovedNodes {
     return settled.length + found.length > 0;
   }
 
-  async #search(watches: ClusterSight['watches'], patienceMs: number): Promise<void> {
+  async #search(watches: ClusterPollSnapshot['watches'], patienceMs: number): Promise<void> {
     const { target, clock } = this.#options;
     const lastMs = this.#searchedMs;
     if (lastMs !== null && !isRested(lastMs + SEARCH_EVERY_MS, SEARCH_EVERY_MS, clock.now())) return;
@@ -145,7 +150,7 @@ export class MovedNodes {
 }
 
 /** Pods may swap their addresses, so that another node answers where this one was. */
-function isOtherNode(id: string, { ownLine }: NodeWatch): boolean {
+function isOtherNode(id: string, { ownLine }: RedisNodeWatch): boolean {
   return ownLine !== null && ownLine.id !== id;
 }
 
@@ -154,13 +159,13 @@ function isOtherNode(id: string, { ownLine }: NodeWatch): boolean {
  * the peers hear from the node, and agree with it on its address.
  */
 function isMisplaced(own: ClusterNodeLine, localAddress: string, maps: ClusterMaps): boolean {
-  if (isWithoutAddress(own.id, maps)) return true;
-  const atPeers = linesAbout(own.id, maps).map((line) => formatAddress(line));
+  if (isFlaggedNoaddr(own.id, maps)) return true;
+  const atPeers = peerViewsOfNode(own.id, maps).map((line) => formatAddress(line));
   // A node keeps its former IP address in its own line, and gives it to clients, until it receives a CLUSTER MEET.
   const atItself = own.host === '' ? [] : [formatAddress(own)];
   if ([...atPeers, ...atItself].every((address) => address === localAddress)) return false;
   const word = peerReportOn(own.id, maps);
-  if (word !== null) return !isHeardByMost(word) || atItself.some((address) => !atPeers.includes(address));
+  if (word !== null) return !isReachableByMostPeers(word) || atItself.some((address) => !atPeers.includes(address));
   const others = [...(maps.get(own.id)?.values() ?? [])].filter(({ isMyself }) => !isMyself);
-  return others.length > 0 && !others.some(isHeard);
+  return others.length > 0 && !others.some(isPeerLinkHealthy);
 }

@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { primaryRow, replicaRow } from '../../../test/fixtures/redis-rows.ts';
-import { nodeHealth, summaryHealth } from './node-health.ts';
+import { nodeHealth, overallRedisHealth } from './node-health.ts';
 
 test('health of a node', () => {
   const cases: readonly [RedisNode, number | null, string][] = [
@@ -34,21 +34,21 @@ test('health of a node', () => {
 
 test('health of the whole', () => {
   const whole = { mode: 'cluster', state: 'ok', slotsAssigned: 16_384, disagreeing: 0 } as const;
-  assert.equal(summaryHealth(whole, [primaryRow(), replicaRow()]), 'healthy');
-  assert.equal(summaryHealth({ ...whole, state: 'fail' }, [primaryRow(), replicaRow()]), 'critical');
-  assert.equal(summaryHealth({ ...whole, slotsAssigned: 16_383 }, [primaryRow(), replicaRow()]), 'critical');
-  assert.equal(summaryHealth({ ...whole, disagreeing: 1 }, [primaryRow(), replicaRow()]), 'attention');
+  assert.equal(overallRedisHealth(whole, [primaryRow(), replicaRow()]), 'healthy');
+  assert.equal(overallRedisHealth({ ...whole, state: 'fail' }, [primaryRow(), replicaRow()]), 'critical');
+  assert.equal(overallRedisHealth({ ...whole, slotsAssigned: 16_383 }, [primaryRow(), replicaRow()]), 'critical');
+  assert.equal(overallRedisHealth({ ...whole, disagreeing: 1 }, [primaryRow(), replicaRow()]), 'attention');
   assert.equal(
-    summaryHealth(whole, [primaryRow(), replicaRow({ replicationLink: 'down' })]),
+    overallRedisHealth(whole, [primaryRow(), replicaRow({ replicationLink: 'down' })]),
     'attention',
     'nobody could take over',
   );
-  assert.equal(summaryHealth(whole, [primaryRow()]), 'attention', 'nobody could take over');
+  assert.equal(overallRedisHealth(whole, [primaryRow()]), 'attention', 'nobody could take over');
   const unread = replicaRow({ replicationLink: null, health: 'unknown' });
-  assert.equal(summaryHealth(whole, [primaryRow(), unread]), 'unknown', 'what cannot be read is not bad');
-  assert.equal(summaryHealth({ ...whole, state: 'unknown' }, [primaryRow(), replicaRow()]), 'unknown');
+  assert.equal(overallRedisHealth(whole, [primaryRow(), unread]), 'unknown', 'what cannot be read is not bad');
+  assert.equal(overallRedisHealth({ ...whole, state: 'unknown' }, [primaryRow(), replicaRow()]), 'unknown');
   assert.equal(
-    summaryHealth({ ...whole, mode: 'standalone', slotsAssigned: 0 }, [primaryRow({ ranges: [] })]),
+    overallRedisHealth({ ...whole, mode: 'standalone', slotsAssigned: 0 }, [primaryRow({ ranges: [] })]),
     'healthy',
   );
 });

@@ -5,7 +5,7 @@ import { holdsKeys, isBeingMet, standbyOf, type RedisNode, type RedisSummary } f
 import { SLOT_COUNT } from '../../../shared/slots.ts';
 import { isBehind } from '../../../shared/readings/reading.ts';
 
-export type NodeFacts = Pick<
+export type NodeHealthInput = Pick<
   RedisNode,
   | 'id'
   | 'presence'
@@ -29,7 +29,7 @@ export type NodeFacts = Pick<
  * - unknown: it did not answer in time, or only not to this console; it cannot be read in full, is just joining, or is no longer
  *   part of the cluster.
  */
-export function nodeHealth(node: NodeFacts, lagMs: number | null): Health {
+export function nodeHealth(node: NodeHealthInput, lagMs: number | null): Health {
   if (node.refusals?.some(({ evidence }) => evidence !== 'script')) return 'critical';
   switch (node.presence) {
     case 'gone':
@@ -46,7 +46,7 @@ export function nodeHealth(node: NodeFacts, lagMs: number | null): Health {
   }
 }
 
-function isDoubtful(node: NodeFacts, lagMs: number | null): boolean {
+function isDoubtful(node: NodeHealthInput, lagMs: number | null): boolean {
   return (
     node.linkState === 'disconnected' ||
     node.flags.includes('fail?') ||
@@ -66,7 +66,7 @@ function isDoubtful(node: NodeFacts, lagMs: number | null): boolean {
  * - unknown: no node may tell the cluster's state.
  * - otherwise the worst of its nodes.
  */
-export function summaryHealth(
+export function overallRedisHealth(
   summary: Pick<RedisSummary, 'mode' | 'state' | 'slotsAssigned' | 'disagreeing'>,
   nodes: readonly RedisNode[],
 ): Health {

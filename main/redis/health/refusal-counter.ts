@@ -2,7 +2,7 @@
 // Every error code counts unless it is known to be part of normal operation, so a code that a later version introduces is noticed too.
 
 import type { Refusal } from '../../../shared/model/redis.ts';
-import { fieldsBeginning, numberOf, type RedisInfo } from '../reading/parse-info.ts';
+import { infoFieldsWithPrefix, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
 
 /** Redirections. The server counts them as rejected calls, and clients follow them. */
 const REDIRECTIONS = ['MOVED', 'ASK', 'REDIRECT', 'TRYAGAIN', 'CROSSSLOT'];
@@ -40,30 +40,30 @@ const MAX_NAMED_COMMANDS = 5;
 
 type Counts = ReadonlyMap<string, number>;
 
-export interface CounterSample {
+export interface ErrorCounterSample {
   /** `INFO errorstats` by code. `maxclients` stands for `rejected_connections`. */
   readonly errors: Counts;
   /** `rejected_calls` of `INFO commandstats` by command. */
   readonly rejected: Counts;
 }
 
-export function errorCountsIn(info: RedisInfo): Map<string, number> {
+export function parseErrorStats(info: RedisInfo): Map<string, number> {
   const counts = countsIn(info, 'errorstat_', /^count=(\d+)/);
-  const turnedAway = numberOf(info, 'rejected_connections') ?? 0;
+  const turnedAway = numericInfoField(info, 'rejected_connections') ?? 0;
   return turnedAway > 0 ? counts.set('maxclients', turnedAway) : counts;
 }
 
-export function rejectedCallsIn(commandStats: RedisInfo): Counts {
+export function parseRejectedCalls(commandStats: RedisInfo): Counts {
   return countsIn(commandStats, 'cmdstat_', /rejected_calls=(\d+)/);
 }
 
-/** True for the codes that are certainly refusals, as `errorCountsIn` names them. */
+/** True for the codes that are certainly refusals, as `parseErrorStats` names them. */
 export function isRefusalCode(code: string): boolean {
   return KNOWN.has(code);
 }
 
 /** True if the server has ever answered with an error that may be a refusal. */
-export function hasRefused(errors: Counts): boolean {
+export function hasClientRefusalErrors(errors: Counts): boolean {
   return [...errors.keys()].some((code) => !ORDINARY.has(code));
 }
 
@@ -80,8 +80,8 @@ interface Episode {
   readonly refusal: Refusal;
 }
 
-export class RefusalCounter {
-  #sample: CounterSample | null = null;
+export class ClientRefusalCounter {
+  #sample: ErrorCounterSample | null = null;
   #readMs = -Infinity;
   readonly #episodes = new Map<string, Episode>();
   #deniedWork: number | null = null;
@@ -99,7 +99,7 @@ export class RefusalCounter {
   }
 
   /** Takes one reading. `sample` is null where nothing has changed. `hasWritten`: the server took a write since the last reading. */
-  take(atMs: number, sample: CounterSample | null, hasWritten: boolean): void {
+  take(atMs: number, sample: ErrorCounterSample | null, hasWritten: boolean): void {
     const isContinued = atMs >= this.#readMs && atMs - this.#readMs <= MAX_READING_GAP_MS;
     this.#readMs = atMs;
     if (!isContinued) this.#episodes.clear();
@@ -150,11 +150,18 @@ function quietAfterMs(episode: Episode): number {
 }
 
 /** The certain refusals of clients' own work between two samples, by code. The harm check counts by the same rule as the board. */
-export function clientRefusalsBetween(before: CounterSample, after: CounterSample): [code: string, count: number][] {
+export function clientRefusalsBetween(
+  before: ErrorCounterSample,
+  after: ErrorCounterSample,
+): [code: string, count: number][] {
   return refusalsBetween(before, after, true).flatMap(([{ code }, count]) => (KNOWN.has(code) ? [[code, count]] : []));
 }
 
-function refusalsBetween(before: CounterSample | null, after: CounterSample, hasWritten: boolean): [Refusal, number][] {
+function refusalsBetween(
+  before: ErrorCounterSample | null,
+  after: ErrorCounterSample,
+  hasWritten: boolean,
+): [Refusal, number][] {
   const errors = growth(before?.errors, after.errors);
   const rejected = growth(before?.rejected, after.rejected);
   const ofMonitoring = sum(rejected.filter(([name]) => isMonitoringCommand(name)));
@@ -188,7 +195,7 @@ function sum(counts: readonly (readonly [string, number])[]): number {
 
 function countsIn(info: RedisInfo, prefix: string, pattern: RegExp): Map<string, number> {
   const counts = new Map<string, number>();
-  for (const [field, value] of fieldsBeginning(info, prefix)) {
+  for (const [field, value] of infoFieldsWithPrefix(info, prefix)) {
     const count = Number(pattern.exec(value)?.[1] ?? 0);
     if (count > 0) counts.set(field.slice(prefix.length), count);
   }

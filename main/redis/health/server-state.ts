@@ -2,7 +2,7 @@
 // The rules are the server's own: `processCommand` in server.c and `clusterHandleSlaveFailover` in cluster.c.
 
 import type { Refusal } from '../../../shared/model/redis.ts';
-import { keyspaceOf, numberOf, type RedisInfo } from '../reading/parse-info.ts';
+import { totalKeyspaceCounts, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
 
 /** Replies of CONFIG GET. A setting that could not be read is absent. */
 export type NodeSettings = ReadonlyMap<string, string>;
@@ -10,7 +10,7 @@ export type NodeSettings = ReadonlyMap<string, string>;
 const FAILOVER_SETTINGS = ['cluster-node-timeout', 'cluster-replica-validity-factor', 'repl-ping-replica-period'];
 
 /** The settings that the rules below need for this INFO. For most servers there are none. */
-export function settingsNeededFor(info: RedisInfo, isCluster: boolean): readonly string[] {
+export function healthCheckConfigNames(info: RedisInfo, isCluster: boolean): readonly string[] {
   return [
     ...(info.has('min_slaves_good_slaves') ? ['min-replicas-to-write'] : []),
     ...(hasFailedSnapshot(info) ? ['save', 'stop-writes-on-bgsave-error'] : []),
@@ -19,7 +19,7 @@ export function settingsNeededFor(info: RedisInfo, isCluster: boolean): readonly
 }
 
 /** What the server would answer to the next connection or write. */
-export function refusalsByState(info: RedisInfo, settings: NodeSettings, clusterState: string | null): Refusal[] {
+export function predictClientRefusals(info: RedisInfo, settings: NodeSettings, clusterState: string | null): Refusal[] {
   const found = (code: string, holds: boolean): Refusal[] => (holds ? [{ code, evidence: 'state' }] : []);
   const connections = found('maxclients', hasNoFreeConnection(info));
   if (info.get('role') !== 'master' || info.get('loading') === '1') return connections;
@@ -33,14 +33,14 @@ export function refusalsByState(info: RedisInfo, settings: NodeSettings, cluster
 }
 
 /** The part of `used_memory` that the server compares with `maxmemory`. */
-export function countedMemoryBytes(info: RedisInfo): number {
-  return (numberOf(info, 'used_memory') ?? 0) - (numberOf(info, 'mem_not_counted_for_evict') ?? 0);
+export function maxmemoryUsageBytes(info: RedisInfo): number {
+  return (numericInfoField(info, 'used_memory') ?? 0) - (numericInfoField(info, 'mem_not_counted_for_evict') ?? 0);
 }
 
 /** True if a cluster replica has been without its primary for too long to start an election by itself. */
-export function isPastValidity(info: RedisInfo, settings: NodeSettings): boolean {
+export function isReplicaValidityExpired(info: RedisInfo, settings: NodeSettings): boolean {
   const [timeoutMs, factor, pingSeconds] = FAILOVER_SETTINGS.map((name) => Number(settings.get(name)));
-  const downSeconds = numberOf(info, 'master_link_down_since_seconds');
+  const downSeconds = numericInfoField(info, 'master_link_down_since_seconds');
   if (downSeconds === null || !factor) return false;
   // -1: it has not been connected since it started.
   return downSeconds < 0 || downSeconds * 1000 - timeoutMs! > pingSeconds! * 1000 + timeoutMs! * factor;
@@ -64,9 +64,9 @@ export function isFailingOver(info: RedisInfo): boolean {
 }
 
 /** A backup tool that reads the replication stream is listed as a replica without a port, and never takes over. */
-export function hasRealReplica(info: RedisInfo): boolean {
-  if (info.has('master_port')) return (numberOf(info, 'master_port') ?? 0) > 0; // it is handing over to that one
-  const length = numberOf(info, 'connected_slaves') ?? 0;
+export function hasPromotableReplica(info: RedisInfo): boolean {
+  if (info.has('master_port')) return (numericInfoField(info, 'master_port') ?? 0) > 0; // it is handing over to that one
+  const length = numericInfoField(info, 'connected_slaves') ?? 0;
   return Array.from({ length }, (_, index) => info.get(`slave${index}`) ?? '').some((line) =>
     /\bport=[1-9]/.test(line),
   );
@@ -78,15 +78,19 @@ function hasFailedSnapshot(info: RedisInfo): boolean {
 
 /** Links of the cluster bus count against `maxclients` too. */
 function hasNoFreeConnection(info: RedisInfo): boolean {
-  const used = ['connected_clients', 'connected_slaves', 'cluster_connections'].map((field) => numberOf(info, field));
-  return used.reduce<number>((sum, count) => sum + (count ?? 0), 0) >= (numberOf(info, 'maxclients') ?? Infinity);
+  const used = ['connected_clients', 'connected_slaves', 'cluster_connections'].map((field) =>
+    numericInfoField(info, field),
+  );
+  return (
+    used.reduce<number>((sum, count) => sum + (count ?? 0), 0) >= (numericInfoField(info, 'maxclients') ?? Infinity)
+  );
 }
 
 function isOutOfMemory(info: RedisInfo): boolean {
-  const limitBytes = numberOf(info, 'maxmemory') ?? 0;
-  if (limitBytes === 0 || countedMemoryBytes(info) <= limitBytes) return false;
+  const limitBytes = numericInfoField(info, 'maxmemory') ?? 0;
+  if (limitBytes === 0 || maxmemoryUsageBytes(info) <= limitBytes) return false;
   const policy = info.get('maxmemory_policy') ?? '';
-  const { keys, keysWithTtl } = keyspaceOf(info);
+  const { keys, keysWithTtl } = totalKeyspaceCounts(info);
   return policy === 'noeviction' || (policy.startsWith('volatile') ? keysWithTtl : keys) === 0;
 }
 
@@ -98,7 +102,7 @@ function cannotPersist(info: RedisInfo, settings: NodeSettings): boolean {
 
 /** INFO has the field only while `min-replicas-to-write` is at least 1, so 0 is too few even where the setting cannot be read. */
 function missingReplicas(info: RedisInfo, settings: NodeSettings): Refusal[] {
-  const good = numberOf(info, 'min_slaves_good_slaves');
+  const good = numericInfoField(info, 'min_slaves_good_slaves');
   const needed = Number(settings.get('min-replicas-to-write') ?? 1);
   return good !== null && good < needed ? [{ code: 'NOREPLICAS', evidence: 'state', replicas: { good, needed } }] : [];
 }

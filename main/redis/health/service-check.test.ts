@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { InfoText } from '../reading/parse-info.ts';
-import { ServiceCheck } from './service-check.ts';
+import { LazyRedisInfo } from '../reading/parse-info.ts';
+import { NodeServingCheck } from './service-check.ts';
 
 const WAITING = 'id=1 flags=b cmd=brpop';
 const PAUSED = 'id=2 flags=b cmd=set';
@@ -10,11 +10,11 @@ function idlePrimary() {
   const node = { clients: [], lists: 0 };
   const send = async (commands) =>
     commands.map(([name]) => (name === 'CLIENT' ? ((node.lists += 1), node.clients.join('\n')) : []));
-  const check = new ServiceCheck({ send }, { now: () => 0 });
+  const check = new NodeServingCheck({ send }, { now: () => 0 });
   const seesPause = async (...clients) => {
     node.clients = clients;
     const info = `role:master\r\nrdb_changes_since_last_save:1\r\nblocked_clients:${clients.length}\r\n`;
-    return (await check.read(new InfoText(info), 0, null)).isUndecided;
+    return (await check.read(new LazyRedisInfo(info), 0, null)).isUndecided;
   };
   return { node, seesPause };
 }

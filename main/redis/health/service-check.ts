@@ -5,30 +5,30 @@ import { isRested, type Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { Refusal } from '../../../shared/model/redis.ts';
 import { SERVER_DOWN_AFTER_MS } from '../../connect/server-watch.ts';
-import { usersIn } from '../acl/acl-user.ts';
+import { parseAclList } from '../acl/acl-user.ts';
 import type { AclUsers } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
-import { InfoText, numberOf, type RedisInfo } from '../reading/parse-info.ts';
+import { LazyRedisInfo, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
 import {
-  errorCountsIn,
-  hasRefused,
+  parseErrorStats,
+  hasClientRefusalErrors,
   isMonitoringCommand,
-  RefusalCounter,
-  rejectedCallsIn,
-  type CounterSample,
+  ClientRefusalCounter,
+  parseRejectedCalls,
+  type ErrorCounterSample,
 } from './refusal-counter.ts';
 import {
   hasPausedClient,
-  isPastValidity,
-  refusalsByState,
-  settingsNeededFor,
+  isReplicaValidityExpired,
+  predictClientRefusals,
+  healthCheckConfigNames,
   type NodeSettings,
-  hasRealReplica,
+  hasPromotableReplica,
   isFailingOver,
 } from './server-state.ts';
 
-export interface ServiceStatus {
+export interface NodeServingStatus {
   readonly refusals: readonly Refusal[];
   /** Clients were refused just now, and the next readings tell whether that goes on. */
   readonly isUndecided: boolean;
@@ -51,10 +51,10 @@ const MIN_PAUSE_MS = 2500;
 const ACL_LOG_ENTRIES = 20;
 const ACL_LOG_MAX_AGE_SECONDS = 30;
 
-export class ServiceCheck {
+export class NodeServingCheck {
   readonly #connection: NodeConnection;
   readonly #clock: Clock;
-  readonly #counter = new RefusalCounter();
+  readonly #counter = new ClientRefusalCounter();
   /** By the name of the question. */
   readonly #refusedAtMs = new Map<string, number>();
   #ownDenials = 0;
@@ -70,29 +70,29 @@ export class ServiceCheck {
   }
 
   /** `clusterState` is null outside a cluster. */
-  async read(info: RedisInfo, atMs: number, clusterState: string | null): Promise<ServiceStatus> {
-    const changes = numberOf(info, 'rdb_changes_since_last_save');
+  async read(info: RedisInfo, atMs: number, clusterState: string | null): Promise<NodeServingStatus> {
+    const changes = numericInfoField(info, 'rdb_changes_since_last_save');
     const hasWritten = changes !== this.#changes;
     this.#changes = changes;
-    const errors = errorCountsIn(info);
+    const errors = parseErrorStats(info);
     const [settings, sample, isPaused] = await Promise.all([
-      this.#settings(settingsNeededFor(info, clusterState !== null)),
+      this.#settings(healthCheckConfigNames(info, clusterState !== null)),
       this.#counter.needsSample(errors) ? this.#sample() : null,
       isFailingOver(info) || this.#isPaused(info, hasWritten),
     ]);
     this.#counter.take(atMs, sample, hasWritten);
     this.#pausedSinceMs = isPaused ? (this.#pausedSinceMs ?? atMs) : null;
     const isLongPause = atMs - (this.#pausedSinceMs ?? atMs) >= MIN_PAUSE_MS;
-    const byState = refusalsByState(info, settings, clusterState);
-    if (isFailingOver(info) && (isLongPause || !hasRealReplica(info)))
+    const byState = predictClientRefusals(info, settings, clusterState);
+    if (isFailingOver(info) && (isLongPause || !hasPromotableReplica(info)))
       byState.push({ code: 'FAILOVER', evidence: 'state' });
     else if (isLongPause) byState.push({ code: 'PAUSE', evidence: 'state' });
     const counted = this.#counter.refusals().filter(({ code }) => !byState.some((known) => known.code === code));
     return {
       refusals: [...byState, ...(await this.#withUsers(counted))],
       isUndecided: byState.length === 0 && (this.#counter.isUndecided || isPaused),
-      hasFailureCounts: hasRefused(errors) || (numberOf(info, 'evicted_keys') ?? 0) > 0,
-      isPastValidity: isPastValidity(info, settings),
+      hasFailureCounts: hasClientRefusalErrors(errors) || (numericInfoField(info, 'evicted_keys') ?? 0) > 0,
+      isPastValidity: isReplicaValidityExpired(info, settings),
       deniedWork: this.#counter.deniedWork,
       isSavingOff: settings.get('save') === '',
     };
@@ -106,7 +106,7 @@ export class ServiceCheck {
   /** Null where ACL LIST is refused. */
   async users(): Promise<AclUsers | null> {
     const [list] = await this.#ask('users', [['ACL', 'LIST']]);
-    return Array.isArray(list) ? usersIn(list.map(String)) : null;
+    return Array.isArray(list) ? parseAclList(list.map(String)) : null;
   }
 
   /** Redis 6.2 takes one name in each CONFIG GET. */
@@ -119,12 +119,12 @@ export class ServiceCheck {
   }
 
   /** One round trip, so that the errors and the rejected calls are counted at the same moment. */
-  async #sample(): Promise<CounterSample | null> {
+  async #sample(): Promise<ErrorCounterSample | null> {
     const sections = ['errorstats', 'commandstats', 'stats'].map((section) => ['INFO', section]);
     const replies = await this.#ask('counters', sections);
     if (replies.length === 0) return null;
-    const info = new InfoText(replies.join(''));
-    return { errors: errorCountsIn(info), rejected: rejectedCallsIn(info) };
+    const info = new LazyRedisInfo(replies.join(''));
+    return { errors: parseErrorStats(info), rejected: parseRejectedCalls(info) };
   }
 
   /** Valkey reports a pause in INFO. Redis shows it only by the clients that it holds up. */
@@ -132,7 +132,7 @@ export class ServiceCheck {
     if (info.get('role') !== 'master') return false;
     const pausedActions = info.get('paused_actions');
     if (pausedActions !== undefined) return pausedActions !== 'none';
-    const blocked = numberOf(info, 'blocked_clients') ?? 0;
+    const blocked = numericInfoField(info, 'blocked_clients') ?? 0;
     if (hasWritten || blocked === 0) return false;
     if (blocked <= this.#blockedByChoice && !this.#isOver(this.#listedMs, CLIENT_LIST_EVERY_MS)) return false;
     this.#listedMs = this.#clock.now();

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { InfoText } from '../reading/parse-info.ts';
-import { SyncLoopWatch } from './sync-loop.ts';
+import { LazyRedisInfo } from '../reading/parse-info.ts';
+import { FullSyncLoopDetector } from './sync-loop.ts';
 
 type Fields = Readonly<Record<string, string | number>>;
 
-const info = (fields: Fields): InfoText =>
-  new InfoText(
+const info = (fields: Fields): LazyRedisInfo =>
+  new LazyRedisInfo(
     `# Info\r\n${Object.entries(fields)
       .map(([name, value]) => `${name}:${value}\r\n`)
       .join('')}`,
@@ -15,7 +15,7 @@ const EMPTY = { master_link_status: 'down', master_link_down_since_seconds: -1, 
 const OLD = { run_id: 'a', uptime_in_seconds: 86_400, connected_slaves: 1, slave0: 'state=wait_bgsave' };
 
 function after(replica: Fields, ...primaries: readonly Fields[]) {
-  const watch = new SyncLoopWatch();
+  const watch = new FullSyncLoopDetector();
   return primaries.map((primary) => watch.take(info(replica), info({ ...OLD, ...primary }))).at(-1);
 }
 

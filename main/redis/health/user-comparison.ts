@@ -3,11 +3,11 @@
 
 import { isRested } from '../../../shared/clock.ts';
 import { holdsKeys, standbyOf, type RedisNode, type UnevenUser } from '../../../shared/model/redis.ts';
-import { unevenUsers, type AclUsers } from '../acl/user-differences.ts';
+import { inconsistentAclUsers, type AclUsers } from '../acl/user-differences.ts';
 
 const EVERY_MS = { usual: 5000, largeFleet: 60_000, urgent: 500 } as const;
 
-export class UserComparison {
+export class AclUserComparison {
   #comparedMs = -Infinity;
   #found: readonly UnevenUser[] = [];
 
@@ -36,7 +36,7 @@ export class UserComparison {
     // A user that only replicas have, for reports perhaps, is no client of the primaries.
     const isServed = (user: string): boolean =>
       compared.some(({ node, users }) => holdsKeys(node) && users.get(user)?.isOn);
-    this.#found = unevenUsers(compared).filter(
+    this.#found = inconsistentAclUsers(compared).filter(
       ({ user, kind }) => isServed(user) && (kind !== 'rules' || isOneVersion),
     );
   }

@@ -2,23 +2,23 @@
 
 import type { DatabaseKeys } from '../../../shared/contract/redis/insight.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
-import { keyspacesOf, parseInfo } from '../reading/parse-info.ts';
-import type { CommandOptions, RedisAccess } from '../redis-access.ts';
+import { keyspaceCountsByDatabase, parseInfo } from '../reading/parse-info.ts';
+import type { RedisCommandOptions, RedisAccess } from '../redis-access.ts';
 
 /** The databases that hold keys on these nodes, in the order of their numbers. Rejects if a node does not answer. */
 export async function databasesInUse(
   redis: RedisAccess,
   nodes: readonly Pick<RedisNode, 'id'>[],
-  options?: CommandOptions,
+  options?: RedisCommandOptions,
 ): Promise<readonly DatabaseKeys[]> {
   const replies = await Promise.all(nodes.map(({ id }) => redis.command(id, ['INFO', 'keyspace'], options)));
-  return databasesIn(replies.map(String));
+  return parseDatabaseKeyCounts(replies.map(String));
 }
 
 /** The same from replies to INFO. */
-export function databasesIn(infos: readonly string[]): readonly DatabaseKeys[] {
+export function parseDatabaseKeyCounts(infos: readonly string[]): readonly DatabaseKeys[] {
   const totals = new Map<number, number>();
-  for (const { database, keys } of infos.flatMap((info) => keyspacesOf(parseInfo(info))))
+  for (const { database, keys } of infos.flatMap((info) => keyspaceCountsByDatabase(parseInfo(info))))
     totals.set(database, (totals.get(database) ?? 0) + keys);
   return [...totals].map(([database, keys]) => ({ database, keys })).toSorted((a, b) => a.database - b.database);
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { coarseFamilyOf, familyOf } from './key-family.ts';
-import { compilePattern, keyOfPattern, patternOfKey } from './key-pattern.ts';
+import { topLevelKeyFamily, keyFamilyPattern } from './key-family.ts';
+import { compileKeyPattern, literalKeyOfPattern, exactKeyPattern } from './key-pattern.ts';
 import { keyName } from './key-name.ts';
 
 const FAMILIES: Readonly<Record<string, string>> = {
@@ -21,12 +21,12 @@ const FAMILIES: Readonly<Record<string, string>> = {
 };
 
 test('a family is the name with * where an id stands', () => {
-  for (const [key, family] of Object.entries(FAMILIES)) assert.equal(familyOf(Buffer.from(key)), family);
-  assert.equal(familyOf(Buffer.from([0x61, 0x3a, 0xff, 0xfe, 0x3a, 0x31])), 'a:??:*');
-  assert.equal(familyOf(Buffer.from(`blob:${'x'.repeat(500)}`)), 'blob:*');
-  assert.equal(coarseFamilyOf('user:*:cart'), 'user:*');
-  assert.equal(coarseFamilyOf('user*'), 'user*');
-  assert.equal(coarseFamilyOf('plain'), '*');
+  for (const [key, family] of Object.entries(FAMILIES)) assert.equal(keyFamilyPattern(Buffer.from(key)), family);
+  assert.equal(keyFamilyPattern(Buffer.from([0x61, 0x3a, 0xff, 0xfe, 0x3a, 0x31])), 'a:??:*');
+  assert.equal(keyFamilyPattern(Buffer.from(`blob:${'x'.repeat(500)}`)), 'blob:*');
+  assert.equal(topLevelKeyFamily('user:*:cart'), 'user:*');
+  assert.equal(topLevelKeyFamily('user*'), 'user*');
+  assert.equal(topLevelKeyFamily('plain'), '*');
 });
 
 test('a name of any bytes can be shown, and found again', () => {
@@ -41,7 +41,7 @@ test('a name of any bytes can be shown, and found again', () => {
 
 test('a pattern matches what Redis would match, and takes no time to say no', () => {
   const matching = (pattern: string, ...keys: readonly string[]): readonly string[] =>
-    keys.filter((key) => compilePattern(pattern)(Buffer.from(key)));
+    keys.filter((key) => compileKeyPattern(pattern)(Buffer.from(key)));
   assert.deepEqual(matching('cart:*', 'cart:1', 'cart:', 'cart', 'a cart:1'), ['cart:1', 'cart:']);
   assert.deepEqual(matching('user:*:cart', 'user:1:cart', 'user:1:cart:cart', 'user:1:carts'), [
     'user:1:cart',
@@ -53,8 +53,8 @@ test('a pattern matches what Redis would match, and takes no time to say no', ()
   assert.deepEqual(matching('?', 'a', 'ش'), ['a']);
   assert.deepEqual(matching(`${'*a'.repeat(30)}b`, 'a'.repeat(5000)), []);
   for (const key of Object.keys(FAMILIES)) {
-    assert.deepEqual(matching(familyOf(Buffer.from(key)), key), [key]);
-    assert.deepEqual(matching(patternOfKey(Buffer.from(key)), key, `${key}x`, 'what-is-this[1]'), [key]);
+    assert.deepEqual(matching(keyFamilyPattern(Buffer.from(key)), key), [key]);
+    assert.deepEqual(matching(exactKeyPattern(Buffer.from(key)), key, `${key}x`, 'what-is-this[1]'), [key]);
   }
 });
 
@@ -67,16 +67,16 @@ test('a name of any bytes has a pattern of its own, which is plain text', () => 
     Buffer.from(Array.from({ length: 256 }, (_, byte) => byte)),
   ];
   for (const name of names) {
-    const pattern = patternOfKey(name);
+    const pattern = exactKeyPattern(name);
     assert.match(pattern, /^\S[^\n\u202E]*\S$/);
-    assert.deepEqual(keyOfPattern(pattern), name);
-    assert.equal(names.filter(compilePattern(pattern)).length, 1);
+    assert.deepEqual(literalKeyOfPattern(pattern), name);
+    assert.equal(names.filter(compileKeyPattern(pattern)).length, 1);
   }
-  assert.equal(patternOfKey(names[0]!), 'a:\\xff\\*');
-  assert.equal(patternOfKey(names[3]!), 'سلة:1');
-  assert.ok(compilePattern('a:\\xff*')(names[0]!));
-  assert.ok(compilePattern('[\\xf0-\\xff]')(names[1]!));
-  assert.deepEqual(keyOfPattern('\\\\x41\\x2a'), Buffer.from('\\x41*'));
+  assert.equal(exactKeyPattern(names[0]!), 'a:\\xff\\*');
+  assert.equal(exactKeyPattern(names[3]!), 'سلة:1');
+  assert.ok(compileKeyPattern('a:\\xff*')(names[0]!));
+  assert.ok(compileKeyPattern('[\\xf0-\\xff]')(names[1]!));
+  assert.deepEqual(literalKeyOfPattern('\\\\x41\\x2a'), Buffer.from('\\x41*'));
 });
 
 test('the quick way through usual names finds the same as the careful one', () => {
@@ -108,6 +108,6 @@ test('the quick way through usual names finds the same as the careful one', () =
     const key = Array.from({ length: 1 + (next() % 6) }, () => parts[next() % parts.length]).join('');
     if (!/\d/.test(key)) continue;
     // A letter that the quick way leaves alone, in a word of its own.
-    assert.equal(familyOf(Buffer.from(key)), familyOf(Buffer.from(`é:${key}`)).slice(2), key);
+    assert.equal(keyFamilyPattern(Buffer.from(key)), keyFamilyPattern(Buffer.from(`é:${key}`)).slice(2), key);
   }
 });

@@ -18,9 +18,9 @@ const SPECIAL = /[*?[\]\\]/g;
 const UNSAFE = /[\u0000-\u001F\u007F]/g;
 const WIDE_UNSAFE = /[\u0080-\u009F\u00AD\u061C\u200B-\u200F\u2028-\u202E\u2060-\u206F\uFEFF]+/g;
 
-export function familyOf(key: Buffer): string {
-  const length = writeUsualFamily(key, 0, key.length);
-  return length === 0 ? carefulFamilyOf(key) : USUAL_FAMILY.toString('latin1', 0, length);
+export function keyFamilyPattern(key: Buffer): string {
+  const length = writeKeyFamilyFastPath(key, 0, key.length);
+  return length === 0 ? carefulFamilyOf(key) : KEY_FAMILY_BUFFER.toString('latin1', 0, length);
 }
 
 /** What a byte may be, as bits. None of them: only the careful way knows what to do. */
@@ -36,14 +36,14 @@ const [DASH, STAR] = [45, 42];
 const UUID_LENGTH = 36;
 const UUID_DASHES = [8, 13, 18, 23];
 
-/** What `writeUsualFamily` has written last. */
-export const USUAL_FAMILY = Buffer.alloc(LONGEST_BYTES);
+/** What `writeKeyFamilyFastPath` has written last. */
+export const KEY_FAMILY_BUFFER = Buffer.alloc(LONGEST_BYTES);
 
 /**
  * The same for what nearly all names look like: printable, with ids that are numbers, hashes or UUIDs. Says how long the family is; 0 for
  * every other name. A scan asks this of millions of keys, so it makes no string, and goes through the name once.
  */
-export function writeUsualFamily(bytes: Uint8Array, start: number, end: number): number {
+export function writeKeyFamilyFastPath(bytes: Uint8Array, start: number, end: number): number {
   if (end - start > LONGEST_BYTES) return 0;
   let length = 0;
   let hasId = false;
@@ -58,7 +58,7 @@ export function writeUsualFamily(bytes: Uint8Array, start: number, end: number):
     if (kind !== MARK) {
       any |= kind;
       all &= kind;
-      USUAL_FAMILY[length++] = bytes[at]!;
+      KEY_FAMILY_BUFFER[length++] = bytes[at]!;
       continue;
     }
     const size = at - word;
@@ -66,22 +66,22 @@ export function writeUsualFamily(bytes: Uint8Array, start: number, end: number):
       if (!isUuid(bytes, word, end)) return 0;
       at = word + UUID_LENGTH;
       length = written;
-      USUAL_FAMILY[length++] = STAR;
+      KEY_FAMILY_BUFFER[length++] = STAR;
       hasId = true;
     } else if ((any & DIGIT) !== 0) {
       length = written;
       hasId = true;
       if ((all & DIGIT) !== 0 || ((all & HEX) !== 0 && size >= 8) || ((all & TOKEN_PART) !== 0 && size >= 16))
-        USUAL_FAMILY[length++] = STAR;
+        KEY_FAMILY_BUFFER[length++] = STAR;
       else {
         // Numbers in a word: `user1000`.
         for (let from = word; from < at; from += 1) {
-          if ((KINDS[bytes[from]!]! & DIGIT) === 0) USUAL_FAMILY[length++] = bytes[from]!;
-          else if (length === written || USUAL_FAMILY[length - 1] !== STAR) USUAL_FAMILY[length++] = STAR;
+          if ((KINDS[bytes[from]!]! & DIGIT) === 0) KEY_FAMILY_BUFFER[length++] = bytes[from]!;
+          else if (length === written || KEY_FAMILY_BUFFER[length - 1] !== STAR) KEY_FAMILY_BUFFER[length++] = STAR;
         }
       }
     }
-    if (at < end) USUAL_FAMILY[length++] = bytes[at]!;
+    if (at < end) KEY_FAMILY_BUFFER[length++] = bytes[at]!;
     word = at + 1;
     written = length;
     any = 0;
@@ -103,7 +103,7 @@ function isUuid(bytes: Uint8Array, start: number, end: number): boolean {
 }
 
 function carefulFamilyOf(key: Buffer): string {
-  if (key.length > LONGEST_BYTES) return `${familyOf(key.subarray(0, 40)).replace(/\*.*$/s, '')}*`;
+  if (key.length > LONGEST_BYTES) return `${keyFamilyPattern(key.subarray(0, 40)).replace(/\*.*$/s, '')}*`;
   const name = plainName(key);
   const family = name
     .replace(UUID, '*')
@@ -116,7 +116,7 @@ function carefulFamilyOf(key: Buffer): string {
 }
 
 /** The first part of a name only: for names of which there are too many kinds. */
-export function coarseFamilyOf(family: string): string {
+export function topLevelKeyFamily(family: string): string {
   const end = family.search(/[:/*]/);
   return end < 0 ? '*' : `${family.slice(0, end + (family[end] === '*' ? 0 : 1))}*`;
 }

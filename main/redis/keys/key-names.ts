@@ -1,7 +1,7 @@
 // Names of keys as a server sent them: bytes in one piece of memory. A scan sees millions of them, and an object for each would cost more
 // time than the server needs to find it.
 
-export class KeyNames {
+export class PackedKeyNames {
   readonly bytes: Buffer;
   /** Where each name begins and ends in `bytes`. */
   readonly starts: readonly number[];
@@ -13,10 +13,10 @@ export class KeyNames {
     this.ends = ends;
   }
 
-  static of(...names: readonly Buffer[]): KeyNames {
+  static of(...names: readonly Buffer[]): PackedKeyNames {
     let end = 0;
     const ends = names.map(({ length }) => (end += length));
-    return new KeyNames(
+    return new PackedKeyNames(
       Buffer.concat(names),
       ends.map((each, index) => each - names[index]!.length),
       ends,
@@ -32,15 +32,15 @@ export class KeyNames {
     return Buffer.from(this.bytes.subarray(this.starts[index], this.ends[index]));
   }
 
-  slice(from: number, to?: number): KeyNames {
-    return new KeyNames(this.bytes, this.starts.slice(from, to), this.ends.slice(from, to));
+  slice(from: number, to?: number): PackedKeyNames {
+    return new PackedKeyNames(this.bytes, this.starts.slice(from, to), this.ends.slice(from, to));
   }
 
-  filter(wanted: (name: Buffer) => boolean): KeyNames {
+  filter(wanted: (name: Buffer) => boolean): PackedKeyNames {
     const places = this.starts.flatMap((start, index) =>
       wanted(this.bytes.subarray(start, this.ends[index])) ? [index] : [],
     );
-    return new KeyNames(
+    return new PackedKeyNames(
       this.bytes,
       places.map((place) => this.starts[place]!),
       places.map((place) => this.ends[place]!),

@@ -1,24 +1,24 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { slotOfKey } from '../../../shared/slots.ts';
-import { KeyNames } from './key-names.ts';
-import { strataOf, type KeyGroup, type NamesOfNode } from './key-pages.ts';
+import { PackedKeyNames } from './key-names.ts';
+import { keySampleStrata, type KeySampleGroup, type KeyNameSource } from './key-pages.ts';
 
 test('of a slot that cannot be read in pages, no answer holds millions of keys', async () => {
   const slot = slotOfKey('{tag}');
   let largest = 0;
-  const node: NamesOfNode = {
+  const node: KeyNameSource = {
     size: async () => 5_000_000,
-    scan: async () => ({ cursor: '0', names: KeyNames.of() }),
+    scan: async () => ({ cursor: '0', names: PackedKeyNames.of() }),
     countsOf: async (slots) => slots.map(() => 5_000_000),
     namesIn: async (slots) =>
       slots.map(({ count }) => {
         largest = Math.max(largest, count);
-        return KeyNames.of(...Array.from({ length: count }, (_, index) => Buffer.from(`{tag}:${index}`)));
+        return PackedKeyNames.of(...Array.from({ length: count }, (_, index) => Buffer.from(`{tag}:${index}`)));
       }),
   };
-  const [stratum] = await strataOf(node, [{ from: slot, to: slot }]);
-  const groups: KeyGroup[] = [];
+  const [stratum] = await keySampleStrata(node, [{ from: slot, to: slot }]);
+  const groups: KeySampleGroup[] = [];
   for await (const page of stratum!.pages) groups.push(...page);
   assert.ok(largest > 1000 && largest <= 100_000, `${largest}`);
   assert.ok(

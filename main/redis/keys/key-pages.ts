@@ -3,12 +3,12 @@
 // the slots are taken in random order.
 
 import { countSlots, slotOfKey, type SlotRange } from '../../../shared/slots.ts';
-import type { KeyPipe, SlotCount } from '../redis-access.ts';
-import { KeyNames } from './key-names.ts';
+import type { KeyScanPipe, SlotKeyCount } from '../redis-access.ts';
+import { PackedKeyNames } from './key-names.ts';
 
 /** Keys that were found together, and are one draw of the sample: see key-tally.ts. */
-export interface KeyGroup {
-  readonly names: KeyNames;
+export interface KeySampleGroup {
+  readonly names: PackedKeyNames;
   /** Keys found with them that nobody asked for. */
   readonly others?: number;
   /** Its slot has more keys, which are not looked at. */
@@ -18,13 +18,13 @@ export interface KeyGroup {
 }
 
 /** This part of a node's keys is a sample of its own. */
-export interface Stratum {
+export interface KeySampleStratum {
   readonly total: number;
-  readonly pages: AsyncGenerator<readonly KeyGroup[]>;
+  readonly pages: AsyncGenerator<readonly KeySampleGroup[]>;
 }
 
 /** Who is asked for the names. */
-export type NamesOfNode = Pick<KeyPipe, 'size' | 'scan' | 'countsOf' | 'namesIn'>;
+export type KeyNameSource = Pick<KeyScanPipe, 'size' | 'scan' | 'countsOf' | 'namesIn'>;
 
 const PAGE_KEYS = 1000;
 /** Neighbours in a hash table have nothing in common: a page is many draws. */
@@ -40,9 +40,12 @@ const MAX_OF_SLOT = 20_000;
 const SLOT_MASK = 16_383n;
 
 /** `slots`: to go through in random order; null where SCAN is a fair sample. */
-export async function strataOf(node: NamesOfNode, slots: readonly SlotRange[] | null): Promise<readonly Stratum[]> {
+export async function keySampleStrata(
+  node: KeyNameSource,
+  slots: readonly SlotRange[] | null,
+): Promise<readonly KeySampleStratum[]> {
   if (slots === null) return [{ total: await node.size(), pages: scannedPages(node, '0', (cursor) => cursor !== '0') }];
-  const counted: SlotCount[] = [];
+  const counted: SlotKeyCount[] = [];
   const order = shuffled(slots);
   for (let at = 0; at < order.length; at += COUNTS_AT_ONCE) {
     const part = order.slice(at, at + COUNTS_AT_ONCE);
@@ -61,16 +64,16 @@ export async function strataOf(node: NamesOfNode, slots: readonly SlotRange[] | 
   ];
 }
 
-function totalOf(slots: readonly SlotCount[]): number {
+function totalOf(slots: readonly SlotKeyCount[]): number {
   return slots.reduce((sum, { count }) => sum + count, 0);
 }
 
 async function* scannedPages(
-  node: NamesOfNode,
+  node: KeyNameSource,
   from: string,
   goesOn: (cursor: string) => boolean,
   belongs?: (key: Buffer) => boolean,
-): AsyncGenerator<readonly KeyGroup[]> {
+): AsyncGenerator<readonly KeySampleGroup[]> {
   let cursor = from;
   do {
     const page = await node.scan(cursor, PAGE_KEYS);
@@ -84,8 +87,11 @@ async function* scannedPages(
 }
 
 /** Every slot counts as one draw of the sample. */
-async function* slotPages(node: NamesOfNode, slots: readonly SlotCount[]): AsyncGenerator<readonly KeyGroup[]> {
-  let small: SlotCount[] = [];
+async function* slotPages(
+  node: KeyNameSource,
+  slots: readonly SlotKeyCount[],
+): AsyncGenerator<readonly KeySampleGroup[]> {
+  let small: SlotKeyCount[] = [];
   let keys = 0;
   /** Each counts as a draw, but there is nothing to ask for. */
   let empty = 0;
@@ -94,7 +100,7 @@ async function* slotPages(node: NamesOfNode, slots: readonly SlotCount[]): Async
       for await (const groups of pagesOfSlot(node, each)) {
         yield groups.map((group) => ({ ...group, isOpen: true }));
       }
-      yield [{ names: KeyNames.of(), isOpen: false }];
+      yield [{ names: PackedKeyNames.of(), isOpen: false }];
     } else if (each.count === 0) {
       empty += 1;
     } else {
@@ -105,7 +111,7 @@ async function* slotPages(node: NamesOfNode, slots: readonly SlotCount[]): Async
     const isLast = index === slots.length - 1;
     if (small.length + empty === 0 || (!isLast && keys < PAGE_KEYS && small.length < COUNTS_AT_ONCE)) continue;
     const found = await node.namesIn(small);
-    const nothing = Array.from({ length: empty }, () => KeyNames.of());
+    const nothing = Array.from({ length: empty }, () => PackedKeyNames.of());
     small = [];
     keys = 0;
     empty = 0;
@@ -117,7 +123,10 @@ async function* slotPages(node: NamesOfNode, slots: readonly SlotCount[]): Async
  * Where each slot has its own table, a cursor holds the slot in its lowest bits: SCAN can begin at any. That is written down nowhere, so
  * it is looked at: a server that does otherwise is asked for the slot at once.
  */
-async function* pagesOfSlot(node: NamesOfNode, { slot, count }: SlotCount): AsyncGenerator<readonly KeyGroup[]> {
+async function* pagesOfSlot(
+  node: KeyNameSource,
+  { slot, count }: SlotKeyCount,
+): AsyncGenerator<readonly KeySampleGroup[]> {
   const isOfSlot = (key: Buffer): boolean => slotOfKey(key) === slot;
   const pages = scannedPages(node, String(slot), (cursor) => isInside(cursor, slot), isOfSlot);
   const first = await pages.next();
@@ -126,7 +135,7 @@ async function* pagesOfSlot(node: NamesOfNode, { slot, count }: SlotCount): Asyn
     yield* pages;
     return;
   }
-  const [all = KeyNames.of()] = await node.namesIn([{ slot, count: Math.min(count, MAX_OF_SLOT) }]);
+  const [all = PackedKeyNames.of()] = await node.namesIn([{ slot, count: Math.min(count, MAX_OF_SLOT) }]);
   yield [{ names: all, isCut: count > MAX_OF_SLOT, isOpen: false }];
 }
 

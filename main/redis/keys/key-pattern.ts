@@ -1,7 +1,7 @@
 // Patterns of key names, as Redis itself understands them (`stringmatchlen` in its util.c): `*`, `?`, `[abc]`, `[^a]`, `[a-z]`, `\*`. They are
 // about bytes, not characters. `\xff` is one byte, here only: so a name of any bytes can be written in a form or a terminal.
 
-import { isUnsafe } from './key-name.ts';
+import { isUnprintableCharacter } from './key-name.ts';
 
 type Token = { readonly many: true } | { readonly many?: never; readonly fits: (byte: number) => boolean };
 
@@ -17,13 +17,13 @@ const [MANY, ANY, OPEN, CLOSE, ESCAPE, NOT, RANGE] = [...Buffer.from('*?[]\\^-')
   number,
 ];
 
-export function compilePattern(pattern: string): KeyPattern {
-  const tokens = tokensOf(patternBytes(pattern));
+export function compileKeyPattern(pattern: string): KeyPattern {
+  const tokens = tokensOf(keyPatternToBytes(pattern));
   return (key) => matches(tokens, key);
 }
 
 /** As the servers take it. */
-export function patternBytes(pattern: string): Buffer {
+export function keyPatternToBytes(pattern: string): Buffer {
   const parts: Buffer[] = [];
   let at = 0;
   for (const { 1: hex, index } of pattern.matchAll(/\\(?:x([\da-f]{2})|.)/gis)) {
@@ -37,19 +37,21 @@ export function patternBytes(pattern: string): Buffer {
 }
 
 /** True where a pattern names nothing: `*`, `??*`. */
-export function namesNothing(pattern: string): boolean {
+export function isWildcardOnlyPattern(pattern: string): boolean {
   return /^[*?]*$/.test(pattern);
 }
 
 /** A pattern for this one key. What a form or a terminal could lose is written byte by byte: what is not printed, and spaces at the ends. */
-export function patternOfKey(key: Buffer): string {
+export function exactKeyPattern(key: Buffer): string {
   const name = key.toString('utf8');
   const characters = Buffer.from(name).equals(key) ? [...name] : [...key].map((byte) => Buffer.from([byte]));
   return characters
     .map((character, index) => {
       const isEnd = index === 0 || index === characters.length - 1;
       const isShown =
-        typeof character === 'string' ? !isUnsafe(character) : character[0]! >= 0x20 && character[0]! < 0x7f;
+        typeof character === 'string'
+          ? !isUnprintableCharacter(character)
+          : character[0]! >= 0x20 && character[0]! < 0x7f;
       if (!isShown || (isEnd && /^\s$/.test(String(character))))
         return [...Buffer.from(character)].map((byte) => `\\x${byte.toString(16).padStart(2, '0')}`).join('');
       return String(character).replace(/[*?[\]\\]/, '\\$&');
@@ -58,8 +60,8 @@ export function patternOfKey(key: Buffer): string {
 }
 
 /** The one key that a pattern without wildcards means; null for every other. */
-export function keyOfPattern(pattern: string): Buffer | null {
-  const bytes = patternBytes(pattern);
+export function literalKeyOfPattern(pattern: string): Buffer | null {
+  const bytes = keyPatternToBytes(pattern);
   const key: number[] = [];
   for (let at = 0; at < bytes.length; at += 1) {
     if ([MANY, ANY, OPEN].includes(bytes[at]!)) return null;

@@ -2,9 +2,9 @@
 // How much the groups differ tells how sure a figure is, which single keys would not: keys of one hash tag all lie in one slot.
 
 import { SPAN_NAMES, spanOf } from '../../../shared/readings/expiry-outlook.ts';
-import { coarseFamilyOf, familyOf, USUAL_FAMILY, writeUsualFamily } from './key-family.ts';
-import type { KeyNames } from './key-names.ts';
-import { TopKeys, type FactsOfKey, type SeenKey } from './top-keys.ts';
+import { topLevelKeyFamily, keyFamilyPattern, KEY_FAMILY_BUFFER, writeKeyFamilyFastPath } from './key-family.ts';
+import type { PackedKeyNames } from './key-names.ts';
+import { TopKeys, type KeyUsageStats, type KeyWithUsageStats } from './top-keys.ts';
 
 const MAX_FAMILIES = 5_000;
 const MAX_COARSE = 1_000;
@@ -32,7 +32,7 @@ class Figure {
   }
 
   /** The variance of `sum` reckoned up to all keys (a ratio estimate over groups of different sizes). Null: too few groups. */
-  variance({ seen, groups, sizeSquares }: KeyGroups, total: number): number | null {
+  variance({ seen, groups, sizeSquares }: KeySampleGroupStats, total: number): number | null {
     if (seen >= total) return 0;
     if (groups < 2) return null;
     const rate = this.sum / seen;
@@ -41,13 +41,13 @@ class Figure {
   }
 }
 
-export interface KeyGroups {
+export interface KeySampleGroupStats {
   readonly seen: number;
   readonly groups: number;
   readonly sizeSquares: number;
 }
 
-export class FamilyTally {
+export class KeyFamilyTally {
   readonly keys = new Figure();
   readonly bytes = new Figure();
   readonly withoutExpiry = new Figure();
@@ -65,14 +65,14 @@ const FIGURES = ['keys', 'bytes', 'withoutExpiry'] as const;
 export class KeyTally {
   /** How many keys there are; it may change while they are looked at. */
   total: number;
-  readonly all = new FamilyTally();
-  readonly families = new Map<string, FamilyTally>();
+  readonly all = new KeyFamilyTally();
+  readonly families = new Map<string, KeyFamilyTally>();
   readonly #usual = new UsualFamilies();
   #seen = 0;
   #groups = 0;
   #sizeSquares = 0;
   #inGroup = 0;
-  #touched: FamilyTally[] = [];
+  #touched: KeyFamilyTally[] = [];
   readonly #largest = new TopKeys(({ bytes }) => bytes);
   /** The counter of an LFU policy; 0 is no heat. */
   readonly #hottest = new TopKeys(({ frequency }) => frequency ?? 0);
@@ -84,7 +84,7 @@ export class KeyTally {
     this.total = total;
   }
 
-  get groups(): KeyGroups {
+  get groups(): KeySampleGroupStats {
     return { seen: this.#seen, groups: this.#groups, sizeSquares: this.#sizeSquares };
   }
 
@@ -92,7 +92,7 @@ export class KeyTally {
    * How many of the keys seen have no expiry, and the variance that comes from asking only some. Each family counts with its own share, so one in
    * which no key expires is told exactly. A family of which none was asked is taken to be like the rest.
    */
-  lastingIn(family: FamilyTally): { readonly keys: number; readonly variance: number } {
+  lastingIn(family: KeyFamilyTally): { readonly keys: number; readonly variance: number } {
     const keys = family.keys.sum;
     if (family === this.all) {
       const each = [...this.families.values()].map((one) => this.lastingIn(one));
@@ -107,22 +107,22 @@ export class KeyTally {
   }
 
   /** The largest first. */
-  get largest(): readonly SeenKey[] {
+  get largest(): readonly KeyWithUsageStats[] {
     return this.#largest.list;
   }
 
   /** The list is empty where the server does not count. */
-  get hottest(): readonly SeenKey[] {
+  get hottest(): readonly KeyWithUsageStats[] {
     return this.#hottest.list;
   }
 
   /** Read or written last; empty where nobody asked a primary. */
-  get latest(): readonly SeenKey[] {
+  get latest(): readonly KeyWithUsageStats[] {
     return this.#latest.list;
   }
 
   /** `every`: how many keys one stands for whose type and expiry were asked. */
-  add(names: KeyNames, index: number, facts: FactsOfKey, every = 1): void {
+  add(names: PackedKeyNames, index: number, facts: KeyUsageStats, every = 1): void {
     this.#inGroup += 1;
     const family = this.#familyOf(names, index);
     const { keys, bytes, withoutExpiry, types, expiries } = family;
@@ -167,47 +167,47 @@ export class KeyTally {
     this.#inGroup = 0;
   }
 
-  #familyOf(names: KeyNames, index: number): FamilyTally {
-    const length = writeUsualFamily(names.bytes, names.starts[index]!, names.ends[index]!);
+  #familyOf(names: PackedKeyNames, index: number): KeyFamilyTally {
+    const length = writeKeyFamilyFastPath(names.bytes, names.starts[index]!, names.ends[index]!);
     const known = length === 0 ? undefined : this.#usual.find(length);
     if (known) return known;
-    const fine = familyOf(names.at(index));
+    const fine = keyFamilyPattern(names.at(index));
     const { size } = this.families;
-    const name = this.families.has(fine) || size < MAX_FAMILIES ? fine : coarseFamilyOf(fine);
+    const name = this.families.has(fine) || size < MAX_FAMILIES ? fine : topLevelKeyFamily(fine);
     const place = this.families.has(name) || size < MAX_FAMILIES + MAX_COARSE ? name : '*';
-    const family = this.families.get(place) ?? new FamilyTally();
+    const family = this.families.get(place) ?? new KeyFamilyTally();
     this.families.set(place, family);
     if (length > 0 && place === fine) this.#usual.add(length, family);
     return family;
   }
 }
 
-/** Finds a family by the bytes that `writeUsualFamily` has just written, without a string for each key. */
+/** Finds a family by the bytes that `writeKeyFamilyFastPath` has just written, without a string for each key. */
 class UsualFamilies {
-  readonly #byHash = new Map<number, { readonly pattern: Buffer; readonly family: FamilyTally }[]>();
+  readonly #byHash = new Map<number, { readonly pattern: Buffer; readonly family: KeyFamilyTally }[]>();
 
-  find(length: number): FamilyTally | undefined {
+  find(length: number): KeyFamilyTally | undefined {
     const candidates = this.#byHash.get(hashOf(length));
     if (candidates !== undefined)
       for (const { pattern, family } of candidates) if (isWritten(pattern, length)) return family;
     return undefined;
   }
 
-  add(length: number, family: FamilyTally): void {
+  add(length: number, family: KeyFamilyTally): void {
     const hash = hashOf(length);
-    const pattern = Buffer.from(USUAL_FAMILY.subarray(0, length));
+    const pattern = Buffer.from(KEY_FAMILY_BUFFER.subarray(0, length));
     this.#byHash.set(hash, [...(this.#byHash.get(hash) ?? []), { pattern, family }]);
   }
 }
 
 function hashOf(length: number): number {
   let hash = length;
-  for (let at = 0; at < length; at += 1) hash = (Math.imul(hash, 31) + USUAL_FAMILY[at]!) | 0;
+  for (let at = 0; at < length; at += 1) hash = (Math.imul(hash, 31) + KEY_FAMILY_BUFFER[at]!) | 0;
   return hash;
 }
 
 function isWritten(pattern: Buffer, length: number): boolean {
   if (pattern.length !== length) return false;
-  for (let at = 0; at < length; at += 1) if (pattern[at] !== USUAL_FAMILY[at]) return false;
+  for (let at = 0; at < length; at += 1) if (pattern[at] !== KEY_FAMILY_BUFFER[at]) return false;
   return true;
 }

@@ -7,13 +7,13 @@ import type { SlotRange } from '../../../shared/slots.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { appError } from '../../kit/app-error.ts';
 import { timeoutError } from '../errors.ts';
-import type { KeyPipe, RedisAccess, RedisBufferReply, RedisCommand } from '../redis-access.ts';
+import type { KeyScanPipe, RedisAccess, RedisBufferReply, RedisCommand } from '../redis-access.ts';
 import type { KeyPattern } from './key-pattern.ts';
-import type { FactsOfKey } from './top-keys.ts';
-import type { KeyNames } from './key-names.ts';
-import { strataOf, type KeyGroup } from './key-pages.ts';
+import type { KeyUsageStats } from './top-keys.ts';
+import type { PackedKeyNames } from './key-names.ts';
+import { keySampleStrata, type KeySampleGroup } from './key-pages.ts';
 
-export interface NodeScan {
+export interface NodeKeyScanOptions {
   readonly redis: RedisAccess;
   readonly clock: Clock;
   readonly nodeId: string;
@@ -34,7 +34,7 @@ export interface NodeScan {
   /** How many keys there are, of each stratum. */
   onTotals(totals: readonly number[]): void;
   /** `every`: how many keys one stands for whose type and expiry were asked. */
-  onGroup(stratum: number, group: KeyGroup, facts: readonly (FactsOfKey | null)[], every: number): void;
+  onGroup(stratum: number, group: KeySampleGroup, facts: readonly (KeyUsageStats | null)[], every: number): void;
   /** Is asked between two pages. False ends the scan. */
   goesOn(): boolean;
 }
@@ -52,10 +52,10 @@ const BRIEFER = [
 ] as const;
 
 /** True when all was seen; false where `goesOn` said no, or a slot was too large. Rejects with the AppError of the node. */
-export async function scanNode(scan: NodeScan): Promise<boolean> {
+export async function scanNodeKeys(scan: NodeKeyScanOptions): Promise<boolean> {
   const { redis, clock, nodeId, slots, signal, maxKeys = Infinity } = scan;
   const endpoint = redis.endpoint(nodeId);
-  const open = async (id: string, role: RedisNode['role']): Promise<KeyPipe> => {
+  const open = async (id: string, role: RedisNode['role']): Promise<KeyScanPipe> => {
     const opening = redis.openKeyPipe(id, role);
     const late = (): Error => timeoutError(endpoint, ANSWER_TIMEOUT_MS);
     return withTimeout(opening, { clock, signal, timeoutMs: ANSWER_TIMEOUT_MS, late }).catch((error: unknown) => {
@@ -65,11 +65,14 @@ export async function scanNode(scan: NodeScan): Promise<boolean> {
   };
   const pipe = await open(nodeId, scan.role);
   // What nobody can tell is left out.
-  const openBeside = async (beside: string | null | undefined): Promise<KeyPipe | null> =>
+  const openBeside = async (beside: string | null | undefined): Promise<KeyScanPipe | null> =>
     beside ? open(beside, 'primary').catch(() => null) : null;
   const counter = await openBeside(scan.countedBy);
   const clocked = await openBeside(scan.clockedBy);
-  const factsOf = async (names: readonly KeyNames[], every: number): Promise<readonly (FactsOfKey | null)[]> => {
+  const factsOf = async (
+    names: readonly PackedKeyNames[],
+    every: number,
+  ): Promise<readonly (KeyUsageStats | null)[]> => {
     if (counter === null && clocked === null) return pipe.factsOf(names, every);
     const [facts, frequencies, idleTimes] = await Promise.all([
       pipe.factsOf(names, every),
@@ -88,7 +91,7 @@ export async function scanNode(scan: NodeScan): Promise<boolean> {
   signal.addEventListener('abort', closeAll, { once: true });
   try {
     signal.throwIfAborted();
-    const strata = (await strataOf(pipe, slots)).map((stratum) => ({
+    const strata = (await keySampleStrata(pipe, slots)).map((stratum) => ({
       ...stratum,
       seen: 0,
       coming: stratum.pages.next(),
@@ -147,8 +150,8 @@ export async function scanNode(scan: NodeScan): Promise<boolean> {
 
 interface AskedPage {
   readonly index: number;
-  readonly groups: readonly KeyGroup[];
-  readonly facts: Promise<readonly (FactsOfKey | null)[]>;
+  readonly groups: readonly KeySampleGroup[];
+  readonly facts: Promise<readonly (KeyUsageStats | null)[]>;
   readonly every: number;
   readonly atMs: number;
 }
@@ -157,20 +160,20 @@ function shareOf({ seen, total }: { readonly seen: number; readonly total: numbe
   return seen / Math.max(1, total);
 }
 
-function firstGroups(groups: readonly KeyGroup[], keys: number): readonly KeyGroup[] {
+function firstGroups(groups: readonly KeySampleGroup[], keys: number): readonly KeySampleGroup[] {
   let count = 0;
   const last = groups.findIndex(({ names }) => (count += names.length) >= keys);
   return last === -1 ? groups : groups.slice(0, last + 1);
 }
 
-function only(group: KeyGroup, wanted: KeyPattern | undefined): KeyGroup {
+function only(group: KeySampleGroup, wanted: KeyPattern | undefined): KeySampleGroup {
   if (wanted === undefined) return group;
   const names = group.names.filter(wanted);
   return { ...group, names, others: group.names.length - names.length };
 }
 
 /** READONLY goes along: a replica sends questions about keys to its primary otherwise. It is refused outside a cluster, where nobody needs it. */
-export async function askAll(
+export async function sendReadonlyPipeline(
   redis: RedisAccess,
   nodeId: string,
   commands: readonly RedisCommand[],
@@ -187,7 +190,7 @@ export async function askAll(
 }
 
 /** Whether its keys lie in a table for each slot: since Redis 7.4 and Valkey 8, which calls itself 7.2.4 for old clients. */
-export function hasTableForEachSlot({ version }: Pick<RedisNode, 'version'>, isCluster: boolean): boolean {
+export function hasPerSlotHashTables({ version }: Pick<RedisNode, 'version'>, isCluster: boolean): boolean {
   const [major = 0, minor = 0] = version.replace(/^\D+/, '').split('.').map(Number);
   return isCluster && (major > 7 || (major === 7 && minor >= 4));
 }

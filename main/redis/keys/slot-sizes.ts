@@ -1,7 +1,7 @@
 // How much memory the keys of each slot take, as far as a scan has seen them: no server counts it.
 
 import { SLOT_COUNT, slotOfBytes, slotsIn, type SlotRange } from '../../../shared/slots.ts';
-import type { KeyNames } from './key-names.ts';
+import type { PackedKeyNames } from './key-names.ts';
 
 export class SlotSizes {
   readonly #bytes = new Float64Array(SLOT_COUNT);
@@ -18,7 +18,7 @@ export class SlotSizes {
     return all;
   }
 
-  add({ bytes: names, starts, ends }: KeyNames, index: number, bytes: number): void {
+  add({ bytes: names, starts, ends }: PackedKeyNames, index: number, bytes: number): void {
     const slot = slotOfBytes(names, starts[index]!, ends[index]!);
     this.#bytes[slot]! += bytes;
     this.#keys[slot]! += 1;

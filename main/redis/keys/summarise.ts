@@ -2,7 +2,7 @@
 
 import type { Estimate, KeyFamily } from '../../../shared/contract/redis/insight.ts';
 import { SPAN_NAMES } from '../../../shared/readings/expiry-outlook.ts';
-import type { FamilyTally, KeyTally } from './key-tally.ts';
+import type { KeyFamilyTally, KeyTally } from './key-tally.ts';
 
 /** Two standard errors: 19 of 20 times the true figure is no further away. */
 const SURE = 2;
@@ -10,9 +10,9 @@ const SURE = 2;
 type FigureName = 'keys' | 'bytes' | 'withoutExpiry';
 
 /** A family, or `all`, over those tallies in which something was seen. */
-export function estimate(
+export function estimateFromKeySamples(
   tallies: readonly KeyTally[],
-  of: (tally: KeyTally) => FamilyTally | undefined,
+  of: (tally: KeyTally) => KeyFamilyTally | undefined,
   figure: FigureName,
 ): Estimate {
   let value = 0;
@@ -44,7 +44,7 @@ export function estimate(
 }
 
 /** The families that take most memory, and how many there are beyond them. */
-export function largestFamilies(
+export function largestKeyFamilies(
   tallies: readonly KeyTally[],
   most: number,
 ): { readonly families: readonly KeyFamily[]; readonly more: number } {
@@ -55,13 +55,13 @@ export function largestFamilies(
   }
   const largest = [...names].toSorted(([, a], [, b]) => b - a).slice(0, most);
   const families = largest.map(([pattern]): KeyFamily => {
-    const of = (tally: KeyTally): FamilyTally | undefined => tally.families.get(pattern);
+    const of = (tally: KeyTally): KeyFamilyTally | undefined => tally.families.get(pattern);
     return {
       pattern,
       seen: tallies.reduce((sum, tally) => sum + (of(tally)?.keys.sum ?? 0), 0),
-      keys: estimate(tallies, of, 'keys'),
-      bytes: estimate(tallies, of, 'bytes'),
-      withoutExpiry: estimate(tallies, of, 'withoutExpiry'),
+      keys: estimateFromKeySamples(tallies, of, 'keys'),
+      bytes: estimateFromKeySamples(tallies, of, 'bytes'),
+      withoutExpiry: estimateFromKeySamples(tallies, of, 'withoutExpiry'),
       expiries: expiriesOf(tallies, of),
       types: typesOf(tallies.flatMap((tally) => of(tally) ?? [])),
     };
@@ -69,7 +69,10 @@ export function largestFamilies(
   return { families, more: names.size - families.length };
 }
 
-function expiriesOf(tallies: readonly KeyTally[], of: (tally: KeyTally) => FamilyTally | undefined): readonly number[] {
+function expiriesOf(
+  tallies: readonly KeyTally[],
+  of: (tally: KeyTally) => KeyFamilyTally | undefined,
+): readonly number[] {
   const sums = new Array<number>(SPAN_NAMES.length + 1).fill(0);
   for (const tally of tallies) {
     const scale = tally.groups.seen === 0 ? 1 : Math.max(1, tally.total / tally.groups.seen);
@@ -81,7 +84,7 @@ function expiriesOf(tallies: readonly KeyTally[], of: (tally: KeyTally) => Famil
   return sums.map(Math.round);
 }
 
-function typesOf(families: readonly FamilyTally[]): readonly string[] {
+function typesOf(families: readonly KeyFamilyTally[]): readonly string[] {
   const counts = new Map<string, number>();
   for (const { types } of families) {
     for (const [type, count] of types) counts.set(type, (counts.get(type) ?? 0) + count);

@@ -1,38 +1,38 @@
 // The keys with the highest figure among millions: the largest, the hottest.
 
-import type { KeyFacts } from '../redis-access.ts';
-import type { KeyNames } from './key-names.ts';
+import type { KeyMetadata } from '../redis-access.ts';
+import type { PackedKeyNames } from './key-names.ts';
 
-export interface FactsOfKey extends KeyFacts {
+export interface KeyUsageStats extends KeyMetadata {
   /** How often it is used; null where nobody counts, absent where nobody asked. */
   readonly frequency?: number | null;
   /** Since it was last read or written; absent where nobody asked. */
   readonly idleMs?: number | null;
 }
 
-export interface SeenKey extends FactsOfKey {
+export interface KeyWithUsageStats extends KeyUsageStats {
   readonly key: Buffer;
 }
 
 const MAX = 50;
 
 export class TopKeys {
-  readonly #figure: (facts: FactsOfKey) => number;
-  #keys: SeenKey[] = [];
+  readonly #figure: (facts: KeyUsageStats) => number;
+  #keys: KeyWithUsageStats[] = [];
   /** Whatever is not above it is no candidate any more. */
   #floor = 0;
 
-  constructor(figure: (facts: FactsOfKey) => number) {
+  constructor(figure: (facts: KeyUsageStats) => number) {
     this.#figure = figure;
   }
 
   /** The highest first. */
-  get list(): readonly SeenKey[] {
+  get list(): readonly KeyWithUsageStats[] {
     this.#trim();
     return this.#keys;
   }
 
-  add(names: KeyNames, index: number, facts: FactsOfKey): void {
+  add(names: PackedKeyNames, index: number, facts: KeyUsageStats): void {
     if (this.#figure(facts) <= this.#floor) return;
     this.#keys.push({ key: names.at(index), ...facts });
     if (this.#keys.length > MAX * 4) this.#trim();

@@ -30,7 +30,7 @@ export function preferredEndpoint(
  * The profile's address map decides first (by announced name, then by address), then what the cluster prefers. With TLS the
  * announced name counts, because certificates carry names. A node that does not know its own address was reached at `askedAt`.
  */
-export function endpointOf(
+export function resolveNodeEndpoint(
   line: ClusterNodeLine,
   target: RedisTarget,
   askedAt: RedisEndpoint,
@@ -49,12 +49,12 @@ export function endpointOf(
 }
 
 /** The same with a memory: lines stay the very same from tick to tick, and for most it does not matter who was asked. */
-export function endpointFinder(target: RedisTarget, prefers: PreferredEndpoint) {
+export function cachedEndpointResolver(target: RedisTarget, prefers: PreferredEndpoint) {
   const known = new WeakMap<ClusterNodeLine, RedisEndpoint>();
   return (line: ClusterNodeLine, askedAt: RedisEndpoint): RedisEndpoint | null => {
     const found = known.get(line);
     if (found !== undefined) return found;
-    const endpoint = endpointOf(line, target, askedAt, prefers);
+    const endpoint = resolveNodeEndpoint(line, target, askedAt, prefers);
     if (endpoint !== null && prefers !== 'asked' && line.host !== '') known.set(line, endpoint);
     return endpoint;
   };

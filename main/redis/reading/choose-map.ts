@@ -2,34 +2,34 @@
 // not go back for that: a new node would seem to leave again, and a moved slot to return.
 
 import { isBeingMet } from '../../../shared/model/redis.ts';
-import type { NodeWatch } from './node-watch.ts';
+import type { RedisNodeWatch } from './node-watch.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { isOutvoted, type ClusterMap } from './peer-views.ts';
+import { isClusterViewStale, type ClusterMap } from './peer-views.ts';
 
-export interface MapChoice {
+export interface ChooseClusterMapOptions {
   /** The nodes that answered in this tick, by id. */
-  readonly live: ReadonlyMap<string, NodeWatch>;
+  readonly live: ReadonlyMap<string, RedisNodeWatch>;
   readonly asked: string | undefined;
   readonly lastAsked: string | null;
   readonly lastLines: readonly ClusterNodeLine[];
-  isStale(map: ClusterMap, watch: NodeWatch): boolean;
+  isStale(map: ClusterMap, watch: RedisNodeWatch): boolean;
   leftMs(): number;
 }
 
 interface Chosen {
-  readonly watch: NodeWatch;
+  readonly watch: RedisNodeWatch;
   readonly map: ClusterMap;
 }
 
 /** The asked node's map, unless it did not answer, a majority contradicts it, or it has yet to learn what the last reading showed. */
-export async function chooseMap(choice: MapChoice): Promise<Chosen | undefined> {
+export async function chooseClusterMap(choice: ChooseClusterMapOptions): Promise<Chosen | undefined> {
   const { live, asked, lastAsked, lastLines, isStale, leftMs } = choice;
   const knowledge = [...live.values()].map(({ answer }) => answer!.word.knowledge).filter((one) => one !== null);
 
   async function firstOf(ids: readonly string[], fits: (map: ClusterMap) => boolean): Promise<Chosen | undefined> {
     for (const id of ids) {
       const watch = live.get(id);
-      if (watch === undefined || isOutvoted(watch.answer!.word.knowledge, knowledge)) continue;
+      if (watch === undefined || isClusterViewStale(watch.answer!.word.knowledge, knowledge)) continue;
       const map = watch.answer?.map ?? (await watch.readMap(leftMs()));
       if ([...map.values()].some(({ isMyself }) => isMyself) && !isStale(map, watch) && fits(map))
         return { watch, map };

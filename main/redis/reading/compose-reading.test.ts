@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { redisFigure } from '../../../shared/model/redis.ts';
-import { composeReading, NodeMemory, type ObservedNode } from './compose-reading.ts';
-import { parseSelfReport } from './self-report.ts';
+import { buildRedisReading, NodeReadingCache, type ObservedNode } from './compose-reading.ts';
+import { parseNodeSelfReport } from './self-report.ts';
 import { parseClusterNodes } from './parse-cluster-nodes.ts';
 
 const LINES = {
@@ -17,7 +17,7 @@ function sight(text: string, atMs: number, fields: Record<string, string>): Obse
     atMs,
     tookMs: 1,
     info,
-    word: parseSelfReport(info, null),
+    word: parseNodeSelfReport(info, null),
     map: null,
     trouble: null,
     certificateMs: null,
@@ -32,9 +32,9 @@ const replicaAt = (atMs: number, offset: number): ObservedNode =>
 
 /** After a first tick. `early`: as the replies of the second one arrive. `nodes`: as its end sees them. */
 function secondTick(early: readonly ObservedNode[], nodes: readonly ObservedNode[]) {
-  const memory = new NodeMemory();
+  const memory = new NodeReadingCache();
   const compose = (all: readonly ObservedNode[]) =>
-    composeReading({ mode: 'cluster', askedNode: 'a', nodes: all }, memory);
+    buildRedisReading({ mode: 'cluster', askedNode: 'a', nodes: all }, memory);
   const first = compose([primaryAt(1000, 100), replicaAt(1000, 100)]);
   for (const node of early) memory.make(memory.see(node));
   return { first, second: compose(nodes) };
@@ -69,8 +69,8 @@ const PROMOTED = 'b 10.0.0.2:7000@17000 master - 0 0 2 connected';
 
 /** The primary was last read at the offset 500,000. Tells the loss of its replica, tick after tick. */
 function lossesOf(predecessor: ObservedNode['presence'], ...heirs: readonly ObservedNode[]) {
-  const memory = new NodeMemory();
-  const compose = (...nodes: ObservedNode[]) => composeReading({ mode: 'cluster', askedNode: 'b', nodes }, memory);
+  const memory = new NodeReadingCache();
+  const compose = (...nodes: ObservedNode[]) => buildRedisReading({ mode: 'cluster', askedNode: 'b', nodes }, memory);
   const last = primaryAt(2000, 500_000);
   compose(last, replicaAt(2000, 100));
   return heirs.map((heir) => compose({ ...last, presence: predecessor }, heir).nodes['b']?.lostBytes);

@@ -17,17 +17,22 @@ import {
 import { countSlots } from '../../../shared/slots.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { tableOf } from '../../../shared/wire/table.ts';
-import { NodeMeter, silentRow } from './node-figures.ts';
-import { nodeHealth, summaryHealth } from '../health/node-health.ts';
-import type { NodeAnswer, NodeWatch } from './node-watch.ts';
-import { isHeardByMost } from './peer-views.ts';
+import { NodeFiguresMeter, unreachableNodeFigures } from './node-figures.ts';
+import { nodeHealth, overallRedisHealth } from '../health/node-health.ts';
+import type { NodePollResult, RedisNodeWatch } from './node-watch.ts';
+import { isReachableByMostPeers } from './peer-views.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { numberOf } from './parse-info.ts';
+import { numericInfoField } from './parse-info.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
 import { replicaFaultOf } from '../health/replica-fitness.ts';
-import { SyncLoopWatch } from '../health/sync-loop.ts';
-import { attachedAs } from './replication-group.ts';
-import { lagBehind, NO_LAG_FIGURE, OffsetHistory, type Lag } from './replication-lag.ts';
+import { FullSyncLoopDetector } from '../health/sync-loop.ts';
+import { findAttachedReplica } from './replication-group.ts';
+import {
+  computeReplicationLag,
+  UNKNOWN_LAG,
+  ReplicationOffsetHistory,
+  type ReplicationLag,
+} from './replication-lag.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { errorPart, errorWording } from '../../kit/app-error.ts';
 
@@ -40,22 +45,23 @@ export interface ObservedNode {
   readonly peers: PeerReport | null;
   readonly lastSeenMs: number;
   /** The newest answer, however old. */
-  readonly answer: NodeAnswer | null;
+  readonly answer: NodePollResult | null;
   /** Why it cannot be read, or not in full. */
   readonly trouble: AppError | null;
   readonly hasMoved?: true;
 }
 
 /** `own`: what the console found itself. `peers`: what the others say of a node that did not answer. */
-export function observe(
+export function toObservedNode(
   line: ClusterNodeLine,
-  watch: NodeWatch | undefined,
+  watch: RedisNodeWatch | undefined,
   own: 'live' | 'late' | 'down',
   peers: PeerReport | null,
   lastSeenMs: number,
 ): ObservedNode {
   const answer = watch?.answer ?? null;
-  const isMissed = line.flags.includes('fail') || (own === 'down' && (peers === null || !isHeardByMost(peers)));
+  const isMissed =
+    line.flags.includes('fail') || (own === 'down' && (peers === null || !isReachableByMostPeers(peers)));
   return {
     line,
     endpoint: watch?.connection.endpoint ?? null,
@@ -67,7 +73,7 @@ export function observe(
   };
 }
 
-export interface Observation {
+export interface RedisPollObservation {
   readonly mode: RedisSummary['mode'];
   readonly askedNode: string;
   readonly nodes: readonly ObservedNode[];
@@ -75,9 +81,9 @@ export interface Observation {
 
 /** What is remembered of one node from tick to tick. */
 class KnownNode {
-  readonly meter = new NodeMeter();
-  readonly history = new OffsetHistory();
-  readonly syncs = new SyncLoopWatch();
+  readonly meter = new NodeFiguresMeter();
+  readonly history = new ReplicationOffsetHistory();
+  readonly syncs = new FullSyncLoopDetector();
   seen!: ObservedNode;
   /** It had this node's stream when it last was a replica. */
   followed: KnownNode | undefined;
@@ -96,7 +102,7 @@ interface Made {
  * A node's row and figures are worked out when its reply arrives. The end of the tick does that again only for those of which it knows
  * better: somebody waits for all that is done after the last reply.
  */
-export class NodeMemory {
+export class NodeReadingCache {
   readonly #nodes = new Map<string, KnownNode>();
   #ids: readonly string[] = [];
 
@@ -166,9 +172,9 @@ function isSameSight(a: ObservedNode, b: ObservedNode): boolean {
 }
 
 /** No node may be in `nodes` twice. */
-export function composeReading(
-  { mode, askedNode, nodes }: Observation,
-  memory: NodeMemory,
+export function buildRedisReading(
+  { mode, askedNode, nodes }: RedisPollObservation,
+  memory: NodeReadingCache,
 ): Omit<RedisReading, 'views'> {
   const known = nodes.map((node) => memory.see(node));
   const made = known.map((node) => memory.make(node));
@@ -188,8 +194,12 @@ export function composeReading(
   };
 }
 
-function figuresOf({ presence, answer, trouble }: ObservedNode, lag: Lag, meter: NodeMeter): FiguresRow {
-  if (presence !== 'live' || answer === null) return silentRow(lag);
+function figuresOf(
+  { presence, answer, trouble }: ObservedNode,
+  lag: ReplicationLag,
+  meter: NodeFiguresMeter,
+): FiguresRow {
+  if (presence !== 'live' || answer === null) return unreachableNodeFigures(lag);
   return meter.row(answer.info, answer.atMs, lag, {
     certificateMs: answer.certificateMs,
     answerMs: answer.word.hasInfo ? answer.tookMs : null, // a refusal is fast, and says nothing
@@ -202,19 +212,19 @@ function figuresOf({ presence, answer, trouble }: ObservedNode, lag: Lag, meter:
  * (the row says which). A replica that answers tells its own offset, which is exact; one that is late has the offset it last
  * acknowledged, as its primary tells it in the same reply as its own.
  */
-function lagOf({ line, presence, answer }: ObservedNode, source: KnownNode | undefined): Lag {
-  if (line.role !== 'replica' || presence === 'down' || source === undefined) return NO_LAG_FIGURE;
+function lagOf({ line, presence, answer }: ObservedNode, source: KnownNode | undefined): ReplicationLag {
+  if (line.role !== 'replica' || presence === 'down' || source === undefined) return UNKNOWN_LAG;
   const { seen: primary, history } = source;
-  if (primary.presence !== 'live' || primary.answer === null) return NO_LAG_FIGURE;
+  if (primary.presence !== 'live' || primary.answer === null) return UNKNOWN_LAG;
   if (presence === 'live') {
     const { word, atMs, isExported } = answer!;
-    if (!word.isLinkUp || word.replicationId !== history.streamId) return NO_LAG_FIGURE;
+    if (!word.isLinkUp || word.replicationId !== history.streamId) return UNKNOWN_LAG;
     const offset = word.replicaOffset;
     // An exporter asks the two servers at different times, and would seem to find a lag.
-    if (!isExported) return offset === null ? NO_LAG_FIGURE : lagBehind(history, offset, atMs);
+    if (!isExported) return offset === null ? UNKNOWN_LAG : computeReplicationLag(history, offset, atMs);
   }
-  const attached = attachedAs(line, answer?.info, primary.answer.info);
-  return attached === undefined ? NO_LAG_FIGURE : lagBehind(history, attached.offset, primary.answer.atMs);
+  const attached = findAttachedReplica(line, answer?.info, primary.answer.info);
+  return attached === undefined ? UNKNOWN_LAG : computeReplicationLag(history, attached.offset, primary.answer.atMs);
 }
 
 /** While its primary is down a replica has no lag, but it may lack what the primary was last read to have. */
@@ -239,9 +249,9 @@ function withLoss(row: RedisNode, { seen: { answer }, followed, made }: KnownNod
 }
 
 /** Nothing is lost while the predecessor goes on as a primary with its keys: then the replica was only detached. */
-function bytesBeyond({ info }: NodeAnswer, { seen, history: { streamId, offset } }: KnownNode): number {
+function bytesBeyond({ info }: NodePollResult, { seen, history: { streamId, offset } }: KnownNode): number {
   if (offset === null || (seen.presence !== 'down' && holdsKeys(seen.line))) return 0;
-  const firstLacking = numberOf(info, 'second_repl_offset');
+  const firstLacking = numericInfoField(info, 'second_repl_offset');
   return firstLacking === null || info.get('master_replid2') !== streamId ? 0 : offset - (firstLacking - 1);
 }
 
@@ -262,7 +272,7 @@ function refusalsOf({ line, presence, answer, trouble }: ObservedNode): readonly
 
 function rowOf(
   node: ObservedNode,
-  lag: Lag,
+  lag: ReplicationLag,
   replicaFault: ReplicaFault | null,
   before: RedisNode | undefined,
 ): RedisNode {
@@ -326,7 +336,7 @@ function summaryOf(
       isUndecided: true,
     }),
     ...(nodes.some(({ answer }) => answer?.service?.hasFailureCounts) && { hasFailureCounts: true }),
-    health: summaryHealth(facts, rows),
+    health: overallRedisHealth(facts, rows),
     currentEpoch,
     agreeing,
     ...served,

@@ -6,13 +6,13 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { RedisMode } from '../../../shared/model/redis.ts';
 import { fallBackIfNoResponse, mostSpecificError } from '../../connect/most-specific-error.ts';
 import { preferredEndpoint, type PreferredEndpoint } from './addresses.ts';
-import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
+import { openNodeConnection, type NodeConnectionSettings } from '../wire/node-connection.ts';
 import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
 import { isSentinel, parseInfo, type RedisInfo } from './parse-info.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
 import { appError } from '../../kit/app-error.ts';
 
-export interface Discovery {
+export interface RedisDiscoveryResult {
   readonly mode: RedisMode;
   readonly seed: RedisEndpoint;
   /** The seed's own view; empty for a standalone server. */
@@ -22,9 +22,9 @@ export interface Discovery {
   readonly answering?: RedisEndpoint[];
 }
 
-export interface DiscoverOptions {
+export interface RedisDiscoveryOptions {
   readonly seeds: readonly RedisEndpoint[];
-  readonly settings: ConnectionSettings;
+  readonly settings: NodeConnectionSettings;
   readonly lifetime: Lifetime;
   readonly timeoutMs: number;
   /** Only a cluster that has most of these nodes counts. */
@@ -35,10 +35,10 @@ export interface DiscoverOptions {
  * Where all seeds are silent, the cluster they once led to is asked (node id → `host:port`). An address may have gone to another
  * cluster since.
  */
-export async function discoverFrom(
+export async function discoverRedisTopology(
   known: Readonly<Record<string, string>>,
-  options: DiscoverOptions,
-): Promise<Discovery> {
+  options: RedisDiscoveryOptions,
+): Promise<RedisDiscoveryResult> {
   const others = Object.values(known).map((address) => parseAddress(address));
   if (others.length === 0) return discover(options);
   const half = { ...options, timeoutMs: options.timeoutMs / 2 };
@@ -49,13 +49,19 @@ export async function discoverFrom(
 }
 
 /** Throws the most telling AppError when no seed gives a good answer. */
-async function discover({ seeds, settings, lifetime, timeoutMs, nodeIds }: DiscoverOptions): Promise<Discovery> {
+async function discover({
+  seeds,
+  settings,
+  lifetime,
+  timeoutMs,
+  nodeIds,
+}: RedisDiscoveryOptions): Promise<RedisDiscoveryResult> {
   const asking = lifetime.child('discovery');
   const answering: RedisEndpoint[] = [];
-  const ask = async (seed: RedisEndpoint): Promise<Discovery> => {
+  const ask = async (seed: RedisEndpoint): Promise<RedisDiscoveryResult> => {
     const found = await askSeed(seed, settings, asking, timeoutMs);
     const met = nodeIds?.filter((nodeId) => found.lines.some(({ id }) => id === nodeId));
-    if (nodeIds && met!.length * 2 <= nodeIds.length) throw NOTHING_READ;
+    if (nodeIds && met!.length * 2 <= nodeIds.length) throw NO_NODE_REACHABLE_ERROR;
     if (found.mode === 'cluster') return found;
     answering.push(seed);
     return { ...found, answering };
@@ -64,7 +70,10 @@ async function discover({ seeds, settings, lifetime, timeoutMs, nodeIds }: Disco
   try {
     return await Promise.any(answers);
   } catch (error) {
-    throw mostSpecificError(error instanceof AggregateError ? (error.errors as unknown[]) : [error], NOTHING_READ);
+    throw mostSpecificError(
+      error instanceof AggregateError ? (error.errors as unknown[]) : [error],
+      NO_NODE_REACHABLE_ERROR,
+    );
   } finally {
     if (answering.length === 0 || answering.length === seeds.length) await asking.dispose();
     else void Promise.allSettled(answers).then(() => asking.dispose());
@@ -73,10 +82,10 @@ async function discover({ seeds, settings, lifetime, timeoutMs, nodeIds }: Disco
 
 async function askSeed(
   seed: RedisEndpoint,
-  settings: ConnectionSettings,
+  settings: NodeConnectionSettings,
   lifetime: Lifetime,
   timeoutMs: number,
-): Promise<Discovery> {
+): Promise<RedisDiscoveryResult> {
   const connection = openNodeConnection(seed, settings, lifetime);
   const [nodes, info, slots] = await connection.send([['CLUSTER', 'NODES'], ['INFO'], ['CLUSTER', 'SLOTS']], {
     timeoutMs,
@@ -109,4 +118,4 @@ function sentinelError(seed: RedisEndpoint, said: RedisInfo): AppError {
   );
 }
 
-export const NOTHING_READ = appError('unreachable', 'redis.no-redis-node-profile-could');
+export const NO_NODE_REACHABLE_ERROR = appError('unreachable', 'redis.no-redis-node-profile-could');

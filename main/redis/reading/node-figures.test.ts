@@ -3,9 +3,9 @@ import { test } from 'node:test';
 import { array, assert as holds, boolean, nat, property, tuple } from 'fast-check';
 import { redisFigure } from '../../../shared/model/redis.ts';
 import type { RedisFigure } from '../../../shared/readings/redis.ts';
-import { NodeMeter, silentRow } from './node-figures.ts';
+import { NodeFiguresMeter, unreachableNodeFigures } from './node-figures.ts';
 import type { RedisInfo } from './parse-info.ts';
-import { NO_LAG_FIGURE } from './replication-lag.ts';
+import { UNKNOWN_LAG } from './replication-lag.ts';
 
 const START: Readonly<Record<string, string>> = {
   run_id: 'one',
@@ -26,9 +26,9 @@ function info(fields: Readonly<Record<string, string>> = {}): RedisInfo {
 }
 
 function reader(): (atMs: number, fields?: Readonly<Record<string, string>>) => (figure: RedisFigure) => number | null {
-  const meter = new NodeMeter();
+  const meter = new NodeFiguresMeter();
   return (atMs, fields) => {
-    const row = meter.row(info(fields), atMs, NO_LAG_FIGURE);
+    const row = meter.row(info(fields), atMs, UNKNOWN_LAG);
     return (figure) => redisFigure(row, figure);
   };
 }
@@ -81,7 +81,7 @@ test('the hit ratio looks back one minute, not further', () => {
 });
 
 test('a silent node has no figure but the lag its primary tells', () => {
-  const row = silentRow({ lagBytes: 12, lagMs: 3000, leastLagMs: null });
+  const row = unreachableNodeFigures({ lagBytes: 12, lagMs: 3000, leastLagMs: null });
   assert.deepEqual(
     [redisFigure(row, 'lagBytes'), redisFigure(row, 'lagMs'), redisFigure(row, 'keys')],
     [12, 3000, null],
@@ -89,7 +89,7 @@ test('a silent node has no figure but the lag its primary tells', () => {
 });
 
 test('a node that may not tell INFO has no figures', () => {
-  const row = new NodeMeter().row(new Map(), 1000, NO_LAG_FIGURE);
+  const row = new NodeFiguresMeter().row(new Map(), 1000, UNKNOWN_LAG);
   assert.ok(row.every((value) => value === null));
 });
 
@@ -114,11 +114,11 @@ test('whatever the counters do, no rate is negative and no ratio leaves 0–1', 
 
 test('backups are no copies to replicas, and a replica counts also while it is away again', () => {
   const copiesTo = (port: number): number | null => {
-    const meter = new NodeMeter();
+    const meter = new NodeFiguresMeter();
     const slave0 = `ip=10.0.0.2,port=${port},state=wait_bgsave,offset=0,lag=0`;
-    meter.row(info({ sync_full: '0', connected_slaves: '0' }), 0, NO_LAG_FIGURE);
-    meter.row(info({ sync_full: '2', connected_slaves: '1', slave0 }), 1000, NO_LAG_FIGURE);
-    return redisFigure(meter.row(info({ sync_full: '3', connected_slaves: '0' }), 2000, NO_LAG_FIGURE), 'fullCopies');
+    meter.row(info({ sync_full: '0', connected_slaves: '0' }), 0, UNKNOWN_LAG);
+    meter.row(info({ sync_full: '2', connected_slaves: '1', slave0 }), 1000, UNKNOWN_LAG);
+    return redisFigure(meter.row(info({ sync_full: '3', connected_slaves: '0' }), 2000, UNKNOWN_LAG), 'fullCopies');
   };
   assert.deepEqual([copiesTo(0), copiesTo(6379)], [0, 2], 'the first copy of a new replica does not count');
 });

@@ -3,14 +3,14 @@
 import { columnOf, REDIS_FIGURES, type FiguresRow } from '../../../shared/model/redis.ts';
 import type { RedisFigure, RedisFigures } from '../../../shared/readings/redis.ts';
 import { RateMeter, CounterIncreaseWindow, type CounterValues } from '../../connect/rate-meter.ts';
-import { ownErrors, TrafficMeter } from '../traffic/own-traffic.ts';
-import { isEmpty, keyspaceOf, numberOf, interned, type RedisInfo } from './parse-info.ts';
-import { NO_LAG_FIGURE, type Lag } from './replication-lag.ts';
+import { marsadCausedErrorCount, ApplicationTrafficMeter } from '../traffic/own-traffic.ts';
+import { isRedisInfoEmpty, totalKeyspaceCounts, numericInfoField, internString, type RedisInfo } from './parse-info.ts';
+import { UNKNOWN_LAG, type ReplicationLag } from './replication-lag.ts';
 
 const WINDOW_MS = 60_000;
 /** Counters of which a single busy tick says little. */
 const SLOW_COUNTERS = {
-  rejectedPerSecond: (info: RedisInfo) => numberOf(info, 'rejected_connections'),
+  rejectedPerSecond: (info: RedisInfo) => numericInfoField(info, 'rejected_connections'),
   refusedPerSecond: refusalsIn,
 } as const satisfies Partial<Record<RedisFigure, (info: RedisInfo) => number | null>>;
 type SlowRate = keyof typeof SLOW_COUNTERS;
@@ -31,8 +31,8 @@ export interface ProbeFigures extends Pick<RedisFigures, 'certificateMs' | 'answ
 }
 
 /** Remembers the last minute of one node's counters. */
-export class NodeMeter {
-  readonly #traffic = new TrafficMeter();
+export class NodeFiguresMeter {
+  readonly #traffic = new ApplicationTrafficMeter();
   readonly #expiries = new RateMeter<'keys'>();
   readonly #stream = new RateMeter<'written'>(WINDOW_MS);
   readonly #evictions = new RateMeter<'keys'>(EVICTIONS_WINDOW_MS);
@@ -52,7 +52,7 @@ export class NodeMeter {
   }
 
   /** Takes a reading in, and returns the node's row. */
-  row(info: RedisInfo, atMs: number, lag: Lag, asked?: ProbeFigures): FiguresRow {
+  row(info: RedisInfo, atMs: number, lag: ReplicationLag, asked?: ProbeFigures): FiguresRow {
     const row = this.#take(info, atMs).slice();
     row[AT.lagBytes] = lag.lagBytes;
     row[AT.lagMs] = lag.lagMs;
@@ -73,24 +73,26 @@ export class NodeMeter {
   #measure(info: RedisInfo, atMs: number): FiguresRow {
     const life = info.get('run_id') ?? '';
     const traffic = this.#traffic.take(info, atMs, life);
-    this.#expiries.take(atMs, life, { keys: numberOf(info, 'expired_keys') });
+    this.#expiries.take(atMs, life, { keys: numericInfoField(info, 'expired_keys') });
     const slow = SLOW_RATES.map((rate) => [rate, SLOW_COUNTERS[rate](info)] as const);
     this.#slow.take(atMs, life, Object.fromEntries(slow) as CounterValues<SlowRate>);
-    this.#evictions.take(atMs, life, { keys: numberOf(info, 'evicted_keys') });
-    const { keys, keysWithTtl } = isEmpty(info) ? { keys: null, keysWithTtl: null } : keyspaceOf(info);
+    this.#evictions.take(atMs, life, { keys: numericInfoField(info, 'evicted_keys') });
+    const { keys, keysWithTtl } = isRedisInfoEmpty(info)
+      ? { keys: null, keysWithTtl: null }
+      : totalKeyspaceCounts(info);
     this.#keys = keys ?? this.#keys;
     const figures: Readonly<Record<RedisFigure, number | null>> = {
       ...traffic,
       expiredPerSecond: this.#expiries.perSecond('keys'),
       evictedPerSecond: this.#evictions.average('keys') ?? this.#evictions.perSecond('keys'),
-      usedMemoryBytes: numberOf(info, 'used_memory'),
-      maxMemoryBytes: numberOf(info, 'maxmemory'),
+      usedMemoryBytes: numericInfoField(info, 'used_memory'),
+      maxMemoryBytes: numericInfoField(info, 'maxmemory'),
       keys,
       keysWithTtl,
-      fragmentationRatio: numberOf(info, 'mem_fragmentation_ratio'),
-      clients: numberOf(info, 'connected_clients'),
+      fragmentationRatio: numericInfoField(info, 'mem_fragmentation_ratio'),
+      clients: numericInfoField(info, 'connected_clients'),
       backlogMs: this.#backlogMs(info, atMs),
-      maxClients: numberOf(info, 'maxclients'),
+      maxClients: numericInfoField(info, 'maxclients'),
       rejectedPerSecond: this.#slow.average('rejectedPerSecond'),
       refusedPerSecond: this.#slow.average('refusedPerSecond'),
       answerMs: null,
@@ -98,7 +100,7 @@ export class NodeMeter {
       fullCopies: this.#fullCopies(info, atMs),
       failedSaves: failedSavesIn(info),
       certificateMs: null,
-      ...NO_LAG_FIGURE,
+      ...UNKNOWN_LAG,
     };
     return REDIS_FIGURES.map((figure) => figures[figure]);
   }
@@ -108,13 +110,13 @@ export class NodeMeter {
    * a port. Where no true one was seen, all were backups.
    */
   #fullCopies(info: RedisInfo, atMs: number): number | null {
-    const copies = this.#copies.grown(atMs, numberOf(info, 'sync_full'));
-    for (let index = 0; index < (numberOf(info, 'connected_slaves') ?? 0); index += 1) {
+    const copies = this.#copies.grown(atMs, numericInfoField(info, 'sync_full'));
+    for (let index = 0; index < (numericInfoField(info, 'connected_slaves') ?? 0); index += 1) {
       const [, host, port = '0'] = /^ip=([^,]*),port=(\d+)/.exec(info.get(`slave${index}`) ?? '') ?? [];
       if (port === '0') continue;
       this.#replicaSeenMs = atMs;
       const address = `${host} ${port}`;
-      if (!this.#replicas.has(address)) this.#replicas.add(interned(address));
+      if (!this.#replicas.has(address)) this.#replicas.add(internString(address));
     }
     const first = this.#newcomers.grown(atMs, this.#replicas.size) ?? 0;
     if (copies === null) return null;
@@ -123,9 +125,12 @@ export class NodeMeter {
 
   /** Null before Redis 6.2, and while nobody asks anything. */
   #errorShare(info: RedisInfo, atMs: number, life: string): number | null {
-    const [reported, done] = [numberOf(info, 'total_error_replies'), numberOf(info, 'total_commands_processed')];
+    const [reported, done] = [
+      numericInfoField(info, 'total_error_replies'),
+      numericInfoField(info, 'total_commands_processed'),
+    ];
     this.#errors.take(atMs, life, {
-      errors: reported === null ? null : reported - ownErrors(info),
+      errors: reported === null ? null : reported - marsadCausedErrorCount(info),
       commands: done === null ? null : done - this.#traffic.keyWork,
     });
     const [errors, commands] = [this.#errors.change('errors'), this.#errors.change('commands')];
@@ -134,17 +139,17 @@ export class NodeMeter {
 
   /** Null without replicas, and while nothing is written: then any absence is short enough. */
   #backlogMs(info: RedisInfo, atMs: number): number | null {
-    this.#stream.take(atMs, info.get('master_replid') ?? '', { written: numberOf(info, 'master_repl_offset') });
+    this.#stream.take(atMs, info.get('master_replid') ?? '', { written: numericInfoField(info, 'master_repl_offset') });
     const bytesPerSecond = this.#stream.average('written');
-    const backlogBytes = info.get('role') === 'master' ? numberOf(info, 'repl_backlog_size') : null;
-    if (backlogBytes === null || !bytesPerSecond || !numberOf(info, 'connected_slaves')) return null;
+    const backlogBytes = info.get('role') === 'master' ? numericInfoField(info, 'repl_backlog_size') : null;
+    if (backlogBytes === null || !bytesPerSecond || !numericInfoField(info, 'connected_slaves')) return null;
     return (backlogBytes * 1000) / bytesPerSecond;
   }
 }
 
 /** The row of a node that did not answer: nothing is known but, perhaps, what its primary says about its lag. */
-export function silentRow(lag: Lag): FiguresRow {
-  return REDIS_FIGURES.map((figure) => (figure in lag ? lag[figure as keyof Lag] : null));
+export function unreachableNodeFigures(lag: ReplicationLag): FiguresRow {
+  return REDIS_FIGURES.map((figure) => (figure in lag ? lag[figure as keyof ReplicationLag] : null));
 }
 
 /** Null before Redis 6.2, and where INFO may not be read. A server that has refused nobody has no such lines. */

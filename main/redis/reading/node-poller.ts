@@ -7,36 +7,41 @@ import { AppError } from '../../../shared/errors.ts';
 import { isBeingMet, STANDALONE_ID, type PeerReport, type RedisMode } from '../../../shared/model/redis.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { rowsIn } from '../../../shared/wire/table.ts';
-import { endpointFinder, isSameEndpoint, unreachableNodesError } from './addresses.ts';
+import { cachedEndpointResolver, isSameEndpoint, unreachableNodesError } from './addresses.ts';
 import {
-  asSeenByPeers,
-  inOrderOf,
+  nodeAsSeenByPeers,
+  nodesInPreviousOrder,
   nextRoundRobin,
   peerReportOn,
-  withOwnRole,
+  withSelfReportedRole,
   type ClusterMap,
   type ClusterMaps,
 } from './peer-views.ts';
-import { composeReading, NodeMemory, observe, type ObservedNode } from './compose-reading.ts';
+import { buildRedisReading, NodeReadingCache, toObservedNode, type ObservedNode } from './compose-reading.ts';
 import { mostSpecificError } from '../../connect/most-specific-error.ts';
-import { discoverFrom, NOTHING_READ } from './discover.ts';
+import { discoverRedisTopology, NO_NODE_REACHABLE_ERROR } from './discover.ts';
 import { sendStaggeredRequests } from '../../kit/few-at-a-time.ts';
 import { withTimeout } from '../../kit/within-time.ts';
-import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
-import { MovedNodes } from '../health/moved-nodes.ts';
-import { NodeWatch, type NodeQuestion } from './node-watch.ts';
-import type { ExportedServers } from '../exporter/exported-servers.ts';
+import { openNodeConnection, type NodeConnectionSettings } from '../wire/node-connection.ts';
+import { NodeAddressChangeFinder } from '../health/moved-nodes.ts';
+import { RedisNodeWatch, type NodePollRequest } from './node-watch.ts';
+import type { RedisExporterCache } from '../exporter/exported-servers.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
 import type { RedisEndpoint, RedisReading } from '../redis-access.ts';
-import { chooseMap } from './choose-map.ts';
-import { Sentinels, type SentinelsOptions } from '../sentinel/sentinels.ts';
-import { UserComparison } from '../health/user-comparison.ts';
-import { firstLine, groupReportOn, ReplicationGroup, type GroupAnswers } from './replication-group.ts';
+import { chooseClusterMap } from './choose-map.ts';
+import { SentinelPoller, type SentinelPollerOptions } from '../sentinel/sentinels.ts';
+import { AclUserComparison } from '../health/user-comparison.ts';
+import {
+  seedNodePlaceholder,
+  replicationPeerReport,
+  ReplicationGroup,
+  type RedisInfoByNode,
+} from './replication-group.ts';
 
-export interface PollerOptions extends SentinelsOptions {
-  readonly settings: () => ConnectionSettings;
+export interface NodePollerOptions extends SentinelPollerOptions {
+  readonly settings: () => NodeConnectionSettings;
   /** What a Prometheus knows of the nodes: of very many, each is asked itself only in its turn. */
-  readonly exported?: ExportedServers | undefined;
+  readonly exported?: RedisExporterCache | undefined;
   /** Smaller where a test has no very large cluster. */
   readonly limits?: typeof LIMITS | undefined;
 }
@@ -57,14 +62,14 @@ const MAX_STEPS = 4;
 const MEETING_MS = 1000;
 
 export class NodePoller {
-  readonly #options: PollerOptions;
+  readonly #options: NodePollerOptions;
   readonly #limits: typeof LIMITS;
   #isExact = false;
   #withUsers = false;
-  readonly #users = new UserComparison();
-  readonly #moved: MovedNodes;
-  readonly #memory = new NodeMemory();
-  readonly #watches = new Map<string, NodeWatch>();
+  readonly #users = new AclUserComparison();
+  readonly #moved: NodeAddressChangeFinder;
+  readonly #memory = new NodeReadingCache();
+  readonly #watches = new Map<string, RedisNodeWatch>();
   /** Of nodes that have no watch any more. */
   readonly #lastSeen = new Map<string, number>();
   #mode: RedisMode = 'cluster';
@@ -72,20 +77,20 @@ export class NodePoller {
   #lines: readonly ClusterNodeLine[] = [];
   /** It says for each line where that node is reached. */
   #places: readonly (RedisEndpoint | null)[] = [];
-  #endpointOf: ReturnType<typeof endpointFinder>;
+  #endpointOf: ReturnType<typeof cachedEndpointResolver>;
   #asked: string | null = null;
   #lastInTurn: string | null = null;
   /** Null: the profile names the servers themselves. */
-  readonly sentinels: Sentinels | null;
+  readonly sentinels: SentinelPoller | null;
   #denied: { readonly error: AppError; readonly untilMs: number } | null = null;
 
-  constructor(options: PollerOptions) {
+  constructor(options: NodePollerOptions) {
     this.#options = options;
     this.#limits = options.limits ?? LIMITS;
-    this.#endpointOf = endpointFinder(options.target, 'address');
-    this.#moved = new MovedNodes(options);
+    this.#endpointOf = cachedEndpointResolver(options.target, 'address');
+    this.#moved = new NodeAddressChangeFinder(options);
     const { sentinel } = options.target;
-    this.sentinels = sentinel === undefined ? null : new Sentinels(options, sentinel.master);
+    this.sentinels = sentinel === undefined ? null : new SentinelPoller(options, sentinel.master);
   }
 
   /** Where the node is reached from here; undefined when it is not known. */
@@ -137,7 +142,7 @@ export class NodePoller {
     const askedNode = this.#asked ?? STANDALONE_ID;
     const maps = this.#maps(startMs);
     const nodes = this.#observe(startMs, maps);
-    const reading = composeReading({ mode: this.#mode, askedNode, nodes }, this.#memory);
+    const reading = buildRedisReading({ mode: this.#mode, askedNode, nodes }, this.#memory);
     if (this.#withUsers)
       this.#users.compare(startMs, rowsIn(reading.nodes), (id) => this.#watches.get(id)?.answer?.users);
     return {
@@ -159,14 +164,14 @@ export class NodePoller {
       throw this.#denied.error;
     const seeds = target.seeds.map((seed) => parseAddress(seed));
     try {
-      const found = await discoverFrom(known, { seeds, settings: settings(), lifetime, timeoutMs });
+      const found = await discoverRedisTopology(known, { seeds, settings: settings(), lifetime, timeoutMs });
       this.#denied = null;
       this.#mode = found.mode;
-      this.#endpointOf = endpointFinder(target, found.prefers);
+      this.#endpointOf = cachedEndpointResolver(target, found.prefers);
       if (found.mode === 'cluster') this.#adopt(found.lines, found.seed);
       else if (![...this.#watches.values()].some(({ connection }) => isSameEndpoint(connection.endpoint, found.seed))) {
         this.#group = new ReplicationGroup(found.answering);
-        this.#adopt([firstLine(found.seed)], found.seed);
+        this.#adopt([seedNodePlaceholder(found.seed)], found.seed);
       }
       return found.seed;
     } catch (error) {
@@ -176,12 +181,12 @@ export class NodePoller {
     }
   }
 
-  #followSentinels(sentinels: Sentinels): RedisEndpoint {
+  #followSentinels(sentinels: SentinelPoller): RedisEndpoint {
     const reported = sentinels.reported();
     if (reported === null) throw sentinels.whyNone();
     this.#mode = 'standalone';
     if (this.#lines.length === 0)
-      this.#adopt([firstLine(reported.primary, formatAddress(reported.primary))], reported.primary);
+      this.#adopt([seedNodePlaceholder(reported.primary, formatAddress(reported.primary))], reported.primary);
     return reported.primary;
   }
 
@@ -195,7 +200,7 @@ export class NodePoller {
     try {
       seed = await this.#discover(timeoutMs);
     } catch (error) {
-      throw mostSpecificError([...errors, error], NOTHING_READ);
+      throw mostSpecificError([...errors, error], NO_NODE_REACHABLE_ERROR);
     }
     for (const watch of this.#watches.values()) watch.wake();
     await this.#askAll(this.#lines, 'all', timeoutMs);
@@ -206,7 +211,7 @@ export class NodePoller {
       seed,
       announced,
       this.#options.target,
-      mostSpecificError([...this.#errors(), ...errors], NOTHING_READ),
+      mostSpecificError([...this.#errors(), ...errors], NO_NODE_REACHABLE_ERROR),
     );
   }
 
@@ -279,12 +284,12 @@ export class NodePoller {
   }
 
   /** In a cluster a node is asked once a tick. So its figures are worked out now, while others still answer. */
-  async #ask(line: ClusterNodeLine, question: NodeQuestion, timeoutMs: number): Promise<void> {
+  async #ask(line: ClusterNodeLine, question: NodePollRequest, timeoutMs: number): Promise<void> {
     const askedMs = this.#options.clock.now();
     const watch = this.#watches.get(line.id)!;
     await watch.ask(question, timeoutMs);
     if (!question.isCluster || watch.presence(askedMs) !== 'live') return;
-    this.#memory.make(this.#memory.see(observe(line, watch, 'live', null, watch.lastSeenMs)));
+    this.#memory.make(this.#memory.see(toObservedNode(line, watch, 'live', null, watch.lastSeenMs)));
   }
 
   /** Takes over what a Prometheus knows of a node, and says whether it did. A node in doubt is always asked itself. */
@@ -309,11 +314,18 @@ export class NodePoller {
 
   async #refreshMap(asked: string | undefined, startMs: number, leftMs: () => number): Promise<void> {
     const live = new Map([...this.#watches].filter(([, watch]) => watch.presence(startMs) === 'live'));
-    const isStale = (map: ClusterMap, { connection }: NodeWatch): boolean =>
+    const isStale = (map: ClusterMap, { connection }: RedisNodeWatch): boolean =>
       this.#moved.isStale(map, this.#watches, (one) => this.#endpointOf(one, connection.endpoint));
-    const chosen = await chooseMap({ live, asked, lastAsked: this.#asked, lastLines: this.#lines, isStale, leftMs });
+    const chosen = await chooseClusterMap({
+      live,
+      asked,
+      lastAsked: this.#asked,
+      lastLines: this.#lines,
+      isStale,
+      leftMs,
+    });
     if (chosen === undefined) return;
-    const met = this.#adopt(inOrderOf(this.#lines, chosen.map), chosen.watch.connection.endpoint);
+    const met = this.#adopt(nodesInPreviousOrder(this.#lines, chosen.map), chosen.watch.connection.endpoint);
     if (met.length > 0) await this.#askAll(met, 'all', leftMs());
   }
 
@@ -333,7 +345,7 @@ export class NodePoller {
     }
   }
 
-  #answers(startMs: number): GroupAnswers {
+  #answers(startMs: number): RedisInfoByNode {
     const live = [...this.#watches].filter(([, watch]) => watch.presence(startMs) === 'live');
     return new Map(live.flatMap(([id, { answer }]) => (answer === null ? [] : [[id, answer.info] as const])));
   }
@@ -360,22 +372,24 @@ export class NodePoller {
     }
     const met = lines.filter(({ id }) => endpoints.get(id) !== null && !this.#watches.has(id));
     for (const { id } of met)
-      this.#watches.set(id, new NodeWatch(openNodeConnection(endpoints.get(id)!, settings(), lifetime), clock));
+      this.#watches.set(id, new RedisNodeWatch(openNodeConnection(endpoints.get(id)!, settings(), lifetime), clock));
     this.#memory.keepOnly(endpoints);
     return met;
   }
 
   #observe(startMs: number, maps: ClusterMaps): ObservedNode[] {
     const isCluster = this.#mode === 'cluster';
-    const answers: GroupAnswers = isCluster ? new Map() : this.#answers(startMs);
+    const answers: RedisInfoByNode = isCluster ? new Map() : this.#answers(startMs);
     const wordOfGroup = (line: ClusterNodeLine): PeerReport | null =>
-      this.sentinels?.wordOn(formatAddress(line)) ?? groupReportOn(line, this.#lines, answers);
+      this.sentinels?.wordOn(formatAddress(line)) ?? replicationPeerReport(line, this.#lines, answers);
     return this.#lines.map((reported) => {
       const watch = this.#watches.get(reported.id);
-      const line = isCluster ? asSeenByPeers(withOwnRole(reported, maps), maps, watch?.ownLine?.open) : reported;
+      const line = isCluster
+        ? nodeAsSeenByPeers(withSelfReportedRole(reported, maps), maps, watch?.ownLine?.open)
+        : reported;
       const own = watch?.presence(startMs) ?? 'down';
       const peers = own === 'live' ? null : isCluster ? peerReportOn(line.id, maps) : wordOfGroup(line);
-      const node = observe(line, watch, own, peers, watch?.lastSeenMs ?? this.#lastSeen.get(line.id) ?? startMs);
+      const node = toObservedNode(line, watch, own, peers, watch?.lastSeenMs ?? this.#lastSeen.get(line.id) ?? startMs);
       const hasMoved = own === 'live' && watch && this.#moved.hasMoved(line.id, watch, maps, this.#endpointOf);
       return hasMoved ? { ...node, presence: own, hasMoved: true } : node;
     });

@@ -7,37 +7,37 @@ import { AppError } from '../../../shared/errors.ts';
 import { SERVER_DOWN_AFTER_MS, AUTH_FAILURE_BACKOFF_MS, ServerPoller } from '../../connect/server-watch.ts';
 import { CERT_RECHECK_INTERVAL_MS, certificateRemainingMs } from '../../connect/tls-files.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
-import type { ExportedServer } from '../exporter/exported-servers.ts';
+import type { RedisExporterSample } from '../exporter/exported-servers.ts';
 import { parseClusterNodes, type ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { parseSelfReport, type SelfReport } from './self-report.ts';
-import { InfoText, type RedisInfo } from './parse-info.ts';
+import { parseNodeSelfReport, type NodeSelfReport } from './self-report.ts';
+import { LazyRedisInfo, type RedisInfo } from './parse-info.ts';
 import type { ClusterMap } from './peer-views.ts';
-import { errorCountsIn } from '../health/refusal-counter.ts';
-import { ServiceCheck, type ServiceStatus } from '../health/service-check.ts';
+import { parseErrorStats } from '../health/refusal-counter.ts';
+import { NodeServingCheck, type NodeServingStatus } from '../health/service-check.ts';
 import type { AclUsers } from '../acl/user-differences.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 
 /** The node's answers of one round trip. A part it may not tell (no permission) is null, and `trouble` says which. */
-export interface NodeAnswer {
+export interface NodePollResult {
   /** The middle of the round trip: when the figures were true, as well as can be told from here. */
   readonly atMs: number;
   readonly tookMs: number | null;
   readonly info: RedisInfo;
-  readonly word: SelfReport;
+  readonly word: NodeSelfReport;
   /** CLUSTER NODES, when it was asked for. */
   readonly map: ClusterMap | null;
   readonly trouble: AppError | null;
   /** How long its certificate is still valid, when it ends soon. */
   readonly certificateMs: number | null;
   /** Absent where an exporter asked it. */
-  readonly service?: ServiceStatus;
+  readonly service?: NodeServingStatus;
   /** ACL LIST, when it was asked for. */
   readonly users?: AclUsers | null;
   /** An exporter asked it, not the console. */
   readonly isExported?: true;
 }
 
-export interface NodeQuestion {
+export interface NodePollRequest {
   readonly isCluster: boolean;
   readonly withMap: boolean;
   readonly withUsers: boolean;
@@ -58,28 +58,28 @@ const CLUSTER_NODES: RedisCommand = ['CLUSTER', 'NODES'];
 /** Answers that say no more than that one part may not be told, or not yet; the other parts are true. */
 const PARTIAL = new Set<unknown>(['NOPERM', 'LOADING']);
 
-export class NodeWatch extends ServerPoller<NodeAnswer, NodeQuestion> {
+export class RedisNodeWatch extends ServerPoller<NodePollResult, NodePollRequest> {
   readonly connection: NodeConnection;
   /** What it last said of itself in its map. */
   ownLine: ClusterNodeLine | null = null;
   #failures = 0;
   #info = INFO_SECTIONS;
-  readonly #service: ServiceCheck;
+  readonly #service: NodeServingCheck;
   #certificateSeenMs = this.clock.now();
 
   constructor(connection: NodeConnection, clock: Clock) {
     super(errorPart('server.redis', { where: formatAddress(connection.endpoint) }), clock);
     this.connection = connection;
-    this.#service = new ServiceCheck(connection, clock);
+    this.#service = new NodeServingCheck(connection, clock);
   }
 
   /** Takes what an exporter was told, unless the server has told the console itself since. No connection is needed meanwhile. */
-  hearExported({ atMs, info }: ExportedServer): void {
+  hearExported({ atMs, info }: RedisExporterSample): void {
     const own = this.answer;
     const isNewer = own === null || own.atMs < atMs;
     if (this.pending === undefined) this.connection.drop();
     const answer = isNewer ? { info, atMs, tookMs: null, isExported: true as const, trouble: null } : own;
-    const word = parseSelfReport(answer.info, null, own?.word);
+    const word = parseNodeSelfReport(answer.info, null, own?.word);
     this.hear({ certificateMs: own?.certificateMs ?? null, ...answer, word, map: null });
   }
 
@@ -94,7 +94,7 @@ export class NodeWatch extends ServerPoller<NodeAnswer, NodeQuestion> {
     }
   }
 
-  protected async exchange(question: NodeQuestion): Promise<NodeAnswer> {
+  protected async exchange(question: NodePollRequest): Promise<NodePollResult> {
     const { isCluster, withMap, withUsers } = question;
     const sentMs = this.clock.now();
     this.#seeNewCertificate(sentMs);
@@ -117,9 +117,9 @@ export class NodeWatch extends ServerPoller<NodeAnswer, NodeQuestion> {
     const map = withMap ? mapOf(isCluster ? third : second) : null;
     this.ownLine = [...(map?.values() ?? [])].find(({ isMyself }) => isMyself) ?? this.ownLine;
     this.#failures = 0;
-    const said = new InfoText(orEmpty(info));
-    const clusterInfo = isCluster && typeof second === 'string' ? new InfoText(second) : null;
-    const word = parseSelfReport(said, clusterInfo, this.answer?.word);
+    const said = new LazyRedisInfo(orEmpty(info));
+    const clusterInfo = isCluster && typeof second === 'string' ? new LazyRedisInfo(second) : null;
+    const word = parseNodeSelfReport(said, clusterInfo, this.answer?.word);
     const service = await this.#service.read(said, atMs, word.clusterState);
     return {
       atMs,
@@ -153,11 +153,11 @@ export class NodeWatch extends ServerPoller<NodeAnswer, NodeQuestion> {
 }
 
 /** Leaves out what would look like trouble: the status of a snapshot that nobody needs, and refused handshakes and monitoring, Marsad's included. */
-function withoutNoise(info: RedisInfo, { isSavingOff, deniedWork }: ServiceStatus, ownDenials: number): RedisInfo {
+function withoutNoise(info: RedisInfo, { isSavingOff, deniedWork }: NodeServingStatus, ownDenials: number): RedisInfo {
   if (!isSavingOff && ownDenials === 0 && (deniedWork === null || !info.has('errorstat_NOPERM'))) return info;
   const fields = new Map(info);
   if (isSavingOff) fields.delete(SAVE_STATUS);
-  const denials = errorCountsIn(info).get('NOPERM');
+  const denials = parseErrorStats(info).get('NOPERM');
   if (denials !== undefined) fields.set('errorstat_NOPERM', `count=${deniedWork ?? Math.max(0, denials - ownDenials)}`);
   return fields;
 }

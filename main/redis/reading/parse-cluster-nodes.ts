@@ -3,7 +3,7 @@
 
 import type { OpenSlot } from '../../../shared/model/redis.ts';
 import { SLOT_COUNT, type SlotRange } from '../../../shared/slots.ts';
-import { interned } from './parse-info.ts';
+import { internString } from './parse-info.ts';
 import type { RedisNodeView } from '../redis-access.ts';
 
 /** One line of CLUSTER NODES, with the name a node announces beside its address (`cluster-announce-hostname`). */
@@ -34,7 +34,7 @@ export function parseClusterNodes(reply: string): ClusterNodeLine[] {
 }
 
 function learn(part: string): ClusterNodeLine | null {
-  const text = interned(part);
+  const text = internString(part);
   const line = parseLine(text.trim());
   if (line === undefined) return null;
   if (known.characters > MAX_KNOWN_CHARACTERS) {
@@ -55,11 +55,11 @@ function parseLine(line: string): ClusterNodeLine | undefined {
   if (place === undefined) return undefined;
   const flags = flagList.split(',');
   return {
-    id: interned(id),
+    id: internString(id),
     ...place,
     isMyself: flags.includes('myself'),
     role: flags.includes('slave') ? 'replica' : 'primary',
-    primary: primary !== undefined && primary !== '-' && NODE_ID.test(primary) ? interned(primary) : null,
+    primary: primary !== undefined && primary !== '-' && NODE_ID.test(primary) ? internString(primary) : null,
     flags: orNone(flags.filter((flag) => !PLAIN_FLAGS.has(flag))),
     linkState: link === 'connected' ? 'connected' : 'disconnected',
     isAwaited: toCount(pingSent) > 0,
@@ -79,7 +79,7 @@ function parseAddress(address: string): { host: string; port: number; busPort: n
   const host = hostAndPort.slice(0, colon).replace(/^\[|\]$/g, '');
   const [first = ''] = labels;
   // From Redis 7.2 `shard-id=…` and other labels follow; only the first may be a bare name.
-  return { host: interned(host), port, busPort: toCount(busPort), hostname: first.includes('=') ? '' : first };
+  return { host: internString(host), port, busPort: toCount(busPort), hostname: first.includes('=') ? '' : first };
 }
 
 function parseSlots(fields: readonly string[]): Pick<ClusterNodeLine, 'ranges' | 'open'> {

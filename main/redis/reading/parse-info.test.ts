@@ -1,7 +1,14 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { assert as holds, property, string } from 'fast-check';
-import { attachedReplicas, InfoText, isEmpty, keyspaceOf, numberOf, parseInfo } from './parse-info.ts';
+import {
+  attachedReplicas,
+  LazyRedisInfo,
+  isRedisInfoEmpty,
+  totalKeyspaceCounts,
+  numericInfoField,
+  parseInfo,
+} from './parse-info.ts';
 
 const REPLY = [
   '# Replication',
@@ -21,7 +28,10 @@ test('fields, with colons in their values', () => {
   const info = parseInfo(REPLY);
   assert.equal(info.get('role'), 'master');
   assert.equal(info.get('executable'), '/opt/redis:7/redis-server');
-  assert.deepEqual([numberOf(info, 'maxmemory'), numberOf(info, 'role'), numberOf(info, 'absent')], [0, null, null]);
+  assert.deepEqual(
+    [numericInfoField(info, 'maxmemory'), numericInfoField(info, 'role'), numericInfoField(info, 'absent')],
+    [0, null, null],
+  );
 });
 
 test('replicas attached to a primary', () => {
@@ -32,16 +42,20 @@ test('replicas attached to a primary', () => {
 });
 
 test('keys of all databases together', () => {
-  assert.deepEqual(keyspaceOf(parseInfo(REPLY)), { keys: 121, keysWithTtl: 21 });
+  assert.deepEqual(totalKeyspaceCounts(parseInfo(REPLY)), { keys: 121, keysWithTtl: 21 });
 });
 
 test('looked up in the reply itself, a field is the same, and never the end of another name', () => {
-  const text = new InfoText(REPLY);
+  const text = new LazyRedisInfo(REPLY);
   for (const [field, value] of parseInfo(REPLY)) assert.equal(text.get(field), value);
   assert.deepEqual([text.get('memory'), text.has('broken'), text.has('db3')], [undefined, false, true]);
-  assert.deepEqual(keyspaceOf(text), keyspaceOf(parseInfo(REPLY)));
+  assert.deepEqual(totalKeyspaceCounts(text), totalKeyspaceCounts(parseInfo(REPLY)));
   assert.deepEqual(attachedReplicas(text), attachedReplicas(parseInfo(REPLY)));
-  assert.deepEqual([text, new InfoText(''), new InfoText('# Server\r\n')].map(isEmpty), [false, true, true]);
+  assert.deepEqual([text, new LazyRedisInfo(''), new LazyRedisInfo('# Server\r\n')].map(isRedisInfoEmpty), [
+    false,
+    true,
+    true,
+  ]);
 });
 
 test('no reply makes it throw', () => {
@@ -49,7 +63,7 @@ test('no reply makes it throw', () => {
     property(string({ unit: 'binary' }), (noise) => {
       const info = parseInfo(`${noise}\nslave0:${noise}\ndb0:${noise}`);
       attachedReplicas(info);
-      const { keys, keysWithTtl } = keyspaceOf(info);
+      const { keys, keysWithTtl } = totalKeyspaceCounts(info);
       assert.ok(keys >= 0 && keysWithTtl >= 0);
     }),
   );

@@ -9,11 +9,11 @@ export interface RedisInfo extends Iterable<readonly [field: string, value: stri
 }
 
 export function parseInfo(reply: string): ReadonlyMap<string, string> {
-  return new Map(new InfoText(reply));
+  return new Map(new LazyRedisInfo(reply));
 }
 
 /** Looks a field up in the reply itself. For what is read at every tick: a thousand maps of all fields a second would keep the collector busy. */
-export class InfoText implements RedisInfo {
+export class LazyRedisInfo implements RedisInfo {
   readonly #text: string;
 
   constructor(reply: string) {
@@ -48,21 +48,23 @@ export class InfoText implements RedisInfo {
 }
 
 /** Returns the copy of a text that V8 keeps for the names of fields. Equal ones are compared at once, and none keeps its reply in memory. */
-export function interned(text: string): string {
+export function internString(text: string): string {
   return Object.keys({ [text]: null })[0]!;
 }
 
-export function isEmpty(info: RedisInfo): boolean {
+export function isRedisInfoEmpty(info: RedisInfo): boolean {
   return info[Symbol.iterator]().next().done === true;
 }
 
-export function fieldsBeginning(info: RedisInfo, start: string): (readonly [field: string, value: string])[] {
-  return info instanceof InfoText ? [...info.beginning(start)] : [...info].filter(([field]) => field.startsWith(start));
+export function infoFieldsWithPrefix(info: RedisInfo, start: string): (readonly [field: string, value: string])[] {
+  return info instanceof LazyRedisInfo
+    ? [...info.beginning(start)]
+    : [...info].filter(([field]) => field.startsWith(start));
 }
 
 /** The values of `db0`, `db1` and so on. */
 function numbered(info: RedisInfo, name: string): string[] {
-  return fieldsBeginning(info, name)
+  return infoFieldsWithPrefix(info, name)
     .filter(([field]) => /^\d+$/.test(field.slice(name.length)))
     .map(([, value]) => value);
 }
@@ -72,7 +74,7 @@ export function isSentinel(info: RedisInfo): boolean {
   return (info.get('redis_mode') ?? info.get('server_mode')) === 'sentinel';
 }
 
-export function numberOf(info: RedisInfo, field: string): number | null {
+export function numericInfoField(info: RedisInfo, field: string): number | null {
   const value = info.get(field);
   if (value === undefined || value.trim() === '') return null;
   const number = Number(value);
@@ -101,13 +103,13 @@ export function attachedReplicas(info: RedisInfo): AttachedReplica[] {
   return replicas;
 }
 
-export interface Keyspace {
+export interface KeyspaceCounts {
   readonly keys: number;
   readonly keysWithTtl: number;
 }
 
 /** All databases together: `db0:keys=1,expires=0,avg_ttl=0`. */
-export function keyspaceOf(info: RedisInfo): Keyspace {
+export function totalKeyspaceCounts(info: RedisInfo): KeyspaceCounts {
   let keys = 0;
   let keysWithTtl = 0;
   for (const value of numbered(info, 'db')) {
@@ -119,7 +121,7 @@ export function keyspaceOf(info: RedisInfo): Keyspace {
 }
 
 /** The databases that hold keys, from the same lines. */
-export function keyspacesOf(info: RedisInfo): readonly (Keyspace & { readonly database: number })[] {
+export function keyspaceCountsByDatabase(info: RedisInfo): readonly (KeyspaceCounts & { readonly database: number })[] {
   return [...info].flatMap(([field, value]) => {
     if (!/^db\d+$/.test(field)) return [];
     const parts = parsePairs(value);
@@ -143,6 +145,6 @@ function toCount(text: string | undefined): number {
 }
 
 /** Whom a replica follows. */
-export function primaryIn(info: RedisInfo): Address {
-  return { host: info.get('master_host') ?? '', port: numberOf(info, 'master_port') ?? 0 };
+export function primaryAddressFromInfo(info: RedisInfo): Address {
+  return { host: info.get('master_host') ?? '', port: numericInfoField(info, 'master_port') ?? 0 };
 }

@@ -1,13 +1,13 @@
 import { test } from 'node:test';
-import { chooseMap } from './choose-map.ts';
+import { chooseClusterMap } from './choose-map.ts';
 import { parseClusterNodes } from './parse-cluster-nodes.ts';
 import {
-  asSeenByPeers,
-  isHeardByMost,
-  isOutvoted,
+  nodeAsSeenByPeers,
+  isReachableByMostPeers,
+  isClusterViewStale,
   nextRoundRobin,
   peerReportOn,
-  withOwnRole,
+  withSelfReportedRole,
   type ClusterMaps,
 } from './peer-views.ts';
 import assert from 'node:assert/strict';
@@ -30,7 +30,7 @@ function viewsWith(about: readonly string[]): ClusterMaps {
 /** `own`: the open slots that the fourth tells itself. */
 function lineOf(maps: ClusterMaps, own = '') {
   const [ownLine] = parseClusterNodes(`${d} 10.0.0.4:7000@17000 myself,master - 0 1 1 connected 5-9 ${own}`);
-  return asSeenByPeers(maps.get(a)!.get(d)!, maps, ownLine!.open);
+  return nodeAsSeenByPeers(maps.get(a)!.get(d)!, maps, ownLine!.open);
 }
 
 const WELL = 'master - 0 1 1 connected 5-9';
@@ -44,7 +44,7 @@ test('a former primary is the replica that it says it is, before its peers have 
   const seen = (about: string) => {
     const [own] = parseClusterNodes(`${d} 10.0.0.4:7000@17000 ${demoted}`);
     const maps = new Map([...viewsWith([about]), [d, new Map([[d, own!]])]]);
-    const { role, primary } = withOwnRole(maps.get(a)!.get(d)!, maps);
+    const { role, primary } = withSelfReportedRole(maps.get(a)!.get(d)!, maps);
     return [role, primary];
   };
   assert.deepEqual(seen('master - 0 1 1 connected'), ['replica', a]);
@@ -60,7 +60,7 @@ test('a node is missed when most of its peers have no link to it, or wait for it
   ];
   for (const [about, hearing, isHeard] of cases) {
     const word = peerReportOn(d, viewsWith(about))!;
-    assert.deepEqual([word, isHeardByMost(word)], [{ hearing, asked: 3 }, isHeard]);
+    assert.deepEqual([word, isReachableByMostPeers(word)], [{ hearing, asked: 3 }, isHeard]);
   }
   assert.equal(peerReportOn(d, viewsWith([])), null, 'nobody could be asked');
 });
@@ -80,18 +80,18 @@ test('open slots are those the node tells of itself', () => {
 const well = { epoch: 6, nodes: 6 };
 
 test('a node that was reset is outvoted, one of many that agree is not', () => {
-  assert.equal(isOutvoted({ epoch: 0, nodes: 1 }, [well, well, well, { epoch: 0, nodes: 1 }]), true);
-  assert.equal(isOutvoted(well, [well, well, { epoch: 0, nodes: 1 }]), false);
+  assert.equal(isClusterViewStale({ epoch: 0, nodes: 1 }, [well, well, well, { epoch: 0, nodes: 1 }]), true);
+  assert.equal(isClusterViewStale(well, [well, well, { epoch: 0, nodes: 1 }]), false);
 });
 
 test('the first to know a new epoch is believed, the last not to is not', () => {
   const newer = { epoch: 7, nodes: 6 };
-  assert.equal(isOutvoted(newer, [newer, well, well]), false);
-  assert.equal(isOutvoted(well, [newer, newer, well]), true);
+  assert.equal(isClusterViewStale(newer, [newer, well, well]), false);
+  assert.equal(isClusterViewStale(well, [newer, newer, well]), true);
 });
 
 test('alone, a node is believed', () => {
-  assert.equal(isOutvoted(well, [well]), false);
+  assert.equal(isClusterViewStale(well, [well]), false);
 });
 
 test('every node is asked in its turn', () => {
@@ -117,8 +117,9 @@ test('a reading does not go back to a node that gossip has not reached, and lets
       return [by, { by, answer: { word: { knowledge: null }, map } }];
     };
     const live = new Map(Object.keys(views).map(watchOf));
-    return (await chooseMap({ live, asked: 'a', lastAsked: 'c', lastLines: linesOf(last), isStale: () => false })).watch
-      .by;
+    return (
+      await chooseClusterMap({ live, asked: 'a', lastAsked: 'c', lastLines: linesOf(last), isStale: () => false })
+    ).watch.by;
   };
   const [two, three, moved] = [
     { a: 1, b: 2 },

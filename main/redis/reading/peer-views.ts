@@ -4,7 +4,7 @@
 import type { PeerReport } from '../../../shared/model/redis.ts';
 import { oncePer } from '../../../shared/once-per.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { numberOf, type RedisInfo } from './parse-info.ts';
+import { numericInfoField, type RedisInfo } from './parse-info.ts';
 
 /** CLUSTER NODES of one node, by node id. */
 export type ClusterMap = ReadonlyMap<string, ClusterNodeLine>;
@@ -13,9 +13,9 @@ export type ClusterMap = ReadonlyMap<string, ClusterNodeLine>;
 export type ClusterMaps = ReadonlyMap<string, ClusterMap>;
 
 /** The line of a node as most of its peers see it. `open`: the slots that it last told itself. */
-export function asSeenByPeers(line: ClusterNodeLine, maps: ClusterMaps, open = line.open): ClusterNodeLine {
+export function nodeAsSeenByPeers(line: ClusterNodeLine, maps: ClusterMaps, open = line.open): ClusterNodeLine {
   if (isPlain(line) && line.open.length + open.length === 0 && !doubtedIn(maps).has(line.id)) return line;
-  const reported = linesAbout(line.id, maps);
+  const reported = peerViewsOfNode(line.id, maps);
   if (reported.length === 0) return { ...line, open };
   const others = line.flags.filter((flag) => flag !== 'fail' && flag !== 'fail?');
   const isFailed = isMost(reported, ({ flags }) => flags.includes('fail'));
@@ -32,7 +32,7 @@ export function asSeenByPeers(line: ClusterNodeLine, maps: ClusterMaps, open = l
  * After a failover the new primary announces its slots to all nodes at once, but the old one tells of its new role only with its next
  * ping. For those seconds its peers list it as a primary without slots.
  */
-export function withOwnRole(line: ClusterNodeLine, maps: ClusterMaps): ClusterNodeLine {
+export function withSelfReportedRole(line: ClusterNodeLine, maps: ClusterMaps): ClusterNodeLine {
   if (line.role !== 'primary' || line.ranges.length > 0) return line;
   const own = maps.get(line.id)?.get(line.id);
   if (own?.role !== 'replica') return line;
@@ -47,19 +47,19 @@ const doubtedIn = oncePer((maps: ClusterMaps): ReadonlySet<string> => {
   return doubted;
 });
 
-export function isWithoutAddress(nodeId: string, maps: ClusterMaps): boolean {
-  return doubtedIn(maps).has(nodeId) && linesAbout(nodeId, maps).some(({ flags }) => flags.includes('noaddr'));
+export function isFlaggedNoaddr(nodeId: string, maps: ClusterMaps): boolean {
+  return doubtedIn(maps).has(nodeId) && peerViewsOfNode(nodeId, maps).some(({ flags }) => flags.includes('noaddr'));
 }
 
 /** True if most peers suspect the node, or have marked it as failed, at an address that `isWrong`. */
-export function isMissedByMost(
+export function isSuspectedByMostPeers(
   nodeId: string,
   maps: ClusterMaps,
   isWrong: (line: ClusterNodeLine) => boolean,
 ): boolean {
   if (!doubtedIn(maps).has(nodeId)) return false;
   return isMost(
-    linesAbout(nodeId, maps),
+    peerViewsOfNode(nodeId, maps),
     (line) => line.flags.some((flag) => flag.startsWith('fail')) && isWrong(line),
   );
 }
@@ -71,19 +71,19 @@ function isPlain({ flags, linkState }: ClusterNodeLine): boolean {
 
 /** Null where no other node gave its map. */
 export function peerReportOn(nodeId: string, maps: ClusterMaps): PeerReport | null {
-  const reported = linesAbout(nodeId, maps);
-  return reported.length === 0 ? null : { hearing: reported.filter(isHeard).length, asked: reported.length };
+  const reported = peerViewsOfNode(nodeId, maps);
+  return reported.length === 0 ? null : { hearing: reported.filter(isPeerLinkHealthy).length, asked: reported.length };
 }
 
-export function isHeardByMost({ hearing, asked }: PeerReport): boolean {
+export function isReachableByMostPeers({ hearing, asked }: PeerReport): boolean {
   return hearing * 2 > asked;
 }
 
-export function isHeard({ linkState, isAwaited, flags }: ClusterNodeLine): boolean {
+export function isPeerLinkHealthy({ linkState, isAwaited, flags }: ClusterNodeLine): boolean {
   return linkState === 'connected' && !isAwaited && !flags.some((flag) => /^(fail|noaddr|handshake)/.test(flag));
 }
 
-export function linesAbout(nodeId: string, maps: ClusterMaps): ClusterNodeLine[] {
+export function peerViewsOfNode(nodeId: string, maps: ClusterMaps): ClusterNodeLine[] {
   const lines: ClusterNodeLine[] = [];
   maps.forEach((map, by) => {
     const line = map.get(nodeId);
@@ -100,27 +100,27 @@ function isMost<Item>(items: readonly Item[], holds: (item: Item) => boolean): b
  * What CLUSTER INFO of one node says about how much it knows. A node that was reset or cut off has a map too, but a wrong one: it is
  * believed only while no majority contradicts it.
  */
-export interface ClusterKnowledge {
+export interface ClusterEpochAndSize {
   readonly epoch: number;
   readonly nodes: number;
 }
 
-export function knowledgeOf(clusterInfo: RedisInfo | null): ClusterKnowledge | null {
+export function parseClusterEpochAndSize(clusterInfo: RedisInfo | null): ClusterEpochAndSize | null {
   if (clusterInfo === null) return null;
   return {
-    epoch: numberOf(clusterInfo, 'cluster_current_epoch') ?? 0,
-    nodes: numberOf(clusterInfo, 'cluster_known_nodes') ?? 0,
+    epoch: numericInfoField(clusterInfo, 'cluster_current_epoch') ?? 0,
+    nodes: numericInfoField(clusterInfo, 'cluster_known_nodes') ?? 0,
   };
 }
 
 /** More than half of the nodes that answered know a newer epoch, or more nodes. */
-export function isOutvoted(asked: ClusterKnowledge | null, all: readonly ClusterKnowledge[]): boolean {
+export function isClusterViewStale(asked: ClusterEpochAndSize | null, all: readonly ClusterEpochAndSize[]): boolean {
   if (asked === null) return false;
   return isMost(all, ({ epoch }) => epoch > asked.epoch) || isMost(all, ({ nodes }) => nodes > asked.nodes);
 }
 
 /** Each node lists the others in an order of its own. In that of the tick before, rows are compared place by place. */
-export function inOrderOf(before: readonly ClusterNodeLine[], map: ClusterMap): readonly ClusterNodeLine[] {
+export function nodesInPreviousOrder(before: readonly ClusterNodeLine[], map: ClusterMap): readonly ClusterNodeLine[] {
   const known = before.map(({ id }) => map.get(id)).filter((line) => line !== undefined);
   return known.length === map.size && known.length === before.length ? known : [...map.values()];
 }

@@ -4,15 +4,21 @@
 import { formatAddress, isSocketPath } from '../../../shared/address.ts';
 import { STANDALONE_ID, type PeerReport } from '../../../shared/model/redis.ts';
 import type { ClusterNodeLine } from './parse-cluster-nodes.ts';
-import { primaryIn, attachedReplicas, numberOf, type AttachedReplica, type RedisInfo } from './parse-info.ts';
+import {
+  primaryAddressFromInfo,
+  attachedReplicas,
+  numericInfoField,
+  type AttachedReplica,
+  type RedisInfo,
+} from './parse-info.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
-import type { ReportedGroup } from '../sentinel/sentinels.ts';
+import type { SentinelReportedTopology } from '../sentinel/sentinels.ts';
 
 /** INFO of every server that answered in this tick, by node id. */
-export type GroupAnswers = ReadonlyMap<string, RedisInfo>;
+export type RedisInfoByNode = ReadonlyMap<string, RedisInfo>;
 
 /** The server the profile leads to, before it has said anything. */
-export function firstLine(endpoint: RedisEndpoint, id = STANDALONE_ID): ClusterNodeLine {
+export function seedNodePlaceholder(endpoint: RedisEndpoint, id = STANDALONE_ID): ClusterNodeLine {
   return { ...lineOf(id, endpoint, null), isMyself: true };
 }
 
@@ -58,9 +64,9 @@ export class ReplicationGroup {
    */
   next(
     before: readonly ClusterNodeLine[],
-    answers: GroupAnswers,
+    answers: RedisInfoByNode,
     wasRead: (id: string) => boolean,
-    reported: ReportedGroup | null = null,
+    reported: SentinelReportedTopology | null = null,
   ): readonly ClusterNodeLine[] {
     const lines = new Map(before.map((line) => [line.id, line]));
     this.#forgetDoubles(lines, answers);
@@ -90,9 +96,9 @@ export class ReplicationGroup {
 
   /** Returns the ids of all that were told of. */
   #addTold(
-    { primary, replicas }: ReportedGroup,
+    { primary, replicas }: SentinelReportedTopology,
     lines: Map<string, ClusterNodeLine>,
-    answers: GroupAnswers,
+    answers: RedisInfoByNode,
   ): readonly string[] {
     const own = this.#idAt(primary, lines);
     lines.set(own, lines.get(own) ?? lineOf(own, primary, null));
@@ -107,7 +113,7 @@ export class ReplicationGroup {
   }
 
   /** The same process under two ids: the first one stays. */
-  #forgetDoubles(lines: Map<string, ClusterNodeLine>, answers: GroupAnswers): void {
+  #forgetDoubles(lines: Map<string, ClusterNodeLine>, answers: RedisInfoByNode): void {
     const byRun = new Map<string, string>();
     for (const { id, host, port } of [...lines.values()]) {
       const run = answers.get(id)?.get('run_id') ?? '';
@@ -126,7 +132,7 @@ export class ReplicationGroup {
     const role = info?.get('role');
     if (role === 'master') lines.set(line.id, { ...line, role: 'primary', primary: null });
     if (info === undefined || role !== 'slave') return;
-    const endpoint = primaryIn(info);
+    const endpoint = primaryAddressFromInfo(info);
     if (endpoint.port < 0) return; // FAILOVER is trying to hand over to continuous backup, which is no server
     const primary = this.#idAt(endpoint, lines);
     lines.set(line.id, { ...line, ...follows(primary) });
@@ -134,7 +140,7 @@ export class ReplicationGroup {
   }
 
   /** The replica follows an address that is not read, and has the stream of the very server that lists it. */
-  #isOtherName({ id, primary }: ClusterNodeLine, lister: ClusterNodeLine, answers: GroupAnswers): boolean {
+  #isOtherName({ id, primary }: ClusterNodeLine, lister: ClusterNodeLine, answers: RedisInfoByNode): boolean {
     if (primary === null || primary === lister.id || answers.has(primary)) return false;
     const stream = answers.get(id)?.get('master_replid');
     if (stream === undefined || stream !== answers.get(lister.id)?.get('master_replid')) return false;
@@ -154,13 +160,13 @@ export class ReplicationGroup {
     attached: readonly AttachedReplica[],
     primary: ClusterNodeLine,
     lines: ReadonlyMap<string, ClusterNodeLine>,
-    answers: GroupAnswers,
+    answers: RedisInfoByNode,
   ): string {
     const id = this.#idAt(replica, lines);
     if (lines.has(id) || attached.filter(({ port }) => port === replica.port).length > 1) return id;
     const own = [...lines.values()].filter((line) => {
       const info = answers.get(line.id);
-      return line.primary === primary.id && info !== undefined && numberOf(info, 'tcp_port') === replica.port;
+      return line.primary === primary.id && info !== undefined && numericInfoField(info, 'tcp_port') === replica.port;
     });
     if (own.length !== 1) return id;
     this.#aliases.set(formatAddress(replica), own[0]!.id);
@@ -177,7 +183,7 @@ function successorOf(
   silent: ClusterNodeLine,
   before: readonly ClusterNodeLine[],
   lines: ReadonlyMap<string, ClusterNodeLine>,
-  answers: GroupAnswers,
+  answers: RedisInfoByNode,
 ): string | undefined {
   return before.find(({ id, primary }) => primary === silent.id && answers.has(id) && lines.get(id)?.role === 'primary')
     ?.id;
@@ -197,26 +203,26 @@ function connected(lines: readonly ClusterNodeLine[], reported: ReadonlySet<stri
 }
 
 /** What the other end of its replication says of a server. Null where that was not read. */
-export function groupReportOn(
+export function replicationPeerReport(
   line: ClusterNodeLine,
   lines: readonly ClusterNodeLine[],
-  answers: GroupAnswers,
+  answers: RedisInfoByNode,
 ): PeerReport | null {
   const source = line.primary === null ? undefined : answers.get(line.primary);
   if (source !== undefined)
-    return { asked: 1, hearing: attachedAs(line, answers.get(line.id), source)?.state === 'online' ? 1 : 0 };
+    return { asked: 1, hearing: findAttachedReplica(line, answers.get(line.id), source)?.state === 'online' ? 1 : 0 };
   const replicas = lines.flatMap(({ id, primary }) => (primary === line.id ? (answers.get(id) ?? []) : []));
   const hearing = replicas.filter((info) => info.get('master_link_status') === 'up').length;
   return replicas.length === 0 ? null : { asked: replicas.length, hearing };
 }
 
 /** The replica's entry in its primary's list, by address and port; by port alone where addresses are translated. */
-export function attachedAs(
+export function findAttachedReplica(
   line: Pick<ClusterNodeLine, 'host' | 'hostname' | 'port'>,
   own: RedisInfo | undefined,
   primary: RedisInfo,
 ): AttachedReplica | undefined {
-  const port = own !== undefined && isSocketPath(line.host) ? numberOf(own, 'tcp_port') : line.port;
+  const port = own !== undefined && isSocketPath(line.host) ? numericInfoField(own, 'tcp_port') : line.port;
   const samePort = attachedReplicas(primary).filter((replica) => replica.port === port);
   const exact = samePort.find((replica) => replica.host === line.host || replica.host === line.hostname);
   return exact ?? (samePort.length === 1 ? samePort[0] : undefined);

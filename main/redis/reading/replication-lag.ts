@@ -8,7 +8,7 @@
  * between them (a stream that grows evenly within one tick is assumed; the error is never larger than one tick).
  * A replica that has everything is 0 behind, however long the primary has been idle.
  */
-export class OffsetHistory {
+export class ReplicationOffsetHistory {
   readonly #limit: number;
   #streamId = '';
   #times: number[] = [];
@@ -78,19 +78,19 @@ export class OffsetHistory {
   }
 }
 
-export interface Lag {
+export interface ReplicationLag {
   readonly lagBytes: number | null;
   readonly lagMs: number | null;
   /** Stands in for `lagMs` where the replica lacks what the oldest reading of its primary had. The true lag may be far more. */
   readonly leastLagMs: number | null;
 }
 
-export const NO_LAG_FIGURE: Lag = { lagBytes: null, lagMs: null, leastLagMs: null };
+export const UNKNOWN_LAG: ReplicationLag = { lagBytes: null, lagMs: null, leastLagMs: null };
 
 /** Lag of a replica that stood at `offset` of its primary's stream at `atMs`. */
-export function lagBehind(primary: OffsetHistory, offset: number, atMs: number): Lag {
+export function computeReplicationLag(primary: ReplicationOffsetHistory, offset: number, atMs: number): ReplicationLag {
   const { offset: newest, sinceMs } = primary;
-  if (newest === null || sinceMs === null) return NO_LAG_FIGURE;
+  if (newest === null || sinceMs === null) return UNKNOWN_LAG;
   const lagBytes = Math.max(0, newest - offset);
   if (lagBytes === 0) return { lagBytes, lagMs: 0, leastLagMs: null };
   const since = (thenMs: number): number => Math.max(0, Math.round(atMs - thenMs));

@@ -2,10 +2,10 @@
 // last node has answered.
 
 import type { RedisNode } from '../../../shared/model/redis.ts';
-import { isEmpty, numberOf, interned, type RedisInfo } from './parse-info.ts';
-import { knowledgeOf, type ClusterKnowledge } from './peer-views.ts';
+import { isRedisInfoEmpty, numericInfoField, internString, type RedisInfo } from './parse-info.ts';
+import { parseClusterEpochAndSize, type ClusterEpochAndSize } from './peer-views.ts';
 
-export interface SelfReport extends Pick<
+export interface NodeSelfReport extends Pick<
   RedisNode,
   'version' | 'replicationId' | 'maxMemoryPolicy' | 'replicationLink' | 'loadingMs'
 > {
@@ -17,13 +17,17 @@ export interface SelfReport extends Pick<
   readonly replicaOffset: number | null;
   readonly isLinkUp: boolean;
   /** Null outside a cluster, and where it may not tell. */
-  readonly knowledge: ClusterKnowledge | null;
+  readonly knowledge: ClusterEpochAndSize | null;
   readonly clusterState: 'ok' | 'fail' | null;
 }
 
 /** Texts that are as `before` stay the very same ones: those are compared at a glance. */
-export function parseSelfReport(info: RedisInfo, clusterInfo: RedisInfo | null, before?: SelfReport): SelfReport {
-  const steady = (was: string | undefined, is = ''): string => (was === is ? was : interned(is));
+export function parseNodeSelfReport(
+  info: RedisInfo,
+  clusterInfo: RedisInfo | null,
+  before?: NodeSelfReport,
+): NodeSelfReport {
+  const steady = (was: string | undefined, is = ''): string => (was === is ? was : internString(is));
   const link = info.get('master_link_status');
   const state = clusterInfo?.get('cluster_state');
   return {
@@ -33,12 +37,13 @@ export function parseSelfReport(info: RedisInfo, clusterInfo: RedisInfo | null, 
     maxMemoryPolicy: steady(before?.maxMemoryPolicy, info.get('maxmemory_policy')),
     replicationLink: info.get('master_sync_in_progress') === '1' ? 'syncing' : oneOf(link, 'up', 'down'),
     // A server that loads answers INFO, and nothing else.
-    loadingMs: info.get('loading') === '1' ? Math.max(0, numberOf(info, 'loading_eta_seconds') ?? 0) * 1000 : null,
-    hasInfo: !isEmpty(info),
-    primaryOffset: info.get('role') === 'master' ? numberOf(info, 'master_repl_offset') : null,
-    replicaOffset: numberOf(info, 'slave_repl_offset'),
+    loadingMs:
+      info.get('loading') === '1' ? Math.max(0, numericInfoField(info, 'loading_eta_seconds') ?? 0) * 1000 : null,
+    hasInfo: !isRedisInfoEmpty(info),
+    primaryOffset: info.get('role') === 'master' ? numericInfoField(info, 'master_repl_offset') : null,
+    replicaOffset: numericInfoField(info, 'slave_repl_offset'),
     isLinkUp: link === 'up',
-    knowledge: knowledgeOf(clusterInfo),
+    knowledge: parseClusterEpochAndSize(clusterInfo),
     clusterState: oneOf(state, 'ok', 'fail'),
   };
 }

@@ -1,6 +1,6 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { candidatesOf } from './candidates.ts';
+import { rankFailoverCandidates } from './candidates.ts';
 
 const primary = (fields: Record<string, string> = {}) =>
   new Map(Object.entries({ flags: 'master', 'down-after-milliseconds': '5000', ...fields }));
@@ -19,8 +19,8 @@ const replica = (port: number, fields: Record<string, string> = {}) =>
       ...fields,
     }),
   );
-const order = (...args: Parameters<typeof candidatesOf>) =>
-  candidatesOf(...args).map(({ address, obstacle }) => [address.split(':')[1], obstacle]);
+const order = (...args: Parameters<typeof rankFailoverCandidates>) =>
+  rankFailoverCandidates(...args).map(({ address, obstacle }) => [address.split(':')[1], obstacle]);
 
 test('the lowest priority is first, then the most data, then the smaller run id', () => {
   assert.deepEqual(

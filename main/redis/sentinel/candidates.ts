@@ -11,14 +11,17 @@ const PING_PERIOD_MS = 1000;
 const INFO_PERIOD_MS = 10_000;
 
 /** In the order in which Sentinel would take them, those that it would pass over last. */
-export function candidatesOf(primary: SentinelFields, replicas: readonly SentinelFields[]): SentinelCandidate[] {
+export function rankFailoverCandidates(
+  primary: SentinelFields,
+  replicas: readonly SentinelFields[],
+): SentinelCandidate[] {
   // A program that takes a copy, such as `redis-cli --rdb`, has no port. Sentinel lists it as a replica until it is reset.
   return replicas
     .filter((replica) => replica.get('port') !== '0')
     .map((replica) => ({
-      address: addressOf(replica),
-      priority: numberIn(replica, 'slave-priority', 100),
-      offset: numberIn(replica, 'slave-repl-offset'),
+      address: sentinelReplyAddress(replica),
+      priority: sentinelReplyNumber(replica, 'slave-priority', 100),
+      offset: sentinelReplyNumber(replica, 'slave-repl-offset'),
       runId: replica.get('runid') ?? '',
       obstacle: obstacleOf(primary, replica),
     }))
@@ -32,17 +35,18 @@ export function candidatesOf(primary: SentinelFields, replicas: readonly Sentine
 }
 
 function obstacleOf(primary: SentinelFields, replica: SentinelFields): CandidateObstacle | null {
-  const flags = flagsOf(replica);
-  const isPrimaryDown = flagsOf(primary).includes('s_down');
+  const flags = sentinelReplyFlags(replica);
+  const isPrimaryDown = sentinelReplyFlags(primary).includes('s_down');
   if (flags.includes('s_down') || flags.includes('o_down')) return 'down';
   if (flags.includes('disconnected')) return 'disconnected';
-  if (numberIn(replica, 'last-ok-ping-reply') > PING_PERIOD_MS * 5) return 'silent';
-  if (numberIn(replica, 'slave-priority', 100) === 0) return 'priority';
+  if (sentinelReplyNumber(replica, 'last-ok-ping-reply') > PING_PERIOD_MS * 5) return 'silent';
+  if (sentinelReplyNumber(replica, 'slave-priority', 100) === 0) return 'priority';
   // While the primary is down, replicas are asked every second instead of every ten.
-  if (numberIn(replica, 'info-refresh') > (isPrimaryDown ? PING_PERIOD_MS * 5 : INFO_PERIOD_MS * 3)) return 'old-info';
-  const downMs = isPrimaryDown ? numberIn(primary, 's-down-time') : 0;
-  const longestMs = downMs + numberIn(primary, 'down-after-milliseconds') * 10;
-  return numberIn(replica, 'master-link-down-time') > longestMs ? 'link-down' : null;
+  if (sentinelReplyNumber(replica, 'info-refresh') > (isPrimaryDown ? PING_PERIOD_MS * 5 : INFO_PERIOD_MS * 3))
+    return 'old-info';
+  const downMs = isPrimaryDown ? sentinelReplyNumber(primary, 's-down-time') : 0;
+  const longestMs = downMs + sentinelReplyNumber(primary, 'down-after-milliseconds') * 10;
+  return sentinelReplyNumber(replica, 'master-link-down-time') > longestMs ? 'link-down' : null;
 }
 
 /** The smaller one is first; a server that tells none is last. */
@@ -51,16 +55,16 @@ function compareRunIds(a: string, b: string): number {
   return a.toLowerCase() < b.toLowerCase() ? -1 : Number(a.toLowerCase() > b.toLowerCase());
 }
 
-export function flagsOf(server: SentinelFields): readonly string[] {
+export function sentinelReplyFlags(server: SentinelFields): readonly string[] {
   return (server.get('flags') ?? '').split(',').filter((flag) => flag !== '');
 }
 
 /** `host:port`; IPv6 hosts in brackets. */
-export function addressOf(server: SentinelFields): string {
+export function sentinelReplyAddress(server: SentinelFields): string {
   return formatAddress({ host: server.get('ip') ?? '', port: Number(server.get('port') ?? 0) });
 }
 
-export function numberIn(server: SentinelFields, field: string, otherwise = 0): number {
+export function sentinelReplyNumber(server: SentinelFields, field: string, otherwise = 0): number {
   const value = Number(server.get(field) ?? otherwise);
   return Number.isFinite(value) ? value : otherwise;
 }

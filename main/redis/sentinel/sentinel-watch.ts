@@ -9,9 +9,15 @@ import { appError } from '../../kit/app-error.ts';
 import { isSentinel, parseInfo } from '../reading/parse-info.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 import type { NodeConnection } from '../wire/node-connection.ts';
-import { addressOf, candidatesOf, flagsOf, numberIn, type SentinelFields } from './candidates.ts';
+import {
+  sentinelReplyAddress,
+  rankFailoverCandidates,
+  sentinelReplyFlags,
+  sentinelReplyNumber,
+  type SentinelFields,
+} from './candidates.ts';
 
-export interface SentinelAnswer {
+export interface SentinelPollResult {
   readonly runId: string;
   readonly version: string;
   readonly isTilted: boolean;
@@ -23,7 +29,7 @@ export interface SentinelAnswer {
 
 const RETRY_MS = 800;
 
-export class SentinelWatch extends ServerPoller<SentinelAnswer, string> {
+export class SentinelWatch extends ServerPoller<SentinelPollResult, string> {
   readonly connection: NodeConnection;
 
   constructor(connection: NodeConnection, clock: Clock) {
@@ -31,7 +37,7 @@ export class SentinelWatch extends ServerPoller<SentinelAnswer, string> {
     this.connection = connection;
   }
 
-  protected async exchange(master: string): Promise<SentinelAnswer> {
+  protected async exchange(master: string): Promise<SentinelPollResult> {
     const about = (word: string): RedisCommand => ['SENTINEL', word, master];
     const replies = await this.connection.send(
       [
@@ -61,22 +67,22 @@ export class SentinelWatch extends ServerPoller<SentinelAnswer, string> {
         refused !== undefined
           ? null
           : {
-              primary: pairOf(address) ?? addressOf(fields),
-              watched: addressOf(fields),
-              flags: flagsOf(fields).filter((flag) => flag !== 'master'),
+              primary: pairOf(address) ?? sentinelReplyAddress(fields),
+              watched: sentinelReplyAddress(fields),
+              flags: sentinelReplyFlags(fields).filter((flag) => flag !== 'master'),
               failoverState: fields.get('failover-state') ?? null,
-              epoch: numberIn(fields, 'config-epoch'),
-              quorum: numberIn(fields, 'quorum'),
-              downAfterMs: numberIn(fields, 'down-after-milliseconds'),
-              failoverTimeoutMs: numberIn(fields, 'failover-timeout'),
-              parallelSyncs: numberIn(fields, 'parallel-syncs'),
+              epoch: sentinelReplyNumber(fields, 'config-epoch'),
+              quorum: sentinelReplyNumber(fields, 'quorum'),
+              downAfterMs: sentinelReplyNumber(fields, 'down-after-milliseconds'),
+              failoverTimeoutMs: sentinelReplyNumber(fields, 'failover-timeout'),
+              parallelSyncs: sentinelReplyNumber(fields, 'parallel-syncs'),
               peers: listOf(peers).map((peer) => ({
                 runId: peer.get('runid') ?? '',
-                address: addressOf(peer),
-                isDown: flagsOf(peer).includes('s_down'),
+                address: sentinelReplyAddress(peer),
+                isDown: sentinelReplyFlags(peer).includes('s_down'),
               })),
               hasQuorum: quorumIn(quorum),
-              candidates: candidatesOf(fields, listOf(replicas)),
+              candidates: rankFailoverCandidates(fields, listOf(replicas)),
             },
     };
   }
@@ -104,7 +110,7 @@ function quorumIn(reply: RedisBufferReply | AppError | undefined): boolean | nul
 
 function pairOf(reply: RedisBufferReply | AppError | undefined): string | null {
   if (!Array.isArray(reply)) return null;
-  return addressOf(
+  return sentinelReplyAddress(
     new Map([
       ['ip', String(reply[0])],
       ['port', String(reply[1])],

@@ -10,22 +10,22 @@ import type { PeerReport } from '../../../shared/model/redis.ts';
 import { agreedPrimary, opinionsIn, type SentinelGroup, type SentinelView } from '../../../shared/sentinel.ts';
 import { mostSpecificError } from '../../connect/most-specific-error.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
-import { NOTHING_READ } from '../reading/discover.ts';
-import { sentinelAt, type RedisEndpoint } from '../redis-access.ts';
-import { openNodeConnection, type ConnectionSettings } from '../wire/node-connection.ts';
+import { NO_NODE_REACHABLE_ERROR } from '../reading/discover.ts';
+import { sentinelNodeId, type RedisEndpoint } from '../redis-access.ts';
+import { openNodeConnection, type NodeConnectionSettings } from '../wire/node-connection.ts';
 import { SentinelWatch } from './sentinel-watch.ts';
 
-export interface SentinelsOptions {
+export interface SentinelPollerOptions {
   readonly target: RedisTarget;
   /** Where to look when the profile's own are silent, by run id. */
   readonly known: Readonly<Record<string, string>>;
-  readonly sentinelSettings: () => ConnectionSettings;
+  readonly sentinelSettings: () => NodeConnectionSettings;
   readonly lifetime: Lifetime;
   readonly clock: Clock;
 }
 
 /** Whom the Sentinels lead clients to, and whom they have for its replicas. */
-export interface ReportedGroup {
+export interface SentinelReportedTopology {
   readonly primary: RedisEndpoint;
   readonly replicas: readonly RedisEndpoint[];
 }
@@ -41,8 +41,8 @@ interface Known {
   runId: string;
 }
 
-export class Sentinels {
-  readonly #options: SentinelsOptions;
+export class SentinelPoller {
+  readonly #options: SentinelPollerOptions;
   readonly #master: string;
   /** By the address at which they are reached. */
   readonly #known = new Map<string, Known>();
@@ -51,7 +51,7 @@ export class Sentinels {
   /** As of the last round that ended: in the middle of one nobody seems to answer. */
   #group: SentinelGroup;
 
-  constructor(options: SentinelsOptions, master: string) {
+  constructor(options: SentinelPollerOptions, master: string) {
     this.#options = options;
     this.#master = master;
     this.#group = this.#look();
@@ -90,7 +90,7 @@ export class Sentinels {
   }
 
   /** Null while none of them says. */
-  reported(): ReportedGroup | null {
+  reported(): SentinelReportedTopology | null {
     const group = this.group();
     const primary = agreedPrimary(group);
     if (primary === null) return null;
@@ -115,7 +115,7 @@ export class Sentinels {
   /** Why none of them leads to a primary. */
   whyNone(): AppError {
     const errors = [...this.#known.values()].flatMap(({ watch }) => watch.error ?? watch.answer?.trouble ?? []);
-    const why = mostSpecificError(errors, NOTHING_READ);
+    const why = mostSpecificError(errors, NO_NODE_REACHABLE_ERROR);
     if (why.code !== 'unreachable' && why.code !== 'timeout') return why;
     // The servers may be well: without a Sentinel nobody has asked them.
     const names = { master: this.#master, sentinels: [...this.#known.keys()].join(', ') };
@@ -163,7 +163,7 @@ export class Sentinels {
     const presence = stranger === null ? watch.presence(this.#askedMs) : 'down';
     const trouble = watch.error ?? stranger ?? watch.answer?.trouble ?? null;
     return {
-      id: sentinelAt(address),
+      id: sentinelNodeId(address),
       ...watch.connection.endpoint,
       runId: runIdOf(known),
       presence,

@@ -4,8 +4,13 @@
 
 import type { CommandUse } from '../../../shared/contract/redis/insight.ts';
 import { RateMeter } from '../../connect/rate-meter.ts';
-import { LENGTHS, SHARED_LOOKUPS, SHARED_OTHERS, WORK_MARK } from '../wire/work-mark.ts';
-import { fieldsBeginning, numberOf, type RedisInfo } from '../reading/parse-info.ts';
+import {
+  KEY_LENGTH_COMMANDS,
+  SHARED_KEY_LOOKUP_COMMANDS,
+  SHARED_NON_LOOKUP_COMMANDS,
+  OWN_TRAFFIC_MARKER_COMMAND,
+} from '../wire/work-mark.ts';
+import { infoFieldsWithPrefix, numericInfoField, type RedisInfo } from '../reading/parse-info.ts';
 
 /** Commands by what they tell of their sender. A subcommand belongs to its container unless it is named. */
 const GROUPS = {
@@ -27,15 +32,15 @@ const GROUPS = {
     ],
     ...['readonly', 'asking', 'memory|stats', 'memory|doctor'],
   ],
-  mark: [WORK_MARK],
+  mark: [OWN_TRAFFIC_MARKER_COMMAND],
   /** Only tools send these four groups. */
   size: ['memory'],
   inspection: ['object', 'dump'],
   restore: ['restore', 'restore-asking'],
   /** One call looks up many keys. */
   migrate: ['migrate'],
-  sharedLookup: SHARED_LOOKUPS,
-  sharedOther: SHARED_OTHERS,
+  sharedLookup: SHARED_KEY_LOOKUP_COMMANDS,
+  sharedOther: SHARED_NON_LOOKUP_COMMANDS,
   /** The write probe of a failover sends SET with GET, which counts as a lookup, and one mark with each. */
   set: ['set'],
 } as const;
@@ -53,7 +58,7 @@ const NO_CALLS = callsBy(() => 0);
 const groupOf = (name: string): Group | undefined => GROUP_OF.get(name) ?? GROUP_OF.get(name.split('|', 1)[0]!);
 
 /** Who sends a command, by its name in commandstats, such as `client|list`. `both`: applications do, and Marsad does when it works on keys. */
-export function senderOf(name: string): CommandUse['sender'] {
+export function classifyCommandSender(name: string): CommandUse['sender'] {
   const group = groupOf(name);
   if (group === undefined || group === 'set') return 'applications';
   return group === 'sharedLookup' || group === 'sharedOther' ? 'both' : 'tools';
@@ -77,11 +82,11 @@ interface Counters {
 
 /** Null where INFO does not tell them. */
 function countersOf(info: RedisInfo): Counters | null {
-  const commands = numberOf(info, 'total_commands_processed');
-  const [hits, misses] = [numberOf(info, 'keyspace_hits'), numberOf(info, 'keyspace_misses')];
+  const commands = numericInfoField(info, 'total_commands_processed');
+  const [hits, misses] = [numericInfoField(info, 'keyspace_hits'), numericInfoField(info, 'keyspace_misses')];
   if (commands === null || hits === null || misses === null) return null;
   let calls: Calls | null = null;
-  for (const [field, stat] of fieldsBeginning(info, STAT)) {
+  for (const [field, stat] of infoFieldsWithPrefix(info, STAT)) {
     const group = groupOf(field.slice(STAT.length));
     calls ??= { ...NO_CALLS };
     if (group !== undefined) calls[group] += callsIn(stat);
@@ -111,13 +116,13 @@ function isSpoilt({ hits, misses, calls }: Interval): boolean {
   return calls.migrate > 0 || own > (hits + misses) * NEGLIGIBLE_SHARE;
 }
 
-export interface Lookups {
+export interface KeyspaceHitsAndMisses {
   readonly hits: number;
   readonly misses: number;
 }
 
 /** What applications looked up between two readings. Null where that is not known, because Marsad looked up keys meanwhile. */
-export function lookupsBetween(before: RedisInfo, after: RedisInfo): Lookups | null {
+export function hitsAndMissesBetween(before: RedisInfo, after: RedisInfo): KeyspaceHitsAndMisses | null {
   const [from, to] = [countersOf(before), countersOf(after)];
   const interval = from && to && intervalOf(from, to);
   if (interval === null || (toolCalls(interval.calls) > 0 && isSpoilt(interval))) return null;
@@ -125,8 +130,8 @@ export function lookupsBetween(before: RedisInfo, after: RedisInfo): Lookups | n
 }
 
 /** Marsad sends READONLY and CLUSTER to any server, and one outside a cluster answers with ERR. */
-export function ownErrors(info: RedisInfo): number {
-  const stats = ['readonly', 'cluster'].flatMap((name) => fieldsBeginning(info, STAT + name));
+export function marsadCausedErrorCount(info: RedisInfo): number {
+  const stats = ['readonly', 'cluster'].flatMap((name) => infoFieldsWithPrefix(info, STAT + name));
   return stats.reduce((sum, [, stat]) => sum + Number(/failed_calls=(\d+)/.exec(stat)?.[1] ?? 0), 0);
 }
 
@@ -140,7 +145,7 @@ const LENGTHS_PER_SCAN = 20;
  * What applications looked up since the server started. Marsad asks about keys that it has just listed, so those lookups were hits.
  * `doubtful`: so many of the rest may be of a restore or a slot move, with an outcome that nobody counted.
  */
-export function lookupsSinceStart(info: RedisInfo): Lookups & { readonly doubtful: number } {
+export function hitsAndMissesSinceStart(info: RedisInfo): KeyspaceHitsAndMisses & { readonly doubtful: number } {
   const { hits = 0, misses = 0, calls = null } = countersOf(info) ?? {};
   const { mark, size, inspection, restore, migrate } = calls ?? NO_CALLS;
   const callsOf = (name: string): number => callsIn(info.get(STAT + name));
@@ -148,7 +153,7 @@ export function lookupsSinceStart(info: RedisInfo): Lookups & { readonly doubtfu
   const listed = size + callsOf('scan') * KEYS_PER_CALL;
   const types = Math.min(callsOf('type'), listed);
   const expiries = Math.min(callsOf('pttl') + callsOf('pexpiretime'), listed + restore + callsOf('dump'));
-  const lengthCalls = LENGTHS.reduce((sum, name) => sum + callsOf(name.toLowerCase()), 0);
+  const lengthCalls = KEY_LENGTH_COMMANDS.reduce((sum, name) => sum + callsOf(name.toLowerCase()), 0);
   const lengths = Math.min(lengthCalls, size, mark * LENGTHS_PER_SCAN);
   const left = Math.max(0, hits - inspection - types - expiries - lengths);
   const doubtful = Math.min(callsOf('exists'), restore * EXISTS_PER_RESTORE) + Math.min(left, migrate * KEYS_PER_CALL);
@@ -158,7 +163,7 @@ export function lookupsSinceStart(info: RedisInfo): Lookups & { readonly doubtfu
 const WINDOW_MS = 60_000;
 
 /** Remembers the last minute of one node. */
-export class TrafficMeter {
+export class ApplicationTrafficMeter {
   #sums = { operations: 0, keyWork: 0, hits: 0, misses: 0, countedMs: 0, leftOutMs: 0 };
   #meter = new RateMeter<'operations' | 'hits' | 'misses' | 'countedMs' | 'leftOutMs'>(WINDOW_MS);
   #last: { readonly counters: Counters; readonly atMs: number; readonly life: string } | null = null;

@@ -6,7 +6,11 @@ import type { RedisAccess, RedisBufferReply } from '../redis-access.ts';
 type Docs = Readonly<Record<string, RedisBufferReply>>;
 
 /** Null where the server knows no such command, or is too old to tell. */
-export async function commandHelp(redis: RedisAccess, nodeId: string, name: string): Promise<CommandHelp | null> {
+export async function readRedisCommandDocs(
+  redis: RedisAccess,
+  nodeId: string,
+  name: string,
+): Promise<CommandHelp | null> {
   const [reply] = await redis.pipeline(nodeId, [['COMMAND', 'DOCS', name]]);
   if (!Array.isArray(reply) || reply.length < 2) return null;
   const docs = docsOf(reply[1]);

@@ -4,14 +4,14 @@
 import { printableBytes } from '../keys/key-name.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 
-export const MAX_CHARACTERS = 100_000;
+export const MAX_REPLY_CHARACTERS = 100_000;
 
-export interface ReplyText {
+export interface FormattedRedisReply {
   readonly text: string;
   readonly isCut: boolean;
 }
 
-export function replyText(reply: RedisBufferReply): ReplyText {
+export function formatRedisReply(reply: RedisBufferReply): FormattedRedisReply {
   // INFO and its like answer with whole pages, so their lines stay lines.
   const lines = Buffer.isBuffer(reply)
     ? reply
@@ -20,7 +20,7 @@ export function replyText(reply: RedisBufferReply): ReplyText {
         .map((line) => printableBytes(Buffer.from(line, 'latin1')))
     : [...linesOf(reply)];
   const text = lines.join('\n').trimEnd();
-  return { text: text.slice(0, MAX_CHARACTERS), isCut: text.length > MAX_CHARACTERS };
+  return { text: text.slice(0, MAX_REPLY_CHARACTERS), isCut: text.length > MAX_REPLY_CHARACTERS };
 }
 
 function* linesOf(reply: RedisBufferReply): Generator<string> {
@@ -57,7 +57,7 @@ export function isSecretSetting(name: string): boolean {
 }
 
 /** The reply to `command`. Whether there is a password at all can still be seen. */
-export function withoutSecrets(command: RedisCommand, reply: RedisBufferReply): RedisBufferReply {
+export function redactRedisReply(command: RedisCommand, reply: RedisBufferReply): RedisBufferReply {
   const [name, subcommand] = command.map((word) => String(word).toUpperCase());
   if (name === 'ACL') return withoutHashes(reply);
   if (name !== 'CONFIG' || subcommand !== 'GET' || !Array.isArray(reply)) return reply;

@@ -12,7 +12,7 @@ const WORD = /\s*(?:"((?:[^"\\]|\\.)*)"|'((?:[^'\\]|\\.)*)'|([^\s"']+))(?=\s|$)/
 const ESCAPES: Readonly<Record<string, string>> = { n: '\n', r: '\r', t: '\t', b: '\b', a: '\x07' };
 
 /** Throws `bad_request` for a quote that stays open, and for nothing at all. */
-export function splitCommand(line: string): RedisCommand {
+export function parseRedisCommandLine(line: string): RedisCommand {
   const words: (string | Buffer)[] = [];
   const typed = line.trim();
   WORD.lastIndex = 0;
@@ -36,7 +36,7 @@ function bytesOf(quoted: string): Buffer {
   );
 }
 
-export interface TypedCommand {
+export interface CommandRoutingRequest {
   /** Id or `host:port`; empty: not named. */
   readonly wanted: string;
   readonly command: RedisCommand;
@@ -45,10 +45,10 @@ export interface TypedCommand {
 }
 
 /** Throws `bad_request` where a key is needed and the command has none, `not_found` for a name that no node has, and `unreachable` where none answers. */
-export async function nodeOfCommand(
+export async function routeCommandToNode(
   redis: RedisAccess,
   nodes: readonly RedisNode[],
-  { wanted, command, needsKey = false }: TypedCommand,
+  { wanted, command, needsKey = false }: CommandRoutingRequest,
 ): Promise<RedisNode> {
   if (wanted !== '') {
     const node = nodes.find((each) => each.id === wanted || formatAddress(each) === wanted);

@@ -6,17 +6,17 @@ import { gunzipSync, gzipSync, zstdCompressSync, zstdDecompressSync } from 'node
 import type { Compression, DecodedValue, ValueFormat } from '../../../shared/contract/redis/browse.ts';
 import { MAX_VALUE_BYTES } from '../../../shared/model/data/key-types.ts';
 import { appError } from '../../kit/app-error.ts';
-import { MAX_DEPTH, messagePackOf, messagePackText } from './message-pack.ts';
+import { MAX_VALUE_NESTING_DEPTH, jsonToMessagePack, messagePackToJson } from './message-pack.ts';
 
 /** Hex takes three characters for each byte. */
-export const MAX_TEXT_LENGTH = 3 * MAX_VALUE_BYTES;
+export const MAX_VALUE_TEXT_LENGTH = 3 * MAX_VALUE_BYTES;
 
 const CODECS = {
   gzip: { magic: '1f8b08', compress: gzipSync, decompress: gunzipSync },
   zstd: { magic: '28b52ffd', compress: zstdCompressSync, decompress: zstdDecompressSync },
 } as const;
 
-export function decodeValue(bytes: Buffer): DecodedValue {
+export function decodeRedisValue(bytes: Buffer): DecodedValue {
   const start = bytes.toString('hex', 0, 4);
   const compression = (['gzip', 'zstd'] as const).find((name) => start.startsWith(CODECS[name].magic));
   if (compression === undefined) return decodePlain(bytes);
@@ -27,14 +27,17 @@ export function decodeValue(bytes: Buffer): DecodedValue {
       readonly engine: { readonly bytesWritten: number };
     };
     // Bytes behind the compressed data would be lost by an edit. A truncated zstd frame gives nothing, and no error.
-    if (engine.bytesWritten !== bytes.length || buffer.length === 0) return asHex(bytes);
+    if (engine.bytesWritten !== bytes.length || buffer.length === 0) return decodeValueAsHex(bytes);
     return { ...decodePlain(buffer), compression };
   } catch (error) {
-    return { ...asHex(bytes), isOverLimit: (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE' };
+    return {
+      ...decodeValueAsHex(bytes),
+      isOverLimit: (error as NodeJS.ErrnoException).code === 'ERR_BUFFER_TOO_LARGE',
+    };
   }
 }
 
-export function asHex(bytes: Buffer): DecodedValue {
+export function decodeValueAsHex(bytes: Buffer): DecodedValue {
   const lines = bytes.toString('hex').match(/.{1,32}/g) ?? [];
   return decoded('hex', lines.map((line) => line.replaceAll(/..(?!$)/g, '$& ')).join('\n'));
 }
@@ -50,10 +53,10 @@ function decodePlain(bytes: Buffer): DecodedValue {
     if (indented === null) return decoded('text', text);
     return compactJson(text) === text ? decoded('json', indented) : decoded('json-verbatim', text);
   }
-  const unpacked = messagePackText(bytes);
-  if (unpacked === null || unpacked.length > MAX_TEXT_LENGTH) return asHex(bytes);
+  const unpacked = messagePackToJson(bytes);
+  if (unpacked === null || unpacked.length > MAX_VALUE_TEXT_LENGTH) return decodeValueAsHex(bytes);
   try {
-    return decoded('msgpack', unpacked, messagePackOf(unpacked).equals(bytes));
+    return decoded('msgpack', unpacked, jsonToMessagePack(unpacked).equals(bytes));
   } catch {
     return decoded('msgpack', unpacked, false);
   }
@@ -70,7 +73,7 @@ const compactJson = (text: string): string => text.replaceAll(STRING_OR_SPACE, '
 function indentedJson(text: string): string | null {
   let depth = 0;
   const newLine = (step: number): string => {
-    if ((depth += step) > MAX_DEPTH) throw new RangeError('too deep');
+    if ((depth += step) > MAX_VALUE_NESTING_DEPTH) throw new RangeError('too deep');
     return `\n${'  '.repeat(depth)}`;
   };
   try {
@@ -80,14 +83,14 @@ function indentedJson(text: string): string | null {
       if (token === ':') return ': ';
       return ']}'.includes(token) ? newLine(-1) + token : token + newLine(token === ',' ? 0 : 1);
     });
-    return indented.length > MAX_TEXT_LENGTH ? null : indented;
+    return indented.length > MAX_VALUE_TEXT_LENGTH ? null : indented;
   } catch {
     return null;
   }
 }
 
 /** Throws `bad_request` if the text is not of that format. */
-export function encodeValue(text: string, format: ValueFormat, compression: Compression): Buffer {
+export function encodeRedisValue(text: string, format: ValueFormat, compression: Compression): Buffer {
   try {
     const bytes = encodePlain(text, format);
     return compression === 'none' ? bytes : CODECS[compression].compress(bytes);
@@ -99,7 +102,7 @@ export function encodeValue(text: string, format: ValueFormat, compression: Comp
 
 function encodePlain(text: string, format: ValueFormat): Buffer {
   if (!text.isWellFormed()) throw new SyntaxError('lone surrogate');
-  if (format === 'msgpack') return messagePackOf(text);
+  if (format === 'msgpack') return jsonToMessagePack(text);
   if (format === 'hex') {
     const digits = text.replaceAll(/\s/g, '');
     const bytes = Buffer.from(digits, 'hex');

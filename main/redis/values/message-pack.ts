@@ -2,12 +2,12 @@
 
 import { decode, encode } from '@msgpack/msgpack';
 
-export const MAX_DEPTH = 64;
+export const MAX_VALUE_NESTING_DEPTH = 64;
 
 const { rawJSON } = JSON as unknown as { rawJSON(text: string): unknown };
 
 /** Null unless the bytes are exactly one map or array. Nearly any short value would pass for a MessagePack scalar. */
-export function messagePackText(bytes: Buffer): string | null {
+export function messagePackToJson(bytes: Buffer): string | null {
   try {
     if (headerAt(bytes, 0).children === undefined || endOf(bytes, 0, 0) !== bytes.length) return null;
     return JSON.stringify(decode(new Uint8Array(bytes), { useBigInt64: true }), printable, 2);
@@ -23,7 +23,7 @@ function printable(_name: string, value: unknown): unknown {
 }
 
 /** Throws if the text is not JSON, or has a number that would be rounded. */
-export function messagePackOf(text: string): Buffer {
+export function jsonToMessagePack(text: string): Buffer {
   const value: unknown = JSON.parse(text, (_name, each: unknown) => {
     if (typeof each === 'number' && Math.abs(each) > Number.MAX_SAFE_INTEGER) throw new RangeError(`${each} > 2^53`);
     return each;
@@ -33,7 +33,7 @@ export function messagePackOf(text: string): Buffer {
 
 /** The library has no limit on depth, and allocates whatever length a header claims. So the structure is checked before it decodes. */
 function endOf(bytes: Buffer, from: number, depth: number): number {
-  if (depth > MAX_DEPTH) throw new RangeError('too deep');
+  if (depth > MAX_VALUE_NESTING_DEPTH) throw new RangeError('too deep');
   const { size, children = 0 } = headerAt(bytes, from);
   let at = from + size;
   for (let child = 0; child < children; child += 1) at = endOf(bytes, at, depth + 1);

@@ -8,16 +8,16 @@ import { printableBytes } from '../keys/key-name.ts';
 import type { RedisBufferReply, RedisCommand } from '../redis-access.ts';
 
 /** Sends a command about one key. The key is left out: `['HGET', field]`. */
-export type AskKey = (command: RedisCommand) => Promise<RedisBufferReply>;
+export type SendKeyCommand = (command: RedisCommand) => Promise<RedisBufferReply>;
 
 /** A reading command, and the version of its reply. */
-export interface ObservedValue {
+export interface RedisValueVersion {
   readonly command: RedisCommand;
   readonly version: string;
 }
 
 /** How many elements a key has: the command that says it. */
-export const LENGTH_OF: Readonly<Record<string, string>> = {
+export const LENGTH_COMMAND_BY_TYPE: Readonly<Record<string, string>> = {
   string: 'STRLEN',
   list: 'LLEN',
   set: 'SCARD',
@@ -51,41 +51,41 @@ const READ_ONE: Readonly<Record<string, string>> = {
 
 const MAX_COMPARED_ELEMENTS = 1000;
 
-export function withKey(key: Buffer, [name = '', ...rest]: RedisCommand): RedisCommand {
+export function insertKeyArgument(key: Buffer, [name = '', ...rest]: RedisCommand): RedisCommand {
   const subcommands = name === 'MEMORY' || name === 'XINFO' ? 1 : 0;
   return [name, ...rest.slice(0, subcommands), key, ...rest.slice(subcommands)];
 }
 
 /** The script of `redis.edit-key` computes the same. Hashes and sets have no order, so their elements are sorted. */
-export function versionOf(reply: RedisBufferReply, command = ''): string {
+export function replyVersionHash(reply: RedisBufferReply, command = ''): string {
   if (reply === null) return 'none';
   if (!Array.isArray(reply)) return hash('sha1', typeof reply === 'number' ? String(reply) : reply);
-  const parts = reply.map((part) => versionOf(part));
+  const parts = reply.map((part) => replyVersionHash(part));
   const elements = command === 'HGETALL' ? parts.flatMap((part, at) => (at % 2 ? [] : part + parts[at + 1]!)) : parts;
   return hash('sha1', (command === 'HGETALL' || command === 'SMEMBERS' ? elements.toSorted() : elements).join(''));
 }
 
 /** Of a large key only the length is compared, because reading all of it would block the server. */
-export async function observeKey(ask: AskKey, type: string): Promise<ObservedValue> {
-  const length = LENGTH_OF[type];
+export async function readKeyVersion(ask: SendKeyCommand, type: string): Promise<RedisValueVersion> {
+  const length = LENGTH_COMMAND_BY_TYPE[type];
   const isShort = isSingleValue(type) || (length !== undefined && Number(await ask([length])) <= MAX_COMPARED_ELEMENTS);
   const isSmall = isShort && (await sizeOf(ask, type)) <= MAX_VALUE_BYTES;
   const command = isSmall ? READ_ALL[type]! : [length ?? 'EXISTS'];
-  return { command, version: versionOf(await ask(command), String(command[0])) };
+  return { command, version: replyVersionHash(await ask(command), String(command[0])) };
 }
 
-const sizeOf = async (ask: AskKey, type: string): Promise<number> =>
+const sizeOf = async (ask: SendKeyCommand, type: string): Promise<number> =>
   Number(await ask(type === 'string' ? ['STRLEN'] : ['MEMORY', 'USAGE', 'SAMPLES', '0']));
 
 /** `element`: a field, member, index or entry id. `bytes` is null if there is none, and the score for a member of a sorted set. */
-export async function observeValue(
-  ask: AskKey,
+export async function readValueWithVersion(
+  ask: SendKeyCommand,
   type: string,
   element: Buffer,
-): Promise<ObservedValue & { readonly bytes: Buffer | null }> {
+): Promise<RedisValueVersion & { readonly bytes: Buffer | null }> {
   const command = readCommand(type, element);
-  if (isSingleValue(type)) requireSmall(await sizeOf(ask, type));
-  if (type === 'hash') requireSmall(Number(await ask(['HSTRLEN', element])));
+  if (isSingleValue(type)) checkValueSizeLimit(await sizeOf(ask, type));
+  if (type === 'hash') checkValueSizeLimit(Number(await ask(['HSTRLEN', element])));
   const reply = await ask(command);
   const bytes =
     type === 'set'
@@ -95,8 +95,8 @@ export async function observeValue(
       : Array.isArray(reply)
         ? entryJson(reply)
         : (reply as Buffer | null);
-  requireSmall(bytes?.length ?? 0);
-  return { command, version: versionOf(reply), bytes };
+  checkValueSizeLimit(bytes?.length ?? 0);
+  return { command, version: replyVersionHash(reply), bytes };
 }
 
 const ELEMENT_FORMS: Readonly<Record<string, RegExp>> = { list: /^-?\d+$/, array: /^\d+$/, stream: /^\d+-\d+$/ };
@@ -110,7 +110,7 @@ function readCommand(type: string, element: Buffer): RedisCommand {
   return type === 'stream' ? [name, element, element] : [name, element];
 }
 
-export function requireSmall(sizeBytes: number): void {
+export function checkValueSizeLimit(sizeBytes: number): void {
   if (sizeBytes > MAX_VALUE_BYTES)
     throw appError('limited', 'redis.value-too-large', { sizeBytes, maxBytes: MAX_VALUE_BYTES });
 }

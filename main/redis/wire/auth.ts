@@ -3,10 +3,10 @@
 
 import type { Duplex } from 'node:stream';
 import type { Login, LoginSource } from '../../connect/sign-in/credentials.ts';
-import { encodeCommand } from './resp.ts';
+import { encodeRespCommand } from './resp.ts';
 
 /** The arguments of AUTH. */
-export function authWords({ username, password }: Login): string[] {
+export function authCommandArgs({ username, password }: Login): string[] {
   return [username, password].filter((word) => word !== null);
 }
 
@@ -17,7 +17,7 @@ export function reauthenticateOnRenewal(
   authenticate: (words: readonly string[]) => Promise<unknown>,
 ): void {
   if (credentials === undefined || socket.destroyed) return;
-  const stop = credentials.onRenewed((login) => void authenticate(authWords(login)).catch(() => undefined));
+  const stop = credentials.onRenewed((login) => void authenticate(authCommandArgs(login)).catch(() => undefined));
   socket.once('close', stop);
 }
 
@@ -25,17 +25,19 @@ export function reauthenticateOnRenewal(
  * The same for a socket that has sent PSYNC, where a reply would end the replication. Call it before PSYNC, and its result after the answer.
  * `ask` returns the first line of a reply. A user who may not run CLIENT REPLY keeps the login that it began with.
  */
-export async function prepareSilentRenewals(
+export async function preparePsyncReauth(
   source: LoginSource,
   socket: Duplex,
   ask: (...argv: string[]) => Promise<string>,
 ): Promise<() => void> {
   if (source.credentials === undefined || (await ask('CLIENT', 'REPLY', 'ON')) !== '+OK') return () => undefined;
   const authenticate = async (words: readonly string[]): Promise<unknown> =>
-    socket.write(Buffer.concat([encodeCommand(['CLIENT', 'REPLY', 'SKIP']), encodeCommand(['AUTH', ...words])]));
+    socket.write(
+      Buffer.concat([encodeRespCommand(['CLIENT', 'REPLY', 'SKIP']), encodeRespCommand(['AUTH', ...words])]),
+    );
   return () => {
     reauthenticateOnRenewal(source, socket, authenticate);
     // A server may wait seconds before it answers PSYNC, and a renewal may have come meanwhile.
-    void authenticate(authWords(source.credentials?.newest() ?? source));
+    void authenticate(authCommandArgs(source.credentials?.newest() ?? source));
   };
 }

@@ -5,14 +5,14 @@ import { once } from 'node:events';
 import type { Socket } from 'node:net';
 import { AppError } from '../../../shared/errors.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
-import { ErrorReply, ReplyReader, encodeCommand } from './resp.ts';
-import { selectError, timeoutError, toRedisError } from '../errors.ts';
+import { RespErrorReply, RespReplyReader, encodeRespCommand } from './resp.ts';
+import { selectDatabaseError, timeoutError, toRedisError } from '../errors.ts';
 import type { WriteGuard } from './node-connection.ts';
 import { resolveCurrentLogin } from '../../connect/sign-in/credentials.ts';
-import { authWords, reauthenticateOnRenewal } from './auth.ts';
+import { authCommandArgs, reauthenticateOnRenewal } from './auth.ts';
 import { openSocket } from './open-socket.ts';
-import { beginsWithExists, WORK_MARK, workMarker } from './work-mark.ts';
-import type { CommandPipe, Pipe, PipeOptions, RedisSocketOptions } from '../redis-access.ts';
+import { startsWithExistsCommand, OWN_TRAFFIC_MARKER_COMMAND, createOwnTrafficMarker } from './work-mark.ts';
+import type { RedisCommandPipe, RedisPipelineSocket, RedisPipeOptions, RedisSocketOptions } from '../redis-access.ts';
 
 const SILENCE_MS = 60_000;
 /** These apply to the command that follows them. */
@@ -31,7 +31,7 @@ interface Reader<Reply> {
   push(portion: Buffer, onReply: (reply: Reply) => void): void;
 }
 
-export interface Piping<Reply> {
+export interface OpenPipelineSocketOptions<Reply> {
   readonly safety: WriteGuard;
   readonly lifetime: Lifetime;
   readonly reader: Reader<Reply>;
@@ -40,20 +40,20 @@ export interface Piping<Reply> {
 }
 
 /** Connected, signed in, named, and confirmed by the run's lease. Rejects with an AppError. */
-export function openCommandPipe(
+export function openRedisCommandPipe(
   options: RedisSocketOptions,
   safety: WriteGuard,
   lifetime: Lifetime,
-  { silenceMs = SILENCE_MS }: PipeOptions = {},
-): Promise<CommandPipe> {
-  return openPipe(options, { safety, lifetime, reader: new ReplyReader(), silenceMs });
+  { silenceMs = SILENCE_MS }: RedisPipeOptions = {},
+): Promise<RedisCommandPipe> {
+  return openPipelineSocket(options, { safety, lifetime, reader: new RespReplyReader(), silenceMs });
 }
 
 /** The same with replies as `reader` makes them. */
-export async function openPipe<Reply>(
+export async function openPipelineSocket<Reply>(
   options: RedisSocketOptions,
-  { safety, lifetime, reader, silenceMs }: Piping<Reply>,
-): Promise<Pipe<Reply>> {
+  { safety, lifetime, reader, silenceMs }: OpenPipelineSocketOptions<Reply>,
+): Promise<RedisPipelineSocket<Reply>> {
   const { connectionName, database = 0 } = options;
   const login = await resolveCurrentLogin(options);
   const socket = await openSocket(options).catch((error: unknown) => {
@@ -78,7 +78,7 @@ export async function openPipe<Reply>(
     new Promise((resolve, reject) => {
       if (socket.destroyed) return reject(closed(options));
       safety.permit();
-      if (beginsWithExists(bytes)) markWork();
+      if (startsWithExistsCommand(bytes)) markWork();
       waiting.push({ count, replies: [], resolve, reject });
       socket.write(bytes);
       setMidway(LEADS_INTO_NEXT.test(bytes.toString('latin1', Math.max(0, bytes.length - 10))));
@@ -87,20 +87,20 @@ export async function openPipe<Reply>(
     const reply = new Promise<readonly Reply[]>((resolve, reject) => {
       if (socket.destroyed) return reject(closed(options));
       waiting.push({ count: 1, replies: [], resolve, reject });
-      socket.write(encodeCommand(argv));
+      socket.write(encodeRespCommand(argv));
     });
     const [answer] = await reply;
-    if (!(answer instanceof ErrorReply) || NEEDS_NO_PASSWORD.test(answer.message)) return;
+    if (!(answer instanceof RespErrorReply) || NEEDS_NO_PASSWORD.test(answer.message)) return;
     const refusal = new Error(answer.message);
-    throw argv[0] === 'SELECT' ? selectError(refusal, options, database) : toRedisError(refusal, options);
+    throw argv[0] === 'SELECT' ? selectDatabaseError(refusal, options, database) : toRedisError(refusal, options);
   };
-  const markWork = workMarker(() => sayHello(WORK_MARK));
+  const markWork = createOwnTrafficMarker(() => sayHello(OWN_TRAFFIC_MARKER_COMMAND));
   try {
     reauthenticateOnRenewal(options, socket, async (words) => {
       renewal = words;
       setMidway(isMidway);
     });
-    if (login.password !== null) await sayHello('AUTH', ...authWords(login));
+    if (login.password !== null) await sayHello('AUTH', ...authCommandArgs(login));
     if (database !== 0) await sayHello('SELECT', String(database));
     await sayHello(...(connectionName === null ? ['PING'] : ['CLIENT', 'SETNAME', connectionName]));
     // By its name the slow log tells Marsad from an application. A user who may not name a connection may read all the same.
@@ -141,7 +141,11 @@ export async function openPipe<Reply>(
 function listen<Reply>(
   socket: Socket,
   place: RedisSocketOptions,
-  { waiting, reader, silenceMs }: Pick<Piping<Reply>, 'reader' | 'silenceMs'> & { readonly waiting: Waiting<Reply>[] },
+  {
+    waiting,
+    reader,
+    silenceMs,
+  }: Pick<OpenPipelineSocketOptions<Reply>, 'reader' | 'silenceMs'> & { readonly waiting: Waiting<Reply>[] },
 ): void {
   const onReply = (reply: Reply): void => {
     const first = waiting[0];

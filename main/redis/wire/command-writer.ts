@@ -6,11 +6,11 @@ const FIRST_BYTES = 16 * 1024;
 const FRAME_BYTES = 32;
 
 /** The beginning of a command that has `words` words, its name included. */
-export function commandHead(name: string, words: number): Buffer {
+export function respCommandHeader(name: string, words: number): Buffer {
   return Buffer.from(`*${words}\r\n$${name.length}\r\n${name}\r\n`);
 }
 
-export class CommandWriter {
+export class RespCommandWriter {
   bytes = Buffer.allocUnsafeSlow(FIRST_BYTES);
   at = 0;
 

@@ -3,24 +3,24 @@
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { withTimeout } from '../../kit/within-time.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
-import type { KeyEvent, KeyEvents, OnKeyEvent, RedisEndpoint } from '../redis-access.ts';
-import type { ConnectionSettings } from './node-connection.ts';
-import { openClient } from './open-client.ts';
+import type { KeyspaceEvent, KeyspaceSubscription, OnKeyspaceEvent, RedisEndpoint } from '../redis-access.ts';
+import type { NodeConnectionSettings } from './node-connection.ts';
+import { openRedisClient } from './open-client.ts';
 
-const EVENTS: Readonly<Record<string, KeyEvent>> = { keymiss: 'missed', evicted: 'evicted', expired: 'expired' };
+const EVENTS: Readonly<Record<string, KeyspaceEvent>> = { keymiss: 'missed', evicted: 'evicted', expired: 'expired' };
 
 /** Until the server tells of events. */
 const ANSWER_TIMEOUT_MS = 10_000;
 
 /** Rejects with an AppError. */
-export async function openEventListener(
+export async function subscribeKeyspaceEvents(
   endpoint: RedisEndpoint,
-  settings: ConnectionSettings,
-  onEvent: OnKeyEvent,
+  settings: NodeConnectionSettings,
+  onEvent: OnKeyspaceEvent,
   lifetime: Lifetime,
-): Promise<KeyEvents> {
+): Promise<KeyspaceSubscription> {
   const { clock, safety } = settings;
-  const { redis, ready } = openClient(endpoint, settings);
+  const { redis, ready } = openRedisClient(endpoint, settings);
   const forget = lifetime.add(() => redis.disconnect());
   redis.once('close', () => void forget());
   redis.on('pmessageBuffer', (_pattern: string, channel: Buffer, key: Buffer) => {

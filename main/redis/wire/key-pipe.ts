@@ -4,12 +4,12 @@
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { toRedisError } from '../errors.ts';
-import { KeyNames } from '../keys/key-names.ts';
-import type { KeyFacts, KeyPipe, PipeOptions, RedisSocketOptions } from '../redis-access.ts';
-import { openPipe } from './command-pipe.ts';
-import { KeyReplyReader, type KeyReply } from './key-replies.ts';
-import { KeyQuestions } from './key-questions.ts';
-import { encodeCommand, encodeCommands, ErrorReply } from './resp.ts';
+import { PackedKeyNames } from '../keys/key-names.ts';
+import type { KeyMetadata, KeyScanPipe, RedisPipeOptions, RedisSocketOptions } from '../redis-access.ts';
+import { openPipelineSocket } from './command-pipe.ts';
+import { KeyScanReplyReader, type KeyScanReply } from './key-replies.ts';
+import { KeyCommandEncoder } from './key-questions.ts';
+import { encodeRespCommand, encodeRespCommands, RespErrorReply } from './resp.ts';
 
 /** What a node answers about a key that has moved away. */
 const ELSEWHERE = ['MOVED', 'ASK', 'TRYAGAIN'];
@@ -17,38 +17,38 @@ const SILENCE_MS = 10_000;
 const MAX_SIZES = 1000;
 
 /** On a replica it reads what the replica holds. Rejects with an AppError. */
-export async function openKeyPipe(
+export async function openKeyScanPipe(
   place: RedisSocketOptions,
   role: RedisNode['role'],
   lifetime: Lifetime,
-  { silenceMs = SILENCE_MS }: PipeOptions = {},
-): Promise<KeyPipe> {
-  const pipe = await openPipe<KeyReply>(place, {
+  { silenceMs = SILENCE_MS }: RedisPipeOptions = {},
+): Promise<KeyScanPipe> {
+  const pipe = await openPipelineSocket<KeyScanReply>(place, {
     safety: { permit: () => undefined },
     lifetime,
-    reader: new KeyReplyReader(),
+    reader: new KeyScanReplyReader(),
     silenceMs,
   });
-  const questions = new KeyQuestions();
-  const sizes = new Map<number, KeyFacts>();
-  const refused = ({ message }: ErrorReply): Error => toRedisError(new Error(message), place);
+  const questions = new KeyCommandEncoder();
+  const sizes = new Map<number, KeyMetadata>();
+  const refused = ({ message }: RespErrorReply): Error => toRedisError(new Error(message), place);
   if (role === 'replica') {
-    const [answer] = await pipe.exchange(encodeCommand(['READONLY']), 1);
+    const [answer] = await pipe.exchange(encodeRespCommand(['READONLY']), 1);
     // Without it a replica of a cluster sends every question to its primary, as if it had no keys.
-    if (answer instanceof ErrorReply && !/cluster support disabled/i.test(answer.message)) {
+    if (answer instanceof RespErrorReply && !/cluster support disabled/i.test(answer.message)) {
       pipe.close();
       throw refused(answer);
     }
   }
 
-  async function ask(commands: readonly (readonly string[])[]): Promise<readonly KeyReply[]> {
+  async function ask(commands: readonly (readonly string[])[]): Promise<readonly KeyScanReply[]> {
     if (commands.length === 0) return [];
-    const replies = await pipe.exchange(encodeCommands(commands), commands.length);
-    for (const reply of replies) if (reply instanceof ErrorReply) throw refused(reply);
+    const replies = await pipe.exchange(encodeRespCommands(commands), commands.length);
+    for (const reply of replies) if (reply instanceof RespErrorReply) throw refused(reply);
     return replies;
   }
 
-  async function figuresOf(question: 'frequency' | 'idleTime', names: readonly KeyNames[], every = 1) {
+  async function figuresOf(question: 'frequency' | 'idleTime', names: readonly PackedKeyNames[], every = 1) {
     const first = Math.floor(Math.random() * every);
     let count = 0;
     for (const some of names)
@@ -61,17 +61,17 @@ export async function openKeyPipe(
   }
 
   /** Millions of keys have few sizes: one object for each of them spares most of the memory that a scan goes through. */
-  function onlySize(bytes: number): KeyFacts {
+  function onlySize(bytes: number): KeyMetadata {
     const known = sizes.get(bytes);
     if (known) return known;
-    const facts: KeyFacts = { bytes, type: null, ttlMs: null };
+    const facts: KeyMetadata = { bytes, type: null, ttlMs: null };
     if (sizes.size < MAX_SIZES) sizes.set(bytes, facts);
     return facts;
   }
 
   /** Null for a key that has moved away. */
-  function known(reply: KeyReply | undefined): KeyReply | undefined {
-    if (!(reply instanceof ErrorReply)) return reply;
+  function known(reply: KeyScanReply | undefined): KeyScanReply | undefined {
+    if (!(reply instanceof RespErrorReply)) return reply;
     if (ELSEWHERE.includes(reply.word)) return null;
     throw refused(reply);
   }
@@ -108,7 +108,7 @@ export async function openKeyPipe(
         }
       }
       const replies = await questions.sendTo(pipe);
-      const facts = new Array<KeyFacts | null>(count);
+      const facts = new Array<KeyMetadata | null>(count);
       let at = 0;
       for (let index = 0; index < count; index += 1) {
         const bytes = known(replies[at]);
@@ -139,6 +139,6 @@ export async function openKeyPipe(
   };
 }
 
-function namesIn(reply: KeyReply | undefined): KeyNames {
-  return reply instanceof KeyNames ? reply : KeyNames.of();
+function namesIn(reply: KeyScanReply | undefined): PackedKeyNames {
+  return reply instanceof PackedKeyNames ? reply : PackedKeyNames.of();
 }

@@ -1,9 +1,9 @@
 // Writes many questions about single keys one after another, as a server reads them. Their bytes are copied one by one: they are few, and
 // whatever could copy them at once needs longer to begin.
 
-import type { KeyNames } from '../keys/key-names.ts';
-import type { Pipe } from '../redis-access.ts';
-import type { KeyReply } from './key-replies.ts';
+import type { PackedKeyNames } from '../keys/key-names.ts';
+import type { RedisPipelineSocket } from '../redis-access.ts';
+import type { KeyScanReply } from './key-replies.ts';
 
 /** What stands before the length of the key. */
 const QUESTIONS = {
@@ -20,12 +20,12 @@ const SAMPLES = Buffer.from('$7\r\nSAMPLES\r\n$5\r\n10000\r\n');
 const MAX_FRAME_BYTES = 96;
 const [RETURN, LINE_FEED, ZERO] = [13, 10, 48];
 
-export class KeyQuestions {
+export class KeyCommandEncoder {
   #bytes = Buffer.allocUnsafeSlow(64 * 1024);
   #end = 0;
   #count = 0;
 
-  add(question: keyof typeof QUESTIONS, { bytes: names, starts, ends }: KeyNames, index: number): void {
+  add(question: keyof typeof QUESTIONS, { bytes: names, starts, ends }: PackedKeyNames, index: number): void {
     const start = starts[index]!;
     const nameEnd = ends[index]!;
     this.#makeRoom(nameEnd - start + MAX_FRAME_BYTES);
@@ -45,7 +45,7 @@ export class KeyQuestions {
   }
 
   /** Begins anew after it. */
-  async sendTo(pipe: Pipe<KeyReply>): Promise<readonly KeyReply[]> {
+  async sendTo(pipe: RedisPipelineSocket<KeyScanReply>): Promise<readonly KeyScanReply[]> {
     const [bytes, count] = [Buffer.from(this.#bytes.subarray(0, this.#end)), this.#count];
     this.#end = 0;
     this.#count = 0;

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { KeyNames } from '../keys/key-names.ts';
-import { KeyReplyReader, type KeyReply } from './key-replies.ts';
-import { ErrorReply } from './resp.ts';
+import { PackedKeyNames } from '../keys/key-names.ts';
+import { KeyScanReplyReader, type KeyScanReply } from './key-replies.ts';
+import { RespErrorReply } from './resp.ts';
 
-function plain(reply: KeyReply): unknown {
-  if (reply instanceof ErrorReply) return `error ${reply.message}`;
-  return reply instanceof KeyNames
+function plain(reply: KeyScanReply): unknown {
+  if (reply instanceof RespErrorReply) return `error ${reply.message}`;
+  return reply instanceof PackedKeyNames
     ? Array.from({ length: reply.length }, (_, at) => reply.at(at).toString('latin1'))
     : reply;
 }
@@ -26,8 +26,8 @@ test('replies are the same wherever the network cuts them', () => {
     ...[['160', 'key:17', hostile, ''], ['0'], 9007199254740991, ['x'.repeat(200)], 1],
   ];
   for (let size = 1; size <= bytes.length; size += 1) {
-    const reader = new KeyReplyReader();
-    const replies: KeyReply[] = [];
+    const reader = new KeyScanReplyReader();
+    const replies: KeyScanReply[] = [];
     for (let at = 0; at < bytes.length; at += size)
       reader.push(bytes.subarray(at, at + size), (reply) => replies.push(reply));
     assert.deepEqual(replies.map(plain), expected, `in portions of ${size} bytes`);
@@ -42,5 +42,9 @@ test('what is no Redis is refused', () => {
     `+${'x'.repeat(70_000)}`,
     '*1\r\n:1\r\n',
   ])
-    assert.throws(() => new KeyReplyReader().push(Buffer.from(text), () => undefined), { code: 'unsupported' }, text);
+    assert.throws(
+      () => new KeyScanReplyReader().push(Buffer.from(text), () => undefined),
+      { code: 'unsupported' },
+      text,
+    );
 });

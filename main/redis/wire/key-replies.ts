@@ -3,10 +3,10 @@
 
 import type { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
-import { KeyNames } from '../keys/key-names.ts';
-import { ErrorReply } from './resp.ts';
+import { PackedKeyNames } from '../keys/key-names.ts';
+import { RespErrorReply } from './resp.ts';
 
-export type KeyReply = number | string | null | ErrorReply | KeyNames;
+export type KeyScanReply = number | string | null | RespErrorReply | PackedKeyNames;
 
 const [STATUS, ERROR, NUMBER, BULK, LIST] = [...Buffer.from('+-:$*')];
 const RETURN = 13;
@@ -23,7 +23,7 @@ interface OpenList {
   missing: number;
 }
 
-export class KeyReplyReader {
+export class KeyScanReplyReader {
   #bytes: Buffer = Buffer.alloc(0);
   /** Behind it `#bytes` may have room for more. */
   #end = 0;
@@ -33,7 +33,7 @@ export class KeyReplyReader {
   #list: OpenList | null = null;
 
   /** Calls back for every reply that is complete now. Throws `unsupported` for what is no such reply. */
-  push(portion: Buffer, onReply: (reply: KeyReply) => void): void {
+  push(portion: Buffer, onReply: (reply: KeyScanReply) => void): void {
     this.#append(portion);
     while (this.#at < this.#end) {
       const reply = this.#list === null ? this.#next() : this.#names(this.#list);
@@ -44,11 +44,11 @@ export class KeyReplyReader {
   }
 
   /** Like all below: undefined where not all of it is here. */
-  #next(): KeyReply | undefined {
+  #next(): KeyScanReply | undefined {
     const kind = this.#bytes[this.#at];
     if (kind === STATUS || kind === ERROR) {
       const line = this.#line();
-      return line === undefined || kind === STATUS ? line : new ErrorReply(line);
+      return line === undefined || kind === STATUS ? line : new RespErrorReply(line);
     }
     const value = this.#number();
     if (value === undefined || kind === NUMBER) return value;
@@ -59,7 +59,7 @@ export class KeyReplyReader {
     return this.#names(this.#list);
   }
 
-  #names(list: OpenList): KeyNames | undefined {
+  #names(list: OpenList): PackedKeyNames | undefined {
     while (list.missing > 0) {
       const before = this.#at;
       const kind = this.#bytes[before];
@@ -82,7 +82,7 @@ export class KeyReplyReader {
       this.#at = start + length + 2;
     }
     this.#list = null;
-    return new KeyNames(this.#bytes.subarray(this.#from, this.#at), list.starts, list.ends);
+    return new PackedKeyNames(this.#bytes.subarray(this.#from, this.#at), list.starts, list.ends);
   }
 
   /** Reads a line that is a number after its first byte. */

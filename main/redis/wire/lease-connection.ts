@@ -6,16 +6,16 @@ import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
 import { withTimeout } from '../../kit/within-time.ts';
-import { openClient, type ClientSettings } from './open-client.ts';
+import { openRedisClient, type RedisClientSettings } from './open-client.ts';
 import type { LeaseConnection, LeaseConnectionOptions, NamedClient, RedisEndpoint } from '../redis-access.ts';
 
 export async function openLeaseConnection(
   endpoint: RedisEndpoint,
-  settings: ClientSettings & { readonly clock: Clock },
+  settings: RedisClientSettings & { readonly clock: Clock },
   { timeoutMs, signal, onClosed }: LeaseConnectionOptions,
 ): Promise<LeaseConnection> {
   const { clock } = settings;
-  const { redis, ready } = openClient(endpoint, settings);
+  const { redis, ready } = openRedisClient(endpoint, settings);
   const inTime = async <T>(work: Promise<T>, limitMs: number, until?: AbortSignal): Promise<T> => {
     try {
       return await withTimeout(work, {
@@ -69,13 +69,13 @@ async function claim(redis: Redis, name: string) {
   });
   const [seconds = '0', micros = '0'] = time as string[];
   return {
-    others: parseClients(String(list)).filter((client) => client.id !== String(id)),
+    others: parseNamedClients(String(list)).filter((client) => client.id !== String(id)),
     timeMicros: BigInt(seconds) * 1_000_000n + BigInt(micros),
   };
 }
 
 /** Those with a name. A name holds no blank, so the fields are apart by blanks. */
-export function parseClients(list: string): readonly NamedClient[] {
+export function parseNamedClients(list: string): readonly NamedClient[] {
   return list.split('\n').flatMap((line) => {
     const fields = new Map(line.split(' ').map((field) => splitOnce(field)));
     const [id, name] = [fields.get('id') ?? '', fields.get('name') ?? ''];

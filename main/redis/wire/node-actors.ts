@@ -3,7 +3,7 @@
 
 import { AppError } from '../../../shared/errors.ts';
 import { isSameEndpoint } from '../reading/addresses.ts';
-import type { NodeConnection, SendOptions } from './node-connection.ts';
+import type { NodeConnection, SendCommandsOptions } from './node-connection.ts';
 import type { RedisBufferReply, RedisCommand, RedisEndpoint } from '../redis-access.ts';
 
 interface Actor {
@@ -13,7 +13,7 @@ interface Actor {
   isRetired: boolean;
 }
 
-export class NodeActors {
+export class NodeCommandConnections {
   readonly #open: (endpoint: RedisEndpoint, nodeId: string) => NodeConnection;
   readonly #actors = new Map<string, Actor>();
 
@@ -25,7 +25,7 @@ export class NodeActors {
     nodeId: string,
     endpoint: RedisEndpoint,
     commands: readonly RedisCommand[],
-    options: SendOptions,
+    options: SendCommandsOptions,
   ): Promise<(RedisBufferReply | AppError)[]> {
     const actor = this.#actor(nodeId, endpoint);
     actor.waiting += 1;

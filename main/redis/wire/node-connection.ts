@@ -11,9 +11,15 @@ import { withTimeout } from '../../kit/within-time.ts';
 import { commandNotSentError } from '../../connect/server-error.ts';
 import { certificateValidityOf, type CertificateValidity } from '../../connect/tls-files.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
-import { isKnownToRead, nameOf, parseCommandInfo, isReadOnlyCommand, type CommandInfo } from '../guard.ts';
-import { openClient, type ClientSettings } from './open-client.ts';
-import { needsMark, WORK_MARK, workMarker } from './work-mark.ts';
+import {
+  isKnownReadOnlyCommand,
+  redisCommandName,
+  parseCommandInfo,
+  isReadOnlyCommand,
+  type RedisCommandInfo,
+} from '../guard.ts';
+import { openRedisClient, type RedisClientSettings } from './open-client.ts';
+import { needsOwnTrafficMarker, OWN_TRAFFIC_MARKER_COMMAND, createOwnTrafficMarker } from './work-mark.ts';
 import type { RedisBufferReply, RedisCommand, RedisEndpoint } from '../redis-access.ts';
 import { appError } from '../../kit/app-error.ts';
 
@@ -26,12 +32,12 @@ export interface WriteGuard {
 }
 
 /** What every connection of one access shares. */
-export interface ConnectionSettings extends ClientSettings {
+export interface NodeConnectionSettings extends RedisClientSettings {
   readonly clock: Clock;
   readonly safety: WriteGuard;
 }
 
-export interface SendOptions {
+export interface SendCommandsOptions {
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -39,7 +45,7 @@ export interface SendOptions {
 export interface NodeConnection {
   readonly endpoint: RedisEndpoint;
   /** All commands in one round trip. Replies of the server that are errors come back in place; a broken connection throws. */
-  send(commands: readonly RedisCommand[], options: SendOptions): Promise<(RedisBufferReply | AppError)[]>;
+  send(commands: readonly RedisCommand[], options: SendCommandsOptions): Promise<(RedisBufferReply | AppError)[]>;
   /** The server showed it when this connection was last opened. Null without TLS. */
   certificate(): CertificateValidity | null;
   /** Closes the socket; the next `send` opens another. Commands under way fail. */
@@ -53,7 +59,7 @@ const WATCHING = 'marsad';
 
 export function openNodeConnection(
   endpoint: RedisEndpoint,
-  settings: ConnectionSettings,
+  settings: NodeConnectionSettings,
   lifetime: Lifetime,
 ): NodeConnection {
   const { clock, safety } = settings;
@@ -62,7 +68,7 @@ export function openNodeConnection(
   let isClosed = false;
   let certificate: CertificateValidity | null = null;
   /** What this server says of commands that were asked after; forgotten with the socket, for it may be another version then. */
-  let infos = new Map<string, CommandInfo | undefined>();
+  let infos = new Map<string, RedisCommandInfo | undefined>();
 
   /** A server at `maxclients` says so once and hangs up. Whichever command comes first takes that for its reply. */
   let turnedAway: Error | null = null;
@@ -71,10 +77,10 @@ export function openNodeConnection(
     if (error instanceof Error && error.message.includes('ERR max number of clients')) turnedAway = error;
   }
 
-  const markWork = workMarker(async () => client?.call(WORK_MARK));
+  const markWork = createOwnTrafficMarker(async () => client?.call(OWN_TRAFFIC_MARKER_COMMAND));
 
   async function open(): Promise<Redis> {
-    const { redis, ready } = openClient(endpoint, settings);
+    const { redis, ready } = openRedisClient(endpoint, settings);
     client = redis;
     turnedAway = null;
     redis.on('error', noteTurnedAway);
@@ -114,7 +120,7 @@ export function openNodeConnection(
     const redis = await opening;
     const refusal = refusalOf(commands);
     if (refusal !== null) await requireReading(redis, commands, refusal);
-    if (commands.some(needsMark)) markWork();
+    if (commands.some(needsOwnTrafficMarker)) markWork();
     // No pause between the permit and the socket.
     const pipeline = redis.pipeline();
     // The client turns replies to some commands in small letters into objects, so names go out in capitals.
@@ -131,7 +137,7 @@ export function openNodeConnection(
 
   /** Why nothing that changes a server may be sent now; null where it may, or where all of these are known to read. */
   function refusalOf(commands: readonly RedisCommand[]): AppError | null {
-    if (commands.every(isKnownToRead)) return null;
+    if (commands.every(isKnownReadOnlyCommand)) return null;
     try {
       safety.permit();
       return null;
@@ -142,13 +148,16 @@ export function openNodeConnection(
 
   async function requireReading(redis: Redis, commands: readonly RedisCommand[], refusal: AppError): Promise<void> {
     for (const command of commands) {
-      if (isKnownToRead(command) || isReadOnlyCommand(command, await infoOf(redis, String(command[0]).toLowerCase())))
+      if (
+        isKnownReadOnlyCommand(command) ||
+        isReadOnlyCommand(command, await infoOf(redis, String(command[0]).toLowerCase()))
+      )
         continue;
-      throw commandNotSentError(nameOf(command), refusal);
+      throw commandNotSentError(redisCommandName(command), refusal);
     }
   }
 
-  async function infoOf(redis: Redis, name: string): Promise<CommandInfo | undefined> {
+  async function infoOf(redis: Redis, name: string): Promise<RedisCommandInfo | undefined> {
     if (infos.has(name)) return infos.get(name);
     const reply = (await redis.callBuffer('COMMAND', 'INFO', name)) as RedisBufferReply;
     const info = parseCommandInfo(Array.isArray(reply) ? reply[0] : undefined);
@@ -158,7 +167,7 @@ export function openNodeConnection(
 
   async function send(
     commands: readonly RedisCommand[],
-    { timeoutMs, signal }: SendOptions,
+    { timeoutMs, signal }: SendCommandsOptions,
   ): Promise<(RedisBufferReply | AppError)[]> {
     if (commands.length === 0) return [];
     const exchanged = exchange(commands);

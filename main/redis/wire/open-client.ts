@@ -7,12 +7,12 @@ import { tlsOptionsFor, type TlsMaterial } from '../../connect/tls-files.ts';
 import { resolveCurrentLogin, type LoginSource } from '../../connect/sign-in/credentials.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Tunnel } from '../../connect/tunnel.ts';
-import { selectError, toRedisError } from '../errors.ts';
-import { authWords, reauthenticateOnRenewal } from './auth.ts';
-import { throughTunnel } from './open-socket.ts';
+import { selectDatabaseError, toRedisError } from '../errors.ts';
+import { authCommandArgs, reauthenticateOnRenewal } from './auth.ts';
+import { redisTunnelOptions } from './open-socket.ts';
 import type { RedisEndpoint } from '../redis-access.ts';
 
-export interface ClientSettings extends LoginSource {
+export interface RedisClientSettings extends LoginSource {
   /** The server is to take the user from the client certificate. */
   readonly isByCertificate?: boolean;
   readonly tls: TlsMaterial | null;
@@ -24,7 +24,7 @@ export interface ClientSettings extends LoginSource {
   readonly database?: number;
 }
 
-export interface OpeningClient {
+export interface ConnectingRedisClient {
   /** At once, so that it can be given up while it connects. */
   readonly redis: Redis;
   /** Rejects with an AppError. */
@@ -33,12 +33,12 @@ export interface OpeningClient {
 
 const CONNECT_TIMEOUT_MS = 5000;
 
-export function openClient(endpoint: RedisEndpoint, settings: ClientSettings): OpeningClient {
+export function openRedisClient(endpoint: RedisEndpoint, settings: RedisClientSettings): ConnectingRedisClient {
   const tls = settings.tls && tlsOptionsFor(endpoint.host, settings.tls);
   const redis = new Redis({
     ...connectOptions(endpoint),
     ...(tls === null ? {} : { tls }),
-    ...throughTunnel({ ...endpoint, tls, tunnel: settings.tunnel }),
+    ...redisTunnelOptions({ ...endpoint, tls, tunnel: settings.tunnel }),
     protocol: 2,
     lazyConnect: true,
     enableOfflineQueue: false,
@@ -52,7 +52,7 @@ export function openClient(endpoint: RedisEndpoint, settings: ClientSettings): O
   return { redis, ready: makeReady(redis, endpoint, settings) };
 }
 
-async function makeReady(redis: Redis, endpoint: RedisEndpoint, settings: ClientSettings): Promise<Redis> {
+async function makeReady(redis: Redis, endpoint: RedisEndpoint, settings: RedisClientSettings): Promise<Redis> {
   // The promise of `connect` says only "closed"; the reason comes as an event.
   let reason: unknown;
   redis.on('error', (error: unknown) => (reason ??= error));
@@ -63,7 +63,7 @@ async function makeReady(redis: Redis, endpoint: RedisEndpoint, settings: Client
     const { database = 0 } = settings;
     if (database !== 0)
       await redis.call('SELECT', database).catch((error: unknown) => {
-        throw selectError(error, endpoint, database);
+        throw selectDatabaseError(error, endpoint, database);
       });
     if (settings.name !== undefined) await redis.call('CLIENT', 'SETNAME', settings.name);
     return redis;
@@ -74,12 +74,12 @@ async function makeReady(redis: Redis, endpoint: RedisEndpoint, settings: Client
 }
 
 /** By hand, not by ioredis: it would print a warning where a server needs no password, and hide why a sign-in failed. */
-async function signIn(redis: Redis, settings: ClientSettings): Promise<void> {
+async function signIn(redis: Redis, settings: RedisClientSettings): Promise<void> {
   const login = await resolveCurrentLogin(settings);
   if (login.password === null) return;
   reauthenticateOnRenewal(settings, redis.stream, (words) => redis.call('AUTH', ...words));
   try {
-    await redis.call('AUTH', ...authWords(login));
+    await redis.call('AUTH', ...authCommandArgs(login));
   } catch (error) {
     if (error instanceof Error && error.message.startsWith('WRONGPASS')) settings.credentials?.rejected(login);
     const isUnneeded =

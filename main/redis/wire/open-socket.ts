@@ -52,7 +52,7 @@ function cancelledError(): AppError {
 }
 
 /** Makes an ioredis client connect through the tunnel. */
-export function throughTunnel(place: Place): Pick<RedisOptions, 'Connector'> {
+export function redisTunnelOptions(place: Place): Pick<RedisOptions, 'Connector'> {
   if (place.tunnel === null) return {};
   class TunnelConnector extends AbstractConnector {
     constructor() {

@@ -5,7 +5,7 @@ import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
 
 /** An error the server answered with. No Error: a restore may meet millions of them, and each is an answer like any other. */
-export class ErrorReply {
+export class RespErrorReply {
   readonly message: string;
 
   constructor(message: string) {
@@ -19,9 +19,9 @@ export class ErrorReply {
   }
 }
 
-type OneReply = Buffer | number | null | ErrorReply;
+type OneReply = Buffer | number | null | RespErrorReply;
 /** A list holds no lists. */
-export type PlainReply = OneReply | readonly OneReply[];
+export type FlatRespReply = OneReply | readonly OneReply[];
 
 const LINE_FEED = 10;
 const [STATUS, ERROR, NUMBER, BULK, LIST] = [...Buffer.from('+-:$*')];
@@ -34,7 +34,7 @@ const OK = Buffer.from('OK');
 const isOk = (bytes: Buffer, from: number, to: number): boolean =>
   to - from === 2 && bytes[from] === OK[0] && bytes[from + 1] === OK[1];
 
-export class ReplyReader {
+export class RespReplyReader {
   #rest: Buffer = Buffer.alloc(0);
   /** The bulk string that is awaited may need more than one portion: nothing is looked at before all of it is here. */
   #neededBytes = 0;
@@ -43,7 +43,7 @@ export class ReplyReader {
   #list: { readonly length: number; readonly replies: OneReply[] } | null = null;
 
   /** Calls back for every reply that is complete now. Throws `unsupported` for what is no such reply. */
-  push(portion: Buffer, onWhole: (reply: PlainReply) => void): void {
+  push(portion: Buffer, onWhole: (reply: FlatRespReply) => void): void {
     const onReply = (reply: OneReply): void => {
       const list = this.#list;
       if (list === null) return onWhole(reply);
@@ -72,7 +72,7 @@ export class ReplyReader {
       const kind = bytes[at];
       if (kind === STATUS) onReply(isOk(bytes, at + 1, end - 1) ? OK : bytes.subarray(at + 1, end - 1));
       else if (kind === NUMBER) onReply(numberIn(bytes, at + 1, end - 1));
-      else if (kind === ERROR) onReply(new ErrorReply(bytes.toString('utf8', at + 1, end - 1)));
+      else if (kind === ERROR) onReply(new RespErrorReply(bytes.toString('utf8', at + 1, end - 1)));
       else if (kind === BULK) {
         const length = numberIn(bytes, at + 1, end - 1);
         if (!Number.isSafeInteger(length) || length < -1) throw notRedis();
@@ -115,12 +115,12 @@ function notRedis(): AppError {
 }
 
 /** A command as it goes over a socket. What is sent a million times encodes itself. */
-export function encodeCommand(argv: readonly (string | Buffer)[]): Buffer {
-  return encodeCommands([argv]);
+export function encodeRespCommand(argv: readonly (string | Buffer)[]): Buffer {
+  return encodeRespCommands([argv]);
 }
 
 /** Commands one after another. They are put together as a string with a character for each byte: a buffer for each word costs far more. */
-export function encodeCommands(commands: readonly (readonly (string | Buffer)[])[]): Buffer {
+export function encodeRespCommands(commands: readonly (readonly (string | Buffer)[])[]): Buffer {
   let all = '';
   for (const argv of commands) {
     all += `*${argv.length}\r\n`;

@@ -1,10 +1,10 @@
 // One reply of a Redis server that is too long to be held: its bytes are handed out as they come, at the pace of whoever reads them.
 
 import { AppError } from '../../../shared/errors.ts';
-import { encodeCommand } from './resp.ts';
+import { encodeRespCommand } from './resp.ts';
 import { timeoutError, toRedisError } from '../errors.ts';
 import { resolveCurrentLogin } from '../../connect/sign-in/credentials.ts';
-import { authWords } from './auth.ts';
+import { authCommandArgs } from './auth.ts';
 import { openSocket } from './open-socket.ts';
 import type { RedisSocketOptions } from '../redis-access.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -13,7 +13,7 @@ const SILENCE_MS = 60_000;
 const LINE_FEED = 10;
 const MAX_LINE_BYTES = 64 * 1024;
 
-export interface LongReply {
+export interface StreamedBulkReply {
   readonly bytes: number;
   readonly parts: AsyncIterable<Buffer>;
 }
@@ -22,11 +22,11 @@ export interface LongReply {
  * Sends `commands` on a socket of its own, which only read, and runs `use` on the bulk string that answers the last one; null: there
  * is none. The socket is gone when it ends. Throws what the server answers instead.
  */
-export async function withLongReply<Result>(
+export async function withStreamedBulkReply<Result>(
   options: RedisSocketOptions,
   commands: readonly (readonly (string | Buffer)[])[],
   signal: AbortSignal,
-  use: (reply: LongReply | null) => Promise<Result>,
+  use: (reply: StreamedBulkReply | null) => Promise<Result>,
 ): Promise<Result> {
   const { database = 0 } = options;
   const user = await resolveCurrentLogin(options);
@@ -37,17 +37,17 @@ export async function withLongReply<Result>(
   const abort = (): void => void socket.destroy(appError('cancelled', 'redis.reading-cancelled'));
   signal.addEventListener('abort', abort, { once: true });
   try {
-    const login = user.password === null ? [] : [['AUTH', ...authWords(user)]];
+    const login = user.password === null ? [] : [['AUTH', ...authCommandArgs(user)]];
     const select = database === 0 ? [] : [['SELECT', String(database)]];
     const portions = socket[Symbol.asyncIterator]() as AsyncIterator<Buffer>;
-    const feed = new SocketFeed(async () => {
+    const feed = new BufferedSocketReader(async () => {
       const { value, done } = await portions.next();
       if (done) throw toRedisError(new Error('Connection is closed.'), options);
       return value;
     });
     let head = '';
     for (const command of [...login, ...select, ...commands]) {
-      socket.write(encodeCommand(command));
+      socket.write(encodeRespCommand(command));
       head = await feed.line();
       if (head.startsWith('-')) throw toRedisError(new Error(head.slice(1, 200)), options);
     }
@@ -64,7 +64,7 @@ export async function withLongReply<Result>(
 }
 
 /** What comes over a socket, read as lines first and as bytes after. */
-export class SocketFeed {
+export class BufferedSocketReader {
   readonly #receive: () => Promise<Buffer>;
   #rest: Buffer = Buffer.alloc(0);
 

@@ -2,13 +2,13 @@
 // for. Every console sees that counter grow, on whatever machine it runs: see ../traffic/own-traffic.ts.
 
 /** It takes constant time, touches no key, and is in the same ACL categories as EXISTS and PTTL. */
-export const WORK_MARK = 'DBSIZE';
+export const OWN_TRAFFIC_MARKER_COMMAND = 'DBSIZE';
 
 /** A scan asks these of its largest keys. */
-export const LENGTHS = ['STRLEN', 'HLEN', 'LLEN', 'SCARD', 'ZCARD', 'XLEN'];
+export const KEY_LENGTH_COMMANDS = ['STRLEN', 'HLEN', 'LLEN', 'SCARD', 'ZCARD', 'XLEN'];
 /** Commands on keys that applications send, too. The others that Marsad sends, such as DUMP, are a mark in themselves. */
-export const SHARED_LOOKUPS = ['TYPE', 'PTTL', 'PEXPIRETIME', 'EXISTS', ...LENGTHS];
-export const SHARED_OTHERS = [
+export const SHARED_KEY_LOOKUP_COMMANDS = ['TYPE', 'PTTL', 'PEXPIRETIME', 'EXISTS', ...KEY_LENGTH_COMMANDS];
+export const SHARED_NON_LOOKUP_COMMANDS = [
   'SCAN',
   'UNLINK',
   'PEXPIRE',
@@ -21,13 +21,13 @@ export const SHARED_OTHERS = [
 ];
 
 const NEEDS_MARK: ReadonlySet<string> = new Set(
-  [...SHARED_LOOKUPS, ...SHARED_OTHERS].filter((name) => name !== 'SELECT'),
+  [...SHARED_KEY_LOOKUP_COMMANDS, ...SHARED_NON_LOOKUP_COMMANDS].filter((name) => name !== 'SELECT'),
 );
 
 /** Well below the time between two readings. */
 const MARK_EVERY_MS = 200;
 
-export function needsMark([name]: readonly (string | Buffer)[]): boolean {
+export function needsOwnTrafficMarker([name]: readonly (string | Buffer)[]): boolean {
   return NEEDS_MARK.has(String(name).toUpperCase());
 }
 
@@ -35,12 +35,12 @@ const EXISTS_FIRST =
   /^(?:\*2\r\n\$6\r\nSELECT\r\n\$\d+\r\n\d+\r\n)?(?:\*1\r\n\$6\r\nASKING\r\n)?\*2\r\n\$6\r\nEXISTS\r\n/;
 
 /** Of encoded batches only these need a mark. Any other may be the rest of a transaction, where no command must come between. */
-export function beginsWithExists(batch: Buffer): boolean {
+export function startsWithExistsCommand(batch: Buffer): boolean {
   return EXISTS_FIRST.test(batch.toString('latin1', 0, 80));
 }
 
 /** Returns a function to call before each batch of one socket. After a refusal it sends nothing, so as not to fill the ACL log. */
-export function workMarker(send: () => Promise<unknown>): () => void {
+export function createOwnTrafficMarker(send: () => Promise<unknown>): () => void {
   let nextMs = 0;
   return () => {
     const nowMs = performance.now();
@@ -51,6 +51,6 @@ export function workMarker(send: () => Promise<unknown>): () => void {
 }
 
 /** True for the names that Marsad gives its connections: those that watch, runs and leases. The load of a lab is an application. */
-export function isOwnClientName(name: string): boolean {
+export function isMarsadClientName(name: string): boolean {
   return /^marsad(?:$|-(?:run|lease|claim):)/.test(name);
 }

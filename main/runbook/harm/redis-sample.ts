@@ -3,8 +3,8 @@
 import { formatAddress } from '../../../shared/address.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { countSlots } from '../../../shared/slots.ts';
-import { fieldsBeginning, InfoText, numberOf } from '../../redis/reading/parse-info.ts';
-import { errorCountsIn, isRefusalCode, rejectedCallsIn } from '../../redis/health/refusal-counter.ts';
+import { infoFieldsWithPrefix, LazyRedisInfo, numericInfoField } from '../../redis/reading/parse-info.ts';
+import { parseErrorStats, isRefusalCode, parseRejectedCalls } from '../../redis/health/refusal-counter.ts';
 import type { RedisAccess } from '../../redis/redis-access.ts';
 import type { RunbookContext } from '../runbook.ts';
 import { sum } from './ledger.ts';
@@ -59,13 +59,13 @@ function stockOf(primaries: readonly NodeSample[]): ReadonlyMap<string, DataCoun
 async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<NodeSample | null> {
   if (node.presence !== 'live') return null;
   const replies = await redis.pipeline(node.id, [['INFO'], ['INFO', 'commandstats']], { timeoutMs: SAMPLE_TIMEOUT_MS });
-  const info = new InfoText(replies.filter((reply) => !(reply instanceof Error)).join(''));
+  const info = new LazyRedisInfo(replies.filter((reply) => !(reply instanceof Error)).join(''));
   if (info.get('loading') !== '0') return null;
-  const figure = (field: string): number => numberOf(info, field) ?? 0;
-  const keyspace = [...fieldsBeginning(info, 'db')].filter(([field]) => /^db\d+$/.test(field));
-  const removing = [...fieldsBeginning(info, 'cmdstat_')].filter(([field]) => REMOVING.test(field));
+  const figure = (field: string): number => numericInfoField(info, field) ?? 0;
+  const keyspace = [...infoFieldsWithPrefix(info, 'db')].filter(([field]) => /^db\d+$/.test(field));
+  const removing = [...infoFieldsWithPrefix(info, 'cmdstat_')].filter(([field]) => REMOVING.test(field));
   const calls = (command: string): number => partOf(info.get(`cmdstat_${command}`) ?? '', 'calls');
-  const errors = errorCountsIn(info);
+  const errors = parseErrorStats(info);
   return {
     id: info.get('run_id') ?? node.id,
     name: formatAddress(node),
@@ -82,7 +82,7 @@ async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<NodeSamp
     },
     redis: {
       errors,
-      rejected: rejectedCallsIn(info),
+      rejected: parseRejectedCalls(info),
       keys: new Map(keyspace.map(([field, line]) => [field.slice('db'.length), partOf(line, 'keys')])),
       flushes: calls('flushall') + calls('flushdb') + calls('swapdb'),
       handedOver: `${calls('migrate')} ${calls('cluster|setslot')} ${countSlots(node.ranges)}`,

@@ -6,7 +6,7 @@ import type { Wording } from '../../../shared/text.ts';
 import type { ReadingOutcome } from '../../fleet/area-reader.ts';
 import type { PollTick } from '../../fleet/areas/area.ts';
 import { initialFleetState, applyPollToFleetState, withFleetProblems } from '../../fleet/state.ts';
-import type { CounterSample } from '../../redis/health/refusal-counter.ts';
+import type { ErrorCounterSample } from '../../redis/health/refusal-counter.ts';
 import type { RunbookContext } from '../runbook.ts';
 
 export interface HarmSample {
@@ -50,7 +50,7 @@ export interface ServerSample {
 }
 
 /** What tells the work of a Redis node's clients from that of a run. */
-export interface RedisCounts extends CounterSample {
+export interface RedisCounts extends ErrorCounterSample {
   /** By database. */
   readonly keys: ReadonlyMap<string, number>;
   /** Calls of FLUSHALL, FLUSHDB and SWAPDB. */

@@ -8,7 +8,7 @@ import { join } from 'node:path';
 import { pipeline } from 'node:stream/promises';
 import { Redis } from 'ioredis';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
-import { encodeCommand } from '../../../main/redis/wire/resp.ts';
+import { encodeRespCommand } from '../../../main/redis/wire/resp.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { runRunbook, startConsole, type TestConsole } from '../../fixtures/console.ts';
@@ -80,7 +80,7 @@ async function restoringMs(console: TestConsole, set: string): Promise<number> {
 
 async function* writtenOut(): AsyncGenerator<Buffer> {
   const filler = 'x'.repeat(VALUE_BYTES - 12);
-  for (let key = 0; key < KEYS; key += 1) yield encodeCommand(['SET', `bench:${key}`, `${key}:${filler}`]);
+  for (let key = 0; key < KEYS; key += 1) yield encodeRespCommand(['SET', `bench:${key}`, `${key}:${filler}`]);
 }
 
 async function pipe(redisCli: string, port: number, file: string): Promise<void> {

@@ -5,8 +5,8 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Redis } from 'ioredis';
 import { KeyCommandBatcher } from '../../../main/backup/redis/restore/key-batches.ts';
-import { commandHead } from '../../../main/redis/wire/command-writer.ts';
-import { ErrorReply } from '../../../main/redis/wire/resp.ts';
+import { respCommandHeader } from '../../../main/redis/wire/command-writer.ts';
+import { RespErrorReply } from '../../../main/redis/wire/resp.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { slotOfKey } from '../../../shared/slots.ts';
@@ -28,7 +28,7 @@ test('MOVED and ASK are followed', async () => {
   const answered: string[] = [];
   const options = { redis, clock: systemClock, signal: new AbortController().signal };
   const batches = await KeyCommandBatcher.create<string>(options, (reply, name, key) => {
-    assert.ok(!(reply instanceof ErrorReply), String(reply));
+    assert.ok(!(reply instanceof RespErrorReply), String(reply));
     assert.equal(key().toString(), name);
     answered.push(name);
   });
@@ -59,7 +59,7 @@ test('MOVED and ASK are followed', async () => {
     await batches.add({
       key: Buffer.from(name),
       database: 0,
-      head: commandHead('SET', 3),
+      head: respCommandHeader('SET', 3),
       rest: (out) => out.argument(Buffer.from('v')),
       note: name,
     });

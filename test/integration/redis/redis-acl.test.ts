@@ -5,7 +5,7 @@ import { readFile, rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import type { AppError } from '../../../shared/errors.ts';
-import { hashOf, usersIn } from '../../../main/redis/acl/acl-user.ts';
+import { aclPasswordHash, parseAclList } from '../../../main/redis/acl/acl-user.ts';
 import type { RedisReply } from '../../../main/redis/redis-access.ts';
 import { redisAclUser } from '../../../main/runbooks/redis/acl-user/acl-user.ts';
 import type { StepContext } from '../../../main/runbook/runbook.ts';
@@ -54,7 +54,7 @@ async function benchOn(options: TestClusterOptions = {}, redisPassword?: string)
 
 /** Rules in their normal form and hashes, for comparing. */
 function lineOf(list: RedisReply, name: string): string | null {
-  const user = usersIn(list).get(name);
+  const user = parseAclList(list).get(name);
   return user === undefined ? null : [user.isOn, user.isOpen, user.rules, ...user.passwords].join(' ');
 }
 
@@ -81,10 +81,10 @@ for (const version of [undefined, ...SERVER_VERSIONS]) {
     });
     const [first, second, third] = cluster.nodes;
     const rules = `~cart:* &news +@read +config|get -keys${selector}`;
-    assertDone(await run('redis.acl-user', { user: 'shop', rules, password: hashOf(OLD) }));
+    assertDone(await run('redis.acl-user', { user: 'shop', rules, password: aclPasswordHash(OLD) }));
     assert.equal((await versionsOf('shop')).length, 1);
     assert.ok(await lets(third!, 'shop', OLD));
-    assertDone(await run('redis.acl-user', { user: 'shop', password: hashOf('new') }));
+    assertDone(await run('redis.acl-user', { user: 'shop', password: aclPasswordHash('new') }));
     assert.deepEqual([await lets(first!, 'shop', OLD), await lets(first!, 'shop', 'new')], [true, true]);
     assertDone(await run('redis.acl-user', { user: 'shop', change: 'retire' }));
     for (const node of cluster.nodes)
@@ -294,9 +294,9 @@ test('Marsad never locks itself out', async () => {
   const { run, plan, cluster } = await benchOn({ replicasPerPrimary: 0, password: OLD }, OLD);
   const refused = await plan('redis.acl-user', { user: 'default', rules: '~* +@read' });
   assert.deepEqual(readingOf(refused, 'check-marsad'), { ok: false, key: 'marsad.rules' });
-  assertDone(await run('redis.acl-user', { user: 'default', password: hashOf('new') }));
+  assertDone(await run('redis.acl-user', { user: 'default', password: aclPasswordHash('new') }));
   assertDone(await run('redis.node-password'));
-  assertDone(await run('redis.acl-user', { user: 'default', password: hashOf('newer') }));
+  assertDone(await run('redis.acl-user', { user: 'default', password: aclPasswordHash('newer') }));
   await assert.rejects(run('redis.acl-user', { user: 'default', change: 'retire' }), (error: AppError) => {
     assert.deepEqual([error.code, error.details?.['step']], ['blocked', 'check-marsad']);
     return true;
@@ -314,12 +314,14 @@ test('users of a file of their own are kept there, and a file that cannot be wri
     lifetime: servers.lifetime,
     redisSeeds: [`127.0.0.1:${node.port}`],
   });
-  assertDone(await bench.run('redis.acl-user', { user: 'shop', rules: '~cart:* +@read', password: hashOf(OLD) }));
+  assertDone(
+    await bench.run('redis.acl-user', { user: 'shop', rules: '~cart:* +@read', password: aclPasswordHash(OLD) }),
+  );
   await node.restart();
   assert.ok(await lets(node, 'shop', OLD));
   assert.doesNotMatch(await readFile(aclfile, 'utf8'), /marsad/);
   await rm(folder, { recursive: true });
-  const { run: ended, missing } = await bench.run('redis.acl-user', { user: 'shop', password: hashOf('new') });
+  const { run: ended, missing } = await bench.run('redis.acl-user', { user: 'shop', password: aclPasswordHash('new') });
   assert.equal(ended.status, 'incomplete');
   assert.equal(Object.values(missing)[0]?.key, 'save.failed');
   assert.ok(await lets(node, 'shop', 'new'));
@@ -333,9 +335,9 @@ test('a server that runs alone gets its first password', async () => {
     redisSeeds: [`127.0.0.1:${node.port}`],
     redisPassword: OLD,
   });
-  assertDone(await run('redis.acl-user', { user: 'default', password: hashOf(OLD) }));
+  assertDone(await run('redis.acl-user', { user: 'default', password: aclPasswordHash(OLD) }));
   assert.match(
     await readFile(join(node.folder, 'redis.conf'), 'utf8'),
-    new RegExp(`^user default on .*#${hashOf(OLD)}`, 'm'),
+    new RegExp(`^user default on .*#${aclPasswordHash(OLD)}`, 'm'),
   );
 });

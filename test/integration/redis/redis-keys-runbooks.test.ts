@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster, Redis } from 'ioredis';
-import { compilePattern, patternOfKey } from '../../../main/redis/keys/key-pattern.ts';
+import { compileKeyPattern, exactKeyPattern } from '../../../main/redis/keys/key-pattern.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { StepContext } from '../../../main/runbook/runbook.ts';
 import { changeMatching } from '../../../main/runbooks/redis/matching-keys/change-matching.ts';
@@ -59,7 +59,9 @@ test('a pattern means to Marsad what it means to the servers', async () => {
   for (const pattern of patterns) {
     const node = client.nodes('master');
     const all = (await Promise.all(node.map((each) => each.keys(`{p}${pattern}`)))).flat();
-    const ours = names.map((name) => `{p}${name}`).filter((name) => compilePattern(`{p}${pattern}`)(Buffer.from(name)));
+    const ours = names
+      .map((name) => `{p}${name}`)
+      .filter((name) => compileKeyPattern(`{p}${pattern}`)(Buffer.from(name)));
     assert.deepEqual(ours.toSorted(), all.toSorted(), pattern);
   }
 });
@@ -115,10 +117,10 @@ test('keys whose names are no text are expired, renamed and deleted, and their n
   const to = Buffer.from([0x63, 0xff, 0x20]);
   for (const key of [name, neighbour]) await client.set(key, 'value');
   const beganMs = Date.now();
-  assertDone(await bench.run('redis.expire-keys', { pattern: patternOfKey(name), after: '1 h' }));
+  assertDone(await bench.run('redis.expire-keys', { pattern: exactKeyPattern(name), after: '1 h' }));
   const goesAtMs = await client.pexpiretime(name);
   assert.ok(goesAtMs >= beganMs + 3_600_000 && goesAtMs <= Date.now() + 3_960_000, 'an hour, and up to a tenth more');
-  assertDone(await bench.run('redis.rename-keys', { from: patternOfKey(name), to: patternOfKey(to) }));
+  assertDone(await bench.run('redis.rename-keys', { from: exactKeyPattern(name), to: exactKeyPattern(to) }));
   assert.deepEqual([await client.exists(name), await client.get(to)], [0, 'value']);
   assertDone(await bench.run('redis.delete-keys', { pattern: 'c\\xff*' }));
   assert.deepEqual([await client.exists(to), await client.pttl(neighbour)], [0, -1]);

@@ -8,7 +8,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import { countSlots, hasSlot, SLOT_COUNT, slotOfKey } from '../../../shared/slots.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
-import { serverAt } from '../../../main/redis/redis-access.ts';
+import { unjoinedNodeId } from '../../../main/redis/redis-access.ts';
 import { redisConfigure } from '../../../main/runbooks/redis/configure/configure.ts';
 import type { ConfigureData } from '../../../main/runbooks/redis/configure/plan.ts';
 import { redisCreateCluster } from '../../../main/runbooks/redis/create-cluster/create-cluster.ts';
@@ -230,7 +230,7 @@ test('with a password, and addresses that lead elsewhere from here: all goes the
   const { place, version } = await readOutsider(context, named[1]!);
   assert.deepEqual([place.host, place.port, place.busPort], ['127.0.0.1', nodes[1]!.port, nodes[1]!.busPort]);
   assert.match(version, /^\d/);
-  await assert.rejects(context.redis.command(serverAt(named[1]!), ['CLUSTER', 'RESET']), { code: 'denied' });
+  await assert.rejects(context.redis.command(unjoinedNodeId(named[1]!), ['CLUSTER', 'RESET']), { code: 'denied' });
   const plan = await redisCreateCluster.plan(context, { servers: named, replicas: '0' });
   const checks = redisCreateCluster.steps(plan.data).filter((step) => step.kind === 'check');
   for (const check of checks) assert.equal((await check.read(context)).ok, true, check.id);

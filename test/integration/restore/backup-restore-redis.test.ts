@@ -16,7 +16,7 @@ import { waitFor } from '../../fixtures/wait-for.ts';
 import { writingRedis } from '../../fixtures/writing-access.ts';
 import { assertDone, backupBench, type BackupBench } from '../backup-bench.ts';
 import { describeKeys } from '../backup-redis-data.ts';
-import { compilePattern } from '../../../main/redis/keys/key-pattern.ts';
+import { compileKeyPattern } from '../../../main/redis/keys/key-pattern.ts';
 
 const servers = await testServers();
 
@@ -215,7 +215,7 @@ test('a pattern names the keys that KEYS names', async () => {
     '[]',
   ];
   for (const pattern of [...patterns, ...more]) {
-    const matches = compilePattern(pattern);
+    const matches = compileKeyPattern(pattern);
     const ours = keys.filter((key) => matches(Buffer.from(key))).sort();
     assert.deepEqual(ours, (await client.keys(pattern)).sort(), pattern);
   }

@@ -13,7 +13,7 @@ import {
 import { replayShards, type ReplayShardsOptions } from '../../../main/backup/redis/replay/replay-shards.ts';
 import { readRdbFile } from '../../../main/backup/redis/restore/each-key.ts';
 import { systemClock as clock } from '../../../main/kit/system-clock.ts';
-import { encodeCommands } from '../../../main/redis/wire/resp.ts';
+import { encodeRespCommands } from '../../../main/redis/wire/resp.ts';
 import { createScratchTargets } from '../../../main/scratch/scratch-targets.ts';
 import { testServers, type TestNodeOptions } from '../../fixtures/servers.ts';
 import { lacksTestServer } from '../../fixtures/test-servers.ts';
@@ -51,7 +51,7 @@ async function replayer(options: TestNodeOptions = {}) {
     streamBytes: 0,
     async *arrivals() {
       for (const [afterMs, ...commands] of stream) {
-        const bytes = encodeCommands(commands.map(wordsOf));
+        const bytes = encodeRespCommands(commands.map(wordsOf));
         // A network cuts commands anywhere.
         for (let at = 0, size = 1; at < bytes.length; at += size, size = (size * 5) % 47)
           yield { atMs: T + afterMs, bytes: bytes.subarray(at, at + size) };

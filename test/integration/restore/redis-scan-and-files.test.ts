@@ -7,7 +7,7 @@ import { join } from 'node:path';
 import { test } from 'node:test';
 import { gzipSync, zstdCompressSync } from 'node:zlib';
 import { Cluster, type Redis } from 'ioredis';
-import { encodeCommands } from '../../../main/redis/wire/resp.ts';
+import { encodeRespCommands } from '../../../main/redis/wire/resp.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { testServers, type TestNodeOptions } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -211,7 +211,7 @@ test('files that are damaged, incomplete or overlapping are refused, and nothing
   await client.multi().set('a', 'some text').hset('b', 'field', 'value').exec();
   await client.save();
   const rdb = await readFile(join(node.folder, 'dump.rdb'));
-  const aof = (...commands: string[]): Buffer => encodeCommands(commands.map((command) => command.split(' ')));
+  const aof = (...commands: string[]): Buffer => encodeRespCommands(commands.map((command) => command.split(' ')));
   const manifest = 'file a.1.base.rdb seq 1 type b\nfile a.1.incr.aof seq 1 type i\n';
   const cases: readonly (readonly [string, Readonly<Record<string, Buffer | string>>])[] = [
     ['redis-file-damaged', { 'dump.rdb': rdb.subarray(0, -9) }],

@@ -18,7 +18,7 @@ import { systemClock as clock } from '../../../main/kit/system-clock.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
-import { encodeCommand } from '../../../main/redis/wire/resp.ts';
+import { encodeRespCommand } from '../../../main/redis/wire/resp.ts';
 import { LEFT_TO_OPERATORS, NEEDED_BY } from '../../../main/runbook/harm/service-limits.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
@@ -149,7 +149,7 @@ for (const version of [undefined, 'redis-8.8'] as const)
     await waitFor(async () => (await socketsOf('v1')).length === 0, 'all sockets to change their user');
     await owner.call('ACL', 'DELUSER', 'v1');
     assert.deepEqual(await socketsOf('v2'), before);
-    assert.equal(String((await pipe.exchange(encodeCommand(['ACL', 'WHOAMI']), 1))[0]), 'v2');
+    assert.equal(String((await pipe.exchange(encodeRespCommand(['ACL', 'WHOAMI']), 1))[0]), 'v2');
     stop.abort();
     await owner.flushall(); // ends the child process that writes the copy
     await assert.rejects(copy, { code: 'cancelled' });

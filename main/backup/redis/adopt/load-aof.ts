@@ -9,9 +9,9 @@ import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { removePath } from '../../../kit/platform/files.ts';
 import { parseCommandInfo } from '../../../redis/guard.ts';
-import { fieldsBeginning, numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { infoFieldsWithPrefix, numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { encodeCommand, ErrorReply } from '../../../redis/wire/resp.ts';
+import { encodeRespCommand, RespErrorReply } from '../../../redis/wire/resp.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
 import { isValkeyRdbVersion } from '../rdb/rdb-grammar.ts';
 import { rdbFormatFromInfo } from '../restore/target.ts';
@@ -42,7 +42,7 @@ const OTHER_COMMANDS = new Set([
 /** The last version of the RDB that both Redis and Valkey read. */
 const LAST_COMMON_VERSION = 11;
 /** A server starts each file in database 0. */
-const SELECT_FIRST = encodeCommand(['SELECT', '0']);
+const SELECT_FIRST = encodeRespCommand(['SELECT', '0']);
 const POLL_MS = 200;
 /** A server that loads answers INFO between commands, so only a very slow command keeps it silent. */
 const SILENCE_MS = 10 * 60_000;
@@ -95,8 +95,8 @@ export async function loadStagedAof({ path, rdbVersion: version, names }: AofCon
   // A server goes on after a command that fails, as one of a newer version may.
   const stats = parseInfo(String(await redis.command(node, ['INFO', 'commandstats'])));
   const errors = parseInfo(String(await redis.command(node, ['INFO', 'errorstats'])));
-  const failed = fieldsBeginning(stats, 'cmdstat_').filter(([, stat]) => /failed_calls=[1-9]/.test(stat));
-  if (failed.length > 0 || fieldsBeginning(errors, 'errorstat_').length > 0)
+  const failed = infoFieldsWithPrefix(stats, 'cmdstat_').filter(([, stat]) => /failed_calls=[1-9]/.test(stat));
+  if (failed.length > 0 || infoFieldsWithPrefix(errors, 'errorstat_').length > 0)
     throw appError('unsupported', 'backup.aof-not-loaded', values);
   await rm(copy, { force: true });
   await removePath(join(dirname(copy), 'appendonlydir')); // since 7.0 a server moves the file there
@@ -145,13 +145,14 @@ export async function requireOnlyDataCommands(
 async function load({ redis, node, clock, signal }: LoadOptions): Promise<boolean> {
   const pipe = await redis.openPipe(node, { silenceMs: LONGEST_LOAD_MS });
   try {
-    const loading = pipe.exchange(encodeCommand(['DEBUG', 'LOADAOF']), 1);
+    const loading = pipe.exchange(encodeRespCommand(['DEBUG', 'LOADAOF']), 1);
     for (;;) {
       const replies = await Promise.race([loading, clock.sleep(POLL_MS, signal)]);
-      if (replies) return !(replies[0] instanceof ErrorReply);
+      if (replies) return !(replies[0] instanceof RespErrorReply);
       const info = parseInfo(String(await redis.command(node, ['INFO', 'memory'], { signal, timeoutMs: SILENCE_MS })));
-      const limit = numberOf(info, 'maxmemory') || Infinity;
-      if ((numberOf(info, 'used_memory') ?? 0) > limit) throw appError('limited', 'backup.aof-too-large', { limit });
+      const limit = numericInfoField(info, 'maxmemory') || Infinity;
+      if ((numericInfoField(info, 'used_memory') ?? 0) > limit)
+        throw appError('limited', 'backup.aof-too-large', { limit });
     }
   } finally {
     pipe.close();

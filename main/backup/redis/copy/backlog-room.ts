@@ -4,7 +4,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { InfoText, numberOf } from '../../../redis/reading/parse-info.ts';
+import { LazyRedisInfo, numericInfoField } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 
 /** A cache may give this share of its memory to the backlog. */
@@ -13,8 +13,8 @@ const MAX_EVICTED_SHARE = 0.25;
 /** Throws `blocked` where the backlog would do that harm. A server that refuses writes already is still worth a backup. */
 export async function requireMemoryForBacklog(redis: RedisAccess, node: RedisNode): Promise<void> {
   if (node.role !== 'primary') return;
-  const info = new InfoText(String(await redis.command(node.id, ['INFO']).catch(() => '')));
-  const figure = (field: string): number => numberOf(info, field) ?? 0;
+  const info = new LazyRedisInfo(String(await redis.command(node.id, ['INFO']).catch(() => '')));
+  const figure = (field: string): number => numericInfoField(info, field) ?? 0;
   const [maxBytes, backlogBytes] = [figure('maxmemory'), figure('repl_backlog_size')];
   if (maxBytes === 0 || info.get('repl_backlog_active') !== '0') return;
   const freeBytes = maxBytes - figure('used_memory') + figure('mem_not_counted_for_evict');

@@ -7,10 +7,10 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import type { RedisAccess, RedisSocketOptions } from '../../../redis/redis-access.ts';
 import { resolveCurrentLogin } from '../../../connect/sign-in/credentials.ts';
-import { authWords, prepareSilentRenewals } from '../../../redis/wire/auth.ts';
+import { authCommandArgs, preparePsyncReauth } from '../../../redis/wire/auth.ts';
 import { openSocket } from '../../../redis/wire/open-socket.ts';
-import { encodeCommand } from '../../../redis/wire/resp.ts';
-import { SocketFeed } from '../../../redis/wire/stream-reply.ts';
+import { encodeRespCommand } from '../../../redis/wire/resp.ts';
+import { BufferedSocketReader } from '../../../redis/wire/stream-reply.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export interface ReplicationStream {
@@ -51,7 +51,7 @@ export async function withReplicationStream<Result>(
   const abort = (): void => void socket.destroy(appError('cancelled', 'backup.backup-cancelled'));
   signal.addEventListener('abort', abort, { once: true });
   try {
-    const feed = new SocketFeed(async () => {
+    const feed = new BufferedSocketReader(async () => {
       const portion = await incoming.next();
       if (portion !== null) return portion;
       throw appError('unreachable', 'backup.closed-connection-before-data-complete', { where });
@@ -66,23 +66,27 @@ export async function withReplicationStream<Result>(
 }
 
 /** Signs in and says that this is no server. `ask` returns the first line of a reply; call `followRenewals` once PSYNC is answered. */
-export async function replicaHandshake(feed: SocketFeed, socket: Socket, options: RedisSocketOptions) {
+export async function replicaHandshake(feed: BufferedSocketReader, socket: Socket, options: RedisSocketOptions) {
   const where = formatAddress(options);
   const ask = async (...argv: string[]): Promise<string> => {
-    socket.write(encodeCommand(argv));
+    socket.write(encodeRespCommand(argv));
     return feed.line();
   };
   const login = await resolveCurrentLogin(options);
   if (login.password !== null) {
-    const reply = await ask('AUTH', ...authWords(login));
+    const reply = await ask('AUTH', ...authCommandArgs(login));
     if (reply.startsWith('-')) throw replicationRefusedError(reply, where);
   }
-  const followRenewals = await prepareSilentRenewals(options, socket, ask);
+  const followRenewals = await preparePsyncReauth(options, socket, ask);
   const named = await ask('REPLCONF', 'listening-port', NO_PORT);
   return { ask, followRenewals, named };
 }
 
-async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketOptions): Promise<ReplicationStream> {
+async function handshake(
+  feed: BufferedSocketReader,
+  socket: Socket,
+  options: RedisSocketOptions,
+): Promise<ReplicationStream> {
   const where = formatAddress(options);
   const { ask, followRenewals } = await replicaHandshake(feed, socket, options);
   // Older servers do not know all of these words. They then answer as they would without.
@@ -108,7 +112,7 @@ async function handshake(feed: SocketFeed, socket: Socket, options: RedisSocketO
 }
 
 /** Holds back the last 40 bytes until it is clear that they are not the mark. */
-async function* takeUntil(feed: SocketFeed, mark: Buffer): AsyncGenerator<Buffer> {
+async function* takeUntil(feed: BufferedSocketReader, mark: Buffer): AsyncGenerator<Buffer> {
   let tail: Buffer = Buffer.alloc(0);
   for (;;) {
     const portion = await feed.next();

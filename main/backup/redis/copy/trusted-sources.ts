@@ -5,7 +5,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { InfoText, keyspaceOf, numberOf } from '../../../redis/reading/parse-info.ts';
+import { LazyRedisInfo, totalKeyspaceCounts, numericInfoField } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RedisBackupSourceRole, ShardBackupSource } from './shard-sources.ts';
 
@@ -45,17 +45,17 @@ async function differs(source: ShardBackupSource, asking: Asking): Promise<boole
   const before = await infoOf(source.shard.primary.id, asking);
   const replica = await caughtUp(source, before, asking);
   const after = await infoOf(source.shard.primary.id, asking);
-  if (numberOf(replica, 'slave_read_only') === 0) return true;
-  if ((numberOf(replica, 'maxmemory') ?? 0) > 0) {
+  if (numericInfoField(replica, 'slave_read_only') === 0) return true;
+  if ((numericInfoField(replica, 'maxmemory') ?? 0) > 0) {
     const setting = await answerOf(source.node.id, ['CONFIG', 'GET', 'replica-ignore-maxmemory'], asking);
     if (setting.endsWith(',no')) return true;
   }
-  const [from, to] = [before, after].map((info) => numberOf(info, 'master_repl_offset') ?? null);
+  const [from, to] = [before, after].map((info) => numericInfoField(info, 'master_repl_offset') ?? null);
   if (from == null || to == null || !replica.has('slave_repl_offset')) return false;
   // The replica was asked at an offset between these two.
-  const keys = keyspaceOf(replica).keys ?? 0;
+  const keys = totalKeyspaceCounts(replica).keys ?? 0;
   return [before, after].every(
-    (info) => Math.abs((keyspaceOf(info).keys ?? 0) - keys) > (to - from) / LEAST_BYTES_PER_KEY,
+    (info) => Math.abs((totalKeyspaceCounts(info).keys ?? 0) - keys) > (to - from) / LEAST_BYTES_PER_KEY,
   );
 }
 
@@ -73,18 +73,22 @@ export async function untilReplicaInSync(source: ShardBackupSource, asking: Aski
 }
 
 /** The replica's INFO once it has reached the offset in `primary`. It does not wait where one of the two tells no offset. */
-async function caughtUp({ shard, node }: ShardBackupSource, primary: InfoText, asking: Asking): Promise<InfoText> {
+async function caughtUp(
+  { shard, node }: ShardBackupSource,
+  primary: LazyRedisInfo,
+  asking: Asking,
+): Promise<LazyRedisInfo> {
   const { clock, signal } = asking;
-  const wanted = numberOf(primary, 'master_repl_offset') ?? 0;
+  const wanted = numericInfoField(primary, 'master_repl_offset') ?? 0;
   for (const untilMs = clock.now() + CATCH_UP_MS; clock.now() <= untilMs; await clock.sleep(LOOK_AGAIN_MS, signal)) {
     const info = await infoOf(node.id, asking);
-    if ((numberOf(info, 'slave_repl_offset') ?? wanted) >= wanted) return info;
+    if ((numericInfoField(info, 'slave_repl_offset') ?? wanted) >= wanted) return info;
   }
   throw appError('blocked', 'backup.shard-no-replica-step-with', { primary: formatAddress(shard.primary) });
 }
 
-async function infoOf(node: string, asking: Asking): Promise<InfoText> {
-  return new InfoText(await answerOf(node, ['INFO'], asking));
+async function infoOf(node: string, asking: Asking): Promise<LazyRedisInfo> {
+  return new LazyRedisInfo(await answerOf(node, ['INFO'], asking));
 }
 
 /** Empty if the node does not answer, or may not be asked. */

@@ -1,7 +1,7 @@
 // Makes a key's value as RESTORE takes it and DUMP gives it: type, raw value, RDB version, and a CRC-64 over all of it. Also makes the
 // whole command for the socket.
 
-import { commandHead, type CommandWriter } from '../../../redis/wire/command-writer.ts';
+import { respCommandHeader, type RespCommandWriter } from '../../../redis/wire/command-writer.ts';
 import { appendCrc64, Crc64 } from './crc64.ts';
 
 const TYPE_BYTES = 1;
@@ -25,7 +25,7 @@ export function buildRestorePayload(type: number, value: Uint8Array, rdbVersion:
   return payload;
 }
 
-const HEADS = [4, 5, 6].map((words) => commandHead('RESTORE', words));
+const HEADS = [4, 5, 6].map((words) => respCommandHeader('RESTORE', words));
 const REPLACE = Buffer.from('$7\r\nREPLACE\r\n');
 const ABSTTL = Buffer.from('$6\r\nABSTTL\r\n');
 
@@ -35,7 +35,7 @@ export function restoreCommandPrefix({ expiresAtMs, replaces }: RestoreCommandOp
 }
 
 /** Writes what follows the key. */
-export function writeRestoreArguments(out: CommandWriter, options: RestoreCommandOptions, value: Uint8Array): void {
+export function writeRestoreArguments(out: RespCommandWriter, options: RestoreCommandOptions, value: Uint8Array): void {
   const { type, rdbVersion, expiresAtMs, replaces } = options;
   // The last moment that a server takes, 2^63 - 1, becomes a number beyond it.
   if (expiresAtMs !== null && !Number.isSafeInteger(expiresAtMs))

@@ -6,7 +6,7 @@ import { appError, errorPart } from '../../../kit/app-error.ts';
 import { streamRegularFile } from '../../../kit/files/plain-file.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { encodeCommand } from '../../../redis/wire/resp.ts';
+import { encodeRespCommand } from '../../../redis/wire/resp.ts';
 import { requireOnlyDataCommands } from '../adopt/load-aof.ts';
 import { HASH_FIELD_TTL_RDB_TYPES } from '../restore/compare-keys.ts';
 import { readFunctionLibraries, loadFunctionLibraries } from '../restore/functions.ts';
@@ -35,7 +35,10 @@ const OPTIONS_AT: Readonly<Record<string, (words: readonly Buffer[]) => number>>
 };
 /** The file is cut between transactions, and nobody else uses the server. */
 const LEFT_OUT = ['MULTI', 'EXEC'];
-const [SILENT, ANSWERING] = ['OFF', 'ON'].map((mode) => encodeCommand(['CLIENT', 'REPLY', mode])) as [Buffer, Buffer];
+const [SILENT, ANSWERING] = ['OFF', 'ON'].map((mode) => encodeRespCommand(['CLIENT', 'REPLY', mode])) as [
+  Buffer,
+  Buffer,
+];
 
 interface Receiver {
   /** A standalone server that nobody else uses. */
@@ -129,7 +132,7 @@ async function sendCommands(path: string, { redis, node, signal }: Receiver): Pr
       let kept = 0;
       for (; cursor.next(); kept = cursor.to) {
         parts.push(bytes.subarray(kept, cursor.from));
-        if (!LEFT_OUT.includes(cursor.name)) parts.push(encodeCommand(postponed(cursor.name, cursor.words())));
+        if (!LEFT_OUT.includes(cursor.name)) parts.push(encodeRespCommand(postponed(cursor.name, cursor.words())));
       }
       await pipe.exchange(Buffer.concat([...parts, bytes.subarray(kept, cursor.from), ANSWERING]), 1);
     }

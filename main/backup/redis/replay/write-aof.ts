@@ -3,7 +3,7 @@
 
 import { type FileHandle, open } from 'node:fs/promises';
 import { truncateRegularFile } from '../../../kit/files/plain-file.ts';
-import { encodeCommand } from '../../../redis/wire/resp.ts';
+import { encodeRespCommand } from '../../../redis/wire/resp.ts';
 import { toBackupStoreError } from '../../set/errors.ts';
 import { readBackupFile } from '../../set/read-file.ts';
 import type { ReplicationFrame } from '../stream/frames.ts';
@@ -88,12 +88,12 @@ async function append(file: FileHandle, parts: readonly Buffer[]): Promise<void>
 
 /** Cuts the file at the point in time, and adds what settles its migrating keys. */
 export async function finishAof({ path, cut }: ShardAof, { arriving, leaving }: KeyMigrationFixes): Promise<void> {
-  const select = (database: number): Buffer => encodeCommand(['SELECT', String(database)]);
-  const added = leaving.flatMap(({ database, key }) => [select(database), encodeCommand(['DEL', key])]);
+  const select = (database: number): Buffer => encodeRespCommand(['SELECT', String(database)]);
+  const added = leaving.flatMap(({ database, key }) => [select(database), encodeRespCommand(['DEL', key])]);
   await withFile(path, 'r', async (file) => {
     for (const { database, key, from, to } of arriving) {
       const { buffer } = await file.read(Buffer.allocUnsafe(to - from), 0, to - from, from);
-      added.push(select(database), encodeCommand(['DEL', key]), buffer);
+      added.push(select(database), encodeRespCommand(['DEL', key]), buffer);
     }
   });
   await truncateRegularFile(path, cut);
@@ -144,7 +144,7 @@ class StreamCutter {
     this.#cursor = new ReplicationCommandCursor(
       new Set([...NO_WRITES, ...WATCHED, 'HPERSIST', ...(this.#hasRelativeTtl ? RELATIVE_TTL_COMMANDS : [])]),
     );
-    this.#hold(encodeCommand(['SELECT', String(database)]));
+    this.#hold(encodeRespCommand(['SELECT', String(database)]));
   }
 
   get isCut(): boolean {
@@ -172,13 +172,13 @@ class StreamCutter {
         if (!this.isCut) this.#names.add(name);
         if (this.#hasRelativeTtl && RELATIVE_TTL_COMMANDS.has(name)) {
           const words = withAbsoluteExpiry(name, cursor.words(), atMs);
-          instead = words && encodeCommand(words);
+          instead = words && encodeRespCommand(words);
         }
         if (name === 'HPERSIST' && this.#isRedis) {
           const words = cursor.words();
-          instead = Buffer.concat([encodeCommand(hpersistWorkaroundCommand(words)), encodeCommand(words)]);
+          instead = Buffer.concat([encodeRespCommand(hpersistWorkaroundCommand(words)), encodeRespCommand(words)]);
         }
-        if (cursor.isRenamed) instead ??= encodeCommand(cursor.words());
+        if (cursor.isRenamed) instead ??= encodeRespCommand(cursor.words());
         if (name === 'MULTI') this.#transaction = this.#cutAt(at);
         else if (name === 'EXEC') this.#transaction = null;
         else if (name === 'SELECT') this.#database = Number(cursor.words()[1]);

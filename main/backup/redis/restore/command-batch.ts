@@ -1,7 +1,7 @@
 // Commands on one key each, encoded one after another into one piece of memory. A restore sends millions, and a buffer for each would
 // cost more time in the garbage collector than the server needs to execute them.
 
-import { CommandWriter } from '../../../redis/wire/command-writer.ts';
+import { RespCommandWriter } from '../../../redis/wire/command-writer.ts';
 
 export interface KeyCommand<Note> {
   /** Copied at once, so it may be borrowed. */
@@ -10,13 +10,13 @@ export interface KeyCommand<Note> {
   /** What stands before the key: see `commandHead`. */
   readonly head: Buffer;
   /** Writes the arguments behind the key. It is called at once. */
-  readonly rest?: (out: CommandWriter) => void;
+  readonly rest?: (out: RespCommandWriter) => void;
   /** Comes back with the reply. It must not refer to borrowed memory. */
   readonly note: Note;
 }
 
 export class KeyCommandBatch<Note> {
-  readonly #out = new CommandWriter();
+  readonly #out = new RespCommandWriter();
   /** For each command: where its key begins and ends, and where it ends itself. */
   readonly #places: number[] = [];
   readonly #notes: (Note | undefined)[] = [];

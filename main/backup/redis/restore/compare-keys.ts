@@ -2,8 +2,8 @@
 
 import type { Clock } from '../../../../shared/clock.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { commandHead } from '../../../redis/wire/command-writer.ts';
-import { ErrorReply, type PlainReply } from '../../../redis/wire/resp.ts';
+import { respCommandHeader } from '../../../redis/wire/command-writer.ts';
+import { RespErrorReply, type FlatRespReply } from '../../../redis/wire/resp.ts';
 import { readBackupFileRange } from '../../set/read-file.ts';
 import type { EncodedRdbValue } from '../rdb/older-form.ts';
 import { RDB_MODULE_TYPE } from '../rdb/rdb-grammar.ts';
@@ -15,8 +15,8 @@ import { hasExpired, shortRedisErrorMessage, printableKeyName } from './keys.ts'
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-const EXISTS = commandHead('EXISTS', 2);
-const DUMP = commandHead('DUMP', 2);
+const EXISTS = respCommandHeader('EXISTS', 2);
+const DUMP = respCommandHeader('DUMP', 2);
 
 /** Counts keys of the set that exist now. */
 export async function countExistingKeys(
@@ -96,7 +96,7 @@ export async function compareRestoredKeys(options: KeyRestoreContext): Promise<R
     example ??= printableKeyName(key);
   };
   const question = await chooseKeyExpiryQuery(options.redis, clock);
-  const head = commandHead(question.command, 2);
+  const head = respCommandHeader(question.command, 2);
   const batches = await KeyCommandBatcher.create<Expected>(options, (reply, note, key) => {
     const expected = typeof note === 'number' ? null : note;
     const database = typeof note === 'number' ? note : note.database;
@@ -180,8 +180,8 @@ function verdictOf(type: number, expected: Buffer, found: Buffer | null): boolea
   return HASH_FIELD_TTL_RDB_TYPES.has(type) ? null : false;
 }
 
-function answerOf(reply: PlainReply): Exclude<PlainReply, ErrorReply> {
-  if (!(reply instanceof ErrorReply)) return reply;
+function answerOf(reply: FlatRespReply): Exclude<FlatRespReply, RespErrorReply> {
+  if (!(reply instanceof RespErrorReply)) return reply;
   throw appError('bad_request', 'backup.redis-answered', { messageOf: shortRedisErrorMessage(reply) });
 }
 

@@ -3,7 +3,7 @@
 import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { type LongReply, withLongReply } from '../../../redis/wire/stream-reply.ts';
+import { type StreamedBulkReply, withStreamedBulkReply } from '../../../redis/wire/stream-reply.ts';
 import { RDB_MODULE_TYPE, RDB_HASH_TEMPLATE_TYPE } from '../rdb/rdb-grammar.ts';
 import { streamedValueDigest, redisValueDigest, type RdbValueEncoding } from '../rdb/value-digest.ts';
 
@@ -30,10 +30,15 @@ export function readLargeValueDigest(
   { node, database, key }: { readonly node: string; readonly database: number; readonly key: Buffer },
   signal: AbortSignal,
 ): Promise<{ readonly isThere: boolean; readonly digest: Buffer | null }> {
-  return withLongReply(redis.inDatabase(database).socketOptions(node), [['DUMP', key]], signal, async (reply) => ({
-    isThere: reply !== null,
-    digest: reply && (await digestOfLongDump(reply)),
-  }));
+  return withStreamedBulkReply(
+    redis.inDatabase(database).socketOptions(node),
+    [['DUMP', key]],
+    signal,
+    async (reply) => ({
+      isThere: reply !== null,
+      digest: reply && (await digestOfLongDump(reply)),
+    }),
+  );
 }
 
 /** Digests the value in a reply to DUMP. Null for what a module wrote. */
@@ -45,7 +50,7 @@ export function digestOfDump(dump: Buffer): Buffer | null {
     : redisValueDigest(type, dump.subarray(1, dump.length - DUMP_PAYLOAD_FOOTER_BYTES), DUMP_VERSION);
 }
 
-async function digestOfLongDump({ bytes, parts }: LongReply): Promise<Buffer | null> {
+async function digestOfLongDump({ bytes, parts }: StreamedBulkReply): Promise<Buffer | null> {
   if (bytes <= DUMP_PAYLOAD_FOOTER_BYTES) throw noDump();
   const iterator = parts[Symbol.asyncIterator]();
   const { value: first } = (await iterator.next()) as { value: Buffer };

@@ -3,9 +3,9 @@
 
 import type { Clock } from '../../../../shared/clock.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { selectError } from '../../../redis/errors.ts';
-import type { CommandPipe, RedisAccess } from '../../../redis/redis-access.ts';
-import { ErrorReply, encodeCommand, type PlainReply } from '../../../redis/wire/resp.ts';
+import { selectDatabaseError } from '../../../redis/errors.ts';
+import type { RedisCommandPipe, RedisAccess } from '../../../redis/redis-access.ts';
+import { RespErrorReply, encodeRespCommand, type FlatRespReply } from '../../../redis/wire/resp.ts';
 import { KeyCommandBatch, type KeyCommand } from './command-batch.ts';
 import { SlotOwners } from './slot-owners.ts';
 import { appError } from '../../../kit/app-error.ts';
@@ -14,7 +14,7 @@ import { appError } from '../../../kit/app-error.ts';
  * Gets errors that are answers (BUSYKEY, …), but never those about slots. `key` may be called during the call only. `again`: the command was
  * sent before, and its answer was lost. It may have been executed then.
  */
-export type KeyReplyHandler<Note> = (reply: PlainReply, note: Note, key: () => Buffer, again: boolean) => void;
+export type KeyReplyHandler<Note> = (reply: FlatRespReply, note: Note, key: () => Buffer, again: boolean) => void;
 
 /** A command with too many bytes to be held. They are read again each time it is sent. */
 export interface LargeKeyCommand<Note> extends Pick<KeyCommand<Note>, 'key' | 'database' | 'note'> {
@@ -35,8 +35,8 @@ const BATCHES_AT_ONCE_PER_NODE = 4;
 const TRIES = 300;
 const PAUSE_MS = 200;
 const SLOT_ANSWERS = /^(MOVED|ASK|TRYAGAIN|CLUSTERDOWN|LOADING|READONLY|MASTERDOWN)$/;
-const ASKING = encodeCommand(['ASKING']);
-const select = (database: number): Buffer => encodeCommand(['SELECT', String(database)]);
+const ASKING = encodeRespCommand(['ASKING']);
+const select = (database: number): Buffer => encodeRespCommand(['SELECT', String(database)]);
 
 /** Commands of one batch that go to one node. `indexes` null: all of them. */
 interface Sending<Note> {
@@ -48,7 +48,7 @@ interface Sending<Note> {
 interface Unanswered {
   /** In its batch. */
   readonly index: number;
-  readonly reply: ErrorReply | null;
+  readonly reply: RespErrorReply | null;
   /** The node that refused, or was lost. */
   readonly node: string;
   readonly again: boolean;
@@ -63,8 +63,8 @@ export class KeyCommandBatcher<Note> {
   readonly #open = new Map<string, Map<number, KeyCommandBatch<Note>>>();
   readonly #spare: KeyCommandBatch<Note>[] = [];
   readonly #inFlight = new Map<string, Set<Promise<void>>>();
-  readonly #pipes = new Map<string, Promise<CommandPipe>>();
-  readonly #selectable = new WeakMap<CommandPipe, Set<number>>();
+  readonly #pipes = new Map<string, Promise<RedisCommandPipe>>();
+  readonly #selectable = new WeakMap<RedisCommandPipe, Set<number>>();
   #lostConnections = 0;
   #failure: unknown;
 
@@ -119,7 +119,7 @@ export class KeyCommandBatcher<Note> {
     let asking = false;
     for (let attempt = 1, again = false; ; attempt += 1) {
       signal.throwIfAborted();
-      let reply: PlainReply;
+      let reply: FlatRespReply;
       try {
         const pipe = await this.#pipeFor(node, command.database);
         if (command.database !== 0) await pipe.exchange(select(command.database), 1);
@@ -209,7 +209,7 @@ export class KeyCommandBatcher<Note> {
     const wires = indexes?.flatMap((each) => [...(asking ? [ASKING] : []), batch.wireAt(each)]) ?? [batch.bytes];
     const sent = database === 0 ? wires : [select(database), ...wires, select(0)];
     const first = database === 0 ? 0 : 1;
-    let replies: readonly PlainReply[];
+    let replies: readonly FlatRespReply[];
     try {
       const pipe = await this.#pipeFor(node, database);
       const bytes = sent.length === 1 ? sent[0]! : Buffer.concat(sent);
@@ -237,22 +237,22 @@ export class KeyCommandBatcher<Note> {
   }
 
   /** Tries SELECT by itself first: if it failed inside a batch, the commands after it would run in database 0. */
-  async #pipeFor(node: string, database: number): Promise<CommandPipe> {
+  async #pipeFor(node: string, database: number): Promise<RedisCommandPipe> {
     const pipe = await this.#pipe(node);
     const selectable = this.#selectable.get(pipe) ?? new Set([0]);
     this.#selectable.set(pipe, selectable);
     if (selectable.has(database)) return pipe;
     const [reply] = await pipe.exchange(Buffer.concat([select(database), select(0)]), 2);
-    if (reply instanceof ErrorReply) {
+    if (reply instanceof RespErrorReply) {
       if (/cluster mode/i.test(reply.message))
         throw appError('unsupported', 'backup.set-holds-keys-database-cluster', { database });
-      throw selectError(new Error(reply.message), this.#options.redis.endpoint(node), database);
+      throw selectDatabaseError(new Error(reply.message), this.#options.redis.endpoint(node), database);
     }
     selectable.add(database);
     return pipe;
   }
 
-  #pipe(node: string): Promise<CommandPipe> {
+  #pipe(node: string): Promise<RedisCommandPipe> {
     const pipe = this.#pipes.get(node) ?? this.#options.redis.openPipe(node);
     this.#pipes.set(node, pipe);
     return pipe;
@@ -284,10 +284,10 @@ function unlessAppError(error: unknown): undefined {
 }
 
 /** The error is about the slot, not the key: the command belongs elsewhere, or has to wait. */
-function isOfSlot(reply: PlainReply): reply is ErrorReply {
-  return reply instanceof ErrorReply && SLOT_ANSWERS.test(reply.word);
+function isOfSlot(reply: FlatRespReply): reply is RespErrorReply {
+  return reply instanceof RespErrorReply && SLOT_ANSWERS.test(reply.word);
 }
 
-function slotAnswer(reply: ErrorReply | null, node: string): AppError {
+function slotAnswer(reply: RespErrorReply | null, node: string): AppError {
   return appError('unreachable', 'backup.node-does-not-take-keys', { node, message: reply?.message ?? 'no answer' });
 }

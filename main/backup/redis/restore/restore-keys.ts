@@ -2,8 +2,8 @@
 // when it did, or shifted by a given time. Keys that are not chosen are never touched.
 
 import { AppError } from '../../../../shared/errors.ts';
-import type { CommandWriter } from '../../../redis/wire/command-writer.ts';
-import { ErrorReply } from '../../../redis/wire/resp.ts';
+import type { RespCommandWriter } from '../../../redis/wire/command-writer.ts';
+import { RespErrorReply } from '../../../redis/wire/resp.ts';
 import { readBackupFileRange } from '../../set/read-file.ts';
 import {
   canServerReadRdbType,
@@ -82,7 +82,7 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
   const large: KeyToRestore[] = [];
   // The note of a command is the data type of the module that wrote its value.
   const batches = await KeyCommandBatcher.create<string | null>(options, (reply, module, key, again) => {
-    if (!(reply instanceof ErrorReply)) restored += 1;
+    if (!(reply instanceof RespErrorReply)) restored += 1;
     else if (reply.word === 'BUSYKEY' && conflict === 'skip') skipped += 1;
     else if (reply.word === 'BUSYKEY' && again) restored += 1;
     else if (STOPPING.has(reply.word)) throw explain(reply, key());
@@ -100,7 +100,7 @@ async function restoreOnce(options: RestoreKeysOptions): Promise<RestoredKeys & 
     const written = writtenFor(form, { type, rdbVersion, value });
     if (written === null) return void left.add('form', form!.name, key, noForm(form!, key));
     const command = { key, type: written.type, rdbVersion: written.rdbVersion, expiresAtMs, replaces };
-    const rest = (out: CommandWriter): void => writeRestoreArguments(out, command, written.value);
+    const rest = (out: RespCommandWriter): void => writeRestoreArguments(out, command, written.value);
     return batches.add({ key, database, head: restoreCommandPrefix(command), rest, note: moduleOf(type, value) });
   };
   try {
@@ -201,7 +201,7 @@ async function* abortable(bytes: AsyncIterable<Buffer>, signal: AbortSignal): As
   }
 }
 
-function explain({ word, message }: ErrorReply, key: Buffer): AppError {
+function explain({ word, message }: RespErrorReply, key: Buffer): AppError {
   const of = `key ${printableKeyName(key)}`;
   switch (word) {
     case 'BUSYKEY':

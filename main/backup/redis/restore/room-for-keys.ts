@@ -3,7 +3,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { countSlots, type SlotRange } from '../../../../shared/slots.ts';
-import { numberOf, parseInfo, keyspaceOf } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo, totalKeyspaceCounts } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { Manifest, RedisShardManifest } from '../../set/manifest.ts';
 import type { OpenedBackup } from '../../set/open-set.ts';
@@ -42,7 +42,7 @@ export async function estimateRestoreMemory(options: RestoreMemoryOptions): Prom
   const infos = await Promise.all(
     nodes.map(async ({ id }) => parseInfo(String(await redis.command(id, ['INFO']).catch(() => '')))),
   );
-  if (infos.every((info) => (numberOf(info, 'maxmemory') ?? 0) === 0)) return [];
+  if (infos.every((info) => (numericInfoField(info, 'maxmemory') ?? 0) === 0)) return [];
   const shards = await Promise.all(
     manifest.redis!.shards.map(async (shard) => ({
       shard,
@@ -51,10 +51,10 @@ export async function estimateRestoreMemory(options: RestoreMemoryOptions): Prom
   );
   return nodes.flatMap(({ host, port, ranges }, index) => {
     const info = infos[index]!;
-    const [limit, used] = [numberOf(info, 'maxmemory') ?? 0, numberOf(info, 'used_memory')];
+    const [limit, used] = [numericInfoField(info, 'maxmemory') ?? 0, numericInfoField(info, 'used_memory')];
     if (limit === 0 || used === null) return [];
     // An empty server uses this much already.
-    const empty = numberOf(info, 'used_memory_startup') ?? 0;
+    const empty = numericInfoField(info, 'used_memory_startup') ?? 0;
     const need = shards.reduce(
       (sum, { shard, bytes }) => sum + Math.max(0, bytes - empty) * sharedPart(shard.ranges, ranges),
       0,
@@ -64,7 +64,7 @@ export async function estimateRestoreMemory(options: RestoreMemoryOptions): Prom
       needBytes: Math.ceil(need),
       freeBytes: Math.max(0, limit - used),
       evicted: Math.ceil(
-        keyspaceOf(info).keys * Math.min(1, Math.max(0, used + need - limit) / Math.max(1, used - empty)),
+        totalKeyspaceCounts(info).keys * Math.min(1, Math.max(0, used + need - limit) / Math.max(1, used - empty)),
       ),
       policy: info.get('maxmemory_policy') ?? 'noeviction',
     };

@@ -4,7 +4,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import { shardsInUse, type RedisNode } from '../../../../shared/model/redis.ts';
 import { databaseCount } from '../../../redis/keys/databases.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { isOlderVersion } from '../../mongo/collections/needed-version.ts';
 import type { SupportedRdbVersion } from '../rdb/older-form.ts';
@@ -133,7 +133,7 @@ export async function saveRdbSnapshot(
   await redis.command(id, ['BGSAVE'], { signal });
   for (;;) {
     const info = await read();
-    if (numberOf(info, 'rdb_bgsave_in_progress') === 0) {
+    if (numericInfoField(info, 'rdb_bgsave_in_progress') === 0) {
       if (info.get('rdb_last_bgsave_status') === 'ok') return;
       throw appError('limited', 'backup.could-not-write-snapshot', { address: formatAddress(address) });
     }

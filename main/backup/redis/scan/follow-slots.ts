@@ -6,7 +6,7 @@ import type { AppError } from '../../../../shared/errors.ts';
 import { hasSlot, type SlotRange } from '../../../../shared/slots.ts';
 import { isSame } from '../../../../shared/wire/same.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { KeyNames } from '../../../redis/keys/key-names.ts';
+import { PackedKeyNames } from '../../../redis/keys/key-names.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { KeyCopier } from './key-copier.ts';
 
@@ -113,7 +113,7 @@ async function listKeys(
     total += count;
   }
   for await (const [slot, names] of ask([...listed.keys()], 'GETKEYSINSLOT', String(MAX_SLOT_KEYS))) {
-    if (!(names instanceof KeyNames) || names.length >= MAX_SLOT_KEYS) throw slotsMovedError();
+    if (!(names instanceof PackedKeyNames) || names.length >= MAX_SLOT_KEYS) throw slotsMovedError();
     for (let index = 0; index < names.length; index += 1) listed.get(slot)!.add(names.at(index).toString('latin1'));
   }
   return listed;

@@ -2,8 +2,8 @@
 
 import type { Clock } from '../../../../shared/clock.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { KeyNames } from '../../../redis/keys/key-names.ts';
-import { ErrorReply } from '../../../redis/wire/resp.ts';
+import { PackedKeyNames } from '../../../redis/keys/key-names.ts';
+import { RespErrorReply } from '../../../redis/wire/resp.ts';
 import type { DumpShardOptions } from '../copy/dump-shard.ts';
 import { LARGE_VALUE_BYTES } from '../rdb/rdb-reader.ts';
 import type { DumpedKey, RdbWriter } from './rdb-writer.ts';
@@ -22,9 +22,9 @@ const MAX_READS = 3;
 const SAME_TTL_MS = 1000;
 const [NO_EXPIRY, NO_KEY] = [-1, -2];
 
-const isRedirect = (reply: unknown): reply is ErrorReply =>
-  reply instanceof ErrorReply && /^(MOVED|ASK|TRYAGAIN)$/.test(reply.word);
-const isRefusal = (reply: unknown): boolean => reply instanceof ErrorReply && !isRedirect(reply);
+const isRedirect = (reply: unknown): reply is RespErrorReply =>
+  reply instanceof RespErrorReply && /^(MOVED|ASK|TRYAGAIN)$/.test(reply.word);
+const isRefusal = (reply: unknown): boolean => reply instanceof RespErrorReply && !isRedirect(reply);
 
 interface ReadKey extends Omit<DumpedKey, 'dump'> {
   readonly dump: Buffer | null;
@@ -117,8 +117,8 @@ export class KeyCopier {
       return this.#read(keys, withValues);
     }
     const time = asksTime ? replies.at(-1) : undefined;
-    if (time instanceof ErrorReply) this.#asksTime = false;
-    const nowMs = time instanceof KeyNames ? millisecondsOf(time) : Math.floor(this.#options.clock.now());
+    if (time instanceof RespErrorReply) this.#asksTime = false;
+    const nowMs = time instanceof PackedKeyNames ? millisecondsOf(time) : Math.floor(this.#options.clock.now());
     const [sinceMs, toleranceMs] = expiry === 'PTTL' ? [nowMs, SAME_TTL_MS] : [0, 0];
     return keys.flatMap((key, index) => {
       const answers = replies.slice(index * names.length, (index + 1) * names.length);
@@ -141,6 +141,6 @@ export class KeyCopier {
 }
 
 /** Of a reply to TIME. */
-function millisecondsOf(time: KeyNames): number {
+function millisecondsOf(time: PackedKeyNames): number {
   return Number(String(time.at(0))) * 1000 + Math.floor(Number(String(time.at(1))) / 1000);
 }

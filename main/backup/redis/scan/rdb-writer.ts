@@ -1,7 +1,7 @@
 // Makes an RDB of replies to DUMP. A reply holds a value as an RDB does, followed by a version and a checksum.
 
 import { appError } from '../../../kit/app-error.ts';
-import type { LongReply } from '../../../redis/wire/stream-reply.ts';
+import type { StreamedBulkReply } from '../../../redis/wire/stream-reply.ts';
 import type { BackupFileWriter } from '../../set/file-writer.ts';
 import { Crc64 } from '../rdb/crc64.ts';
 import { RdbCursor } from '../rdb/rdb-cursor.ts';
@@ -54,7 +54,7 @@ export class RdbWriter {
   }
 
   /** Writes a value as it arrives. */
-  async addLargeKey(database: number, key: ScannedKey, { bytes, parts }: LongReply): Promise<void> {
+  async addLargeKey(database: number, key: ScannedKey, { bytes, parts }: StreamedBulkReply): Promise<void> {
     const valueBytes = bytes - DUMP_PAYLOAD_FOOTER_BYTES;
     let at = 0;
     for await (const part of parts) {

@@ -7,13 +7,13 @@ import { AppError } from '../../../../shared/errors.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
-import { KeyNames } from '../../../redis/keys/key-names.ts';
+import { PackedKeyNames } from '../../../redis/keys/key-names.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
-import type { Pipe, RedisCommand, RedisSocketOptions } from '../../../redis/redis-access.ts';
-import { openPipe } from '../../../redis/wire/command-pipe.ts';
-import { type KeyReply, KeyReplyReader } from '../../../redis/wire/key-replies.ts';
-import { encodeCommands, ErrorReply } from '../../../redis/wire/resp.ts';
-import { type LongReply, withLongReply } from '../../../redis/wire/stream-reply.ts';
+import type { RedisPipelineSocket, RedisCommand, RedisSocketOptions } from '../../../redis/redis-access.ts';
+import { openPipelineSocket } from '../../../redis/wire/command-pipe.ts';
+import { type KeyScanReply, KeyScanReplyReader } from '../../../redis/wire/key-replies.ts';
+import { encodeRespCommands, RespErrorReply } from '../../../redis/wire/resp.ts';
+import { type StreamedBulkReply, withStreamedBulkReply } from '../../../redis/wire/stream-reply.ts';
 
 export interface ScanConnectionOptions {
   readonly socket: RedisSocketOptions;
@@ -35,7 +35,7 @@ const NO_TOUCH = ['CLIENT', 'NO-TOUCH', 'ON'];
 
 export class ScanConnection {
   readonly #options: ScanConnectionOptions;
-  #pipe: Pipe<KeyReply> | null = null;
+  #pipe: RedisPipelineSocket<KeyScanReply> | null = null;
   #database = 0;
   #runId: string | null = null;
   /** The settings of a connection that this node accepts. */
@@ -51,16 +51,16 @@ export class ScanConnection {
   }
 
   /** Refusals and redirections come back in place. */
-  async ask(commands: readonly RedisCommand[]): Promise<readonly KeyReply[]> {
+  async ask(commands: readonly RedisCommand[]): Promise<readonly KeyScanReply[]> {
     const { clock, signal, isAsking } = this.#options;
     const sent = commands.flatMap((command) => this.#asking(command));
     for (let untilMs: number | undefined; ; await clock.sleep(RETRY_MS, signal)) {
       signal.throwIfAborted();
       try {
         const pipe = this.#pipe ?? (await this.#open());
-        const replies = await pipe.exchange(encodeCommands(sent), sent.length);
+        const replies = await pipe.exchange(encodeRespCommands(sent), sent.length);
         for (const reply of replies)
-          if (reply instanceof ErrorReply && TRANSIENT.test(reply.word)) this.accepted(reply);
+          if (reply instanceof RespErrorReply && TRANSIENT.test(reply.word)) this.accepted(reply);
         return isAsking ? replies.filter((_, index) => index % 2 === 1) : replies;
       } catch (error) {
         signal.throwIfAborted();
@@ -73,14 +73,19 @@ export class ScanConnection {
   }
 
   /** Throws if the reply is a refusal. */
-  accepted(reply: KeyReply | undefined): Exclude<KeyReply, ErrorReply> {
-    if (reply instanceof ErrorReply) throw toRedisError(new Error(reply.message), this.#options.socket);
+  accepted(reply: KeyScanReply | undefined): Exclude<KeyScanReply, RespErrorReply> {
+    if (reply instanceof RespErrorReply) throw toRedisError(new Error(reply.message), this.#options.socket);
     return reply ?? null;
   }
 
   /** DUMP on a socket of its own. `use` gets null if the key is gone. */
-  dumpLarge(key: Buffer, use: (reply: LongReply | null) => Promise<number>): Promise<number> {
-    return withLongReply(this.#place(), [...this.#modes, ...this.#asking(['DUMP', key])], this.#options.signal, use);
+  dumpLarge(key: Buffer, use: (reply: StreamedBulkReply | null) => Promise<number>): Promise<number> {
+    return withStreamedBulkReply(
+      this.#place(),
+      [...this.#modes, ...this.#asking(['DUMP', key])],
+      this.#options.signal,
+      use,
+    );
   }
 
   #asking(command: RedisCommand): readonly RedisCommand[] {
@@ -91,14 +96,14 @@ export class ScanConnection {
     return { ...this.#options.socket, database: this.#database, connectionName: null };
   }
 
-  async #open(): Promise<Pipe<KeyReply>> {
+  async #open(): Promise<RedisPipelineSocket<KeyScanReply>> {
     const { socket, isCluster, lifetime } = this.#options;
     const piping = { safety: { permit: () => undefined }, lifetime, silenceMs: SILENCE_MS };
-    this.#pipe = await openPipe(this.#place(), { ...piping, reader: new KeyReplyReader() });
+    this.#pipe = await openPipelineSocket(this.#place(), { ...piping, reader: new KeyScanReplyReader() });
     // A primary needs READONLY as well, because it may become a replica meanwhile.
     const modes = [NO_TOUCH, ...(isCluster ? [['READONLY']] : [])];
-    const [info, ...answers] = await this.#pipe.exchange(encodeCommands([['INFO'], ...modes]), modes.length + 1);
-    this.#modes = modes.filter((_, index) => !(answers[index] instanceof ErrorReply));
+    const [info, ...answers] = await this.#pipe.exchange(encodeRespCommands([['INFO'], ...modes]), modes.length + 1);
+    this.#modes = modes.filter((_, index) => !(answers[index] instanceof RespErrorReply));
     const runId = parseInfo(String(bulkStringBytes(this.accepted(info)))).get('run_id') ?? '';
     this.#runId ??= runId;
     if (runId !== this.#runId)
@@ -113,6 +118,6 @@ export class ScanConnection {
 }
 
 /** The bytes of a bulk string; null for any other reply. */
-export function bulkStringBytes(reply: KeyReply | undefined): Buffer | null {
-  return reply instanceof KeyNames ? reply.bytes.subarray(reply.starts[0], reply.ends[0]) : null;
+export function bulkStringBytes(reply: KeyScanReply | undefined): Buffer | null {
+  return reply instanceof PackedKeyNames ? reply.bytes.subarray(reply.starts[0], reply.ends[0]) : null;
 }

@@ -6,8 +6,13 @@ import { AppError } from '../../../../shared/errors.ts';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { hasSlot, slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { KeyNames } from '../../../redis/keys/key-names.ts';
-import { keyspacesOf, numberOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
+import { PackedKeyNames } from '../../../redis/keys/key-names.ts';
+import {
+  keyspaceCountsByDatabase,
+  numericInfoField,
+  parseInfo,
+  type RedisInfo,
+} from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { BackupFileWriter } from '../../set/file-writer.ts';
 import type { ShardDumpResult, DumpShardOptions } from '../copy/dump-shard.ts';
@@ -43,7 +48,7 @@ export async function scanShard(options: ScanShardOptions): Promise<ShardDumpRes
     const connection = new ScanConnection({ ...common, socket });
     const info = parseInfo(String(bulkStringBytes(connection.accepted((await connection.ask([['INFO']]))[0]))));
     options.onSize?.(null);
-    const libraries = numberOf(info, 'number_of_libraries');
+    const libraries = numericInfoField(info, 'number_of_libraries');
     const functions = libraries === 0 ? null : bulkStringBytes((await connection.ask([['FUNCTION', 'DUMP']]))[0]);
 
     const writeRdb = async (addKeys: (writer: RdbWriter) => Promise<void>): Promise<ShardDumpResult> => {
@@ -110,7 +115,10 @@ async function databasesOf(redis: RedisAccess, own: RedisInfo): Promise<Readonly
   const others = await Promise.all(
     primaries.map(async ({ id }) => parseInfo(String(await redis.command(id, ['INFO', 'keyspace'])))),
   );
-  return new Set([0, ...[own, ...others].flatMap((info) => keyspacesOf(info).map(({ database }) => database))]);
+  return new Set([
+    0,
+    ...[own, ...others].flatMap((info) => keyspaceCountsByDatabase(info).map(({ database }) => database)),
+  ]);
 }
 
 async function haveMoved({ redis, ranges, nodes }: ScanShardOptions): Promise<boolean> {
@@ -127,7 +135,7 @@ async function scanNode(copier: KeyCopier, info: RedisInfo, options: ScanShardOp
   const { connection } = copier;
   const migrations = await migrationsOf(options);
   let checkAtMs = 0;
-  for (const { database } of keyspacesOf(info)) {
+  for (const { database } of keyspaceCountsByDatabase(info)) {
     connection.select(database);
     const recent = new ScanDeduplicator();
     let cursor = '0';
@@ -139,7 +147,7 @@ async function scanNode(copier: KeyCopier, info: RedisInfo, options: ScanShardOp
       }
       const [reply, size] = await connection.ask([['SCAN', cursor, 'COUNT', PAGE_KEYS], ['DBSIZE']]);
       const page = connection.accepted(reply);
-      if (!(page instanceof KeyNames) || page.length === 0)
+      if (!(page instanceof PackedKeyNames) || page.length === 0)
         throw appError('unsupported', 'redis.server-answers-another-way-than');
       if (!recent.covers(Number(connection.accepted(size))))
         throw appError('conflict', 'backup.scan-database-emptied', { where: formatAddress(socket), database });

@@ -1,12 +1,12 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { encodeCommand } from '../../../redis/wire/resp.ts';
+import { encodeRespCommand } from '../../../redis/wire/resp.ts';
 import { RedisWriteActivityRecorder } from '../../activity/redis-activity.ts';
 import { ReplicationCommandScanner } from './command-scanner.ts';
 
 function endsReplay(command: string): boolean {
   const scanner = new ReplicationCommandScanner(0, new RedisWriteActivityRecorder());
-  for (const byte of encodeCommand(command.split(' '))) scanner.push(Buffer.of(byte), 1);
+  for (const byte of encodeRespCommand(command.split(' '))) scanner.push(Buffer.of(byte), 1);
   return scanner.migrations.length > 0;
 }
 

@@ -1,7 +1,7 @@
 // What a server's INFO says about following it: whether that is possible and harmless, and where its stream could be continued.
 
 import type { StreamBreak, StreamPosition } from '../../../../shared/model/redis-coverage.ts';
-import { InfoText, keyspaceOf, numberOf } from '../../../redis/reading/parse-info.ts';
+import { LazyRedisInfo, totalKeyspaceCounts, numericInfoField } from '../../../redis/reading/parse-info.ts';
 import { rdbFormatFromInfo } from '../restore/target.ts';
 
 export interface ReplicationSourceState extends StreamPosition {
@@ -27,8 +27,8 @@ export interface ReplicationSourceState extends StreamPosition {
 }
 
 export function parseReplicationSourceState(reply: string): ReplicationSourceState {
-  const info = new InfoText(reply);
-  const figure = (field: string): number => numberOf(info, field) ?? 0;
+  const info = new LazyRedisInfo(reply);
+  const figure = (field: string): number => numericInfoField(info, field) ?? 0;
   const isPrimary = info.get('role') === 'master';
   const forkOffset = figure('second_repl_offset') - 1;
   return {
@@ -43,8 +43,8 @@ export function parseReplicationSourceState(reply: string): ReplicationSourceSta
     upMs: figure('uptime_in_seconds') * 1000,
     runId: info.get('run_id') ?? '',
     release: rdbFormatFromInfo(info)?.name ?? '',
-    isFromFile: numberOf(info, 'total_net_repl_input_bytes') === 0,
-    isEmpty: figure('cluster_enabled') === 1 && keyspaceOf(info).keys === 0,
+    isFromFile: numericInfoField(info, 'total_net_repl_input_bytes') === 0,
+    isEmpty: figure('cluster_enabled') === 1 && totalKeyspaceCounts(info).keys === 0,
   };
 }
 

@@ -5,8 +5,8 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisSocketOptions } from '../../../redis/redis-access.ts';
-import { encodeCommand } from '../../../redis/wire/resp.ts';
-import { SocketFeed } from '../../../redis/wire/stream-reply.ts';
+import { encodeRespCommand } from '../../../redis/wire/resp.ts';
+import { BufferedSocketReader } from '../../../redis/wire/stream-reply.ts';
 import {
   connectAsReplica,
   replicaHandshake,
@@ -48,7 +48,7 @@ export async function openPsyncConnection(
     signal.throwIfAborted();
     opened.setTimeout(HANDSHAKE_MS, () => opened.destroy(appError('timeout', 'backup.does-not-answer', { where })));
     let isAsked = false;
-    const feed = new SocketFeed(async () => {
+    const feed = new BufferedSocketReader(async () => {
       const portion = await incoming.next();
       if (portion === null) throw appError('unreachable', 'backup.closed-connection-before-data-complete', { where });
       // A server that prepares a full sync sends empty lines first.
@@ -87,7 +87,7 @@ export async function openPsyncConnection(
         rest = null;
         return first ? Promise.resolve(first) : feed.next();
       },
-      acknowledge: (offset) => void opened.write(encodeCommand(['REPLCONF', 'ACK', String(offset)])),
+      acknowledge: (offset) => void opened.write(encodeRespCommand(['REPLCONF', 'ACK', String(offset)])),
       close,
     };
   } catch (error) {

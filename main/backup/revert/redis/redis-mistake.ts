@@ -5,7 +5,7 @@ import type { RedisPoint, SavedPiece, ShardReplay } from '../../../../shared/mod
 import { slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
-import { encodeCommands } from '../../../redis/wire/resp.ts';
+import { encodeRespCommands } from '../../../redis/wire/resp.ts';
 import type { BackupCatalogue } from '../../catalogue.ts';
 import { openShardHistories } from '../../recovery/planner.ts';
 import { readRdbSourceServer, type ShardHistory } from '../../redis/replay/history.ts';
@@ -236,8 +236,8 @@ function* arrivalsOf(commands: Iterable<RedisCommand>, atMs: number): Generator<
     held.push(command);
     bytes += command.reduce((sum, { length }) => sum + length, 0);
     if (bytes < ARRIVAL_BYTES) continue;
-    yield { atMs, bytes: encodeCommands(held.splice(0)) };
+    yield { atMs, bytes: encodeRespCommands(held.splice(0)) };
     bytes = 0;
   }
-  if (held.length > 0) yield { atMs, bytes: encodeCommands(held) };
+  if (held.length > 0) yield { atMs, bytes: encodeRespCommands(held) };
 }

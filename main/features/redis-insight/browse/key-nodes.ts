@@ -7,7 +7,7 @@ import { isInTouch, shardsInUse, type RedisNode, type Shard } from '../../../../
 import { hasSlot, slotOfKey } from '../../../../shared/slots.ts';
 import { requireRedisWithState, type Session } from '../../../fleet/session.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { askAll } from '../../../redis/keys/scan-node.ts';
+import { sendReadonlyPipeline } from '../../../redis/keys/scan-node.ts';
 import type { RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
 import { askNode, isElsewhere } from '../../../runbooks/redis/matching-keys/where-keys-are.ts';
 
@@ -57,7 +57,7 @@ export async function firstResultFromNodes<Result>(
 ): Promise<Result | null> {
   for (const node of nodes) {
     try {
-      const result = await read((commands) => askAll(redis, node.id, commands, signal), node);
+      const result = await read((commands) => sendReadonlyPipeline(redis, node.id, commands, signal), node);
       if (result !== null) return result;
     } catch (error) {
       if (!(error instanceof AppError) || signal.aborted || node === nodes.at(-1)) throw error;

@@ -8,7 +8,7 @@ import type { RedisNode, Shard } from '../../../../shared/model/redis.ts';
 import { slotOfKey } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { keyName } from '../../../redis/keys/key-name.ts';
-import { compilePattern, keyOfPattern, patternBytes } from '../../../redis/keys/key-pattern.ts';
+import { compileKeyPattern, literalKeyOfPattern, keyPatternToBytes } from '../../../redis/keys/key-pattern.ts';
 import {
   firstResultFromNodes,
   nodesInReadOrder,
@@ -47,7 +47,7 @@ const STAGGER = { ms: 4, shards: 8 } as const;
 const MAX_SLOT_KEYS = 2000;
 
 export async function listKeys(keyspace: KeyBrowserContext, search: KeySearch): Promise<KeyList> {
-  const exact = search.slot === null ? keyOfPattern(search.pattern) : null;
+  const exact = search.slot === null ? literalKeyOfPattern(search.pattern) : null;
   if (exact !== null) {
     const found = await readFromKeyOwner(keyspace, exact, async (ask) => {
       const type = String((await ask([['TYPE', exact]]))[0]);
@@ -126,7 +126,7 @@ async function smallSlot(ask: SendRedisCommands, { slot, pattern }: KeySearch): 
   if (slot === null) return null;
   const [names] = (await ask([['CLUSTER', 'GETKEYSINSLOT', String(slot), String(MAX_SLOT_KEYS + 1)]])) as [Buffer[]];
   if (names.length > MAX_SLOT_KEYS) return null;
-  return { names: names.filter(compilePattern(pattern)), cursor: '0', scanned: names.length };
+  return { names: names.filter(compileKeyPattern(pattern)), cursor: '0', scanned: names.length };
 }
 
 async function scanNames(
@@ -135,7 +135,7 @@ async function scanNames(
   from: string,
   { pattern, type, slot, count }: KeySearch,
 ): Promise<Names> {
-  const filter = ['MATCH', patternBytes(pattern), ...(type === '' ? [] : ['TYPE', type])];
+  const filter = ['MATCH', keyPatternToBytes(pattern), ...(type === '' ? [] : ['TYPE', type])];
   const endMs = performance.now() + PAGE_MS;
   const names: Buffer[] = [];
   let cursor = from;

@@ -3,9 +3,9 @@
 import type { StoredValue } from '../../../../shared/contract/redis/browse.ts';
 import { isSingleValue } from '../../../../shared/model/data/key-types.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { bytesOfName } from '../../../redis/keys/key-name.ts';
-import { asHex, decodeValue } from '../../../redis/values/formats.ts';
-import { observeValue, withKey, type AskKey } from '../../../redis/values/versions.ts';
+import { unescapeKeyName } from '../../../redis/keys/key-name.ts';
+import { decodeValueAsHex, decodeRedisValue } from '../../../redis/values/formats.ts';
+import { readValueWithVersion, insertKeyArgument, type SendKeyCommand } from '../../../redis/values/versions.ts';
 import { readFromKeyOwner, type KeyBrowserContext } from './key-nodes.ts';
 
 /** Null: there is no such key or element. */
@@ -15,13 +15,13 @@ export function readStoredValue(
   { element, hex }: { readonly element: string; readonly hex: boolean },
 ): Promise<StoredValue | null> {
   return readFromKeyOwner(keyspace, key, async (ask) => {
-    const askKey: AskKey = async (command) => (await ask([withKey(key, command)]))[0]!;
+    const askKey: SendKeyCommand = async (command) => (await ask([insertKeyArgument(key, command)]))[0]!;
     const type = String(await askKey(['TYPE']));
     if (type === 'none' || (isSingleValue(type) && element !== '')) return null;
     if (!isSingleValue(type) && element === '') throw appError('bad_request', 'redis.needs-element', { type });
-    const { bytes, version } = await observeValue(askKey, type, bytesOfName(element));
+    const { bytes, version } = await readValueWithVersion(askKey, type, unescapeKeyName(element));
     if (bytes === null) return null;
-    const value = hex ? asHex(bytes) : decodeValue(bytes);
+    const value = hex ? decodeValueAsHex(bytes) : decodeRedisValue(bytes);
     return { ...value, isEditable: value.isEditable && type !== 'stream', version };
   });
 }

@@ -7,8 +7,8 @@ import { CLUSTER } from '../../../../shared/readings/recorded-figures.ts';
 import { HIT_RATIO_GOAL } from '../../../../shared/readings/totals.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { otherDatabases } from '../../../../shared/views/redis/databases.ts';
-import { lookupsSinceStart } from '../../../redis/traffic/own-traffic.ts';
-import { keyspaceOf, numberOf, type RedisInfo } from '../../../redis/reading/parse-info.ts';
+import { hitsAndMissesSinceStart } from '../../../redis/traffic/own-traffic.ts';
+import { totalKeyspaceCounts, numericInfoField, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import {
   DAY_MS,
   pointEarned,
@@ -51,7 +51,7 @@ const hitRate: ScorecardPoint = {
   async read(context) {
     const infos = await context.once(readRedisNodeInfos);
     if (infos.gaps.length > 0) return combineServerVerdicts(infos.gaps);
-    const ofNodes = infos.answered.map(({ answer }) => lookupsSinceStart(answer));
+    const ofNodes = infos.answered.map(({ answer }) => hitsAndMissesSinceStart(answer));
     const total = (name: 'hits' | 'misses' | 'doubtful'): number => sum(ofNodes.map((each) => each[name]));
     const [hits, doubtful] = [total('hits'), total('doubtful')];
     const lookups = hits + total('misses');
@@ -60,7 +60,9 @@ const hitRate: ScorecardPoint = {
     if (quiet !== undefined) return quiet;
     const loads = await readRunsOfRunbooks(context, 'apps.load');
     const week = await recordedHits(context, loads);
-    const upMs = Math.max(...infos.answered.map(({ answer }) => (numberOf(answer, 'uptime_in_seconds') ?? 0) * 1000));
+    const upMs = Math.max(
+      ...infos.answered.map(({ answer }) => (numericInfoField(answer, 'uptime_in_seconds') ?? 0) * 1000),
+    );
     const load = loads.find(({ endedMs }) => (endedMs ?? context.nowMs) >= context.nowMs - upMs);
     if (week === null && load !== undefined) return pointUnknown(w('hit-rate.load', { atMs: load.startedMs }));
     if (week === null && doubtful > 0) {
@@ -113,14 +115,14 @@ const eviction: ScorecardPoint = {
 };
 
 function evictionOf(server: string, info: RedisInfo): Verdict {
-  const [limit, policy] = [numberOf(info, 'maxmemory'), info.get('maxmemory_policy')];
+  const [limit, policy] = [numericInfoField(info, 'maxmemory'), info.get('maxmemory_policy')];
   if (limit === null || policy === undefined) return pointUnknown(w('eviction.untold', { server }));
   const configure = (setting: string, value?: string): Remedy => ({
     runbookId: 'redis.configure',
     parameters: { setting, ...(value && { value }) },
   });
   if (limit === 0) return { ...pointMissing(w('eviction.no-limit', { server })), remedy: configure('maxmemory') };
-  const share = (numberOf(info, 'used_memory') ?? 0) / limit;
+  const share = (numericInfoField(info, 'used_memory') ?? 0) / limit;
   // Where nothing may be evicted, the keys may be the only copy: more memory is safe, another policy is for a person to choose.
   if (policy === 'noeviction')
     return share < NEARLY_FULL
@@ -131,11 +133,13 @@ function evictionOf(server: string, info: RedisInfo): Verdict {
       ...pointMissing(w('eviction.random', { server, policy })),
       remedy: configure('maxmemory-policy', policy.replace('random', 'lru')),
     };
-  const { keys, keysWithTtl } = keyspaceOf(info);
+  const { keys, keysWithTtl } = totalKeyspaceCounts(info);
   if (policy.startsWith('volatile-') && keysWithTtl < keys * FEW_WITH_EXPIRY)
     return pointMissing(w('eviction.few', { server, policy, share: keysWithTtl / keys }));
-  const spanMs = (numberOf(info, 'uptime_in_seconds') ?? 0) * 1000;
-  return pointEarned(w('eviction.chosen', { server, policy, evicted: numberOf(info, 'evicted_keys') ?? 0, spanMs }));
+  const spanMs = (numericInfoField(info, 'uptime_in_seconds') ?? 0) * 1000;
+  return pointEarned(
+    w('eviction.chosen', { server, policy, evicted: numericInfoField(info, 'evicted_keys') ?? 0, spanMs }),
+  );
 }
 
 const MAX_LASTING = 0.2;
@@ -158,7 +162,7 @@ const expiry: ScorecardPoint = {
       primaries.length === 0
     )
       return combineServerVerdicts(gaps);
-    const spaces = primaries.map(({ answer }) => keyspaceOf(answer));
+    const spaces = primaries.map(({ answer }) => totalKeyspaceCounts(answer));
     const keys = sum(spaces.map((space) => space.keys));
     if (keys === 0) return pointUnknown(w('expiry.no-keys'));
     const lasting = keys - sum(spaces.map(({ keysWithTtl }) => keysWithTtl));

@@ -6,7 +6,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
-import { isOwnClientName } from '../../../redis/wire/work-mark.ts';
+import { isMarsadClientName } from '../../../redis/wire/work-mark.ts';
 import { queryEachRedisNode } from '../../redis-insight/each-node.ts';
 import {
   DAY_MS,
@@ -106,7 +106,8 @@ const redisCommands: ScorecardPoint = {
     const { call, once, profileId, nowMs } = context;
     const [slow, infos] = await Promise.all([call('redis.slowLog', { profileId }), once(readRedisNodeInfos)]);
     const blocking = slow.rows.filter(
-      ({ tookMs, atMs, clientName }) => tookMs >= BLOCKS_MS && nowMs - atMs < WEEK_MS && !isOwnClientName(clientName),
+      ({ tookMs, atMs, clientName }) =>
+        tookMs >= BLOCKS_MS && nowMs - atMs < WEEK_MS && !isMarsadClientName(clientName),
     );
     // Only the name: keys and values belong to the user's customers, and a look is kept.
     const faults = [...Map.groupBy(blocking, ({ command }) => command.split(' ')[0]!.toUpperCase())]

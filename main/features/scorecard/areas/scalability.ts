@@ -7,7 +7,7 @@ import { holdsKeys, redisFigure } from '../../../../shared/model/redis.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
 import { wordingsOf } from '../../../../shared/text.ts';
 import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
-import { numberOf as figureIn, keyspaceOf } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField as figureIn, totalKeyspaceCounts } from '../../../redis/reading/parse-info.ts';
 import { noEvictionMemoryLimit } from '../../recorder/outlook-of.ts';
 import { predictLimitReachedMs } from '../../recorder/outlook.ts';
 import {
@@ -208,7 +208,7 @@ const evenShards: ScorecardPoint = {
         {
           server: formatAddress(node),
           slots,
-          keys: keyspaceOf(info).keys,
+          keys: totalKeyspaceCounts(info).keys,
           memory: figureIn(info, 'used_memory_dataset') ?? 0,
         },
       ];

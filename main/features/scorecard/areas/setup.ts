@@ -6,7 +6,7 @@ import type { Verdict } from '../../../../shared/model/ready/scorecard.ts';
 import { machineOf } from '../../../../shared/model/redis.ts';
 import { someOf, wordingsOf } from '../../../../shared/text.ts';
 import { bsonToNumber, subdocumentOf } from '../../../mongo/reading/set-status.ts';
-import { numberOf as figureIn } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField as figureIn } from '../../../redis/reading/parse-info.ts';
 import { queryEachRedisNode } from '../../redis-insight/each-node.ts';
 import {
   compareVersions,

@@ -2,10 +2,10 @@
 
 import type { Exchange, Fix } from '../../../../shared/model/ready/security.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { usersIn, type AclUser } from '../../../redis/acl/acl-user.ts';
+import { parseAclList, type AclUser } from '../../../redis/acl/acl-user.ts';
 import { parseCommandInfo } from '../../../redis/guard.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
-import { sentinelIn, type RedisAccess, type RedisReply } from '../../../redis/redis-access.ts';
+import { sentinelAddressFromId, type RedisAccess, type RedisReply } from '../../../redis/redis-access.ts';
 import {
   probeFailed,
   memoiseAsync,
@@ -75,7 +75,7 @@ function readingsOf(redis: RedisAccess, nodeId: string, signal: AbortSignal) {
   return {
     send,
     info: memoiseAsync(async () => parseInfo(String(await send('INFO', 'server')))),
-    users: memoiseAsync(async () => [...usersIn(await send('ACL', 'LIST')).values()]),
+    users: memoiseAsync(async () => [...parseAclList(await send('ACL', 'LIST')).values()]),
     /** Null: this version has no such setting. */
     async setting(name: string): Promise<string | null> {
       const pair = await send('CONFIG', 'GET', name);
@@ -103,7 +103,7 @@ export function redisSecurityProbes(
   const { signal } = probing;
   const way = redis.probeEndpoint(nodeId);
   const node = readingsOf(redis, nodeId, signal);
-  const isSentinel = sentinelIn(nodeId) !== undefined;
+  const isSentinel = sentinelAddressFromId(nodeId) !== undefined;
   const upgrade = canRoll && !isSentinel ? { id: 'redis.restart-nodes', parameters: {} } : undefined;
   const password: Fix = isSentinel
     ? { says: databaseProbeWording('fix.sentinel.login'), lines: 'requirepass <password>' }

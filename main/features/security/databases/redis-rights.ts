@@ -1,8 +1,8 @@
 // What the users of a Redis node may run, by its own ACL LIST and its own table of commands.
 
-import { splitRules } from '../../../redis/acl/acl-rules.ts';
+import { splitAclRules } from '../../../redis/acl/acl-rules.ts';
 import type { AclUser } from '../../../redis/acl/acl-user.ts';
-import type { CommandInfo } from '../../../redis/guard.ts';
+import type { RedisCommandInfo } from '../../../redis/guard.ts';
 
 /** Each empties the server, stops it, blocks it, or takes it over. */
 export const DANGEROUS_REDIS_COMMANDS = [
@@ -13,14 +13,14 @@ export const DANGEROUS_REDIS_COMMANDS = [
 export const parentCommandName = (command: string): string => command.split('|')[0]!;
 
 /** `info`: of the command, or of its container; undefined where the server does not know it, as after `rename-command`. */
-export function canAclUserRun({ isOn, words }: AclUser, command: string, info: CommandInfo | undefined): boolean {
+export function canAclUserRun({ isOn, words }: AclUser, command: string, info: RedisCommandInfo | undefined): boolean {
   if (!isOn || info === undefined) return false;
   const [container, sub = ''] = command.split('|');
   const { categories } = info.subcommands.get(sub) ?? info;
   const isMeant = (name: string): boolean => ['@all', command, container].includes(name) || categories.has(name);
   const allows = (rules: readonly string[]): boolean =>
     rules.findLast((rule) => /^[+-]/.test(rule) && isMeant(rule.slice(1).toLowerCase()))?.startsWith('+') ?? false;
-  const selectors = words.filter((word) => word.startsWith('(')).map((word) => splitRules(word.slice(1, -1)));
+  const selectors = words.filter((word) => word.startsWith('(')).map((word) => splitAclRules(word.slice(1, -1)));
   return [words, ...selectors].some(allows);
 }
 

@@ -26,7 +26,7 @@ import {
 } from '../../../backup/redis/restore/target.ts';
 import type { Manifest, RedisShardManifest } from '../../../backup/set/manifest.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
-import { primaryIn, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { primaryAddressFromInfo, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
@@ -34,7 +34,7 @@ import { blocked, blocks, check } from '../../parts.ts';
 import { collectionsOf, targetOf, type MongoChoice, type RestoreData } from './choice.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { AppError } from '../../../../shared/errors.ts';
-import { compilePattern } from '../../../redis/keys/key-pattern.ts';
+import { compileKeyPattern } from '../../../redis/keys/key-pattern.ts';
 
 const READ_AT_ONCE = 8;
 
@@ -103,7 +103,7 @@ async function whyNoWrites(redis: RedisAccess): Promise<AppError | null> {
   for (const { id, host, port } of primaries.length > 0 ? primaries : Object.values(nodes)) {
     const info = parseInfo(String(await redis.command(id, ['INFO']).catch(() => '')));
     const where = formatAddress({ host, port });
-    if (info.get('role') === 'slave') return isReplica(where, formatAddress(primaryIn(info)));
+    if (info.get('role') === 'slave') return isReplica(where, formatAddress(primaryAddressFromInfo(info)));
     if (info.get('loading') === '1')
       return appError('blocked', 'backup.target-still-loading', {
         server: where,
@@ -170,7 +170,7 @@ const fitCheck = (data: RestoreData): CheckStep =>
           set: await context.backups.open(data.set),
           inSet: manifest.redis!,
           shiftsToMs: null,
-          filter: keys === undefined ? null : compilePattern(keys),
+          filter: keys === undefined ? null : compileKeyPattern(keys),
           database: database ?? null,
           onKeys: () => undefined,
         });
@@ -183,7 +183,7 @@ const fitCheck = (data: RestoreData): CheckStep =>
 export const roomCheck = (data: RestoreData): CheckStep =>
   check('redisRoom', async (context) => {
     const { keys, database, whenFull } = data.redis!;
-    const filter = keys === undefined ? null : compilePattern(keys);
+    const filter = keys === undefined ? null : compileKeyPattern(keys);
     const nowMs = context.clock.now();
     const nodes = await estimateRestoreMemory({
       redis: context.redis!,

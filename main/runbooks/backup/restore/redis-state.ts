@@ -19,7 +19,7 @@ import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { RedisProgram } from '../../../scratch/redis-programs.ts';
 import type { OpenScratchOptions } from '../../../scratch/scratch-targets.ts';
-import { compilePattern } from '../../../redis/keys/key-pattern.ts';
+import { compileKeyPattern } from '../../../redis/keys/key-pattern.ts';
 import { planRedisPitr } from '../../../backup/recovery/planner.ts';
 import { noteRedisReplay } from './forecast/duration.ts';
 import { onSpare, requireSpare, usualSpare, type SpareContext } from './spare-server.ts';
@@ -210,7 +210,7 @@ export function changesAt(
   time: RedisPitrTarget,
   { keys, database }: { readonly keys?: string | undefined; readonly database?: number | undefined } = {},
 ): Promise<RestoreKeyChangeCounts> {
-  const chosen = { filter: keys === undefined ? null : compilePattern(keys), database: database ?? null };
+  const chosen = { filter: keys === undefined ? null : compileKeyPattern(keys), database: database ?? null };
   return withRedisAt(context, time, (set) =>
     countRestoreKeyChanges({ ...allKeysOf(context, context.redis, set), ...chosen }),
   );

@@ -19,7 +19,7 @@ import {
   saveRdbSnapshot,
 } from '../../../backup/redis/restore/target.ts';
 import type { OpenedBackup } from '../../../backup/set/open-set.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { journalledAct } from '../../parts.ts';
@@ -27,7 +27,7 @@ import { openChosen, openPaced } from '../stored-set.ts';
 import type { RedisRestore, RestoreData } from './choice.ts';
 import { estimateRedis } from './forecast/estimate.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { compilePattern } from '../../../redis/keys/key-pattern.ts';
+import { compileKeyPattern } from '../../../redis/keys/key-pattern.ts';
 import { withoutClientWrites } from './client-writes.ts';
 
 /** More than this share of keys that are not as in the set cannot be clients writing meanwhile. */
@@ -49,7 +49,7 @@ export async function keysOptions(
     redis: context.redis!,
     set,
     inSet,
-    filter: keys === undefined ? null : compilePattern(keys),
+    filter: keys === undefined ? null : compileKeyPattern(keys),
     database: database ?? null,
     ...(leavesUnfit && { limits: await readRestoreTargetLimits(context.redis!) }),
     shiftsToMs: shiftsTimes ? await shiftsTo(context) : null,
@@ -226,7 +226,7 @@ export async function evictedOn(redis: RedisAccess): Promise<Readonly<Record<str
   const counts = await Promise.all(
     (await primariesOf(redis)).map(async ({ id }) => {
       const info = parseInfo(String(await redis.command(id, ['INFO', 'stats']).catch(() => '')));
-      const evicted = numberOf(info, 'evicted_keys');
+      const evicted = numericInfoField(info, 'evicted_keys');
       return evicted === null ? [] : [[id, evicted] as const];
     }),
   );

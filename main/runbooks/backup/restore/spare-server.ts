@@ -8,7 +8,7 @@ import { flushRedisServer } from '../../../backup/redis/replay/send-shard.ts';
 import { rdbFormatFromInfo } from '../../../backup/redis/restore/target.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import { removePath } from '../../../kit/platform/files.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { NEVER_ABORTED } from '../../../runbook/step-context.ts';
@@ -41,13 +41,13 @@ export function requireSpare(
     const [node, ...others] = Object.keys(nodes);
     if (summary.mode === 'cluster' || others.length > 0) throw appError('blocked', 'backup.spare-not-standalone');
     const info = parseInfo(String(await named.redis!.command(node!, ['INFO'])));
-    if (numberOf(info, 'number_of_libraries'))
+    if (numericInfoField(info, 'number_of_libraries'))
       throw appError('blocked', 'drill.into-has-functions', { name: named.profile.name });
     const here = rdbFormatFromInfo(info)?.name ?? 'Redis 0';
     const [server, version] = here.split(' ') as [RedisRelease['server'], string];
     if (!canReplay({ server, version }, wanted))
       throw appError('blocked', 'backup.spare-older', { here, wanted: `${wanted.server} ${wanted.version}` });
-    const limit = numberOf(info, 'maxmemory') || (numberOf(info, 'total_system_memory') ?? Infinity);
+    const limit = numericInfoField(info, 'maxmemory') || (numericInfoField(info, 'total_system_memory') ?? Infinity);
     if (limit < memoryBytes) throw appError('blocked', 'backup.spare-too-small', { limit, memoryBytes });
     return { server, version };
   };

@@ -24,7 +24,7 @@ import { findUndoLog } from '../../../backup/revert/undo-log.ts';
 import { appError, type ErrorKey } from '../../../kit/app-error.ts';
 import { isReadOnlyCommand } from '../../../mongo/guard.ts';
 import { toBsonElement } from '../../../mongo/values/documents.ts';
-import { compilePattern } from '../../../redis/keys/key-pattern.ts';
+import { compileKeyPattern } from '../../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { AskedRevert } from './parameters.ts';
 
@@ -152,7 +152,7 @@ export async function redisSelection(
       .filter(({ database }) => database === 'redis')
       .map((mark) => redisRevertRuleForMark(markSource(context), mark)),
   );
-  const [fits, only] = [compilePattern(redisKeys), redisDatabaseAsked(context, asked)];
+  const [fits, only] = [compileKeyPattern(redisKeys), redisDatabaseAsked(context, asked)];
   const selection: RedisRevertSelection = {
     rules: asked.mark
       ? marks.map(({ rule }) => rule)

@@ -5,9 +5,9 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { allows } from '../../../redis/acl/acl-rules.ts';
-import { usersIn, type AclUser } from '../../../redis/acl/acl-user.ts';
-import { nodeLogin, type NodeLogin } from '../../../redis/acl/node-logins.ts';
+import { aclAllowsCommand } from '../../../redis/acl/acl-rules.ts';
+import { parseAclList, type AclUser } from '../../../redis/acl/acl-user.ts';
+import { readReplicationLogin, type ReplicationLogin } from '../../../redis/acl/node-logins.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
@@ -16,7 +16,7 @@ export interface AclNode extends ServerName {
   readonly users: ReadonlyMap<string, AclUser>;
   /** Marsad is signed in there as this user. */
   readonly marsad: string;
-  readonly login: NodeLogin;
+  readonly login: ReplicationLogin;
   /** Where it keeps its users for the next start. */
   readonly keeps: 'aclfile' | 'config' | 'nowhere';
 }
@@ -47,10 +47,10 @@ async function readAclNode(
     redis.command(id, ['ACL', 'WHOAMI']),
     redis.command(id, ['CONFIG', 'GET', 'aclfile']),
     redis.command(id, ['INFO', 'server']),
-    nodeLogin(redis, id),
+    readReplicationLogin(redis, id),
   ]);
   const hasAclFile = Array.isArray(aclFile) && Boolean(aclFile[1]);
-  const users = usersIn(list);
+  const users = parseAclList(list);
   requireRights(label, users.get(String(marsad)), [hasAclFile ? 'acl|save' : 'config|rewrite', ...rights]);
   const hasConfig = Boolean(parseInfo(String(info)).get('config_file'));
   return {
@@ -66,7 +66,7 @@ async function readAclNode(
 /** Said before anything is changed: a run that may not go back must not begin. */
 function requireRights(label: string, self: AclUser | undefined, rights: readonly string[]): void {
   const missing = ['acl|setuser', 'acl|deluser', ...rights].filter(
-    (command) => self !== undefined && !allows(self.rules, command),
+    (command) => self !== undefined && !aclAllowsCommand(self.rules, command),
   );
   if (missing.length === 0) return;
   throw appError('denied', 'redis.mayNot', {

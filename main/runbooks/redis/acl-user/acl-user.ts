@@ -2,7 +2,7 @@
 // removes the old ones when all applications know the new one.
 
 import { text } from '../../../../shared/text.ts';
-import { splitRules } from '../../../redis/acl/acl-rules.ts';
+import { splitAclRules } from '../../../redis/acl/acl-rules.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { choice, field, journalledAct, wordsIn } from '../../parts.ts';
 import { redisCli } from '../nodes/redis-cli.ts';
@@ -69,6 +69,6 @@ function typed({ user, change, rules, password }: AclUserData): readonly string[
     'SETUSER',
     user,
     ...(password === null ? [] : ['#…']),
-    ...(rules === null ? ['…'] : splitRules(rules)),
+    ...(rules === null ? ['…'] : splitAclRules(rules)),
   ];
 }

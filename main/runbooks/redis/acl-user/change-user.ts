@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { setUser, usersIn, type AclUser } from '../../../redis/acl/acl-user.ts';
+import { aclSetUserCommand, parseAclList, type AclUser } from '../../../redis/acl/acl-user.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { readAclNodes } from './acl-nodes.ts';
 import { changeOf, described, type AclUserData, type ChangedNode } from './plan.ts';
@@ -23,7 +23,7 @@ const keptName = ({ runId }: StepContext): string => `marsad-before-${runId}`;
 const trialName = (context: StepContext): string => `${keptName(context)}-trial`;
 
 async function usersOn(context: StepContext, { id }: ChangedNode): Promise<ReadonlyMap<string, AclUser>> {
-  return usersIn(await redisOf(context).command(id, ['ACL', 'LIST']));
+  return parseAclList(await redisOf(context).command(id, ['ACL', 'LIST']));
 }
 
 async function send(context: StepContext, { id }: ChangedNode, command: readonly string[]): Promise<void> {
@@ -62,16 +62,16 @@ export async function changeEverywhere(context: StepContext, data: AclUserData) 
   await onAll(nodes, async (node, index) => {
     const [was, target] = [before[index], targets[index]];
     if (target) {
-      await send(context, node, setUser({ ...target, name: trialName(context), isOn: false }));
+      await send(context, node, aclSetUserCommand({ ...target, name: trialName(context), isOn: false }));
       await send(context, node, ['ACL', 'DELUSER', trialName(context)]);
     }
     if (was && !all[index]!.has(keptName(context)))
-      await send(context, node, setUser({ ...was, name: keptName(context), isOn: false }));
+      await send(context, node, aclSetUserCommand({ ...was, name: keptName(context), isOn: false }));
   });
   for (const [index, node] of nodes.entries()) {
     context.signal.throwIfAborted();
     const target = targets[index];
-    if (target) await send(context, node, setUser(target));
+    if (target) await send(context, node, aclSetUserCommand(target));
     else if (before[index]) await send(context, node, ['ACL', 'DELUSER', user]);
   }
   await context.record(AS_READ, await describedEverywhere(context, data));
@@ -133,7 +133,7 @@ export async function putBack(context: StepContext, data: AclUserData): Promise<
       const users = await usersOn(context, node);
       const hasKept = users.has(keptName(context));
       // Without it the node has changed nothing yet, or has started again from a file that nobody had written.
-      if (hasKept) await send(context, node, setUser(userBefore(context, data, node, users)!));
+      if (hasKept) await send(context, node, aclSetUserCommand(userBefore(context, data, node, users)!));
       else if (node.wasOn === null && users.has(user)) await send(context, node, ['ACL', 'DELUSER', user]);
       await send(context, node, ['ACL', 'DELUSER', keptName(context), trialName(context)]);
       if (context.recorded(SAVING) === true) await save(context, node);

@@ -2,8 +2,8 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf, text } from '../../../../shared/text.ts';
-import { hashOf, type AclUser } from '../../../redis/acl/acl-user.ts';
-import { isLetIn } from '../../../redis/acl/node-logins.ts';
+import { aclPasswordHash, type AclUser } from '../../../redis/acl/acl-user.ts';
+import { isReplicationLoginValid } from '../../../redis/acl/node-logins.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { check } from '../../parts.ts';
@@ -38,7 +38,7 @@ function staysLinked(data: AclUserData, nodes: readonly AclNode[]): Reading {
       const user = target(label);
       if (user === undefined) after.delete(data.user);
       else after.set(data.user, user);
-      return isLetIn(login, users) && !isLetIn(login, after);
+      return isReplicationLoginValid(login, users) && !isReplicationLoginValid(login, after);
     }),
   );
   if (lost.length === 0) return { ok: true, text: text('replication.ok') };
@@ -71,7 +71,7 @@ function isPasswordKept(context: RunbookContext, nodeId: string, before: AclUser
   if (isOpen || (!before.isOpen && before.passwords.every((hash) => passwords.includes(hash)))) return true;
   try {
     const { password } = redisOf(context).socketOptions(nodeId);
-    return password !== null && passwords.includes(hashOf(password));
+    return password !== null && passwords.includes(aclPasswordHash(password));
   } catch (error) {
     if (error instanceof AppError && error.code === 'denied') return null;
     throw error;

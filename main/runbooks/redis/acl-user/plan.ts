@@ -4,7 +4,7 @@ import { z } from 'zod';
 import { formatAddress } from '../../../../shared/address.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { splitRules } from '../../../redis/acl/acl-rules.ts';
+import { splitAclRules } from '../../../redis/acl/acl-rules.ts';
 import type { AclUser } from '../../../redis/acl/acl-user.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { findNode } from '../failover/plan.ts';
@@ -60,7 +60,7 @@ export async function planAclUser(
   const rules = parameters.rules || null; // an empty field leaves the rules as they are
   if (change === 'set' && rules === null && password === null)
     throw appError('bad_request', 'redis.user-nothing-to-set');
-  if (splitRules(rules ?? '').some(isForbiddenRule)) throw appError('bad_request', 'redis.user-rule-forbidden');
+  if (splitAclRules(rules ?? '').some(isForbiddenRule)) throw appError('bad_request', 'redis.user-rule-forbidden');
   const nodes = await readAclNodes(context);
   const from = change === 'copy' ? await sourceOf(context, parameters) : null;
   const data: AclUserData = {

@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { aclUser } from '../../../redis/acl/acl-user.ts';
+import { parseAclUser } from '../../../redis/acl/acl-user.ts';
 import { isForbiddenRule, targetOf } from './target.ts';
 
 const [A, B, C] = ['a', 'b', 'c'].map((letter) => letter.repeat(64)) as [string, string, string];
-const shop = aclUser('shop', ['on', `#${A}`, `#${B}`, '~cart:*', '-@all', '+get']);
+const shop = parseAclUser('shop', ['on', `#${A}`, `#${B}`, '~cart:*', '-@all', '+get']);
 
 test('rules are replaced, and passwords are added', () => {
   const set = (rules: string | null, password: string | null, before = shop) =>
@@ -14,7 +14,7 @@ test('rules are replaced, and passwords are added', () => {
   assert.deepEqual(set(null, A).passwords, [B, A], 'it is the newest now');
   assert.deepEqual([set('off', null).isOn, set('+get', null, { ...shop, isOn: false }).isOn], [false, false]);
   assert.deepEqual([set('+get OFF', null).isOn, set('+get OFF', null).words], [false, ['+get']], 'as Redis reads it');
-  const open = aclUser('shop', ['on', 'nopass', '+get']);
+  const open = parseAclUser('shop', ['on', 'nopass', '+get']);
   assert.deepEqual([set('+set', null, open).isOpen, set(null, C, open).isOpen], [true, false]);
   assert.equal(targetOf('new', undefined, { kind: 'set', rules: '+get', password: C })!.isOn, true);
 });

@@ -1,7 +1,7 @@
 // What a user is to be on one node, given what it is there now. Pure.
 
-import { aclUser, type AclUser } from '../../../redis/acl/acl-user.ts';
-import { splitRules } from '../../../redis/acl/acl-rules.ts';
+import { parseAclUser, type AclUser } from '../../../redis/acl/acl-user.ts';
+import { splitAclRules } from '../../../redis/acl/acl-rules.ts';
 
 export type AclUserChange =
   /** Null: the rules, or the passwords, stay as they are on each node. */
@@ -28,13 +28,13 @@ export function targetOf(name: string, before: AclUser | undefined, change: AclU
       };
     }
     case 'set': {
-      const now = before ?? { ...aclUser(name, []), isOn: true };
-      const typed = change.rules === null ? now.words : splitRules(change.rules);
+      const now = before ?? { ...parseAclUser(name, []), isOn: true };
+      const typed = change.rules === null ? now.words : splitAclRules(change.rules);
       const says = typed.findLast(isSwitch)?.toLowerCase();
       const words = typed.filter((word) => !isSwitch(word));
       const { password } = change;
       return {
-        ...aclUser(name, words),
+        ...parseAclUser(name, words),
         isOn: says === undefined ? now.isOn : says === 'on',
         isOpen: now.isOpen && password === null,
         passwords: password === null ? now.passwords : [...now.passwords.filter((hash) => hash !== password), password],
@@ -47,6 +47,6 @@ const isSwitch = (word: string): boolean => /^(on|off)$/i.test(word);
 
 /** They would stand in plans and journals, or undo what this runbook does with care. Never repeats the word. */
 export function isForbiddenRule(word: string): boolean {
-  if (word.startsWith('(')) return splitRules(word.slice(1, -1)).some(isForbiddenRule);
+  if (word.startsWith('(')) return splitAclRules(word.slice(1, -1)).some(isForbiddenRule);
   return /^[><#!]/.test(word) || ['nopass', 'resetpass', 'reset'].includes(word.toLowerCase());
 }

@@ -4,7 +4,7 @@
 import { text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, choice, field, wordsIn, verdictOf } from '../../parts.ts';
 import { slotOwners } from '../failover/plan.ts';
@@ -114,5 +114,5 @@ async function librariesOf(context: RunbookContext): Promise<{ readonly count: n
   const owner = slotOwners(await clusterReading(context)).find(({ presence }) => presence === 'live');
   if (owner === undefined) return { count: 0 };
   const info = parseInfo(String(await redisOf(context).command(owner.id, ['INFO', 'memory'])));
-  return { count: numberOf(info, 'number_of_libraries') ?? 0, from: owner.id };
+  return { count: numericInfoField(info, 'number_of_libraries') ?? 0, from: owner.id };
 }

@@ -6,7 +6,7 @@ import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
-import { serverAt, type RedisReading } from '../../../redis/redis-access.ts';
+import { unjoinedNodeId, type RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { hostsOf, neediestPrimary, replicasOf, requirePrimary } from '../nodes/following.ts';
 import { nodeIdOf } from '../nodes/meeting.ts';
@@ -41,7 +41,7 @@ export async function planAddNode(
     : text(`after.${role}`, { primary: label });
   const silent = Object.values(reading.nodes).filter(({ presence }) => presence !== 'live');
   const data: AddData = {
-    server: { id: serverAt(address), label: address },
+    server: { id: unjoinedNodeId(address), label: address },
     primary: primary === null ? null : { id: primary.id, label },
     impact,
   };
@@ -67,7 +67,7 @@ async function nextFor(context: RunbookContext, address: string, primary: RedisN
   const slots = offer('slots', 'redis.rebalance', {}, { primary: primary ? formatAddress(primary) : address });
   if (primary !== null) return isWithoutSlots(primary) ? [slots] : [];
   // The cluster may know it by another address than the one that was typed. Where it does not answer, a check says so.
-  const id = await nodeIdOf(context, { id: serverAt(address), label: address }).catch(() => address);
+  const id = await nodeIdOf(context, { id: unjoinedNodeId(address), label: address }).catch(() => address);
   return [offer('replica', 'redis.add-node', { server: '', role: 'replica', primary: id }), slots];
 }
 

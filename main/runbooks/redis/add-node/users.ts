@@ -4,9 +4,9 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { allows } from '../../../redis/acl/acl-rules.ts';
-import { setUser, type AclUser } from '../../../redis/acl/acl-user.ts';
-import { userDifferences } from '../../../redis/acl/user-differences.ts';
+import { aclAllowsCommand } from '../../../redis/acl/acl-rules.ts';
+import { aclSetUserCommand, type AclUser } from '../../../redis/acl/acl-user.ts';
+import { aclUserDifferences } from '../../../redis/acl/user-differences.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { journalledAct } from '../../parts.ts';
 import { slotOwners } from '../failover/plan.ts';
@@ -38,8 +38,10 @@ async function pairOf(context: RunbookContext, { server, primary }: AddData): Pr
 async function usersToCopy(context: RunbookContext, pair: NodePair): Promise<readonly AclUser[]> {
   const [{ users }, node] = await Promise.all([traitsOf(context, pair.serving), traitsOf(context, pair.node)]);
   if (users === null || node.users === null) return [];
-  if (!allows(node.users.get(node.marsad ?? '')?.rules ?? '', 'acl|setuser')) return [];
-  return userDifferences(users, node.users).flatMap(({ user, kind }) => (kind === 'missing' ? [users.get(user)!] : []));
+  if (!aclAllowsCommand(node.users.get(node.marsad ?? '')?.rules ?? '', 'acl|setuser')) return [];
+  return aclUserDifferences(users, node.users).flatMap(({ user, kind }) =>
+    kind === 'missing' ? [users.get(user)!] : [],
+  );
 }
 
 export const joinImpact = clientImpact(async (context, data: AddData) => {
@@ -65,7 +67,7 @@ export function usersAct(data: AddData): ActStep {
       const pair = await pairOf(context, data);
       const users = pair === undefined ? [] : await usersToCopy(context, pair);
       if (users.length === 0) return text('users.none');
-      for (const user of users) await redisOf(context).command(data.server.id, setUser(user));
+      for (const user of users) await redisOf(context).command(data.server.id, aclSetUserCommand(user));
       const isSaved = await saveUsers(context, data.server);
       return text(isSaved ? 'users.saved' : 'users.unsaved', { users: someOf(users.map(({ name }) => name)) });
     },

@@ -9,10 +9,10 @@ import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
 import { requireDatabase } from '../../../redis/keys/databases.ts';
-import { nameOf } from '../../../redis/guard.ts';
+import { redisCommandName } from '../../../redis/guard.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
-import { nodeOfCommand, splitCommand } from '../../../redis/typed/typed-command.ts';
-import { replyText, withoutSecrets } from '../../../redis/typed/reply-text.ts';
+import { routeCommandToNode, parseRedisCommandLine } from '../../../redis/typed/typed-command.ts';
+import { formatRedisReply, redactRedisReply } from '../../../redis/typed/reply-text.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
 import { busyServers } from '../kill-script/busy-servers.ts';
@@ -47,9 +47,9 @@ export const redisCommand = defineRunbook({
     node: z.string().max(300).default(''),
     database: Database,
   }),
-  healsRedis: ({ command }: CommandData) => HEALING.includes(nameOf(splitCommand(command))),
+  healsRedis: ({ command }: CommandData) => HEALING.includes(redisCommandName(parseRedisCommandLine(command))),
   async plan(context, { node: wanted, command, database: chosen }) {
-    const words = splitCommand(command);
+    const words = parseRedisCommandLine(command);
     if (carriesSecret(words))
       throw appError(
         'bad_request',
@@ -83,9 +83,9 @@ export const redisCommand = defineRunbook({
       observe: async (context) => (context.recorded('answered') === undefined ? 'unknown' : 'done'),
       async act(context) {
         const options = { timeoutMs: ANSWER_TIMEOUT_MS };
-        const words = splitCommand(command);
+        const words = parseRedisCommandLine(command);
         const answer = await redisOf(context).inDatabase(database).commandBuffer(node.id, words, options);
-        const reply = replyText(withoutSecrets(words, answer));
+        const reply = formatRedisReply(redactRedisReply(words, answer));
         await context.record('answered', true);
         return text('send.answer', { reply: reply.text.slice(0, SHOWN_CHARACTERS) });
       },
@@ -94,10 +94,10 @@ export const redisCommand = defineRunbook({
 });
 
 async function receiverOf(context: RunbookContext, wanted: string, command: RedisCommand): Promise<ServerName> {
-  const busy = KILLING.includes(nameOf(command)) ? await busyServers(context, wanted) : [];
+  const busy = KILLING.includes(redisCommandName(command)) ? await busyServers(context, wanted) : [];
   if (busy.length === 1) return busy[0]!;
   const nodes = presentIn((await redisReading(context)).nodes);
-  const node = await nodeOfCommand(redisOf(context), nodes, { wanted, command, needsKey: true });
+  const node = await routeCommandToNode(redisOf(context), nodes, { wanted, command, needsKey: true });
   return { id: node.id, label: formatAddress(node) };
 }
 

@@ -5,7 +5,7 @@ import type { UnknownFile } from '../../../../shared/contract/redis/settings.ts'
 import { readRegularFile } from '../../../kit/files/plain-file.ts';
 import { processCommandLine } from '../../../kit/platform/process-table.ts';
 import type { RedisInfo } from '../../../redis/reading/parse-info.ts';
-import { splitCommand } from '../../../redis/typed/typed-command.ts';
+import { parseRedisCommandLine } from '../../../redis/typed/typed-command.ts';
 import { settingName } from './settings.ts';
 import usual from './usual-settings.json' with { type: 'json' };
 
@@ -56,7 +56,7 @@ export function parseConfigFile(lines: readonly string[]): FileSettings {
   let saves: string | undefined;
   for (const line of lines.map((each) => each.trim())) {
     if (line === '' || line.startsWith('#')) continue;
-    const [first, ...rest] = splitCommand(line).map(String);
+    const [first, ...rest] = parseRedisCommandLine(line).map(String);
     const name = settingName(first!);
     const value = rest.join(' ');
     // Each line of these two adds to those before it.

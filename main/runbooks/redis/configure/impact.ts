@@ -1,6 +1,6 @@
 // What a new value would do to clients the moment it is set.
 
-import { attachedReplicas, numberOf } from '../../../redis/reading/parse-info.ts';
+import { attachedReplicas, numericInfoField } from '../../../redis/reading/parse-info.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { harmful, notable, type ParityFinding, type WithImpact } from '../parity/findings.ts';
 import { canEvict, isEvictingCache, isFull, memoryIn } from '../parity/memory.ts';
@@ -50,7 +50,7 @@ function findingsAt(node: NodeTraits, setting: string, value: string): readonly 
       return isWorse ? [(isServing ? harmful : notable)('minReplicas', { node: node.label, needed, replicas })] : [];
     }
     case 'maxclients':
-      return (numberOf(node.info, 'connected_clients') ?? 0) >= number
+      return (numericInfoField(node.info, 'connected_clients') ?? 0) >= number
         ? [notable('fewerClients', { node: node.label, maxClients: number })]
         : [];
     default:

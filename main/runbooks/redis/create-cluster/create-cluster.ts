@@ -5,7 +5,7 @@ import { hasSlot, SLOT_COUNT, type SlotRange, slotsIn } from '../../../../shared
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import {
   defineRunbook,
   type Reading,
@@ -126,7 +126,7 @@ async function sameVersions(context: RunbookContext, servers: readonly ServerNam
 /** Different epochs from the start: else the primaries would first have to settle whose is higher. */
 async function setEpoch(context: StepContext, { id }: ServerName, epoch: number): Promise<void> {
   const info = parseInfo(String(await redisOf(context).command(id, ['CLUSTER', 'INFO'])));
-  if (numberOf(info, 'cluster_my_epoch') !== 0 || numberOf(info, 'cluster_known_nodes') !== 1) return;
+  if (numericInfoField(info, 'cluster_my_epoch') !== 0 || numericInfoField(info, 'cluster_known_nodes') !== 1) return;
   await redisOf(context).command(id, ['CLUSTER', 'SET-CONFIG-EPOCH', String(epoch)]);
 }
 
@@ -153,7 +153,7 @@ async function isWhole(context: RunbookContext, { places }: CreateData): Promise
       const view = await viewFrom(context, node);
       return (
         info.get('cluster_state') === 'ok' &&
-        numberOf(info, 'cluster_slots_ok') === SLOT_COUNT &&
+        numericInfoField(info, 'cluster_slots_ok') === SLOT_COUNT &&
         view.length === places.length &&
         view.filter(({ role }) => role === 'replica').length === replicas
       );

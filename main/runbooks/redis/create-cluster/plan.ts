@@ -7,7 +7,7 @@ import { formatRanges } from '../../../../shared/slots.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
-import { serverAt } from '../../../redis/redis-access.ts';
+import { unjoinedNodeId } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { serverAddresses } from '../../server-address.ts';
@@ -28,7 +28,7 @@ export interface CreateData {
 }
 
 export function nameOf(server: string): ServerName {
-  return { id: serverAt(server), label: server };
+  return { id: unjoinedNodeId(server), label: server };
 }
 
 export async function planCreateCluster(

@@ -2,7 +2,7 @@
 // refuse the edit when an application changes another field of the same hash.
 
 import type { RedisCommand } from '../../../redis/redis-access.ts';
-import type { ObservedValue } from '../../../redis/values/versions.ts';
+import type { RedisValueVersion } from '../../../redis/values/versions.ts';
 
 /** ARGV is a row of commands, each as: the version that its reply must have or `write`, the number of its words, its words without the key. */
 const SCRIPT = `
@@ -35,7 +35,7 @@ return 1`;
 /** The reply is 1 if it has written, and 0 if a version differs. */
 export function compareAndWrite(
   key: Buffer,
-  observed: readonly ObservedValue[],
+  observed: readonly RedisValueVersion[],
   writes: readonly RedisCommand[],
 ): RedisCommand {
   const all = [...observed, ...writes.map((command) => ({ command, version: 'write' }))];

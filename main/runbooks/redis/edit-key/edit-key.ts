@@ -7,9 +7,9 @@ import { databaseOf } from '../../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../../shared/model/run.ts';
 import { text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { bytesOfName, keyName, printableBytes } from '../../../redis/keys/key-name.ts';
+import { unescapeKeyName, keyName, printableBytes } from '../../../redis/keys/key-name.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
-import { versionOf, withKey, type AskKey } from '../../../redis/values/versions.ts';
+import { replyVersionHash, insertKeyArgument, type SendKeyCommand } from '../../../redis/values/versions.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { changedSinceShown, expectedField, unrepeatableAct } from '../../data-edits/parts.ts';
 import { choice, field, wordsIn } from '../../parts.ts';
@@ -59,9 +59,9 @@ export const redisEditKey = defineRunbook({
   async plan(context, edit) {
     const { action } = edit;
     const database = databaseOf(context.profile, edit.database);
-    const key = bytesOfName(edit.key);
+    const key = unescapeKeyName(edit.key);
     const { send, server } = await connectionFor(context, database, key);
-    const ask: AskKey = (command) => send(withKey(key, command));
+    const ask: SendKeyCommand = (command) => send(insertKeyArgument(key, command));
     const type = await ask(['TYPE']);
     const { observed, writes, changes } = await planEdit(ask, String(type), edit);
     return {
@@ -77,7 +77,7 @@ export const redisEditKey = defineRunbook({
         key: edit.key,
         action,
         server,
-        observed: [{ command: ['TYPE'], version: versionOf(type) }, ...observed].map(({ command, version }) => ({
+        observed: [{ command: ['TYPE'], version: replyVersionHash(type) }, ...observed].map(({ command, version }) => ({
           command: packed(command),
           version,
         })),
@@ -86,7 +86,7 @@ export const redisEditKey = defineRunbook({
     };
   },
   steps(data: EditData): readonly Step[] {
-    const key = bytesOfName(data.key);
+    const key = unescapeKeyName(data.key);
     const observed = data.observed.map(({ command, version }) => ({ command: unpacked(command), version }));
     const writes = data.writes.map(unpacked);
     const lines = [
@@ -114,7 +114,7 @@ const packed = (command: RedisCommand): readonly string[] =>
 const unpacked = (command: readonly string[]): RedisCommand => command.map((word) => Buffer.from(word, 'base64'));
 
 function commandText(key: Buffer, command: RedisCommand): string {
-  return withKey(key, command)
+  return insertKeyArgument(key, command)
     .map((word) => printableBytes(Buffer.from(word), 200))
     .map((word) => (/^[^\s"'\\]+$/.test(word) ? word : `"${word.replaceAll('"', '\\"')}"`))
     .join(' ');

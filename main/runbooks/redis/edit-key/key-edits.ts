@@ -4,14 +4,19 @@ import { isSingleValue, JSON_TYPE } from '../../../../shared/model/data/key-type
 import { AppError } from '../../../../shared/errors.ts';
 import { plainTyped } from '../../../../shared/input/typed-text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { bytesOfName, keyName } from '../../../redis/keys/key-name.ts';
+import { unescapeKeyName, keyName } from '../../../redis/keys/key-name.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
-import { splitCommand } from '../../../redis/typed/typed-command.ts';
-import { observeValue, versionOf, type AskKey, type ObservedValue } from '../../../redis/values/versions.ts';
+import { parseRedisCommandLine } from '../../../redis/typed/typed-command.ts';
+import {
+  readValueWithVersion,
+  replyVersionHash,
+  type SendKeyCommand,
+  type RedisValueVersion,
+} from '../../../redis/values/versions.ts';
 
 export interface ValueEdit {
   /** The first one is the value that the user saw. */
-  readonly observed: readonly ObservedValue[];
+  readonly observed: readonly RedisValueVersion[];
   readonly writes: readonly RedisCommand[];
   /** Null: there is none. */
   readonly before: Buffer | null;
@@ -19,12 +24,12 @@ export interface ValueEdit {
 }
 
 export interface KeyTarget {
-  readonly ask: AskKey;
+  readonly ask: SendKeyCommand;
   readonly type: string;
   /** As typed. Empty if there is none. */
   readonly element: string;
   /** Throws if the user has seen another version. */
-  requireSeen(observed: ObservedValue): void;
+  requireSeen(observed: RedisValueVersion): void;
 }
 
 export async function setValue(target: KeyTarget, valueFor: (before: Buffer) => Buffer): Promise<ValueEdit> {
@@ -48,7 +53,7 @@ export async function addValue(target: KeyTarget, after: Buffer): Promise<ValueE
   if (['list', 'stream', 'set'].includes(type) && element !== '') throw notForType('element', type);
   if (type === 'list') return { observed: [], writes: [['RPUSH', after]], before: null, after };
   if (type === 'stream') {
-    const words = after.toString().trim() === '' ? [] : splitCommand(after.toString());
+    const words = after.toString().trim() === '' ? [] : parseRedisCommandLine(after.toString());
     if (words.length === 0 || words.length % 2 === 1) throw appError('bad_request', 'redis.stream-entry');
     return { observed: [], writes: [['XADD', '*', ...words]], before: null, after };
   }
@@ -110,19 +115,19 @@ function elementOf({ type, element }: KeyTarget): Buffer {
   if (isSingleValue(type) && element !== '') throw notForType('element', type);
   if (!isSingleValue(type) && element === '')
     throw appError('bad_request', 'redis.needs-element', { type }, { details: { field: 'element' } });
-  return bytesOfName(element);
+  return unescapeKeyName(element);
 }
 
-async function presentValue(target: KeyTarget): Promise<{ name: Buffer; present: ObservedValue; before: Buffer }> {
+async function presentValue(target: KeyTarget): Promise<{ name: Buffer; present: RedisValueVersion; before: Buffer }> {
   const name = elementOf(target);
-  const { bytes, ...present } = await observeValue(target.ask, target.type, name);
+  const { bytes, ...present } = await readValueWithVersion(target.ask, target.type, name);
   target.requireSeen(present);
   if (bytes === null) throw appError('not_found', 'redis.no-such-element', { element: target.element });
   return { name, present, before: bytes };
 }
 
-async function absent({ ask, type }: KeyTarget, name: Buffer): Promise<ObservedValue> {
-  const { bytes, ...observed } = await observeValue(ask, type, name);
+async function absent({ ask, type }: KeyTarget, name: Buffer): Promise<RedisValueVersion> {
+  const { bytes, ...observed } = await readValueWithVersion(ask, type, name);
   if (bytes === null) return observed;
   const key = isSingleValue(type) ? 'redis.key-exists' : 'redis.element-exists';
   throw appError('bad_request', key, { element: keyName(name).text });
@@ -138,7 +143,7 @@ async function fieldExpiry(
   const reply = type === 'hash' ? await ask(command).catch(unlessUnknown) : null;
   if (!Array.isArray(reply)) return { observed: [], writes: [] };
   return {
-    observed: [{ command, version: versionOf(reply) }],
+    observed: [{ command, version: replyVersionHash(reply) }],
     writes: Number(reply[0]) > 0 ? [['HPEXPIREAT', String(reply[0]), 'FIELDS', '1', to]] : [],
   };
 }

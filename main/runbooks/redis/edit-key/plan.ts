@@ -5,9 +5,20 @@ import { isSingleValue, JSON_TYPE, KEY_TYPES } from '../../../../shared/model/da
 import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { bytesOfName } from '../../../redis/keys/key-name.ts';
-import { asHex, decodeValue, encodeValue, MAX_TEXT_LENGTH } from '../../../redis/values/formats.ts';
-import { LENGTH_OF, observeKey, observeValue, requireSmall, type AskKey } from '../../../redis/values/versions.ts';
+import { unescapeKeyName } from '../../../redis/keys/key-name.ts';
+import {
+  decodeValueAsHex,
+  decodeRedisValue,
+  encodeRedisValue,
+  MAX_VALUE_TEXT_LENGTH,
+} from '../../../redis/values/formats.ts';
+import {
+  LENGTH_COMMAND_BY_TYPE,
+  readKeyVersion,
+  readValueWithVersion,
+  checkValueSizeLimit,
+  type SendKeyCommand,
+} from '../../../redis/values/versions.ts';
 import { requireSeen, valueChange } from '../../data-edits/parts.ts';
 import { Duration } from '../../parts.ts';
 import { Database } from '../matching-keys/database.ts';
@@ -23,7 +34,7 @@ export const EditParameters = z.strictObject({
   action: z.enum(ACTIONS).default('set'),
   type: z.enum(KEY_TYPES).default('string'),
   element: z.string().max(20_000).default(''),
-  value: z.string().max(MAX_TEXT_LENGTH).default(''),
+  value: z.string().max(MAX_VALUE_TEXT_LENGTH).default(''),
   format: z.enum(FORMATS).default('auto'),
   compression: z.enum(COMPRESSIONS).default('auto'),
   ttl: Duration.optional(),
@@ -37,7 +48,7 @@ export interface PlannedEdit extends Pick<ValueEdit, 'observed' | 'writes'> {
 }
 
 /** `type`: what TYPE says now. */
-export async function planEdit(ask: AskKey, type: string, edit: Edit): Promise<PlannedEdit> {
+export async function planEdit(ask: SendKeyCommand, type: string, edit: Edit): Promise<PlannedEdit> {
   const { action, element, ttl, expected } = edit;
   requireApplicable(edit);
   if (action === 'create' && type !== 'none') throw appError('bad_request', 'redis.key-exists');
@@ -81,18 +92,18 @@ function requireApplicable(edit: Edit): void {
 function editValue(target: KeyTarget, { action, value, format, compression }: Edit): Promise<ValueEdit> {
   /** A new value is stored like the one that it replaces, which is what the application expects. */
   const encode = (before: Buffer): Buffer => {
-    const stored = decodeValue(before);
+    const stored = decodeRedisValue(before);
     const usual = target.type === JSON_TYPE ? 'json' : stored.format;
-    const bytes = encodeValue(
+    const bytes = encodeRedisValue(
       value,
       format === 'auto' ? usual : format,
       compression === 'auto' ? stored.compression : compression,
     );
-    requireSmall(bytes.length);
+    checkValueSizeLimit(bytes.length);
     return bytes;
   };
   if (action === 'set') return setValue(target, encode);
-  if (action === 'rename') return renameElement(target, bytesOfName(value));
+  if (action === 'rename') return renameElement(target, unescapeKeyName(value));
   return action === 'remove' ? removeElement(target) : addValue(target, encode(Buffer.alloc(0)));
 }
 
@@ -102,7 +113,9 @@ function differences(
   after: Buffer | null,
   isHex: boolean,
 ): readonly PlannedChange[] {
-  const [old, fresh] = [before, after].map((bytes) => bytes && (isHex ? asHex(bytes) : decodeValue(bytes)));
+  const [old, fresh] = [before, after].map(
+    (bytes) => bytes && (isHex ? decodeValueAsHex(bytes) : decodeRedisValue(bytes)),
+  );
   if (!old || !fresh) return [valueChange(where, old?.text, fresh?.text)];
   return [
     ...changedLines(old.text, fresh.text).map((each) =>
@@ -114,7 +127,7 @@ function differences(
   ];
 }
 
-async function planExpiry(ask: AskKey, ttlMs: number | undefined): Promise<PlannedEdit> {
+async function planExpiry(ask: SendKeyCommand, ttlMs: number | undefined): Promise<PlannedEdit> {
   const leftMs = Number(await ask(['PTTL']));
   if (leftMs < 0 && ttlMs === undefined) throw appError('bad_request', 'data.unchanged');
   const change = {
@@ -132,15 +145,15 @@ async function planExpiry(ask: AskKey, ttlMs: number | undefined): Promise<Plann
 
 async function planDeletion(target: KeyTarget, key: string): Promise<PlannedEdit> {
   const { ask, type } = target;
-  const observed = await observeKey(ask, type);
+  const observed = await readKeyVersion(ask, type);
   target.requireSeen(observed);
   const isShown = isSingleValue(type) && String(observed.command[0]).endsWith('GET');
-  const bytes = isShown ? (await observeValue(ask, type, Buffer.alloc(0))).bytes : null;
-  const length = LENGTH_OF[type];
+  const bytes = isShown ? (await readValueWithVersion(ask, type, Buffer.alloc(0))).bytes : null;
+  const length = LENGTH_COMMAND_BY_TYPE[type];
   const summary = length === undefined ? type : `${type}, ${length} ${String(await ask([length]))}`;
   return {
     observed: [observed],
     writes: [['UNLINK']],
-    changes: [valueChange(key, bytes ? decodeValue(bytes).text : summary, undefined)],
+    changes: [valueChange(key, bytes ? decodeRedisValue(bytes).text : summary, undefined)],
   };
 }

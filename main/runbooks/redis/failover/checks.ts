@@ -5,7 +5,7 @@ import { isFarBehind, redisFigure, surestLagMs, type RedisNode } from '../../../
 import { text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
 import { checksNamed, majorityOf } from '../../parts.ts';
@@ -63,7 +63,7 @@ async function link(reading: RedisReading, data: FailoverData, context: RunbookC
     return { ok: node.replicationLink === 'up', text: text('link.is', { state: node.replicationLink ?? 'unknown' }) };
   }
   const info = parseInfo(String(await redisOf(context).command(data.replica.id, ['INFO', 'replication'])));
-  const downMs = Math.max(0, numberOf(info, 'master_link_down_since_seconds') ?? 0) * 1000;
+  const downMs = Math.max(0, numericInfoField(info, 'master_link_down_since_seconds') ?? 0) * 1000;
   return { ok: true, text: text('link.downFor', { downMs }) };
 }
 
@@ -95,7 +95,7 @@ async function mostAdvanced(reading: RedisReading, data: FailoverData, context: 
 
 async function offsetOf(node: RedisNode, context: RunbookContext): Promise<number> {
   const info = parseInfo(String(await redisOf(context).command(node.id, ['INFO', 'replication'])));
-  return numberOf(info, 'slave_repl_offset') ?? 0;
+  return numericInfoField(info, 'slave_repl_offset') ?? 0;
 }
 
 function quorum(reading: RedisReading, data: FailoverData): Reading {

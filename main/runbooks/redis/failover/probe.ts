@@ -5,8 +5,8 @@ import { Redis } from 'ioredis';
 import { hasSlot, slotOfKey, type SlotRange } from '../../../../shared/slots.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { RedisSocketOptions } from '../../../redis/redis-access.ts';
-import { throughTunnel } from '../../../redis/wire/open-socket.ts';
-import { WORK_MARK } from '../../../redis/wire/work-mark.ts';
+import { redisTunnelOptions } from '../../../redis/wire/open-socket.ts';
+import { OWN_TRAFFIC_MARKER_COMMAND } from '../../../redis/wire/work-mark.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { startWriteProbe, type WriteProbe } from '../../write-probe.ts';
 import type { FailoverData } from './plan.ts';
@@ -44,7 +44,7 @@ export function startRedisProbe(context: StepContext, data: FailoverData): Write
 /** Returns the counter that it replaced. Redis counts that as a lookup, so a mark follows which keeps it out of the hit rate. */
 export async function writeCounter(client: Redis, key: string, counter: number): Promise<number> {
   const replaced = await client.set(key, counter, 'PX', KEY_TTL_MS, 'GET');
-  client.call(WORK_MARK).catch(() => undefined);
+  client.call(OWN_TRAFFIC_MARKER_COMMAND).catch(() => undefined);
   return Number(replaced ?? 0);
 }
 
@@ -63,7 +63,7 @@ export function openProbeClient(options: RedisSocketOptions, timeoutMs = WRITE_T
     host,
     port,
     ...(tls === null ? {} : { tls }),
-    ...throughTunnel(options),
+    ...redisTunnelOptions(options),
     ...(username === null ? {} : { username }),
     ...(password === null ? {} : { password }),
     ...(connectionName === null ? {} : { connectionName }),

@@ -6,7 +6,7 @@ import { presentIn } from '../../../../shared/model/health.ts';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
-import { serverAt } from '../../../redis/redis-access.ts';
+import { unjoinedNodeId } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 
@@ -27,7 +27,7 @@ export async function busyServers(context: RunbookContext, wanted: string): Prom
   const nodes = await nodesUnlessBusy(context);
   const known =
     nodes?.map((node) => ({ id: node.id, label: formatAddress(node) })) ??
-    (context.profile.redis?.seeds ?? []).map((seed) => ({ id: serverAt(seed), label: seed }));
+    (context.profile.redis?.seeds ?? []).map((seed) => ({ id: unjoinedNodeId(seed), label: seed }));
   const named = known.filter(({ id, label }) => wanted === '' || wanted === id || wanted === label);
   if (named.length === 0) throw appError('not_found', 'redis.cluster-no-node', { wanted });
   const answers = await Promise.allSettled(named.map((server) => isBusy(context, server)));

@@ -10,7 +10,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { keyName } from '../../../redis/keys/key-name.ts';
-import { compilePattern, keyOfPattern, patternBytes } from '../../../redis/keys/key-pattern.ts';
+import { compileKeyPattern, literalKeyOfPattern, keyPatternToBytes } from '../../../redis/keys/key-pattern.ts';
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { createPartsProgress } from '../../../runbook/progress.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
@@ -51,7 +51,7 @@ const PAUSE_MS = 500;
 /** How many keys were changed: replies of 1. What cannot be changed, however often it is tried, is named as missing. */
 export async function changeMatching(context: StepContext, change: MatchingChange): Promise<number> {
   const { clock, signal } = context;
-  const only = keyOfPattern(change.pattern);
+  const only = literalKeyOfPattern(change.pattern);
   const progress = createPartsProgress({ report: context.progress, unit: 'keys', total: change.expected });
   let changed = 0;
   let troubleSinceMs: number | null = null;
@@ -195,11 +195,11 @@ async function* matchingKeys(
   pattern: string,
 ): AsyncGenerator<readonly Buffer[]> {
   const { signal } = context;
-  const wanted = compilePattern(pattern);
+  const wanted = compileKeyPattern(pattern);
   let cursor = '0';
   do {
     await context.untilContinued();
-    const scan = ['SCAN', cursor, 'MATCH', patternBytes(pattern), 'COUNT', String(PAGE_KEYS)];
+    const scan = ['SCAN', cursor, 'MATCH', keyPatternToBytes(pattern), 'COUNT', String(PAGE_KEYS)];
     const [reply] = await redis.pipeline(node.id, [scan], { signal, timeoutMs: ANSWER_TIMEOUT_MS });
     if (reply instanceof Error) throw reply;
     const [next, names] = Array.isArray(reply) ? reply : [];

@@ -7,8 +7,13 @@ import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { databasesInUse } from '../../../redis/keys/databases.ts';
-import { LONGEST_NAME, printableBytes } from '../../../redis/keys/key-name.ts';
-import { keyOfPattern, namesNothing, patternBytes, type KeyPattern } from '../../../redis/keys/key-pattern.ts';
+import { MAX_KEY_NAME_BYTES, printableBytes } from '../../../redis/keys/key-name.ts';
+import {
+  literalKeyOfPattern,
+  isWildcardOnlyPattern,
+  keyPatternToBytes,
+  type KeyPattern,
+} from '../../../redis/keys/key-pattern.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { check, field } from '../../parts.ts';
 import { keyOwners, previewOf, previewText, type KeySelection, type KeysPreview } from './preview.ts';
@@ -16,14 +21,14 @@ import { keyOwners, previewOf, previewText, type KeySelection, type KeysPreview 
 export const patternField = { ...field('pattern', 'text'), required: true };
 
 /** The longest name that can be opened, with each byte written as `\xff`. */
-const LONGEST = 4 * LONGEST_NAME;
+const LONGEST = 4 * MAX_KEY_NAME_BYTES;
 
 /** Everything is emptied by FLUSHALL, which nobody types by mistake into a field for a pattern. */
 export const Pattern = z
   .string()
   .min(1)
   .max(LONGEST)
-  .refine((pattern) => !namesNothing(pattern), 'schema.pattern');
+  .refine((pattern) => !isWildcardOnlyPattern(pattern), 'schema.pattern');
 
 /** Since Redis 7 the server itself compares with the expiry that a key has in that moment: `NX`, `LT`. */
 export function knowsCondition({ version }: Pick<RedisNode, 'version'>): boolean {
@@ -67,7 +72,8 @@ export function commandsFor(
   nodes: readonly string[],
   change: string,
 ): readonly PlannedCommand[] {
-  const find = keyOfPattern(pattern) === null ? [`SCAN … MATCH ${quoted(patternBytes(pattern))} COUNT 1000`] : [];
+  const find =
+    literalKeyOfPattern(pattern) === null ? [`SCAN … MATCH ${quoted(keyPatternToBytes(pattern))} COUNT 1000`] : [];
   const select = database === 0 ? [] : [`SELECT ${database}`];
   return nodes.flatMap((where) => [...select, ...find, change].map((command) => ({ where, command })));
 }

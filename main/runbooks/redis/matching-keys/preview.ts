@@ -8,14 +8,14 @@ import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { keyName } from '../../../redis/keys/key-name.ts';
-import { compilePattern, keyOfPattern, type KeyPattern } from '../../../redis/keys/key-pattern.ts';
+import { compileKeyPattern, literalKeyOfPattern, type KeyPattern } from '../../../redis/keys/key-pattern.ts';
 import { KeyTally } from '../../../redis/keys/key-tally.ts';
-import { hasTableForEachSlot, scanNode } from '../../../redis/keys/scan-node.ts';
-import { estimate, largestFamilies } from '../../../redis/keys/summarise.ts';
+import { hasPerSlotHashTables, scanNodeKeys } from '../../../redis/keys/scan-node.ts';
+import { estimateFromKeySamples, largestKeyFamilies } from '../../../redis/keys/summarise.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { askNode, isElsewhere, nodesOfKey } from './where-keys-are.ts';
-import { KeyNames } from '../../../redis/keys/key-names.ts';
+import { PackedKeyNames } from '../../../redis/keys/key-names.ts';
 
 /** The keys that a runbook is about. */
 export interface KeySelection {
@@ -54,7 +54,7 @@ const previews = new WeakMap<RunbookContext, Map<string, Promise<KeysPreview>>>(
 export function previewOf(
   context: RunbookContext,
   selection: KeySelection,
-  wanted: KeyPattern = compilePattern(selection.pattern),
+  wanted: KeyPattern = compileKeyPattern(selection.pattern),
 ): Promise<KeysPreview> {
   const known = previews.get(context) ?? new Map<string, Promise<KeysPreview>>();
   previews.set(context, known);
@@ -83,12 +83,12 @@ async function readPreview(
   wanted: KeyPattern,
 ): Promise<KeysPreview> {
   const owners = await keyOwners(context);
-  const key = keyOfPattern(pattern);
+  const key = literalKeyOfPattern(pattern);
   const redis = redisOf(context).inDatabase(database);
   const shards = await (key === null ? scanned(context, redis, owners, wanted) : lookedUp(context, redis, owners, key));
   const all = shards.flatMap(({ tallies }) => tallies);
   const figure = (tallies: readonly KeyTally[], name: 'keys' | 'bytes' | 'withoutExpiry'): Estimate =>
-    estimate(tallies, (tally) => tally.all, name);
+    estimateFromKeySamples(tallies, (tally) => tally.all, name);
   return {
     keys: figure(all, 'keys'),
     bytes: figure(all, 'bytes'),
@@ -98,7 +98,7 @@ async function readPreview(
       .toSorted((a, b) => b.bytes - a.bytes)
       .slice(0, EXAMPLES)
       .map(({ key }) => keyName(key).text),
-    families: largestFamilies(all, FAMILIES).families.map((family) => family.pattern),
+    families: largestKeyFamilies(all, FAMILIES).families.map((family) => family.pattern),
     isWhole: shards.every(({ isWhole }) => isWhole),
     shards: shards.map(({ label, isWhole, tallies }) => ({
       label,
@@ -127,14 +127,14 @@ async function scanned(
   return Promise.all(
     owners.map(async (node) => {
       let tallies: readonly KeyTally[] = [];
-      const isWhole = await scanNode({
+      const isWhole = await scanNodeKeys({
         redis,
         clock,
         signal,
         wanted,
         nodeId: node.id,
         role: node.role,
-        slots: hasTableForEachSlot(node, isCluster) ? node.ranges : null,
+        slots: hasPerSlotHashTables(node, isCluster) ? node.ranges : null,
         onTotals: (totals) => (tallies = totals.map((total) => new KeyTally(total))),
         onGroup(stratum, { names, others = 0, isOpen }, facts) {
           const tally = tallies[stratum]!;
@@ -172,7 +172,7 @@ async function lookedUp(
       const [type, ttl, bytes] = replies;
       if (errors.length === 0 && typeof bytes === 'number') {
         const ttlMs = typeof ttl === 'number' && ttl >= 0 ? ttl : null;
-        tally.add(KeyNames.of(key), 0, { type: String(type), ttlMs, bytes });
+        tally.add(PackedKeyNames.of(key), 0, { type: String(type), ttlMs, bytes });
       }
       tally.endGroup();
       tally.complete();

@@ -5,7 +5,7 @@ import { AppError } from '../../../../shared/errors.ts';
 import { isOutsideCluster, type RedisNode } from '../../../../shared/model/redis.ts';
 import { hasSlot, slotOfKey } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { CommandOptions, RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
+import type { RedisCommandOptions, RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
 
 export type AskNode = (commands: readonly RedisCommand[]) => Promise<readonly (RedisBufferReply | Error)[]>;
 
@@ -19,7 +19,7 @@ export function nodesOfKey(owners: readonly RedisNode[], key: Buffer): readonly 
 }
 
 /** Every command is about one key, given as bytes. */
-export function askNode(redis: RedisAccess, node: RedisNode, options: CommandOptions): AskNode {
+export function askNode(redis: RedisAccess, node: RedisNode, options: RedisCommandOptions): AskNode {
   return async (commands) => {
     const asked = commands.map((command) => {
       const key = node.open.length === 0 ? undefined : command.find((part) => Buffer.isBuffer(part));

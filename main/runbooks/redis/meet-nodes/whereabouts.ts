@@ -3,7 +3,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { presentIn } from '../../../../shared/model/health.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { serverAt, type RedisNodeView, type RedisReading } from '../../../redis/redis-access.ts';
+import { unjoinedNodeId, type RedisNodeView, type RedisReading } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 import { ipOf, type MeetAddress } from '../nodes/outsider.ts';
@@ -18,7 +18,7 @@ const TIMEOUT = { timeoutMs: 2000 } as const;
 
 /** Throws where the server does not answer, or is no cluster node. */
 export async function nodeAt(context: RunbookContext, address: string): Promise<FoundNode> {
-  const [redis, id] = [redisOf(context), serverAt(address)];
+  const [redis, id] = [redisOf(context), unjoinedNodeId(address)];
   const own = (await redis.viewOf(id, TIMEOUT)).find(({ isMyself }) => isMyself)!;
   const questions = [
     ['CONFIG', 'GET', 'cluster-announce-ip'],

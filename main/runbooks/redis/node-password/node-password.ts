@@ -6,8 +6,8 @@ import { z } from 'zod';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { hashOf, usersIn } from '../../../redis/acl/acl-user.ts';
-import { isLetIn, nodeLogin } from '../../../redis/acl/node-logins.ts';
+import { aclPasswordHash, parseAclList } from '../../../redis/acl/acl-user.ts';
+import { isReplicationLoginValid, readReplicationLogin } from '../../../redis/acl/node-logins.ts';
 import {
   defineRunbook,
   type Reading,
@@ -81,7 +81,7 @@ export const redisNodePassword = defineRunbook({
       })),
       cancellable: false,
       async observe(context) {
-        const logins = await Promise.all(data.nodes.map(({ id }) => nodeLogin(redisOf(context), id)));
+        const logins = await Promise.all(data.nodes.map(({ id }) => readReplicationLogin(redisOf(context), id)));
         return logins.every(({ password }) => password !== null && password === context.recorded(HASH))
           ? 'done'
           : 'not-done';
@@ -104,7 +104,7 @@ export const redisNodePassword = defineRunbook({
 async function renew(context: StepContext, data: NodePasswordData) {
   const redis = redisOf(context);
   const password = (await begunPassword(context, data)) ?? randomBytes(32).toString('hex');
-  const hash = hashOf(password);
+  const hash = aclPasswordHash(password);
   if (context.recorded(HASH) !== hash) {
     await forget(context, data);
     await context.record(HASH, hash);
@@ -123,7 +123,7 @@ async function renew(context: StepContext, data: NodePasswordData) {
 /** What a node already has that was changed before the run was interrupted. */
 async function begunPassword(context: StepContext, { nodes }: NodePasswordData): Promise<string | undefined> {
   const all = await Promise.all(nodes.map((node) => passwordOf(context, node)));
-  return all.find((password) => hashOf(password) === context.recorded(HASH));
+  return all.find((password) => aclPasswordHash(password) === context.recorded(HASH));
 }
 
 async function passwordOf(context: StepContext, { id }: Node): Promise<string> {
@@ -144,7 +144,7 @@ async function forget(context: StepContext, { user, nodes }: NodePasswordData): 
   const hash = String(context.recorded(HASH));
   const redis = redisOf(context);
   for (const node of nodes) {
-    const known = usersIn(await redis.command(node.id, ['ACL', 'LIST'])).get(user);
+    const known = parseAclList(await redis.command(node.id, ['ACL', 'LIST'])).get(user);
     if (known?.passwords.includes(hash)) await redis.command(node.id, ['ACL', 'SETUSER', user, `!${hash}`]);
   }
 }
@@ -152,7 +152,7 @@ async function forget(context: StepContext, { user, nodes }: NodePasswordData): 
 /** Gives nodes that have the new password the old one back, where another still has that; then the new one is valid no more. */
 async function withdraw(context: StepContext, data: NodePasswordData): Promise<void> {
   const passwords = await Promise.all(data.nodes.map((node) => passwordOf(context, node)));
-  const isNew = (password: string): boolean => hashOf(password) === context.recorded(HASH);
+  const isNew = (password: string): boolean => aclPasswordHash(password) === context.recorded(HASH);
   const old = passwords.find((password) => !isNew(password));
   if (passwords.some(isNew)) {
     if (old === undefined || !data.wereSame) throw appError('conflict', 'redis.node-password-stays');
@@ -165,7 +165,7 @@ async function withdraw(context: StepContext, data: NodePasswordData): Promise<v
 
 async function areLetIn(context: RunbookContext): Promise<Reading> {
   const nodes = await readAclNodes(context);
-  const refused = nodes.filter(({ login }) => nodes.some(({ users }) => !isLetIn(login, users)));
+  const refused = nodes.filter(({ login }) => nodes.some(({ users }) => !isReplicationLoginValid(login, users)));
   if (refused.length === 0) return { ok: true, text: text('letIn.ok') };
   return { ok: false, text: text('letIn.not', { nodes: someOf(refused.map(({ label }) => label)) }) };
 }

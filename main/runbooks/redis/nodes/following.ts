@@ -7,7 +7,7 @@ import { countSlots } from '../../../../shared/slots.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { ActStep, Reading, RunbookContext, StepContext, VerifyStep } from '../../../runbook/runbook.ts';
 import { findNode, isLost, slotOwners } from '../failover/plan.ts';
@@ -119,7 +119,7 @@ export function copiesStep(id: string, title: Text, replicas: readonly ServerNam
 export async function linkOf(context: RunbookContext, { id, label }: ServerName): Promise<Reading> {
   try {
     const info = parseInfo(String(await redisOf(context).command(id, ['INFO', 'replication'])));
-    const left = numberOf(info, 'master_sync_left_bytes');
+    const left = numericInfoField(info, 'master_sync_left_bytes');
     if (info.get('role') !== 'slave') return { ok: false, text: text('link.none', { node: label }) };
     if (info.get('master_link_status') === 'up') return { ok: true, text: text('link.up') };
     if (info.get('master_sync_in_progress') === '1' && left !== null && left > 0)

@@ -6,7 +6,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { addressIn, type RedisNodeView } from '../../../redis/redis-access.ts';
+import { unjoinedNodeAddress, type RedisNodeView } from '../../../redis/redis-access.ts';
 import type { Reading, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { readOutsider, type MeetAddress } from './outsider.ts';
 import { someOf, text } from '../../../../shared/text.ts';
@@ -39,7 +39,7 @@ export function viewFrom(context: RunbookContext, { id }: ServerName): Promise<r
 
 /** The id by which the others know it. */
 export async function nodeIdOf(context: RunbookContext, server: ServerName): Promise<string> {
-  if (addressIn(server.id) === undefined) return server.id;
+  if (unjoinedNodeAddress(server.id) === undefined) return server.id;
   return (await viewFrom(context, server)).find(({ isMyself }) => isMyself)?.id ?? '';
 }
 
@@ -104,7 +104,7 @@ async function meet(context: StepContext, { from, to }: Pair, places: Map<Server
 }
 
 async function placeOf(context: RunbookContext, server: ServerName): Promise<MeetAddress> {
-  const address = addressIn(server.id);
+  const address = unjoinedNodeAddress(server.id);
   if (address !== undefined) return (await readOutsider(context, address)).place;
   const own = (await viewFrom(context, server)).find(({ isMyself }) => isMyself);
   if (own !== undefined && own.host !== '') return own;

@@ -8,8 +8,8 @@ import { countSlots } from '../../../../shared/slots.ts';
 import { text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { parseClusterNodes } from '../../../redis/reading/parse-cluster-nodes.ts';
-import { keyspaceOf, numberOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
-import { serverAt } from '../../../redis/redis-access.ts';
+import { totalKeyspaceCounts, numericInfoField, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
+import { unjoinedNodeId } from '../../../redis/redis-access.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
 
 /** Where other nodes meet it. */
@@ -33,7 +33,7 @@ export interface UnjoinedNode {
 
 /** Throws an AppError where it cannot be reached, or refuses the profile's password. */
 export async function readOutsider(context: RunbookContext, address: string): Promise<UnjoinedNode> {
-  const [info, nodes, client] = await redisOf(context).pipeline(serverAt(address), [
+  const [info, nodes, client] = await redisOf(context).pipeline(unjoinedNodeId(address), [
     ['INFO'],
     ['CLUSTER', 'NODES'],
     ['CLIENT', 'INFO'],
@@ -49,8 +49,8 @@ export async function readOutsider(context: RunbookContext, address: string): Pr
     id: own?.id ?? '',
     version: versionIn(said),
     isCluster,
-    keys: keyspaceOf(said).keys,
-    functions: numberOf(said, 'number_of_libraries') ?? 0,
+    keys: totalKeyspaceCounts(said).keys,
+    functions: numericInfoField(said, 'number_of_libraries') ?? 0,
     slots: countSlots(own?.ranges ?? []),
     others: lines.filter(({ isMyself }) => !isMyself).map(({ id }) => id),
     place: {

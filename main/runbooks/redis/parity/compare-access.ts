@@ -2,9 +2,9 @@
 
 import { AppError } from '../../../../shared/errors.ts';
 import { someOf } from '../../../../shared/text.ts';
-import { splitRules } from '../../../redis/acl/acl-rules.ts';
-import { effectOf, knownToAll, type AclCategories } from '../../../redis/acl/effective-rules.ts';
-import { userDifferences, type UserDifference, type AclUsers } from '../../../redis/acl/user-differences.ts';
+import { splitAclRules } from '../../../redis/acl/acl-rules.ts';
+import { effectiveAclRules, commandsOnAllServers, type AclCategories } from '../../../redis/acl/effective-rules.ts';
+import { aclUserDifferences, type AclUserDifference, type AclUsers } from '../../../redis/acl/user-differences.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { offer } from '../../parts.ts';
 import { harmful, notable, type ParityFinding } from './findings.ts';
@@ -29,30 +29,30 @@ export async function userFindings(
 export interface RefusedUser {
   readonly user: string;
   /** `unusedRules`: it loses only commands that the serving node has never executed. */
-  readonly kind: UserDifference['kind'] | 'unusedRules';
+  readonly kind: AclUserDifference['kind'] | 'unusedRules';
 }
 
-/** Like {@link userDifferences}, but other rules count only if they take a right away. `nodes`: who interprets the rules before and after. */
+/** Like {@link aclUserDifferences}, but other rules count only if they take a right away. `nodes`: who interprets the rules before and after. */
 export async function refusedUsers(
   redis: RedisAccess,
   nodes: readonly [NodeTraits, ...NodeTraits[]],
   before: AclUsers,
   after: AclUsers,
 ): Promise<readonly RefusedUser[]> {
-  const differences = userDifferences(before, after);
+  const differences = aclUserDifferences(before, after);
   if (differences.every(({ kind }) => kind !== 'rules')) return differences;
   const tables = await Promise.all(nodes.map(({ id }) => categoriesOf(redis, id))).catch((error: unknown) => {
     if (error instanceof AppError && error.code === 'denied') return null;
     throw error;
   });
   if (tables === null) return differences;
-  const known = knownToAll(tables);
+  const known = commandsOnAllServers(tables);
   const isUnused = (right: string): boolean =>
     known.has(right) && (OF_TOOLS.test(right) || !nodes[0].info.has(`cmdstat_${right}`));
   return differences.flatMap(({ user, kind }): readonly RefusedUser[] => {
     if (kind !== 'rules') return [{ user, kind }];
-    const granted = splitRules(effectOf(after.get(user)!.rules, tables.at(-1)!, known));
-    const needed = splitRules(effectOf(before.get(user)!.rules, tables[0]!, known));
+    const granted = splitAclRules(effectiveAclRules(after.get(user)!.rules, tables.at(-1)!, known));
+    const needed = splitAclRules(effectiveAclRules(before.get(user)!.rules, tables[0]!, known));
     if (grantsAll(granted, needed)) return [];
     const inUse = needed.filter((right) => !isUnused(right));
     return [{ user, kind: grantsAll(granted, inUse) ? 'unusedRules' : 'rules' }];

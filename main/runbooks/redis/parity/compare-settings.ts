@@ -1,8 +1,8 @@
 // Where a node's limits, modules and settings would make it treat clients differently from the node that serves them now. Pure.
 
 import { someOf } from '../../../../shared/text.ts';
-import { isLetIn, loginOf } from '../../../redis/acl/node-logins.ts';
-import { attachedReplicas, keyspacesOf, numberOf } from '../../../redis/reading/parse-info.ts';
+import { isReplicationLoginValid, toReplicationLogin } from '../../../redis/acl/node-logins.ts';
+import { attachedReplicas, keyspaceCountsByDatabase, numericInfoField } from '../../../redis/reading/parse-info.ts';
 import { offer } from '../../parts.ts';
 import { comparable, kindOf } from '../configure/settings.ts';
 import { isOlder } from '../nodes/outsider.ts';
@@ -74,10 +74,10 @@ const memory: Comparison = (serving, node, role) => {
 const capacity: Comparison = (serving, node, role) => {
   const names = namesOf(serving, node);
   const maxClients = numericSetting(node, 'maxclients') ?? Infinity;
-  const isCrowded = role !== 'peer' && (numberOf(serving.info, 'connected_clients') ?? 0) > maxClients;
+  const isCrowded = role !== 'peer' && (numericInfoField(serving.info, 'connected_clients') ?? 0) > maxClients;
   const isCluster = node.info.get('cluster_enabled') === '1';
   const databases = numericSetting(node, isCluster ? 'cluster-databases' : 'databases') ?? 1;
-  const highest = Math.max(0, ...keyspacesOf(serving.info).map(({ database }) => database));
+  const highest = Math.max(0, ...keyspaceCountsByDatabase(serving.info).map(({ database }) => database));
   return [
     ...(isCrowded ? [harmful('maxclients', { ...names, maxClients }, setLike(serving, 'maxclients'))] : []),
     ...(node.settings !== null && highest >= databases ? [harmful('databases', { ...names, database: highest })] : []),
@@ -106,7 +106,7 @@ const writes: Comparison = (serving, node, role) => {
 const extensions: Comparison = (serving, node, role) => {
   const names = namesOf(serving, node);
   const modules = modulesOf(serving).filter((name) => ![...BUILT_IN_MODULES, ...modulesOf(node)].includes(name));
-  const functionsOf = ({ info }: NodeTraits): number => numberOf(info, 'number_of_functions') ?? 0;
+  const functionsOf = ({ info }: NodeTraits): number => numericInfoField(info, 'number_of_functions') ?? 0;
   const versionOf = ({ info }: NodeTraits): string => info.get('valkey_version') ?? info.get('redis_version') ?? '';
   const isReceiver = role === 'receiver';
   return [
@@ -125,8 +125,8 @@ function modulesOf({ info }: NodeTraits): readonly string[] {
 /** After a failover the old primary signs in at the new one, which it may never have had to do. */
 const replication: Comparison = (serving, node, role) => {
   if (role !== 'successor' || serving.settings === null || node.users === null) return [];
-  const login = loginOf(serving.settings.get('masteruser') ?? '', serving.settings.get('masterauth') ?? '');
-  if (isLetIn(login, node.users)) return [];
+  const login = toReplicationLogin(serving.settings.get('masteruser') ?? '', serving.settings.get('masterauth') ?? '');
+  if (isReplicationLoginValid(login, node.users)) return [];
   return [(requiredReplicas(node) > 0 ? harmful : notable)('cannotFollow', namesOf(serving, node))];
 };
 

@@ -1,6 +1,6 @@
 // A node's memory as its eviction logic sees it. Pure.
 
-import { keyspaceOf, numberOf, type RedisInfo } from '../../../redis/reading/parse-info.ts';
+import { totalKeyspaceCounts, numericInfoField, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 
 /** The share of maxmemory from which a node counts as full. Plans fill no node beyond it. */
 export const FULL_SHARE = 0.9;
@@ -20,11 +20,11 @@ export interface Memory {
 
 export function memoryIn(info: RedisInfo): Memory {
   return {
-    used: (numberOf(info, 'used_memory') ?? 0) - (numberOf(info, 'mem_not_counted_for_evict') ?? 0),
-    limit: numberOf(info, 'maxmemory') ?? 0,
+    used: (numericInfoField(info, 'used_memory') ?? 0) - (numericInfoField(info, 'mem_not_counted_for_evict') ?? 0),
+    limit: numericInfoField(info, 'maxmemory') ?? 0,
     policy: info.get('maxmemory_policy') ?? 'noeviction',
-    evicted: numberOf(info, 'evicted_keys') ?? 0,
-    ...keyspaceOf(info),
+    evicted: numericInfoField(info, 'evicted_keys') ?? 0,
+    ...totalKeyspaceCounts(info),
   };
 }
 

@@ -1,9 +1,9 @@
 // What decides how a node treats clients, read in one round trip. Password hashes and secrets stay in memory: nothing here is journalled.
 
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { usersIn } from '../../../redis/acl/acl-user.ts';
+import { parseAclList } from '../../../redis/acl/acl-user.ts';
 import type { AclUsers } from '../../../redis/acl/user-differences.ts';
-import { InfoText, type RedisInfo } from '../../../redis/reading/parse-info.ts';
+import { LazyRedisInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { settingName } from '../configure/settings.ts';
 import type { ServerName } from '../nodes/meeting.ts';
@@ -41,8 +41,8 @@ async function readTraits(context: RunbookContext, { id, label }: ServerName): P
   return {
     id,
     label,
-    info: new InfoText(String(info)),
-    users: Array.isArray(users) ? usersIn(users.map(String)) : null,
+    info: new LazyRedisInfo(String(info)),
+    users: Array.isArray(users) ? parseAclList(users.map(String)) : null,
     marsad: Buffer.isBuffer(marsad) ? marsad.toString() : null,
     settings: Array.isArray(config) ? settingsIn(config.map(String)) : null,
   };

@@ -6,7 +6,7 @@ import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { someOf, text, type Text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
-import { serverAt, type RedisReading } from '../../../redis/redis-access.ts';
+import { unjoinedNodeId, type RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { findNode, isLost } from '../failover/plan.ts';
 import { hostsOf, neediestPrimary, type Following } from '../nodes/following.ts';
@@ -50,7 +50,7 @@ export async function planRemoveNode(
   const isLive = node.presence === 'live';
   const others = Object.values(reading.nodes).filter(({ id }) => id !== node.id);
   const silent = others.filter(({ presence }) => presence !== 'live').map(formatAddress);
-  const server = node.port === 0 ? null : { id: serverAt(label), label };
+  const server = node.port === 0 ? null : { id: unjoinedNodeId(label), label };
   const data: RemoveData = { node: { id: node.id, label }, server, replicas, silent, impact };
   return {
     title: text('plan.title', { node: label }),

@@ -1,7 +1,7 @@
 // What a key is called after a rename. `*` stands for the part of the name that stays: `cart:*` → `basket:*`, `user:*:cart` → `user:*:basket`.
 // A key is renamed once, however often it is looked at: so what has a new name already must be told from what has an old one.
 
-import { patternBytes } from '../../../redis/keys/key-pattern.ts';
+import { keyPatternToBytes } from '../../../redis/keys/key-pattern.ts';
 
 /** Without a `*` it is the name of one key, and `tail` is null. */
 interface Shape {
@@ -56,7 +56,7 @@ function isWithin(inner: Shape, outer: Shape): boolean {
 
 function shapeOf(pattern: string): Shape | null {
   const parts: number[][] = [[]];
-  const bytes = patternBytes(pattern);
+  const bytes = keyPatternToBytes(pattern);
   for (let at = 0; at < bytes.length; at += 1) {
     const character = String.fromCharCode(bytes[at]!);
     if (character === '?' || character === '[') return null;

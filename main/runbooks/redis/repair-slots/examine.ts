@@ -4,7 +4,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { SLOT_COUNT, slotsIn } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { databasesInUse } from '../../../redis/keys/databases.ts';
-import { serverAt, type RedisAccess, type RedisNodeView } from '../../../redis/redis-access.ts';
+import { unjoinedNodeId, type RedisAccess, type RedisNodeView } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import {
   claimantsOf,
@@ -142,7 +142,7 @@ async function forgottenPrimaries(
   signal?: AbortSignal,
 ): Promise<readonly RedisNodeView[]> {
   const options = { timeoutMs: VIEW_TIMEOUT_MS, ...(signal && { signal }) };
-  const reported = await Promise.all(seeds.map((seed) => redis.viewOf(serverAt(seed), options).catch(() => [])));
+  const reported = await Promise.all(seeds.map((seed) => redis.viewOf(unjoinedNodeId(seed), options).catch(() => [])));
   signal?.throwIfAborted();
   // A server may have gone to another cluster since. That one knows none of these nodes.
   // One that was taken out long ago may name owners that are gone: it counts only for itself.

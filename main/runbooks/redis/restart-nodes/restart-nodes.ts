@@ -6,7 +6,7 @@ import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
 import { BY_FIELD, ownRestartStep, whilePodStarts } from '../../restarts/own-restart.ts';
@@ -167,7 +167,7 @@ async function isBack(context: RunbookContext, { node, runId }: Restart): Promis
   if (isClustered && parseInfo(String(cluster)).get('cluster_state') !== 'ok')
     return { ok: false, text: text('back.joining') };
   // Clients come back first, and so does this run's own lease, which lives in connections to the nodes.
-  if ((numberOf(said, 'uptime_in_seconds') ?? SETTLED_SECONDS) < SETTLED_SECONDS)
+  if ((numericInfoField(said, 'uptime_in_seconds') ?? SETTLED_SECONDS) < SETTLED_SECONDS)
     return { ok: false, text: text('back.settling') };
   // Under Sentinel a primary is never restarted: one that says so now has forgotten whom it follows, and is told again.
   const isReplica = said.get('role') === 'slave' || !isClustered;

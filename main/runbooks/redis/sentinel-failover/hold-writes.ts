@@ -7,7 +7,7 @@ import { parseAddress } from '../../../../shared/address.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { attachedReplicas, numberOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
+import { attachedReplicas, numericInfoField, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import type { SentinelFailoverData } from './plan.ts';
 
@@ -93,13 +93,13 @@ async function haveCaughtUp(context: StepContext, { primary, replicas }: Sentine
   const deadlineMs = performance.now() + CATCH_UP_MS;
   for (;;) {
     const info = await replicationOf(context, primary.id);
-    const offset = numberOf(info, 'master_repl_offset') ?? 0;
+    const offset = numericInfoField(info, 'master_repl_offset') ?? 0;
     const online = attachedReplicas(info).filter(({ state }) => state === 'online');
     const asked = await Promise.all(replicas.map(({ id }) => replicationOf(context, id).catch(() => null)));
     const reported = asked.filter((own) => own !== null);
     // One whose link just broke may be chosen all the same.
     const haveAll = reported.every(
-      (own) => own.get('master_link_status') === 'up' && (numberOf(own, 'slave_repl_offset') ?? 0) >= offset,
+      (own) => own.get('master_link_status') === 'up' && (numericInfoField(own, 'slave_repl_offset') ?? 0) >= offset,
     );
     const isRestToo = reported.length >= online.length || online.every((replica) => replica.offset >= offset);
     if (online.length > 0 && haveAll && isRestToo) return;

@@ -5,8 +5,8 @@ import { formatAddress, parseAddress } from '../../../../shared/address.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { primaryIn, parseInfo } from '../../../redis/reading/parse-info.ts';
-import { serverAt } from '../../../redis/redis-access.ts';
+import { primaryAddressFromInfo, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { unjoinedNodeId } from '../../../redis/redis-access.ts';
 import {
   defineRunbook,
   type PlanDraft,
@@ -142,10 +142,10 @@ function commandsFor(label: string, { action, master, address, quorum, username,
 }
 
 async function canBeWatched(context: RunbookContext, { address }: MonitorData): Promise<Reading> {
-  const info = parseInfo(String(await redisOf(context).command(serverAt(address), ['INFO'])));
+  const info = parseInfo(String(await redisOf(context).command(unjoinedNodeId(address), ['INFO'])));
   if (info.get('cluster_enabled') === '1') return { ok: false, text: text('server.cluster', { address }) };
   const isPrimary = info.get('role') === 'master';
-  const primary = formatAddress(primaryIn(info));
+  const primary = formatAddress(primaryAddressFromInfo(info));
   return { ok: isPrimary, text: text(isPrimary ? 'server.ok' : 'server.replica', { address, primary }) };
 }
 

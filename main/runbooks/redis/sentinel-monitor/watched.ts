@@ -5,7 +5,7 @@ import { SENTINEL_OPTIONS } from '../../../../shared/sentinel.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
-import { serverAt, type RedisCommand } from '../../../redis/redis-access.ts';
+import { unjoinedNodeId, type RedisCommand } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 
@@ -53,7 +53,7 @@ export async function monitorOn(context: RunbookContext, sentinel: ServerName, w
   const { master, address, quorum, options } = wanted;
   const redis = redisOf(context);
   const { host, port } = parseAddress(address);
-  const { username, password } = redis.socketOptions(serverAt(address));
+  const { username, password } = redis.socketOptions(unjoinedNodeId(address));
   if (BREAKS_ITS_FILE.test(`${username ?? ''}${password ?? ''}`))
     throw appError('bad_request', 'redis.password-no-sentinel-keeps');
   const set = (option: string, value: string): RedisCommand => ['SENTINEL', 'SET', master, option, value];

@@ -6,7 +6,7 @@
 import { formatAddress } from '../../../../shared/address.ts';
 import { hasSlot } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { numberOf, parseInfo } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { clusterWords } from './cluster-views.ts';
 import type { MigrationRoute } from './migrate-keys.ts';
@@ -37,7 +37,10 @@ interface Epochs {
 
 async function epochsOf(redis: RedisAccess, id: string): Promise<Epochs> {
   const info = parseInfo(String(await redis.command(id, ['CLUSTER', 'INFO'])));
-  return { own: numberOf(info, 'cluster_my_epoch') ?? 0, heard: numberOf(info, 'cluster_current_epoch') ?? 0 };
+  return {
+    own: numericInfoField(info, 'cluster_my_epoch') ?? 0,
+    heard: numericInfoField(info, 'cluster_current_epoch') ?? 0,
+  };
 }
 
 /** A node that knows of no higher epoch keeps its own. */

@@ -5,7 +5,7 @@ import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { clusterWords, ownerOf, presentPrimary } from './cluster-views.ts';
 import type { WantedMove } from './pairs.ts';
 import { countKeys } from './slot-keys.ts';
-import { KeyNames } from '../../../redis/keys/key-names.ts';
+import { PackedKeyNames } from '../../../redis/keys/key-names.ts';
 
 export interface ExpectedLoad {
   readonly keys: number;
@@ -64,7 +64,7 @@ async function meanBytes(redis: RedisAccess, node: string, slots: readonly numbe
   const keys = replies.flatMap((reply) => (Array.isArray(reply) ? reply.filter((key) => Buffer.isBuffer(key)) : []));
   const pipe = await redis.openKeyPipe(node, 'primary');
   try {
-    const found = (await pipe.factsOf([KeyNames.of(...keys)], Infinity)).filter((fact) => fact !== null);
+    const found = (await pipe.factsOf([PackedKeyNames.of(...keys)], Infinity)).filter((fact) => fact !== null);
     return found.reduce((sum, { bytes }) => sum + bytes, 0) / Math.max(1, found.length);
   } finally {
     pipe.close();

@@ -6,8 +6,8 @@
 
 import { toRedisError } from '../../../redis/errors.ts';
 import { parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
-import type { CommandPipe } from '../../../redis/redis-access.ts';
-import { encodeCommand, encodeCommands, ErrorReply, type PlainReply } from '../../../redis/wire/resp.ts';
+import type { RedisCommandPipe } from '../../../redis/redis-access.ts';
+import { encodeRespCommand, encodeRespCommands, RespErrorReply, type FlatRespReply } from '../../../redis/wire/resp.ts';
 import { isOlder } from '../nodes/outsider.ts';
 import type { MigrationRoute } from './migrate-keys.ts';
 
@@ -16,10 +16,10 @@ const FIRST_UNTRIED = '8.4';
 
 export class SlotHandover {
   readonly #route: MigrationRoute;
-  readonly #pipe: CommandPipe;
+  readonly #pipe: RedisCommandPipe;
   #takesGroups: boolean | undefined;
 
-  constructor(route: MigrationRoute, pipe: CommandPipe) {
+  constructor(route: MigrationRoute, pipe: RedisCommandPipe) {
     this.#route = route;
     this.#pipe = pipe;
   }
@@ -39,19 +39,19 @@ export class SlotHandover {
   /** False where nothing was done: a user may lack the right, and a server that is full refuses every transaction. */
   async #giveAsGroup(slots: readonly number[], errorOf: (refusal: Error) => Error): Promise<boolean> {
     const { from, to } = this.#route;
-    const ask = async (...words: string[]) => (await this.#pipe.exchange(encodeCommand(words), 1))[0];
+    const ask = async (...words: string[]) => (await this.#pipe.exchange(encodeRespCommand(words), 1))[0];
     if (this.#takesGroups === undefined) {
       const info = await ask('INFO', 'server');
-      this.#takesGroups = !(info instanceof ErrorReply) && takesGroups(parseInfo(String(info)));
+      this.#takesGroups = !(info instanceof RespErrorReply) && takesGroups(parseInfo(String(info)));
     }
     // MULTI goes by itself. Cut off outside a transaction, the receiver would own slots with its old epoch, lose them again and delete their keys.
-    this.#takesGroups &&= !((await ask('MULTI')) instanceof ErrorReply);
+    this.#takesGroups &&= !((await ask('MULTI')) instanceof RespErrorReply);
     if (!this.#takesGroups) return false;
     const commands = slots.flatMap((slot, index) => [
       index < slots.length - 1 ? setSlot(slot, 'STABLE') : setSlot(slot, 'IMPORTING', from),
       setSlot(slot, 'NODE', to),
     ]);
-    const done = (await this.#pipe.exchange(encodeCommands([...commands, ['EXEC']]), commands.length + 1)).at(-1);
+    const done = (await this.#pipe.exchange(encodeRespCommands([...commands, ['EXEC']]), commands.length + 1)).at(-1);
     this.#takesGroups = Array.isArray(done);
     if (Array.isArray(done)) requireAllDone(done, errorOf);
     else await ask('DISCARD'); // it is still open where EXEC has another name
@@ -71,14 +71,14 @@ export function setSlot(slot: number, ...words: readonly string[]): readonly str
 
 /** Sends commands that answer OK. Throws what `errorOf` makes of the first other answer. */
 export async function sendAll(
-  pipe: CommandPipe,
+  pipe: RedisCommandPipe,
   commands: readonly (readonly string[])[],
   errorOf: (refusal: Error) => Error,
 ): Promise<void> {
-  if (commands.length > 0) requireAllDone(await pipe.exchange(encodeCommands(commands), commands.length), errorOf);
+  if (commands.length > 0) requireAllDone(await pipe.exchange(encodeRespCommands(commands), commands.length), errorOf);
 }
 
-function requireAllDone(replies: readonly PlainReply[], errorOf: (refusal: Error) => Error): void {
-  const other = replies.find((reply) => reply instanceof ErrorReply || String(reply) !== 'OK');
-  if (other !== undefined) throw errorOf(new Error(other instanceof ErrorReply ? other.message : String(other)));
+function requireAllDone(replies: readonly FlatRespReply[], errorOf: (refusal: Error) => Error): void {
+  const other = replies.find((reply) => reply instanceof RespErrorReply || String(reply) !== 'OK');
+  if (other !== undefined) throw errorOf(new Error(other instanceof RespErrorReply ? other.message : String(other)));
 }

@@ -6,8 +6,8 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
-import { databasesIn } from '../../../redis/keys/databases.ts';
-import type { CommandPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
+import { parseDatabaseKeyCounts } from '../../../redis/keys/databases.ts';
+import type { RedisCommandPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { openAt, ownerSeenBy, type NodeSlotView } from './cluster-views.ts';
 import { untilReceiverWins } from './epochs.ts';
 import { SlotHandover, sendAll, setSlot } from './handover.ts';
@@ -56,8 +56,8 @@ export interface LaneOptions {
 }
 
 interface Lane extends MigrationRoute {
-  readonly source: CommandPipe;
-  readonly target: CommandPipe;
+  readonly source: RedisCommandPipe;
+  readonly target: RedisCommandPipe;
   readonly reader: SlotReader;
   readonly handover: SlotHandover;
   readonly signal: AbortSignal;
@@ -179,7 +179,7 @@ async function slotsWithKeys({ redis, from, reader }: Lane, slots: readonly numb
   if (!isPrimary || keyspace instanceof Error || counts.some((count) => typeof count !== 'number'))
     throw newsUnderWay(from);
   // A client may have begun to use another database since the move started. Keys left there would be deleted at the handover.
-  const databases = databasesIn([String(keyspace)]).map(({ database }) => database);
+  const databases = parseDatabaseKeyCounts([String(keyspace)]).map(({ database }) => database);
   await reader.include(databases);
   const inAll = databases.some((database) => database !== 0) ? await countKeys(redis, from, slots) : undefined;
   return slots.filter((slot, index) => (inAll?.get(slot) ?? counts[index]) !== 0);

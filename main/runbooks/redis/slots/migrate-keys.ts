@@ -1,12 +1,12 @@
 // Takes all keys of open slots from their owner to the node that shall have them.
 
-import { encodeCommands, ErrorReply } from '../../../redis/wire/resp.ts';
+import { encodeRespCommands, RespErrorReply } from '../../../redis/wire/resp.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
-import type { CommandPipe, RedisAccess, RedisEndpoint } from '../../../redis/redis-access.ts';
+import type { RedisCommandPipe, RedisAccess, RedisEndpoint } from '../../../redis/redis-access.ts';
 import type { MigrationPace, KeyBatch } from './pace.ts';
 import type { RoomGuard } from './safety/room-guard.ts';
 import { loadOfKeys } from './slot-keys.ts';
@@ -35,7 +35,7 @@ export interface MigrationRoute {
 
 /** With a connection to the owner on which nothing else waits. It and `redis` have selected `database`. */
 export interface OpenRoute extends MigrationRoute {
-  readonly source: CommandPipe;
+  readonly source: RedisCommandPipe;
   readonly database: number;
 }
 
@@ -106,8 +106,8 @@ async function send(
     const place = [address.host, String(address.port), '', String(database), String(Math.ceil(silenceMs))];
     return ['MIGRATE', ...place, ...options, ...login, 'KEYS', ...keys.map(({ key }) => key)];
   });
-  const replies = await source.exchange(encodeCommands(commands), load.length);
-  return replies.map((reply) => (reply instanceof ErrorReply ? reply.message : null));
+  const replies = await source.exchange(encodeRespCommands(commands), load.length);
+  return replies.map((reply) => (reply instanceof RespErrorReply ? reply.message : null));
 }
 
 /** After a lost answer (IOERR) the key is on its old place or on both, never nowhere. */

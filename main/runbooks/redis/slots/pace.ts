@@ -1,7 +1,7 @@
 // How much travels at once. While keys travel both servers stand still, and every client waits. So it is as much as nobody feels, by what the last
 // times took.
 
-import type { KeyPipe } from '../../../redis/redis-access.ts';
+import type { KeyScanPipe } from '../../../redis/redis-access.ts';
 
 /** So long may both stand still at a time. */
 const STANDSTILL_MS = 0.4;
@@ -104,7 +104,7 @@ export class MigrationPace {
 }
 
 /** Measures the way to that server first. */
-export async function paceAt(pipe: KeyPipe): Promise<MigrationPace> {
+export async function paceAt(pipe: KeyScanPipe): Promise<MigrationPace> {
   const took: number[] = [];
   for (let turn = 0; turn < 3; turn += 1) {
     const beganMs = performance.now();

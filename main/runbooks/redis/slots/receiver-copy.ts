@@ -5,7 +5,7 @@
 
 import { formatAddress } from '../../../../shared/address.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { numberOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { NodeSlotView } from './cluster-views.ts';
 import type { MigrationRoute } from './migrate-keys.ts';
 
@@ -28,7 +28,7 @@ export function copyWatch(
     parseInfo(String(await redis.command(id, ['INFO', 'replication'], { timeoutMs: ANSWER_MS })));
   return async () => {
     if (replicas.length === 0) return;
-    const wanted = numberOf(await ask(receiver.id), 'master_repl_offset') ?? 0;
+    const wanted = numericInfoField(await ask(receiver.id), 'master_repl_offset') ?? 0;
     for (const untilMs = clock.now() + PATIENCE_MS; ; await clock.sleep(LOOK_AGAIN_MS, signal)) {
       const infos = await Promise.all(replicas.map(({ id }) => ask(id).catch(() => null)));
       replicas = replicas.filter((_, index) => couldTakeOver(infos[index] ?? null));
@@ -45,4 +45,4 @@ const couldTakeOver = (info: RedisInfo | null): boolean =>
   info?.get('role') === 'slave' && info.get('master_link_down_since_seconds') !== '-1';
 
 const hasAll = (info: RedisInfo, offset: number): boolean =>
-  info.get('master_link_status') === 'up' && (numberOf(info, 'slave_repl_offset') ?? -1) >= offset;
+  info.get('master_link_status') === 'up' && (numericInfoField(info, 'slave_repl_offset') ?? -1) >= offset;

@@ -1,8 +1,8 @@
 // Which keys a node has in its slots, and how large they are. On Valkey 9 a slot spans all databases, but every command here sees only one.
 
 import { databasesInUse } from '../../../redis/keys/databases.ts';
-import type { KeyNames } from '../../../redis/keys/key-names.ts';
-import type { KeyPipe, PipeOptions, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
+import type { PackedKeyNames } from '../../../redis/keys/key-names.ts';
+import type { KeyScanPipe, RedisPipeOptions, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { paceAt, type MigrationPace, type KeyBatch } from './pace.ts';
 
 /** At most so many slots are open between two nodes at a time. Commands on several keys of an open slot may get TRYAGAIN. */
@@ -109,21 +109,21 @@ export function loadOf(found: readonly SlotKeys[], counts: ReadonlyMap<number, n
   );
 }
 
-export interface ReaderOptions extends PipeOptions {
+export interface ReaderOptions extends RedisPipeOptions {
   /** True: collections are sized by thousands of their elements instead of five, which takes the server longer. */
   readonly isExact: boolean;
 }
 
 /** Lists and sizes the keys of slots, in portions small enough that the node's clients do not feel it. */
 export class SlotReader {
-  readonly #pipes = new Map<number, KeyPipe>();
-  readonly #open: (database: number) => Promise<KeyPipe>;
+  readonly #pipes = new Map<number, KeyScanPipe>();
+  readonly #open: (database: number) => Promise<KeyScanPipe>;
   readonly #isExact: boolean;
   readonly pace: MigrationPace;
 
   private constructor(
-    open: (database: number) => Promise<KeyPipe>,
-    first: KeyPipe,
+    open: (database: number) => Promise<KeyScanPipe>,
+    first: KeyScanPipe,
     pace: MigrationPace,
     isExact: boolean,
   ) {
@@ -165,10 +165,10 @@ export class SlotReader {
     for (const pipe of this.#pipes.values()) pipe.close();
   }
 
-  async #sizedKeys(pipe: KeyPipe, slots: readonly number[]): Promise<readonly KeyBatch[]> {
+  async #sizedKeys(pipe: KeyScanPipe, slots: readonly number[]): Promise<readonly KeyBatch[]> {
     const { questions } = this.pace;
     const asked = slots.map((slot) => ({ slot, count: KEYS_A_SLOT }));
-    const found: KeyNames[] = [];
+    const found: PackedKeyNames[] = [];
     for (let from = 0; from < asked.length; from += questions.slots)
       found.push(...(await pipe.namesIn(asked.slice(from, from + questions.slots))));
     const sizes: number[] = [];
@@ -195,8 +195,8 @@ export async function sizeSlots(redis: RedisAccess, node: string, counts: Readon
 }
 
 /** The same names in the same order, `most` of them in each portion but the last. */
-function* inPortions(all: readonly KeyNames[], most: number): Generator<readonly KeyNames[]> {
-  let portion: KeyNames[] = [];
+function* inPortions(all: readonly PackedKeyNames[], most: number): Generator<readonly PackedKeyNames[]> {
+  let portion: PackedKeyNames[] = [];
   let room = most;
   for (const names of all)
     for (let from = 0; from < names.length;) {

@@ -9,10 +9,10 @@ import { AppError } from '../../../../shared/errors.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { requireDatabase } from '../../../redis/keys/databases.ts';
-import { familyOf, coarseFamilyOf } from '../../../redis/keys/key-family.ts';
-import { lookupsBetween } from '../../../redis/traffic/own-traffic.ts';
+import { keyFamilyPattern, topLevelKeyFamily } from '../../../redis/keys/key-family.ts';
+import { hitsAndMissesBetween } from '../../../redis/traffic/own-traffic.ts';
 import { parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
-import type { KeyEvent, KeyEvents, OnKeyEvent } from '../../../redis/redis-access.ts';
+import type { KeyspaceEvent, KeyspaceSubscription, OnKeyspaceEvent } from '../../../redis/redis-access.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { field, journalledAct, wordsIn, Duration } from '../../parts.ts';
 import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
@@ -103,19 +103,19 @@ async function eventsOn(context: RunbookContext, id: string): Promise<string> {
 async function watch(context: StepContext, { database, forMs, nodes }: Required<WatchData>) {
   const { clock, signal } = context;
   const redis = redisOf(context);
-  const counts: Readonly<Record<KeyEvent, FamilyCounts>> = {
+  const counts: Readonly<Record<KeyspaceEvent, FamilyCounts>> = {
     missed: new FamilyCounts(),
     evicted: new FamilyCounts(),
     expired: new FamilyCounts(),
   };
   const elsewhere = { events: 0, databases: new Set<number>() };
-  const onEvent: OnKeyEvent = (event, key, source) => {
-    if (source === database) return counts[event].add(familyOf(key));
+  const onEvent: OnKeyspaceEvent = (event, key, source) => {
+    if (source === database) return counts[event].add(keyFamilyPattern(key));
     elsewhere.events += 1;
     elsewhere.databases.add(source);
   };
   const heard = (): number => Object.values(counts).reduce((sum, { total }) => sum + total, elsewhere.events);
-  const listeners = new Map<string, KeyEvents>();
+  const listeners = new Map<string, KeyspaceSubscription>();
   try {
     for (const { id, label } of nodes) listeners.set(label, await redis.openKeyEvents(id, onEvent));
     const before = await infosOf(context, nodes);
@@ -135,7 +135,7 @@ async function watch(context: StepContext, { database, forMs, nodes }: Required<
       const { label, before: value } = node;
       await context.missing(`setting ${label}`, text('missing.setting', { node: label, value: shown(value) }));
     }
-    const counted = [...after].map(([id, now]) => lookupsBetween(before.get(id) ?? now, now));
+    const counted = [...after].map(([id, now]) => hitsAndMissesBetween(before.get(id) ?? now, now));
     const grown = (figure: 'hits' | 'misses'): number => counted.reduce((sum, each) => sum + (each?.[figure] ?? 0), 0);
     const [hits, misses] = [grown('hits'), grown('misses')];
     const outcome = counted.includes(null) ? 'watch.mixed' : hits + misses === 0 ? 'watch.quiet' : 'watch.done';
@@ -195,7 +195,7 @@ export class FamilyCounts {
   readonly #counts = new Map<string, number>();
 
   add(family: string): void {
-    const place = this.#counts.has(family) || this.#counts.size < MAX_FAMILIES ? family : coarseFamilyOf(family);
+    const place = this.#counts.has(family) || this.#counts.size < MAX_FAMILIES ? family : topLevelKeyFamily(family);
     const name = this.#counts.has(place) || this.#counts.size < MAX_FAMILIES ? place : '*';
     this.#counts.set(name, (this.#counts.get(name) ?? 0) + 1);
     this.total += 1;

@@ -8,15 +8,15 @@ import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { parseClusterNodes } from '../../../redis/reading/parse-cluster-nodes.ts';
-import { keyspaceOf, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
-import { serverAt, type RedisReply } from '../../../redis/redis-access.ts';
+import { totalKeyspaceCounts, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
+import { unjoinedNodeId, type RedisReply } from '../../../redis/redis-access.ts';
 import type { CheckStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { check } from '../../parts.ts';
 import { redisCli } from '../../redis/nodes/redis-cli.ts';
 import type { HeldData, Restart } from './held-restart.ts';
 
 export const ask = (context: RunbookContext, server: string, ...command: string[]): Promise<RedisReply> =>
-  redisOf(context).command(serverAt(server), command);
+  redisOf(context).command(unjoinedNodeId(server), command);
 
 export const infoOf = async (context: RunbookContext, server: string, ...section: string[]): Promise<RedisInfo> =>
   parseInfo(String(await ask(context, server, 'INFO', ...section)));
@@ -54,7 +54,7 @@ export function redisRestart({ server }: HeldData, as: Restart['as']): Restart {
       ? await ask(context, server, 'CLUSTER', 'GETKEYSINSLOT', String(slotOfKey(witness)), '1000000')
       : (await ask(context, server, 'EXISTS', witness)) === 1 && [witness];
     if (!Array.isArray(found) || !found.includes(witness)) {
-      const { keys } = keyspaceOf(await infoOf(context, server));
+      const { keys } = totalKeyspaceCounts(await infoOf(context, server));
       if (keys <= before / 2) throw appError('blocked', 'road.keys-gone', { server, keys, before });
       await context.missing('keys', text('keys.older', { keys, before }));
     }
@@ -72,7 +72,7 @@ export function redisRestart({ server }: HeldData, as: Restart['as']): Restart {
     },
     async before(context) {
       await ask(context, server, 'SET', witnessOf(context), '1', 'EX', String(WITNESS_SECONDS));
-      await context.record('keys', keyspaceOf(await infoOf(context, server)).keys);
+      await context.record('keys', totalKeyspaceCounts(await infoOf(context, server)).keys);
     },
     async finish(context) {
       await requireKeys(context);

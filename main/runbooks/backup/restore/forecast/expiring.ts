@@ -14,7 +14,7 @@ import type { OpenedBackup } from '../../../../backup/set/open-set.ts';
 import { readBackupFile } from '../../../../backup/set/read-file.ts';
 import { mapConcurrently } from '../../../../kit/at-once.ts';
 import { BSONType, documentEntries as fieldsIn } from '../../../../mongo/values/documents.ts';
-import { compilePattern } from '../../../../redis/keys/key-pattern.ts';
+import { compileKeyPattern } from '../../../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
 import { openChosen } from '../../stored-set.ts';
 import { collectionsOf, type RedisRestore, type RestoreData } from '../choice.ts';
@@ -45,7 +45,7 @@ export async function countKeys(
   const all = shards.reduce((sum, { keys }) => sum + keys, 0);
   const mayExpire = !shiftsTimes && shards.some(({ keysWithTtl }) => keysWithTtl > 0);
   if (!mayExpire && (pattern ?? database) === undefined) return { keys: all, expired: 0, isExact: !time };
-  const matches = compilePattern(pattern ?? '*');
+  const matches = compileKeyPattern(pattern ?? '*');
   let [bytes, seen, keys, expired] = [0, 0, 0, 0];
   for (const { file, startedMs } of shards) {
     const limitMs = nowMs - (time ? time.atMs - startedMs : 0);

@@ -6,7 +6,7 @@ import { AppError } from '../../../../../shared/errors.ts';
 import { readBackupHeartbeat } from '../../../../backup/continuous/heartbeat.ts';
 import { appError } from '../../../../kit/app-error.ts';
 import { withTimeout } from '../../../../kit/within-time.ts';
-import { keyspaceOf, parseInfo } from '../../../../redis/reading/parse-info.ts';
+import { totalKeyspaceCounts, parseInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
 import type { MigrationRoute } from '../migrate-keys.ts';
@@ -95,7 +95,7 @@ async function watchArrivals(
 ): Promise<{ readonly told: number; look(): Promise<void> }> {
   const count = async (): Promise<number | null> => {
     const info = await redis.command(to, ['INFO', 'keyspace']).catch(() => null); // it may be busy with the move
-    return info === null ? null : keyspaceOf(parseInfo(String(info))).keys;
+    return info === null ? null : totalKeyspaceCounts(parseInfo(String(info))).keys;
   };
   const before = await count();
   let countedMs = clock.now();

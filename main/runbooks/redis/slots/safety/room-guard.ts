@@ -3,7 +3,7 @@
 
 import { formatAddress } from '../../../../../shared/address.ts';
 import { appError } from '../../../../kit/app-error.ts';
-import { InfoText } from '../../../../redis/reading/parse-info.ts';
+import { LazyRedisInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../../redis/redis-access.ts';
 import { canEvict, FULL_SHARE, memoryIn, type Memory } from '../../parity/memory.ts';
 import type { Load } from '../slot-keys.ts';
@@ -32,7 +32,7 @@ export async function readMemory(redis: RedisAccess, node: string, timeoutMs?: n
   const sections = ['memory', 'stats', 'keyspace'].map((section) => ['INFO', section]);
   const replies = await redis.pipeline(node, sections, timeoutMs === undefined ? {} : { timeoutMs });
   for (const reply of replies) if (reply instanceof Error) throw reply;
-  return memoryIn(new InfoText(replies.map(String).join('')));
+  return memoryIn(new LazyRedisInfo(replies.map(String).join('')));
 }
 
 export interface RoomGuard {

@@ -3,7 +3,7 @@
 
 import { slotsIn } from '../../../../../shared/slots.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
-import { numberOf, parseInfo } from '../../../../redis/reading/parse-info.ts';
+import { numericInfoField, parseInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
 import { LARGE_BYTES, type LargeKey } from '../lane.ts';
@@ -81,7 +81,7 @@ async function surveyMove(
   const groups = [...groupsOf(filled, counts).entries()].toSorted(([a], [b]) => (a % PASSES) - (b % PASSES));
   const large: LargeKey[] = [];
   const memory = parseInfo(String(await redis.command(from.id, ['INFO', 'memory'])));
-  let unexplained = isExact ? Infinity : (numberOf(memory, 'used_memory_dataset') ?? Infinity);
+  let unexplained = isExact ? Infinity : (numericInfoField(memory, 'used_memory_dataset') ?? Infinity);
   let [seen, covered, bytes, largest] = [0, 0, 0, 0];
   const reader = await SlotReader.open(redis, from.id, { isExact });
   const untilMs = performance.now() + limitMs;
