@@ -12,9 +12,9 @@ import { createEngine, type EngineOptions } from './engine.ts';
 import { startFeatures } from './features.ts';
 import type { DisposableRpcClient, Engine } from './features/feature.ts';
 import { collectGarbageWhileIdle } from './kit/garbage.ts';
-import { createAuthorise, goesByRunbook } from './rpc/authorise.ts';
-import { createDispatcher, type DispatcherOptions } from './rpc/dispatcher.ts';
-import { serveWire } from './rpc/session.ts';
+import { createAuthorise, isRunExecutionCall } from './rpc/authorise.ts';
+import { createRpcDispatcher, type RpcDispatcherOptions } from './rpc/dispatcher.ts';
+import { serveRpcSession } from './rpc/session.ts';
 import { findInfo } from './runbook/runbook.ts';
 import type { Workers } from './worker/console/workers.ts';
 
@@ -62,7 +62,7 @@ function isRunning({ runbooks }: Engine): boolean {
 
 function serveEngine(
   { fleet, library, runbooks, log, lifetime, contextOf, workers }: Engine,
-  serviceOf: DispatcherOptions['serviceOf'],
+  serviceOf: RpcDispatcherOptions['serviceOf'],
 ): App {
   let ofWorkers: Workers | undefined;
   const authorise = createAuthorise({
@@ -74,11 +74,11 @@ function serveEngine(
       return run && { profileId: run.profileId, runbookId: runbookIdOfRun(run) };
     },
   });
-  const dispatcher = createDispatcher({
+  const dispatcher = createRpcDispatcher({
     serviceOf,
     async authorise(name, call, input) {
       // What a runbook may do is decided by the code that will run, never by a cached description.
-      if (goesByRunbook(name)) await library.load();
+      if (isRunExecutionCall(name)) await library.load();
       const { runId } = (input ?? {}) as { readonly runId?: string };
       if (runId !== undefined && !runbooks.runs.get().state.runs[runId]) ofWorkers = await workers();
       authorise(name, call, input);
@@ -86,7 +86,7 @@ function serveEngine(
     log,
   });
   const serve = (wire: Wire): (() => void) => {
-    const end = serveWire(wire, { dispatcher, log });
+    const end = serveRpcSession(wire, { dispatcher, log });
     const endNow = lifetime.add(end);
     wire.onClose(() => void endNow());
     return end;

@@ -4,7 +4,7 @@ import type { Contract } from '../shared/contract/index.ts';
 import { wasCancelled } from '../shared/wire/wire.ts';
 import type { SchoolEngine } from './school/features/school-engine.ts';
 import { cacheUntilCodeChanges } from './kit/files/code-cache.ts';
-import type { DispatcherOptions, RpcService } from './rpc/dispatcher.ts';
+import type { RpcDispatcherOptions, RpcService } from './rpc/dispatcher.ts';
 
 const FEATURES = {
   alerts: () => import('./features/alerts/feature.ts'),
@@ -63,7 +63,7 @@ type NamesIn<Module> = Module extends { readonly feature: { readonly contract: i
 type Answered = NamesIn<Awaited<ReturnType<(typeof FEATURES)[FeatureName]>>>;
 
 /** Starts the background features, and returns what finds the feature of a call or stream and starts it once. */
-export async function startFeatures(engine: SchoolEngine): Promise<DispatcherOptions['serviceOf']> {
+export async function startFeatures(engine: SchoolEngine): Promise<RpcDispatcherOptions['serviceOf']> {
   const featureOf = new Map<string, FeatureName>(await cacheUntilCodeChanges('calls', null, listCalls));
   const services = new Map<FeatureName, Promise<RpcService>>();
 

@@ -5,7 +5,7 @@ import type { Call } from '../../shared/contract/define.ts';
 import type { RunbookInfo } from '../../shared/model/run.ts';
 import { appError } from '../kit/app-error.ts';
 
-export interface Permissions {
+export interface AuthorisationContext {
   isReadOnly(profileId: string): boolean;
   profileName(profileId: string): string;
   /** Undefined where there is none: the call itself says so. */
@@ -26,11 +26,11 @@ interface Target {
 const START = 'runbooks.start';
 
 /** True for the calls that start a run or let it go on. */
-export function goesByRunbook(name: string): boolean {
+export function isRunExecutionCall(name: string): boolean {
   return [START, 'runs.resume', 'runs.undo', 'runs.continue', 'runs.answer'].includes(name);
 }
 
-export function createAuthorise(permissions: Permissions): Authorise {
+export function createAuthorise(permissions: AuthorisationContext): Authorise {
   return (name, call, input) => {
     const target = (input ?? {}) as Target;
     refuseForeignRun(target, permissions);
@@ -50,15 +50,15 @@ function effectOf(
   name: string,
   { effect }: Call,
   { runbookId, runId, dryRun }: Target,
-  permissions: Permissions,
+  permissions: AuthorisationContext,
 ): Call['effect'] {
-  if (!goesByRunbook(name)) return effect;
+  if (!isRunExecutionCall(name)) return effect;
   if (name !== START) return permissions.runbookEffect(permissions.runOf(runId ?? '')?.runbookId ?? '') ?? effect;
   return dryRun === true ? 'read' : (permissions.runbookEffect(runbookId ?? '') ?? effect);
 }
 
 /** A run named together with a profile must be that profile's: or the run of a read-only one could be resumed beside it. */
-function refuseForeignRun({ profileId, runId }: Target, permissions: Permissions): void {
+function refuseForeignRun({ profileId, runId }: Target, permissions: AuthorisationContext): void {
   if (profileId === undefined || runId === undefined) return;
   const run = permissions.runOf(runId);
   if (run !== undefined && run.profileId !== profileId) {

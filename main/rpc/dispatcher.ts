@@ -10,7 +10,7 @@ import { appError } from '../kit/app-error.ts';
 import { schemaIssueWithPath } from '../kit/issue-wording.ts';
 import { joinedWords } from '../../shared/text.ts';
 
-export interface Dispatcher {
+export interface RpcDispatcher {
   /** Rejects with an AppError that may be shown to anybody. */
   call(name: string, input: unknown, signal: AbortSignal): Promise<unknown>;
   open(name: string, input: unknown, signal: AbortSignal): Promise<OpenedRpcStream<object>>;
@@ -24,7 +24,7 @@ export interface RpcService {
   readonly handlers: Readonly<Record<string, unknown>>;
 }
 
-export interface DispatcherOptions {
+export interface RpcDispatcherOptions {
   /** The service that may have a call or stream of this name, which can be any text. */
   serviceOf(name: string): Promise<RpcService | undefined>;
   /** Throws `denied` where this call with this (parsed) input is not allowed now. */
@@ -34,7 +34,7 @@ export interface DispatcherOptions {
 
 type AnyHandler = (input: unknown, context: { readonly signal: AbortSignal }) => unknown;
 
-export function createDispatcher({ serviceOf, authorise, log }: DispatcherOptions): Dispatcher {
+export function createRpcDispatcher({ serviceOf, authorise, log }: RpcDispatcherOptions): RpcDispatcher {
   async function find<Type extends 'call' | 'stream'>(type: Type, name: string) {
     const service = await serviceOf(name);
     const entry = service && Object.hasOwn(service.contract, name) ? service.contract[name] : undefined;

@@ -5,26 +5,26 @@ import { z } from 'zod';
 import { AppError } from '../../shared/errors.ts';
 import { MAX_FRAME_LENGTH, type ClientFrame, type ServerFrame, type Wire } from '../../shared/wire/wire.ts';
 import type { Log } from '../kit/log.ts';
-import type { Dispatcher } from './dispatcher.ts';
+import type { RpcDispatcher } from './dispatcher.ts';
 import { sendStream, type StreamSender } from './stream-sender.ts';
 import { appError } from '../kit/app-error.ts';
 
 /** Calls and streams open at once on one wire. */
-export const MAX_OPEN = 128;
+export const MAX_OPEN_RPC_REQUESTS = 128;
 /** Frames that could not be read, or reuse an id, before the wire is closed. */
-export const MAX_FAULTS = 20;
+export const MAX_INVALID_RPC_FRAMES = 20;
 /** What may wait for a client that asks and does not read, before its wire is closed. */
-export const MAX_BACKLOG_BYTES = 64_000_000;
+export const MAX_RPC_BACKLOG_BYTES = 64_000_000;
 /** In characters. The largest answer is the list of runbooks with 200 own files, each of which carries the texts of what it calls. */
-export const MAX_ANSWER_LENGTH = 24 * 1024 * 1024;
+export const MAX_RPC_RESPONSE_LENGTH = 24 * 1024 * 1024;
 
-export interface SessionOptions {
-  readonly dispatcher: Dispatcher;
+export interface RpcSessionOptions {
+  readonly dispatcher: RpcDispatcher;
   readonly log: Log;
 }
 
 /** Serves the wire until it closes or the returned function is called (which closes it). */
-export function serveWire(wire: Wire, { dispatcher, log }: SessionOptions): () => void {
+export function serveRpcSession(wire: Wire, { dispatcher, log }: RpcSessionOptions): () => void {
   const open = new Map<number, AbortController>();
   const senders = new Map<number, StreamSender>();
   let faults = 0;
@@ -32,12 +32,12 @@ export function serveWire(wire: Wire, { dispatcher, log }: SessionOptions): () =
 
   function send(frame: ServerFrame): void {
     if (ended) return;
-    if (wire.backlogBytes > MAX_BACKLOG_BYTES) {
+    if (wire.backlogBytes > MAX_RPC_BACKLOG_BYTES) {
       log.warn('rpc.client-does-not-read', { waitingBytes: wire.backlogBytes });
       return end();
     }
     const text = JSON.stringify(frame);
-    if (text.length <= MAX_ANSWER_LENGTH) return wire.send(text);
+    if (text.length <= MAX_RPC_RESPONSE_LENGTH) return wire.send(text);
     const error = appError('limited', 'rpc.answer-too-large-shown').toData();
     wire.send(
       JSON.stringify(
@@ -50,7 +50,7 @@ export function serveWire(wire: Wire, { dispatcher, log }: SessionOptions): () =
   function fault(what: string): void {
     faults += 1;
     log.warn('rpc.bad-frame', { what, faults });
-    if (what === 'too-long' || faults >= MAX_FAULTS) end();
+    if (what === 'too-long' || faults >= MAX_INVALID_RPC_FRAMES) end();
   }
 
   /** Runs `work` under an id of its own; whatever ends it, the id is free afterwards. */
@@ -61,9 +61,14 @@ export function serveWire(wire: Wire, { dispatcher, log }: SessionOptions): () =
     refuse: (error: AppError) => void,
   ): Promise<void> {
     if (open.has(id)) return fault('id-in-use');
-    if (open.size >= MAX_OPEN) {
+    if (open.size >= MAX_OPEN_RPC_REQUESTS) {
       return refuse(
-        appError('limited', 'rpc.more-than-calls-streams-open', { maxOpen: MAX_OPEN }, { retryable: true }),
+        appError(
+          'limited',
+          'rpc.more-than-calls-streams-open',
+          { maxOpen: MAX_OPEN_RPC_REQUESTS },
+          { retryable: true },
+        ),
       );
     }
     const controller = new AbortController();

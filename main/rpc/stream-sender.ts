@@ -6,7 +6,7 @@ import type { ServerFrame } from '../../shared/wire/wire.ts';
 import type { Live } from '../kit/live.ts';
 
 /** Frames of one stream under way: enough for a long line, too few to be felt by a page that was busy. */
-export const MAX_UNTAKEN = 4;
+export const MAX_UNACKED_STREAM_FRAMES = 4;
 
 export interface StreamSender {
   /** The client has taken the frame of this revision. */
@@ -39,7 +39,7 @@ export function sendStream({ id, live, send }: StreamSenderOptions): StreamSende
     send({ t: 'patch', id, rev, patch, ...(isPart && { isPart }) });
   }
 
-  const mayBeSent = (): boolean => live.get().rev > sent.rev && rev - takenRev < MAX_UNTAKEN;
+  const mayBeSent = (): boolean => live.get().rev > sent.rev && rev - takenRev < MAX_UNACKED_STREAM_FRAMES;
 
   const unsubscribe = live.subscribe((liveRev, patch, isPart) => {
     const isAll = liveRev === sent.rev + 1 && liveRev === live.get().rev;

@@ -7,7 +7,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import { createRpcClient, type RpcClient } from '../../../shared/wire/rpc-client.ts';
 import { MAX_FRAME_LENGTH, type ServerFrame, type Wire } from '../../../shared/wire/wire.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { MAX_FAULTS, MAX_OPEN } from '../../../main/rpc/session.ts';
+import { MAX_INVALID_RPC_FRAMES, MAX_OPEN_RPC_REQUESTS } from '../../../main/rpc/session.ts';
 import { PATIENCE_MS } from '../../fixtures/wait-for.ts';
 import {
   createConformanceEngine,
@@ -194,7 +194,7 @@ export function runConformance(name: string, connect: Connect): void {
           times: 1,
         });
         const closed = new Promise<void>((resolve) => wire.onClose(resolve));
-        for (let i = 0; i < MAX_FAULTS; i += 1) wire.send('garbage');
+        for (let i = 0; i < MAX_INVALID_RPC_FRAMES; i += 1) wire.send('garbage');
         await closed;
       }));
 
@@ -219,12 +219,12 @@ export function runConformance(name: string, connect: Connect): void {
 
     it('limits what is open at once', () =>
       onWire(async ({ wire, engine, frames }) => {
-        for (let id = 1; id <= MAX_OPEN + 5; id += 1) {
+        for (let id = 1; id <= MAX_OPEN_RPC_REQUESTS + 5; id += 1) {
           wire.send(JSON.stringify({ t: 'call', id, name: 'test.forever', input: {} }));
         }
         await until(() => frames.length === 5, 'the surplus is refused');
         assert.ok(frames.every((frame) => frame.t === 'err' && frame.error.code === 'limited'));
-        assert.equal(engine.openCount(), MAX_OPEN);
+        assert.equal(engine.openCount(), MAX_OPEN_RPC_REQUESTS);
       }));
 
     it('ends calls and streams when the wire closes', async () => {

@@ -5,9 +5,9 @@ import { createRpcClient } from '../../../shared/wire/rpc-client.ts';
 import type { LabState } from '../../../shared/contract/app.ts';
 import type { ClientFrame, ServerFrame } from '../../../shared/wire/wire.ts';
 import { createLiveState } from '../../../main/kit/live.ts';
-import { MAX_UNTAKEN, sendStream } from '../../../main/rpc/stream-sender.ts';
+import { MAX_UNACKED_STREAM_FRAMES, sendStream } from '../../../main/rpc/stream-sender.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { MAX_BACKLOG_BYTES } from '../../../main/rpc/session.ts';
+import { MAX_RPC_BACKLOG_BYTES } from '../../../main/rpc/session.ts';
 import { createConformanceEngine } from '../../fixtures/conformance-engine.ts';
 import { runConformance, until } from './wire-conformance.ts';
 
@@ -25,14 +25,19 @@ test('a client that is behind is sent what is newest, not what it missed', async
   const sender = sendStream({ id: 1, live: value, send: (frame) => server.send(JSON.stringify(frame)) });
   const count = (to: number): void => value.update(() => ({ text: 'x'.repeat(to), count: to }));
   for (let to = 1; to <= 100; to += 1) count(to);
-  await until(() => frames.length === MAX_UNTAKEN, 'a few frames come');
-  sender.took(MAX_UNTAKEN);
-  await until(() => frames.length === MAX_UNTAKEN + 1, 'one more comes, with all that changed since');
-  const newest = { t: 'patch', id: 1, rev: MAX_UNTAKEN + 1, patch: { set: { text: 'x'.repeat(100), count: 100 } } };
+  await until(() => frames.length === MAX_UNACKED_STREAM_FRAMES, 'a few frames come');
+  sender.took(MAX_UNACKED_STREAM_FRAMES);
+  await until(() => frames.length === MAX_UNACKED_STREAM_FRAMES + 1, 'one more comes, with all that changed since');
+  const newest = {
+    t: 'patch',
+    id: 1,
+    rev: MAX_UNACKED_STREAM_FRAMES + 1,
+    patch: { set: { text: 'x'.repeat(100), count: 100 } },
+  };
   assert.deepEqual(frames.at(-1), newest);
   sender.took(1_000_000); // what was never sent cannot be taken
   for (let to = 101; to <= 200; to += 1) count(to);
-  await until(() => frames.length === 2 * MAX_UNTAKEN + 1, 'a few more come');
+  await until(() => frames.length === 2 * MAX_UNACKED_STREAM_FRAMES + 1, 'a few more come');
   sender.stop();
   count(201);
   assert.equal(server.backlogBytes, 0);
@@ -77,7 +82,7 @@ test('a client that asks and asks and never reads loses its wire', async () => {
     await systemClock.sleep(1);
   }
   await until(() => closed.signal.aborted, 'the wire is closed');
-  assert.ok(server.backlogBytes <= MAX_BACKLOG_BYTES + 2 * word.length, `${server.backlogBytes} bytes wait`);
+  assert.ok(server.backlogBytes <= MAX_RPC_BACKLOG_BYTES + 2 * word.length, `${server.backlogBytes} bytes wait`);
 });
 
 test('the client reopens a stream when a revision is missing', async () => {

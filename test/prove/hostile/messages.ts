@@ -9,7 +9,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { createApp, type App } from '../../../main/app.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
-import { MAX_FAULTS } from '../../../main/rpc/session.ts';
+import { MAX_INVALID_RPC_FRAMES } from '../../../main/rpc/session.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { createPipe } from '../../../shared/wire/pipe-wire.ts';
 import type { ServerFrame } from '../../../shared/wire/wire.ts';
@@ -44,7 +44,7 @@ export const prove: Prove = async (count) => {
   let heapAtFirst = 0;
   try {
     for (let sent = 0; sent < count;) {
-      const batch = Math.min(MAX_FAULTS - 1, count - sent);
+      const batch = Math.min(MAX_INVALID_RPC_FRAMES - 1, count - sent);
       await sendBatch(app, batch, random, tallies, accepted);
       sent += batch;
       if (heapAtFirst === 0 && sent >= count / 10) heapAtFirst = heapBytes();
