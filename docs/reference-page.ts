@@ -4,7 +4,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Command } from 'commander';
 import { createCliProgram } from '../main/cli/program.ts';
-import { createFileLibrary } from '../main/runbook-files/file-library.ts';
+import { createRunbookFileLibrary } from '../main/runbook-files/file-library.ts';
 import type { Runbook } from '../main/runbook/runbook.ts';
 import { library as code } from '../main/runbooks/index.ts';
 import { Lifetime } from '../shared/lifetime.ts';
@@ -31,7 +31,7 @@ export async function referencePage(): Promise<string> {
 export async function shippedRunbooks(): Promise<readonly Runbook[]> {
   const lifetime = new Lifetime('manual');
   const ownFolder = join(import.meta.dirname, 'no-such-folder');
-  const runbooks = (await createFileLibrary({ code, ownFolder, lifetime, report: () => undefined })).runbooks();
+  const runbooks = (await createRunbookFileLibrary({ code, ownFolder, lifetime, report: () => undefined })).runbooks();
   await lifetime.dispose();
   return runbooks;
 }

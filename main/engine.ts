@@ -41,7 +41,7 @@ import { createRunbookEngine, type RunbookEngine } from './runbook/runbook-engin
 import type { RunbookEngineOptions } from './runbook/engine-options.ts';
 import { createOtherConnections } from './runbook/other-connections.ts';
 import { findInfo, type RunbookLibrary, type RunbookContext } from './runbook/runbook.ts';
-import { openLazyLibrary } from './runbook-files/lazy-library.ts';
+import { openLazyRunbookLibrary } from './runbook-files/lazy-library.ts';
 import { createScratchTargets } from './scratch/scratch-targets.ts';
 import { createDamagedFiles } from './settings/stored-file.ts';
 import { createProfileStore } from './settings/profile-store.ts';
@@ -158,7 +158,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     lingerMs: 300_000, // the shortest chart
   });
 
-  const ownLibrary = await openLazyLibrary({
+  const ownLibrary = await openLazyRunbookLibrary({
     settingsFolder: paths.settings,
     lifetime,
     loadCode: async () => (await import('./runbooks/index.ts')).library,

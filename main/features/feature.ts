@@ -17,7 +17,7 @@ import type { AnyContract, Handlers } from '../kit/handlers.ts';
 import type { Host } from '../kit/host.ts';
 import type { Log } from '../kit/log.ts';
 import type { LabService } from '../lab/lab-service.ts';
-import type { FileLibrary } from '../runbook-files/file-library.ts';
+import type { RunbookFileLibrary } from '../runbook-files/file-library.ts';
 import type { RunbookEngine } from '../runbook/runbook-engine.ts';
 import type { LabControl, RunbookContext, RunbookLibrary, RunbookSource } from '../runbook/runbook.ts';
 import type { DamagedFiles } from '../settings/stored-file.ts';
@@ -59,7 +59,7 @@ export interface Engine {
   labBuiltMs(profileId: string): number | null;
   readonly fleet: Fleet;
   /** Loads the code of all runbooks, too. */
-  loadRunbookFiles(): Promise<FileLibrary>;
+  loadRunbookFiles(): Promise<RunbookFileLibrary>;
   readonly library: RunbookSource;
   readonly runbooks: RunbookEngine;
   /** The runs on jump hosts and in Kubernetes. Loaded by the first question. */

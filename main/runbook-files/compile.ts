@@ -9,12 +9,12 @@ import type { Runbook } from '../runbook/runbook.ts';
 import { ANY_COLLECTION } from '../runbook/harm/losses.ts';
 import { collectionsOf } from '../runbook/harm/plan-scope.ts';
 import { areasOf } from '../runbook/target-locks.ts';
-import { expandFile } from './expand.ts';
-import type { FileParameter, RunbookFile, Words } from './format.ts';
-import { placedSteps } from './placed-steps.ts';
-import type { FileRunData } from './plan-data.ts';
-import { calledRunbook, stepsOf, type FindRunbook } from './steps.ts';
-import { fillWording, wordingOf, type TemplateValues } from './wording.ts';
+import { expandRunbookFile } from './expand.ts';
+import type { RunbookFileParameter, RunbookFile, BilingualMarkdown } from './format.ts';
+import { flattenRunbookSteps } from './placed-steps.ts';
+import type { RunbookFilePlanData } from './plan-data.ts';
+import { calledRunbook, buildRunbookFileSteps, type FindRunbook } from './steps.ts';
+import { fillWordingTemplate, toBilingualWording, type TemplateValues } from './wording.ts';
 import { appError } from '../kit/app-error.ts';
 import { parseNumber } from '../../shared/input/numbers.ts';
 import { plainTyped } from '../../shared/input/typed-text.ts';
@@ -27,8 +27,8 @@ interface CompileOptions {
 }
 
 /** Throws `not_found` where it calls what is not there. */
-export function compileFile(file: RunbookFile, { hash, origin, find }: CompileOptions): Runbook {
-  const called = calledBy(file).map((id) => {
+export function compileRunbookFile(file: RunbookFile, { hash, origin, find }: CompileOptions): Runbook {
+  const called = calledRunbookIds(file).map((id) => {
     const runbook = find(id);
     if (runbook) return runbook;
     throw appError('not_found', 'runbook-files.calls-no-such-runbook', { runbook: file.runbook, id });
@@ -36,7 +36,7 @@ export function compileFile(file: RunbookFile, { hash, origin, find }: CompileOp
   const parameters = file.parameters ?? [];
   /** Asks every runbook that the plan calls, with the data of that call. */
   const ofCalls = <Answer>(data: unknown, ask: (runbook: Runbook, data: unknown) => readonly Answer[]): Answer[] =>
-    (data as FileRunData).steps.flatMap(({ does }) => {
+    (data as RunbookFilePlanData).steps.flatMap(({ does }) => {
       const runbook = does.kind === 'call' ? calledRunbook(does, find) : undefined;
       return does.kind === 'call' && runbook !== undefined ? ask(runbook, does.data) : [];
     });
@@ -45,9 +45,10 @@ export function compileFile(file: RunbookFile, { hash, origin, find }: CompileOp
     area: file.area,
     effect: effectOf(file, called),
     texts: textsOf(file, called),
-    fields: parameters.map(fieldOf),
+    fields: parameters.map(toParameterField),
     origin,
-    guided: placedSteps(file).some(({ step }) => step.manual !== undefined) || called.some(({ guided }) => guided),
+    guided:
+      flattenRunbookSteps(file).some(({ step }) => step.manual !== undefined) || called.some(({ guided }) => guided),
     asksApproval: file.approval === true || called.some(({ asksApproval }) => asksApproval),
     holds: (data) => [...(file.area === 'operations' ? [] : [file.area]), ...ofCalls(data, areasOf)],
     locks: (data) => ofCalls(data, (runbook, given) => runbook.locks?.(given) ?? []),
@@ -67,7 +68,7 @@ export function compileFile(file: RunbookFile, { hash, origin, find }: CompileOp
     needsApps: called.some(({ needsApps }) => needsApps === true),
     about: (data) =>
       Object.fromEntries(
-        (data as FileRunData).steps.flatMap(({ id, does }) => {
+        (data as RunbookFilePlanData).steps.flatMap(({ id, does }) => {
           const about = does.kind === 'call' ? calledRunbook(does, find)?.about?.(does.data) : undefined;
           return about === undefined ? [] : [[id, about]];
         }),
@@ -77,8 +78,8 @@ export function compileFile(file: RunbookFile, { hash, origin, find }: CompileOp
     parameters: parameterSchema(parameters),
     async plan(context, values) {
       const given = values as TemplateValues;
-      const { steps, changes, warnings, waysBack } = await expandFile(file, context, given);
-      const say = (words: Words): Text => wordsText(fillWording(wordingOf(words), given));
+      const { steps, changes, warnings, waysBack } = await expandRunbookFile(file, context, given);
+      const say = (words: BilingualMarkdown): Text => wordsText(fillWordingTemplate(toBilingualWording(words), given));
       const own = file['way-back'];
       // That of a single call is the way back of all.
       const only = own === undefined && waysBack.length === 1 ? waysBack[0]! : null;
@@ -87,18 +88,18 @@ export function compileFile(file: RunbookFile, { hash, origin, find }: CompileOp
         changes,
         warnings: only === null ? [...warnings, ...waysBack] : warnings,
         wayBack: own === undefined ? only : say(own),
-        data: { format: 1, fileHash: hash, steps } satisfies FileRunData,
+        data: { format: 1, fileHash: hash, steps } satisfies RunbookFilePlanData,
       };
     },
-    steps: (data) => stepsOf(data as FileRunData, find),
+    steps: (data) => buildRunbookFileSteps(data as RunbookFilePlanData, find),
   };
 }
 
 const isNewServer = ({ kind }: ParameterField): boolean => kind === 'redis-server' || kind === 'redis-servers';
 
 /** Ids of the runbooks whose steps become steps of this one. */
-export function calledBy(file: RunbookFile): readonly string[] {
-  return [...new Set(placedSteps(file).flatMap(({ step }) => (step.call ? [step.call.runbook] : [])))];
+export function calledRunbookIds(file: RunbookFile): readonly string[] {
+  return [...new Set(flattenRunbookSteps(file).flatMap(({ step }) => (step.call ? [step.call.runbook] : [])))];
 }
 
 const EFFECTS = ['read', 'write', 'destroy'] as const;
@@ -109,14 +110,14 @@ const EFFECTS = ['read', 'write', 'destroy'] as const;
  * command is the word of whoever wrote the file, and opens nothing.
  */
 function effectOf(file: RunbookFile, called: readonly Runbook[]): RunbookInfo['effect'] {
-  const own = placedSteps(file).some(({ step }) => step.http?.changes === true || step.command !== undefined);
+  const own = flattenRunbookSteps(file).some(({ step }) => step.http?.changes === true || step.command !== undefined);
   const all = [own ? 'destroy' : 'read', ...called.map(({ effect }) => effect)] as const;
   return EFFECTS[Math.max(...all.map((effect) => EFFECTS.indexOf(effect)))]!;
 }
 
 function textsOf(file: RunbookFile, called: readonly Runbook[]): RunbookInfo['texts'] {
   const words = [['title', file.title], ['summary', file.summary], ...fieldWords(file.parameters ?? [])] as const;
-  const own = words.map(([key, each]) => [key, wordingOf(each)] as const);
+  const own = words.map(([key, each]) => [key, toBilingualWording(each)] as const);
   const textsIn = (language: 'en' | 'ar'): Catalogue => ({
     ...CARRIED_WORDS[language],
     ...Object.fromEntries(own.map(([key, wording]) => [key, wording[language]])),
@@ -131,7 +132,14 @@ function textsOf(file: RunbookFile, called: readonly Runbook[]): RunbookInfo['te
 
 const MAX_VALUE = 4000;
 
-export function fieldOf({ name, kind, required, help, choices, initial }: FileParameter): ParameterField {
+export function toParameterField({
+  name,
+  kind,
+  required,
+  help,
+  choices,
+  initial,
+}: RunbookFileParameter): ParameterField {
   return {
     name,
     kind,
@@ -145,8 +153,8 @@ export function fieldOf({ name, kind, required, help, choices, initial }: FilePa
   };
 }
 
-/** Under the keys of {@link fieldOf}. */
-function fieldWords(parameters: readonly FileParameter[]): readonly (readonly [string, Words])[] {
+/** Under the keys of {@link toParameterField}. */
+function fieldWords(parameters: readonly RunbookFileParameter[]): readonly (readonly [string, BilingualMarkdown])[] {
   return parameters.flatMap(({ name, label, help, choices = [] }) => [
     [`field.${name}`, label] as const,
     ...(help === undefined ? [] : [[`field.${name}.help`, help] as const]),
@@ -158,13 +166,13 @@ function fieldWords(parameters: readonly FileParameter[]): readonly (readonly [s
 
 /** What was typed, checked by kind; those not given are empty, or what the file says first. */
 function parameterSchema(
-  parameters: readonly FileParameter[],
+  parameters: readonly RunbookFileParameter[],
 ): z.ZodType<TemplateValues, Record<string, string | undefined>> {
   const shape = Object.fromEntries(parameters.map((parameter) => [parameter.name, valueSchema(parameter)]));
   return z.strictObject(shape) as unknown as z.ZodType<TemplateValues, Record<string, string | undefined>>;
 }
 
-function valueSchema({ kind, required, choices, initial }: FileParameter): z.ZodType {
+function valueSchema({ kind, required, choices, initial }: RunbookFileParameter): z.ZodType {
   const written = z
     .string()
     .max(MAX_VALUE)
@@ -186,6 +194,6 @@ function plainNumber(typed: string): string {
   return plainTyped(typed).replaceAll(/[, ]/g, '');
 }
 
-function valueOf(choice: NonNullable<FileParameter['choices']>[number]): string {
+function valueOf(choice: NonNullable<RunbookFileParameter['choices']>[number]): string {
   return typeof choice === 'string' ? choice : choice.value;
 }

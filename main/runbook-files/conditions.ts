@@ -14,57 +14,59 @@ import {
 } from '../readings/reading.ts';
 import type { Reading, RunbookContext } from '../runbook/runbook.ts';
 import {
-  OPERATORS,
-  type Condition,
-  type Conditions,
-  type Operator,
+  COMPARISON_OPERATORS,
+  type StepCondition,
+  type StepConditions,
+  type ComparisonOperator,
   type ReadingCondition,
-  type Value,
+  type ConditionValue,
 } from './format.ts';
-import type { LoopRound } from './placed-steps.ts';
-import type { ConditionData, ReadingTest, TestValue } from './plan-data.ts';
+import type { LoopIteration } from './placed-steps.ts';
+import type { CompiledCondition, ReadingAssertion, AssertionValue } from './plan-data.ts';
 import { fillTemplate, type TemplateValues } from './wording.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
-import { testWords } from './test-words.ts';
+import { describeAssertionResult } from './test-words.ts';
 import { parseNumber } from '../../shared/input/numbers.ts';
 
 /** The one comparison that stands in a condition. */
-export function comparisonOf(condition: { readonly [Name in Operator]?: Value | readonly Value[] | undefined }): {
-  readonly operator: Operator;
-  readonly value: Value | readonly Value[];
+export function conditionComparison(condition: {
+  readonly [Name in ComparisonOperator]?: ConditionValue | readonly ConditionValue[] | undefined;
+}): {
+  readonly operator: ComparisonOperator;
+  readonly value: ConditionValue | readonly ConditionValue[];
 } | null {
-  const operator = OPERATORS.find((name) => condition[name] !== undefined);
+  const operator = COMPARISON_OPERATORS.find((name) => condition[name] !== undefined);
   return operator === undefined ? null : { operator, value: condition[operator]! };
 }
 
-export function listOf(conditions: Conditions): readonly Condition[] {
-  return Array.isArray(conditions) ? conditions : [conditions as Condition];
+export function toConditionList(conditions: StepConditions): readonly StepCondition[] {
+  return Array.isArray(conditions) ? conditions : [conditions as StepCondition];
 }
 
 /** False where a condition on a parameter does not hold; others are asked when the run comes to them. */
-export function parameterHolds(conditions: Conditions, parameters: TemplateValues): boolean {
-  return listOf(conditions).every((condition) => {
-    const comparison = comparisonOf(condition);
+export function parameterConditionsHold(conditions: StepConditions, parameters: TemplateValues): boolean {
+  return toConditionList(conditions).every((condition) => {
+    const comparison = conditionComparison(condition);
     if (condition.parameter === undefined || comparison === null) return true;
     const given = Object.hasOwn(parameters, condition.parameter) ? parameters[condition.parameter]! : '';
     const { operator, value } = comparison;
-    if (!comparesWords(operator))
-      return compare(parseNumber(given) ?? Number.NaN, operator, parseNumber(String(value)) ?? Number.NaN);
-    return compare(given, operator, Array.isArray(value) ? value.map(String) : String(value));
+    if (!isEqualityOperator(operator))
+      return evaluateComparison(parseNumber(given) ?? Number.NaN, operator, parseNumber(String(value)) ?? Number.NaN);
+    return evaluateComparison(given, operator, Array.isArray(value) ? value.map(String) : String(value));
   });
 }
 
 /** The other comparisons are for numbers. */
-export function comparesWords(operator: Operator): boolean {
+export function isEqualityOperator(operator: ComparisonOperator): boolean {
   return operator === 'is' || operator === 'is-not' || operator === 'one-of';
 }
 
 /** What is left to be asked while it runs. */
-export function conditionData(conditions: Conditions, round: LoopRound): readonly ConditionData[] {
-  return listOf(conditions).flatMap((condition): readonly ConditionData[] => {
+export function compileConditions(conditions: StepConditions, round: LoopIteration): readonly CompiledCondition[] {
+  return toConditionList(conditions).flatMap((condition): readonly CompiledCondition[] => {
     if (condition.reading !== undefined)
-      return [readingTest({ ...condition, reading: condition.reading }, round.values)];
-    const comparison = comparisonOf(condition);
+      return [compileReadingAssertion({ ...condition, reading: condition.reading }, round.values)];
+    const comparison = conditionComparison(condition);
     if (condition.answer === undefined || comparison === null) return [];
     const answer = round.ids.has(condition.answer) ? condition.answer + round.suffix : condition.answer;
     const value = Array.isArray(comparison.value) ? comparison.value.map(String) : String(comparison.value);
@@ -73,19 +75,19 @@ export function conditionData(conditions: Conditions, round: LoopRound): readonl
 }
 
 /** Throws `bad_request` where a filled-in value is none of the reading's unit. */
-export function readingTest(
+export function compileReadingAssertion(
   condition: ReadingCondition,
   values: TemplateValues,
   known: KnownReadings = READING_DEFINITIONS,
-): ReadingTest {
+): ReadingAssertion {
   const unit = known.get(condition.reading)?.as ?? 'text';
-  const comparison = comparisonOf(condition);
+  const comparison = conditionComparison(condition);
   const of = condition.of === undefined ? null : fillTemplate(condition.of, values);
   if (comparison === null) return { reading: condition.reading, of, operator: null, value: null };
   const { operator, value } = comparison;
-  const convert = (one: Value): TestValue => {
+  const convert = (one: ConditionValue): AssertionValue => {
     const written = typeof one === 'string' ? fillTemplate(one, values) : one;
-    const converted = convertValue(written, unit);
+    const converted = parseConditionValue(written, unit);
     if (converted !== undefined) return converted;
     throw appError('bad_request', 'runbook-files.cannot-compared-with', {
       reading: condition.reading,
@@ -97,12 +99,12 @@ export function readingTest(
     reading: condition.reading,
     of,
     operator,
-    value: Array.isArray(value) ? (value as readonly Value[]).map(convert) : convert(value as Value),
+    value: Array.isArray(value) ? (value as readonly ConditionValue[]).map(convert) : convert(value as ConditionValue),
   };
 }
 
 /** Undefined where it is not a value of that unit. */
-export function convertValue(value: Value, unit: ReadingUnit): TestValue | undefined {
+export function parseConditionValue(value: ConditionValue, unit: ReadingUnit): AssertionValue | undefined {
   return unit === 'text' ? String(value) : parseQuantity(value, unit);
 }
 
@@ -110,8 +112,8 @@ export function convertValue(value: Value, unit: ReadingUnit): TestValue | undef
  * All tests at once, each on a line of its own. Of several, those that do not hold are marked; for a single one the step's own mark
  * says it. `report`: the run goes on, whatever the tests say, so a single one is marked as well.
  */
-export async function readTests(
-  tests: readonly ReadingTest[],
+export async function evaluateReadingAssertions(
+  tests: readonly ReadingAssertion[],
   context: RunbookContext,
   report: boolean,
 ): Promise<Reading> {
@@ -125,26 +127,26 @@ export async function readTests(
 
 /** True if the condition holds now. What is not known does not hold. */
 export async function conditionHolds(
-  condition: ConditionData,
+  condition: CompiledCondition,
   context: RunbookContext,
   answerOf: (stepId: string) => string | null,
 ): Promise<boolean> {
   if ('reading' in condition) return (await readTest(condition, context)).ok;
-  return compare(answerOf(condition.answer), condition.operator, condition.value);
+  return evaluateComparison(answerOf(condition.answer), condition.operator, condition.value);
 }
 
-async function readTest(test: ReadingTest, context: RunbookContext): Promise<{ ok: boolean; words: Wording }> {
+async function readTest(test: ReadingAssertion, context: RunbookContext): Promise<{ ok: boolean; words: Wording }> {
   const definition = READING_DEFINITIONS.get(test.reading);
   if (definition === undefined) {
     throw appError('unsupported', 'runbook-files.version-console-no-reading', { reading: test.reading });
   }
-  const found = await readSafely(() => definition.read(context, test.of));
-  const ok = test.operator === null || compare(found.value, test.operator, test.value);
-  return { ok, words: testWords(test, definition, found, ok) };
+  const found = await readValueOrUnknown(() => definition.read(context, test.of));
+  const ok = test.operator === null || evaluateComparison(found.value, test.operator, test.value);
+  return { ok, words: describeAssertionResult(test, definition, found, ok) };
 }
 
 /** A server that cannot be read is an answer as well: nothing is known. Bugs pass through. */
-export async function readSafely(read: () => Promise<ReadingValue>): Promise<ReadingValue> {
+export async function readValueOrUnknown(read: () => Promise<ReadingValue>): Promise<ReadingValue> {
   try {
     return await read();
   } catch (error) {
@@ -153,7 +155,11 @@ export async function readSafely(read: () => Promise<ReadingValue>): Promise<Rea
   }
 }
 
-export function compare(value: TestValue | null, operator: Operator, wanted: ReadingTest['value']): boolean {
+export function evaluateComparison(
+  value: AssertionValue | null,
+  operator: ComparisonOperator,
+  wanted: ReadingAssertion['value'],
+): boolean {
   if (value === null || wanted === null) return false;
   if (typeof wanted === 'object') return operator === 'one-of' && wanted.some((one) => same(value, one));
   switch (operator) {
@@ -174,6 +180,6 @@ export function compare(value: TestValue | null, operator: Operator, wanted: Rea
   }
 }
 
-function same(a: TestValue, b: TestValue): boolean {
+function same(a: AssertionValue, b: AssertionValue): boolean {
   return typeof a === 'number' && typeof b === 'number' ? a === b : String(a) === String(b);
 }

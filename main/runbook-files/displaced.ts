@@ -5,15 +5,18 @@ import type { RunbookOffer } from '../../shared/model/run.ts';
 import { plainId, shippedId } from '../../shared/runbook-id.ts';
 import type { Reading, Runbook, Step } from '../runbook/runbook.ts';
 import type { RunbookFile } from './format.ts';
-import { placedSteps } from './placed-steps.ts';
+import { flattenRunbookSteps } from './placed-steps.ts';
 
 /** The ids that own runbooks have taken from shipped ones. */
-export type DisplacedRunbookIds = ReadonlySet<string>;
+export type OverriddenRunbookIds = ReadonlySet<string>;
 
-const listedId = (id: string, displaced: DisplacedRunbookIds): string =>
+const listedId = (id: string, displaced: OverriddenRunbookIds): string =>
   displaced.has(plainId(id)) ? shippedId(id) : plainId(id);
 
-export function renameInCode(runbooks: readonly Runbook[], displaced: DisplacedRunbookIds): readonly Runbook[] {
+export function renameOverriddenRunbooks(
+  runbooks: readonly Runbook[],
+  displaced: OverriddenRunbookIds,
+): readonly Runbook[] {
   if (displaced.size === 0) return runbooks;
   const renamed = (offers: readonly RunbookOffer[]): readonly RunbookOffer[] =>
     offers.map((offer) => ({ ...offer, runbookId: listedId(offer.runbookId, displaced) }));
@@ -36,13 +39,13 @@ export function renameInCode(runbooks: readonly Runbook[], displaced: DisplacedR
 }
 
 /** A shipped file means shipped runbooks throughout. An own file means one only where it says `@shipped`, or where the id is not taken. */
-export function renameInFile(
+export function renameOverriddenIdsInFile(
   file: RunbookFile,
   origin: 'shipped' | 'own',
-  displaced: DisplacedRunbookIds,
+  displaced: OverriddenRunbookIds,
 ): RunbookFile {
   const renamed = structuredClone(file);
-  const mentions = placedSteps(renamed).flatMap(({ step: { call, manual } }) => [
+  const mentions = flattenRunbookSteps(renamed).flatMap(({ step: { call, manual } }) => [
     ...(call === undefined ? [] : [call]),
     ...(manual === undefined || manual === true ? [] : (manual.offers ?? [])),
   ]);

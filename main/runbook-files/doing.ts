@@ -6,13 +6,25 @@ import { wordingsOf } from '../../shared/text.ts';
 import { plainId } from '../../shared/runbook-id.ts';
 import { requireAvailable } from '../runbook/harm/service-limits.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
-import { readingTest } from './conditions.ts';
-import { durationMs, type Call, type FileStep, type Manual, type ReadingCondition } from './format.ts';
-import { fillUrl } from './http-request.ts';
-import type { LoopRound } from './placed-steps.ts';
-import type { Doing, Polling, ReadingTest } from './plan-data.ts';
-import { wordsFor } from './steps.ts';
-import { fillTemplate, fillArgument, fillParameter, wordingOf, type TemplateValues } from './wording.ts';
+import { compileReadingAssertion } from './conditions.ts';
+import {
+  durationMs,
+  type RunbookCallSpec,
+  type RunbookFileStep,
+  type ManualStepSpec,
+  type ReadingCondition,
+} from './format.ts';
+import { fillUrlTemplate } from './http-request.ts';
+import type { LoopIteration } from './placed-steps.ts';
+import type { CompiledStepAction, PollingOptions, ReadingAssertion } from './plan-data.ts';
+import { createTextKeyPrefixer } from './steps.ts';
+import {
+  fillTemplate,
+  fillArgumentTemplate,
+  fillParameterTemplate,
+  toBilingualWording,
+  type TemplateValues,
+} from './wording.ts';
 import { schemaIssueWording } from '../kit/issue-wording.ts';
 import { appError } from '../kit/app-error.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -21,12 +33,18 @@ import en from './en.json' with { type: 'json' };
 const words = wordingsOf(en, ar);
 
 /** Null for a call: that is planned apart. */
-export function doingOf(step: FileStep, round: LoopRound, context: RunbookContext): Doing | null {
+export function compileStepAction(
+  step: RunbookFileStep,
+  round: LoopIteration,
+  context: RunbookContext,
+): CompiledStepAction | null {
   const { values } = round;
   if (step.check !== undefined)
     return { kind: 'check', tests: testsOf(step.check, values), report: step.report === true };
   if (step.look !== undefined) {
-    const tests = step.look.map((look) => readingTest(typeof look === 'string' ? { reading: look } : look, values));
+    const tests = step.look.map((look) =>
+      compileReadingAssertion(typeof look === 'string' ? { reading: look } : look, values),
+    );
     return { kind: 'check', tests, report: true };
   }
   if (step.verify !== undefined) {
@@ -43,40 +61,46 @@ export function doingOf(step: FileStep, round: LoopRound, context: RunbookContex
 function testsOf(
   conditions: ReadingCondition | readonly ReadingCondition[],
   values: TemplateValues,
-): readonly ReadingTest[] {
-  return [conditions].flat().map((condition) => readingTest(condition as ReadingCondition, values));
+): readonly ReadingAssertion[] {
+  return [conditions].flat().map((condition) => compileReadingAssertion(condition as ReadingCondition, values));
 }
 
-function pollingOf(within: string | undefined, every: string | undefined): Polling {
+function pollingOf(within: string | undefined, every: string | undefined): PollingOptions {
   if (within === undefined) return null;
   return { withinMs: durationMs(within), everyMs: durationMs(every ?? '2 s') };
 }
 
-function manualOf(manual: Manual, values: TemplateValues): Doing {
+function manualOf(manual: ManualStepSpec, values: TemplateValues): CompiledStepAction {
   const offers = manual === true ? [] : (manual.offers ?? []);
   return {
     kind: 'manual',
-    answers: answersOf(manual),
+    answers: manualStepAnswers(manual),
     offers: offers.map((offer) => ({ runbookId: offer.runbook, parameters: filledParameters(offer, values) })),
   };
 }
 
 /** What can be answered to a manual step: `done`, unless the file says more. */
-export function answersOf(manual: Manual): Extract<Doing, { readonly kind: 'manual' }>['answers'] {
+export function manualStepAnswers(
+  manual: ManualStepSpec,
+): Extract<CompiledStepAction, { readonly kind: 'manual' }>['answers'] {
   const { answers = ['done'] } = manual === true ? {} : manual;
   return answers.map((answer) =>
     typeof answer === 'string'
       ? { value: answer, label: words(`answer.${answer}`), outcome: answer }
-      : { value: answer.value, label: wordingOf(answer.label), outcome: answer.then },
+      : { value: answer.value, label: toBilingualWording(answer.label), outcome: answer.then },
   );
 }
 
-function httpOf(step: FileStep, http: NonNullable<FileStep['http']>, values: TemplateValues): Doing {
+function httpOf(
+  step: RunbookFileStep,
+  http: NonNullable<RunbookFileStep['http']>,
+  values: TemplateValues,
+): CompiledStepAction {
   const { status = [], method = 'GET', contains, body, timeout, tls, changes, repeatable, within, every } = http;
   return {
     kind: 'http',
     http: {
-      url: fillUrl(http.url, values),
+      url: fillUrlTemplate(http.url, values),
       method,
       status: typeof status === 'number' ? [status] : status,
       contains: contains === undefined ? null : fillTemplate(contains, values),
@@ -92,10 +116,10 @@ function httpOf(step: FileStep, http: NonNullable<FileStep['http']>, values: Tem
 }
 
 function commandOf(
-  command: NonNullable<FileStep['command']>,
+  command: NonNullable<RunbookFileStep['command']>,
   values: TemplateValues,
   { profile }: RunbookContext,
-): Doing {
+): CompiledStepAction {
   if (profile.localCommands !== true) {
     throw appError('denied', 'runbook-files.does-not-allow-commands-machine', {
       name: profile.name,
@@ -106,7 +130,7 @@ function commandOf(
   return {
     kind: 'command',
     command: {
-      argv: command.argv.map((argument) => fillArgument(argument, values)),
+      argv: command.argv.map((argument) => fillArgumentTemplate(argument, values)),
       exit: command.exit ?? 0,
       contains: command.contains === undefined ? null : fillTemplate(command.contains, values),
       timeoutMs: durationMs(command.timeout ?? '1 min'),
@@ -120,13 +144,17 @@ function commandOf(
 }
 
 interface PlannedCall {
-  readonly does: Extract<Doing, { readonly kind: 'call' }>;
+  readonly does: Extract<CompiledStepAction, { readonly kind: 'call' }>;
   readonly changes: Plan['changes'];
   readonly warnings: readonly Text[];
   readonly wayBack: Text | null;
 }
 
-export async function planCall(call: Call, values: TemplateValues, context: RunbookContext): Promise<PlannedCall> {
+export async function planRunbookCall(
+  call: RunbookCallSpec,
+  values: TemplateValues,
+  context: RunbookContext,
+): Promise<PlannedCall> {
   const runbook = context.runbook(call.runbook);
   const parsed = runbook.parameters.safeParse(filledParameters(call, values), { reportInput: true });
   if (!parsed.success) {
@@ -139,7 +167,7 @@ export async function planCall(call: Call, values: TemplateValues, context: Runb
   }
   await requireAvailable(context, runbook);
   const draft = await runbook.plan(context, parsed.data);
-  const words = wordsFor({ textPrefix: `${plainId(call.runbook)}/`, catalogue: runbook.texts.en });
+  const words = createTextKeyPrefixer({ textPrefix: `${plainId(call.runbook)}/`, catalogue: runbook.texts.en });
   return {
     does: { kind: 'call', runbook: call.runbook, fromFile: runbook.origin !== 'code', data: draft.data },
     changes: draft.changes.map(({ where, now, after }) => ({ where, now: words(now), after: words(after) })),
@@ -149,7 +177,9 @@ export async function planCall(call: Call, values: TemplateValues, context: Runb
 }
 
 /** Places filled in; empty ones count as not given, as in a form. */
-function filledParameters(call: Call, values: TemplateValues): Readonly<Record<string, string>> {
-  const filled = Object.entries(call.with ?? {}).map(([name, value]) => [name, fillParameter(value, values)] as const);
+function filledParameters(call: RunbookCallSpec, values: TemplateValues): Readonly<Record<string, string>> {
+  const filled = Object.entries(call.with ?? {}).map(
+    ([name, value]) => [name, fillParameterTemplate(value, values)] as const,
+  );
   return Object.fromEntries(filled.filter(([, value]) => value !== ''));
 }

@@ -8,34 +8,45 @@ import { wordsOf } from '../../shared/name-patterns.ts';
 import type { Text } from '../../shared/text.ts';
 import { mongoReading, redisReading } from '../readings/shared-reading.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
-import { conditionData, parameterHolds } from './conditions.ts';
-import { doingOf, planCall } from './doing.ts';
-import { durationMs, type FileLoop, type RunbookFile, type Words } from './format.ts';
+import { compileConditions, parameterConditionsHold } from './conditions.ts';
+import { compileStepAction, planRunbookCall } from './doing.ts';
+import { durationMs, type RunbookFileLoop, type RunbookFile, type BilingualMarkdown } from './format.ts';
 import { quoteShellCommand } from '../kit/process/shell-words.ts';
-import { blocksOf, conditionsOf, type PlacedStep, type LoopRound } from './placed-steps.ts';
-import type { StepData, WhenData } from './plan-data.ts';
-import { fillTemplate, fillWording, guideOf, wordingOf, type TemplateValues } from './wording.ts';
+import {
+  runbookFileBlocks,
+  effectiveStepConditions,
+  type FlattenedRunbookStep,
+  type LoopIteration,
+} from './placed-steps.ts';
+import type { CompiledStep, CompiledWhenClause } from './plan-data.ts';
+import {
+  fillTemplate,
+  fillWordingTemplate,
+  stepGuidanceOf,
+  toBilingualWording,
+  type TemplateValues,
+} from './wording.ts';
 import { appError } from '../kit/app-error.ts';
 
 const MAX_STEPS = 500;
 const MAX_ROUNDS = 200;
 
 interface Expanded {
-  readonly steps: readonly StepData[];
+  readonly steps: readonly CompiledStep[];
   readonly changes: Plan['changes'];
   readonly warnings: readonly Text[];
   readonly waysBack: readonly Text[];
 }
 
 /** Throws `bad_request`, `denied`, `not_found`, … where the parameters or the profile do not allow a plan. */
-export async function expandFile(
+export async function expandRunbookFile(
   file: RunbookFile,
   context: RunbookContext,
   parameters: TemplateValues,
 ): Promise<Expanded> {
-  const plain: LoopRound = { suffix: '', values: parameters, ids: new Set() };
-  const laidOut: { placed: PlacedStep; round: LoopRound }[] = [];
-  for (const block of blocksOf(file)) {
+  const plain: LoopIteration = { suffix: '', values: parameters, ids: new Set() };
+  const laidOut: { placed: FlattenedRunbookStep; round: LoopIteration }[] = [];
+  for (const block of runbookFileBlocks(file)) {
     if (block.kind === 'step') {
       laidOut.push({ placed: block.placed, round: plain });
       continue;
@@ -47,7 +58,9 @@ export async function expandFile(
       for (const placed of block.steps) laidOut.push({ placed, round });
     }
   }
-  const wanted = laidOut.filter(({ placed }) => conditionsOf(placed).every((when) => parameterHolds(when, parameters)));
+  const wanted = laidOut.filter(({ placed }) =>
+    effectiveStepConditions(placed).every((when) => parameterConditionsHold(when, parameters)),
+  );
   if (wanted.length > MAX_STEPS) {
     throw appError('limited', 'runbook-files.would-have-at-most-possible', {
       runbook: file.runbook,
@@ -59,19 +72,19 @@ export async function expandFile(
 }
 
 async function fillAll(
-  laidOut: readonly { placed: PlacedStep; round: LoopRound }[],
+  laidOut: readonly { placed: FlattenedRunbookStep; round: LoopIteration }[],
   context: RunbookContext,
 ): Promise<Expanded> {
-  const steps: StepData[] = [];
+  const steps: CompiledStep[] = [];
   const changes: Plan['changes'][number][] = [];
   const warnings: Text[] = [];
   const waysBack: Text[] = [];
   let later = false;
   for (const { placed, round } of laidOut) {
     const { step } = placed;
-    let does = doingOf(step, round, context);
+    let does = compileStepAction(step, round, context);
     if (step.call !== undefined) {
-      const call = await planCall(step.call, round.values, context);
+      const call = await planRunbookCall(step.call, round.values, context);
       does = call.does;
       changes.push(...call.changes);
       warnings.push(...call.warnings);
@@ -85,28 +98,28 @@ async function fillAll(
 }
 
 /** A person, a called runbook, or what says so of itself: checks after it are read when the run comes to them. */
-function mayChange(does: StepData['does']): boolean {
+function mayChange(does: CompiledStep['does']): boolean {
   return does.kind === 'manual' || does.kind === 'call' || ('changes' in does && does.changes);
 }
 
 function stepData(
-  { step, phase, scopes }: PlacedStep,
-  round: LoopRound,
-  does: StepData['does'],
+  { step, phase, scopes }: FlattenedRunbookStep,
+  round: LoopIteration,
+  does: CompiledStep['does'],
   later: boolean,
-): StepData {
-  const words = (given: Words) => fillWording(wordingOf(given), round.values);
+): CompiledStep {
+  const words = (given: BilingualMarkdown) => fillWordingTemplate(toBilingualWording(given), round.values);
   const id = step.id + round.suffix;
-  const own: WhenData[] =
+  const own: CompiledWhenClause[] =
     step.when === undefined
       ? []
-      : [{ scope: does.kind === 'call' ? `step ${id}` : null, all: conditionData(step.when, round) }];
-  const outer = scopes.map(({ name, when }) => ({ scope: name + round.suffix, all: conditionData(when, round) }));
+      : [{ scope: does.kind === 'call' ? `step ${id}` : null, all: compileConditions(step.when, round) }];
+  const outer = scopes.map(({ name, when }) => ({ scope: name + round.suffix, all: compileConditions(when, round) }));
   return {
     id,
     title: words(step.title),
     phase: phase === null ? null : words(phase),
-    guide: guideOf(step, words),
+    guide: stepGuidanceOf(step, words),
     commands: [
       ...(step.commands ?? []).map(({ where = '', command }) => ({
         where: fillTemplate(where, round.values),
@@ -123,7 +136,7 @@ function stepData(
 }
 
 /** What the console itself will run or send, as an operator would type it. */
-function shownCommands(does: StepData['does']): readonly PlannedCommand[] {
+function shownCommands(does: CompiledStep['does']): readonly PlannedCommand[] {
   if (does.kind === 'command') return [{ where: 'localhost', command: quoteShellCommand(does.command.argv) }];
   if (does.kind !== 'http') return [];
   const { method, url } = does.http;
@@ -134,7 +147,7 @@ function shownCommands(does: StepData['does']): readonly PlannedCommand[] {
 
 /** The values of each round: the parameters and the loop's own variable. Throws `bad_request` where there are none. */
 async function loopRounds(
-  loop: FileLoop['for-each'],
+  loop: RunbookFileLoop['for-each'],
   context: RunbookContext,
   parameters: TemplateValues,
 ): Promise<readonly TemplateValues[]> {
@@ -158,7 +171,7 @@ async function loopRounds(
 }
 
 async function nodesOf(
-  source: NonNullable<FileLoop['for-each']['nodes']>,
+  source: NonNullable<RunbookFileLoop['for-each']['nodes']>,
   context: RunbookContext,
 ): Promise<readonly Pick<RedisNode, 'host' | 'port'>[]> {
   if (source.startsWith('redis.')) {

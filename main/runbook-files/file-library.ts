@@ -20,15 +20,21 @@ import { refuse, type Parsed } from '../../shared/input/fault.ts';
 import { MAX_FILE_BYTES } from '../../shared/input/file-limits.ts';
 import { createLiveState, type Live } from '../kit/live.ts';
 import type { Runbook } from '../runbook/runbook.ts';
-import { renameInCode } from './displaced.ts';
-import { checkSource } from './preview.ts';
-import { displacedIds, requireFaultless, resolveFiles, type ResolvedFile, type SourceFile } from './resolve-files.ts';
+import { renameOverriddenRunbooks } from './displaced.ts';
+import { checkRunbookSource } from './preview.ts';
+import {
+  overriddenRunbookIds,
+  requireValidRunbookFiles,
+  resolveRunbookFiles,
+  type ResolvedRunbookFile,
+  type RunbookSourceFile,
+} from './resolve-files.ts';
 import { appError } from '../kit/app-error.ts';
 import { renamePath, writeAtomically } from '../kit/platform/files.ts';
 
 const SETTLE_MS = 150;
 
-export function shippedFolder(): string {
+export function shippedRunbooksFolder(): string {
   return fileURLToPath(new URL('../../assets/runbooks', import.meta.url));
 }
 
@@ -42,41 +48,41 @@ interface FileLibraryOptions {
   readonly shippedFolder?: string;
 }
 
-export interface FileLibrary {
+export interface RunbookFileLibrary {
   /** In the order they are offered. */
   runbooks(): readonly Runbook[];
   /** The user's files, faulty ones too. */
   readonly own: Live<OwnFilesState>;
   readonly ownFolder: string;
   /** Every file as last read. */
-  files(): readonly ResolvedFile[];
+  files(): readonly ResolvedRunbookFile[];
   /** A text as if it were saved under that name, which need not be there yet. */
   check(asked: { readonly fileName: string | null; readonly source: string }): CheckedRunbookFile;
   /** Reads the user's files again now. */
   reload(): Promise<void>;
 }
 
-const shippedFiles = new Map<string, readonly SourceFile[]>();
+const shippedFiles = new Map<string, readonly RunbookSourceFile[]>();
 
 /** They do not change, so all engines of a process share them: a rehearsal's engine parses none again. */
-async function readShipped(folder: string): Promise<readonly SourceFile[]> {
-  const files = shippedFiles.get(folder) ?? (await readFolder(folder, 'shipped'));
+async function readShipped(folder: string): Promise<readonly RunbookSourceFile[]> {
+  const files = shippedFiles.get(folder) ?? (await readRunbookFolder(folder, 'shipped'));
   shippedFiles.set(folder, files);
   return files;
 }
 
-export async function createFileLibrary(options: FileLibraryOptions): Promise<FileLibrary> {
+export async function createRunbookFileLibrary(options: FileLibraryOptions): Promise<RunbookFileLibrary> {
   const { code, ownFolder, lifetime, report } = options;
-  const shipped = await readShipped(options.shippedFolder ?? shippedFolder());
-  let sources: readonly SourceFile[] = shipped;
-  let resolved: readonly ResolvedFile[] | undefined;
+  const shipped = await readShipped(options.shippedFolder ?? shippedRunbooksFolder());
+  let sources: readonly RunbookSourceFile[] = shipped;
+  let resolved: readonly ResolvedRunbookFile[] | undefined;
   let runbooks: readonly Runbook[] | undefined;
   /** Understood only when somebody asks: it takes a fifth of the start of a command, and most commands need no file. */
-  const files = (): readonly ResolvedFile[] => {
+  const files = (): readonly ResolvedRunbookFile[] => {
     if (resolved !== undefined) return resolved;
-    resolved = resolveFiles(code, sources);
+    resolved = resolveRunbookFiles(code, sources);
     try {
-      requireFaultless(resolved.filter(({ origin }) => origin === 'shipped'));
+      requireValidRunbookFiles(resolved.filter(({ origin }) => origin === 'shipped'));
     } catch (error) {
       report(error);
     }
@@ -86,7 +92,7 @@ export async function createFileLibrary(options: FileLibraryOptions): Promise<Fi
   let reading: Promise<void> = Promise.resolve();
 
   async function readAll(): Promise<void> {
-    sources = [...shipped, ...(await readFolder(ownFolder, 'own'))];
+    sources = [...shipped, ...(await readRunbookFolder(ownFolder, 'own'))];
     resolved = runbooks = undefined;
     const ofUser = sources.length === shipped.length ? [] : files().filter(({ origin }) => origin === 'own');
     own.update(() => ({ files: Object.fromEntries(ofUser.map((file) => [file.fileName, rowOf(file)])) }));
@@ -100,13 +106,13 @@ export async function createFileLibrary(options: FileLibraryOptions): Promise<Fi
   return {
     runbooks: () =>
       (runbooks ??= [
-        ...renameInCode(code, displacedIds(code, sources)),
+        ...renameOverriddenRunbooks(code, overriddenRunbookIds(code, sources)),
         ...files().flatMap(({ runbook }) => runbook ?? []),
       ]),
     own,
     ownFolder,
     files,
-    check: (asked) => checkSource(code, sources, asked),
+    check: (asked) => checkRunbookSource(code, sources, asked),
     reload,
   };
 }
@@ -133,7 +139,7 @@ function watchFolder(
   });
 }
 
-function rowOf({ fileName, id, hash, problems, file }: ResolvedFile): OwnFileRow {
+function rowOf({ fileName, id, hash, problems, file }: ResolvedRunbookFile): OwnFileRow {
   return {
     fileName,
     runbookId: id,
@@ -154,7 +160,10 @@ const FILE_NAME = /^[A-Za-z0-9][A-Za-z0-9._-]{0,80}\.ya?ml$/;
 const MEANT_AS_YAML = /^(?![.~#]).*\.ya?ml(?:\.txt)?$/i;
 
 /** Empty where there is no such folder. */
-export async function readFolder(folder: string, origin: SourceFile['origin']): Promise<readonly SourceFile[]> {
+export async function readRunbookFolder(
+  folder: string,
+  origin: RunbookSourceFile['origin'],
+): Promise<readonly RunbookSourceFile[]> {
   const names = await readdir(folder).catch((error: unknown) => {
     if (error instanceof Error && 'code' in error && error.code === 'ENOENT') return [];
     throw error;
@@ -169,13 +178,17 @@ export async function readFolder(folder: string, origin: SourceFile['origin']): 
   const files = await Promise.all(
     listed.map(async (fileName) => {
       const text = await read(fileName);
-      return text && sourceFile(fileName, text, origin);
+      return text && toRunbookSourceFile(fileName, text, origin);
     }),
   );
   return files.filter((file) => file !== null);
 }
 
-export function sourceFile(fileName: string, text: Parsed<string>, origin: SourceFile['origin']): SourceFile {
+export function toRunbookSourceFile(
+  fileName: string,
+  text: Parsed<string>,
+  origin: RunbookSourceFile['origin'],
+): RunbookSourceFile {
   return { fileName, source: text.value ?? '', origin, ...(text.fault && { refused: text.fault }) };
 }
 
@@ -200,7 +213,7 @@ interface OwnFiles {
   restore(trashed: string): Promise<RunbookFileText>;
 }
 
-export function createOwnFiles(library: FileLibrary, nowMs: () => number): OwnFiles {
+export function createUserRunbookFiles(library: RunbookFileLibrary, nowMs: () => number): OwnFiles {
   const { ownFolder } = library;
   const pathOf = (fileName: string): string => {
     if (FILE_NAME.test(fileName)) return join(ownFolder, fileName);

@@ -21,7 +21,7 @@ export const RunbookReference = z
   .regex(/^[a-z][a-z0-9]*([.-][a-z0-9]+)+(@shipped)?$/, 'file.form.runbook');
 
 /** What steps, parameters and loop variables are called. */
-export const Id = z
+export const KebabCaseId = z
   .string()
   .max(40)
   .regex(/^[a-z][a-z0-9]*(-[a-z0-9]+)*$/, 'file.form.id');
@@ -29,49 +29,49 @@ export const Id = z
 const Sentence = z.string().min(1).max(LONGEST_TEXT);
 
 /** Words for people, Markdown. A plain string is English. Places like `{server}` are filled in. */
-export const Words = z
+export const BilingualMarkdown = z
   .union([Sentence, z.strictObject({ en: Sentence, ar: Sentence.optional() })])
   .meta({ id: 'Words', description: 'English text, or { en: …, ar: … }. Markdown.' });
-export type Words = z.infer<typeof Words>;
+export type BilingualMarkdown = z.infer<typeof BilingualMarkdown>;
 
 /** `500 ms`, `10 s`, `5 min`, `2 h`: at most a day. */
-export const Duration = z
+export const DurationText = z
   .string()
   .max(20)
   .refine((written) => durationMs(written) >= 0, 'file.form.time')
   .refine((written) => !(durationMs(written) > ONE_DAY_MS), 'file.form.day')
   .meta({ id: 'Duration', description: 'A length of time: 500 ms, 10 s, 5 min, 2 h.' });
 
-/** Milliseconds of what {@link Duration} accepts. */
+/** Milliseconds of what {@link DurationText} accepts. */
 export function durationMs(written: string): number {
   return parseDuration(written) ?? Number.NaN;
 }
 
 /** Names of other things: readings, loop sources. Which ones exist is checked in lint.ts. */
-export const Name = z.string().min(1).max(80);
+export const ReferenceName = z.string().min(1).max(80);
 
 /** A number, a word, or a number with its unit: `10 s`, `85 %`, `2 GB`. */
-export const Value = z.union([z.number().min(-1e15).max(1e15), z.boolean(), z.string().max(200)]);
-export type Value = z.infer<typeof Value>;
+export const ConditionValue = z.union([z.number().min(-1e15).max(1e15), z.boolean(), z.string().max(200)]);
+export type ConditionValue = z.infer<typeof ConditionValue>;
 
-export const OPERATORS = ['above', 'below', 'at-least', 'at-most', 'is', 'is-not', 'one-of'] as const;
-export type Operator = (typeof OPERATORS)[number];
+export const COMPARISON_OPERATORS = ['above', 'below', 'at-least', 'at-most', 'is', 'is-not', 'one-of'] as const;
+export type ComparisonOperator = (typeof COMPARISON_OPERATORS)[number];
 
 /** Exactly one of these stands beside what is compared; lint.ts sees to it. */
 const COMPARISON = {
-  above: Value.optional(),
-  below: Value.optional(),
-  'at-least': Value.optional(),
-  'at-most': Value.optional(),
-  is: Value.optional(),
-  'is-not': Value.optional(),
-  'one-of': z.array(Value).min(1).max(50).optional(),
+  above: ConditionValue.optional(),
+  below: ConditionValue.optional(),
+  'at-least': ConditionValue.optional(),
+  'at-most': ConditionValue.optional(),
+  is: ConditionValue.optional(),
+  'is-not': ConditionValue.optional(),
+  'one-of': z.array(ConditionValue).min(1).max(50).optional(),
 };
 
 /** `{ reading: mongo.lag.max, below: 10 s }`; `of` asks for one node only. */
 export const ReadingCondition = z
   .strictObject({
-    reading: Name,
+    reading: ReferenceName,
     of: z.string().min(1).max(200).optional(),
     ...COMPARISON,
   })
@@ -83,29 +83,32 @@ export const ReadingConditions = z.union([ReadingCondition, z.array(ReadingCondi
 export type ReadingConditions = z.infer<typeof ReadingConditions>;
 
 /** Of a reading, a parameter, or the answer to an earlier manual step. */
-export const Condition = z
+export const StepCondition = z
   .strictObject({
-    reading: Name.optional(),
+    reading: ReferenceName.optional(),
     of: z.string().min(1).max(200).optional(),
-    parameter: Id.optional(),
-    answer: Id.optional(),
+    parameter: KebabCaseId.optional(),
+    answer: KebabCaseId.optional(),
     ...COMPARISON,
   })
   .meta({ id: 'Condition' });
-export type Condition = z.infer<typeof Condition>;
+export type StepCondition = z.infer<typeof StepCondition>;
 
-export const Conditions = z
-  .union([Condition, z.array(Condition).min(1).max(20)])
+export const StepConditions = z
+  .union([StepCondition, z.array(StepCondition).min(1).max(20)])
   .meta({ id: 'Conditions', description: 'The step is skipped where this does not hold. Several must all hold.' });
-export type Conditions = z.infer<typeof Conditions>;
+export type StepConditions = z.infer<typeof StepConditions>;
 
 /** A reading to look at; `of` asks for one node only. */
-export const Look = z.union([Name, z.strictObject({ reading: Name, of: z.string().min(1).max(200).optional() })]);
+export const ReadingReference = z.union([
+  ReferenceName,
+  z.strictObject({ reading: ReferenceName, of: z.string().min(1).max(200).optional() }),
+]);
 
 const POLLED = {
   /** Asked again and again until it holds or this is over. */
-  within: Duration,
-  every: Duration.optional(),
+  within: DurationText,
+  every: DurationText.optional(),
 };
 
 const Verify = z.strictObject({
@@ -114,28 +117,31 @@ const Verify = z.strictObject({
   ...POLLED,
 });
 
-export const Answer = z.union([
+export const ManualAnswerSpec = z.union([
   z.enum(['done', 'skip', 'stop']),
-  z.strictObject({ value: Id, label: Words, then: z.enum(['done', 'skip', 'stop']) }),
+  z.strictObject({ value: KebabCaseId, label: BilingualMarkdown, then: z.enum(['done', 'skip', 'stop']) }),
 ]);
 
-export const Call = z
+export const RunbookCallSpec = z
   .strictObject({
     runbook: RunbookReference,
     with: z.record(z.string().max(40), z.string().max(1000)).optional(),
   })
   .meta({ id: 'Call' });
-export type Call = z.infer<typeof Call>;
+export type RunbookCallSpec = z.infer<typeof RunbookCallSpec>;
 
-const Manual = z.union([
+const ManualStepSpec = z.union([
   z.literal(true),
-  z.strictObject({ answers: z.array(Answer).min(1).max(8).optional(), offers: z.array(Call).max(8).optional() }),
+  z.strictObject({
+    answers: z.array(ManualAnswerSpec).min(1).max(8).optional(),
+    offers: z.array(RunbookCallSpec).max(8).optional(),
+  }),
 ]);
-export type Manual = z.infer<typeof Manual>;
+export type ManualStepSpec = z.infer<typeof ManualStepSpec>;
 
 const Status = z.number().int().min(100).max(599);
 
-export const Http = z.strictObject({
+export const HttpStepSpec = z.strictObject({
   url: z.string().min(1).max(2000),
   method: z.enum(['GET', 'HEAD', 'POST']).optional(),
   /** What counts as well; otherwise 200 to 299. */
@@ -143,52 +149,52 @@ export const Http = z.strictObject({
   contains: z.string().min(1).max(500).optional(),
   /** For POST. */
   body: z.string().max(10_000).optional(),
-  timeout: Duration.optional(),
+  timeout: DurationText.optional(),
   /** A file of PEM certificates on this machine. */
   tls: z.strictObject({ ca: z.string().min(1).max(500) }).optional(),
   changes: z.boolean().optional(),
   /** Asking twice does no harm. */
   repeatable: z.boolean().optional(),
-  within: Duration.optional(),
-  every: Duration.optional(),
+  within: DurationText.optional(),
+  every: DurationText.optional(),
 });
-export type Http = z.infer<typeof Http>;
+export type HttpStepSpec = z.infer<typeof HttpStepSpec>;
 
-export const Command = z.strictObject({
+export const CommandStepSpec = z.strictObject({
   argv: z.array(z.string().min(1).max(2000)).min(1).max(100),
   changes: z.boolean(),
   exit: z.number().int().min(0).max(255).optional(),
   contains: z.string().min(1).max(500).optional(),
-  timeout: Duration.optional(),
+  timeout: DurationText.optional(),
   cwd: z.string().min(1).max(500).optional(),
   /** Doing it twice does no harm. */
   repeatable: z.boolean().optional(),
   /** How a later process knows that it was done. */
   'done-when': ReadingConditions.optional(),
-  within: Duration.optional(),
-  every: Duration.optional(),
+  within: DurationText.optional(),
+  every: DurationText.optional(),
 });
-export type Command = z.infer<typeof Command>;
+export type CommandStepSpec = z.infer<typeof CommandStepSpec>;
 
-const Retry = z.strictObject({ tries: z.number().int().min(2).max(10), pause: Duration.optional() });
+const Retry = z.strictObject({ tries: z.number().int().min(2).max(10), pause: DurationText.optional() });
 
-export const STEP_PARTS = {
+export const STEP_ACTION_SCHEMAS = {
   check: ReadingConditions.optional(),
-  look: z.array(Look).min(1).max(20).optional(),
+  look: z.array(ReadingReference).min(1).max(20).optional(),
   verify: Verify.optional(),
-  manual: Manual.optional(),
-  call: Call.optional(),
-  http: Http.optional(),
-  command: Command.optional(),
-  wait: Duration.optional(),
+  manual: ManualStepSpec.optional(),
+  call: RunbookCallSpec.optional(),
+  http: HttpStepSpec.optional(),
+  command: CommandStepSpec.optional(),
+  wait: DurationText.optional(),
 };
-export type StepPart = keyof typeof STEP_PARTS;
+export type StepActionKind = keyof typeof STEP_ACTION_SCHEMAS;
 
-export const FileParameter = z
+export const RunbookFileParameter = z
   .strictObject({
-    name: Id,
-    label: Words,
-    help: Words.optional(),
+    name: KebabCaseId,
+    label: BilingualMarkdown,
+    help: BilingualMarkdown.optional(),
     kind: z.enum([
       'redis-replica',
       'mongo-member',
@@ -204,88 +210,93 @@ export const FileParameter = z
     ]),
     required: z.boolean().optional(),
     choices: z
-      .array(z.union([z.string().min(1).max(100), z.strictObject({ value: z.string().min(1).max(100), label: Words })]))
+      .array(
+        z.union([
+          z.string().min(1).max(100),
+          z.strictObject({ value: z.string().min(1).max(100), label: BilingualMarkdown }),
+        ]),
+      )
       .min(1)
       .max(50)
       .optional(),
     initial: z.union([z.string().max(1000), z.number(), z.boolean()]).optional(),
   })
   .meta({ id: 'Parameter' });
-export type FileParameter = z.infer<typeof FileParameter>;
+export type RunbookFileParameter = z.infer<typeof RunbookFileParameter>;
 
-/** One step. It has exactly one of {@link STEP_PARTS}. */
-export const FileStep = z
+/** One step. It has exactly one of {@link STEP_ACTION_SCHEMAS}. */
+export const RunbookFileStep = z
   .strictObject({
-    id: Id,
-    title: Words,
-    why: Words.optional(),
-    how: Words.optional(),
-    worked: Words.optional(),
-    otherwise: Words.optional(),
+    id: KebabCaseId,
+    title: BilingualMarkdown,
+    why: BilingualMarkdown.optional(),
+    how: BilingualMarkdown.optional(),
+    worked: BilingualMarkdown.optional(),
+    otherwise: BilingualMarkdown.optional(),
     /** To copy; never run. */
     commands: z
       .array(z.strictObject({ where: z.string().max(200).optional(), command: z.string().min(1).max(2000) }))
       .max(20)
       .optional(),
-    when: Conditions.optional(),
-    limit: Duration.optional(),
+    when: StepConditions.optional(),
+    limit: DurationText.optional(),
     retry: Retry.optional(),
     /** For `check` and `http`: shows what it found and never blocks. */
     report: z.boolean().optional(),
-    ...STEP_PARTS,
+    ...STEP_ACTION_SCHEMAS,
   })
   .meta({
     id: 'Step',
     description: 'One step: exactly one of check, look, verify, manual, call, http, command, wait.',
   });
-export type FileStep = z.infer<typeof FileStep>;
+export type RunbookFileStep = z.infer<typeof RunbookFileStep>;
 
 /** Its steps, once for every node or for every value of a list. */
-export const FileLoop = z
+export const RunbookFileLoop = z
   .strictObject({
     'for-each': z.strictObject({
       nodes: z
         .enum(['redis.primaries', 'redis.replicas', 'redis.nodes', 'mongo.members', 'mongo.secondaries'])
         .optional(),
-      parameter: Id.optional(),
-      as: Id,
-      steps: z.array(FileStep).min(1).max(50),
+      parameter: KebabCaseId.optional(),
+      as: KebabCaseId,
+      steps: z.array(RunbookFileStep).min(1).max(50),
     }),
-    when: Conditions.optional(),
+    when: StepConditions.optional(),
   })
   .meta({ id: 'Loop', description: 'Its steps, once for every node or value.' });
-export type FileLoop = z.infer<typeof FileLoop>;
+export type RunbookFileLoop = z.infer<typeof RunbookFileLoop>;
 
 /** Steps under a heading. */
 const FilePhase = z
   .strictObject({
-    phase: Words,
-    when: Conditions.optional(),
+    phase: BilingualMarkdown,
+    when: StepConditions.optional(),
     steps: z
-      .array(z.union([FileStep, FileLoop]))
+      .array(z.union([RunbookFileStep, RunbookFileLoop]))
       .min(1)
       .max(100),
   })
   .meta({ id: 'Phase', description: 'Steps under a heading.' });
 type FilePhase = z.infer<typeof FilePhase>;
 
-export const FileItem = z.union([FileStep, FileLoop, FilePhase]);
-export type FileItem = z.infer<typeof FileItem>;
+export const RunbookFileItem = z.union([RunbookFileStep, RunbookFileLoop, FilePhase]);
+export type RunbookFileItem = z.infer<typeof RunbookFileItem>;
 
 export const RunbookFile = z
   .strictObject({
     runbook: RunbookId,
-    title: Words,
-    summary: Words,
+    title: BilingualMarkdown,
+    summary: BilingualMarkdown,
     area: z.enum(['redis', 'mongo', 'backup', 'operations']),
     /** A second person must approve every plan of it. */
     approval: z.boolean().optional(),
     /** What its commands and manual steps change on purpose. The harm check stops the run for every other change. */
     intends: z.array(z.enum(INTENTS)).optional(),
     /** What to do if it goes wrong, shown while it runs. */
-    'way-back': Words.optional(),
-    parameters: z.array(FileParameter).max(20).optional(),
-    steps: z.array(FileItem).min(1).max(100),
+    'way-back': BilingualMarkdown.optional(),
+    parameters: z.array(RunbookFileParameter).max(20).optional(),
+    steps: z.array(RunbookFileItem).min(1).max(100),
   })
   .meta({ title: 'Marsad runbook', description: 'A runbook file of the Marsad console.' });
 export type RunbookFile = z.infer<typeof RunbookFile>;

@@ -1,31 +1,37 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { fillUrl } from './http-request.ts';
+import { fillUrlTemplate } from './http-request.ts';
 
 test('a value stays in its part of an address', () => {
   const url = 'http://{host}.corp.example/of/{id}?q={word}';
   assert.equal(
-    fillUrl(url, { host: 'app-1', id: 'a/b?c#d', word: 'x&y=ü' }),
+    fillUrlTemplate(url, { host: 'app-1', id: 'a/b?c#d', word: 'x&y=ü' }),
     'http://app-1.corp.example/of/a%2Fb%3Fc%23d?q=x%26y%3D%C3%BC',
   );
   for (const host of ['127.0.0.1:19403/elsewhere?', 'x#', 'user@evil', 'a\\b', 'a b'])
-    assert.throws(() => fillUrl(url, { host, id: '1', word: '' }), { code: 'bad_request' }, host);
-  assert.throws(() => fillUrl(url, { host: 'a', id: '..', word: '' }), { code: 'bad_request' });
+    assert.throws(() => fillUrlTemplate(url, { host, id: '1', word: '' }), { code: 'bad_request' }, host);
+  assert.throws(() => fillUrlTemplate(url, { host: 'a', id: '..', word: '' }), { code: 'bad_request' });
 });
 
 test('a value that is an address is taken whole, and what is written behind it stays', () => {
-  assert.equal(fillUrl('{url}', { url: 'https://app.example/health?deep=1' }), 'https://app.example/health?deep=1');
-  assert.equal(fillUrl('{url}/health', { url: 'https://app.example' }), 'https://app.example/health');
-  assert.equal(fillUrl('https://{host}:{port}/', { host: '[2001:db8::1]', port: '81' }), 'https://[2001:db8::1]:81/');
-  assert.throws(() => fillUrl('{url}/health', { url: 'https://app.example/admin?' }), { code: 'bad_request' });
-  assert.throws(() => fillUrl('{url}', { url: 'file:///etc/passwd' }), { code: 'bad_request' });
+  assert.equal(
+    fillUrlTemplate('{url}', { url: 'https://app.example/health?deep=1' }),
+    'https://app.example/health?deep=1',
+  );
+  assert.equal(fillUrlTemplate('{url}/health', { url: 'https://app.example' }), 'https://app.example/health');
+  assert.equal(
+    fillUrlTemplate('https://{host}:{port}/', { host: '[2001:db8::1]', port: '81' }),
+    'https://[2001:db8::1]:81/',
+  );
+  assert.throws(() => fillUrlTemplate('{url}/health', { url: 'https://app.example/admin?' }), { code: 'bad_request' });
+  assert.throws(() => fillUrlTemplate('{url}', { url: 'file:///etc/passwd' }), { code: 'bad_request' });
 });
 
 test('services of the machine’s own cloud are asked only where the file itself names them', () => {
   const addresses = ['169.254.169.254', '0xa9fea9fe', '2852039166', '[fe80::1]', '[::ffff:169.254.169.254]'];
   for (const host of addresses) {
-    assert.throws(() => fillUrl('http://{host}/latest', { host }), { code: 'denied' }, host);
-    assert.throws(() => fillUrl('{url}', { url: `http://${host}/` }), { code: 'denied' }, host);
+    assert.throws(() => fillUrlTemplate('http://{host}/latest', { host }), { code: 'denied' }, host);
+    assert.throws(() => fillUrlTemplate('{url}', { url: `http://${host}/` }), { code: 'denied' }, host);
   }
-  assert.equal(fillUrl('http://169.254.169.254/{what}', { what: 'id' }), 'http://169.254.169.254/id');
+  assert.equal(fillUrlTemplate('http://169.254.169.254/{what}', { what: 'id' }), 'http://169.254.169.254/id');
 });

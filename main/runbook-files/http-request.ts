@@ -5,16 +5,16 @@
 import { httpFailureReason, sendHttp, type HttpResponse } from '../connect/http.ts';
 import { isLinkLocal, linkLocalError } from '../connect/link-local.ts';
 import type { Reading } from '../runbook/runbook.ts';
-import type { HttpData } from './plan-data.ts';
+import type { CompiledHttpStep } from './plan-data.ts';
 import { fillTemplate, placeholdersIn, type TemplateValues } from './wording.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import { joinedWords, type Wording, wordsText } from '../../shared/text.ts';
 
 /** Asks once. A server that cannot be reached is a reading that does not hold, with the reason. */
-export async function readHttp(http: HttpData, signal: AbortSignal): Promise<Reading> {
+export async function runHttpStep(http: CompiledHttpStep, signal: AbortSignal): Promise<Reading> {
   try {
     const { url, method, body, timeoutMs, caFile } = http;
-    // `fillUrl` has refused a link-local address unless the file itself names it.
+    // `fillUrlTemplate` has refused a link-local address unless the file itself names it.
     const answer = await sendHttp({ url, method, body, timeoutMs, caFile, signal, allowLinkLocal: true });
     const fault = faultOf(http, answer);
     const answered = errorPart('http.answered', { ...asked(http), status: answer.status, tookMs: answer.tookMs });
@@ -28,9 +28,9 @@ export async function readHttp(http: HttpData, signal: AbortSignal): Promise<Rea
   }
 }
 
-const asked = ({ method, url }: HttpData) => ({ method, url });
+const asked = ({ method, url }: CompiledHttpStep) => ({ method, url });
 
-function faultOf({ status, contains }: HttpData, answer: HttpResponse): Wording | null {
+function faultOf({ status, contains }: CompiledHttpStep, answer: HttpResponse): Wording | null {
   const expected = status.length > 0 ? status.includes(answer.status) : answer.ok;
   if (!expected) return errorPart('http.expected', { status: status.length > 0 ? status.join(', ') : '200–299' });
   if (contains !== null && !answer.body.includes(contains))
@@ -39,7 +39,7 @@ function faultOf({ status, contains }: HttpData, answer: HttpResponse): Wording 
 }
 
 /** Http or https, without a user or password in it. Throws `bad_request`. */
-export function fillUrl(template: string, values: TemplateValues): string {
+export function fillUrlTemplate(template: string, values: TemplateValues): string {
   const host = /^[a-z]+:\/\/[^/?#]*/i.exec(template)?.[0] ?? '';
   const filled = fillTemplate(template, values, (value, at) => {
     if (at === 0) return wholeAddress(value, template);

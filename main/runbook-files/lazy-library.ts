@@ -15,7 +15,7 @@ import {
   type RunbookLibrary,
   type RunbookSource,
 } from '../runbook/runbook.ts';
-import type { FileLibrary } from './file-library.ts';
+import type { RunbookFileLibrary } from './file-library.ts';
 import { findRunbook } from '../../shared/runbook-id.ts';
 
 interface LazyLibraryOptions {
@@ -25,13 +25,13 @@ interface LazyLibraryOptions {
   report(error: unknown): void;
 }
 
-export interface LazyLibrary extends RunbookSource {
-  loadFiles(): Promise<FileLibrary>;
+export interface LazyRunbookLibrary extends RunbookSource {
+  loadFiles(): Promise<RunbookFileLibrary>;
 }
 
 interface Loaded {
   readonly library: RunbookLibrary;
-  readonly files: FileLibrary;
+  readonly files: RunbookFileLibrary;
 }
 
 interface Index {
@@ -40,21 +40,21 @@ interface Index {
 }
 
 /** Where the user's files are. */
-export function ownFolderIn(settingsFolder: string): string {
+export function userRunbooksFolder(settingsFolder: string): string {
   return join(settingsFolder, 'runbooks');
 }
 
-export async function openLazyLibrary(options: LazyLibraryOptions): Promise<LazyLibrary> {
+export async function openLazyRunbookLibrary(options: LazyLibraryOptions): Promise<LazyRunbookLibrary> {
   const { loadCode, report } = options;
-  const ownFolder = ownFolderIn(options.settingsFolder);
+  const ownFolder = userRunbooksFolder(options.settingsFolder);
   const lifetime = options.lifetime.child('runbook files');
   let loading: Promise<Loaded> | undefined;
   let loaded: Loaded | undefined;
   options.lifetime.add(() => loading?.then(() => undefined, report));
 
   async function loadNow(): Promise<Loaded> {
-    const [{ createFileLibrary }, code] = await Promise.all([import('./file-library.ts'), loadCode()]);
-    const files = await createFileLibrary({ code, ownFolder, lifetime, report });
+    const [{ createRunbookFileLibrary }, code] = await Promise.all([import('./file-library.ts'), loadCode()]);
+    const files = await createRunbookFileLibrary({ code, ownFolder, lifetime, report });
     return (loaded = { files, library: createRunbookLibrary(files.runbooks, () => ownFilesOf(files)) });
   }
   function load(): Promise<Loaded> {
@@ -85,7 +85,7 @@ export async function openLazyLibrary(options: LazyLibraryOptions): Promise<Lazy
   };
 }
 
-const ownFilesOf = (files: FileLibrary): readonly OwnFileRow[] => Object.values(files.own.get().state.files);
+const ownFilesOf = (files: RunbookFileLibrary): readonly OwnFileRow[] => Object.values(files.own.get().state.files);
 
 function onChange(folder: string, lifetime: Lifetime, changed: () => void, report: (error: unknown) => void): void {
   try {

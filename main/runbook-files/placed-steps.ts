@@ -1,6 +1,13 @@
 // A file's steps in the order they stand, each with what it stands in: heading, loop, conditions of both.
 
-import type { Conditions, FileItem, FileLoop, FileStep, RunbookFile, Words } from './format.ts';
+import type {
+  StepConditions,
+  RunbookFileItem,
+  RunbookFileLoop,
+  RunbookFileStep,
+  RunbookFile,
+  BilingualMarkdown,
+} from './format.ts';
 import type { TemplateValues } from './wording.ts';
 
 export type YamlPath = readonly (string | number)[];
@@ -9,42 +16,47 @@ export type YamlPath = readonly (string | number)[];
 interface Scope {
   /** `phase-2`, `loop-2-1`: the same in every reading of the file. */
   readonly name: string;
-  readonly when: Conditions;
+  readonly when: StepConditions;
   readonly path: YamlPath;
 }
 
-export interface PlacedStep {
-  readonly step: FileStep;
+export interface FlattenedRunbookStep {
+  readonly step: RunbookFileStep;
   readonly path: YamlPath;
-  readonly phase: Words | null;
-  readonly loop: PlacedLoop | null;
+  readonly phase: BilingualMarkdown | null;
+  readonly loop: EnclosingLoop | null;
   readonly scopes: readonly Scope[];
 }
 
-export interface PlacedLoop {
-  readonly source: FileLoop['for-each'];
+export interface EnclosingLoop {
+  readonly source: RunbookFileLoop['for-each'];
   readonly path: YamlPath;
 }
 
 /** Of the step and of what it stands in. */
-export function conditionsOf({ step, scopes }: PlacedStep): readonly Conditions[] {
+export function effectiveStepConditions({ step, scopes }: FlattenedRunbookStep): readonly StepConditions[] {
   return [...scopes.map(({ when }) => when), ...(step.when === undefined ? [] : [step.when])];
 }
 
 /** A step or loop of the file, where loops keep their steps together. */
 type Block =
-  | { readonly kind: 'step'; readonly placed: PlacedStep }
-  | { readonly kind: 'loop'; readonly loop: PlacedLoop; readonly steps: readonly PlacedStep[] };
+  | { readonly kind: 'step'; readonly placed: FlattenedRunbookStep }
+  | { readonly kind: 'loop'; readonly loop: EnclosingLoop; readonly steps: readonly FlattenedRunbookStep[] };
 
-export function blocksOf(file: RunbookFile): readonly Block[] {
+export function runbookFileBlocks(file: RunbookFile): readonly Block[] {
   return file.steps.flatMap((item, index) => blocksOfItem(item, ['steps', index], null, []));
 }
 
-export function placedSteps(file: RunbookFile): readonly PlacedStep[] {
-  return blocksOf(file).flatMap((block) => (block.kind === 'step' ? [block.placed] : block.steps));
+export function flattenRunbookSteps(file: RunbookFile): readonly FlattenedRunbookStep[] {
+  return runbookFileBlocks(file).flatMap((block) => (block.kind === 'step' ? [block.placed] : block.steps));
 }
 
-function blocksOfItem(item: FileItem, path: YamlPath, phase: Words | null, scopes: readonly Scope[]): readonly Block[] {
+function blocksOfItem(
+  item: RunbookFileItem,
+  path: YamlPath,
+  phase: BilingualMarkdown | null,
+  scopes: readonly Scope[],
+): readonly Block[] {
   if ('phase' in item) {
     const inner = withScope(scopes, `phase-${path[1]}`, item.when, path);
     return item.steps.flatMap((child, index) => blocksOfItem(child, [...path, 'steps', index], item.phase, inner));
@@ -72,14 +84,14 @@ function blocksOfItem(item: FileItem, path: YamlPath, phase: Words | null, scope
 function withScope(
   scopes: readonly Scope[],
   name: string,
-  when: Conditions | undefined,
+  when: StepConditions | undefined,
   path: YamlPath,
 ): readonly Scope[] {
   return when === undefined ? scopes : [...scopes, { name, when, path: [...path, 'when'] }];
 }
 
 /** One turn of a loop, or the plain file. */
-export interface LoopRound {
+export interface LoopIteration {
   /** After the ids of the steps in it: `.2`, or nothing. */
   readonly suffix: string;
   readonly values: TemplateValues;

@@ -4,34 +4,34 @@
 import type { CommandData } from '../runbook/local-command.ts';
 import type { PlannedCommand, RunbookOffer } from '../../shared/model/run.ts';
 import type { Wording } from '../../shared/text.ts';
-import type { Operator } from './format.ts';
-import type { Guide } from './wording.ts';
+import type { ComparisonOperator } from './format.ts';
+import type { StepGuidance } from './wording.ts';
 
 /** A reading compared with a value in the reading's own unit; without an operator it is only looked at. */
-export interface ReadingTest {
+export interface ReadingAssertion {
   readonly reading: string;
   readonly of: string | null;
-  readonly operator: Operator | null;
-  readonly value: TestValue | readonly TestValue[] | null;
+  readonly operator: ComparisonOperator | null;
+  readonly value: AssertionValue | readonly AssertionValue[] | null;
 }
-export type TestValue = string | number;
+export type AssertionValue = string | number;
 
 /** The answer somebody gave to a manual step of this run. */
 interface AnswerTest {
   readonly answer: string;
-  readonly operator: Operator;
-  readonly value: TestValue | readonly TestValue[];
+  readonly operator: ComparisonOperator;
+  readonly value: AssertionValue | readonly AssertionValue[];
 }
 
-export type ConditionData = ReadingTest | AnswerTest;
+export type CompiledCondition = ReadingAssertion | AnswerTest;
 
 /** All must hold. A scope is decided once and remembered by its name. */
-export interface WhenData {
+export interface CompiledWhenClause {
   readonly scope: string | null;
-  readonly all: readonly ConditionData[];
+  readonly all: readonly CompiledCondition[];
 }
 
-export interface HttpData {
+export interface CompiledHttpStep {
   readonly url: string;
   readonly method: 'GET' | 'HEAD' | 'POST';
   /** Empty: 200 to 299. */
@@ -42,11 +42,15 @@ export interface HttpData {
   readonly caFile: string | null;
 }
 
-export type Polling = { readonly withinMs: number; readonly everyMs: number } | null;
+export type PollingOptions = { readonly withinMs: number; readonly everyMs: number } | null;
 
-export type Doing =
-  | { readonly kind: 'check'; readonly tests: readonly ReadingTest[]; readonly report: boolean }
-  | { readonly kind: 'verify'; readonly tests: readonly ReadingTest[]; readonly polling: NonNullable<Polling> }
+export type CompiledStepAction =
+  | { readonly kind: 'check'; readonly tests: readonly ReadingAssertion[]; readonly report: boolean }
+  | {
+      readonly kind: 'verify';
+      readonly tests: readonly ReadingAssertion[];
+      readonly polling: NonNullable<PollingOptions>;
+    }
   | {
       readonly kind: 'manual';
       readonly answers: readonly {
@@ -58,8 +62,8 @@ export type Doing =
     }
   | {
       readonly kind: 'http';
-      readonly http: HttpData;
-      readonly polling: Polling;
+      readonly http: CompiledHttpStep;
+      readonly polling: PollingOptions;
       readonly report: boolean;
       readonly changes: boolean;
       readonly repeatable: boolean;
@@ -67,31 +71,31 @@ export type Doing =
   | {
       readonly kind: 'command';
       readonly command: CommandData;
-      readonly polling: Polling;
+      readonly polling: PollingOptions;
       readonly changes: boolean;
       readonly repeatable: boolean;
-      readonly doneWhen: readonly ReadingTest[] | null;
+      readonly doneWhen: readonly ReadingAssertion[] | null;
     }
   | { readonly kind: 'wait'; readonly ms: number }
   | { readonly kind: 'call'; readonly runbook: string; readonly fromFile: boolean; readonly data: unknown };
 
-export interface StepData {
+export interface CompiledStep {
   readonly id: string;
   readonly title: Wording;
   readonly phase: Wording | null;
-  readonly guide: Guide<Wording>;
+  readonly guide: StepGuidance<Wording>;
   readonly commands: readonly PlannedCommand[];
-  readonly when: readonly WhenData[];
+  readonly when: readonly CompiledWhenClause[];
   readonly limitMs: number | null;
   readonly retry: { readonly tries: number; readonly firstPauseMs: number } | null;
   /** Something before it may have changed what it reads: it is read when the run comes to it, and not sooner. */
   readonly later: boolean;
-  readonly does: Doing;
+  readonly does: CompiledStepAction;
 }
 
-export interface FileRunData {
+export interface RunbookFilePlanData {
   readonly format: 1;
   /** SHA-256 of the file the plan was made from. */
   readonly fileHash: string;
-  readonly steps: readonly StepData[];
+  readonly steps: readonly CompiledStep[];
 }

@@ -2,36 +2,37 @@
 
 import type { CheckedRunbookFile, PreviewStep } from '../../shared/model/runbook-file.ts';
 import type { Runbook } from '../runbook/runbook.ts';
-import { comparisonOf, listOf } from './conditions.ts';
-import { answersOf } from './doing.ts';
-import type { Condition, Conditions, FileStep, Words } from './format.ts';
+import { conditionComparison, toConditionList } from './conditions.ts';
+import { manualStepAnswers } from './doing.ts';
+import type { StepCondition, StepConditions, RunbookFileStep, BilingualMarkdown } from './format.ts';
 import { quoteShellCommand } from '../kit/process/shell-words.ts';
-import { conditionsOf, placedSteps, type PlacedStep } from './placed-steps.ts';
-import { resolveFiles, type SourceFile } from './resolve-files.ts';
-import { guideOf, wordingOf } from './wording.ts';
+import { effectiveStepConditions, flattenRunbookSteps, type FlattenedRunbookStep } from './placed-steps.ts';
+import { resolveRunbookFiles, type RunbookSourceFile } from './resolve-files.ts';
+import { stepGuidanceOf, toBilingualWording } from './wording.ts';
 import { wordsText } from '../../shared/text.ts';
 
-function previewStep(placed: PlacedStep): PreviewStep {
+function previewStep(placed: FlattenedRunbookStep): PreviewStep {
   const { step, phase, loop } = placed;
   const { manual, commands = [] } = step;
-  const words = (given: Words) => wordsText(wordingOf(given));
+  const words = (given: BilingualMarkdown) => wordsText(toBilingualWording(given));
   const offers = manual === undefined || manual === true ? [] : (manual.offers ?? []);
   return {
     id: step.id,
     kind: kindOf(step),
     title: words(step.title),
     phase: phase === null ? null : words(phase),
-    guide: guideOf(step, words),
+    guide: stepGuidanceOf(step, words),
     commands: commands.map(({ where = '', command }) => ({ where, command })),
-    answers: manual === undefined ? [] : answersOf(manual).map((each) => ({ ...each, label: wordsText(each.label) })),
+    answers:
+      manual === undefined ? [] : manualStepAnswers(manual).map((each) => ({ ...each, label: wordsText(each.label) })),
     offers: offers.map((offer) => ({ runbookId: offer.runbook, parameters: offer.with ?? {} })),
     does: doesOf(step),
     forEach: loop === null ? null : (loop.source.nodes ?? loop.source.parameter ?? null),
-    when: conditionsOf(placed).flatMap(conditionsInWords),
+    when: effectiveStepConditions(placed).flatMap(conditionsInWords),
   };
 }
 
-function kindOf(step: FileStep): PreviewStep['kind'] {
+function kindOf(step: RunbookFileStep): PreviewStep['kind'] {
   if (step.manual !== undefined) return 'manual';
   if (step.call !== undefined) return 'call';
   if (step.check !== undefined || step.look !== undefined) return 'check';
@@ -40,7 +41,7 @@ function kindOf(step: FileStep): PreviewStep['kind'] {
   return step.http !== undefined && step.http.changes !== true ? 'check' : 'act';
 }
 
-function doesOf({ check, look, verify, http, command, call, wait }: FileStep): readonly string[] {
+function doesOf({ check, look, verify, http, command, call, wait }: RunbookFileStep): readonly string[] {
   if (check !== undefined) return conditionsInWords(check);
   if (look !== undefined) return look.map((one) => (typeof one === 'string' ? one : inWords(one)));
   if (verify !== undefined) {
@@ -55,31 +56,31 @@ function doesOf({ check, look, verify, http, command, call, wait }: FileStep): r
   return wait === undefined ? [] : [wait];
 }
 
-function conditionsInWords(conditions: Conditions): readonly string[] {
-  return listOf(conditions).map(inWords);
+function conditionsInWords(conditions: StepConditions): readonly string[] {
+  return toConditionList(conditions).map(inWords);
 }
 
 /** `mongo.lag.max below 10 s`: the file's own words in one line. */
-function inWords(condition: Condition): string {
+function inWords(condition: StepCondition): string {
   const subject = condition.reading ?? condition.parameter ?? condition.answer ?? '';
   const of = condition.of === undefined ? '' : ` of ${condition.of}`;
-  const comparison = comparisonOf(condition);
+  const comparison = conditionComparison(condition);
   if (comparison === null) return subject + of;
   const value = Array.isArray(comparison.value) ? comparison.value.join(', ') : String(comparison.value);
   return `${subject}${of} ${comparison.operator} ${value === '' ? '""' : value}`;
 }
 
 /** `others`: the files beside it, which it may call. The one it replaces is left out by its name. */
-export function checkSource(
+export function checkRunbookSource(
   code: readonly Runbook[],
-  others: readonly SourceFile[],
+  others: readonly RunbookSourceFile[],
   { fileName, source }: { readonly fileName: string | null; readonly source: string },
 ): CheckedRunbookFile {
   const beside = others.filter((other) => other.origin === 'shipped' || other.fileName !== fileName);
-  const resolved = resolveFiles(code, [...beside, { fileName: fileName ?? '', source, origin: 'own' }]).at(-1)!;
+  const resolved = resolveRunbookFiles(code, [...beside, { fileName: fileName ?? '', source, origin: 'own' }]).at(-1)!;
   const { hash, problems, file, runbook } = resolved;
   if (file === null || runbook === null) return { hash, problems, preview: null };
   const { id, area, effect, texts, fields, origin, guided, asksApproval } = runbook;
   const info = { id, area, effect, texts, fields, origin, guided, asksApproval };
-  return { hash, problems, preview: { info, steps: placedSteps(file).map(previewStep) } };
+  return { hash, problems, preview: { info, steps: flattenRunbookSteps(file).map(previewStep) } };
 }

@@ -7,13 +7,13 @@ import { runbookTemplate, TEMPLATE_NAMES } from '../../shared/runbook-templates.
 import { REMEDY_RUNBOOKS } from '../fleet/areas/remedies.ts';
 import { parseQuantity } from '../readings/reading.ts';
 import { library } from '../runbooks/index.ts';
-import { readFolder, shippedFolder } from './file-library.ts';
+import { readRunbookFolder, shippedRunbooksFolder } from './file-library.ts';
 import { runbookJsonSchemaText } from './format.ts';
-import { fillUrl } from './http-request.ts';
+import { fillUrlTemplate } from './http-request.ts';
 import { visible } from '../runbook/local-command.ts';
 import { parseRunbookFile, readRunbookFile } from './read-file.ts';
-import { resolveFiles } from './resolve-files.ts';
-import { fillTemplate, fillParameter, fillArgument } from './wording.ts';
+import { resolveRunbookFiles } from './resolve-files.ts';
+import { fillTemplate, fillParameterTemplate, fillArgumentTemplate } from './wording.ts';
 
 const HEAD = 'runbook: own.try\ntitle: Try\nsummary: A try\narea: operations\n';
 const known = new Map(library.map((runbook) => [runbook.id, runbook]));
@@ -45,7 +45,7 @@ test('the published schema is the one of the code', async () => {
 });
 
 test('every shipped file and every template is without faults, and is named after its id', async () => {
-  const shipped = resolveFiles(library, await readFolder(shippedFolder(), 'shipped'));
+  const shipped = resolveRunbookFiles(library, await readRunbookFolder(shippedRunbooksFolder(), 'shipped'));
   assert.ok(shipped.length > 0);
   for (const { fileName, id, problems } of shipped) {
     assert.deepEqual(problems, [], fileName);
@@ -55,7 +55,7 @@ test('every shipped file and every template is without faults, and is named afte
 });
 
 test('the runbook that leads out of a problem is there, and takes what it is given', async () => {
-  const shipped = await readFolder(shippedFolder(), 'shipped');
+  const shipped = await readRunbookFolder(shippedRunbooksFolder(), 'shipped');
   const files = new Set(shipped.map(({ fileName }) => fileName));
   for (const { id, parameters } of Object.values(REMEDY_RUNBOOKS)) {
     const fields = known.get(id)?.fields.map(({ name }) => name) ?? [];
@@ -153,7 +153,7 @@ test('files that call each other in a circle are told so, and the others work', 
     origin: 'own' as const,
     source: `${HEAD.replace('own.try', id)}steps: [{ id: a, title: A, call: { runbook: ${calls} } }]\n`,
   });
-  const [a, b, c] = resolveFiles(library, [
+  const [a, b, c] = resolveRunbookFiles(library, [
     file('own.a', 'own.b'),
     file('own.b', 'own.a'),
     file('own.c', 'backup.take'),
@@ -161,18 +161,18 @@ test('files that call each other in a circle are told so, and the others work', 
   assert.match(a!.problems[0]!.message, /cycle: own\.a → own\.b → own\.a/);
   assert.equal(b!.runbook, null);
   assert.equal(c!.runbook!.effect, library.find(({ id }) => id === 'backup.take')!.effect);
-  const [taken] = resolveFiles(library, [file('backup.take', 'mongo.failover')]);
+  const [taken] = resolveRunbookFiles(library, [file('backup.take', 'mongo.failover')]);
   assert.match(taken!.problems[0]!.message, /another runbook named backup\.take/);
 });
 
 test('values are put in whole, and cannot become more than a value', () => {
   assert.equal(fillTemplate('{a} {{a}} {b}', { a: '{b}', b: '1' }), '{b} {a} 1');
   for (const template of ['{n: {$lt: {a}}}', '{{n: {{$lt: {a}}}}}', '{n: {$lt: {a}}}}}'])
-    assert.equal(fillParameter(template, { a: '5' }), '{n: {$lt: 5}}');
-  assert.equal(fillArgument('--host={h}', { h: '-x y' }), '--host=-x y');
-  assert.throws(() => fillArgument('{h}', { h: '--evil' }), { code: 'bad_request' });
-  assert.throws(() => fillUrl('{u}', { u: 'file:///etc/passwd' }), { code: 'bad_request' });
-  assert.throws(() => fillUrl('http://{u}/', { u: 'a:b@c' }), { code: 'bad_request' });
+    assert.equal(fillParameterTemplate(template, { a: '5' }), '{n: {$lt: 5}}');
+  assert.equal(fillArgumentTemplate('--host={h}', { h: '-x y' }), '--host=-x y');
+  assert.throws(() => fillArgumentTemplate('{h}', { h: '--evil' }), { code: 'bad_request' });
+  assert.throws(() => fillUrlTemplate('{u}', { u: 'file:///etc/passwd' }), { code: 'bad_request' });
+  assert.throws(() => fillUrlTemplate('http://{u}/', { u: 'a:b@c' }), { code: 'bad_request' });
 });
 
 test('quantities carry their unit', () => {

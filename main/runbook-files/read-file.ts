@@ -18,10 +18,10 @@ import {
 import type { z } from 'zod';
 import type { RunbookFileProblem } from '../../shared/model/runbook-file.ts';
 import type { Wording } from '../../shared/text.ts';
-import { finding, inWords, schemaFindings, type LintFinding } from './lint/findings.ts';
+import { lintFinding, lintMessagePart, schemaFindings, type LintFinding } from './lint/findings.ts';
 import { RunbookFile } from './format.ts';
 import type { KnownRunbooks } from './lint/lint-steps.ts';
-import { lintFile } from './lint/lint.ts';
+import { lintRunbookFile } from './lint/lint.ts';
 import type { YamlPath } from './placed-steps.ts';
 import { plainLines } from '../../shared/input/decode-text.ts';
 import { positionAt, type Fault, type TextPosition } from '../../shared/input/fault.ts';
@@ -30,7 +30,7 @@ import { isNestedTooDeeply, checkYamlIndentation, yamlSyntaxFailure } from '../k
 import { coerceArabicNumerals } from '../kit/files/arabic-numbers.ts';
 
 /** `line` and `column` count from 1. */
-export interface FileProblem extends RunbookFileProblem {}
+export interface YamlFileProblem extends RunbookFileProblem {}
 
 /** A text whose shape was looked at; names of other runbooks were not yet. */
 export interface ParsedRunbookFile {
@@ -38,28 +38,28 @@ export interface ParsedRunbookFile {
   readonly file: RunbookFile | null;
   /** SHA-256 of the text, hex. */
   readonly hash: string;
-  readonly problems: readonly FileProblem[];
+  readonly problems: readonly YamlFileProblem[];
   /** What the file calls itself, also where it has faults. */
   readonly id: string | null;
   /** What is still wrong when these are the runbooks there are; in the order of the text. */
-  lint(runbooks: KnownRunbooks): readonly FileProblem[];
+  lint(runbooks: KnownRunbooks): readonly YamlFileProblem[];
 }
 
 /** `refused`: why the file could not be read as text. */
 export function parseRunbookFile(source: string, refused?: Fault): ParsedRunbookFile {
-  const { data, problems, locate } = refused ? failed([problemOf(refused)]) : parseYaml(source);
+  const { data, problems, locate } = refused ? failed([faultToFileProblem(refused)]) : parseYaml(source);
   const fileHash = hash('sha256', source);
   const id = idIn(data);
   const none = { file: null, hash: fileHash, id, lint: () => [] };
   if (problems.length > 0) return { ...none, problems };
-  const place = ({ path, at, message, hint }: LintFinding): FileProblem => ({
+  const place = ({ path, at, message, hint }: LintFinding): YamlFileProblem => ({
     ...problemAt(locate(path, at), message, hint, whereOf(data, path)),
   });
   coerceArabicNumerals(RunbookFile, data);
   const shape = schemaFindings(RunbookFile, data);
   if (shape.length > 0) return { ...none, problems: byPlace(shape.map(place)) };
   const file = RunbookFile.parse(data);
-  return { ...none, file, problems: [], lint: (runbooks) => onePerPlace(lintFile(file, runbooks).map(place)) };
+  return { ...none, file, problems: [], lint: (runbooks) => onePerPlace(lintRunbookFile(file, runbooks).map(place)) };
 }
 
 interface ReadRunbookFile extends Omit<ParsedRunbookFile, 'lint'> {}
@@ -73,11 +73,11 @@ export function readRunbookFile(source: string, runbooks: KnownRunbooks): ReadRu
 }
 
 /** Another kind of file in the same language. `file` is null while it has problems. */
-export function readChecked<File>(
+export function parseAndLintYaml<File>(
   source: string,
   schema: z.ZodType<File>,
   lint: (file: File) => readonly LintFinding[],
-): { readonly file: File | null; readonly problems: readonly FileProblem[] } {
+): { readonly file: File | null; readonly problems: readonly YamlFileProblem[] } {
   const { data, problems, locate } = parseYaml(source);
   if (problems.length > 0) return { file: null, problems };
   coerceArabicNumerals(schema, data);
@@ -101,7 +101,7 @@ function whereOf(data: unknown, path: YamlPath): Wording | string {
     if (typeof part !== 'number' || path[index - 1] !== 'steps') continue;
     if (typeof at === 'object' && at !== null && ('phase' in at || 'for-each' in at)) continue;
     const id = typeof at === 'object' && at !== null && 'id' in at && typeof at.id === 'string' ? at.id : null;
-    where = inWords('at-step', { step: id !== null && /^[\w.-]{1,60}$/.test(id) ? id : part + 1 });
+    where = lintMessagePart('at-step', { step: id !== null && /^[\w.-]{1,60}$/.test(id) ? id : part + 1 });
   }
   return where;
 }
@@ -121,7 +121,7 @@ const FORBIDDEN_KEYS = new Set(['__proto__', 'constructor', 'prototype']);
 
 interface ParsedYaml {
   readonly data: unknown;
-  readonly problems: readonly FileProblem[];
+  readonly problems: readonly YamlFileProblem[];
   /** Where the value at that path stands, or its key; the nearest thing around it where there is no such place. */
   locate(path: YamlPath, at: 'key' | 'value'): TextPosition;
 }
@@ -133,7 +133,7 @@ function problemAt(
   message: Wording,
   hint: Wording | null,
   where: Wording | string = '',
-): FileProblem {
+): YamlFileProblem {
   const before = typeof where === 'string' ? where : where.en;
   return {
     ...place,
@@ -144,16 +144,16 @@ function problemAt(
   };
 }
 
-type FaultWords = [key: Parameters<typeof finding>[1], values?: Parameters<typeof finding>[2]];
+type FaultWords = [key: Parameters<typeof lintFinding>[1], values?: Parameters<typeof lintFinding>[2]];
 
 /** A fault that is found before there is anything to point into. */
-export function fault(place: TextPosition, ...why: FaultWords): FileProblem {
-  const { message, hint } = finding([], ...why);
+export function fileProblemAt(place: TextPosition, ...why: FaultWords): YamlFileProblem {
+  const { message, hint } = lintFinding([], ...why);
   return problemAt(place, message, hint);
 }
 
 /** A fault of the file's size, encoding or syntax. */
-export function problemOf({ place = START, cause }: Fault): FileProblem {
+export function faultToFileProblem({ place = START, cause }: Fault): YamlFileProblem {
   return problemAt(place, cause, null);
 }
 
@@ -186,10 +186,10 @@ function parseChecked(source: string, lines: LineCounter): ParsedYaml {
     logLevel: 'silent',
   });
   const [document, second] = Array.isArray(documents) ? documents : [];
-  if (document === undefined || document.contents === null) return failed([fault(START, 'empty')]);
+  if (document === undefined || document.contents === null) return failed([fileProblemAt(START, 'empty')]);
   const errors = [...document.errors, ...document.warnings].slice(0, MAX_PROBLEMS);
-  const found = errors.map((error) => problemOf(yamlSyntaxFailure(source, [error]).fault));
-  if (second !== undefined) found.push(fault(placeOf(second.range[0]), 'several'));
+  const found = errors.map((error) => faultToFileProblem(yamlSyntaxFailure(source, [error]).fault));
+  if (second !== undefined) found.push(fileProblemAt(placeOf(second.range[0]), 'several'));
   found.push(...refuseNodes(document.contents, placeOf));
   if (found.length > 0) return failed(onePerPlace(found));
   const root = document.contents;
@@ -213,31 +213,31 @@ function onePerPlace<Problem extends TextPosition>(problems: readonly Problem[])
   );
 }
 
-function failed(problems: readonly FileProblem[]): ParsedYaml {
+function failed(problems: readonly YamlFileProblem[]): ParsedYaml {
   return { data: undefined, problems, locate: () => START };
 }
 
-function tooDeep(place: TextPosition): FileProblem {
-  return fault(place, 'too-deep', { most: MAX_DEPTH });
+function tooDeep(place: TextPosition): YamlFileProblem {
+  return fileProblemAt(place, 'too-deep', { most: MAX_DEPTH });
 }
 
-function refuseText(source: string): FileProblem | null {
+function refuseText(source: string): YamlFileProblem | null {
   const maxBytes = MAX_FILE_BYTES.runbook;
-  if (Buffer.byteLength(source) > maxBytes) return fault(START, 'file-too-large', { maxBytes });
+  if (Buffer.byteLength(source) > maxBytes) return fileProblemAt(START, 'file-too-large', { maxBytes });
   const indented = checkYamlIndentation(source);
-  if (indented) return problemOf(indented.fault);
+  if (indented) return faultToFileProblem(indented.fault);
   // eslint-disable-next-line no-control-regex
   const strange = /[\u0000-\u0008\u000b\u000c\u000e-\u001f\u007f\u0080-\u009f\ufffe\uffff]/u.exec(source);
   if (strange === null) return null;
   const code = strange[0].codePointAt(0)!.toString(16).padStart(4, '0');
-  return fault(positionAt(source, strange.index), 'control-character', { code: `U+${code.toUpperCase()}` });
+  return fileProblemAt(positionAt(source, strange.index), 'control-character', { code: `U+${code.toUpperCase()}` });
 }
 
-function refuseNodes(root: Node, placeOf: (offset: number) => TextPosition): readonly FileProblem[] {
-  const problems: FileProblem[] = [];
+function refuseNodes(root: Node, placeOf: (offset: number) => TextPosition): readonly YamlFileProblem[] {
+  const problems: YamlFileProblem[] = [];
   let count = 0;
   const refuse = (node: Node, ...why: FaultWords): void => {
-    problems.push(fault(placeOf(node.range?.[0] ?? 0), ...why));
+    problems.push(fileProblemAt(placeOf(node.range?.[0] ?? 0), ...why));
   };
   visit(root, (_key, node, ancestors) => {
     count += 1;
@@ -258,7 +258,7 @@ function refuseNodes(root: Node, placeOf: (offset: number) => TextPosition): rea
     }
     return undefined;
   });
-  if (count > MAX_NODES) problems.push(fault(START, 'too-many-parts', { most: MAX_NODES }));
+  if (count > MAX_NODES) problems.push(fileProblemAt(START, 'too-many-parts', { most: MAX_NODES }));
   return problems;
 }
 

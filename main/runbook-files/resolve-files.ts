@@ -6,15 +6,15 @@ import type { RunbookInfo } from '../../shared/model/run.ts';
 import { findRunbook, plainId, shippedId } from '../../shared/runbook-id.ts';
 import { wasAlwaysShipped } from '../runbook/records/earlier-releases.ts';
 import type { Runbook } from '../runbook/runbook.ts';
-import { calledBy, compileFile, fieldOf } from './compile.ts';
-import { renameInCode, renameInFile, type DisplacedRunbookIds } from './displaced.ts';
+import { calledRunbookIds, compileRunbookFile, toParameterField } from './compile.ts';
+import { renameOverriddenRunbooks, renameOverriddenIdsInFile, type OverriddenRunbookIds } from './displaced.ts';
 import type { RunbookFile } from './format.ts';
-import { fault, parseRunbookFile, type FileProblem, type ParsedRunbookFile } from './read-file.ts';
+import { fileProblemAt, parseRunbookFile, type YamlFileProblem, type ParsedRunbookFile } from './read-file.ts';
 import type { Fault } from '../../shared/input/fault.ts';
 
 const MAX_CALL_DEPTH = 5;
 
-export interface SourceFile {
+export interface RunbookSourceFile {
   readonly fileName: string;
   readonly source: string;
   readonly origin: 'shipped' | 'own';
@@ -22,21 +22,28 @@ export interface SourceFile {
   readonly refused?: Fault;
 }
 
-export interface ResolvedFile extends SourceFile {
+export interface ResolvedRunbookFile extends RunbookSourceFile {
   readonly hash: string;
   readonly id: string | null;
-  readonly problems: readonly FileProblem[];
+  readonly problems: readonly YamlFileProblem[];
   /** Null while there are problems. */
   readonly file: RunbookFile | null;
   readonly runbook: Runbook | null;
 }
 
 /** In the given order. An own file keeps its id against what is shipped; of two own files with one id, the first has it. */
-export function resolveFiles(code: readonly Runbook[], sources: readonly SourceFile[]): readonly ResolvedFile[] {
-  const displaced = displacedIds(code, sources);
+export function resolveRunbookFiles(
+  code: readonly Runbook[],
+  sources: readonly RunbookSourceFile[],
+): readonly ResolvedRunbookFile[] {
+  const displaced = overriddenRunbookIds(code, sources);
   const alone = sources.map(parsed);
-  const renamed = alone.map(({ file }, index) => file && renameInFile(file, sources[index]!.origin, displaced));
-  const compiled = new Map<string, Runbook>(renameInCode(code, displaced).map((runbook) => [runbook.id, runbook]));
+  const renamed = alone.map(
+    ({ file }, index) => file && renameOverriddenIdsInFile(file, sources[index]!.origin, displaced),
+  );
+  const compiled = new Map<string, Runbook>(
+    renameOverriddenRunbooks(code, displaced).map((runbook) => [runbook.id, runbook]),
+  );
   const listed = new Map<string, Known>(compiled);
   const files = new Map<string, RunbookFile>();
   const taken = new Map<number, string>();
@@ -44,7 +51,10 @@ export function resolveFiles(code: readonly Runbook[], sources: readonly SourceF
     if (file === null) continue;
     if (listed.has(file.runbook)) taken.set(index, file.runbook);
     else {
-      listed.set(file.runbook, { fields: (file.parameters ?? []).map(fieldOf), origin: sources[index]!.origin });
+      listed.set(file.runbook, {
+        fields: (file.parameters ?? []).map(toParameterField),
+        origin: sources[index]!.origin,
+      });
       files.set(file.runbook, file);
     }
   }
@@ -54,7 +64,7 @@ export function resolveFiles(code: readonly Runbook[], sources: readonly SourceF
     own: new Map([...listed, ...shipped.map(([id, runbook]) => [shippedId(id), runbook] as const)]),
   };
   const find = (id: string): Runbook | undefined => compiled.get(id) ?? findRunbook([...compiled.values()], id);
-  const resolved = sources.map((source, index): ResolvedFile => {
+  const resolved = sources.map((source, index): ResolvedRunbookFile => {
     const { hash, id, problems: shape, lint } = alone[index]!;
     const file = renamed[index] ?? null;
     const reported = file === null ? shape : lint(known[source.origin]);
@@ -76,8 +86,11 @@ export function resolveFiles(code: readonly Runbook[], sources: readonly SourceF
 type Known = Pick<RunbookInfo, 'fields' | 'origin'>;
 
 /** A faulty own file keeps its id, too: a typing error must not make a script run the shipped runbook. */
-export function displacedIds(code: readonly Runbook[], sources: readonly SourceFile[]): DisplacedRunbookIds {
-  const idsOf = (origin: SourceFile['origin']): readonly string[] =>
+export function overriddenRunbookIds(
+  code: readonly Runbook[],
+  sources: readonly RunbookSourceFile[],
+): OverriddenRunbookIds {
+  const idsOf = (origin: RunbookSourceFile['origin']): readonly string[] =>
     sources
       .filter((source) => source.origin === origin)
       .map((source) => parsed(source).id ?? source.fileName.replace(/\.ya?ml$/, ''));
@@ -87,10 +100,10 @@ export function displacedIds(code: readonly Runbook[], sources: readonly SourceF
   return new Set(own.filter((id) => shipped.has(id)));
 }
 
-const parsedFiles = new WeakMap<SourceFile, ParsedRunbookFile>();
+const parsedFiles = new WeakMap<RunbookSourceFile, ParsedRunbookFile>();
 
 /** Files are looked at again whenever one of them changes: each text is parsed once. */
-function parsed(file: SourceFile): ParsedRunbookFile {
+function parsed(file: RunbookSourceFile): ParsedRunbookFile {
   const known = parsedFiles.get(file) ?? parseRunbookFile(file.source, file.refused);
   parsedFiles.set(file, known);
   return known;
@@ -98,42 +111,42 @@ function parsed(file: SourceFile): ParsedRunbookFile {
 
 /** Those that are called first. What calls a faulty file is faulty as well. */
 function compileInOrder(
-  resolved: readonly ResolvedFile[],
+  resolved: readonly ResolvedRunbookFile[],
   compiled: Map<string, Runbook>,
   find: (id: string) => Runbook | undefined,
-): readonly ResolvedFile[] {
+): readonly ResolvedRunbookFile[] {
   const done = [...resolved];
   for (let depth = 0; depth <= MAX_CALL_DEPTH; depth += 1) {
     for (const [index, entry] of done.entries()) {
       if (entry.file === null || entry.runbook !== null) continue;
-      if (!calledBy(entry.file).every((id) => compiled.has(id))) continue;
-      const runbook = compileFile(entry.file, { hash: entry.hash, origin: entry.origin, find });
+      if (!calledRunbookIds(entry.file).every((id) => compiled.has(id))) continue;
+      const runbook = compileRunbookFile(entry.file, { hash: entry.hash, origin: entry.origin, find });
       compiled.set(runbook.id, runbook);
       done[index] = { ...entry, runbook };
     }
   }
   return done.map((entry) => {
     if (entry.file === null || entry.runbook !== null) return entry;
-    const missing = calledBy(entry.file).find((id) => !compiled.has(id));
+    const missing = calledRunbookIds(entry.file).find((id) => !compiled.has(id));
     return {
       ...entry,
       file: null,
-      problems: [fault(START, 'calls-faulty', { name: missing! })],
+      problems: [fileProblemAt(START, 'calls-faulty', { name: missing! })],
     };
   });
 }
 
-function takenProblem(id: string | undefined): FileProblem | null {
-  return id === undefined ? null : fault(START, 'id-taken', { id });
+function takenProblem(id: string | undefined): YamlFileProblem | null {
+  return id === undefined ? null : fileProblemAt(START, 'id-taken', { id });
 }
 
 /** Files that call each other in a circle, or too deep. */
-function callProblem(file: RunbookFile, files: ReadonlyMap<string, RunbookFile>): FileProblem | null {
+function callProblem(file: RunbookFile, files: ReadonlyMap<string, RunbookFile>): YamlFileProblem | null {
   const follow = (id: string, trail: readonly string[]): readonly string[] | null => {
     const called = files.get(id);
     if (called === undefined) return null;
     if (trail.includes(id) || trail.length > MAX_CALL_DEPTH) return [...trail, id];
-    for (const next of calledBy(called)) {
+    for (const next of calledRunbookIds(called)) {
       const circle = follow(next, [...trail, id]);
       if (circle !== null) return circle;
     }
@@ -143,13 +156,15 @@ function callProblem(file: RunbookFile, files: ReadonlyMap<string, RunbookFile>)
   if (circle === null) return null;
   const isCircle = new Set(circle).size < circle.length;
   const names = circle.join(' → ');
-  return isCircle ? fault(START, 'circle', { names }) : fault(START, 'calls-too-deep', { names, most: MAX_CALL_DEPTH });
+  return isCircle
+    ? fileProblemAt(START, 'circle', { names })
+    : fileProblemAt(START, 'calls-too-deep', { names, most: MAX_CALL_DEPTH });
 }
 
 const START = { line: 1, column: 1 };
 
 /** For one of ours: a shipped file with a fault is a fault of the product. */
-export function requireFaultless(files: readonly ResolvedFile[]): void {
+export function requireValidRunbookFiles(files: readonly ResolvedRunbookFile[]): void {
   const faulty = files.find(({ problems }) => problems.length > 0);
   if (faulty === undefined) return;
   const { line, column, message } = faulty.problems[0]!;

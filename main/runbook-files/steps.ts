@@ -7,30 +7,38 @@ import { type Catalogue, inBoth, type Language, say, type Text, wordsText } from
 import type { Wording } from '../../shared/text.ts';
 import { plainId, shippedId } from '../../shared/runbook-id.ts';
 import type { ActStep, Reading, Runbook, Step, StepContext } from '../runbook/runbook.ts';
-import { conditionHolds, readTests } from './conditions.ts';
-import { readHttp } from './http-request.ts';
+import { conditionHolds, evaluateReadingAssertions } from './conditions.ts';
+import { runHttpStep } from './http-request.ts';
 import { quoteShellCommand } from '../kit/process/shell-words.ts';
 import { commandFault, runLocally, shownOutput } from '../runbook/local-command.ts';
-import type { Doing, FileRunData, StepData, WhenData } from './plan-data.ts';
+import type { CompiledStepAction, RunbookFilePlanData, CompiledStep, CompiledWhenClause } from './plan-data.ts';
 import { appError } from '../kit/app-error.ts';
 
-type Doings<Kind extends Doing['kind']> = Extract<Doing, { readonly kind: Kind }>;
+type Doings<Kind extends CompiledStepAction['kind']> = Extract<CompiledStepAction, { readonly kind: Kind }>;
 
 export type FindRunbook = (id: string) => Runbook | undefined;
 
-export function stepsOf(data: FileRunData, find: FindRunbook): readonly Step[] {
+export function buildRunbookFileSteps(data: RunbookFilePlanData, find: FindRunbook): readonly Step[] {
   return data.steps.flatMap((step) => stepOf(step, find));
 }
 
-function stepOf(data: StepData, find: FindRunbook): readonly Step[] {
+function stepOf(data: CompiledStep, find: FindRunbook): readonly Step[] {
   const { does } = data;
   const base = baseOf(data);
   switch (does.kind) {
     case 'check':
-      return [readStep(data, (context) => readTests(does.tests, context, does.report))];
+      return [readStep(data, (context) => evaluateReadingAssertions(does.tests, context, does.report))];
     case 'verify': {
       const { withinMs: timeoutMs, everyMs: pollMs } = does.polling;
-      return [{ ...base, kind: 'verify', timeoutMs, pollMs, read: (context) => readTests(does.tests, context, false) }];
+      return [
+        {
+          ...base,
+          kind: 'verify',
+          timeoutMs,
+          pollMs,
+          read: (context) => evaluateReadingAssertions(does.tests, context, false),
+        },
+      ];
     }
     case 'manual': {
       const answers = does.answers.map((answer) => ({ ...answer, label: wordsText(answer.label) }));
@@ -48,7 +56,7 @@ function stepOf(data: StepData, find: FindRunbook): readonly Step[] {
 }
 
 function baseOf(
-  data: StepData,
+  data: CompiledStep,
 ): Pick<Step, 'id' | 'title' | 'phase' | 'guide' | 'commands' | 'limitMs' | 'outside' | 'when'> {
   const guide = Object.entries(data.guide).map(([name, words]: [string, Wording]) => [name, wordsText(words)]);
   return {
@@ -64,7 +72,7 @@ function baseOf(
 }
 
 /** Conditions of a group are decided when its first step is reached; its other steps keep to that. */
-async function decide(when: readonly WhenData[], context: StepContext): Promise<boolean> {
+async function decide(when: readonly CompiledWhenClause[], context: StepContext): Promise<boolean> {
   for (const { scope, all } of when) {
     const known = scope === null ? undefined : context.recorded(`when ${scope}`);
     let held = known === true;
@@ -80,7 +88,7 @@ async function decide(when: readonly WhenData[], context: StepContext): Promise<
 
 /** A check, or where something may have changed by then, one look when the run comes to it. */
 function readStep(
-  data: StepData,
+  data: CompiledStep,
   read: (
     context: Parameters<Extract<Step, { kind: 'check' }>['read']>[0],
   ) => Promise<{ ok: boolean; text: ReturnType<typeof wordsText> }>,
@@ -100,9 +108,9 @@ function readStep(
   };
 }
 
-function httpStep(data: StepData, { http, polling, report, changes, repeatable }: Doings<'http'>): Step {
+function httpStep(data: CompiledStep, { http, polling, report, changes, repeatable }: Doings<'http'>): Step {
   const read = async (context: { readonly signal: AbortSignal }) => {
-    const reading = await readHttp(http, context.signal);
+    const reading = await runHttpStep(http, context.signal);
     if (!report || reading.ok) return reading;
     return { ok: true, text: wordsText(inBoth((language) => UNMET + say({}, reading.text, language))) };
   };
@@ -110,7 +118,7 @@ function httpStep(data: StepData, { http, polling, report, changes, repeatable }
   if (!changes) return readStep(data, read);
   return onceStep(data, { cancellable: false, repeatable, doneWhen: null }, async (context) => {
     context.assertMayChange();
-    const { ok, text } = await readHttp(http, context.signal);
+    const { ok, text } = await runHttpStep(http, context.signal);
     if (!ok)
       throw appError('unreachable', 'runbook.way-not-possible', {
         reason: { en: String(text.values?.['en']), ar: String(text.values?.['ar']) },
@@ -119,7 +127,7 @@ function httpStep(data: StepData, { http, polling, report, changes, repeatable }
   });
 }
 
-function commandStep(data: StepData, does: Doings<'command'>): Step {
+function commandStep(data: CompiledStep, does: Doings<'command'>): Step {
   const { command, polling, changes, repeatable, doneWhen } = does;
   const line = quoteShellCommand(command.argv);
   const words = (fault: Wording | null, output: string) => {
@@ -150,7 +158,7 @@ function commandStep(data: StepData, does: Doings<'command'>): Step {
   });
 }
 
-function waitStep(data: StepData, { ms }: Doings<'wait'>): Step {
+function waitStep(data: CompiledStep, { ms }: Doings<'wait'>): Step {
   return onceStep(data, { cancellable: true, repeatable: true, doneWhen: null }, async (context) => {
     await context.clock.sleep(ms, context.signal);
     return undefined;
@@ -162,7 +170,7 @@ function waitStep(data: StepData, { ms }: Doings<'wait'>): Step {
  * again where that does no harm; otherwise nobody knows, unless the file says how to tell.
  */
 function onceStep(
-  data: StepData,
+  data: CompiledStep,
   how: {
     readonly cancellable: boolean;
     readonly repeatable: boolean;
@@ -178,7 +186,8 @@ function onceStep(
     ...(data.retry && how.repeatable ? { retry: data.retry } : {}),
     async observe(context) {
       if (context.recorded(name) === true) return 'done';
-      if (how.doneWhen !== null) return (await readTests(how.doneWhen, context, false)).ok ? 'done' : 'not-done';
+      if (how.doneWhen !== null)
+        return (await evaluateReadingAssertions(how.doneWhen, context, false)).ok ? 'done' : 'not-done';
       return how.repeatable ? 'not-done' : 'unknown';
     },
     async act(context) {
@@ -200,7 +209,7 @@ export function calledRunbook(
 }
 
 function callSteps(
-  data: StepData,
+  data: CompiledStep,
   { runbook: id, fromFile, data: innerData }: Doings<'call'>,
   find: FindRunbook,
 ): readonly Step[] {
@@ -208,7 +217,7 @@ function callSteps(
   if (!fromFile && called === undefined) {
     throw appError('unsupported', 'runbook-files.version-console-no-runbook-which', { id });
   }
-  const steps = fromFile ? stepsOf(innerData as FileRunData, find) : called!.steps(innerData);
+  const steps = fromFile ? buildRunbookFileSteps(innerData as RunbookFilePlanData, find) : called!.steps(innerData);
   const { phase, when, guide } = baseOf(data);
   return inlineSteps(steps, {
     prefix: `${data.id}.`,
@@ -243,7 +252,7 @@ function inlineSteps(steps: readonly Step[], options: InlineOptions): readonly S
 
 function inlineStep(step: Step, options: InlineOptions, guide: Step['guide']): Step {
   const { prefix, base, later } = options;
-  const words = wordsFor(options);
+  const words = createTextKeyPrefixer(options);
   const inner = (context: StepContext): StepContext => innerContext(context, prefix, words);
   const innerWhen = step.when?.bind(step);
   const when =
@@ -325,7 +334,7 @@ function innerContext(context: StepContext, prefix: string, words: (text: Text) 
 }
 
 /** Keys the called runbook's catalogue has are looked for there. */
-export function wordsFor({
+export function createTextKeyPrefixer({
   textPrefix,
   catalogue,
 }: Pick<InlineOptions, 'textPrefix' | 'catalogue'>): (text: Text) => Text {

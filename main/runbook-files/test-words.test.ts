@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { testWords } from './test-words.ts';
+import { describeAssertionResult } from './test-words.ts';
 
 test('a finding names a figure and a state in the words of its reader, and leaves the words of a server', () => {
   const said = (name: string, of: string, value: string | number, wanted: string | number) =>
-    testWords(
+    describeAssertionResult(
       { reading: name, of, operator: 'is', value: wanted },
       { name, as: typeof value === 'string' ? 'text' : 'number', of: 'needed' },
       { value },

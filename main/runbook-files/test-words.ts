@@ -8,14 +8,14 @@ import readingsAr from '../readings/ar.json' with { type: 'json' };
 import readingsEn from '../readings/en.json' with { type: 'json' };
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import type { ReadingTest, TestValue } from './plan-data.ts';
+import type { ReadingAssertion, AssertionValue } from './plan-data.ts';
 
 const WORDS = { en, ar } as const;
 const READING_NAMES = { en: readingsEn, ar: readingsAr } as const;
 
 /** `ok`: it is as it should be, so nobody has to be told what that is. */
-export function testWords(
-  test: ReadingTest,
+export function describeAssertionResult(
+  test: ReadingAssertion,
   definition: Omit<ReadingDefinition, 'read'>,
   found: ReadingValue,
   ok: boolean,
@@ -23,7 +23,7 @@ export function testWords(
   const wordsIn = (language: Language): string => {
     const tell = (key: keyof typeof en, values: Readonly<Record<string, TextValue>> = {}): string =>
       say(WORDS[language], { key, values }, language);
-    const valueOf = (value: TestValue): string =>
+    const valueOf = (value: AssertionValue): string =>
       ownWord(definition.name, value, language) ?? formatValue(value, definition.as, language);
     const name = say(READING_NAMES[language], { key: definition.name }, language);
     const value = found.value === null ? tell('unknown') : valueOf(found.value);
@@ -40,7 +40,7 @@ export function testWords(
 }
 
 /** A value that is Marsad's own word, such as `running`, is translated. What a server says stays as it is. */
-function ownWord(reading: string, value: TestValue, language: Language): string | undefined {
+function ownWord(reading: string, value: AssertionValue, language: Language): string | undefined {
   const words: Catalogue = READING_NAMES[language];
   return words[`${reading}.is.${value}`];
 }
@@ -53,7 +53,7 @@ function lineWords(line: ReadingDetailLine, language: Language): string {
   return typeof line === 'string' ? isolate(line, language) : line[language];
 }
 
-function formatValue(value: TestValue, as: ReadingDefinition['as'], language: Language): string {
+function formatValue(value: AssertionValue, as: ReadingDefinition['as'], language: Language): string {
   if (typeof value === 'string') return isolate(value, language);
   if (value >= Number.MAX_SAFE_INTEGER) return '∞';
   return say({}, { key: `value.${as}`, values: { value } }, language);

@@ -5,11 +5,11 @@
 
 import { isolate } from '../../shared/text.ts';
 import type { Wording } from '../../shared/text.ts';
-import type { FileStep, Words } from './format.ts';
+import type { RunbookFileStep, BilingualMarkdown } from './format.ts';
 import { appError } from '../kit/app-error.ts';
 
 /** English stands in where there is no Arabic. */
-export function wordingOf(words: Words): Wording {
+export function toBilingualWording(words: BilingualMarkdown): Wording {
   if (typeof words === 'string') return { en: words, ar: words };
   return { en: words.en, ar: words.ar === undefined ? words.en : besideCode(words.ar, isolateFigures) };
 }
@@ -28,7 +28,7 @@ function besideCode(words: string, change: (part: string) => string, changeCode 
 }
 
 /** Values in Arabic are isolated, but for those in `code`. */
-export function fillWording({ en, ar }: Wording, values: TemplateValues): Wording {
+export function fillWordingTemplate({ en, ar }: Wording, values: TemplateValues): Wording {
   const isolated = Object.fromEntries(Object.entries(values).map(([name, value]) => [name, isolate(value, 'ar')]));
   return {
     en: fillTemplate(en, values),
@@ -66,7 +66,7 @@ export function fillTemplate(
  * A parameter of a called runbook, which may be a document such as `{at: {$lt: {limit}}}`. Where its braces already come in pairs and none
  * is doubled at its start, `}}` closes two of them.
  */
-export function fillParameter(template: string, values: TemplateValues): string {
+export function fillParameterTemplate(template: string, values: TemplateValues): string {
   const isAsTyped = !template.includes('{{') && template.split('{').length === template.split('}').length;
   return fillTemplate(
     isAsTyped ? template.replace(PLACE, (found) => (found === '}}' ? '}}}}' : found)) : template,
@@ -75,7 +75,7 @@ export function fillParameter(template: string, values: TemplateValues): string 
 }
 
 /** One argument of a command. A value cannot become an option the author did not write. */
-export function fillArgument(template: string, values: TemplateValues): string {
+export function fillArgumentTemplate(template: string, values: TemplateValues): string {
   const filled = fillTemplate(template, values);
   if (filled.startsWith('-') && !template.startsWith('-')) {
     const values = { template: JSON.stringify(template), filled: JSON.stringify(filled) };
@@ -85,7 +85,7 @@ export function fillArgument(template: string, values: TemplateValues): string {
   return filled;
 }
 
-export interface Guide<Said> {
+export interface StepGuidance<Said> {
   readonly why?: Said;
   readonly how?: Said;
   readonly worked?: Said;
@@ -93,7 +93,10 @@ export interface Guide<Said> {
 }
 
 /** Parts that are not written are left out. */
-export function guideOf<Said>({ why, how, worked, otherwise }: FileStep, say: (words: Words) => Said): Guide<Said> {
+export function stepGuidanceOf<Said>(
+  { why, how, worked, otherwise }: RunbookFileStep,
+  say: (words: BilingualMarkdown) => Said,
+): StepGuidance<Said> {
   return {
     ...(why ? { why: say(why) } : {}),
     ...(how ? { how: say(how) } : {}),

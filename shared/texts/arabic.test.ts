@@ -5,7 +5,7 @@ import assert from 'node:assert/strict';
 import { globSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import bidiFactory from 'bidi-js';
-import { wordingOf } from '../../main/runbook-files/wording.ts';
+import { toBilingualWording } from '../../main/runbook-files/wording.ts';
 
 const ARABIC = /\p{Script=Arabic}/u;
 const root = new URL('../../', import.meta.url);
@@ -131,7 +131,7 @@ function withValues(words: string): string {
 
 test('what is to be copied from an Arabic text is shown in the order it was written in', () => {
   const found = arabicWords().flatMap(({ place, words }) => {
-    const filled = withValues(place.startsWith('assets/') ? wordingOf({ en: '', ar: words }).ar : words);
+    const filled = withValues(place.startsWith('assets/') ? toBilingualWording({ en: '', ar: words }).ar : words);
     const shown = seen(filled);
     const parts = filled.replaceAll(/[\u2066-\u2069]/g, '').split(/[\p{Script=Arabic}\u0640،؛؟«»()]+/u);
     const turned = parts

@@ -6,10 +6,10 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { createScheduleOrigins } from '../../main/features/schedules/schedule-origins.ts';
-import { calledBy } from '../../main/runbook-files/compile.ts';
-import { renameInCode } from '../../main/runbook-files/displaced.ts';
-import { createFileLibrary } from '../../main/runbook-files/file-library.ts';
-import { placedSteps } from '../../main/runbook-files/placed-steps.ts';
+import { calledRunbookIds } from '../../main/runbook-files/compile.ts';
+import { renameOverriddenRunbooks } from '../../main/runbook-files/displaced.ts';
+import { createRunbookFileLibrary } from '../../main/runbook-files/file-library.ts';
+import { flattenRunbookSteps } from '../../main/runbook-files/placed-steps.ts';
 import { calledRunbook } from '../../main/runbook-files/steps.ts';
 import earlier from '../../main/runbook/records/earlier-releases.json' with { type: 'json' };
 import { recordOfPlan } from '../../main/runbook/records/run-record.ts';
@@ -27,7 +27,7 @@ const folder = await mkdtemp(join(tmpdir(), 'marsad-own-'));
 const ownFolder = join(folder, 'runbooks');
 const lifetime = new Lifetime('test');
 after(() => lifetime.dispose().then(() => rm(folder, { recursive: true })));
-const files = await createFileLibrary({ code, ownFolder, lifetime, report: assert.ifError });
+const files = await createRunbookFileLibrary({ code, ownFolder, lifetime, report: assert.ifError });
 const library = createRunbookLibrary(files.runbooks, () => Object.values(files.own.get().state.files));
 const origins = createScheduleOrigins({ folder, lifetime, report: assert.ifError }, library);
 const shippedIds = library.list().map(({ id }) => id);
@@ -72,8 +72,8 @@ test('own runbooks keep every id that was ever free, and shipped files go on nam
     .files()
     .filter(({ origin }) => origin === 'shipped')
     .flatMap(({ file }) => [
-      ...calledBy(file!),
-      ...placedSteps(file!).flatMap(({ step }) =>
+      ...calledRunbookIds(file!),
+      ...flattenRunbookSteps(file!).flatMap(({ step }) =>
         (typeof step.manual === 'object' ? (step.manual.offers ?? []) : []).map(({ runbook }) => runbook),
       ),
     ]);
@@ -95,9 +95,10 @@ test('what a runbook in code offers is shipped, too', async () => {
       { kind: 'check', read: async () => ({ offers }) },
     ],
   };
-  const [renamed] = renameInCode([offering as unknown as Runbook], new Set(['mongo.compact'])) as unknown as [
-    typeof offering,
-  ];
+  const [renamed] = renameOverriddenRunbooks(
+    [offering as unknown as Runbook],
+    new Set(['mongo.compact']),
+  ) as unknown as [typeof offering];
   const [manual, check] = renamed.steps();
   const offered = [(await renamed.plan()).next, manual!.offers, (await check!.read!()).offers];
   assert.deepEqual(

@@ -56,9 +56,9 @@ function knownNames({ host, log }: Session, open: () => Promise<AppSession>): Sh
   const profiles = async () => Object.values((await stateOf(await open(), 'profiles.watch', {})).profiles);
   return {
     async runbooks() {
-      const { openLazyLibrary } = await import('../../runbook-files/lazy-library.ts');
+      const { openLazyRunbookLibrary } = await import('../../runbook-files/lazy-library.ts');
       const lifetime = new Lifetime('completion');
-      const library = await openLazyLibrary({
+      const library = await openLazyRunbookLibrary({
         settingsFolder: host.paths.settings,
         lifetime,
         loadCode: async () => (await import('../../runbooks/index.ts')).library,
@@ -97,7 +97,7 @@ export function registerPaths(program: Command): void {
     .addHelpText('after', PATHS_JSON)
     .action((options: CommonOptions) =>
       runSession(options, async ({ printer, host: { paths } }) => {
-        const [{ ownFolderIn }, { programsFolder }, { labFolder }] = await Promise.all([
+        const [{ userRunbooksFolder }, { programsFolder }, { labFolder }] = await Promise.all([
           import('../../runbook-files/lazy-library.ts'),
           import('../../lab/programs/programs.ts'),
           import('../../lab/lab-folder.ts'),
@@ -105,7 +105,7 @@ export function registerPaths(program: Command): void {
         const places = {
           settings: paths.settings,
           profiles: join(paths.settings, 'profiles.json'),
-          runbooks: ownFolderIn(paths.settings),
+          runbooks: userRunbooksFolder(paths.settings),
           data: paths.data,
           log: join(paths.data, 'logs', 'marsad.log'),
           cache: paths.cache,

@@ -11,9 +11,15 @@ import { errorWordingWithHint } from '../../kit/app-error.ts';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { waitForStreamState, withTimeout } from '../../kit/within-time.ts';
 import { READING_DEFINITIONS } from '../../readings/all-readings.ts';
-import { compare, comparesWords, comparisonOf, readingTest, readSafely } from '../../runbook-files/conditions.ts';
+import {
+  evaluateComparison,
+  isEqualityOperator,
+  conditionComparison,
+  compileReadingAssertion,
+  readValueOrUnknown,
+} from '../../runbook-files/conditions.ts';
 import type { ReadingCondition } from '../../runbook-files/format.ts';
-import { testWords } from '../../runbook-files/test-words.ts';
+import { describeAssertionResult } from '../../runbook-files/test-words.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { readLatestCdnAudit } from '../cdn/kept-audit.ts';
 import { findInfo } from '../../runbook/runbook.ts';
@@ -173,13 +179,13 @@ async function readingEvidence(condition: ReadingCondition, context: RunbookCont
   if (definition === undefined) return unknown(roadmapWording('gone', { name: condition.reading }));
   const absent = (['redis', 'mongo'] as const).find((kind) => definition.name.startsWith(`${kind}.`) && !context[kind]);
   if (absent !== undefined) return { state: 'not-used', says: [roadmapWording(`without.${absent}`)], place: null };
-  const test = readingTest(condition, {});
+  const test = compileReadingAssertion(condition, {});
   const { clock, signal } = context;
-  const found = await readSafely(() =>
+  const found = await readValueOrUnknown(() =>
     withTimeout(definition.read(context, test.of), { clock, signal, timeoutMs: PATIENCE_MS }),
   );
-  const holds = test.operator !== null && compare(found.value, test.operator, test.value);
-  const said = testWords(test, definition, found, holds);
+  const holds = test.operator !== null && evaluateComparison(found.value, test.operator, test.value);
+  const said = describeAssertionResult(test, definition, found, holds);
   const lines = { en: said.en.split('\n'), ar: said.ar.split('\n') };
   return {
     state: holds ? 'holds' : found.value === null ? 'unknown' : 'missing',
@@ -204,7 +210,7 @@ async function runEvidence(
   const isOfIt = (run: RunSummary): boolean =>
     found ? runbookIdOfRun(run) === exactId(found) : run.runbookId === runbookId;
   const { parameter } = asked;
-  const comparison = comparisonOf(asked);
+  const comparison = conditionComparison(asked);
   const ends = parameter === undefined ? ['done', 'failed', 'incomplete'] : ['done'];
   const runs = Object.values(engine.runbooks.runs.get().state.runs)
     .filter((run) => run.profileId === profile.id && isOfIt(run) && !run.dryRun && ends.includes(run.status))
@@ -218,7 +224,9 @@ async function runEvidence(
     const given = Object.hasOwn(parameters, parameter) ? parameters[parameter]!.split(/[\s,]+/).filter(Boolean) : [];
     const wanted = typeof value === 'object' ? value.map(String) : String(value);
     return given.some((one) =>
-      comparesWords(operator) ? compare(one, operator, wanted) : compare(Number(one), operator, Number(wanted)),
+      isEqualityOperator(operator)
+        ? evaluateComparison(one, operator, wanted)
+        : evaluateComparison(Number(one), operator, Number(wanted)),
     );
   }
 

@@ -6,12 +6,19 @@ import { z } from 'zod';
 import { SHIPPED_PLAN } from '../../../shared/model/ready/roadmap.ts';
 import { PROBES } from '../../../shared/model/ready/security.ts';
 import { VITALS } from '../../../shared/model/ready/vitals.ts';
-import { comparisonOf } from '../../runbook-files/conditions.ts';
-import { Id, Name, OPERATORS, ReadingCondition, RunbookReference, Words } from '../../runbook-files/format.ts';
-import { didYouMean, faultIf, finding, type LintFinding } from '../../runbook-files/lint/findings.ts';
-import { lintReading } from '../../runbook-files/lint/lint-steps.ts';
+import { conditionComparison } from '../../runbook-files/conditions.ts';
+import {
+  KebabCaseId,
+  ReferenceName,
+  COMPARISON_OPERATORS,
+  ReadingCondition,
+  RunbookReference,
+  BilingualMarkdown,
+} from '../../runbook-files/format.ts';
+import { didYouMean, lintFindingIf, lintFinding, type LintFinding } from '../../runbook-files/lint/findings.ts';
+import { lintReadingCondition } from '../../runbook-files/lint/lint-steps.ts';
 import type { YamlPath } from '../../runbook-files/placed-steps.ts';
-import { readChecked } from '../../runbook-files/read-file.ts';
+import { parseAndLintYaml } from '../../runbook-files/read-file.ts';
 import { SCORECARD_POINTS } from '../scorecard/catalogue.ts';
 
 const KINDS = ['reading', 'point', 'run', 'security', 'cdn', 'vitals', 'kit'] as const;
@@ -20,11 +27,11 @@ type Kind = (typeof KINDS)[number];
 /** One of `KINDS`, and beside it what `MAY_STAND_BESIDE` allows. */
 const EvidenceRequirement = z.strictObject({
   ...ReadingCondition.shape,
-  reading: Name.optional(),
-  point: Name.optional(),
+  reading: ReferenceName.optional(),
+  point: ReferenceName.optional(),
   run: RunbookReference.optional(),
   /** Of the run; a list counts where one of its values does. */
-  parameter: Name.optional(),
+  parameter: ReferenceName.optional(),
   security: z.enum(['no-critical', 'no-high', ...PROBES]).optional(),
   cdn: z.enum(['caches', 'rules', 'hit-rate']).optional(),
   vitals: z.enum(['measured', 'weekly', ...VITALS]).optional(),
@@ -35,9 +42,9 @@ const EvidenceRequirement = z.strictObject({
 export type EvidenceRequirement = z.infer<typeof EvidenceRequirement>;
 
 const MAY_STAND_BESIDE: Readonly<Record<Kind, readonly string[]>> = {
-  reading: ['of', ...OPERATORS],
+  reading: ['of', ...COMPARISON_OPERATORS],
   point: [],
-  run: ['within-days', 'parameter', ...OPERATORS],
+  run: ['within-days', 'parameter', ...COMPARISON_OPERATORS],
   security: ['within-days'],
   cdn: ['within-days'],
   vitals: ['within-days'],
@@ -47,8 +54,8 @@ const MAY_STAND_BESIDE: Readonly<Record<Kind, readonly string[]>> = {
 const Owner = z.string().max(80).optional();
 
 const Task = z.strictObject({
-  id: Id,
-  title: Words,
+  id: KebabCaseId,
+  title: BilingualMarkdown,
   owner: Owner,
   /** All of it must hold. A task without it is ticked by hand. */
   evidence: z.array(EvidenceRequirement).min(1).max(10).optional(),
@@ -57,18 +64,18 @@ const Task = z.strictObject({
 export type RoadmapPlanTask = z.infer<typeof Task>;
 
 const Stage = z.strictObject({
-  id: Id,
-  title: Words,
+  id: KebabCaseId,
+  title: BilingualMarkdown,
   days: z.int().min(1).max(60),
   owner: Owner,
   tasks: z.array(Task).min(1).max(50),
 });
 
 const RoadmapPlanFile = z.strictObject({
-  roadmap: Id,
-  title: Words,
+  roadmap: KebabCaseId,
+  title: BilingualMarkdown,
   weeks: z
-    .array(z.strictObject({ title: Words, stages: z.array(Stage).min(1).max(10) }))
+    .array(z.strictObject({ title: BilingualMarkdown, stages: z.array(Stage).min(1).max(10) }))
     .min(1)
     .max(52),
 });
@@ -84,13 +91,16 @@ interface Known {
 }
 
 /** `file` is null while there are problems. */
-export function parseAndLintRoadmapPlan(source: string, known: Known): ReturnType<typeof readChecked<RoadmapPlanFile>> {
-  return readChecked(source, RoadmapPlanFile, (file) => lintPlan(file, known));
+export function parseAndLintRoadmapPlan(
+  source: string,
+  known: Known,
+): ReturnType<typeof parseAndLintYaml<RoadmapPlanFile>> {
+  return parseAndLintYaml(source, RoadmapPlanFile, (file) => lintPlan(file, known));
 }
 
 /** Of a plan that was checked when it came. What it names may be gone since: its evidence then says so. */
 export function parseRoadmapPlan(source: string): RoadmapPlanFile | null {
-  return readChecked(source, RoadmapPlanFile, () => []).file;
+  return parseAndLintYaml(source, RoadmapPlanFile, () => []).file;
 }
 
 export const readRoadmapAsset = (name: string): string =>
@@ -103,7 +113,7 @@ export const builtInRoadmapPlan = (): RoadmapPlanFile =>
 function lintPlan({ roadmap, weeks }: RoadmapPlanFile, { runbooks, isOwn }: Known): readonly LintFinding[] {
   const seen = new Set<string>();
   const once = (name: string, path: YamlPath): readonly LintFinding[] => {
-    const found = faultIf(seen.has(name), [...path, 'id'], 'twice', { name });
+    const found = lintFindingIf(seen.has(name), [...path, 'id'], 'twice', { name });
     seen.add(name);
     return found;
   };
@@ -113,7 +123,7 @@ function lintPlan({ roadmap, weeks }: RoadmapPlanFile, { runbooks, isOwn }: Know
     ...evidence.flatMap((asked, index) => lintAsked(asked, [...path, 'evidence', index], runbooks)),
   ];
   return [
-    ...faultIf(isOwn && roadmap === SHIPPED_PLAN, ['roadmap'], 'plan-name-taken', { name: roadmap }),
+    ...lintFindingIf(isOwn && roadmap === SHIPPED_PLAN, ['roadmap'], 'plan-name-taken', { name: roadmap }),
     ...weeks.flatMap(({ stages }, week) =>
       stages.flatMap(({ id, tasks }, stage) => {
         const path = ['weeks', week, 'stages', stage];
@@ -131,25 +141,28 @@ function among(
 ) {
   return name === undefined || known.includes(name)
     ? []
-    : [finding(path, key, { name }, { hint: didYouMean(name, known) })];
+    : [lintFinding(path, key, { name }, { hint: didYouMean(name, known) })];
 }
 
 function lintAsked(asked: EvidenceRequirement, path: YamlPath, runbooks: readonly string[]): readonly LintFinding[] {
   const [kind, second] = KINDS.filter((each) => asked[each] !== undefined);
-  if (kind === undefined || second !== undefined) return [finding(path, 'plan-one-kind', { names: KINDS.join(', ') })];
+  if (kind === undefined || second !== undefined)
+    return [lintFinding(path, 'plan-one-kind', { names: KINDS.join(', ') })];
   const strays = Object.keys(asked).filter((name) => name !== kind && !MAY_STAND_BESIDE[kind].includes(name));
   if (strays.length > 0)
-    return strays.map((name) => finding([...path, name], 'plan-not-beside', { name, kind }, { at: 'key' }));
+    return strays.map((name) => lintFinding([...path, name], 'plan-not-beside', { name, kind }, { at: 'key' }));
   if (asked.reading !== undefined) {
-    const texts = [asked.of, comparisonOf(asked)?.value].flat();
+    const texts = [asked.of, conditionComparison(asked)?.value].flat();
     const hasPlace = texts.some((text) => typeof text === 'string' && text.includes('{'));
-    return hasPlace ? [finding(path, 'plan-no-places')] : lintReading({ ...asked, reading: asked.reading }, path);
+    return hasPlace
+      ? [lintFinding(path, 'plan-no-places')]
+      : lintReadingCondition({ ...asked, reading: asked.reading }, path);
   }
-  const comparisons = OPERATORS.filter((name) => asked[name] !== undefined).length;
+  const comparisons = COMPARISON_OPERATORS.filter((name) => asked[name] !== undefined).length;
   const points = SCORECARD_POINTS.map(({ id }) => id);
   return [
     ...among(asked.point, points, [...path, 'point'], 'plan-no-point'),
     ...among(asked.run, runbooks, [...path, 'run'], 'no-runbook'),
-    ...faultIf(comparisons !== (asked.parameter === undefined ? 0 : 1), path, 'plan-parameter'),
+    ...lintFindingIf(comparisons !== (asked.parameter === undefined ? 0 : 1), path, 'plan-parameter'),
   ];
 }

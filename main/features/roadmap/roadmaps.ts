@@ -4,7 +4,7 @@ import type { roadmapContract } from '../../../shared/contract/ready/roadmap.ts'
 import { SHIPPED_PLAN, type Roadmap } from '../../../shared/model/ready/roadmap.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Handlers } from '../../kit/handlers.ts';
-import { wordingOf } from '../../runbook-files/wording.ts';
+import { toBilingualWording } from '../../runbook-files/wording.ts';
 import type { Engine } from '../feature.ts';
 import { applyRoadmapNoteChange } from './changes.ts';
 import { renderRoadmapExport } from './documents.ts';
@@ -51,7 +51,7 @@ export function roadmapHandlers(engine: Engine): Handlers<typeof roadmapContract
     const plans = [SHIPPED_PLAN, ...Object.keys(stored.sources)].flatMap((id) => planOf(stored, id) ?? []);
     return {
       ...computeRoadmapProgress(plan, roadmapPlanNotes(stored, plan.roadmap), clock.now()),
-      plans: plans.map(({ roadmap, title }) => ({ id: roadmap, title: wordingOf(title) })),
+      plans: plans.map(({ roadmap, title }) => ({ id: roadmap, title: toBilingualWording(title) })),
       trouble: plan.roadmap === stored.chosen ? null : roadmapWording('planUnread', { plan: stored.chosen }),
     };
   }

@@ -13,7 +13,7 @@ import {
   type RoadmapTask,
   type TaskState,
 } from '../../../shared/model/ready/roadmap.ts';
-import { wordingOf } from '../../runbook-files/wording.ts';
+import { toBilingualWording } from '../../runbook-files/wording.ts';
 import type { RoadmapPlanFile, RoadmapPlanTask } from './plan-file.ts';
 import { roadmapTaskNotes, type RoadmapCheck, type RoadmapPlanNotes, type RoadmapTaskNotes } from './stored.ts';
 import { roadmapWording } from './words.ts';
@@ -31,7 +31,7 @@ export function computeRoadmapProgress(plan: RoadmapPlanFile, notes: RoadmapPlan
       const due = calendar && workingDay(calendar, lastDay);
       return {
         id,
-        title: wordingOf(title),
+        title: toBilingualWording(title),
         firstDay,
         lastDay,
         due,
@@ -41,7 +41,7 @@ export function computeRoadmapProgress(plan: RoadmapPlanFile, notes: RoadmapPlan
           const found = stateOf(task, noted, nowMs);
           return {
             id: task.id,
-            title: wordingOf(task.title),
+            title: toBilingualWording(task.title),
             runbookId: task.runbook ?? null,
             kind: task.evidence === undefined ? 'hand' : 'evidence',
             ...found,
@@ -51,13 +51,13 @@ export function computeRoadmapProgress(plan: RoadmapPlanFile, notes: RoadmapPlan
         }),
       };
     });
-    return { title: wordingOf(week.title), tally: tallyOf(tasksOf([{ stages }])), stages };
+    return { title: toBilingualWording(week.title), tally: tallyOf(tasksOf([{ stages }])), stages };
   });
   const tasks = tasksOf(weeks);
   const times = tasks.flatMap(({ readAtMs }) => readAtMs ?? []);
   return {
     planId: plan.roadmap,
-    title: wordingOf(plan.title),
+    title: toBilingualWording(plan.title),
     calendar,
     today,
     tally: tallyOf(tasks),

@@ -5,7 +5,7 @@ import { basename, join } from 'node:path';
 import { Option, type Command } from 'commander';
 import type { RunbookFileProblem } from '../../../shared/model/runbook-file.ts';
 import { runbookTemplate, TEMPLATE_NAMES, type TemplateName } from '../../../shared/runbook-templates.ts';
-import { ownFolderIn } from '../../runbook-files/lazy-library.ts';
+import { userRunbooksFolder } from '../../runbook-files/lazy-library.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { printable, printableText } from '../../terminal/printable.ts';
 import { printFile, style } from '../../terminal/printer.ts';
@@ -61,22 +61,23 @@ export function registerRunbook(program: Command): void {
 
 function check(files: readonly string[], options: CommonOptions): Promise<void> {
   return runSession(options, async ({ printer, host }) => {
-    const [{ resolveFiles }, { readFolder, shippedFolder, sourceFile }, { library }] = await Promise.all([
-      import('../../runbook-files/resolve-files.ts'),
-      import('../../runbook-files/file-library.ts'),
-      import('../../runbooks/index.ts'),
-    ]);
+    const [{ resolveRunbookFiles }, { readRunbookFolder, shippedRunbooksFolder, toRunbookSourceFile }, { library }] =
+      await Promise.all([
+        import('../../runbook-files/resolve-files.ts'),
+        import('../../runbook-files/file-library.ts'),
+        import('../../runbooks/index.ts'),
+      ]);
     const given = await Promise.all(
-      files.map(async (path) => sourceFile(path, await readSourceFileArgument(path, 'runbook'), 'own')),
+      files.map(async (path) => toRunbookSourceFile(path, await readSourceFileArgument(path, 'runbook'), 'own')),
     );
     const names = new Set(given.map(({ fileName }) => basename(fileName)));
-    const own = await readFolder(ownFolderIn(host.paths.settings), 'own');
-    const shipped = await readFolder(shippedFolder(), 'shipped');
+    const own = await readRunbookFolder(userRunbooksFolder(host.paths.settings), 'own');
+    const shipped = await readRunbookFolder(shippedRunbooksFolder(), 'shipped');
     const beside = [
       ...shipped.filter(({ source }) => !given.some((file) => file.source === source)),
       ...own.filter(({ fileName }) => !names.has(fileName)),
     ];
-    const checked = resolveFiles(library, [...beside, ...given]).slice(beside.length);
+    const checked = resolveRunbookFiles(library, [...beside, ...given]).slice(beside.length);
     const view = checked.map(({ fileName, id, problems }) => ({ file: fileName, runbookId: id, problems }));
     printer.result(view.map(withPlainProblems), () =>
       view.flatMap(({ file, problems }) => problems.map((problem) => formatRunbookFileProblem(file, problem))),
@@ -104,15 +105,15 @@ export function readSourceFileArgument(path: string, kind: FileKind): Promise<Pa
 
 function list(options: CommonOptions): Promise<void> {
   return runSession(options, async ({ printer, host }) => {
-    const [{ resolveFiles }, { readFolder, shippedFolder }, { library }] = await Promise.all([
+    const [{ resolveRunbookFiles }, { readRunbookFolder, shippedRunbooksFolder }, { library }] = await Promise.all([
       import('../../runbook-files/resolve-files.ts'),
       import('../../runbook-files/file-library.ts'),
       import('../../runbooks/index.ts'),
     ]);
-    const folder = ownFolderIn(host.paths.settings);
-    const files = resolveFiles(library, [
-      ...(await readFolder(shippedFolder(), 'shipped')),
-      ...(await readFolder(folder, 'own')),
+    const folder = userRunbooksFolder(host.paths.settings);
+    const files = resolveRunbookFiles(library, [
+      ...(await readRunbookFolder(shippedRunbooksFolder(), 'shipped')),
+      ...(await readRunbookFolder(folder, 'own')),
     ]);
     const view = files
       .filter(({ origin }) => origin === 'own')
@@ -139,7 +140,7 @@ function begin(id: string, { template, out }: NewOptions): Promise<void> {
       return;
     }
     const { mkdir } = await import('node:fs/promises');
-    const folder = ownFolderIn(host.paths.settings);
+    const folder = userRunbooksFolder(host.paths.settings);
     if (out === undefined) await mkdir(folder, { recursive: true, mode: 0o700 });
     const path = out ?? join(folder, `${id}.yaml`);
     await writeFile(path, source, { flag: 'wx' }).catch((error: unknown) => {

@@ -2,7 +2,7 @@
 // run.
 
 import { runbookFilesContract } from '../../../shared/contract/runbook-files.ts';
-import { createOwnFiles } from '../../runbook-files/file-library.ts';
+import { createUserRunbookFiles } from '../../runbook-files/file-library.ts';
 import type { Engine } from '../feature.ts';
 import { runAudited } from '../../audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
@@ -14,7 +14,7 @@ export async function runbookFilesHandlers({
   operator,
 }: Engine): Promise<Handlers<typeof runbookFilesContract>> {
   const runbookFiles = await loadRunbookFiles();
-  const ownFiles = createOwnFiles(runbookFiles, () => clock.now());
+  const ownFiles = createUserRunbookFiles(runbookFiles, () => clock.now());
   const change = <Result>(action: string, subject: string, work: () => Promise<Result>): Promise<Result> =>
     runAudited({ audit, operator }, { action, profileId: '', subject }, work);
   return {

@@ -23,12 +23,12 @@ interface FindingOptions {
 }
 
 /** Part of such a sentence. */
-export function inWords(key: FileKey, values?: Text['values']): Wording {
+export function lintMessagePart(key: FileKey, values?: Text['values']): Wording {
   return errorPart(`file.${key}`, values);
 }
 
 /** `key`: of shared/errors, without `file.` */
-export function finding(
+export function lintFinding(
   path: YamlPath,
   key: FileKey,
   values: Text['values'] = {},
@@ -41,8 +41,8 @@ export function finding(
 }
 
 /** Empty where nothing is wrong. */
-export function faultIf(isWrong: boolean, ...fault: Parameters<typeof finding>): readonly LintFinding[] {
-  return isWrong ? [finding(...fault)] : [];
+export function lintFindingIf(isWrong: boolean, ...fault: Parameters<typeof lintFinding>): readonly LintFinding[] {
+  return isWrong ? [lintFinding(...fault)] : [];
 }
 
 const MAX_NAMED = 30;
@@ -80,11 +80,11 @@ function editDistance(a: string, b: string): number {
 /** A hint: the near name, or all there are. */
 export function didYouMean(written: string, known: readonly string[]): Wording {
   const near = closest(written, known);
-  if (near !== null) return inWords('did-you-mean', { near });
+  if (near !== null) return lintMessagePart('did-you-mean', { near });
   const names = known.slice(0, MAX_NAMED).join(', ');
   return known.length > MAX_NAMED
-    ? inWords('there-are-more', { names, count: known.length })
-    : inWords('there-are', { names });
+    ? lintMessagePart('there-are-more', { names, count: known.length })
+    : lintMessagePart('there-are', { names });
 }
 
 type Issue = z.core.$ZodIssue;
@@ -108,37 +108,43 @@ function explain(issue: Issue, before: YamlPath): readonly LintFinding[] {
   const value = issue.input;
   const key = path.at(-1);
   const name =
-    key === undefined ? inWords('whole') : typeof key === 'number' ? inWords('entry') : inWords('key', { key });
+    key === undefined
+      ? lintMessagePart('whole')
+      : typeof key === 'number'
+        ? lintMessagePart('entry')
+        : lintMessagePart('key', { key });
   if (value === undefined)
-    return [finding(path.slice(0, -1), 'missing', { name }, { hint: hintFor(issue, String(key)) })];
+    return [lintFinding(path.slice(0, -1), 'missing', { name }, { hint: hintFor(issue, String(key)) })];
   switch (issue.code) {
     case 'unrecognized_keys':
       return issue.keys.map((each) => unknownKey([...path, each], each, issue.message.split(' ')));
     case 'invalid_union': {
       const branch = meantBranch(issue.errors, value);
-      if (branch === undefined) return [finding(path, 'cannot-be', { name, value: kindOf(value) })];
+      if (branch === undefined) return [lintFinding(path, 'cannot-be', { name, value: kindOf(value) })];
       return branch.flatMap((one) => explain(one, path));
     }
     case 'invalid_type':
-      return [finding(path, 'must-be', { name, expected: expected(issue.expected), value: kindOf(value) })];
+      return [lintFinding(path, 'must-be', { name, expected: expected(issue.expected), value: kindOf(value) })];
     case 'invalid_value':
       if (typeof value === 'string' && issue.values.every((each) => each === true))
-        return [finding(path, 'no-text', { name }, { hint: inWords('true-and-how', { key: String(key) }) })];
-      return [finding(path, 'cannot-be', { name, value: quote(value) }, { hint: hintFor(issue, String(key)) })];
+        return [
+          lintFinding(path, 'no-text', { name }, { hint: lintMessagePart('true-and-how', { key: String(key) }) }),
+        ];
+      return [lintFinding(path, 'cannot-be', { name, value: quote(value) }, { hint: hintFor(issue, String(key)) })];
     case 'too_small': {
-      const hint = inWords('at-least', { least: String(issue.minimum) });
-      return [finding(path, issue.origin === 'number' ? 'too-small' : 'too-short', { name }, { hint })];
+      const hint = lintMessagePart('at-least', { least: String(issue.minimum) });
+      return [lintFinding(path, issue.origin === 'number' ? 'too-small' : 'too-short', { name }, { hint })];
     }
     case 'too_big': {
-      const hint = inWords('at-most', { most: String(issue.maximum) });
-      return [finding(path, issue.origin === 'number' ? 'too-large' : 'too-long', { name }, { hint })];
+      const hint = lintMessagePart('at-most', { most: String(issue.maximum) });
+      return [lintFinding(path, issue.origin === 'number' ? 'too-large' : 'too-long', { name }, { hint })];
     }
     case 'invalid_format': {
-      const hint = inWords('write', { what: formOf(issue.message) });
-      return [finding(path, 'cannot-be', { name, value: quote(value) }, { hint })];
+      const hint = lintMessagePart('write', { what: formOf(issue.message) });
+      return [lintFinding(path, 'cannot-be', { name, value: quote(value) }, { hint })];
     }
     default:
-      return [finding(path, 'not-right', { name, message: formOf(issue.message) })];
+      return [lintFinding(path, 'not-right', { name, message: formOf(issue.message) })];
   }
 }
 
@@ -150,12 +156,12 @@ function formOf(message: string): TextValue {
 /** What could stand there instead. */
 function hintFor(issue: Issue, key: string): Wording | null {
   if (issue.code === 'invalid_type')
-    return inWords('write-at', { key, what: exampleOf(key) ?? expected(issue.expected) });
+    return lintMessagePart('write-at', { key, what: exampleOf(key) ?? expected(issue.expected) });
   if (issue.code !== 'invalid_value') return null;
   const values = issue.values.map(String);
   return typeof issue.input === 'string'
     ? didYouMean(issue.input, values)
-    : inWords('write-one-of', { names: values.join(', ') });
+    : lintMessagePart('write-one-of', { names: values.join(', ') });
 }
 
 /** What is wrong with the branch of a union that was meant: one of the value's own type, among maps the one that knows most of its keys. */
@@ -179,9 +185,9 @@ function meantBranch(branches: readonly (readonly Issue[])[], value: unknown): r
 
 function unknownKey(path: YamlPath, key: string, known: readonly string[]): LintFinding {
   const near = closest(key, known);
-  const others = known.length > 0 ? inWords('known-here', { names: known.join(', ') }) : null;
-  const hint = near ? inWords('did-you-mean', { near }) : others;
-  return finding(path, 'unknown', { name: key.slice(0, 80) }, { hint, at: 'key' });
+  const others = known.length > 0 ? lintMessagePart('known-here', { names: known.join(', ') }) : null;
+  const hint = near ? lintMessagePart('did-you-mean', { near }) : others;
+  return lintFinding(path, 'unknown', { name: key.slice(0, 80) }, { hint, at: 'key' });
 }
 
 /** Of what is written as a text but is none: a time. */
@@ -201,18 +207,18 @@ const KINDS: Readonly<Record<string, FileKey>> = {
 
 function expected(type: string): TextValue {
   const key = KINDS[type];
-  return key === undefined ? type : inWords(key);
+  return key === undefined ? type : lintMessagePart(key);
 }
 
 function kindOf(value: unknown): Wording {
-  if (value === null) return inWords('kind.empty');
-  if (Array.isArray(value)) return inWords('kind.list');
-  if (typeof value === 'object') return inWords('kind.some-map');
-  if (typeof value === 'number' && !Number.isFinite(value)) return inWords('kind.endless');
+  if (value === null) return lintMessagePart('kind.empty');
+  if (Array.isArray(value)) return lintMessagePart('kind.list');
+  if (typeof value === 'object') return lintMessagePart('kind.some-map');
+  if (typeof value === 'number' && !Number.isFinite(value)) return lintMessagePart('kind.endless');
   return quote(value);
 }
 
 function quote(value: unknown): Wording {
   const written = typeof value === 'string' ? value : (JSON.stringify(value) ?? String(value));
-  return inWords('kind.quoted', { value: written.length > 60 ? `${written.slice(0, 60)}…` : written });
+  return lintMessagePart('kind.quoted', { value: written.length > 60 ? `${written.slice(0, 60)}…` : written });
 }

@@ -3,22 +3,22 @@
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { READING_DEFINITIONS } from '../../readings/all-readings.ts';
 import { exampleValueForUnit, type KnownReadings } from '../../readings/reading.ts';
-import { comparesWords, comparisonOf, convertValue, listOf } from '../conditions.ts';
+import { isEqualityOperator, conditionComparison, parseConditionValue, toConditionList } from '../conditions.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { didYouMean, faultIf, finding, inWords, type LintFinding } from './findings.ts';
+import { didYouMean, lintFindingIf, lintFinding, lintMessagePart, type LintFinding } from './findings.ts';
 import {
-  OPERATORS,
-  STEP_PARTS,
-  type Call,
-  type Command,
-  type Condition,
-  type Conditions,
-  type FileParameter,
-  type FileStep,
-  type Http,
+  COMPARISON_OPERATORS,
+  STEP_ACTION_SCHEMAS,
+  type RunbookCallSpec,
+  type CommandStepSpec,
+  type StepCondition,
+  type StepConditions,
+  type RunbookFileParameter,
+  type RunbookFileStep,
+  type HttpStepSpec,
   type ReadingCondition,
-  type StepPart,
-  type Value,
+  type StepActionKind,
+  type ConditionValue,
 } from '../format.ts';
 import type { YamlPath } from '../placed-steps.ts';
 import { placeholdersIn } from '../wording.ts';
@@ -26,18 +26,18 @@ import { placeholdersIn } from '../wording.ts';
 /** What a call or an offer can name. Null: not known here (a file checked by itself). */
 export type KnownRunbooks = ReadonlyMap<string, Pick<RunbookInfo, 'fields'>> | null;
 
-export function lintStep(step: FileStep, path: YamlPath, runbooks: KnownRunbooks): readonly LintFinding[] {
-  const all = Object.keys(STEP_PARTS) as StepPart[];
+export function lintStep(step: RunbookFileStep, path: YamlPath, runbooks: KnownRunbooks): readonly LintFinding[] {
+  const all = Object.keys(STEP_ACTION_SCHEMAS) as StepActionKind[];
   const [part, second, ...more] = all.filter((name) => step[name] !== undefined);
-  const hint = inWords('write-one', { names: quoted(all) });
-  if (part === undefined) return [finding(path, 'does-nothing', {}, { hint })];
+  const hint = lintMessagePart('write-one', { names: quoted(all) });
+  if (part === undefined) return [lintFinding(path, 'does-nothing', {}, { hint })];
   if (second === undefined) return [...lintPart(step, path, runbooks), ...lintOptions(step, part, path)];
   const parts = [part, second, ...more].join(', ');
-  return [finding([...path, second], 'one-thing', { parts }, { hint, at: 'key' })];
+  return [lintFinding([...path, second], 'one-thing', { parts }, { hint, at: 'key' })];
 }
 
 function lintPart(
-  { check, look, verify, manual, call, http, command }: FileStep,
+  { check, look, verify, manual, call, http, command }: RunbookFileStep,
   path: YamlPath,
   runbooks: KnownRunbooks,
 ): readonly LintFinding[] {
@@ -50,20 +50,20 @@ function lintPart(
   return command === undefined ? [] : lintCommand(command, [...path, 'command']);
 }
 
-function lintLook(look: NonNullable<FileStep['look']>[number], path: YamlPath): readonly LintFinding[] {
-  if (typeof look !== 'string') return lintReading(look, path, false);
-  return lintReading({ reading: look }, path, false).map((each) => ({ ...each, path }));
+function lintLook(look: NonNullable<RunbookFileStep['look']>[number], path: YamlPath): readonly LintFinding[] {
+  if (typeof look !== 'string') return lintReadingCondition(look, path, false);
+  return lintReadingCondition({ reading: look }, path, false).map((each) => ({ ...each, path }));
 }
 
-function lintVerify(verify: NonNullable<FileStep['verify']>, path: YamlPath): readonly LintFinding[] {
+function lintVerify(verify: NonNullable<RunbookFileStep['verify']>, path: YamlPath): readonly LintFinding[] {
   const { reading, all, within: _within, every: _every, ...rest } = verify;
-  if (reading !== undefined && all === undefined) return lintReading({ reading, ...rest }, path);
+  if (reading !== undefined && all === undefined) return lintReadingCondition({ reading, ...rest }, path);
   if (reading === undefined && all !== undefined) return lintReadings(all, [...path, 'all']);
-  return [finding(path, 'verify-what')];
+  return [lintFinding(path, 'verify-what')];
 }
 
 function lintManual(
-  manual: NonNullable<FileStep['manual']>,
+  manual: NonNullable<RunbookFileStep['manual']>,
   path: YamlPath,
   runbooks: KnownRunbooks,
 ): readonly LintFinding[] {
@@ -71,18 +71,23 @@ function lintManual(
   const values = answers.map((answer) => (typeof answer === 'string' ? answer : answer.value));
   const twice = values.findIndex((value, index) => values.indexOf(value) !== index);
   return [
-    ...faultIf(twice >= 0, [...path, 'answers', twice], 'answer-twice', { value: values[twice] ?? '' }),
+    ...lintFindingIf(twice >= 0, [...path, 'answers', twice], 'answer-twice', { value: values[twice] ?? '' }),
     ...offers.flatMap((offer, index) => lintCall(offer, [...path, 'offers', index], runbooks, false)),
   ];
 }
 
 /** An offer may leave parameters open: a person fills them in. */
-function lintCall(call: Call, path: YamlPath, runbooks: KnownRunbooks, whole: boolean): readonly LintFinding[] {
+function lintCall(
+  call: RunbookCallSpec,
+  path: YamlPath,
+  runbooks: KnownRunbooks,
+  whole: boolean,
+): readonly LintFinding[] {
   if (runbooks === null) return [];
   const runbook = runbooks.get(call.runbook);
   if (runbook === undefined) {
     const hint = didYouMean(call.runbook, [...runbooks.keys()]);
-    return [finding([...path, 'runbook'], 'no-runbook', { name: call.runbook }, { hint })];
+    return [lintFinding([...path, 'runbook'], 'no-runbook', { name: call.runbook }, { hint })];
   }
   const names = runbook.fields.map(({ name }) => name);
   const given = Object.keys(call.with ?? {});
@@ -90,31 +95,31 @@ function lintCall(call: Call, path: YamlPath, runbooks: KnownRunbooks, whole: bo
   const missing = runbook.fields.filter(({ name, required }) => whole && required && !given.includes(name));
   return [
     ...strangers.map((name) => {
-      const hint = names.length === 0 ? inWords('takes-none') : didYouMean(name, names);
-      return finding(
+      const hint = names.length === 0 ? lintMessagePart('takes-none') : didYouMean(name, names);
+      return lintFinding(
         [...path, 'with', name],
         'runbook-no-parameter',
         { runbook: call.runbook, name },
         { hint, at: 'key' },
       );
     }),
-    ...missing.map(({ name }) => finding(path, 'runbook-needs', { runbook: call.runbook, name })),
+    ...missing.map(({ name }) => lintFinding(path, 'runbook-needs', { runbook: call.runbook, name })),
   ];
 }
 
-function lintHttp(http: Http, path: YamlPath): readonly LintFinding[] {
+function lintHttp(http: HttpStepSpec, path: YamlPath): readonly LintFinding[] {
   const { method, changes, body, contains, repeatable, url } = http;
   const isPost = method === 'POST';
   const isChange = changes === true;
   const at = (name: string): YamlPath => [...path, name];
   const noAddress = placeholdersIn(url).length === 0 && !/^https?:\/\/[^\s@]+$/.test(url);
   return [
-    ...faultIf(isPost && !isChange, at('method'), 'post-changes'),
-    ...faultIf(isChange && !isPost, at('changes'), 'only-post-changes', {}, { at: 'key' }),
-    ...faultIf(body !== undefined && !isPost, at('body'), 'only-post-body', {}, { at: 'key' }),
-    ...faultIf(contains !== undefined && method === 'HEAD', at('contains'), 'head-no-body', {}, { at: 'key' }),
-    ...faultIf(repeatable !== undefined && !isChange, at('repeatable'), 'repeatable-changes', {}, { at: 'key' }),
-    ...faultIf(noAddress, at('url'), 'no-address'),
+    ...lintFindingIf(isPost && !isChange, at('method'), 'post-changes'),
+    ...lintFindingIf(isChange && !isPost, at('changes'), 'only-post-changes', {}, { at: 'key' }),
+    ...lintFindingIf(body !== undefined && !isPost, at('body'), 'only-post-body', {}, { at: 'key' }),
+    ...lintFindingIf(contains !== undefined && method === 'HEAD', at('contains'), 'head-no-body', {}, { at: 'key' }),
+    ...lintFindingIf(repeatable !== undefined && !isChange, at('repeatable'), 'repeatable-changes', {}, { at: 'key' }),
+    ...lintFindingIf(noAddress, at('url'), 'no-address'),
     ...lintPolling(http, path),
   ];
 }
@@ -129,104 +134,115 @@ function hasArguments(program: string): boolean {
   return !isOneName || /\s[-/]|\.exe\s/i.test(program);
 }
 
-function lintCommand(command: Command, path: YamlPath): readonly LintFinding[] {
+function lintCommand(command: CommandStepSpec, path: YamlPath): readonly LintFinding[] {
   const { argv, changes, cwd, 'done-when': doneWhen } = command;
   const program = argv[0]!;
   const at = [...path, 'argv', 0];
   const isFixed = placeholdersIn(program).length === 0;
   return [
-    ...faultIf(!isFixed, at, 'fixed-program'),
-    ...faultIf(hasArguments(program), at, 'arguments-apart'),
-    ...faultIf(cwd !== undefined && !ABSOLUTE_PATH.test(cwd), [...path, 'cwd'], 'absolute-folder'),
+    ...lintFindingIf(!isFixed, at, 'fixed-program'),
+    ...lintFindingIf(hasArguments(program), at, 'arguments-apart'),
+    ...lintFindingIf(cwd !== undefined && !ABSOLUTE_PATH.test(cwd), [...path, 'cwd'], 'absolute-folder'),
     ...(['repeatable', 'done-when'] as const).flatMap((name) => {
       const isWrong = command[name] !== undefined && !changes;
-      return faultIf(isWrong, [...path, name], 'for-changing-commands', { name }, { at: 'key' });
+      return lintFindingIf(isWrong, [...path, name], 'for-changing-commands', { name }, { at: 'key' });
     }),
     ...(doneWhen === undefined ? [] : lintReadings(doneWhen, [...path, 'done-when'])),
     ...lintPolling(command, path),
   ];
 }
 
-function lintPolling({ within, every, changes }: Pick<Http, 'within' | 'every' | 'changes'>, path: YamlPath) {
+function lintPolling({ within, every, changes }: Pick<HttpStepSpec, 'within' | 'every' | 'changes'>, path: YamlPath) {
   if (within !== undefined && changes === true) {
-    return [finding([...path, 'within'], 'not-again', {}, { at: 'key' })];
+    return [lintFinding([...path, 'within'], 'not-again', {}, { at: 'key' })];
   }
   const isEndless = every !== undefined && within === undefined;
-  return faultIf(isEndless, [...path, 'every'], 'every-needs-within', {}, { at: 'key' });
+  return lintFindingIf(isEndless, [...path, 'every'], 'every-needs-within', {}, { at: 'key' });
 }
 
-function lintOptions({ http, command, retry, report, limit }: FileStep, part: StepPart, path: YamlPath) {
+function lintOptions({ http, command, retry, report, limit }: RunbookFileStep, part: StepActionKind, path: YamlPath) {
   const repeatable =
     (command !== undefined && command.within === undefined && (!command.changes || command.repeatable === true)) ||
     (http?.changes === true && http.repeatable === true);
   const canReport = part === 'check' || (http !== undefined && http.within === undefined && http.changes !== true);
   const hasNoLimit = limit !== undefined && (part === 'call' || part === 'manual');
   return [
-    ...faultIf(retry !== undefined && !repeatable, [...path, 'retry'], 'retry-what', {}, { at: 'key' }),
-    ...faultIf(report !== undefined && !canReport, [...path, 'report'], 'report-what', {}, { at: 'key' }),
-    ...faultIf(hasNoLimit, [...path, 'limit'], 'no-limit', { part }, { at: 'key' }),
+    ...lintFindingIf(retry !== undefined && !repeatable, [...path, 'retry'], 'retry-what', {}, { at: 'key' }),
+    ...lintFindingIf(report !== undefined && !canReport, [...path, 'report'], 'report-what', {}, { at: 'key' }),
+    ...lintFindingIf(hasNoLimit, [...path, 'limit'], 'no-limit', { part }, { at: 'key' }),
   ];
 }
 
 interface ConditionScope {
-  readonly parameters: ReadonlyMap<string, FileParameter>;
+  readonly parameters: ReadonlyMap<string, RunbookFileParameter>;
   /** Answers that can have been given by then: step id → values. */
   readonly answers: ReadonlyMap<string, readonly string[]>;
 }
 
 /** `when`: readings, parameters and answers. */
-export function lintConditions(conditions: Conditions, path: YamlPath, scope: ConditionScope): readonly LintFinding[] {
-  return listOf(conditions).flatMap((condition, index) =>
+export function lintConditions(
+  conditions: StepConditions,
+  path: YamlPath,
+  scope: ConditionScope,
+): readonly LintFinding[] {
+  return toConditionList(conditions).flatMap((condition, index) =>
     lintCondition(condition, Array.isArray(conditions) ? [...path, index] : path, scope),
   );
 }
 
 function lintCondition(
-  condition: Condition,
+  condition: StepCondition,
   path: YamlPath,
   { parameters, answers }: ConditionScope,
 ): readonly LintFinding[] {
   const { reading, parameter, answer } = condition;
   const subjects = [reading, parameter, answer].filter((name) => name !== undefined);
-  if (subjects.length !== 1) return [finding(path, 'about-one')];
-  if (reading !== undefined) return lintReading({ ...condition, reading }, path);
+  if (subjects.length !== 1) return [lintFinding(path, 'about-one')];
+  if (reading !== undefined) return lintReadingCondition({ ...condition, reading }, path);
   const compared = lintComparison(condition, path);
   if (compared.length > 0) return compared;
-  const { operator, value } = comparisonOf(condition)!;
+  const { operator, value } = conditionComparison(condition)!;
   const at = [...path, operator];
   if (parameter !== undefined) {
     const known = parameters.get(parameter);
     if (known === undefined)
       return [
-        finding([...path, 'parameter'], 'no-parameter', { name: parameter }, { hint: named(parameter, parameters) }),
+        lintFinding(
+          [...path, 'parameter'],
+          'no-parameter',
+          { name: parameter },
+          { hint: named(parameter, parameters) },
+        ),
       ];
     const choices = known.choices?.map((choice) => (typeof choice === 'string' ? choice : choice.value));
     const stranger = choices && valuesOf(value).find((one) => one !== '' && !choices.includes(one));
     return stranger === undefined
       ? []
-      : [finding(at, 'never-is', { name: parameter, value: stranger }, { hint: didYouMean(stranger, choices!) })];
+      : [lintFinding(at, 'never-is', { name: parameter, value: stranger }, { hint: didYouMean(stranger, choices!) })];
   }
   const given = answers.get(answer!);
   if (given === undefined)
-    return [finding([...path, 'answer'], 'no-earlier-answer', { name: answer! }, { hint: named(answer!, answers) })];
-  if (!comparesWords(operator))
-    return [finding(at, 'answers-are-words', {}, { hint: inWords('for-words'), at: 'key' })];
+    return [
+      lintFinding([...path, 'answer'], 'no-earlier-answer', { name: answer! }, { hint: named(answer!, answers) }),
+    ];
+  if (!isEqualityOperator(operator))
+    return [lintFinding(at, 'answers-are-words', {}, { hint: lintMessagePart('for-words'), at: 'key' })];
   const stranger = valuesOf(value).find((one) => !given.includes(one));
   return stranger === undefined
     ? []
-    : [finding(at, 'never-answered', { name: answer!, value: stranger }, { hint: didYouMean(stranger, given) })];
+    : [lintFinding(at, 'never-answered', { name: answer!, value: stranger }, { hint: didYouMean(stranger, given) })];
 }
 
 function lintReadings(
   conditions: ReadingCondition | readonly ReadingCondition[],
   path: YamlPath,
 ): readonly LintFinding[] {
-  if (!Array.isArray(conditions)) return lintReading(conditions as ReadingCondition, path);
-  return conditions.flatMap((one: ReadingCondition, index) => lintReading(one, [...path, index]));
+  if (!Array.isArray(conditions)) return lintReadingCondition(conditions as ReadingCondition, path);
+  return conditions.flatMap((one: ReadingCondition, index) => lintReadingCondition(one, [...path, index]));
 }
 
 /** A reading, and what it is compared with. */
-export function lintReading(
+export function lintReadingCondition(
   condition: ReadingCondition,
   path: YamlPath,
   mustCompare = true,
@@ -236,51 +252,52 @@ export function lintReading(
   const definition = known.get(reading);
   if (definition === undefined) {
     const hint = didYouMean(reading, [...known.keys()]);
-    return [finding([...path, 'reading'], 'no-reading', { name: reading.slice(0, 60) }, { hint })];
+    return [lintFinding([...path, 'reading'], 'no-reading', { name: reading.slice(0, 60) }, { hint })];
   }
   const needless = definition.of === 'none' && of !== undefined;
   const missing = definition.of === 'needed' && of === undefined;
   const found = [
-    ...faultIf(
+    ...lintFindingIf(
       needless,
       [...path, 'of'],
       'not-about-nodes',
       { name: reading },
-      { hint: inWords('remove-of'), at: 'key' },
+      { hint: lintMessagePart('remove-of'), at: 'key' },
     ),
-    ...faultIf(missing, path, 'about-one-node', { name: reading, example: "of: '{node}'" }),
+    ...lintFindingIf(missing, path, 'about-one-node', { name: reading, example: "of: '{node}'" }),
     ...(mustCompare ? lintComparison(condition, path) : []),
   ];
-  const comparison = mustCompare ? comparisonOf(condition) : null;
+  const comparison = mustCompare ? conditionComparison(condition) : null;
   if (comparison === null) return found;
   const { operator, value } = comparison;
   const at = [...path, operator];
-  const isNoWord = definition.as === 'text' && !comparesWords(operator);
+  const isNoWord = definition.as === 'text' && !isEqualityOperator(operator);
   // Places are filled in when it is planned.
-  const strangers = ((Array.isArray(value) ? value : [value]) as readonly Value[]).filter(
+  const strangers = ((Array.isArray(value) ? value : [value]) as readonly ConditionValue[]).filter(
     (one) =>
-      !(typeof one === 'string' && placeholdersIn(one).length > 0) && convertValue(one, definition.as) === undefined,
+      !(typeof one === 'string' && placeholdersIn(one).length > 0) &&
+      parseConditionValue(one, definition.as) === undefined,
   );
-  const hint = inWords('write', { what: exampleValueForUnit(definition.as) });
+  const hint = lintMessagePart('write', { what: exampleValueForUnit(definition.as) });
   return [
     ...found,
-    ...faultIf(isNoWord, at, 'is-a-word', { name: reading }, { hint: inWords('for-words'), at: 'key' }),
-    ...strangers.map((one) => finding(at, 'cannot-compare', { name: reading, value: String(one) }, { hint })),
+    ...lintFindingIf(isNoWord, at, 'is-a-word', { name: reading }, { hint: lintMessagePart('for-words'), at: 'key' }),
+    ...strangers.map((one) => lintFinding(at, 'cannot-compare', { name: reading, value: String(one) }, { hint })),
   ];
 }
 
-function lintComparison(condition: Condition, path: YamlPath): readonly LintFinding[] {
-  const used = OPERATORS.filter((name) => condition[name] !== undefined);
+function lintComparison(condition: StepCondition, path: YamlPath): readonly LintFinding[] {
+  const used = COMPARISON_OPERATORS.filter((name) => condition[name] !== undefined);
   if (used.length === 1) return [];
-  const hint = inWords('write-one', { names: quoted(OPERATORS) });
+  const hint = lintMessagePart('write-one', { names: quoted(COMPARISON_OPERATORS) });
   return [
     used.length === 0
-      ? finding(path, 'compares-nothing', {}, { hint })
-      : finding(path, 'compares-twice', { names: used.join(', ') }, { hint }),
+      ? lintFinding(path, 'compares-nothing', {}, { hint })
+      : lintFinding(path, 'compares-twice', { names: used.join(', ') }, { hint }),
   ];
 }
 
-function valuesOf(value: Value | readonly Value[]): readonly string[] {
+function valuesOf(value: ConditionValue | readonly ConditionValue[]): readonly string[] {
   return Array.isArray(value) ? value.map(String) : [String(value)];
 }
 
@@ -289,5 +306,5 @@ function quoted(names: readonly string[]): string {
 }
 
 function named(written: string, known: ReadonlyMap<string, unknown>): Wording {
-  return known.size === 0 ? inWords('there-are-none') : didYouMean(written, [...known.keys()]);
+  return known.size === 0 ? lintMessagePart('there-are-none') : didYouMean(written, [...known.keys()]);
 }

@@ -1,21 +1,27 @@
 // What the schema cannot say of a file: names that must be unique or must exist, places in texts, loops, order.
 
-import { didYouMean, faultIf, finding, inWords, type LintFinding } from './findings.ts';
-import type { FileParameter, RunbookFile } from '../format.ts';
+import { didYouMean, lintFindingIf, lintFinding, lintMessagePart, type LintFinding } from './findings.ts';
+import type { RunbookFileParameter, RunbookFile } from '../format.ts';
 import { lintConditions, lintStep, type KnownRunbooks } from './lint-steps.ts';
-import { blocksOf, placedSteps, type YamlPath, type PlacedLoop, type PlacedStep } from '../placed-steps.ts';
+import {
+  runbookFileBlocks,
+  flattenRunbookSteps,
+  type YamlPath,
+  type EnclosingLoop,
+  type FlattenedRunbookStep,
+} from '../placed-steps.ts';
 import { placeholdersIn } from '../wording.ts';
 import { parseNumber } from '../../../shared/input/numbers.ts';
 
 /** Their values are parted by commas. */
 const LISTS: ReadonlySet<string> = new Set(['list', 'mongo-collections']);
 
-export function lintFile(file: RunbookFile, runbooks: KnownRunbooks): readonly LintFinding[] {
+export function lintRunbookFile(file: RunbookFile, runbooks: KnownRunbooks): readonly LintFinding[] {
   const parameters = new Map((file.parameters ?? []).map((parameter) => [parameter.name, parameter]));
   return [
     ...(file.parameters ?? []).flatMap((parameter, index) => lintParameter(parameter, ['parameters', index])),
     ...twice((file.parameters ?? []).map(({ name }, index) => [name, ['parameters', index, 'name']])),
-    ...twice(placedSteps(file).map(({ step, path }) => [step.id, [...path, 'id']])),
+    ...twice(flattenRunbookSteps(file).map(({ step, path }) => [step.id, [...path, 'id']])),
     ...lintLoops(file, parameters),
     ...lintSteps(file, parameters, runbooks),
     ...lintPlaces(file, parameters),
@@ -24,14 +30,14 @@ export function lintFile(file: RunbookFile, runbooks: KnownRunbooks): readonly L
 
 function twice(named: readonly (readonly [string, YamlPath])[]): readonly LintFinding[] {
   const names = named.map(([name]) => name);
-  return named.flatMap(([name, path], index) => faultIf(names.indexOf(name) < index, path, 'twice', { name }));
+  return named.flatMap(([name, path], index) => lintFindingIf(names.indexOf(name) < index, path, 'twice', { name }));
 }
 
-function lintParameter(parameter: FileParameter, path: YamlPath): readonly LintFinding[] {
+function lintParameter(parameter: RunbookFileParameter, path: YamlPath): readonly LintFinding[] {
   const { kind, choices, initial } = parameter;
-  if (kind === 'choice' && choices === undefined) return [finding(path, 'needs-choices')];
+  if (kind === 'choice' && choices === undefined) return [lintFinding(path, 'needs-choices')];
   if (kind !== 'choice' && choices !== undefined)
-    return [finding([...path, 'choices'], 'only-for-choice', {}, { at: 'key' })];
+    return [lintFinding([...path, 'choices'], 'only-for-choice', {}, { at: 'key' })];
   const values = (choices ?? []).map((choice) => (typeof choice === 'string' ? choice : choice.value));
   const found = twice(values.map((value, index) => [value, [...path, 'choices', index]]));
   if (initial === undefined) return found;
@@ -40,44 +46,44 @@ function lintParameter(parameter: FileParameter, path: YamlPath): readonly LintF
   const isStrange = kind === 'choice' && !values.includes(first);
   return [
     ...found,
-    ...(isStrange ? [finding(at, 'no-choice', { value: first }, { hint: didYouMean(first, values) })] : []),
-    ...faultIf(kind === 'number' && parseNumber(first) === undefined, at, 'no-number', { value: first }),
-    ...faultIf(kind === 'boolean' && !['true', 'false'].includes(first), at, 'true-or-false'),
+    ...(isStrange ? [lintFinding(at, 'no-choice', { value: first }, { hint: didYouMean(first, values) })] : []),
+    ...lintFindingIf(kind === 'number' && parseNumber(first) === undefined, at, 'no-number', { value: first }),
+    ...lintFindingIf(kind === 'boolean' && !['true', 'false'].includes(first), at, 'true-or-false'),
   ];
 }
 
-function lintLoops(file: RunbookFile, parameters: ReadonlyMap<string, FileParameter>): readonly LintFinding[] {
-  return blocksOf(file).flatMap((block) => (block.kind === 'step' ? [] : lintLoop(block.loop, parameters)));
+function lintLoops(file: RunbookFile, parameters: ReadonlyMap<string, RunbookFileParameter>): readonly LintFinding[] {
+  return runbookFileBlocks(file).flatMap((block) => (block.kind === 'step' ? [] : lintLoop(block.loop, parameters)));
 }
 
 function lintLoop(
-  { source, path }: PlacedLoop,
-  parameters: ReadonlyMap<string, FileParameter>,
+  { source, path }: EnclosingLoop,
+  parameters: ReadonlyMap<string, RunbookFileParameter>,
 ): readonly LintFinding[] {
   const { nodes, parameter: name, as } = source;
   if ((nodes === undefined) === (name === undefined)) {
-    return [finding(path, 'loop-over')];
+    return [lintFinding(path, 'loop-over')];
   }
-  if (parameters.has(as)) return [finding([...path, 'as'], 'name-taken', { name: as })];
+  if (parameters.has(as)) return [lintFinding([...path, 'as'], 'name-taken', { name: as })];
   if (name === undefined) return [];
   const at = [...path, 'parameter'];
   const parameter = parameters.get(name);
   if (parameter === undefined) {
     const lists = [...parameters.values()].filter(({ kind }) => LISTS.has(kind)).map((list) => list.name);
-    const hint = lists.length === 0 ? inWords('add-list') : didYouMean(name, lists);
-    return [finding(at, 'no-parameter', { name }, { hint })];
+    const hint = lists.length === 0 ? lintMessagePart('add-list') : didYouMean(name, lists);
+    return [lintFinding(at, 'no-parameter', { name }, { hint })];
   }
-  return faultIf(!LISTS.has(parameter.kind), at, 'no-list', { name, kind: parameter.kind });
+  return lintFindingIf(!LISTS.has(parameter.kind), at, 'no-list', { name, kind: parameter.kind });
 }
 
 /** In their order: a condition may ask for the answers given before it. */
 function lintSteps(
   file: RunbookFile,
-  parameters: ReadonlyMap<string, FileParameter>,
+  parameters: ReadonlyMap<string, RunbookFileParameter>,
   runbooks: KnownRunbooks,
 ): readonly LintFinding[] {
   const answers = new Map<string, readonly string[]>();
-  const placed = placedSteps(file);
+  const placed = flattenRunbookSteps(file);
   const loopOf = new Map(placed.map(({ step, loop }) => [step.id, loop]));
   const checkedScopes = new Set<string>();
   const found: LintFinding[] = [];
@@ -104,11 +110,11 @@ function lintSteps(
 }
 
 /** Every `{place}` names a parameter, or the variable of the loop around it. */
-function lintPlaces(file: RunbookFile, parameters: ReadonlyMap<string, FileParameter>): readonly LintFinding[] {
+function lintPlaces(file: RunbookFile, parameters: ReadonlyMap<string, RunbookFileParameter>): readonly LintFinding[] {
   const own = [...parameters.keys()];
   const plain = ['title', 'summary', 'way-back'] as const;
   const found = plain.flatMap((name) => placesAt(file[name], [name], name === 'way-back' ? own : []));
-  for (const placed of placedSteps(file)) {
+  for (const placed of flattenRunbookSteps(file)) {
     const known = [...own, ...loopNames(placed)];
     found.push(...placesAt(placed.step, placed.path, known));
   }
@@ -118,7 +124,7 @@ function lintPlaces(file: RunbookFile, parameters: ReadonlyMap<string, FileParam
   return [...found, ...phases];
 }
 
-function loopNames({ loop }: PlacedStep): readonly string[] {
+function loopNames({ loop }: FlattenedRunbookStep): readonly string[] {
   if (loop === null) return [];
   const { as, nodes } = loop.source;
   return nodes === undefined ? [as] : [as, `${as}.host`, `${as}.port`];
@@ -132,9 +138,9 @@ function placesAt(value: unknown, path: YamlPath, known: readonly string[]): rea
       ? undefined
       : placeholdersIn(value).find((name) => !known.includes(name));
     if (stranger === undefined) return [];
-    const hint = known.length === 0 ? inWords('nothing-there') : didYouMean(stranger, known);
-    const doubled = inWords('doubled', { advice: hint, example: `{{${stranger}}}` });
-    return [finding(path, 'unknown-place', { place: `{${stranger}}` }, { hint: doubled })];
+    const hint = known.length === 0 ? lintMessagePart('nothing-there') : didYouMean(stranger, known);
+    const doubled = lintMessagePart('doubled', { advice: hint, example: `{{${stranger}}}` });
+    return [lintFinding(path, 'unknown-place', { place: `{${stranger}}` }, { hint: doubled })];
   }
   if (typeof value !== 'object' || value === null) return [];
   return Object.entries(value).flatMap(([key, child]) =>

@@ -4,16 +4,16 @@ import { z } from 'zod';
 import { SHAPE_NAMES } from '../../../shared/model/school/class-lab.ts';
 import { DIAGRAM_PARTS, SESSION_COUNT } from '../../../shared/model/school/course.ts';
 import { EXAMPLE_KINDS, TONES, type PictureArrow } from '../../../shared/model/school/lesson.ts';
-import { wordingOf } from '../../runbook-files/wording.ts';
+import { toBilingualWording } from '../../runbook-files/wording.ts';
 
-const words = z.strictObject({ en: z.string().min(1), ar: z.string().min(1) }).transform(wordingOf);
+const words = z.strictObject({ en: z.string().min(1), ar: z.string().min(1) }).transform(toBilingualWording);
 const minutes = z.int().min(1);
 const id = z.string().regex(/^[a-z][a-z0-9-]*$/);
 const code = z.string().trim().min(1);
 /** Examples know no passwords. */
 const shape = z.enum(SHAPE_NAMES).exclude(['secure', 'single']);
 
-const say = z.union([z.union([z.string(), z.number().transform(String)]).transform(wordingOf), words]);
+const say = z.union([z.union([z.string(), z.number().transform(String)]).transform(toBilingualWording), words]);
 const label = z.strictObject({ say: say.optional(), tone: z.enum(TONES).optional() });
 const arrow = label.extend({ from: z.string(), to: z.string(), dashed: z.boolean().optional() });
 const joins = (names: readonly string[], { from, to }: PictureArrow): boolean =>

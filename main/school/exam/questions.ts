@@ -8,7 +8,7 @@ import { z } from 'zod';
 import { TOPICS, type Question, type QuestionOption } from '../../../shared/model/school/questions.ts';
 import { inBoth } from '../../../shared/text.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
-import { wordingOf } from '../../runbook-files/wording.ts';
+import { toBilingualWording } from '../../runbook-files/wording.ts';
 import { withShuffledOptions } from './shuffle.ts';
 
 const words = z.strictObject({ en: z.string().min(1), ar: z.string().min(1) });
@@ -37,7 +37,7 @@ export function parseQuestions(yaml: string, fileName: string): readonly Questio
     withShuffledOptions(
       {
         ...rest,
-        stem: wordingOf(stem),
+        stem: toBilingualWording(stem),
         options: [optionOf(right, true), ...wrong.map((one) => optionOf(one, false))],
         source: { url: source, version, checked: checked ?? null },
       },
@@ -47,7 +47,7 @@ export function parseQuestions(yaml: string, fileName: string): readonly Questio
 }
 
 function optionOf(written: z.infer<typeof option>, isRight: boolean): QuestionOption {
-  return { words: wordingOf(written), isRight, why: wordingOf(written.why) };
+  return { words: toBilingualWording(written), isRight, why: toBilingualWording(written.why) };
 }
 
 let shipped: Promise<readonly Question[]> | undefined;

@@ -5,7 +5,15 @@ import { z } from 'zod';
 import { SHAPE_NAMES } from '../../../shared/model/school/class-lab.ts';
 import { CODE_TEST_NAMES } from '../../../shared/model/school/coding.ts';
 import { FAULT_NAMES } from '../../../shared/model/school/faults.ts';
-import { Duration, Id, Name, ReadingConditions, RunbookId, Value, Words } from '../../runbook-files/format.ts';
+import {
+  DurationText,
+  KebabCaseId,
+  ReferenceName,
+  ReadingConditions,
+  RunbookId,
+  ConditionValue,
+  BilingualMarkdown,
+} from '../../runbook-files/format.ts';
 
 /** `redis.failover`, `practical`. Never a path. */
 const ExerciseId = z
@@ -19,9 +27,9 @@ const ExerciseFault = z
   .strictObject({
     fault: z.enum(FAULT_NAMES),
     /** A server's name, a place, or a role of which the seed picks one. */
-    on: Name.optional(),
+    on: ReferenceName.optional(),
     /** The server that was hit becomes the place `{name}`, and its address `{name.address}`. */
-    as: Id.optional(),
+    as: KebabCaseId.optional(),
     hidden: z.boolean().optional(),
   })
   .meta({ id: 'Fault' });
@@ -32,34 +40,37 @@ export const ExerciseAction = z
   .union([
     ExerciseFault,
     /** Makes places of servers: `{ old: redis-primary, heir: replica-of old }`. The seed picks among those of a role. */
-    z.strictObject({ pick: z.record(Id, Name) }),
+    z.strictObject({ pick: z.record(KebabCaseId, ReferenceName) }),
     /** Servers are given by their names. lab-runbooks.ts says which runbooks a file may run. */
     z.strictObject({ runbook: RunbookId, with: With.optional() }),
     /** What a trainee does with a button; acts.ts has their names. */
-    z.strictObject({ act: Name, with: With.optional() }),
+    z.strictObject({ act: ReferenceName, with: With.optional() }),
     /** Ids of parts or of an option; for a coding step the source text. */
-    z.strictObject({ answer: Id, with: z.union([z.string().max(20_000), z.array(Id).min(1).max(20)]) }),
+    z.strictObject({
+      answer: KebabCaseId,
+      with: z.union([z.string().max(20_000), z.array(KebabCaseId).min(1).max(20)]),
+    }),
     /** Waits until that step holds. */
-    z.strictObject({ until: Id }),
-    z.strictObject({ wait: Duration }),
+    z.strictObject({ until: KebabCaseId }),
+    z.strictObject({ wait: DurationText }),
     /** The time of this moment, to the second, becomes that place. */
-    z.strictObject({ now: Id }),
+    z.strictObject({ now: KebabCaseId }),
   ])
   .meta({ id: 'Action' });
 export type ExerciseAction = z.infer<typeof ExerciseAction>;
 
 const Actions = z.array(ExerciseAction).max(40);
-const Part = z.strictObject({ id: Id, label: Words });
+const Part = z.strictObject({ id: KebabCaseId, label: BilingualMarkdown });
 const Sentence = z.string().min(1).max(2000);
 
 export const STEP_KINDS = ['check', 'order', 'place', 'choose', 'code'] as const;
 
 export const ExerciseStep = z
   .strictObject({
-    id: Id,
-    title: Words,
+    id: KebabCaseId,
+    title: BilingualMarkdown,
     /** What to do. Only a guided attempt shows it. */
-    how: Words.optional(),
+    how: BilingualMarkdown.optional(),
     /** The terminal shows it as a command, so it holds nothing that a shell reads. Where to do it: `runbooks/redis.failover`, `slots`, `school?tab=lab`. */
     open: z
       .string()
@@ -68,20 +79,26 @@ export const ExerciseStep = z
       .optional(),
     check: ReadingConditions.optional(),
     /** How long the servers get to settle. */
-    within: Duration.optional(),
+    within: DurationText.optional(),
     /** The check must hold for so long, without a break. */
-    for: Duration.optional(),
+    for: DurationText.optional(),
     /** In the right order. */
     order: z.array(Part).min(2).max(12).optional(),
     /** Each part with the place to which it belongs. */
     place: z
-      .array(z.strictObject({ ...Part.shape, at: Words, server: Name.optional() }))
+      .array(z.strictObject({ ...Part.shape, at: BilingualMarkdown, server: ReferenceName.optional() }))
       .min(2)
       .max(12)
       .optional(),
     /** `right`: true, or the variant in which it is right. `say`: why it is wrong, when it is. A single option is a button. */
     choose: z
-      .array(z.strictObject({ ...Part.shape, right: z.union([z.literal(true), Id]).optional(), say: Words.optional() }))
+      .array(
+        z.strictObject({
+          ...Part.shape,
+          right: z.union([z.literal(true), KebabCaseId]).optional(),
+          say: BilingualMarkdown.optional(),
+        }),
+      )
       .min(1)
       .max(8)
       .optional(),
@@ -89,7 +106,9 @@ export const ExerciseStep = z
     code: z.enum(CODE_TEST_NAMES).optional(),
     /** Known mistakes; the first that is seen is told. `part`: that part is misplaced, or that case of a coding test fails. */
     wrong: z
-      .array(z.strictObject({ when: ReadingConditions.optional(), part: Name.optional(), say: Words }))
+      .array(
+        z.strictObject({ when: ReadingConditions.optional(), part: ReferenceName.optional(), say: BilingualMarkdown }),
+      )
       .max(20)
       .optional(),
     /** From the place to look, to the idea, to the command. */
@@ -104,14 +123,14 @@ export const ExerciseStep = z
 export type ExerciseStep = z.infer<typeof ExerciseStep>;
 
 const ExerciseSolution = z.strictObject({
-  name: Id,
+  name: KebabCaseId,
   passes: z.boolean(),
   /** The step, or the id in `always`, at which it fails with a sentence of the file. */
-  'stops-at': Id.optional(),
+  'stops-at': KebabCaseId.optional(),
   /** Some English words of that sentence. */
   says: z.string().min(1).max(200).optional(),
   /** Only for that variant. */
-  variant: Id.optional(),
+  variant: KebabCaseId.optional(),
   do: Actions.min(1),
 });
 export type ExerciseSolution = z.infer<typeof ExerciseSolution>;
@@ -122,7 +141,7 @@ export const ExerciseFile = z
     session: z.number().int().min(1).max(9).optional(),
     /** Its place in the session. */
     number: z.number().int().min(1).max(99).optional(),
-    title: Words,
+    title: BilingualMarkdown,
     minutes: z.number().int().min(1).max(480),
     /** The attempt ends when its minutes are over. The trainee may give up a step. */
     timed: z.boolean().optional(),
@@ -134,22 +153,24 @@ export const ExerciseFile = z
         shape: z.enum(SHAPE_NAMES),
         /** `clients` read and write on the servers themselves; `shop` sends requests through nginx. */
         load: z.enum(['clients', 'shop']).optional(),
-        switches: z.record(z.string().max(40), Value).optional(),
+        switches: z.record(z.string().max(40), ConditionValue).optional(),
       })
       .optional(),
-    goal: Words,
+    goal: BilingualMarkdown,
     /** What is broken, or done, at the start. */
     faults: Actions.optional(),
     /** The seed picks one. */
     variants: z
-      .array(z.strictObject({ name: Id, faults: Actions }))
+      .array(z.strictObject({ name: KebabCaseId, faults: Actions }))
       .min(2)
       .max(10)
       .optional(),
     steps: z.array(ExerciseStep).min(1).max(30),
     /** Watched from start to end. */
     always: z
-      .array(z.strictObject({ id: Id, title: Words, check: ReadingConditions, say: Words }))
+      .array(
+        z.strictObject({ id: KebabCaseId, title: BilingualMarkdown, check: ReadingConditions, say: BilingualMarkdown }),
+      )
       .max(10)
       .optional(),
     /** One that passes and, unless it is a demo, one that fails. */

@@ -2,10 +2,10 @@
 
 import type { ExerciseFinding } from '../../../shared/model/school/exercise.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { compare, readingTest, readSafely } from '../../runbook-files/conditions.ts';
+import { evaluateComparison, compileReadingAssertion, readValueOrUnknown } from '../../runbook-files/conditions.ts';
 import type { ReadingConditions } from '../../runbook-files/format.ts';
-import { testWords } from '../../runbook-files/test-words.ts';
-import { fillWording, wordingOf, type TemplateValues } from '../../runbook-files/wording.ts';
+import { describeAssertionResult } from '../../runbook-files/test-words.ts';
+import { fillWordingTemplate, toBilingualWording, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { ExerciseStep } from './format.ts';
 import { EXERCISE_READINGS, type Look } from './lab-readings.ts';
 
@@ -24,13 +24,13 @@ export async function judge(
 ): Promise<ExerciseVerdict> {
   const tested = await Promise.all(
     [conditions].flat().map(async (condition): Promise<ExerciseFinding & { readonly about: string }> => {
-      const test = readingTest(condition, places, EXERCISE_READINGS);
+      const test = compileReadingAssertion(condition, places, EXERCISE_READINGS);
       const reading = EXERCISE_READINGS.get(test.reading)!; // the file was checked
-      const found = await readSafely(async () => reading.read(look, test.of));
-      const holds = found.value === null ? null : compare(found.value, test.operator!, test.value);
+      const found = await readValueOrUnknown(async () => reading.read(look, test.of));
+      const holds = found.value === null ? null : evaluateComparison(found.value, test.operator!, test.value);
       return {
         holds,
-        words: testWords(test, reading, found, isExam || holds !== false),
+        words: describeAssertionResult(test, reading, found, isExam || holds !== false),
         about: `${test.reading} ${test.of}`,
       };
     }),
@@ -53,7 +53,8 @@ export async function mistakeSeen(
   places: TemplateValues,
 ): Promise<Wording | null> {
   for (const { when, say } of wrong) {
-    if (when !== undefined && (await judge(when, look, places)).holds) return fillWording(wordingOf(say), places);
+    if (when !== undefined && (await judge(when, look, places)).holds)
+      return fillWordingTemplate(toBilingualWording(say), places);
   }
   return null;
 }

@@ -4,9 +4,14 @@ import { join } from 'node:path';
 import { fileURLToPath } from 'node:url';
 import type { ExerciseList, ExerciseSummary } from '../../../shared/model/school/exercise.ts';
 import { appError } from '../../kit/app-error.ts';
-import { readFolder } from '../../runbook-files/file-library.ts';
-import { fault, problemOf, readChecked, type FileProblem } from '../../runbook-files/read-file.ts';
-import { wordingOf } from '../../runbook-files/wording.ts';
+import { readRunbookFolder } from '../../runbook-files/file-library.ts';
+import {
+  fileProblemAt,
+  faultToFileProblem,
+  parseAndLintYaml,
+  type YamlFileProblem,
+} from '../../runbook-files/read-file.ts';
+import { toBilingualWording } from '../../runbook-files/wording.ts';
 import { ExerciseFile } from './format.ts';
 import { lintExercise } from './lint.ts';
 import { said } from './placeholders.ts';
@@ -16,18 +21,18 @@ export interface ReadExercise {
   readonly origin: ExerciseSummary['origin'];
   /** Null while it has problems. */
   readonly file: ExerciseFile | null;
-  readonly problems: readonly FileProblem[];
+  readonly problems: readonly YamlFileProblem[];
 }
 
 export function readExercise(source: string): Pick<ReadExercise, 'file' | 'problems'> {
-  return readChecked(source, ExerciseFile, lintExercise);
+  return parseAndLintYaml(source, ExerciseFile, lintExercise);
 }
 
 async function readAllIn(folder: string, origin: ReadExercise['origin']): Promise<readonly ReadExercise[]> {
-  return (await readFolder(folder, origin)).map(({ fileName, source, refused }) => ({
+  return (await readRunbookFolder(folder, origin)).map(({ fileName, source, refused }) => ({
     fileName,
     origin,
-    ...(refused ? { file: null, problems: [problemOf(refused)] } : readExercise(source)),
+    ...(refused ? { file: null, problems: [faultToFileProblem(refused)] } : readExercise(source)),
   }));
 }
 
@@ -48,7 +53,7 @@ async function readAll(settingsFolder: string): Promise<readonly ReadExercise[]>
   return all.map((read) => {
     const id = read.file?.exercise;
     if (id === undefined || all.find(({ file }) => file?.exercise === id) === read) return read;
-    return { ...read, file: null, problems: [fault({ line: 1, column: 1 }, 'exercise.id-taken', { id })] };
+    return { ...read, file: null, problems: [fileProblemAt({ line: 1, column: 1 }, 'exercise.id-taken', { id })] };
   });
 }
 
@@ -69,7 +74,7 @@ export async function listExercises(settingsFolder: string): Promise<ExerciseLis
     .map(({ file, origin }): ExerciseSummary => ({
       id: file.exercise,
       session: file.session ?? null,
-      title: wordingOf(file.title),
+      title: toBilingualWording(file.title),
       minutes: file.minutes,
       shape: file.lab?.shape ?? null,
       steps: file.steps.length,

@@ -4,13 +4,13 @@ import { FAULT_ROLES } from '../../../shared/model/school/faults.ts';
 import type { ReadingConditions } from '../../runbook-files/format.ts';
 import {
   didYouMean,
-  faultIf,
-  finding,
-  inWords,
+  lintFindingIf,
+  lintFinding,
+  lintMessagePart,
   schemaFindings,
   type LintFinding,
 } from '../../runbook-files/lint/findings.ts';
-import { lintReading } from '../../runbook-files/lint/lint-steps.ts';
+import { lintReadingCondition } from '../../runbook-files/lint/lint-steps.ts';
 import type { YamlPath } from '../../runbook-files/placed-steps.ts';
 import { placeholdersIn } from '../../runbook-files/wording.ts';
 import { casesOf } from '../coding/run-code.ts';
@@ -36,7 +36,7 @@ export function lintExercise(file: ExerciseFile): Findings {
     each.passes && (each.variant ?? variant) === variant;
   const names = variants.length === 0 ? [undefined] : variants.map(({ name }) => name);
   return [
-    ...faultIf(needsLab && lab === undefined, [], 'missing', { name: inWords('key', { key: 'lab' }) }),
+    ...lintFindingIf(needsLab && lab === undefined, [], 'missing', { name: lintMessagePart('key', { key: 'lab' }) }),
     ...under(['lab', 'switches'], schemaFindings(Switches, lab?.switches ?? {})),
     ...twice(
       [...steps, ...always].map(({ id }) => id),
@@ -51,8 +51,8 @@ export function lintExercise(file: ExerciseFile): Findings {
     ...steps.flatMap((step, index) => lintStep(step, ['steps', index], file)),
     ...always.flatMap(({ check }, index) => lintConditions(check, ['always', index, 'check'])),
     ...solutions.flatMap((solution, index) => lintSolution(solution, ['solutions', index], file)),
-    ...faultIf(!names.every((name) => solutions.some(passes(name))), ['solutions'], 'exercise.none-passes'),
-    ...faultIf(!file.demo && solutions.every((each) => each.passes), ['solutions'], 'exercise.none-fails'),
+    ...lintFindingIf(!names.every((name) => solutions.some(passes(name))), ['solutions'], 'exercise.none-passes'),
+    ...lintFindingIf(!file.demo && solutions.every((each) => each.passes), ['solutions'], 'exercise.none-fails'),
     ...lintPlaces(file, [], allActions(file).flatMap(placesMadeBy)),
   ];
 }
@@ -79,29 +79,29 @@ function under(path: YamlPath, findings: Findings): Findings {
 
 function twice(names: readonly string[], path: YamlPath): Findings {
   const index = names.findIndex((name, at) => names.indexOf(name) !== at);
-  return faultIf(index >= 0, [...path, index], 'twice', { name: names[index] ?? '' });
+  return lintFindingIf(index >= 0, [...path, index], 'twice', { name: names[index] ?? '' });
 }
 
 function oneOf(name: string | undefined, known: Iterable<string>, path: YamlPath): Findings {
   const names = [...known];
   if (name === undefined || names.includes(name)) return [];
-  const hint = names.length === 0 ? inWords('there-are-none') : didYouMean(name, names);
-  return [finding(path, 'unknown', { name: name.slice(0, 80) }, { hint })];
+  const hint = names.length === 0 ? lintMessagePart('there-are-none') : didYouMean(name, names);
+  return [lintFinding(path, 'unknown', { name: name.slice(0, 80) }, { hint })];
 }
 
 function lintConditions(conditions: ReadingConditions | undefined, path: YamlPath): Findings {
   return [conditions ?? []]
     .flat()
     .flatMap((one, index) =>
-      lintReading(one, Array.isArray(conditions) ? [...path, index] : path, true, EXERCISE_READINGS),
+      lintReadingCondition(one, Array.isArray(conditions) ? [...path, index] : path, true, EXERCISE_READINGS),
     );
 }
 
 function lintStep(step: ExerciseStep, path: YamlPath, file: ExerciseFile): Findings {
   const kinds = STEP_KINDS.filter((kind) => step[kind] !== undefined);
-  const hint = inWords('write-one-of', { names: STEP_KINDS.join(', ') });
-  if (kinds.length === 0) return [finding(path, 'does-nothing', {}, { hint })];
-  if (kinds.length > 1) return [finding(path, 'one-thing', { parts: kinds.join(', ') }, { hint })];
+  const hint = lintMessagePart('write-one-of', { names: STEP_KINDS.join(', ') });
+  if (kinds.length === 0) return [lintFinding(path, 'does-nothing', {}, { hint })];
+  if (kinds.length > 1) return [lintFinding(path, 'one-thing', { parts: kinds.join(', ') }, { hint })];
   const parts = (step.order ?? step.place ?? step.choose ?? []).map(({ id }) => id);
   const variants = file.variants?.map(({ name }) => name) ?? [''];
   const hasOneRight = (variant: string): boolean =>
@@ -109,13 +109,17 @@ function lintStep(step: ExerciseStep, path: YamlPath, file: ExerciseFile): Findi
   return [
     ...lintConditions(step.check, [...path, 'check']),
     ...twice(parts, [...path, kinds[0]!]),
-    ...faultIf(step.choose !== undefined && !variants.every(hasOneRight), [...path, 'choose'], 'exercise.one-right'),
+    ...lintFindingIf(
+      step.choose !== undefined && !variants.every(hasOneRight),
+      [...path, 'choose'],
+      'exercise.one-right',
+    ),
     ...lintActions(step.first, [...path, 'first'], file),
     ...(step.wrong ?? []).flatMap(({ when, part }, index) => {
       const at = [...path, 'wrong', index];
       const key = step.check === undefined ? 'part' : 'when';
       return [
-        ...faultIf({ when, part }[key] === undefined, at, 'missing', { name: inWords('key', { key }) }),
+        ...lintFindingIf({ when, part }[key] === undefined, at, 'missing', { name: lintMessagePart('key', { key }) }),
         ...lintConditions(when, [...at, 'when']),
         ...oneOf(part, step.code === undefined ? parts : casesOf(step.code).map(({ id }) => id), [...at, 'part']),
       ];
@@ -127,7 +131,7 @@ function lintSolution(solution: ExerciseSolution, path: YamlPath, file: Exercise
   const { steps, always = [], variants = [] } = file;
   const stopsAt = solution['stops-at'];
   return [
-    ...faultIf(solution.passes === (stopsAt !== undefined), path, 'exercise.stops-at'),
+    ...lintFindingIf(solution.passes === (stopsAt !== undefined), path, 'exercise.stops-at'),
     ...oneOf(
       stopsAt,
       [...steps, ...always].map(({ id }) => id),
@@ -151,7 +155,7 @@ function lintActions(
   return (actions ?? []).flatMap((action, index): Findings => {
     const at = [...path, index];
     if ('answer' in action || 'until' in action) {
-      if (!isRobot) return [finding(at, 'exercise.only-in-solution')];
+      if (!isRobot) return [lintFinding(at, 'exercise.only-in-solution')];
       if ('until' in action)
         return oneOf(
           action.until,
@@ -188,7 +192,7 @@ function lintPlaces(value: unknown, path: YamlPath, made: readonly string[]): Fi
   if (typeof value === 'string') {
     const isKnown = (name: string): boolean => made.includes(name) || SERVER_NAME.test(name);
     const strangers = placeholdersIn(value).filter((place) => !isKnown(place.replace(/\.address$/, '')));
-    return strangers.map((place) => finding(path, 'unknown-place', { place: `{${place}}` }));
+    return strangers.map((place) => lintFinding(path, 'unknown-place', { place: `{${place}}` }));
   }
   if (typeof value !== 'object' || value === null || 'answer' in value) return [];
   return Object.entries(value).flatMap(([key, inner]) =>

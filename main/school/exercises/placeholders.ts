@@ -7,8 +7,13 @@ import type { Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { clusterReading } from '../../readings/cluster-reading.ts';
 import { mongoReading } from '../../readings/shared-reading.ts';
-import type { Words } from '../../runbook-files/format.ts';
-import { fillWording, placeholdersIn, wordingOf, type TemplateValues } from '../../runbook-files/wording.ts';
+import type { BilingualMarkdown } from '../../runbook-files/format.ts';
+import {
+  fillWordingTemplate,
+  placeholdersIn,
+  toBilingualWording,
+  type TemplateValues,
+} from '../../runbook-files/wording.ts';
 import type { Look } from './lab-readings.ts';
 
 export const SERVER_NAME = /^(?:(?:redis|sentinel|mongo|app)-\d|nginx)$/;
@@ -60,13 +65,13 @@ async function addressesOf(what: string, look: Look, places: TemplateValues): Pr
 }
 
 /** A place that is made later shows as three dots, unless it stands in brackets that hold only places: those are left out. */
-export function said(words: Words, places: TemplateValues): Wording {
+export function said(words: BilingualMarkdown, places: TemplateValues): Wording {
   const known = (text: string): string =>
     text.replaceAll(/ \(`?\{([\w.-]+)\}`?(?:[,،] `?\{[\w.-]+\}`?)*\)/g, (all, name: string) =>
       Object.hasOwn(places, name) ? all : '',
     );
-  const { en, ar } = wordingOf(words);
+  const { en, ar } = toBilingualWording(words);
   const wording = { en: known(en), ar: known(ar) };
   const open = placeholdersIn(wording.en + wording.ar).map((name) => [name, '…']);
-  return fillWording(wording, { ...Object.fromEntries(open), ...places });
+  return fillWordingTemplate(wording, { ...Object.fromEntries(open), ...places });
 }

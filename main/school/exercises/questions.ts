@@ -11,7 +11,7 @@ import {
 } from '../../../shared/model/school/exercise.ts';
 import { inBoth, type Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
-import type { Words } from '../../runbook-files/format.ts';
+import type { BilingualMarkdown } from '../../runbook-files/format.ts';
 import { runCode, starterOf } from '../coding/run-code.ts';
 import type { ExerciseStep } from './format.ts';
 import { said, shuffled } from './placeholders.ts';
@@ -20,7 +20,9 @@ import { words } from './words.ts';
 
 export function questionOf(step: ExerciseStep, { seed, places }: CurrentAttempt): ExerciseQuestion | null {
   const { id, order, place, choose, code } = step;
-  const mixed = (parts: readonly { readonly id: string; readonly label: Words }[]): readonly ExercisePart[] => {
+  const mixed = (
+    parts: readonly { readonly id: string; readonly label: BilingualMarkdown }[],
+  ): readonly ExercisePart[] => {
     const drawn = shuffled(parts, seed, id);
     const isSolved = drawn.every((part, index) => part === parts[index]);
     return (isSolved ? drawn.toReversed() : drawn).map((part) => ({ id: part.id, label: said(part.label, places) }));

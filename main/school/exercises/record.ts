@@ -5,7 +5,7 @@ import { z } from 'zod';
 import { LEVELS } from '../../../shared/model/school/exercise.ts';
 import type { Attempt } from '../../../shared/model/school/progress.ts';
 import { PLATFORM } from '../../kit/platform/system.ts';
-import { fillWording, wordingOf } from '../../runbook-files/wording.ts';
+import { fillWordingTemplate, toBilingualWording } from '../../runbook-files/wording.ts';
 import { storedFile, type StoredFile } from '../../settings/stored-file.ts';
 import { ExerciseFile, type ExerciseStep } from './format.ts';
 
@@ -166,7 +166,10 @@ export function attemptOf(current: CurrentAttempt): Attempt {
     outcome,
     lastWrong,
     points: pointsOf(current),
-    step: step === undefined ? null : { id: step.id, title: fillWording(wordingOf(step.title), places), sinceMs },
+    step:
+      step === undefined
+        ? null
+        : { id: step.id, title: fillWordingTemplate(toBilingualWording(step.title), places), sinceMs },
   };
 }
 

@@ -2,7 +2,7 @@
 
 import type { AlwaysView, AttemptView, ExerciseFinding, StepView } from '../../../shared/model/school/exercise.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { fillTemplate, wordingOf, type TemplateValues } from '../../runbook-files/wording.ts';
+import { fillTemplate, toBilingualWording, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { ExerciseStep } from './format.ts';
 import type { ExerciseVerdict } from './judge.ts';
 import { said } from './placeholders.ts';
@@ -25,7 +25,7 @@ export function viewOf(current: CurrentAttempt, seen: ExerciseObservation, nowMs
   const phase = outcome !== 'working' ? 'ended' : noLab ? 'no-lab' : preparedBy === null ? 'working' : 'preparing';
   return {
     attempt: attemptOf(current),
-    title: wordingOf(file.title),
+    title: toBilingualWording(file.title),
     goal: said(file.goal, places),
     phase,
     isDemo: file.demo === true,

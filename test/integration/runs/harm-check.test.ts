@@ -8,7 +8,7 @@ import { after, test } from 'node:test';
 import { setTimeout as delay } from 'node:timers/promises';
 import { Redis } from 'ioredis';
 import { z } from 'zod';
-import { resolveFiles } from '../../../main/runbook-files/resolve-files.ts';
+import { resolveRunbookFiles } from '../../../main/runbook-files/resolve-files.ts';
 import { defineRunbook, type Runbook } from '../../../main/runbook/runbook.ts';
 import { journalledAct } from '../../../main/runbooks/parts.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -35,7 +35,7 @@ async function run(target, script, { intends = [], isLast = false } = {}) {
     ...(isLast ? [] : [command('mark', ['touch', mark])]),
   ];
   const file = { runbook: 'own.change', title: 'Change', summary: 'A test', area: 'operations', intends, steps };
-  const [{ runbook, problems }] = resolveFiles(
+  const [{ runbook, problems }] = resolveRunbookFiles(
     [],
     [{ fileName: 'own.yaml', source: JSON.stringify(file), origin: 'own' }],
   );

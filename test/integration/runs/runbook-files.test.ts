@@ -8,8 +8,8 @@ import { test } from 'node:test';
 import { MongoClient } from 'mongodb';
 import { say } from '../../../shared/text.ts';
 import type { RunState } from '../../../shared/model/run.ts';
-import { readFolder, shippedFolder } from '../../../main/runbook-files/file-library.ts';
-import { resolveFiles } from '../../../main/runbook-files/resolve-files.ts';
+import { readRunbookFolder, shippedRunbooksFolder } from '../../../main/runbook-files/file-library.ts';
+import { resolveRunbookFiles } from '../../../main/runbook-files/resolve-files.ts';
 import { READING_DEFINITIONS } from '../../../main/readings/all-readings.ts';
 import { library as codeRunbooks } from '../../../main/runbooks/index.ts';
 import type { Runbook } from '../../../main/runbook/runbook.ts';
@@ -19,7 +19,7 @@ import { assertDone, runbookBench } from '../runbook-bench.ts';
 
 const servers = await testServers();
 const [cluster, set] = await Promise.all([servers.sharedCluster(), servers.sharedSet(3)]);
-const shipped = await readFolder(shippedFolder(), 'shipped');
+const shipped = await readRunbookFolder(shippedRunbooksFolder(), 'shipped');
 let runbooks: readonly Runbook[] = [];
 const store = await servers.newFolder('store');
 const bench = await runbookBench({
@@ -35,7 +35,7 @@ use();
 /** The shipped files and these. */
 function use(...sources: readonly string[]): void {
   const own = sources.map((source, index) => ({ fileName: `own-${index}.yaml`, source, origin: 'own' as const }));
-  const files = resolveFiles(codeRunbooks, [...shipped, ...own]);
+  const files = resolveRunbookFiles(codeRunbooks, [...shipped, ...own]);
   assert.deepEqual(
     files.flatMap(({ fileName, problems }) => problems.map(({ line, message }) => `${fileName}:${line} ${message}`)),
     [],

@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PodOperator } from '../../../main/kubernetes/operators.ts';
-import { planCall } from '../../../main/runbook-files/doing.ts';
+import { planRunbookCall } from '../../../main/runbook-files/doing.ts';
 import { benchContext, engineBench, killAt, stepsRunbook, tellingAct } from '../../fixtures/engine-bench.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
 
@@ -37,6 +37,6 @@ test('once an operator has the pods, a change of members is not planned, started
     await assert.rejects(engine.plan('lab', runbookId, parameters), refusal);
     await assert.rejects(engine.start(request), refusal);
     const context = await contextOf('lab', new AbortController().signal);
-    await assert.rejects(planCall({ runbook: runbookId, with: parameters }, {}, context), refusal);
+    await assert.rejects(planRunbookCall({ runbook: runbookId, with: parameters }, {}, context), refusal);
     await assert.rejects(takeWay(await open(runbook, { contextOf }), runId, 'resume'), refusal);
   }));

@@ -1,8 +1,8 @@
 // The console's own runbooks, except that nobody waits ten minutes for figures to settle: a file's waits take a moment.
 
 import { library as runbooksInCode } from '../../../main/runbooks/index.ts';
-import { createFileLibrary } from '../../../main/runbook-files/file-library.ts';
-import type { Doing } from '../../../main/runbook-files/plan-data.ts';
+import { createRunbookFileLibrary } from '../../../main/runbook-files/file-library.ts';
+import type { CompiledStepAction } from '../../../main/runbook-files/plan-data.ts';
 import { type Runbook, createRunbookLibrary, type RunbookLibrary } from '../../../main/runbook/runbook.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 
@@ -10,7 +10,7 @@ const MOMENT_MS = 100;
 
 /** `ownFolder`: where the user's files would be; made, and empty. */
 export async function hurriedLibrary(lifetime: Lifetime, ownFolder: string): Promise<RunbookLibrary> {
-  const files = await createFileLibrary({
+  const files = await createRunbookFileLibrary({
     code: runbooksInCode,
     ownFolder,
     lifetime,
@@ -29,6 +29,6 @@ function hurried(runbook: Runbook): Runbook {
 /** Of any depth: a file may call a file. */
 function withoutWaits(data: unknown): unknown {
   return JSON.parse(JSON.stringify(data), (key, value: unknown) =>
-    key === 'does' && (value as Doing).kind === 'wait' ? { ...(value as object), ms: MOMENT_MS } : value,
+    key === 'does' && (value as CompiledStepAction).kind === 'wait' ? { ...(value as object), ms: MOMENT_MS } : value,
   );
 }

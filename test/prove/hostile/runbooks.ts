@@ -7,8 +7,8 @@ import { syncBuiltinESMExports } from 'node:module';
 import { Socket } from 'node:net';
 import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
-import { readFolder, shippedFolder } from '../../../main/runbook-files/file-library.ts';
-import { resolveFiles, type SourceFile } from '../../../main/runbook-files/resolve-files.ts';
+import { readRunbookFolder, shippedRunbooksFolder } from '../../../main/runbook-files/file-library.ts';
+import { resolveRunbookFiles, type RunbookSourceFile } from '../../../main/runbook-files/resolve-files.ts';
 import { library } from '../../../main/runbooks/index.ts';
 import type { Runbook } from '../../../main/runbook/runbook.ts';
 import { MUTATIONS } from './mutations.ts';
@@ -30,7 +30,7 @@ interface Tally {
 
 export const prove: Prove = async (count) => {
   const random = seededRandom(SEED);
-  const shipped = await readFolder(shippedFolder(), 'shipped');
+  const shipped = await readRunbookFolder(shippedRunbooksFolder(), 'shipped');
   const kinds = Object.entries(MUTATIONS);
   const tallies = new Map(
     kinds.map(([kind]) => [kind, { tried: 0, refused: 0, valid: 0, unclear: 0, crashed: 0 } satisfies Tally]),
@@ -79,10 +79,10 @@ export const prove: Prove = async (count) => {
   };
 };
 
-function judge(code: readonly Runbook[], shipped: readonly SourceFile[], source: string, tally: Tally): void {
+function judge(code: readonly Runbook[], shipped: readonly RunbookSourceFile[], source: string, tally: Tally): void {
   tally.tried += 1;
   try {
-    const resolved = resolveFiles(code, [...shipped, { fileName: 'hostile.yaml', source, origin: 'own' }]);
+    const resolved = resolveRunbookFiles(code, [...shipped, { fileName: 'hostile.yaml', source, origin: 'own' }]);
     const { problems, runbook } = resolved.at(-1)!;
     if (runbook !== null && problems.length === 0) tally.valid += 1;
     else if (

@@ -136,8 +136,8 @@ function addCheck(school: Command): void {
         paths.map(async (file) => {
           const { value: source, fault } = await readSourceFileArgument(file, 'runbook');
           if (fault === undefined) return { file, ...(await app.call('school.checkFile', { source })) };
-          const { problemOf } = await import('../../../runbook-files/read-file.ts');
-          return { file, problems: [problemOf(fault)] };
+          const { faultToFileProblem } = await import('../../../runbook-files/read-file.ts');
+          return { file, problems: [faultToFileProblem(fault)] };
         }),
       );
       const state = paths.length > 0 ? null : await app.call('school.check', { settle: true }, { signal });
