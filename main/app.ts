@@ -15,7 +15,7 @@ import { collectGarbageWhileIdle } from './kit/garbage.ts';
 import { createAuthorise, isRunExecutionCall } from './rpc/authorise.ts';
 import { createRpcDispatcher, type RpcDispatcherOptions } from './rpc/dispatcher.ts';
 import { serveRpcSession } from './rpc/session.ts';
-import { findInfo } from './runbook/runbook.ts';
+import { findRunbookInfo } from './runbook/runbook.ts';
 import type { Workers } from './worker/console/workers.ts';
 
 export interface AppOptions extends Omit<EngineOptions, 'lifetime' | 'report' | 'managedLab' | 'self' | 'openConsole'> {
@@ -104,7 +104,7 @@ function serveEngine(
     isOwnRun: runbooks.isOwn,
     contextOf,
     workers,
-    runbookInfo: (runbookId) => findInfo(library, runbookId),
+    runbookInfo: (runbookId) => findRunbookInfo(library, runbookId),
     dispose: () => lifetime.dispose(),
   };
 }

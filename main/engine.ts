@@ -39,8 +39,8 @@ import type { OpenLeasedRun } from './lease/lease.ts';
 import { readOnlySessionError } from './connect/server-error.ts';
 import { createRunbookEngine, type RunbookEngine } from './runbook/runbook-engine.ts';
 import type { RunbookEngineOptions } from './runbook/engine-options.ts';
-import { createOtherConnections } from './runbook/other-connections.ts';
-import { findInfo, type RunbookLibrary, type RunbookContext } from './runbook/runbook.ts';
+import { createCrossConnectionAccess } from './runbook/other-connections.ts';
+import { findRunbookInfo, type RunbookLibrary, type RunbookContext } from './runbook/runbook.ts';
 import { openLazyRunbookLibrary } from './runbook-files/lazy-library.ts';
 import { createScratchTargets } from './scratch/scratch-targets.ts';
 import { createDamagedFiles } from './settings/stored-file.ts';
@@ -217,7 +217,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     });
     return open(request);
   };
-  const otherConnections = createOtherConnections({ connect: (id) => fleet.connect(id, {}), contextOf, openRun });
+  const otherConnections = createCrossConnectionAccess({ connect: (id) => fleet.connect(id, {}), contextOf, openRun });
   const runbooks = await createRunbookEngine({
     dataFolder: paths.data,
     isWatchedFromAfar: host.isWorker === true,
@@ -235,7 +235,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     pdfOf: async (...asked) => (await import('./evidence/pdf-of-markdown.ts')).pdfOfMarkdown(...asked),
     onRunEvent: createRunEvents({
       sessionOf: fleet.sessionOf,
-      areaOf: (runbookId) => findInfo(library, runbookId)?.area ?? 'operations',
+      areaOf: (runbookId) => findRunbookInfo(library, runbookId)?.area ?? 'operations',
     }),
     ...(onJournal && { onJournal }),
   });

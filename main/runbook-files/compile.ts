@@ -7,8 +7,8 @@ import { CARRIED_WORDS, type Catalogue, text, type Text, wordsText } from '../..
 import { plainId } from '../../shared/runbook-id.ts';
 import type { Runbook } from '../runbook/runbook.ts';
 import { ANY_COLLECTION } from '../runbook/harm/losses.ts';
-import { collectionsOf } from '../runbook/harm/plan-scope.ts';
-import { areasOf } from '../runbook/target-locks.ts';
+import { writableNamespaces } from '../runbook/harm/plan-scope.ts';
+import { runbookTargetAreas } from '../runbook/target-locks.ts';
 import { expandRunbookFile } from './expand.ts';
 import type { RunbookFileParameter, RunbookFile, BilingualMarkdown } from './format.ts';
 import { flattenRunbookSteps } from './placed-steps.ts';
@@ -50,17 +50,17 @@ export function compileRunbookFile(file: RunbookFile, { hash, origin, find }: Co
     guided:
       flattenRunbookSteps(file).some(({ step }) => step.manual !== undefined) || called.some(({ guided }) => guided),
     asksApproval: file.approval === true || called.some(({ asksApproval }) => asksApproval),
-    holds: (data) => [...(file.area === 'operations' ? [] : [file.area]), ...ofCalls(data, areasOf)],
+    holds: (data) => [...(file.area === 'operations' ? [] : [file.area]), ...ofCalls(data, runbookTargetAreas)],
     locks: (data) => ofCalls(data, (runbook, given) => runbook.locks?.(given) ?? []),
     intends: (data) => [...(file.intends ?? []), ...ofCalls(data, (runbook, given) => runbook.intends?.(given) ?? [])],
     collections: (data) => [
       ...(file.intends?.includes('changes-collections') ? [ANY_COLLECTION] : []),
-      ...ofCalls(data, collectionsOf),
+      ...ofCalls(data, writableNamespaces),
     ],
     database(data) {
       const databases = new Set(
         ofCalls(data, (runbook, given) =>
-          areasOf(runbook, given).includes('redis') ? [runbook.database?.(given)] : [],
+          runbookTargetAreas(runbook, given).includes('redis') ? [runbook.database?.(given)] : [],
         ),
       );
       return databases.size === 1 ? [...databases][0] : undefined;

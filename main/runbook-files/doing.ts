@@ -4,7 +4,7 @@ import type { Plan } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
 import { wordingsOf } from '../../shared/text.ts';
 import { plainId } from '../../shared/runbook-id.ts';
-import { requireAvailable } from '../runbook/harm/service-limits.ts';
+import { requireRunbookAvailable } from '../runbook/harm/service-limits.ts';
 import type { RunbookContext } from '../runbook/runbook.ts';
 import { compileReadingAssertion } from './conditions.ts';
 import {
@@ -165,7 +165,7 @@ export async function planRunbookCall(
       message: issue ? schemaIssueWording(issue) : '',
     });
   }
-  await requireAvailable(context, runbook);
+  await requireRunbookAvailable(context, runbook);
   const draft = await runbook.plan(context, parsed.data);
   const words = createTextKeyPrefixer({ textPrefix: `${plainId(call.runbook)}/`, catalogue: runbook.texts.en });
   return {

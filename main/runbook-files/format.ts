@@ -2,7 +2,7 @@
 // What a schema cannot say (a step that is referred to must exist, a reading must be known) stands in lint.ts.
 
 import { z } from 'zod';
-import { INTENTS } from '../runbook/harm/intents.ts';
+import { DECLARED_SIDE_EFFECTS } from '../runbook/harm/intents.ts';
 import { parseDuration } from '../../shared/input/numbers.ts';
 
 const LONGEST_TEXT = 8_000;
@@ -292,7 +292,7 @@ export const RunbookFile = z
     /** A second person must approve every plan of it. */
     approval: z.boolean().optional(),
     /** What its commands and manual steps change on purpose. The harm check stops the run for every other change. */
-    intends: z.array(z.enum(INTENTS)).optional(),
+    intends: z.array(z.enum(DECLARED_SIDE_EFFECTS)).optional(),
     /** What to do if it goes wrong, shown while it runs. */
     'way-back': BilingualMarkdown.optional(),
     parameters: z.array(RunbookFileParameter).max(20).optional(),

@@ -10,7 +10,7 @@ import type { OwnFileRow } from '../../shared/model/runbook-file.ts';
 import { cacheUntilCodeChanges } from '../kit/files/code-cache.ts';
 import {
   createRunbookLibrary,
-  missingRunbook,
+  missingRunbookError,
   type Runbook,
   type RunbookLibrary,
   type RunbookSource,
@@ -76,7 +76,7 @@ export async function openLazyRunbookLibrary(options: LazyLibraryOptions): Promi
     infos: () => loaded?.library.infos() ?? index.infos,
     info(id) {
       const info = loaded?.library.info(id) ?? findRunbook(index.infos, id);
-      if (info === undefined) throw missingRunbook(id, index.infos, index.ownFiles);
+      if (info === undefined) throw missingRunbookError(id, index.infos, index.ownFiles);
       return info;
     },
     loaded: () => loaded?.library,

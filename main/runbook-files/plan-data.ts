@@ -1,7 +1,7 @@
 // What a plan of a runbook file leaves in the journal: all its steps need, laid out and filled in, as JSON. A later process
 // rebuilds the steps from this alone, whatever became of the file.
 
-import type { CommandData } from '../runbook/local-command.ts';
+import type { LocalCommandSpec } from '../runbook/local-command.ts';
 import type { PlannedCommand, RunbookOffer } from '../../shared/model/run.ts';
 import type { Wording } from '../../shared/text.ts';
 import type { ComparisonOperator } from './format.ts';
@@ -70,7 +70,7 @@ export type CompiledStepAction =
     }
   | {
       readonly kind: 'command';
-      readonly command: CommandData;
+      readonly command: LocalCommandSpec;
       readonly polling: PollingOptions;
       readonly changes: boolean;
       readonly repeatable: boolean;

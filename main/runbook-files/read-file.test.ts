@@ -10,7 +10,7 @@ import { library } from '../runbooks/index.ts';
 import { readRunbookFolder, shippedRunbooksFolder } from './file-library.ts';
 import { runbookJsonSchemaText } from './format.ts';
 import { fillUrlTemplate } from './http-request.ts';
-import { visible } from '../runbook/local-command.ts';
+import { escapeControlCharacters } from '../runbook/local-command.ts';
 import { parseRunbookFile, readRunbookFile } from './read-file.ts';
 import { resolveRunbookFiles } from './resolve-files.ts';
 import { fillTemplate, fillParameterTemplate, fillArgumentTemplate } from './wording.ts';
@@ -183,5 +183,5 @@ test('quantities carry their unit', () => {
 });
 
 test('output of programs cannot hide or repaint anything', () => {
-  assert.equal(visible('a\u001B[2Jb\r\n\u202Ec\0'), 'a␛[2Jb\n<U+202E>c␀');
+  assert.equal(escapeControlCharacters('a\u001B[2Jb\r\n\u202Ec\0'), 'a␛[2Jb\n<U+202E>c␀');
 });

@@ -4,7 +4,7 @@
 import { AppError } from '../../shared/errors.ts';
 import type { RunbookInfo } from '../../shared/model/run.ts';
 import { findRunbook, plainId, shippedId } from '../../shared/runbook-id.ts';
-import { wasAlwaysShipped } from '../runbook/records/earlier-releases.ts';
+import { isReservedRunbookId } from '../runbook/records/earlier-releases.ts';
 import type { Runbook } from '../runbook/runbook.ts';
 import { calledRunbookIds, compileRunbookFile, toParameterField } from './compile.ts';
 import { renameOverriddenRunbooks, renameOverriddenIdsInFile, type OverriddenRunbookIds } from './displaced.ts';
@@ -94,7 +94,7 @@ export function overriddenRunbookIds(
     sources
       .filter((source) => source.origin === origin)
       .map((source) => parsed(source).id ?? source.fileName.replace(/\.ya?ml$/, ''));
-  const own = idsOf('own').filter((id) => !wasAlwaysShipped(id));
+  const own = idsOf('own').filter((id) => !isReservedRunbookId(id));
   if (own.length === 0) return new Set();
   const shipped = new Set([...code.map(({ id }) => id), ...idsOf('shipped')]);
   return new Set(own.filter((id) => shipped.has(id)));

@@ -10,7 +10,7 @@ import type { ActStep, Reading, Runbook, Step, StepContext } from '../runbook/ru
 import { conditionHolds, evaluateReadingAssertions } from './conditions.ts';
 import { runHttpStep } from './http-request.ts';
 import { quoteShellCommand } from '../kit/process/shell-words.ts';
-import { commandFault, runLocally, shownOutput } from '../runbook/local-command.ts';
+import { localCommandFailure, runLocalCommand, commandOutputTail } from '../runbook/local-command.ts';
 import type { CompiledStepAction, RunbookFilePlanData, CompiledStep, CompiledWhenClause } from './plan-data.ts';
 import { appError } from '../kit/app-error.ts';
 
@@ -138,18 +138,18 @@ function commandStep(data: CompiledStep, does: Doings<'command'>): Step {
   if (polling) {
     const read = async (context: StepContext) => {
       context.assertMayChange();
-      const result = await runLocally(command, context.signal);
-      const fault = commandFault(command, result);
-      return { ok: fault === null, text: words(fault, shownOutput(result)) };
+      const result = await runLocalCommand(command, context.signal);
+      const fault = localCommandFailure(command, result);
+      return { ok: fault === null, text: words(fault, commandOutputTail(result)) };
     };
     return { ...baseOf(data), kind: 'verify', timeoutMs: polling.withinMs, pollMs: polling.everyMs, read };
   }
   const how = { cancellable: !changes, repeatable: repeatable || !changes, doneWhen };
   return onceStep(data, how, async (context) => {
     context.assertMayChange();
-    const result = await runLocally(command, context.signal);
-    const fault = commandFault(command, result);
-    const text = words(fault, shownOutput(result));
+    const result = await runLocalCommand(command, context.signal);
+    const fault = localCommandFailure(command, result);
+    const text = words(fault, commandOutputTail(result));
     if (fault === null) return text;
     context.note(text);
     const hint = result.output.trimEnd().split('\n').at(-1)?.slice(0, 300);

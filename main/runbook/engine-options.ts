@@ -27,7 +27,7 @@ export interface RunbookEngineOptions {
    * Throws an AppError unless the approval is for this very plan and was not used before. The engine calls `use` right before
    * it writes the run to the journal: the approval is then spent. `use` throws `conflict` if another run spent it first.
    */
-  approve?(plan: Plan, approval: string, request: StartRequest): Promise<Approval>;
+  approve?(plan: Plan, approval: string, request: StartRunRequest): Promise<Approval>;
   /** Makes a PDF of a run's report. Without it, PDF is `unsupported`. */
   pdfOf?(
     markdown: string,
@@ -49,7 +49,7 @@ export interface Approval {
   use(): Promise<void>;
 }
 
-export interface StartRequest {
+export interface StartRunRequest {
   readonly profileId: string;
   readonly runbookId: string;
   readonly parameters: Readonly<Record<string, string>>;

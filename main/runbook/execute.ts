@@ -4,17 +4,17 @@
 import { AppError, isCancelled, type ErrorData } from '../../shared/errors.ts';
 import type { Aftermath, RunStatus } from '../../shared/model/run.ts';
 import { inBoth, joinedWords, say, text, wordsText, type Language, type Wording } from '../../shared/text.ts';
-import { aftermathOf, harmCheckOf } from './harm/around-run.ts';
+import { describeRunAftermath, startRunHarmCheck } from './harm/around-run.ts';
 import type { HarmCheck } from './harm/harm-check.ts';
-import type { Verdict } from './records/journal.ts';
+import type { StepCompletionVerdict } from './records/journal.ts';
 import type { ActStep, CheckStep, ChangeEstimate, Step } from './runbook.ts';
 import {
-  contextOfStep,
-  NEVER_ABORTED,
-  refuseToWrite,
+  createStepContext,
+  NEVER_ABORTED_SIGNAL,
+  rejectJournalWrite,
   toRunError,
   untilLeasesHeld,
-  type Execution,
+  type RunExecutionContext,
 } from './step-context.ts';
 import { runChecks, runStep } from './steps.ts';
 import { appError, errorPart, errorWording, localiseError } from '../kit/app-error.ts';
@@ -27,14 +27,14 @@ export interface RunOutcome {
 }
 
 /** Runs the steps that are not done yet, under the harm check. In a new run, that is all of them. */
-export async function runSteps(execution: Execution): Promise<RunOutcome> {
-  const harm = harmCheckOf(execution);
+export async function runSteps(execution: RunExecutionContext): Promise<RunOutcome> {
+  const harm = startRunHarmCheck(execution);
   // Where an act can safely stand still for a pause, it can also stop for harm.
   const untilContinued = (signal: AbortSignal) => execution.untilContinued(signal).then(harm.assertNoHarm);
   const outcome = await runChecked(execution, { ...execution, untilContinued }, harm).finally(harm.close);
   if (outcome.status === 'interrupted') return outcome;
   const isBad = outcome.status === 'failed' || harm.found().length > 0;
-  const aftermath = isBad ? await aftermathOf(execution, harm.found()) : null;
+  const aftermath = isBad ? await describeRunAftermath(execution, harm.found()) : null;
   const noted = await harm.noted().catch((error: unknown) => void execution.report(error));
   if (noted?.length) {
     const rest = aftermath ?? { harm: [], rollback: [], now: [] };
@@ -44,7 +44,11 @@ export async function runSteps(execution: Execution): Promise<RunOutcome> {
 }
 
 /** Only acts get `stoppable`: what is done is still verified, and cleaning up is never stopped. */
-async function runChecked(execution: Execution, stoppable: Execution, harm: HarmCheck): Promise<RunOutcome> {
+async function runChecked(
+  execution: RunExecutionContext,
+  stoppable: RunExecutionContext,
+  harm: HarmCheck,
+): Promise<RunOutcome> {
   const { signal, view } = execution;
   let running: Step | null = null;
   try {
@@ -73,7 +77,7 @@ async function runChecked(execution: Execution, stoppable: Execution, harm: Harm
     const interrupted = interruptionOf(execution, running);
     if (interrupted !== null) return interrupted;
     const cancelled = isCancelledBy(signal, thrown);
-    const error = endingError(execution, thrown);
+    const error = runFailureCause(execution, thrown);
     harm.close(); // a rollback is no harm
     if (running !== null) await writeFailure(execution, running, cancelled).catch(execution.report);
     const leftovers = await cleanUp(execution);
@@ -83,7 +87,7 @@ async function runChecked(execution: Execution, stoppable: Execution, harm: Harm
   }
 }
 
-function isDone({ view }: Execution, { id }: Step): boolean {
+function isDone({ view }: RunExecutionContext, { id }: Step): boolean {
   const status = view.record().state.steps[id]?.status;
   return status === 'done' || status === 'skipped';
 }
@@ -101,11 +105,13 @@ function groupsOf(steps: readonly Step[]): (Step | CheckStep[])[] {
 }
 
 /** Writes the result of the step that was running. A cancelled act may have happened all the same, so the servers are asked. */
-async function writeFailure(execution: Execution, step: Step, cancelled: boolean): Promise<void> {
+async function writeFailure(execution: RunExecutionContext, step: Step, cancelled: boolean): Promise<void> {
   const { view, write } = execution;
-  let status: Verdict | 'failed' = cancelled ? 'not-done' : 'failed';
+  let status: StepCompletionVerdict | 'failed' = cancelled ? 'not-done' : 'failed';
   if (cancelled && step.kind === 'act' && view.record().begun.includes(step.id)) {
-    status = await step.observe(contextOfStep(execution, step, NEVER_ABORTED)).catch(() => 'unknown' as const);
+    status = await step
+      .observe(createStepContext(execution, step, NEVER_ABORTED_SIGNAL))
+      .catch(() => 'unknown' as const);
   }
   if (view.record().state.steps[step.id]?.status === 'failed') return; // a check has written its own result
   await write({ type: 'result', step: step.id, status, reading: null });
@@ -120,15 +126,15 @@ function withLeftovers(error: AppError | null, leftovers: readonly Wording[]): E
 }
 
 /** The signal's reason when the console closes while the run waits for people. */
-export const CLOSED_WHILE_WAITING = appError('cancelled', 'runbook.console-closed');
+export const CONSOLE_CLOSED_ERROR = appError('cancelled', 'runbook.console-closed');
 
 /**
  * Tells whether the run can go on later. It can if the console was closed while the run waited for people, or if the lease was lost (a laptop
  * slept, a network was gone) while no act was running, or one that can be gone on with. Null: the run has to end.
  */
-function interruptionOf({ signal }: Execution, running: Step | null): RunOutcome | null {
+function interruptionOf({ signal }: RunExecutionContext, running: Step | null): RunOutcome | null {
   const reason = signal.reason as unknown;
-  if (reason === CLOSED_WHILE_WAITING) return { status: 'interrupted', error: null };
+  if (reason === CONSOLE_CLOSED_ERROR) return { status: 'interrupted', error: null };
   const isLost = signal.aborted && reason instanceof AppError && reason.code !== 'cancelled';
   const canGoOn = running?.kind !== 'act' || running.goesOn === true;
   return isLost && canGoOn ? { status: 'interrupted', error: reason.toData() } : null;
@@ -140,7 +146,7 @@ function isCancelledBy(signal: AbortSignal, thrown: unknown): boolean {
 }
 
 /** The error that ends the run. If something outside ended it, that is the cause, and not what the step threw because of it. */
-export function endingError({ signal, report }: Execution, thrown: unknown): AppError {
+export function runFailureCause({ signal, report }: RunExecutionContext, thrown: unknown): AppError {
   const { reason } = signal as { readonly reason: unknown };
   const isConsequence = signal.aborted && (thrown === reason || isCancelled(thrown));
   return isConsequence && reason instanceof AppError ? reason : toRunError(thrown, report);
@@ -150,7 +156,7 @@ export function endingError({ signal, report }: Execution, thrown: unknown): App
  * Cleans up after all acts that began, the latest first. Returns what could not be cleaned up, in words. It goes on when the
  * journal cannot be written: an index must come back although the console's disk is full.
  */
-async function cleanUp(execution: Execution): Promise<readonly Wording[]> {
+async function cleanUp(execution: RunExecutionContext): Promise<readonly Wording[]> {
   const { runbook, view, write, steps, report } = execution;
   const failures: Wording[] = [];
   if (view.record().begun.length > 0) await write({ type: 'cleaning' }).catch(report);
@@ -161,7 +167,7 @@ async function cleanUp(execution: Execution): Promise<readonly Wording[]> {
     try {
       // A run that only reads left nothing on the servers. It must clean up here even when they, and its lease, are gone.
       if (runbook.effect !== 'read') await untilLeasesHeld(execution);
-      await step.cleanUp(contextOfStep(execution, step, NEVER_ABORTED));
+      await step.cleanUp(createStepContext(execution, step, NEVER_ABORTED_SIGNAL));
     } catch (thrown) {
       error = toRunError(thrown, report);
       const said = errorWording(error);
@@ -175,7 +181,7 @@ async function cleanUp(execution: Execution): Promise<readonly Wording[]> {
 }
 
 /** Ends an interrupted run by cleaning up after its acts. */
-export async function undoSteps(execution: Execution): Promise<RunOutcome> {
+export async function undoSteps(execution: RunExecutionContext): Promise<RunOutcome> {
   const leftovers = await cleanUp(execution);
   if (leftovers.length === 0) return { status: 'cancelled', error: null };
   const error = appError('internal', 'runbook.not-cleaned-up', { leftovers: joinedWords(leftovers) });
@@ -183,9 +189,9 @@ export async function undoSteps(execution: Execution): Promise<RunOutcome> {
 }
 
 /** A dry run reads the checks, tells what the acts would change, asks nobody and changes nothing. */
-export async function runDry(execution: Execution): Promise<RunOutcome> {
+export async function executeDryRun(execution: RunExecutionContext): Promise<RunOutcome> {
   const { signal, steps, write } = execution;
-  const looking: Execution = { ...execution, write: refuseToWrite };
+  const looking: RunExecutionContext = { ...execution, write: rejectJournalWrite };
   try {
     for (const step of steps) {
       await execution.untilContinued(signal);
@@ -201,26 +207,26 @@ export async function runDry(execution: Execution): Promise<RunOutcome> {
     return { status: 'done', error: null };
   } catch (thrown) {
     if (isCancelledBy(signal, thrown)) return { status: 'cancelled', error: null };
-    const error = endingError(execution, thrown);
+    const error = runFailureCause(execution, thrown);
     return { status: error.code === 'blocked' ? 'blocked' : 'failed', error: error.toData() };
   }
 }
 
 /** A condition may need what only a real run knows: an answer, a record. Then the step is shown. */
-async function wouldSkip(looking: Execution, step: Step): Promise<boolean> {
+async function wouldSkip(looking: RunExecutionContext, step: Step): Promise<boolean> {
   if (!step.when) return false;
-  return step.when(contextOfStep(looking, step, looking.signal)).then(
+  return step.when(createStepContext(looking, step, looking.signal)).then(
     (holds) => !holds,
     () => false,
   );
 }
 
-async function estimate(looking: Execution, step: Step): Promise<ChangeEstimate> {
+async function estimate(looking: RunExecutionContext, step: Step): Promise<ChangeEstimate> {
   if (step.kind === 'manual') return tells('engine.dry.manual');
   if (step.kind !== 'act') return tells('engine.dry.verify');
   if (!step.estimate) return tells(`engine.dry.${await observeOnce(looking, step)}`);
   try {
-    return await step.estimate(contextOfStep(looking, step, looking.signal));
+    return await step.estimate(createStepContext(looking, step, looking.signal));
   } catch (thrown) {
     // The reason is told, and the other steps are looked at all the same.
     if (looking.signal.aborted || !(thrown instanceof AppError) || thrown.code === 'internal') throw thrown;
@@ -228,9 +234,9 @@ async function estimate(looking: Execution, step: Step): Promise<ChangeEstimate>
   }
 }
 
-async function observeOnce(looking: Execution, step: ActStep): Promise<Verdict> {
+async function observeOnce(looking: RunExecutionContext, step: ActStep): Promise<StepCompletionVerdict> {
   try {
-    return await step.observe(contextOfStep(looking, step, looking.signal));
+    return await step.observe(createStepContext(looking, step, looking.signal));
   } catch (thrown) {
     if (thrown instanceof AppError && thrown.code === 'cancelled') throw thrown;
     return 'unknown';

@@ -12,7 +12,7 @@ const SHOWN_LINES = 40;
 const KILL_AFTER_MS = 2000;
 const DRAIN_MS = 300;
 
-export interface CommandData {
+export interface LocalCommandSpec {
   readonly argv: readonly string[];
   readonly exit: number;
   readonly contains: string | null;
@@ -29,8 +29,8 @@ interface CommandResult {
 }
 
 /** Throws `not_found` where there is no such program, `denied` where it may not be run, and the signal's reason. `onOutput` hears all that it prints. */
-export async function runLocally(
-  command: CommandData,
+export async function runLocalCommand(
+  command: LocalCommandSpec,
   signal: AbortSignal,
   onOutput?: (part: Buffer) => void,
 ): Promise<CommandResult> {
@@ -65,7 +65,7 @@ export async function runLocally(
       throw cannotStart(program, error);
     });
     signal.throwIfAborted();
-    return { ...ended, output: visible(output.text()), timedOut };
+    return { ...ended, output: escapeControlCharacters(output.text()), timedOut };
   } finally {
     clearTimeout(timer);
     clearTimeout(killTimer);
@@ -76,7 +76,10 @@ export async function runLocally(
 }
 
 /** Null where the result is as expected. */
-export function commandFault({ exit, contains, timeoutMs }: CommandData, result: CommandResult): Wording | null {
+export function localCommandFailure(
+  { exit, contains, timeoutMs }: LocalCommandSpec,
+  result: CommandResult,
+): Wording | null {
   if (result.timedOut) return errorPart('command.late', { timeoutMs });
   if (result.signal !== null) return errorPart('command.ended-by', { signal: result.signal });
   if (result.exit !== exit) return errorPart('command.ended-with', { ended: result.exit ?? '?', expected: exit });
@@ -86,13 +89,13 @@ export function commandFault({ exit, contains, timeoutMs }: CommandData, result:
 }
 
 /** The last lines, for a reading. */
-export function shownOutput({ output }: CommandResult): string {
+export function commandOutputTail({ output }: CommandResult): string {
   const lines = output.trimEnd().split('\n');
   return lines.length > SHOWN_LINES ? ['…', ...lines.slice(-SHOWN_LINES)].join('\n') : lines.join('\n');
 }
 
 /** Control and direction characters as signs, so that output can neither hide nor repaint anything. */
-export function visible(output: string): string {
+export function escapeControlCharacters(output: string): string {
   return (
     output
       .replaceAll('\r\n', '\n')

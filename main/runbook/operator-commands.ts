@@ -1,4 +1,4 @@
-// What operators do to a run: cancel, pause, continue, answer, note, hand over. `sendCommand` finds the run. If this process runs
+// What operators do to a run: cancel, pause, continue, answer, note, hand over. `sendRunControlCommand` finds the run. If this process runs
 // it, the command takes effect at once. If another console on this machine runs it, that console gets the command as a file and
 // answers. A run that has ended only takes notes.
 
@@ -13,14 +13,14 @@ import type { RunbookEngineOptions } from './engine-options.ts';
 import { addToJournal, auditRun, runsFolder, type JournalEvent, type WriteJournal } from './records/journal.ts';
 import type { RunList, RunView } from './records/run-list.ts';
 import { unlessAborted } from '../kit/within-time.ts';
-import type { Execution } from './step-context.ts';
+import type { RunExecutionContext } from './step-context.ts';
 import type { TargetLocks } from './target-locks.ts';
 import { appError, type ErrorKey } from '../kit/app-error.ts';
 import { renamePath } from '../kit/platform/files.ts';
 
 const Note = z.strictObject({ kind: z.literal('note'), stepId: z.string().nullable(), text: z.string() });
 const HandOver = z.strictObject({ kind: z.literal('handOver'), to: z.string(), note: z.string() });
-const RunCommand = z.discriminatedUnion('kind', [
+const RunControlCommand = z.discriminatedUnion('kind', [
   z.strictObject({ kind: z.literal('cancel') }),
   z.strictObject({ kind: z.literal('pause') }),
   z.strictObject({ kind: z.literal('continue') }),
@@ -28,7 +28,7 @@ const RunCommand = z.discriminatedUnion('kind', [
   Note,
   HandOver,
 ]);
-export type RunCommand = z.infer<typeof RunCommand>;
+export type RunControlCommand = z.infer<typeof RunControlCommand>;
 
 /** A run of this process. */
 export interface ActiveRun {
@@ -48,10 +48,10 @@ interface Finders {
 }
 
 /** Throws `conflict` when the run cannot take the command now. */
-export async function sendCommand(
+export async function sendRunControlCommand(
   { options, list, locks, runner }: Finders,
   runId: string,
-  command: RunCommand,
+  command: RunControlCommand,
 ): Promise<void> {
   const view = list.view(runId);
   const { state, isDamaged } = view.record();
@@ -84,7 +84,7 @@ export async function sendCommand(
 async function applyCommand(
   options: RunbookEngineOptions,
   { view, write, control, controller }: ActiveRun,
-  command: RunCommand,
+  command: RunControlCommand,
   by: string,
 ): Promise<void> {
   const { run, canCancel } = view.record().state;
@@ -137,7 +137,7 @@ function eventOf(command: z.infer<typeof Note | typeof HandOver>, by: string): J
 }
 
 /** Pauses a run between two steps, or inside an act that can stand still, and answers its manual steps. */
-interface RunControl extends Pick<Execution, 'untilContinued' | 'untilAnswered'> {
+interface RunControl extends Pick<RunExecutionContext, 'untilContinued' | 'untilAnswered'> {
   pause(by: string): void;
   continue(by: string): Promise<void>;
   /** Throws `conflict` if the run does not wait at that step, and `bad_request` if the step has no such answer. */
@@ -225,7 +225,7 @@ export function createRunControl(view: RunView, write: WriteJournal): RunControl
 }
 
 /** A command file. It is parsed like anything from outside, and other versions of the console read it. */
-const Sent = z.strictObject({ by: z.string(), request: RunCommand });
+const Sent = z.strictObject({ by: z.string(), request: RunControlCommand });
 const COMMAND = '.request.json';
 const REPLY = '.reply.json';
 const REPLY_EVERY_MS = 50;
@@ -237,7 +237,7 @@ async function askOwner(
   { dataFolder, clock }: RunbookEngineOptions,
   runId: string,
   by: string,
-  request: RunCommand,
+  request: RunControlCommand,
 ): Promise<void> {
   const folder = commandsFolder(dataFolder, runId);
   const name = join(folder, randomUUID());
@@ -258,7 +258,7 @@ async function askOwner(
 }
 
 /** Does what other consoles ask of this run until `over`. Commands that were sent before are dropped. Never rejects. */
-export async function serveCommandFiles(
+export async function serveRunControlFiles(
   options: RunbookEngineOptions,
   runId: string,
   active: ActiveRun,

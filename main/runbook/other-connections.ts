@@ -5,7 +5,7 @@ import type { AppError } from '../../shared/errors.ts';
 import type { LeasedRun, OpenLeasedRun, LeaseTarget } from '../lease/lease.ts';
 import type { LeaseArea, LeaseHolder } from '../../shared/contract/runs.ts';
 
-export interface OtherConnections {
+export interface CrossConnectionAccess {
   /** Connects with the passwords that are known. The result only reads. Throws `not_found`, and `denied` if a password is missing. */
   read(profileId: string, signal: AbortSignal): Promise<LeaseTarget & { readonly isReadOnly: boolean }>;
   /** Takes the leases that a restore takes. It checks no rule but read-only: production and approvals are the caller's concern. */
@@ -25,7 +25,11 @@ interface OtherConnectionsOptions {
   readonly openRun: OpenLeasedRun;
 }
 
-export function createOtherConnections({ connect, contextOf, openRun }: OtherConnectionsOptions): OtherConnections {
+export function createCrossConnectionAccess({
+  connect,
+  contextOf,
+  openRun,
+}: OtherConnectionsOptions): CrossConnectionAccess {
   return {
     async read(profileId, signal) {
       const session = await connect(profileId);

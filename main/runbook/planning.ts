@@ -5,14 +5,14 @@ import type { Text } from '../../shared/text.ts';
 import { sharedText } from '../../shared/texts/texts.ts';
 import { runbookIdOfRun } from '../../shared/runbook-id.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
-import { databaseOfPlan, shardRefusal } from './harm/plan-scope.ts';
+import { databaseOfPlan, directShardWriteCheck } from './harm/plan-scope.ts';
 import type { RunList } from './records/run-list.ts';
 import type { RunRecord } from './records/run-record.ts';
 import type { CheckStep, Reading, Runbook, RunbookContext, Step, RunbookLibrary } from './runbook.ts';
 import { hashPlan } from './records/plan-hash.ts';
-import { requireAvailable } from './harm/service-limits.ts';
-import { readCheck } from './steps.ts';
-import { areasOf } from './target-locks.ts';
+import { requireRunbookAvailable } from './harm/service-limits.ts';
+import { evaluateCheckStep } from './steps.ts';
+import { runbookTargetAreas } from './target-locks.ts';
 import { schemaIssueWording } from '../kit/issue-wording.ts';
 import { appError } from '../kit/app-error.ts';
 
@@ -28,7 +28,7 @@ export interface PlanRequest {
   readonly from: string | null;
 }
 
-export interface Planner {
+export interface RunbookPlanner {
   plan(runbook: Runbook, context: RunbookContext, request: PlanRequest): Promise<PlannedRun>;
   /** Finds one of the newest plans by its hash, so that a refused start can tell what has changed since. */
   remembered(hash: string): PlannedRun | undefined;
@@ -36,7 +36,7 @@ export interface Planner {
 
 const REMEMBERED_PLANS = 50;
 
-export function createPlanner(options: RunbookEngineOptions, list: RunList): Planner {
+export function createRunbookPlanner(options: RunbookEngineOptions, list: RunList): RunbookPlanner {
   const newest = new Map<string, PlannedRun>();
   return {
     async plan(runbook, context, request) {
@@ -59,18 +59,19 @@ async function planRun(
   { parameters, from }: PlanRequest,
 ): Promise<PlannedRun> {
   const { profile, clock } = context;
-  await requireAvailable(context, runbook);
-  const draft = await runbook.plan(context, parseParameters(runbook, parameters));
+  await requireRunbookAvailable(context, runbook);
+  const draft = await runbook.plan(context, parseRunbookParameters(runbook, parameters));
   const { data } = draft;
   const needed = stepsFrom(runbook.steps(data), from).filter(({ isLeftOut }) => !isLeftOut);
-  const steps = [...(await shardRefusal(runbook, data, context)), ...needed];
+  const steps = [...(await directShardWriteCheck(runbook, data, context)), ...needed];
   if (new Set(steps.map((step) => step.id)).size !== steps.length) {
     throw appError('internal', 'runbook.two-steps-same-id', { id: runbook.id });
   }
   // A check with a condition is read when the run reaches it.
   const checks = steps.filter((step): step is CheckStep => step.kind === 'check' && !step.when);
   const report = (error: unknown): void => options.report?.(error);
-  const read = async (check: CheckStep) => [check.id, await readCheck(runbook, check, context, report)] as const;
+  const read = async (check: CheckStep) =>
+    [check.id, await evaluateCheckStep(runbook, check, context, report)] as const;
   const readings = new Map(await Promise.all(checks.map(read)));
   const library = await options.library.load();
   const contents = {
@@ -96,7 +97,7 @@ async function planRun(
 }
 
 /** Forms send empty strings for fields without a value, so those do not count. */
-export function parseParameters(runbook: Runbook, parameters: Readonly<Record<string, string>>): unknown {
+export function parseRunbookParameters(runbook: Runbook, parameters: Readonly<Record<string, string>>): unknown {
   const given = Object.fromEntries(Object.entries(parameters).filter(([, value]) => value !== ''));
   const known = new Set(runbook.fields.map((field) => field.name));
   const unknown = Object.keys(given).find((name) => !known.has(name));
@@ -168,14 +169,14 @@ function interruptedRunWarnings(
   data: unknown,
 ): readonly Text[] {
   if (runbook.effect === 'read') return [];
-  const areas = areasOf(runbook, data);
+  const areas = runbookTargetAreas(runbook, data);
   return Object.values(runs.get().state.runs)
     .filter((run) => run.status === 'interrupted' && run.profileId === profileId && !run.dryRun)
     .filter((run) => {
       const record = view(run.id).record();
       if (record.state.plan.effect === 'read') return false;
       const other = library.find(runbookIdOfRun(run));
-      return other === undefined || areasOf(other, record.data).some((area) => areas.includes(area));
+      return other === undefined || runbookTargetAreas(other, record.data).some((area) => areas.includes(area));
     })
     .sort((a, b) => a.startedMs - b.startedMs)
     .map(({ id: runId, runbookId: runbook }) => sharedText('engine.interrupted', { runId, runbook }));

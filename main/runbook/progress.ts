@@ -1,5 +1,5 @@
 // The progress of a running step. The engine measures rate and remaining time. A step that works on several collections or
-// shards at once adds them up with `createPartsProgress`.
+// shards at once adds them up with `createMultiPartProgress`.
 
 import type { Progress, ProgressPart } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
@@ -45,7 +45,7 @@ function createRate(): Rate {
   };
 }
 
-export interface PartsProgress {
+export interface MultiPartProgress {
   /** `total` is null if it is not known. A part that begins again counts from zero. */
   begin(name: string, total: number | null): void;
   add(name: string, amount: number, items?: number): void;
@@ -72,7 +72,13 @@ interface Part {
 /** Only the first parts are shown one by one. All of them count. */
 const MAX_SHOWN = 12;
 
-export function createPartsProgress({ report, unit, total, items, detail }: PartsProgressOptions): PartsProgress {
+export function createMultiPartProgress({
+  report,
+  unit,
+  total,
+  items,
+  detail,
+}: PartsProgressOptions): MultiPartProgress {
   const underWay = new Map<string, Part>();
   let ended = 0;
   const tell = (): void => {

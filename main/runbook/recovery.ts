@@ -6,37 +6,40 @@ import { AppError } from '../../shared/errors.ts';
 import type { RecoveryOption, RecoveryOptions } from '../../shared/model/run.ts';
 import { text, type Text } from '../../shared/text.ts';
 import { ownProcessIdentity } from '../kit/process/process-identity.ts';
-import type { StartRequest } from './engine-options.ts';
+import type { StartRunRequest } from './engine-options.ts';
 import { runSteps, undoSteps } from './execute.ts';
-import { requireAvailable } from './harm/service-limits.ts';
-import { addToJournal, auditRun, dismissJournal, type Verdict } from './records/journal.ts';
+import { requireRunbookAvailable } from './harm/service-limits.ts';
+import { addToJournal, auditRun, dismissJournal, type StepCompletionVerdict } from './records/journal.ts';
 import { stepsOfRun } from './planning.ts';
 import { canonicalJson } from './records/plan-hash.ts';
 import { createRunView, loadRun, type RunView } from './records/run-list.ts';
-import { needsRecovery, withVerdicts, type RunRecord } from './records/run-record.ts';
+import { runNeedsRecovery, withStepVerdicts, type RunRecord } from './records/run-record.ts';
 import type { RunbookContext, RunbookLibrary, Step } from './runbook.ts';
-import { requireReason, type EngineParts } from './start-run.ts';
-import { contextOfStep, NEVER_ABORTED, refuseToWrite } from './step-context.ts';
-import { observeUntilKnown } from './steps.ts';
-import { areasOf } from './target-locks.ts';
+import { requireAuditReason, type RunbookEngineParts } from './start-run.ts';
+import { createStepContext, NEVER_ABORTED_SIGNAL, rejectJournalWrite } from './step-context.ts';
+import { pollStepCompletion } from './steps.ts';
+import { runbookTargetAreas } from './target-locks.ts';
 import { appError } from '../kit/app-error.ts';
 import { serverWording } from '../../shared/texts/say-server.ts';
 import { runbookIdOfRun } from '../../shared/runbook-id.ts';
 
 /** Confirms one of the ways out. */
-export interface RecoveryChoice extends Pick<StartRequest, 'takeOver'> {
+export interface RunRecoveryRequest extends Pick<StartRunRequest, 'takeOver'> {
   readonly hash: string;
   readonly reason: string;
 }
 
 /** Reads the servers and changes nothing. Throws `conflict` while the run is going on. */
-export async function readRecoveryOptions({ options, list }: EngineParts, runId: string): Promise<RecoveryOptions> {
+export async function readRecoveryOptions(
+  { options, list }: RunbookEngineParts,
+  runId: string,
+): Promise<RecoveryOptions> {
   const view = list.view(runId);
   requireRecoverable(view.record());
   const { profileId } = view.record().state.run;
   let context: RunbookContext | AppError;
   try {
-    context = await options.contextOf(profileId, NEVER_ABORTED);
+    context = await options.contextOf(profileId, NEVER_ABORTED_SIGNAL);
   } catch (thrown) {
     if (!(thrown instanceof AppError)) throw thrown;
     context = thrown;
@@ -46,10 +49,10 @@ export async function readRecoveryOptions({ options, list }: EngineParts, runId:
 
 /** Goes on with the run, or cleans up after it. Checks everything while the servers are locked, so only one console can do it. */
 export async function resumeOrUndo(
-  parts: EngineParts,
+  parts: RunbookEngineParts,
   runId: string,
   way: 'resume' | 'undo',
-  choice: RecoveryChoice,
+  choice: RunRecoveryRequest,
 ): Promise<void> {
   const { options, runner } = parts;
   const { reason, takeOver = null } = choice;
@@ -67,7 +70,7 @@ export async function resumeOrUndo(
     target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: true },
     async prepare({ context }) {
       await reload(parts, view);
-      if (!undo) await requireAvailable(context, runbook);
+      if (!undo) await requireRunbookAvailable(context, runbook);
       requireWay(await findWays(options, view, context), way, choice.hash);
       if (takeOver) await auditRun(options, run, 'run.takeOver', 'started', { who: operator, why: takeOver.reason });
       await auditRun(options, run, `run.${way}`, 'started', { who: operator, why: reason });
@@ -82,7 +85,11 @@ export async function resumeOrUndo(
 }
 
 /** Ends the run as it is. Touches no server. The journal keeps what stays. */
-export async function stopRun(parts: EngineParts, runId: string, { hash, reason }: RecoveryChoice): Promise<void> {
+export async function stopRun(
+  parts: RunbookEngineParts,
+  runId: string,
+  { hash, reason }: RunRecoveryRequest,
+): Promise<void> {
   const { options, list, locks } = parts;
   const view = await chosenRun(parts, runId, reason);
   const unlock = await locks.lockRun(runId);
@@ -109,28 +116,32 @@ export async function stopRun(parts: EngineParts, runId: string, { hash, reason 
 }
 
 /** The run that an operator decided about. Throws if there is nothing to decide, or if the reason is missing. */
-async function chosenRun({ options, list, runner }: EngineParts, runId: string, reason: string): Promise<RunView> {
+async function chosenRun(
+  { options, list, runner }: RunbookEngineParts,
+  runId: string,
+  reason: string,
+): Promise<RunView> {
   const view = list.view(runId);
   requireRecoverable(view.record());
   await runner.active(runId)?.ended; // a run that was just interrupted may still be giving back its leases
   const { run, plan } = view.record().state;
   // A run on a profile that is not connected can still be stopped.
-  const context = await Promise.resolve(options.contextOf(run.profileId, NEVER_ABORTED)).catch(() => null);
-  requireReason(reason, plan.effect, context?.profile.environment === 'production');
+  const context = await Promise.resolve(options.contextOf(run.profileId, NEVER_ABORTED_SIGNAL)).catch(() => null);
+  requireAuditReason(reason, plan.effect, context?.profile.environment === 'production');
   return view;
 }
 
 /** Reads the journal again once the run is locked. Throws `conflict` if another console has gone on with the run. */
-async function reload({ options }: EngineParts, view: RunView): Promise<void> {
+async function reload({ options }: RunbookEngineParts, view: RunView): Promise<void> {
   const runId = view.record().state.run.id;
   const record = await loadRun(options.dataFolder, runId);
   if (record !== null) view.change(() => record);
-  if (record !== null && needsRecovery(record)) return;
+  if (record !== null && runNeedsRecovery(record)) return;
   throw appError('conflict', 'runbook.another-console-gone-with-run', { runId }, { retryable: false });
 }
 
 function requireRecoverable(record: RunRecord): void {
-  if (needsRecovery(record)) return;
+  if (runNeedsRecovery(record)) return;
   const { id, status } = record.state.run;
   throw appError('conflict', 'runbook.run-not-interrupted', { id, status }, { retryable: false });
 }
@@ -151,14 +162,14 @@ interface Findings {
   /** Null if this version cannot make the run's steps: the runbook is gone, or has other steps now. */
   readonly steps: readonly Step[] | null;
   /** What the servers say of the acts that began. */
-  readonly verdicts: ReadonlyMap<string, Verdict>;
+  readonly verdicts: ReadonlyMap<string, StepCompletionVerdict>;
   /** Why the servers could not be read, or null. */
   readonly unread: string | null;
 }
 
 /** `context` is an error if there is none. The journal is read again, because what the servers said before does not count. */
 async function findWays(
-  { dataFolder, library: source, clock }: EngineParts['options'],
+  { dataFolder, library: source, clock }: RunbookEngineParts['options'],
   view: RunView,
   context: RunbookContext | AppError,
 ): Promise<RecoveryOptions> {
@@ -168,14 +179,14 @@ async function findWays(
   requireRecoverable(record);
   const steps = knownSteps(library, record);
   let trouble: AppError | null;
-  let verdicts: ReadonlyMap<string, Verdict> = new Map();
+  let verdicts: ReadonlyMap<string, StepCompletionVerdict> = new Map();
   if (context instanceof AppError) trouble = context;
   else {
     const runbook = library.find(runbookIdOfRun(record.state.run));
-    trouble = await readServers(context, runbook && steps ? areasOf(runbook, record.data) : []);
+    trouble = await readServers(context, runbook && steps ? runbookTargetAreas(runbook, record.data) : []);
     if (steps) verdicts = await observeActs(steps, record, context);
   }
-  if (view.record().state.run.status === 'interrupted') view.change(() => withVerdicts(record, verdicts));
+  if (view.record().state.run.status === 'interrupted') view.change(() => withStepVerdicts(record, verdicts));
   const findings = { record, steps, verdicts, unread: trouble?.message ?? null };
   const ways = [resumeWay(findings), undoWay(findings), stopWay(findings)];
   return {
@@ -201,7 +212,7 @@ function knownSteps(library: RunbookLibrary, record: RunRecord): readonly Step[]
  */
 async function readServers(
   { redis, mongo }: RunbookContext,
-  areas: ReturnType<typeof areasOf>,
+  areas: ReturnType<typeof runbookTargetAreas>,
 ): Promise<AppError | null> {
   const [ofRedis, ofMongo] = await Promise.allSettled([redis?.read(), mongo?.read()]);
   const readings = { redis: ofRedis, mongo: ofMongo };
@@ -219,14 +230,14 @@ async function observeActs(
   steps: readonly Step[],
   record: RunRecord,
   context: RunbookContext,
-): Promise<ReadonlyMap<string, Verdict>> {
+): Promise<ReadonlyMap<string, StepCompletionVerdict>> {
   const view = createRunView(record); // nobody watches it: what the steps show while they look is dropped
-  const looking = { opened: { context }, view, write: refuseToWrite, untilContinued: async () => {} };
-  const verdicts = new Map<string, Verdict>();
+  const looking = { opened: { context }, view, write: rejectJournalWrite, untilContinued: async () => {} };
+  const verdicts = new Map<string, StepCompletionVerdict>();
   for (const step of steps) {
     if (step.kind !== 'act' || !isUndecided(record, step.id)) continue;
-    const stepContext = () => contextOfStep(looking, step, NEVER_ABORTED);
-    const verdict = observeUntilKnown(step, stepContext, context.clock, OBSERVE_TRIES);
+    const stepContext = () => createStepContext(looking, step, NEVER_ABORTED_SIGNAL);
+    const verdict = pollStepCompletion(step, stepContext, context.clock, OBSERVE_TRIES);
     verdicts.set(step.id, await verdict.catch(() => 'unknown' as const));
   }
   return verdicts;
@@ -293,7 +304,7 @@ function begunSteps(findings: Findings): WayStep[] {
   });
 }
 
-function stateOf({ record, verdicts }: Findings, stepId: string): Verdict | 'open' {
+function stateOf({ record, verdicts }: Findings, stepId: string): StepCompletionVerdict | 'open' {
   if (isUndecided(record, stepId)) return verdicts.get(stepId) ?? 'unknown';
   const status = record.state.steps[stepId]?.status;
   return status === 'done' || status === 'skipped' ? 'done' : 'open';

@@ -36,12 +36,12 @@ import { runbookIdOfRun } from '../../shared/runbook-id.ts';
 import { wasCancelled } from '../../shared/wire/wire.ts';
 import type { Live } from '../kit/live.ts';
 import type { LeaseName } from '../lease/lease.ts';
-import type { RunbookEngineOptions, StartRequest } from './engine-options.ts';
-import type { RunCommand } from './operator-commands.ts';
-import type { RecoveryChoice } from './recovery.ts';
+import type { RunbookEngineOptions, StartRunRequest } from './engine-options.ts';
+import type { RunControlCommand } from './operator-commands.ts';
+import type { RunRecoveryRequest } from './recovery.ts';
 import { createRunList } from './records/run-list.ts';
 import type { RunActions } from './run-actions.ts';
-import { areasOf } from './target-locks.ts';
+import { runbookTargetAreas } from './target-locks.ts';
 
 export interface RunbookEngine {
   list(): readonly RunbookInfo[];
@@ -54,7 +54,7 @@ export interface RunbookEngine {
     from?: string | null,
   ): Promise<Plan>;
   /** Resolves with the run's id once the run has begun. `runs` and `run` tell the rest. */
-  start(request: StartRequest): Promise<string>;
+  start(request: StartRunRequest): Promise<string>;
   readonly runs: Live<RunsState>;
   /** Throws `not_found`. For an interrupted run it also asks the servers what has happened. */
   run(runId: string): Live<RunState>;
@@ -74,11 +74,11 @@ export interface RunbookEngine {
   /** The ways out of an interrupted run, or of one that left something behind. Reads the servers and changes nothing. */
   ways(runId: string): Promise<RecoveryOptions>;
   /** Goes on from the first act that is not done. Like undo and stop, throws `conflict` if the hash of the way has changed. */
-  resume(runId: string, choice: RecoveryChoice): Promise<void>;
+  resume(runId: string, choice: RunRecoveryRequest): Promise<void>;
   /** Cleans up what the run's acts left. */
-  undo(runId: string, choice: RecoveryChoice): Promise<void>;
+  undo(runId: string, choice: RunRecoveryRequest): Promise<void>;
   /** Ends the run and leaves everything as it is. Touches no server. */
-  stop(runId: string, choice: RecoveryChoice): Promise<void>;
+  stop(runId: string, choice: RunRecoveryRequest): Promise<void>;
   report(runId: string, format: 'markdown' | 'pdf', language?: Language): Promise<ExportedDocument>;
   /** The kinds of servers that it holds. */
   areas(runId: string): readonly LeaseName['area'][];
@@ -102,7 +102,8 @@ export async function createRunbookEngine(options: RunbookEngineOptions): Promis
     if (lifetime.ended) throw wasCancelled('runs');
     return (loaded ??= createRunActions(options, list));
   }
-  const send = async (runId: string, command: RunCommand): Promise<void> => (await actions()).send(runId, command);
+  const send = async (runId: string, command: RunControlCommand): Promise<void> =>
+    (await actions()).send(runId, command);
   const ways = async (runId: string): Promise<RecoveryOptions> => (await actions()).ways(runId);
 
   return {
@@ -132,7 +133,7 @@ export async function createRunbookEngine(options: RunbookEngineOptions): Promis
     areas(runId) {
       const { state, data } = list.view(runId).record();
       const runbook = library.loaded()?.find(runbookIdOfRun(state.run));
-      if (runbook !== undefined) return areasOf(runbook, data);
+      if (runbook !== undefined) return runbookTargetAreas(runbook, data);
       // It is the run of another console: its code is not loaded here yet, or it is a file that only that console has.
       library.load().catch((error: unknown) => options.report?.(error));
       return ['redis', 'mongo'];

@@ -28,8 +28,8 @@ import type { RedisAccess } from '../redis/redis-access.ts';
 import type { BackupCatalogue } from '../backup/catalogue.ts';
 import type { BackupPartRunner } from '../backup/parts/exchange.ts';
 import type { ScratchTargets } from '../scratch/scratch-targets.ts';
-import type { Intent } from './harm/intents.ts';
-import type { OtherConnections } from './other-connections.ts';
+import type { DeclaredSideEffect } from './harm/intents.ts';
+import type { CrossConnectionAccess } from './other-connections.ts';
 import type { ReportedProgress } from './progress.ts';
 import { errorPart, appError } from '../kit/app-error.ts';
 import type { DataImportFileStore } from '../kit/files/import-files.ts';
@@ -70,7 +70,7 @@ export interface RunbookContext {
   /** Starts empty servers for restore drills. */
   readonly scratch: ScratchTargets;
   /** Absent in an engine that knows only one connection. */
-  readonly otherConnections?: OtherConnections;
+  readonly otherConnections?: CrossConnectionAccess;
   /** Of this profile. */
   readonly passwords: PasswordFiles;
   /** Absent in an engine without a data folder. */
@@ -163,7 +163,7 @@ export interface ChangeEstimate {
 }
 
 /** Only for acts that may happen twice. The second try comes after `firstPauseMs`; each later pause is twice as long. */
-export interface Retry {
+export interface StepRetryPolicy {
   readonly tries: number;
   readonly firstPauseMs: number;
 }
@@ -178,7 +178,7 @@ export interface ActStep extends StepBase {
   readonly kind: 'act';
   /** True if aborting `context.signal` leaves nothing half-done, or if the step then cleans up by itself. */
   readonly cancellable: boolean;
-  readonly retry?: Retry;
+  readonly retry?: StepRetryPolicy;
   /** True if it finds out by itself what is left to do. When its lease is lost, the run is then interrupted, and another console goes on with it. */
   readonly goesOn?: boolean;
   /** Says what `cleanUp` does, for the undo plan. */
@@ -231,7 +231,7 @@ export interface Runbook<Parameters extends z.ZodType = z.ZodType, Data = unknow
   /** The servers that a plan is about, if the runbook's area does not tell. Pure, like `steps`. */
   holds?(data: Data): readonly Area[];
   /** The changes that a plan makes on purpose. The harm check stops the run for all others. Pure, like `steps`. */
-  intends?(data: Data): readonly Intent[];
+  intends?(data: Data): readonly DeclaredSideEffect[];
   /** The namespaces of a plan that changes collections. The harm check blames it for losses in no other. Pure, like `steps`. */
   collections?(data: Data): readonly string[];
   /** The Redis database of a plan about keys. Pure, like `steps`. */
@@ -286,7 +286,7 @@ export function defineRunbook<Parameters extends z.ZodType, Data>(
 export interface RunbookSource {
   /** In the order of the menu. */
   infos(): readonly RunbookInfo[];
-  /** Throws the error of {@link missingRunbook}. */
+  /** Throws the error of {@link missingRunbookError}. */
   info(id: string): RunbookInfo;
   load(): Promise<RunbookLibrary>;
   /** Undefined until `load` has resolved. */
@@ -298,7 +298,7 @@ export interface RunbookLibrary extends RunbookSource {
   /** In the order of the menu. */
   list(): readonly Runbook[];
   find(id: string): Runbook | undefined;
-  /** Throws the error of {@link missingRunbook}. */
+  /** Throws the error of {@link missingRunbookError}. */
   get(id: string): Runbook;
 }
 
@@ -318,7 +318,7 @@ export function createRunbookLibrary(
     get(id) {
       const runbook = find(id);
       if (runbook) return runbook;
-      throw missingRunbook(id, current(), ownFiles());
+      throw missingRunbookError(id, current(), ownFiles());
     },
   };
   return library;
@@ -329,12 +329,12 @@ function infoOf({ id, area, effect, texts, fields, origin, guided, asksApproval,
   return { id, area, effect, texts, fields, origin, guided, asksApproval, ...(mayOnlyAdd && { mayOnlyAdd }) };
 }
 
-export function findInfo(source: RunbookSource, id: string): RunbookInfo | undefined {
+export function findRunbookInfo(source: RunbookSource, id: string): RunbookInfo | undefined {
   return findRunbook(source.infos(), id);
 }
 
 /** Tells why there is no such runbook: its file has a fault (`bad_request`), or nobody wrote one (`not_found`). */
-export function missingRunbook(
+export function missingRunbookError(
   id: string,
   runbooks: readonly { readonly id: string }[],
   ownFiles: readonly OwnFileRow[],

@@ -2,24 +2,24 @@
 
 import type { LeasedRun } from '../lease/lease.ts';
 import type { RunbookEngineOptions } from './engine-options.ts';
-import { CLOSED_WHILE_WAITING, endingError, type RunOutcome } from './execute.ts';
+import { CONSOLE_CLOSED_ERROR, runFailureCause, type RunOutcome } from './execute.ts';
 import { auditRun, openJournal, type Journal, type JournalEntry, type WriteJournal } from './records/journal.ts';
-import { createRunControl, serveCommandFiles, type ActiveRun } from './operator-commands.ts';
+import { createRunControl, serveRunControlFiles, type ActiveRun } from './operator-commands.ts';
 import { stepsOfRun } from './planning.ts';
 import type { RunView } from './records/run-list.ts';
 import type { RunbookContext } from './runbook.ts';
-import { NEVER_ABORTED, toRunError, untilLeasesHeld, type Execution } from './step-context.ts';
-import type { HoldRequest, TargetLocks } from './target-locks.ts';
+import { NEVER_ABORTED_SIGNAL, toRunError, untilLeasesHeld, type RunExecutionContext } from './step-context.ts';
+import type { TargetLockRequest, TargetLocks } from './target-locks.ts';
 import { appError } from '../kit/app-error.ts';
 
 interface RunToBegin {
   /** What the run locks. */
-  readonly target: HoldRequest;
+  readonly target: TargetLockRequest;
   /** Called once the servers are locked. Decides whether the run may begin, and returns its first entry. */
   prepare(opened: LeasedRun<RunbookContext>): Promise<JournalEntry>;
   /** Called once the first entries are on disk. */
   show(entries: readonly JournalEntry[]): RunView;
-  readonly work: (execution: Execution) => Promise<RunOutcome>;
+  readonly work: (execution: RunExecutionContext) => Promise<RunOutcome>;
 }
 
 interface BackgroundRun extends ActiveRun {
@@ -27,7 +27,7 @@ interface BackgroundRun extends ActiveRun {
   readonly ended: Promise<void>;
 }
 
-export interface Runner {
+export interface RunbookRunner {
   /** The run, while this process runs it. */
   active(runId: string): BackgroundRun | undefined;
   /** Resolves when the run has begun. It then goes on in the background. If it may not begin, nothing is written. */
@@ -36,7 +36,7 @@ export interface Runner {
   close(): Promise<void>;
 }
 
-export function createRunner(options: RunbookEngineOptions, locks: TargetLocks): Runner {
+export function createRunbookRunner(options: RunbookEngineOptions, locks: TargetLocks): RunbookRunner {
   const { dataFolder, clock } = options;
   const report = (error: unknown): void => options.report?.(error);
   const running = new Map<string, BackgroundRun>();
@@ -46,7 +46,7 @@ export function createRunner(options: RunbookEngineOptions, locks: TargetLocks):
     const { opened, controller, release } = await locks.hold(target);
     let journal: Journal | undefined;
     try {
-      const observer = await options.contextOf(target.profileId, NEVER_ABORTED);
+      const observer = await options.contextOf(target.profileId, NEVER_ABORTED_SIGNAL);
       const entries = [await prepare(opened), ...leaseEntries(opened, takeOver, clock.now())];
       const writing = (journal = await openJournal(dataFolder, runId, options.onJournal));
       await Promise.all(entries.map((entry) => writing.append(entry)));
@@ -62,7 +62,7 @@ export function createRunner(options: RunbookEngineOptions, locks: TargetLocks):
       const { signal } = controller;
       const active = { view, write, control, controller };
       const over = new AbortController();
-      const serving = serveCommandFiles(options, runId, active, over.signal);
+      const serving = serveRunControlFiles(options, runId, active, over.signal);
       const execution = {
         runbook,
         steps,
@@ -91,7 +91,7 @@ export function createRunner(options: RunbookEngineOptions, locks: TargetLocks):
   }
 
   /** Runs the steps and writes the end. Never rejects. */
-  async function finish(execution: Execution, work: RunToBegin['work']): Promise<void> {
+  async function finish(execution: RunExecutionContext, work: RunToBegin['work']): Promise<void> {
     const { view, write, runbook } = execution;
     let outcome: RunOutcome | undefined;
     try {
@@ -128,7 +128,7 @@ export function createRunner(options: RunbookEngineOptions, locks: TargetLocks):
       for (const { controller, view } of running.values()) {
         const { status } = view.record().state.run;
         const waits = status === 'waiting' || status === 'paused';
-        controller.abort(waits ? CLOSED_WHILE_WAITING : appError('cancelled', 'runbook.console-closed'));
+        controller.abort(waits ? CONSOLE_CLOSED_ERROR : appError('cancelled', 'runbook.console-closed'));
       }
       await Promise.all([...running.values()].map(({ ended }) => ended));
     },
@@ -138,7 +138,7 @@ export function createRunner(options: RunbookEngineOptions, locks: TargetLocks):
 /** The journal entry about the leases. None if the run holds no lease. */
 function leaseEntries(
   { leases, remarks }: LeasedRun<RunbookContext>,
-  takeOver: HoldRequest['takeOver'],
+  takeOver: TargetLockRequest['takeOver'],
   atMs: number,
 ): readonly JournalEntry[] {
   if (leases.length === 0 && takeOver === null) return [];
@@ -147,18 +147,18 @@ function leaseEntries(
 }
 
 /** What was measured, if anything was. */
-async function writeEvidence({ view, write }: Execution): Promise<void> {
+async function writeEvidence({ view, write }: RunExecutionContext): Promise<void> {
   const { measures, probe } = view.record().state;
   if (Object.keys(measures).length + Object.keys(probe).length > 0) await write({ type: 'evidence', measures, probe });
 }
 
 /** A run that only reads learns at its end whether somebody rewrote the content meanwhile. Then it failed. */
-async function unlessRewritten(outcome: RunOutcome, execution: Execution): Promise<RunOutcome> {
+async function unlessRewritten(outcome: RunOutcome, execution: RunExecutionContext): Promise<RunOutcome> {
   try {
     await untilLeasesHeld(execution, execution.signal);
     return outcome;
   } catch (thrown) {
-    return { status: 'failed', error: endingError(execution, thrown).toData() };
+    return { status: 'failed', error: runFailureCause(execution, thrown).toData() };
   }
 }
 

@@ -6,39 +6,39 @@ import { DETAIL, differenceSentence, planDifferences } from '../../shared/plan-d
 import { type Language, say, type Text, type Wording } from '../../shared/text.ts';
 import { ownProcessIdentity } from '../kit/process/process-identity.ts';
 import { newTimestampedId } from '../kit/files/timed-id.ts';
-import type { Approval, RunbookEngineOptions, StartRequest } from './engine-options.ts';
-import { runDry, runSteps } from './execute.ts';
+import type { Approval, RunbookEngineOptions, StartRunRequest } from './engine-options.ts';
+import { executeDryRun, runSteps } from './execute.ts';
 import { auditRun, JOURNAL_VERSION, type AuditDetails, type JournalEntry } from './records/journal.ts';
-import type { Planner } from './planning.ts';
+import type { RunbookPlanner } from './planning.ts';
 import type { RunList } from './records/run-list.ts';
-import { recordOfPlan, replayJournal } from './records/run-record.ts';
+import { initialRunRecord, replayJournal } from './records/run-record.ts';
 import type { Runbook, RunbookContext } from './runbook.ts';
-import type { Runner } from './runner.ts';
-import { NEVER_ABORTED } from './step-context.ts';
+import type { RunbookRunner } from './runner.ts';
+import { NEVER_ABORTED_SIGNAL } from './step-context.ts';
 import type { TargetLocks } from './target-locks.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 import { sayServer } from '../../shared/texts/say-server.ts';
 
 /** The parts of the engine that work together when a run starts, ends or goes on. */
-export interface EngineParts {
+export interface RunbookEngineParts {
   readonly options: RunbookEngineOptions;
   readonly list: RunList;
-  readonly planner: Planner;
-  readonly runner: Runner;
+  readonly planner: RunbookPlanner;
+  readonly runner: RunbookRunner;
   readonly locks: TargetLocks;
 }
 
 /** Resolves with the run's id once the run has begun. */
-export async function startRun(parts: EngineParts, request: StartRequest): Promise<string> {
+export async function startRun(parts: RunbookEngineParts, request: StartRunRequest): Promise<string> {
   const { options, list, planner, runner } = parts;
   const { profileId, parameters, from = null, dryRun = false, takeOver = null } = request;
   const runbook = (await options.library.load()).get(request.runbookId);
-  const context = await options.contextOf(profileId, NEVER_ABORTED);
+  const context = await options.contextOf(profileId, NEVER_ABORTED_SIGNAL);
   const { profile } = context;
   if (!dryRun) {
     const isProduction = request.production || profile.environment === 'production';
     if (isProduction && runbook.effect !== 'read') requireTypedName(request.confirmation, profile.name, runbook.id);
-    requireReason(request.reason, runbook.effect, isProduction);
+    requireAuditReason(request.reason, runbook.effect, isProduction);
   }
   const runId = newTimestampedId(options.clock.now(), options.random ?? Math.random);
   const operator = options.operator();
@@ -50,15 +50,15 @@ export async function startRun(parts: EngineParts, request: StartRequest): Promi
     target: { runId, runbook, profileId, data, operator, dryRun, takeOver, isKnownRun: false },
     prepare: (opened) => confirmPlan(parts, request, runbook, opened.context, runId),
     show: (entries) => list.add(replayJournal(entries)),
-    work: dryRun ? runDry : runSteps,
+    work: dryRun ? executeDryRun : runSteps,
   });
   return runId;
 }
 
 /** Plans again while the servers are locked. The plan becomes the run's first entry, if it is what was confirmed and approved. */
 async function confirmPlan(
-  { options, planner }: EngineParts,
-  request: StartRequest,
+  { options, planner }: RunbookEngineParts,
+  request: StartRunRequest,
   runbook: Runbook,
   context: RunbookContext,
   runId: string,
@@ -88,7 +88,7 @@ async function confirmPlan(
     auditHead: null,
     atMs: options.clock.now(),
   } as const;
-  const { run } = recordOfPlan(entry).state;
+  const { run } = initialRunRecord(entry).state;
   if (takeOver) await auditRun(options, run, 'run.takeOver', 'started', { why: takeOver.reason });
   const auditHead = await auditRun(options, run, dryRun ? 'run.dry' : 'run.start', 'started', {
     ...changesOf(plan, runbook),
@@ -111,7 +111,7 @@ function changesOf({ changes }: Plan, { texts }: Runbook): Pick<AuditDetails, 'b
   return changes.length === 0 ? {} : { before: side('now'), after: side('after') };
 }
 
-async function approvalOf({ approve }: RunbookEngineOptions, plan: Plan, request: StartRequest): Promise<Approval> {
+async function approvalOf({ approve }: RunbookEngineOptions, plan: Plan, request: StartRunRequest): Promise<Approval> {
   if (!request.approval) {
     throw appError('denied', 'runbook.second-person-must-approve-plan', {}, { details: { needsApproval: true } });
   }
@@ -125,7 +125,7 @@ function requireTypedName(typed: string, profileName: string, runbookId: string)
 }
 
 /** A change to production needs a reason, because the audit log keeps it. */
-export function requireReason(reason: string, effect: Runbook['effect'], isProduction: boolean): void {
+export function requireAuditReason(reason: string, effect: Runbook['effect'], isProduction: boolean): void {
   if (effect === 'read' || !isProduction || reason.trim() !== '') return;
   throw appError('bad_request', 'runbook.change-production-needs-reason');
 }

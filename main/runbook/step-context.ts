@@ -12,7 +12,7 @@ import type { Runbook, RunbookContext, Step, StepContext } from './runbook.ts';
 import { appError } from '../kit/app-error.ts';
 
 /** A run while this process runs it. */
-export interface Execution {
+export interface RunExecutionContext {
   readonly runbook: Runbook;
   /** The steps that the plan names, in order. */
   readonly steps: readonly Step[];
@@ -33,15 +33,15 @@ export interface Execution {
 /** Gets unexpected errors in full, for the log. */
 export type ReportError = (error: unknown) => void;
 
-export const NEVER_ABORTED = new AbortController().signal;
+export const NEVER_ABORTED_SIGNAL = new AbortController().signal;
 
 /** The parts of a run that the context of a step is made of. A run that is only looked at has no more. */
-type ContextParts = Pick<Execution, 'view' | 'write' | 'untilContinued'> & {
-  readonly opened: Pick<Execution['opened'], 'context'>;
+type ContextParts = Pick<RunExecutionContext, 'view' | 'write' | 'untilContinued'> & {
+  readonly opened: Pick<RunExecutionContext['opened'], 'context'>;
 };
 
 /** Makes a new context on every call. Readings are shared through the context, so they are never older than the step. */
-export function contextOfStep(parts: ContextParts, { id }: Step, signal: AbortSignal): StepContext {
+export function createStepContext(parts: ContextParts, { id }: Step, signal: AbortSignal): StepContext {
   const { opened, view, write, untilContinued } = parts;
   const { clock } = opened.context;
   const meter = createProgressMeter();
@@ -67,7 +67,7 @@ export function contextOfStep(parts: ContextParts, { id }: Step, signal: AbortSi
 }
 
 /** For steps that are only observed: they may read the journal, and nothing more. */
-export const refuseToWrite: WriteJournal = async () => {
+export const rejectJournalWrite: WriteJournal = async () => {
   throw appError('internal', 'runbook.step-wrote-journal-while-only');
 };
 
@@ -79,8 +79,8 @@ const LEASE_PAUSE_MS = 100;
  * servers are silent or elect a primary. Throws if they stay silent, and at once if a lease is lost.
  */
 export async function untilLeasesHeld(
-  { opened }: Pick<Execution, 'opened'>,
-  signal: AbortSignal = NEVER_ABORTED,
+  { opened }: Pick<RunExecutionContext, 'opened'>,
+  signal: AbortSignal = NEVER_ABORTED_SIGNAL,
 ): Promise<void> {
   const { clock } = opened.context;
   const deadlineMs = clock.now() + LEASE_PATIENCE_MS;
@@ -96,7 +96,7 @@ export async function untilLeasesHeld(
   }
 }
 
-export function titleOf({ runbook }: Pick<Execution, 'runbook'>, step: Step): string {
+export function englishStepTitle({ runbook }: Pick<RunExecutionContext, 'runbook'>, step: Step): string {
   return say(runbook.texts.en, step.title);
 }
 
@@ -117,7 +117,7 @@ export function toRunError(thrown: unknown, report: ReportError): AppError {
  * Aborts `limit` when the time is over. Whatever the work then throws becomes the error `timeout`, which names `what`. Work that
  * ignores the signal is waited for.
  */
-export async function withinLimit<Result>(
+export async function withStepTimeout<Result>(
   { limitMs, what, clock }: { readonly limitMs: number | undefined; readonly what: string; readonly clock: Clock },
   work: (limit: AbortSignal) => Promise<Result>,
 ): Promise<Result> {

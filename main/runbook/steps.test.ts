@@ -14,7 +14,7 @@ import {
   tellingAct,
   waitForRun,
 } from '../../test/fixtures/engine-bench.ts';
-import { createPartsProgress, createProgressMeter, type ReportedProgress } from './progress.ts';
+import { createMultiPartProgress, createProgressMeter, type ReportedProgress } from './progress.ts';
 import type { CheckStep, VerifyStep } from './runbook.ts';
 import type { RunbookEngine } from './runbook-engine.ts';
 import { systemClock } from '../kit/system-clock.ts';
@@ -327,7 +327,7 @@ function told(): { readonly last: () => ReportedProgress; readonly report: (prog
 
 test('the whole is what has ended and what is under way; only the latter is named', () => {
   const { last, report } = told();
-  const progress = createPartsProgress({ report, unit: 'bytes', total: 100, items: 'documents' });
+  const progress = createMultiPartProgress({ report, unit: 'bytes', total: 100, items: 'documents' });
   progress.begin('shop.orders', 60);
   progress.begin('shop.items', null);
   progress.add('shop.orders', 30, 3);
@@ -347,7 +347,7 @@ test('the whole is what has ended and what is under way; only the latter is name
 
 test('a part that begins again is not counted twice', () => {
   const { last, report } = told();
-  const progress = createPartsProgress({ report, unit: 'bytes', total: 100 });
+  const progress = createMultiPartProgress({ report, unit: 'bytes', total: 100 });
   progress.begin('a', 50);
   progress.add('a', 40);
   progress.begin('a', 50);
@@ -357,7 +357,7 @@ test('a part that begins again is not counted twice', () => {
 
 test('more than was said before moves the total along', () => {
   const { last, report } = told();
-  const progress = createPartsProgress({ report, unit: 'bytes', total: 10 });
+  const progress = createMultiPartProgress({ report, unit: 'bytes', total: 10 });
   progress.begin('a', 5);
   progress.add('a', 20);
   assert.deepEqual([last().total, last().parts?.[0]?.total], [20, 20]);
@@ -366,7 +366,7 @@ test('more than was said before moves the total along', () => {
 test('each part has a rate and a time of its own', () => {
   const { last, report } = told();
   const meter = createProgressMeter();
-  const progress = createPartsProgress({ report, unit: 'bytes', total: 4000 });
+  const progress = createMultiPartProgress({ report, unit: 'bytes', total: 4000 });
   progress.begin('slow', 1000);
   progress.begin('fast', 3000);
   meter(last(), 0);

@@ -4,7 +4,7 @@
 import type { Clock } from '../../shared/clock.ts';
 import { AppError, isCancelled } from '../../shared/errors.ts';
 import { say, text, type Text, type Wording } from '../../shared/text.ts';
-import type { Verdict } from './records/journal.ts';
+import type { StepCompletionVerdict } from './records/journal.ts';
 import type {
   ActStep,
   CheckStep,
@@ -17,20 +17,20 @@ import type {
   VerifyStep,
 } from './runbook.ts';
 import {
-  contextOfStep,
-  NEVER_ABORTED,
-  titleOf,
+  createStepContext,
+  NEVER_ABORTED_SIGNAL,
+  englishStepTitle,
   toRunError,
   untilLeasesHeld,
-  withinLimit,
-  type Execution,
+  withStepTimeout,
+  type RunExecutionContext,
   type ReportError,
 } from './step-context.ts';
 import { unlessAborted } from '../kit/within-time.ts';
 import { appError } from '../kit/app-error.ts';
 
-export async function runStep(execution: Execution, step: Step): Promise<void> {
-  if (step.when && !(await step.when(contextOfStep(execution, step, execution.signal)))) {
+export async function runStep(execution: RunExecutionContext, step: Step): Promise<void> {
+  if (step.when && !(await step.when(createStepContext(execution, step, execution.signal)))) {
     const reading = text('engine.skipped');
     return execution.write({ type: 'result', step: step.id, status: 'skipped', reading });
   }
@@ -50,13 +50,13 @@ export async function runStep(execution: Execution, step: Step): Promise<void> {
  * Reads the checks together. Throws `blocked` for the first that does not hold. Those at the start of a run were read a moment ago,
  * when it was planned while it held the servers: they are not read twice.
  */
-export async function runChecks(execution: Execution, checks: readonly CheckStep[]): Promise<void> {
+export async function runChecks(execution: RunExecutionContext, checks: readonly CheckStep[]): Promise<void> {
   const { write, opened, signal, runbook, report } = execution;
   const shared = { ...opened.context, signal };
   const begun = Promise.all(checks.map((step) => write({ type: 'begin', step: step.id })));
   let readings = newsOfPlan(execution, checks);
   if (readings === null) {
-    const reading = Promise.all(checks.map((step) => readCheck(runbook, step, shared, report)));
+    const reading = Promise.all(checks.map((step) => evaluateCheckStep(runbook, step, shared, report)));
     [readings] = await Promise.all([reading, begun]);
     signal.throwIfAborted();
   }
@@ -79,7 +79,7 @@ export async function runChecks(execution: Execution, checks: readonly CheckStep
 const NEWS_MS = 250;
 
 /** What the plan read of these checks, if that is news still. Null after an act, or anything else that takes its time. */
-function newsOfPlan({ view, opened }: Execution, checks: readonly CheckStep[]): readonly Reading[] | null {
+function newsOfPlan({ view, opened }: RunExecutionContext, checks: readonly CheckStep[]): readonly Reading[] | null {
   const { createdMs, steps } = view.record().state.plan;
   const ageMs = opened.context.clock.now() - createdMs;
   if (ageMs < 0 || ageMs > NEWS_MS) return null;
@@ -95,7 +95,7 @@ function wordingOfRun({ texts }: Runbook, said: Text): Wording {
 }
 
 /** Reads one check, for a plan or for a run. A check that cannot be read does not hold either, and its reading says why. */
-export async function readCheck(
+export async function evaluateCheckStep(
   runbook: Runbook,
   check: CheckStep,
   context: RunbookContext,
@@ -105,7 +105,7 @@ export async function readCheck(
   const { limitMs } = check;
   try {
     if (limitMs === undefined) return await check.read(context); // checks share readings by their context
-    return await withinLimit({ limitMs, what: say(runbook.texts.en, check.title), clock }, (limit) => {
+    return await withStepTimeout({ limitMs, what: say(runbook.texts.en, check.title), clock }, (limit) => {
       const signal = AbortSignal.any([context.signal, limit]);
       return unlessAborted(limit, check.read({ ...context, signal }));
     });
@@ -118,17 +118,17 @@ export async function readCheck(
  * Writes the intent, acts, asks the servers whether it worked, and writes the result. If the act began before a crash, the
  * servers are asked first. If they cannot tell whether it happened, it is never done a second time.
  */
-async function runAct(execution: Execution, step: ActStep): Promise<void> {
+async function runAct(execution: RunExecutionContext, step: ActStep): Promise<void> {
   const { write, view, opened } = execution;
   const { clock } = opened.context;
-  const context = (): StepContext => contextOfStep(execution, step, NEVER_ABORTED);
+  const context = (): StepContext => createStepContext(execution, step, NEVER_ABORTED_SIGNAL);
   const hasBegun = view.record().begun.includes(step.id);
-  const before = hasBegun ? await observeUntilKnown(step, context, clock) : 'not-done';
+  const before = hasBegun ? await pollStepCompletion(step, context, clock) : 'not-done';
   if (before === 'unknown') throw cannotTell(execution, step);
   let reading: Text | null = null;
   if (before !== 'done') {
-    const limited = { limitMs: step.limitMs, what: titleOf(execution, step), clock };
-    reading = await withinLimit(limited, (limit) => actWithRetries(execution, step, limit));
+    const limited = { limitMs: step.limitMs, what: englishStepTitle(execution, step), clock };
+    reading = await withStepTimeout(limited, (limit) => actWithRetries(execution, step, limit));
   }
   await Promise.all([
     write({ type: 'observed', step: step.id, verdict: 'done' }),
@@ -137,11 +137,11 @@ async function runAct(execution: Execution, step: ActStep): Promise<void> {
 }
 
 /** A cancel and the limit end the pauses between the tries, also when the act itself cannot be cancelled. */
-async function actWithRetries(execution: Execution, step: ActStep, limit: AbortSignal): Promise<Text | null> {
+async function actWithRetries(execution: RunExecutionContext, step: ActStep, limit: AbortSignal): Promise<Text | null> {
   const { write, view, opened, report } = execution;
   const { tries, firstPauseMs } = step.retry ?? { tries: 1, firstPauseMs: 0 };
   const anyEnd = AbortSignal.any([execution.signal, limit]);
-  const signal = step.cancellable ? anyEnd : NEVER_ABORTED;
+  const signal = step.cancellable ? anyEnd : NEVER_ABORTED_SIGNAL;
   for (let attempt = 1; ; attempt += 1) {
     if (attempt > 1) await write({ type: 'attempt', step: step.id, attempt });
     try {
@@ -156,7 +156,7 @@ async function actWithRetries(execution: Execution, step: ActStep, limit: AbortS
 }
 
 async function actOnce(
-  execution: Execution,
+  execution: RunExecutionContext,
   step: ActStep,
   signal: AbortSignal,
   isAgain = false,
@@ -166,9 +166,9 @@ async function actOnce(
   await write({ type: 'intent', step: step.id });
   await untilLeasesHeld(execution, signal); // asked again, because the disk may have been slow
   signal.throwIfAborted();
-  const reading = (await step.act(contextOfStep(execution, step, signal))) ?? null;
+  const reading = (await step.act(createStepContext(execution, step, signal))) ?? null;
   const [verdict] = await Promise.all([
-    observeUntilKnown(step, () => contextOfStep(execution, step, signal), opened.context.clock),
+    pollStepCompletion(step, () => createStepContext(execution, step, signal), opened.context.clock),
     write({ type: 'act', step: step.id }),
   ]);
   if (verdict === 'done') return reading;
@@ -176,19 +176,19 @@ async function actOnce(
   if (verdict === 'unknown') throw cannotTell(execution, step);
   // A server may be lost between the end of the act and this look. An act that finds out what is left waits for it, or for its successor.
   if (step.goesOn === true && !isAgain) return actOnce(execution, step, signal, true).then(() => reading);
-  throw appError('internal', 'runbook.done-but-servers-do-not', { titleOf: titleOf(execution, step) });
+  throw appError('internal', 'runbook.done-but-servers-do-not', { titleOf: englishStepTitle(execution, step) });
 }
 
 const OBSERVE_TRIES = 100;
 const OBSERVE_PAUSE_MS = 50;
 
 /** Asks the servers whether an act happened, again and again while they cannot tell. */
-export async function observeUntilKnown(
+export async function pollStepCompletion(
   step: ActStep,
   context: () => StepContext,
   clock: Clock,
   tries = OBSERVE_TRIES,
-): Promise<Verdict> {
+): Promise<StepCompletionVerdict> {
   for (let attempt = 1; ; attempt += 1) {
     const verdict = await step.observe(context());
     if (verdict !== 'unknown' || attempt === tries) return verdict;
@@ -196,20 +196,20 @@ export async function observeUntilKnown(
   }
 }
 
-function cannotTell(execution: Execution, step: ActStep): AppError {
+function cannotTell(execution: RunExecutionContext, step: ActStep): AppError {
   return appError(
     'conflict',
     'runbook.servers-do-not-tell-whether',
-    { titleOf: titleOf(execution, step) },
+    { titleOf: englishStepTitle(execution, step) },
     { retryable: false },
   );
 }
 
-async function runVerification(execution: Execution, step: VerifyStep): Promise<void> {
+async function runVerification(execution: RunExecutionContext, step: VerifyStep): Promise<void> {
   const { write, view, opened, signal, runbook } = execution;
   const { clock } = opened.context;
   const deadlineMs = clock.now() + Math.min(step.timeoutMs, step.limitMs ?? Infinity);
-  const read = (): Promise<Reading> => readVerification(step, contextOfStep(execution, step, signal));
+  const read = (): Promise<Reading> => readVerification(step, createStepContext(execution, step, signal));
   signal.throwIfAborted();
   const [, first] = await Promise.all([write({ type: 'begin', step: step.id }), read()]);
   for (let reading = first; ; reading = await read()) {
@@ -237,19 +237,19 @@ async function readVerification(step: VerifyStep, context: StepContext): Promise
 }
 
 /** Waits for an operator's answer. An answer that was given before a crash counts. */
-async function runManual(execution: Execution, step: ManualStep): Promise<void> {
+async function runManual(execution: RunExecutionContext, step: ManualStep): Promise<void> {
   const { view, write, untilAnswered, signal, opened, runbook } = execution;
   const answerNow = () => view.record().state.steps[step.id]?.answer ?? null;
   if (answerNow() === null) {
     await write({ type: 'waiting', step: step.id });
-    const limited = { limitMs: step.limitMs, what: titleOf(execution, step), clock: opened.context.clock };
-    await withinLimit(limited, (limit) => untilAnswered(AbortSignal.any([signal, limit])));
+    const limited = { limitMs: step.limitMs, what: englishStepTitle(execution, step), clock: opened.context.clock };
+    await withStepTimeout(limited, (limit) => untilAnswered(AbortSignal.any([signal, limit])));
   }
   const { value, by } = answerNow()!;
   const answer = step.answers.find((candidate) => candidate.value === value);
   if (answer?.outcome === 'stop' || answer === undefined) {
     const words = answer === undefined ? value : say(runbook.texts.en, answer.label);
-    throw appError('cancelled', 'runbook.ended-run-at', { by, titleOf: titleOf(execution, step), words });
+    throw appError('cancelled', 'runbook.ended-run-at', { by, titleOf: englishStepTitle(execution, step), words });
   }
   const status = answer.outcome === 'skip' ? 'skipped' : 'done';
   await write({ type: 'result', step: step.id, status, reading: null });

@@ -10,7 +10,7 @@ import type { LeaseName, LeasedRun, OpenLeasedRun } from '../lease/lease.ts';
 import { readRegularFile } from '../kit/files/plain-file.ts';
 import { mayProcessBeAlive, ownProcessIdentity, type ProcessIdentity } from '../kit/process/process-identity.ts';
 import type { Runbook, RunbookContext } from './runbook.ts';
-import type { RunbookEngineOptions, StartRequest } from './engine-options.ts';
+import type { RunbookEngineOptions, StartRunRequest } from './engine-options.ts';
 import { appError } from '../kit/app-error.ts';
 import { escapeFileName } from '../kit/platform/file-names.ts';
 
@@ -19,12 +19,12 @@ type Unlock = () => Promise<void>;
 
 export interface TargetLocks {
   /** Throws `conflict` and names the run that holds one of the targets. */
-  hold(request: HoldRequest): Promise<TargetHold>;
+  hold(request: TargetLockRequest): Promise<TargetHold>;
   /** Keeps other consoles of this machine from going on with a run, while this one writes to its journal. */
   lockRun(runId: string): Promise<Unlock>;
 }
 
-export interface HoldRequest {
+export interface TargetLockRequest {
   readonly runId: string;
   readonly runbook: Runbook;
   readonly profileId: string;
@@ -32,7 +32,7 @@ export interface HoldRequest {
   readonly data: unknown;
   readonly operator: string;
   readonly dryRun: boolean;
-  readonly takeOver: NonNullable<StartRequest['takeOver']> | null;
+  readonly takeOver: NonNullable<StartRunRequest['takeOver']> | null;
   /** True when an existing run goes on. Then the run itself is locked as well. */
   readonly isKnownRun: boolean;
 }
@@ -53,7 +53,7 @@ export function createTargetLocks(options: RunbookEngineOptions): TargetLocks {
       const controller = new AbortController();
       const onLost = (error: AppError): void => controller.abort(error);
       const { profile } = await contextOf(profileId, controller.signal);
-      const areas = areasOf(runbook, data).filter((area) => profile[area] !== undefined);
+      const areas = runbookTargetAreas(runbook, data).filter((area) => profile[area] !== undefined);
       const names = dryRun ? [] : leaseNamesOf(runbook, areas);
       const targets = names.map(({ area, scope }) => `${profileId}.${area}.${scope}`);
       const own = new Set(dryRun ? [] : runbook.locks?.(data));
@@ -99,7 +99,10 @@ function withoutLeases(contextOf: RunbookEngineOptions['contextOf']): OpenLeased
 }
 
 /** The kinds of servers that a plan is about. They are locked, and read again after a crash. `data`: of that plan. */
-export function areasOf({ area, holds }: Pick<Runbook, 'area' | 'holds'>, data: unknown): readonly TargetArea[] {
+export function runbookTargetAreas(
+  { area, holds }: Pick<Runbook, 'area' | 'holds'>,
+  data: unknown,
+): readonly TargetArea[] {
   const named = (holds?.(data) ?? [area]).flatMap((one) => (one === 'backup' ? ['redis', 'mongo'] : [one]));
   return (['redis', 'mongo'] as const).filter((one) => named.includes(one));
 }

@@ -10,7 +10,7 @@ import { createRedisAccess } from '../../main/redis/create-redis-access.ts';
 import { createBackupCatalogue } from '../../main/backup/catalogue.ts';
 import { createAuditLog } from '../../main/audit/audit-log.ts';
 import { createRunbookEngine, type RunbookEngine } from '../../main/runbook/runbook-engine.ts';
-import type { RunbookEngineOptions, StartRequest } from '../../main/runbook/engine-options.ts';
+import type { RunbookEngineOptions, StartRunRequest } from '../../main/runbook/engine-options.ts';
 import { library as ownRunbooks } from '../../main/runbooks/index.ts';
 import { createRunbookLibrary, type Runbook, type RunbookContext } from '../../main/runbook/runbook.ts';
 import { createScratchTargets } from '../../main/scratch/scratch-targets.ts';
@@ -30,13 +30,13 @@ export interface RunbookBench {
   start(
     runbookId: string,
     parameters?: Readonly<Record<string, string>>,
-    takeOver?: StartRequest['takeOver'],
+    takeOver?: StartRunRequest['takeOver'],
   ): Promise<string>;
   /** Plans, starts, and waits for the end. */
   run(
     runbookId: string,
     parameters?: Readonly<Record<string, string>>,
-    takeOver?: StartRequest['takeOver'],
+    takeOver?: StartRunRequest['takeOver'],
   ): Promise<RunState>;
 }
 
@@ -129,7 +129,7 @@ export async function runbookBench(target: BenchTarget): Promise<RunbookBench> {
   async function start(
     runbookId: string,
     parameters: Readonly<Record<string, string>> = {},
-    takeOver: StartRequest['takeOver'] = null,
+    takeOver: StartRunRequest['takeOver'] = null,
   ): Promise<string> {
     const plan = await engine.plan('bench', runbookId, parameters);
     const request = { profileId: 'bench', runbookId, parameters, planHash: plan.hash };

@@ -12,7 +12,7 @@ import { createRunbookFileLibrary } from '../../main/runbook-files/file-library.
 import { flattenRunbookSteps } from '../../main/runbook-files/placed-steps.ts';
 import { calledRunbook } from '../../main/runbook-files/steps.ts';
 import earlier from '../../main/runbook/records/earlier-releases.json' with { type: 'json' };
-import { recordOfPlan } from '../../main/runbook/records/run-record.ts';
+import { initialRunRecord } from '../../main/runbook/records/run-record.ts';
 import { createRunbookLibrary, type Runbook } from '../../main/runbook/runbook.ts';
 import { library as code } from '../../main/runbooks/index.ts';
 import { Lifetime } from '../../shared/lifetime.ts';
@@ -144,7 +144,7 @@ test('a schedule runs what it was made for, or stops', async () => {
 test('a journal leads to the runbook that wrote it, also without an origin', async () => {
   const runOf = (data: unknown, origin?: string) => {
     const plan = { runbookId: 'mongo.measure-writes', steps: [] };
-    return recordOfPlan({
+    return initialRunRecord({
       plan,
       data,
       origin,

@@ -4,7 +4,7 @@ import type { AlertNotice } from '../../../shared/model/alerting/notification.ts
 import type { FleetEvent, Problem } from '../../../shared/model/health.ts';
 import { say, type Language, type Wording, inBoth } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
-import { findInfo } from '../../runbook/runbook.ts';
+import { findRunbookInfo } from '../../runbook/runbook.ts';
 import { shippedId } from '../../../shared/runbook-id.ts';
 import type { RunbookSource } from '../../runbook/runbook.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -104,7 +104,7 @@ export function buildEventNotification(
 }
 
 function titleOf(library: RunbookSource, id: string): Wording {
-  const texts = findInfo(library, shippedId(id))?.texts;
+  const texts = findRunbookInfo(library, shippedId(id))?.texts;
   const title = (language: Language): string => say(texts?.[language] ?? texts?.en ?? {}, { key: 'title' }, language);
   return texts === undefined ? { en: id, ar: id } : { en: title('en'), ar: title('ar') };
 }

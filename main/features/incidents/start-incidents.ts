@@ -4,7 +4,7 @@ import { AppError } from '../../../shared/errors.ts';
 import type { AuditEntry, AuditLog } from '../../audit/audit-log.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
 import type { Session } from '../../fleet/session.ts';
-import { findInfo } from '../../runbook/runbook.ts';
+import { findRunbookInfo } from '../../runbook/runbook.ts';
 import type { Engine } from '../feature.ts';
 import { openIncidentOnFailedDrill } from './drill-alarm.ts';
 import { createIncidents, type Incidents } from './incidents.ts';
@@ -39,7 +39,7 @@ async function startIncidents(engine: Engine): Promise<Incidents> {
     incidents,
     sessionOf,
     runs: runbooks.runs,
-    changesServers: (runbookId) => findInfo(library, runbookId)?.effect !== 'read',
+    changesServers: (runbookId) => findRunbookInfo(library, runbookId)?.effect !== 'read',
     auditSince: auditSince(audit),
   });
   openIncidentOnFailedDrill(incidents, engine);

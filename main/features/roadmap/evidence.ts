@@ -22,7 +22,7 @@ import type { ReadingCondition } from '../../runbook-files/format.ts';
 import { describeAssertionResult } from '../../runbook-files/test-words.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { readLatestCdnAudit } from '../cdn/kept-audit.ts';
-import { findInfo } from '../../runbook/runbook.ts';
+import { findRunbookInfo } from '../../runbook/runbook.ts';
 import type { Engine } from '../feature.ts';
 import { earlierSecurityFindings } from '../security/probings.ts';
 import { readWebVitalsHistory } from '../vitals/kept-measurements.ts';
@@ -205,7 +205,7 @@ async function runEvidence(
   asked: EvidenceRequirement,
   { nowMs, days }: { readonly nowMs: number; readonly days: number },
 ): Promise<ExpiringEvidence> {
-  const found = findInfo(engine.library, named);
+  const found = findRunbookInfo(engine.library, named);
   const { id: runbookId = plainId(named), texts } = found ?? {};
   const isOfIt = (run: RunSummary): boolean =>
     found ? runbookIdOfRun(run) === exactId(found) : run.runbookId === runbookId;

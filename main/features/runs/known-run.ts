@@ -1,7 +1,7 @@
 // Finds the runbooks and runs that are named on the command line.
 
 import type { RunbookInfo, RunState, RunSummary } from '../../../shared/model/run.ts';
-import { missingRunbook } from '../../runbook/runbook.ts';
+import { missingRunbookError } from '../../runbook/runbook.ts';
 import { stateOf, type AppSession } from '../../terminal/session.ts';
 import { withRunTexts } from '../../../shared/texts/say-server.ts';
 import { textsOfRun } from '../../../shared/texts/texts.ts';
@@ -21,7 +21,7 @@ export async function requireRunbookById(session: AppSession, id: string): Promi
   if (found?.id === id && displacedBy(runbooks, found))
     session.printer.note(t('ownRunbook', { id, shipped: shippedId(id) }));
   if (found) return found;
-  throw missingRunbook(id, runbooks, Object.values((await stateOf(session, 'runbookFiles.watch', {})).files));
+  throw missingRunbookError(id, runbooks, Object.values((await stateOf(session, 'runbookFiles.watch', {})).files));
 }
 
 /** Throws `not_found`. */

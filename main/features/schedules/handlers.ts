@@ -4,7 +4,7 @@ import type { schedulesContract } from '../../../shared/contract/schedules.ts';
 import { runAudited } from '../../audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { connectionsNamed } from '../../terminal/parameters.ts';
-import { findInfo } from '../../runbook/runbook.ts';
+import { findRunbookInfo } from '../../runbook/runbook.ts';
 import type { Engine } from '../feature.ts';
 import { startSchedules } from './start-schedules.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -40,7 +40,7 @@ export async function schedulesHandlers(engine: Engine): Promise<Handlers<typeof
       (await scheduler.due(profileId)).map((schedule) => ({
         id: schedule.id,
         profileId: schedule.profileId,
-        otherProfileIds: connectionsNamed(schedule.parameters, findInfo(engine.library, schedule.runbookId)),
+        otherProfileIds: connectionsNamed(schedule.parameters, findRunbookInfo(engine.library, schedule.runbookId)),
       })),
     'schedules.runDue': async ({ onProfile }) => {
       const outcomes = await scheduler.runDue(onProfile);

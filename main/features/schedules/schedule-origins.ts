@@ -7,8 +7,8 @@ import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { Schedule } from '../../../shared/model/schedule.ts';
 import { exactId, plainId, shippedId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
-import { earlierOwner, wasAlwaysShipped } from '../../runbook/records/earlier-releases.ts';
-import { findInfo, type RunbookSource } from '../../runbook/runbook.ts';
+import { legacyRunbookOrigin, isReservedRunbookId } from '../../runbook/records/earlier-releases.ts';
+import { findRunbookInfo, type RunbookSource } from '../../runbook/runbook.ts';
 import type { StoreOptions } from '../../settings/settings-store.ts';
 import { storedFile } from '../../settings/stored-file.ts';
 
@@ -33,16 +33,16 @@ export function createScheduleOrigins(
   lifetime.add(file.idle);
 
   const remember: ScheduleOrigins['remember'] = async (schedule, runbook) => {
-    if (wasAlwaysShipped(plainId(runbook.id))) return; // no own runbook can take its id
+    if (isReservedRunbookId(plainId(runbook.id))) return; // no own runbook can take its id
     const madeFor = exactId(runbook);
     await file.change((stored) => ({ ...stored, runbooks: { ...stored.runbooks, [schedule.id]: madeFor } }));
   };
 
   /** For a schedule that an earlier release or a person wrote. */
   function infer({ id, name, runbookId, sinceMs }: Schedule): RunbookInfo {
-    const isContested = findInfo(library, shippedId(runbookId))?.id === `${runbookId}@shipped`;
+    const isContested = findRunbookInfo(library, shippedId(runbookId))?.id === `${runbookId}@shipped`;
     if (!isContested) return library.info(runbookId);
-    const owner = earlierOwner(runbookId, sinceMs);
+    const owner = legacyRunbookOrigin(runbookId, sinceMs);
     // A guided runbook cannot have been scheduled.
     if (owner === 'own' || library.info(shippedId(runbookId)).guided) return library.info(runbookId);
     throw appError('blocked', 'schedules.runbook-ambiguous', { id, name, runbookId });
@@ -53,7 +53,7 @@ export function createScheduleOrigins(
     async listedIdOf({ id, runbookId }) {
       const { runbooks } = await file.read();
       const isShipped = Object.hasOwn(runbooks, id) && runbooks[id] === shippedId(runbookId);
-      return (isShipped ? findInfo(library, shippedId(runbookId))?.id : undefined) ?? runbookId;
+      return (isShipped ? findRunbookInfo(library, shippedId(runbookId))?.id : undefined) ?? runbookId;
     },
     async runbookOf(schedule) {
       const { id, name, runbookId } = schedule;
@@ -65,7 +65,7 @@ export function createScheduleOrigins(
         await remember(schedule, runbook);
         return runbook;
       }
-      const runbook = findInfo(library, madeFor);
+      const runbook = findRunbookInfo(library, madeFor);
       if (runbook !== undefined) return runbook;
       library.info(plainId(madeFor)); // throws the fault of the file, or that there is no such runbook
       throw appError('blocked', 'schedules.runbook-replaced', { name, runbookId });

@@ -1,6 +1,6 @@
 // The parts of a revert that show values: its preview, and the conflicts that a run has saved.
 
-import { parseParameters } from '../../runbook/planning.ts';
+import { parseRunbookParameters } from '../../runbook/planning.ts';
 import type { PreviewProgressCallback } from './preview.ts';
 import { DATABASE_KINDS } from '../../../shared/backups/marks.ts';
 import type { RevertPreview, RevertRow } from '../../../shared/model/revert.ts';
@@ -17,7 +17,7 @@ export async function previewOfRevert(
   parameters: Readonly<Record<string, string>>,
   report: PreviewProgressCallback,
 ): Promise<readonly RevertPreview[]> {
-  const asked = parseParameters(context.runbook('backup.revert'), parameters) as AskedRevert;
+  const asked = parseRunbookParameters(context.runbook('backup.revert'), parameters) as AskedRevert;
   const previews: RevertPreview[] = [];
   for (const database of await databasesAsked(context, asked)) {
     report('replaying');

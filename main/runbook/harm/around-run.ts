@@ -2,28 +2,31 @@
 
 import type { Aftermath } from '../../../shared/model/run.ts';
 import { wordsText, type Wording } from '../../../shared/text.ts';
-import type { Execution } from '../step-context.ts';
-import { areasOf } from '../target-locks.ts';
+import type { RunExecutionContext } from '../step-context.ts';
+import { runbookTargetAreas } from '../target-locks.ts';
 import { startHarmCheck, type HarmCheck } from './harm-check.ts';
-import { collectionsOf } from './plan-scope.ts';
+import { writableNamespaces } from './plan-scope.ts';
 import type { HarmSample } from './sample.ts';
-import { stateNow } from './state-now.ts';
+import { describeStateAfterRun } from './state-now.ts';
 
 /** A run that only reads is not checked: it has no area. */
-export function harmCheckOf(execution: Execution): HarmCheck {
+export function startRunHarmCheck(execution: RunExecutionContext): HarmCheck {
   const { runbook, view, observer, report } = execution;
   return startHarmCheck({
     context: observer,
     areas: checkedAreas(execution),
     intents: runbook.intends?.(view.record().data) ?? [],
     hasCommands: hasCommands(execution),
-    collections: collectionsOf(runbook, view.record().data),
+    collections: writableNamespaces(runbook, view.record().data),
     report,
   });
 }
 
 /** Null where the run had nothing to change, or had not begun to. */
-export async function aftermathOf(execution: Execution, harm: readonly Wording[]): Promise<Aftermath | null> {
+export async function describeRunAftermath(
+  execution: RunExecutionContext,
+  harm: readonly Wording[],
+): Promise<Aftermath | null> {
   const { runbook, steps, view, observer, report } = execution;
   const { begun, leftovers, isCleaning } = view.record();
   if (runbook.effect === 'read' || (begun.length === 0 && harm.length === 0)) return null;
@@ -32,20 +35,22 @@ export async function aftermathOf(execution: Execution, harm: readonly Wording[]
     if (step?.kind !== 'act' || !step.cleanUp || leftovers.includes(id)) return [];
     return [{ step: step.title, done: step.cleanUpTitle ?? null }];
   });
-  const now = await stateNow(observer, checkedAreas(execution), runbook.needsApps === true).catch((error: unknown) => {
-    report(error);
-    return [];
-  });
+  const now = await describeStateAfterRun(observer, checkedAreas(execution), runbook.needsApps === true).catch(
+    (error: unknown) => {
+      report(error);
+      return [];
+    },
+  );
   return { harm: harm.map(wordsText), rollback, now: now.map(wordsText) };
 }
 
 /** A command of a runbook file can reach any server of the connection, whatever area the file names. */
-function checkedAreas(execution: Execution): readonly HarmSample['area'][] {
+function checkedAreas(execution: RunExecutionContext): readonly HarmSample['area'][] {
   const { runbook, view } = execution;
   if (runbook.effect === 'read') return [];
-  return hasCommands(execution) ? ['redis', 'mongo'] : areasOf(runbook, view.record().data);
+  return hasCommands(execution) ? ['redis', 'mongo'] : runbookTargetAreas(runbook, view.record().data);
 }
 
-function hasCommands({ runbook, steps }: Execution): boolean {
+function hasCommands({ runbook, steps }: RunExecutionContext): boolean {
   return runbook.origin !== 'code' && steps.some(({ kind, outside }) => kind === 'act' && outside === true);
 }

@@ -6,16 +6,16 @@ import { appError, errorPart } from '../../kit/app-error.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import type { RunbookContext, Step } from '../runbook.ts';
 import type { ReportError } from '../step-context.ts';
-import { openLedger } from './baseline.ts';
-import type { Intent } from './intents.ts';
+import { openHarmLedger } from './baseline.ts';
+import type { DeclaredSideEffect } from './intents.ts';
 import type { HarmLedger } from './ledger.ts';
 import { ANY_COLLECTION, type DataImpact } from './losses.ts';
-import { sampleMongo } from './mongo-sample.ts';
-import { removalsSince } from './mongo-stock.ts';
-import { sampleRedis } from './redis-sample.ts';
+import { readMongoHarmSample } from './mongo-sample.ts';
+import { oplogDropsSince } from './mongo-stock.ts';
+import { readRedisHarmSample } from './redis-sample.ts';
 import type { HarmSample } from './sample.ts';
 import type { HarmSymptom } from './symptom.ts';
-import { symptomsOf } from './symptoms.ts';
+import { findHarmSymptoms } from './symptoms.ts';
 
 export interface HarmCheck {
   /** The safe point before a step. Waits for the baseline, and for a symptom to pass or to last. Throws where harm was found. */
@@ -35,7 +35,7 @@ export interface HarmCheckOptions extends DataImpact {
   /** Its connections only read, and do not depend on the run's leases. */
   readonly context: RunbookContext;
   readonly areas: readonly HarmSample['area'][];
-  readonly intents: readonly Intent[];
+  readonly intents: readonly DeclaredSideEffect[];
   readonly report: ReportError;
 }
 
@@ -61,7 +61,7 @@ export function startHarmCheck({ context, areas, intents, report, ...reach }: Ha
   const closed = new AbortController();
   /** The run may change what clients are allowed, which they notice only with their next request. */
   const changesRules = hasCommands || intents.includes('changes-settings');
-  const samplers = samplersOf(
+  const samplers = createHarmSamplers(
     context,
     areas,
     changesRules,
@@ -79,7 +79,7 @@ export function startHarmCheck({ context, areas, intents, report, ...reach }: Ha
 
   const opening = Promise.all(
     samplers.map(({ sample, access }) =>
-      openLedger({ sample, known: lastSamples.get(access), hasCommands, clock, signal: closed.signal }),
+      openHarmLedger({ sample, known: lastSamples.get(access), hasCommands, clock, signal: closed.signal }),
     ),
   );
   keepLooking().catch((error: unknown) => closed.signal.aborted || report(error));
@@ -108,7 +108,9 @@ export function startHarmCheck({ context, areas, intents, report, ...reach }: Ha
   function judge(ledgers: readonly HarmLedger[]): boolean {
     const nowMs = clock.now();
     const unaccepted = ledgers
-      .flatMap((ledger) => symptomsOf(ledger, reach).map((one) => ({ ...one, id: ledger.baseline.area + one.id })))
+      .flatMap((ledger) =>
+        findHarmSymptoms(ledger, reach).map((one) => ({ ...one, id: ledger.baseline.area + one.id })),
+      )
       .filter(({ acceptedBy }) => !acceptedBy.some((intent) => intents.includes(intent)));
     byOthers = unaccepted.filter(({ byOthersIn }) => byOthersIn !== undefined);
     const symptoms = unaccepted
@@ -174,7 +176,7 @@ export function startHarmCheck({ context, areas, intents, report, ...reach }: Ha
 
   async function withCause({ id, what, byOthersIn }: HarmSymptom): Promise<Wording> {
     if (!id.startsWith('mongo') || context.mongo === null) return what;
-    const commands = await removalsSince(context.mongo.client(), byOthersIn!, startedMs);
+    const commands = await oplogDropsSince(context.mongo.client(), byOthersIn!, startedMs);
     return commands.length === 0 ? what : errorPart('harm.in-oplog', { what, commands: commands.join(', ') });
   }
 
@@ -187,7 +189,7 @@ function isBoardUndecided({ baseline, latest }: HarmLedger): boolean {
   return latest.board.redis?.isUndecided === true && baseline.board.redis?.isUndecided !== true;
 }
 
-export function samplersOf(
+export function createHarmSamplers(
   context: RunbookContext,
   areas: readonly HarmSample['area'][],
   watchesWrites = false,
@@ -196,10 +198,10 @@ export function samplersOf(
   const { redis, mongo } = context;
   return [
     ...(redis && areas.includes('redis')
-      ? [{ access: redis, sample: (maxAgeMs?: number) => sampleRedis(context, redis, maxAgeMs) }]
+      ? [{ access: redis, sample: (maxAgeMs?: number) => readRedisHarmSample(context, redis, maxAgeMs) }]
       : []),
     ...(mongo && areas.includes('mongo')
-      ? [{ access: mongo, sample: () => sampleMongo(context, mongo, watchesWrites, namespaces) }]
+      ? [{ access: mongo, sample: () => readMongoHarmSample(context, mongo, watchesWrites, namespaces) }]
       : []),
   ];
 }

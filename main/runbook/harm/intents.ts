@@ -1,6 +1,6 @@
 // The changes that a runbook can declare. The harm check accepts a declared change, and treats the same change as harm in any other run.
 
-export const INTENTS = [
+export const DECLARED_SIDE_EFFECTS = [
   'removes-keys',
   'evicts-keys',
   'removes-documents',
@@ -16,4 +16,4 @@ export const INTENTS = [
   'changes-collections',
 ] as const;
 
-export type Intent = (typeof INTENTS)[number];
+export type DeclaredSideEffect = (typeof DECLARED_SIDE_EFFECTS)[number];

@@ -1,13 +1,13 @@
 // Follows the counters of one deployment from the start of a run, and knows how fast they grew before it. Pure.
 
 import { clientRefusalsBetween } from '../../redis/health/refusal-counter.ts';
-import type { HarmSample, ServerSample } from './sample.ts';
+import type { HarmSample, ServerHarmSample } from './sample.ts';
 
 /** Replicas repeat what their primary does, and would count it again. */
 const OF_PRIMARIES: ReadonlySet<string> = new Set(['expired', 'deleted']);
 const DATA_COUNTERS: ReadonlySet<string> = new Set(['evicted', 'expired', 'deleted']);
 /** The shortest time over which a rate is measured before a run. */
-export const WINDOW_MS = 500;
+export const BASELINE_RATE_WINDOW_MS = 500;
 /** A rate that would have shown this many events in the baseline window is known to have ended if it showed none. */
 const EVENTS_NOT_MISSED = 3;
 
@@ -16,11 +16,11 @@ export class HarmLedger {
   #latest: HarmSample;
   readonly #earlier: HarmSample;
   /** The last sample of every server process. */
-  readonly #seen = new Map<string, ServerSample>();
+  readonly #seen = new Map<string, ServerHarmSample>();
   /** Counter → server name → growth since the baseline. */
   readonly #growth = new Map<string, Map<string, number>>();
   /** The first sample of every server, by its name. */
-  readonly #first = new Map<string, ServerSample>();
+  readonly #first = new Map<string, ServerHarmSample>();
   readonly #grewAtMs = new Map<string, number>();
   readonly #removedInBulk = new Map<string, number>();
 
@@ -33,7 +33,7 @@ export class HarmLedger {
   }
 
   /** The baseline's servers, and those that answered only later, such as one that a script kept busy. */
-  get firstSamples(): readonly ServerSample[] {
+  get firstSamples(): readonly ServerHarmSample[] {
     return [...this.#first.values()];
   }
 
@@ -96,7 +96,7 @@ export class HarmLedger {
 
   /** Per millisecond, right before the run. The average stands in for events that are too rare to fall into the window. */
   usualRate(counter: string): number {
-    const windowMs = Math.max(WINDOW_MS, this.baseline.atMs - this.#earlier.atMs);
+    const windowMs = Math.max(BASELINE_RATE_WINDOW_MS, this.baseline.atMs - this.#earlier.atMs);
     const measured = counterIncrease(this.#earlier, this.baseline, counter) / windowMs;
     return Math.max(measured, Math.min(this.averageRate(counter), EVENTS_NOT_MISSED / windowMs));
   }
@@ -107,7 +107,7 @@ export function counterIncrease(before: HarmSample, after: HarmSample, counter: 
   return sum(after.servers.map((server) => growthBetween(known.get(server.id), server).get(counter) ?? 0));
 }
 
-export function isRefusal(counter: string): boolean {
+export function isRefusalCounter(counter: string): boolean {
   return !DATA_COUNTERS.has(counter);
 }
 
@@ -116,7 +116,7 @@ export function sum(counts: Iterable<number>): number {
 }
 
 /** MongoDB's failures are attempts less successes, so they rise and fall with the requests under way. Only a new maximum is growth. */
-function withHighest(before: ServerSample | undefined, after: ServerSample): ServerSample {
+function withHighest(before: ServerHarmSample | undefined, after: ServerHarmSample): ServerHarmSample {
   const highest = Object.entries(after.counters).map(([name, count]) => [
     name,
     Math.max(count, before?.counters[name] ?? count),
@@ -128,7 +128,7 @@ function withHighest(before: ServerSample | undefined, after: ServerSample): Ser
  * The documents of a bulk insert count as attempts one by one, and as successes only when it ends. So a rise that far outruns the user
  * assertions is such an insert under way, and the count stays as it was until a later sample.
  */
-function withoutBulkInserts(before: ServerSample | undefined, after: ServerSample): ServerSample {
+function withoutBulkInserts(before: ServerHarmSample | undefined, after: ServerHarmSample): ServerHarmSample {
   const [then, now] = [before?.counters['rejectedInserts'], after.counters['rejectedInserts']];
   if (then === undefined || now === undefined) return after;
   const { userAssertions = 0 } = before!;
@@ -136,12 +136,12 @@ function withoutBulkInserts(before: ServerSample | undefined, after: ServerSampl
   return { ...after, userAssertions, counters: { ...after.counters, rejectedInserts: then } };
 }
 
-function countOf({ counters, isPrimary }: ServerSample, counter: string): number {
+function countOf({ counters, isPrimary }: ServerHarmSample, counter: string): number {
   return isPrimary || !OF_PRIMARIES.has(counter) ? (counters[counter] ?? 0) : 0;
 }
 
 /** What a server counted before its first sample is not of this run. A counter that fell was reset, and is followed from there. */
-function growthBetween(before: ServerSample | undefined, after: ServerSample): ReadonlyMap<string, number> {
+function growthBetween(before: ServerHarmSample | undefined, after: ServerHarmSample): ReadonlyMap<string, number> {
   if (before === undefined) return new Map();
   const counts = Object.entries(after.counters)
     .filter(([counter]) => before.isPrimary || after.isPrimary || !OF_PRIMARIES.has(counter))
@@ -151,7 +151,7 @@ function growthBetween(before: ServerSample | undefined, after: ServerSample): R
   const refusals = new Map(clientRefusalsBetween(before.redis, after.redis));
   return new Map(
     grown.flatMap(([counter, count]) => {
-      const counted = isRefusal(counter) ? refusals.get(counter) : count;
+      const counted = isRefusalCounter(counter) ? refusals.get(counter) : count;
       return counted === undefined ? [] : [[counter, counted] as const];
     }),
   );
@@ -161,7 +161,10 @@ function growthBetween(before: ServerSample | undefined, after: ServerSample): R
  * By how much each database of one primary shrank while it ran commands that remove keys. What a failover or a restart loses is never a fall
  * within one process. What a migration loses may be, so a node that hands keys over is believed only where it was flushed.
  */
-function bulkRemovals(before: ServerSample | undefined, after: ServerSample): readonly (readonly [string, number])[] {
+function bulkRemovals(
+  before: ServerHarmSample | undefined,
+  after: ServerHarmSample,
+): readonly (readonly [string, number])[] {
   if (!before?.redis || !after.redis || !after.isPrimary) return [];
   const { keys, flushes, handedOver } = after.redis;
   const grown = (counter: string): number => (after.counters[counter] ?? 0) - (before.counters[counter] ?? 0);

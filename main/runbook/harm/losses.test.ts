@@ -4,12 +4,12 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { allRead, stateAfter } from '../../../test/fixtures/fleet-rows.ts';
 import { HarmLedger } from './ledger.ts';
-import { losses } from './losses.ts';
-import type { HarmSample, ServerSample } from './sample.ts';
+import { dataLossSymptoms } from './losses.ts';
+import type { HarmSample, ServerHarmSample } from './sample.ts';
 
 const board = stateAfter(allRead());
 
-function node(id: string, keys: number, { isPrimary = true, deleted = 0, handedOver = '' } = {}): ServerSample {
+function node(id: string, keys: number, { isPrimary = true, deleted = 0, handedOver = '' } = {}): ServerHarmSample {
   const redis = { errors: new Map(), rejected: new Map(), keys: new Map([['0', keys]]), flushes: 0, handedOver };
   return {
     id,
@@ -23,14 +23,14 @@ function node(id: string, keys: number, { isPrimary = true, deleted = 0, handedO
   };
 }
 
-function verdict(...moments: readonly (readonly ServerSample[])[]): string {
+function verdict(...moments: readonly (readonly ServerHarmSample[])[]): string {
   const [first, ...later] = moments.map((servers, at): HarmSample => {
     const count = servers.reduce((sum, { isPrimary, keys }) => sum + (isPrimary ? keys : 0), 0);
     return { area: 'redis', atMs: at * 500, board, servers, stock: new Map([['0', { count, expiring: 0 }]]) };
   });
   const ledger = new HarmLedger(first!, first!);
   for (const sample of later) ledger.add(sample);
-  return losses(ledger, { hasCommands: false, collections: [] })
+  return dataLossSymptoms(ledger, { hasCommands: false, collections: [] })
     .map(({ byOthersIn }) => (byOthersIn ? 'note' : 'harm'))
     .join();
 }

@@ -2,8 +2,8 @@
 
 import { errorPart } from '../../kit/app-error.ts';
 import type { HarmLedger } from './ledger.ts';
-import type { DataCount } from './sample.ts';
-import { LASTING_MS, baselineAllowance, type HarmSymptom } from './symptom.ts';
+import type { KeyOrDocumentCount } from './sample.ts';
+import { HARM_GRACE_PERIOD_MS, toleratedCounterIncrease, type HarmSymptom } from './symptom.ts';
 
 /** What a run can do to data. */
 export interface DataImpact {
@@ -22,7 +22,7 @@ const ESTIMATE_SHARE = 0.01;
 /** The average since a server started understates its busy hours. */
 const PEAK_FACTOR = 10;
 
-export function losses(ledger: HarmLedger, { hasCommands, collections }: DataImpact): HarmSymptom[] {
+export function dataLossSymptoms(ledger: HarmLedger, { hasCommands, collections }: DataImpact): HarmSymptom[] {
   const { baseline, latest } = ledger;
   const isRedis = baseline.area === 'redis';
   const isReplaced = baseline.servers.some(
@@ -31,14 +31,14 @@ export function losses(ledger: HarmLedger, { hasCommands, collections }: DataImp
   // MongoDB's counts come from collection metadata, which an unclean shutdown leaves behind by any amount.
   if (!baseline.stock || !latest.stock || (!isRedis && isReplaced)) return [];
   const usualDeletions = Math.max(
-    baselineAllowance(ledger, 'deleted'),
+    toleratedCounterIncrease(ledger, 'deleted'),
     PEAK_FACTOR * ledger.averageRate('deleted') * ledger.elapsedMs,
   );
   const deleted = Math.min(ledger.totalOf('deleted'), hasCommands ? usualDeletions : Infinity);
   const uncountedShare = isRedis ? (deleted >= 1 ? MULTI_KEY_SHARE : 0) : ESTIMATE_SHARE;
 
   /** The counters of a server are for all of its databases, so each may use the whole of them to explain its loss. */
-  const unexplained = (then: ReadonlyMap<string, DataCount>, later: ReadonlyMap<string, DataCount>) =>
+  const unexplained = (then: ReadonlyMap<string, KeyOrDocumentCount>, later: ReadonlyMap<string, KeyOrDocumentCount>) =>
     [...then].flatMap(([database, { count: before, expiring }]) => {
       const now = later.get(database)?.count ?? 0;
       // Keys that expire while Redis restarts are dropped as it loads, and no counter has them.
@@ -48,7 +48,7 @@ export function losses(ledger: HarmLedger, { hasCommands, collections }: DataImp
     });
   const acceptedBy = [isRedis ? 'removes-keys' : 'removes-documents'] as const;
   // The servers are not counted at one instant, so keys that are moving can be missed once.
-  const common = { patienceMs: LASTING_MS, acceptedBy, isOutage: false };
+  const common = { patienceMs: HARM_GRACE_PERIOD_MS, acceptedBy, isOutage: false };
 
   const touched = baseline.touched && latest.touched ? unexplained(baseline.touched, latest.touched) : [];
   const ofDatabases = unexplained(baseline.stock, latest.stock).flatMap((fall): HarmSymptom[] => {

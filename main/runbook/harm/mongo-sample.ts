@@ -12,36 +12,36 @@ import { MARSAD_DATABASE, type MongoAccess } from '../../mongo/mongo-access.ts';
 import { authenticationCounters } from '../../mongo/reading/member-figures.ts';
 import { writeCommandCount } from '../../mongo/reading/refusals.ts';
 import type { RunbookContext } from '../runbook.ts';
-import { countCollections, countDatabases } from './mongo-stock.ts';
+import { documentCountsByNamespace, documentCountsByDatabase } from './mongo-stock.ts';
 import {
-  boardOf,
-  outcomeOf,
-  SAMPLE_TIMEOUT_MS,
+  fleetStateFromReadings,
+  toReadingOutcome,
+  HARM_SAMPLE_TIMEOUT_MS,
   nullIfUnreadable,
   type HarmSample,
-  type ServerSample,
+  type ServerHarmSample,
 } from './sample.ts';
 
-const LIMITED = { maxTimeMS: SAMPLE_TIMEOUT_MS } as const;
+const LIMITED = { maxTimeMS: HARM_SAMPLE_TIMEOUT_MS } as const;
 const WRITE_TIMEOUT_MS = 2000;
 const MAX_TIME_EXPIRED = 50;
 
 /** `watchesWrites`: failed writes count as refusals. That is only right for a run that writes no documents itself. */
-export async function sampleMongo(
+export async function readMongoHarmSample(
   context: RunbookContext,
   mongo: MongoAccess,
   watchesWrites: boolean,
   namespaces: readonly string[],
 ): Promise<HarmSample> {
-  const outcome = await outcomeOf(mongo.read());
+  const outcome = await toReadingOutcome(mongo.read());
   const reading = outcome.kind === 'read' ? outcome.reading : null;
   const members = Object.values(reading?.members ?? {}).filter(
     ({ presence, arbiter }) => presence === 'live' && !arbiter,
   );
   const primary = members.find(({ key }) => key === reading?.summary.primary || reading?.summary.mode === 'standalone');
   const [stock = null, touched, writeError] = await Promise.all([
-    primary && countDatabases(mongo.member(primary.key)).catch(nullIfUnreadable),
-    primary && countCollections(mongo.member(primary.key), namespaces).catch(nullIfUnreadable),
+    primary && documentCountsByDatabase(mongo.member(primary.key)).catch(nullIfUnreadable),
+    primary && documentCountsByNamespace(mongo.member(primary.key), namespaces).catch(nullIfUnreadable),
     primary && tryWrite(mongo.leaseClient(), context.clock),
   ]);
   // Read after the documents were counted, the counters include every deletion that the count has missed.
@@ -49,7 +49,7 @@ export async function sampleMongo(
   return {
     area: 'mongo',
     atMs: context.clock.now(),
-    board: boardOf(context, { mongo: outcome }),
+    board: fleetStateFromReadings(context, { mongo: outcome }),
     servers: members.flatMap((member, at) => {
       const status = statuses[at];
       return status ? [serverSample(member, status, { isPrimary: member === primary, watchesWrites })] : [];
@@ -70,7 +70,7 @@ function serverSample(
   member: MongoMember,
   status: Document,
   { isPrimary, watchesWrites }: { readonly isPrimary: boolean; readonly watchesWrites: boolean },
-): ServerSample {
+): ServerHarmSample {
   const { asserts, metrics, opcounters, pid, uptimeMillis } = status;
   const { tried, done } = authenticationCounters(status);
   return {

@@ -3,16 +3,16 @@
 import { Timestamp, type Db, type MongoClient } from 'mongodb';
 import { mapConcurrently } from '../../kit/at-once.ts';
 import { SYSTEM_DATABASES } from '../../mongo/mongo-access.ts';
-import { SAMPLE_TIMEOUT_MS, nullIfUnreadable, type DataCount } from './sample.ts';
+import { HARM_SAMPLE_TIMEOUT_MS, nullIfUnreadable, type KeyOrDocumentCount } from './sample.ts';
 
-const LIMITED = { maxTimeMS: SAMPLE_TIMEOUT_MS } as const;
+const LIMITED = { maxTimeMS: HARM_SAMPLE_TIMEOUT_MS } as const;
 const AT_ONCE = 4;
 const MAX_NAMED = 5;
 
-const stockOf = (count: number): DataCount => ({ count, expiring: count });
+const stockOf = (count: number): KeyOrDocumentCount => ({ count, expiring: count });
 
 /** By database. Capped collections are left out: they drop documents by themselves, and no counter has those. */
-export async function countDatabases(client: MongoClient): Promise<ReadonlyMap<string, DataCount>> {
+export async function documentCountsByDatabase(client: MongoClient): Promise<ReadonlyMap<string, KeyOrDocumentCount>> {
   const { databases } = await client.db('admin').command({ listDatabases: 1, nameOnly: true }, LIMITED);
   const names = (databases as { name: string }[]).map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name));
   return new Map(
@@ -21,10 +21,10 @@ export async function countDatabases(client: MongoClient): Promise<ReadonlyMap<s
 }
 
 /** By namespace. One that is capped, or is not there, counts as empty. */
-export async function countCollections(
+export async function documentCountsByNamespace(
   client: MongoClient,
   namespaces: readonly string[],
-): Promise<ReadonlyMap<string, DataCount>> {
+): Promise<ReadonlyMap<string, KeyOrDocumentCount>> {
   const counts = await mapConcurrently(namespaces, AT_ONCE, async (namespace) => {
     const dot = namespace.indexOf('.');
     const count = await countUncapped(client.db(namespace.slice(0, dot)), { name: namespace.slice(dot + 1) });
@@ -57,7 +57,7 @@ async function namesIn(database: Db, filter: object): Promise<readonly string[]>
 }
 
 /** The drops and renames in that database since then, as the oplog has them. None where it cannot be read in time. */
-export async function removalsSince(
+export async function oplogDropsSince(
   client: MongoClient,
   database: string,
   sinceMs: number,

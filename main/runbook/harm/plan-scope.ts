@@ -5,17 +5,17 @@ import type { Plan } from '../../../shared/model/run.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { isShard } from '../../mongo/reading/set-status.ts';
 import type { CheckStep, Runbook, RunbookContext } from '../runbook.ts';
-import { areasOf } from '../target-locks.ts';
+import { runbookTargetAreas } from '../target-locks.ts';
 import { ANY_COLLECTION } from './losses.ts';
 import { nullIfUnreadable } from './sample.ts';
 
 export function databaseOfPlan(runbook: Runbook, data: unknown, { redis }: Profile): Pick<Plan, 'database'> {
-  if (redis === undefined || !areasOf(runbook, data).includes('redis')) return {};
+  if (redis === undefined || !runbookTargetAreas(runbook, data).includes('redis')) return {};
   return { database: runbook.database?.(data) ?? 'all' };
 }
 
 /** The namespaces that a run may write to. One that changes collections and does not say which may write to any. */
-export function collectionsOf(runbook: Runbook, data: unknown): readonly string[] {
+export function writableNamespaces(runbook: Runbook, data: unknown): readonly string[] {
   return (
     runbook.collections?.(data) ?? (runbook.intends?.(data).includes('changes-collections') ? [ANY_COLLECTION] : [])
   );
@@ -25,7 +25,7 @@ export function collectionsOf(runbook: Runbook, data: unknown): readonly string[
  * A check that never holds, or nothing. What is written to a shard directly bypasses the routers: they do not find new collections, other shards
  * lack a new index, and a rule meets orphaned documents. A set that does not answer is left to the runbook's own checks.
  */
-export async function shardRefusal(
+export async function directShardWriteCheck(
   runbook: Runbook,
   data: unknown,
   { mongo }: RunbookContext,

@@ -9,13 +9,13 @@ import type { RedisAccess } from '../../redis/redis-access.ts';
 import type { RunbookContext } from '../runbook.ts';
 import { sum } from './ledger.ts';
 import {
-  boardOf,
-  outcomeOf,
-  SAMPLE_TIMEOUT_MS,
+  fleetStateFromReadings,
+  toReadingOutcome,
+  HARM_SAMPLE_TIMEOUT_MS,
   nullIfUnreadable,
   type HarmSample,
-  type ServerSample,
-  type DataCount,
+  type ServerHarmSample,
+  type KeyOrDocumentCount,
 } from './sample.ts';
 
 /** Commands that can remove a key, also by taking its last element. FLUSHALL and FLUSHDB are never routine. */
@@ -23,8 +23,12 @@ const REMOVING = /^cmdstat_[^|]*(del|unlink|pop|rem|trim|expire|move|rename|stor
 const FULL_SHARE = 0.9;
 
 /** `maxAgeMs` applies to the topology. The counters are always read now. */
-export async function sampleRedis(context: RunbookContext, redis: RedisAccess, maxAgeMs = 0): Promise<HarmSample> {
-  const outcome = await outcomeOf(redis.read({ isExact: true, maxAgeMs }));
+export async function readRedisHarmSample(
+  context: RunbookContext,
+  redis: RedisAccess,
+  maxAgeMs = 0,
+): Promise<HarmSample> {
+  const outcome = await toReadingOutcome(redis.read({ isExact: true, maxAgeMs }));
   const nodes = outcome.kind === 'read' ? Object.values(outcome.reading.nodes) : [];
   const samples = await Promise.all(nodes.map((node) => sampleNode(redis, node).catch(nullIfUnreadable)));
   const servers = samples.filter((sample) => sample !== null);
@@ -35,19 +39,19 @@ export async function sampleRedis(context: RunbookContext, redis: RedisAccess, m
   return {
     area: 'redis',
     atMs: context.clock.now(),
-    board: boardOf(context, { redis: outcome }),
+    board: fleetStateFromReadings(context, { redis: outcome }),
     servers,
     stock: isCounted ? stockOf(primaries) : null,
   };
 }
 
-interface NodeSample extends ServerSample {
+interface NodeSample extends ServerHarmSample {
   /** The lines of INFO keyspace. */
   readonly keyspace: readonly (readonly [database: string, line: string])[];
 }
 
-function stockOf(primaries: readonly NodeSample[]): ReadonlyMap<string, DataCount> {
-  const stock = new Map<string, DataCount>();
+function stockOf(primaries: readonly NodeSample[]): ReadonlyMap<string, KeyOrDocumentCount> {
+  const stock = new Map<string, KeyOrDocumentCount>();
   for (const [field, line] of primaries.flatMap(({ keyspace }) => keyspace)) {
     const database = field.slice('db'.length);
     const { count = 0, expiring = 0 } = stock.get(database) ?? {};
@@ -58,7 +62,9 @@ function stockOf(primaries: readonly NodeSample[]): ReadonlyMap<string, DataCoun
 
 async function sampleNode(redis: RedisAccess, node: RedisNode): Promise<NodeSample | null> {
   if (node.presence !== 'live') return null;
-  const replies = await redis.pipeline(node.id, [['INFO'], ['INFO', 'commandstats']], { timeoutMs: SAMPLE_TIMEOUT_MS });
+  const replies = await redis.pipeline(node.id, [['INFO'], ['INFO', 'commandstats']], {
+    timeoutMs: HARM_SAMPLE_TIMEOUT_MS,
+  });
   const info = new LazyRedisInfo(replies.filter((reply) => !(reply instanceof Error)).join(''));
   if (info.get('loading') !== '0') return null;
   const figure = (field: string): number => numericInfoField(info, field) ?? 0;

@@ -15,23 +15,23 @@ export interface HarmSample {
   /** The board, as it would be for this deployment alone. */
   readonly board: FleetState;
   /** The servers that gave their counters. */
-  readonly servers: readonly ServerSample[];
+  readonly servers: readonly ServerHarmSample[];
   /** By database, on all primaries together. Null while one of them cannot be counted. */
-  readonly stock: ReadonlyMap<string, DataCount> | null;
+  readonly stock: ReadonlyMap<string, KeyOrDocumentCount> | null;
   /** Of MongoDB: the collections that the run works on, by namespace. */
-  readonly touched?: ReadonlyMap<string, DataCount>;
+  readonly touched?: ReadonlyMap<string, KeyOrDocumentCount>;
   /** Why a write with the default write concern was not acknowledged. Null: it was. Absent: it could not be tried. */
   readonly writeError?: Wording | null;
 }
 
 /** The keys or documents of one database. */
-export interface DataCount {
+export interface KeyOrDocumentCount {
   readonly count: number;
   /** At most so many of them can expire. */
   readonly expiring: number;
 }
 
-export interface ServerSample {
+export interface ServerHarmSample {
   /** Changes with every restart, as the counters do. */
   readonly id: string;
   /** `host:port` */
@@ -44,13 +44,13 @@ export interface ServerSample {
   readonly keys: number;
   /** `evicted`, `expired`, `deleted` (requests that can remove something), and the codes of refusals, all since the server started. */
   readonly counters: Readonly<Record<string, number>>;
-  readonly redis?: RedisCounts;
+  readonly redis?: RedisHarmCounters;
   /** Of a MongoDB member: `asserts.user`, which every rejected insert raises. */
   readonly userAssertions?: number;
 }
 
 /** What tells the work of a Redis node's clients from that of a run. */
-export interface RedisCounts extends ErrorCounterSample {
+export interface RedisHarmCounters extends ErrorCounterSample {
   /** By database. */
   readonly keys: ReadonlyMap<string, number>;
   /** Calls of FLUSHALL, FLUSHDB and SWAPDB. */
@@ -60,9 +60,9 @@ export interface RedisCounts extends ErrorCounterSample {
 }
 
 /** A server that is silent for longer is left out of the sample. */
-export const SAMPLE_TIMEOUT_MS = 2500;
+export const HARM_SAMPLE_TIMEOUT_MS = 2500;
 
-export async function outcomeOf<Reading>(reading: Promise<Reading>): Promise<ReadingOutcome<Reading>> {
+export async function toReadingOutcome<Reading>(reading: Promise<Reading>): Promise<ReadingOutcome<Reading>> {
   try {
     return { kind: 'read', reading: await reading };
   } catch (error) {
@@ -80,7 +80,7 @@ export function nullIfUnreadable(error: unknown): null {
 const UNREAD = { kind: 'same' } as const;
 
 /** Applies the board's own rules to one reading. It does not wait for the board's next tick, which could take longer than a failover. */
-export function boardOf(
+export function fleetStateFromReadings(
   { profile, clock, proofDays }: RunbookContext,
   readings: Partial<Pick<PollTick, 'redis' | 'mongo'>>,
 ): FleetState {

@@ -10,7 +10,7 @@ import type { Runbook, RunbookContext } from '../runbook.ts';
 import { nullIfUnreadable } from './sample.ts';
 
 /** A command, and the runbooks that cannot do without it. */
-export const NEEDED_BY = {
+export const RUNBOOKS_NEEDING_COMMAND = {
   CONFIG: ['redis.configure', 'redis.node-password'],
   'ACL SETUSER': ['redis.acl-user'],
   'CLUSTER FAILOVER': ['redis.failover', 'redis.restart-nodes'],
@@ -32,27 +32,27 @@ export const NEEDED_BY = {
   createUser: ['mongo.create-users'],
   updateUser: ['mongo.change-user', 'mongo.rotate-password'],
 } as const satisfies Readonly<Record<string, readonly string[]>>;
-type Command = keyof typeof NEEDED_BY;
+type Command = keyof typeof RUNBOOKS_NEEDING_COMMAND;
 
 /** Members, slots, settings and users are in an operator's resource. Failovers are not: they also happen by themselves. */
-export const LEFT_TO_OPERATORS: Readonly<Record<Service['part'], readonly string[]>> = {
+export const KUBE_OPERATOR_BLOCKLIST: Readonly<Record<Service['part'], readonly string[]>> = {
   redis: [
-    ...NEEDED_BY.CONFIG,
-    ...NEEDED_BY['ACL SETUSER'],
-    ...NEEDED_BY['CLUSTER SETSLOT'],
-    ...NEEDED_BY['CLUSTER MEET'],
-    ...NEEDED_BY['CLUSTER FORGET'],
-    ...NEEDED_BY['CLUSTER REPLICATE'],
+    ...RUNBOOKS_NEEDING_COMMAND.CONFIG,
+    ...RUNBOOKS_NEEDING_COMMAND['ACL SETUSER'],
+    ...RUNBOOKS_NEEDING_COMMAND['CLUSTER SETSLOT'],
+    ...RUNBOOKS_NEEDING_COMMAND['CLUSTER MEET'],
+    ...RUNBOOKS_NEEDING_COMMAND['CLUSTER FORGET'],
+    ...RUNBOOKS_NEEDING_COMMAND['CLUSTER REPLICATE'],
     'redis.sentinel-monitor',
     'redis.sentinel-set',
     'road.cluster-mode',
     'road.plain-redis',
   ],
   mongo: [
-    ...NEEDED_BY.replSetReconfig,
-    ...NEEDED_BY.replSetInitiate,
-    ...NEEDED_BY.replSetResizeOplog,
-    ...NEEDED_BY.updateUser,
+    ...RUNBOOKS_NEEDING_COMMAND.replSetReconfig,
+    ...RUNBOOKS_NEEDING_COMMAND.replSetInitiate,
+    ...RUNBOOKS_NEEDING_COMMAND.replSetResizeOplog,
+    ...RUNBOOKS_NEEDING_COMMAND.updateUser,
     'mongo.require-login',
     'mongo.roll-index',
   ],
@@ -90,7 +90,7 @@ const ASK_MS = 1000;
 type Servers = Pick<RunbookContext, 'profile' | 'redis' | 'podOperatorOf'>;
 
 /** Before a runbook is planned, called by another, or resumed. */
-export async function requireAvailable(servers: Servers, runbook: Runbook): Promise<void> {
+export async function requireRunbookAvailable(servers: Servers, runbook: Runbook): Promise<void> {
   if (runbook.origin === 'own') return; // it may have the id of a shipped one
   const id = plainId(runbook.id);
   const refusal = (await unavailableRunbooks(servers, id)).get(id);
@@ -106,7 +106,7 @@ export async function unavailableRunbooks(
     [...(profile[part]?.seeds ?? []), ...Object.keys(profile[part]?.addressMap ?? {})].some((name) => host.test(name)),
   );
   const reasons = new Map<string, AppError>();
-  for (const [command, ids] of Object.entries(NEEDED_BY) as [Command, readonly string[]][]) {
+  for (const [command, ids] of Object.entries(RUNBOOKS_NEEDING_COMMAND) as [Command, readonly string[]][]) {
     if (only !== undefined && !ids.includes(only)) continue;
     const service = services.find(({ withholds }) => withholds.test(command))?.name;
     const isRemoved = async (): Promise<boolean | null> =>
@@ -116,7 +116,7 @@ export async function unavailableRunbooks(
     for (const id of ids) reasons.set(id, appError('unsupported', key, { command, service }));
   }
   for (const part of ['redis', 'mongo'] as const) {
-    const ids = LEFT_TO_OPERATORS[part];
+    const ids = KUBE_OPERATOR_BLOCKLIST[part];
     if (podOperatorOf === undefined || (only !== undefined && !ids.includes(only))) continue;
     // Where nobody can tell, the list marks nothing, and a plan fails with the reason.
     const operator = await (only === undefined ? podOperatorOf(part).catch(nullIfUnreadable) : podOperatorOf(part));

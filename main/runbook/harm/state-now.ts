@@ -8,19 +8,19 @@ import { serverWording } from '../../../shared/texts/say-server.ts';
 import { readAppServers } from '../../fleet/areas/apps/read-apps.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { RunbookContext } from '../runbook.ts';
-import { samplersOf } from './harm-check.ts';
+import { createHarmSamplers } from './harm-check.ts';
 import type { HarmSample } from './sample.ts';
 
 const MAX_PROBLEMS = 8;
 
-export async function stateNow(
+export async function describeStateAfterRun(
   context: RunbookContext,
   areas: readonly HarmSample['area'][],
   withApps: boolean,
 ): Promise<readonly Wording[]> {
   const { apps } = context.profile;
   const [samples, appServers] = await Promise.all([
-    Promise.all(samplersOf(context, areas).map(({ sample }) => sample())),
+    Promise.all(createHarmSamplers(context, areas).map(({ sample }) => sample())),
     withApps && apps !== undefined ? readAppServers(apps, context.signal) : [],
   ]);
   return [...samples.flatMap(deploymentLines), ...appServers.map(appLine)];

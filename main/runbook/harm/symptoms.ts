@@ -6,21 +6,21 @@ import { someOf } from '../../../shared/text.ts';
 import { serverWording } from '../../../shared/texts/say-server.ts';
 import type { ProblemKind } from '../../../shared/texts/texts.ts';
 import { errorPart } from '../../kit/app-error.ts';
-import type { Intent } from './intents.ts';
-import { isRefusal, sum, type HarmLedger } from './ledger.ts';
-import { losses, type DataImpact } from './losses.ts';
-import type { ServerSample } from './sample.ts';
-import { LASTING_MS, baselineAllowance, type HarmSymptom } from './symptom.ts';
+import type { DeclaredSideEffect } from './intents.ts';
+import { isRefusalCounter, sum, type HarmLedger } from './ledger.ts';
+import { dataLossSymptoms, type DataImpact } from './losses.ts';
+import type { ServerHarmSample } from './sample.ts';
+import { HARM_GRACE_PERIOD_MS, toleratedCounterIncrease, type HarmSymptom } from './symptom.ts';
 
 /** Covers the gossip of a cluster, an election, and a replica that reconnects. */
 const OUTAGE_MS = 15_000;
 
-export function symptomsOf(ledger: HarmLedger, reach: DataImpact): readonly HarmSymptom[] {
+export function findHarmSymptoms(ledger: HarmLedger, reach: DataImpact): readonly HarmSymptom[] {
   const problems = newProblems(ledger);
   const isInOutage = problems.some(({ isOutage }) => isOutage);
   return [
     ...evictions(ledger),
-    ...losses(ledger, reach),
+    ...dataLossSymptoms(ledger, reach),
     ...refusals(ledger, isInOutage),
     ...unacknowledgedWrite(ledger, isInOutage),
     ...problems,
@@ -43,29 +43,29 @@ function evictions(ledger: HarmLedger): HarmSymptom[] {
     ([name, keys]) => !isEvicting(ledger.firstSamples) || hasShrunk(name, keys),
   );
   const count = sum(evicted.map(([, keys]) => keys));
-  if (count <= baselineAllowance(ledger, 'evicted')) return [];
+  if (count <= toleratedCounterIncrease(ledger, 'evicted')) return [];
   const what = errorPart('harm.evicted', { count, servers: someOf(evicted.map(([name]) => name)) });
   return [{ id: 'evicted', what, patienceMs: 0, acceptedBy: ['evicts-keys'], isOutage: false }];
 }
 
 /** After a failover, the node that is full and the node that has evicted are not the same. */
-export function isEvicting(servers: readonly ServerSample[]): boolean {
+export function isEvicting(servers: readonly ServerHarmSample[]): boolean {
   return servers.some(({ isFull }) => isFull) && servers.some(({ counters }) => (counters['evicted'] ?? 0) > 0);
 }
 
 const OUTAGE_CODES: ReadonlySet<string> = new Set(['CLUSTERDOWN', 'MASTERDOWN', 'READONLY', 'PAUSE']);
 const ACCESS_CODES: ReadonlySet<string> = new Set(['WRONGPASS', 'NOAUTH', 'NOPERM', 'AuthenticationFailed']);
-/** Refusals have ended when there was none for this long. It is shorter than `LASTING_MS`, so a single one is never harm. */
+/** Refusals have ended when there was none for this long. It is shorter than `HARM_GRACE_PERIOD_MS`, so a single one is never harm. */
 const QUIET_MS = 1200;
 /** Fewer are no stream: every replica that connects is refused once, and MongoDB counts a login as failed until it is complete. */
-export const MIN_REFUSALS = 5;
+export const MIN_REFUSALS_FOR_HARM = 5;
 /** So many refused logins are no mistyped password, also if the client has given up since. */
 const MANY_DENIALS = 25;
 
 function refusals(ledger: HarmLedger, isInOutage: boolean): HarmSymptom[] {
-  return ledger.counters.filter(isRefusal).flatMap((code): HarmSymptom[] => {
+  return ledger.counters.filter(isRefusalCounter).flatMap((code): HarmSymptom[] => {
     const count = ledger.totalOf(code);
-    const excess = count - baselineAllowance(ledger, code);
+    const excess = count - toleratedCounterIncrease(ledger, code);
     const isDenial = ACCESS_CODES.has(code);
     // After an election, MongoDB may have that many logins under way.
     const isCertain = isDenial && ledger.baseline.area === 'redis' && excess >= MANY_DENIALS;
@@ -79,7 +79,8 @@ function refusals(ledger: HarmLedger, isInOutage: boolean): HarmSymptom[] {
           code,
           servers: someOf([...ledger.growthOf(code).keys()]),
         }),
-        patienceMs: excess < MIN_REFUSALS ? Infinity : isCertain ? 0 : isOutage ? OUTAGE_MS : LASTING_MS,
+        patienceMs:
+          excess < MIN_REFUSALS_FOR_HARM ? Infinity : isCertain ? 0 : isOutage ? OUTAGE_MS : HARM_GRACE_PERIOD_MS,
         acceptedBy: isOutage ? ['refuses-clients', 'stops-servers'] : ['refuses-clients'],
         isOutage,
       },
@@ -100,7 +101,7 @@ function unacknowledgedWrite({ baseline, latest }: HarmLedger, isOutage: boolean
 
 interface Family {
   readonly kinds: readonly ProblemKind[];
-  readonly acceptedBy: readonly Intent[];
+  readonly acceptedBy: readonly DeclaredSideEffect[];
   readonly isOutage: boolean;
 }
 
@@ -157,7 +158,7 @@ function newProblems(ledger: HarmLedger): HarmSymptom[] {
   return found.map(({ problem: { id, title }, acceptedBy }) => {
     const isOutage = isInOutage || OUTAGE_CODES.has(id.split('/').at(-1)!);
     const what = errorPart('harm.problem', { problem: serverWording(title) });
-    return { id, what, patienceMs: isOutage ? OUTAGE_MS : LASTING_MS, acceptedBy, isOutage };
+    return { id, what, patienceMs: isOutage ? OUTAGE_MS : HARM_GRACE_PERIOD_MS, acceptedBy, isOutage };
   });
 }
 

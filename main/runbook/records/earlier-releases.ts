@@ -7,11 +7,11 @@ import ids from './earlier-releases.json' with { type: 'json' };
 const SECOND_RELEASE_MS = Date.parse('2026-12-26T21:26:11Z');
 
 /** Every release shipped it, so no own runbook ever ran under this id, and none may take it now. */
-export const wasAlwaysShipped = (id: string): boolean => ids.inBoth.includes(id);
+export const isReservedRunbookId = (id: string): boolean => ids.inBoth.includes(id);
 
 /** Who had the id when one of those releases wrote it at `atMs`, if the user had a file of that id. */
-export function earlierOwner(id: string, atMs: number): 'shipped' | 'own' | 'unknown' {
-  if (wasAlwaysShipped(id)) return 'shipped';
+export function legacyRunbookOrigin(id: string, atMs: number): 'shipped' | 'own' | 'unknown' {
+  if (isReservedRunbookId(id)) return 'shipped';
   const isFirstRelease = atMs < SECOND_RELEASE_MS;
   if (ids.onlyInFirst.includes(id)) return isFirstRelease ? 'shipped' : 'unknown';
   if (ids.onlyInSecond.includes(id)) return isFirstRelease ? 'own' : 'unknown';
@@ -19,7 +19,7 @@ export function earlierOwner(id: string, atMs: number): 'shipped' | 'own' | 'unk
 }
 
 /** The same for a run that was planned from a file. Of the ids that the second release added, only one was a file. */
-export function wasOwnFile(id: string, atMs: number): boolean {
-  const owner = earlierOwner(id, atMs);
+export function wasLegacyUserRunbook(id: string, atMs: number): boolean {
+  const owner = legacyRunbookOrigin(id, atMs);
   return owner === 'unknown' ? id !== 'maintenance.weekly' : owner === 'own';
 }

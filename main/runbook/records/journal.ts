@@ -26,7 +26,7 @@ import { fsyncFolder } from '../../kit/platform/files.ts';
 import { hasNewerFormatVersion, newerVersionError } from '../../kit/files/stored-version.ts';
 
 /** What the servers say of an act: did it happen? */
-export type Verdict = 'done' | 'not-done' | 'unknown';
+export type StepCompletionVerdict = 'done' | 'not-done' | 'unknown';
 
 export type JournalEvent =
   | {
@@ -75,7 +75,7 @@ export type JournalEvent =
   | { readonly type: 'intent'; readonly step: string }
   /** The act has returned. */
   | { readonly type: 'act'; readonly step: string }
-  | { readonly type: 'observed'; readonly step: string; readonly verdict: Verdict }
+  | { readonly type: 'observed'; readonly step: string; readonly verdict: StepCompletionVerdict }
   | {
       readonly type: 'result';
       readonly step: string;
@@ -221,7 +221,7 @@ export async function dismissJournal(dataFolder: string, runId: string): Promise
   await fsyncFolder(folder);
 }
 
-export function isDismissed(dataFolder: string, runId: string): boolean {
+export function isJournalDismissed(dataFolder: string, runId: string): boolean {
   return existsSync(join(dirname(journalFile(dataFolder, runId)), DISMISSED_MARK));
 }
 

@@ -23,7 +23,7 @@ import { withRunTexts } from '../../../shared/texts/say-server.ts';
 import { textsOfRun } from '../../../shared/texts/texts.ts';
 import { appError, localiseError } from '../../kit/app-error.ts';
 import type { RunbookEngineOptions } from '../engine-options.ts';
-import type { Decision, RunRecord } from './run-record.ts';
+import type { OperatorDecision, RunRecord } from './run-record.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { differencesIn } from '../../../shared/plan-differences.ts';
@@ -32,7 +32,7 @@ import * as md from '../../../shared/writers/markdown.ts';
 
 const OWN = { en, ar };
 
-export async function exportReport(
+export async function exportRunReport(
   { library, pdfOf }: RunbookEngineOptions,
   record: RunRecord,
   format: 'markdown' | 'pdf',
@@ -186,7 +186,7 @@ function decisionsTable({ decisions, state }: RunRecord, speaker: Speaker): md.B
   return md.table(heads, rows);
 }
 
-function saidBy(words: Decision['words'], { language, as }: Speaker): md.Inline {
+function saidBy(words: OperatorDecision['words'], { language, as }: Speaker): md.Inline {
   return typeof words === 'string' ? as(words) : say(OWN[language], words, language);
 }
 

@@ -17,8 +17,15 @@ import { text, type Text } from '../../../shared/text.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
 import { mayProcessBeAlive } from '../../kit/process/process-identity.ts';
 import type { RunbookEngineOptions } from '../engine-options.ts';
-import { isDismissed, journalFile, listRunIds, readJournal, type JournalEntry } from './journal.ts';
-import { applyEntry, interrupt, recordOfPlan, replayJournal, withStep, type RunRecord } from './run-record.ts';
+import { isJournalDismissed, journalFile, listRunIds, readJournal, type JournalEntry } from './journal.ts';
+import {
+  applyJournalEntry,
+  markRunInterrupted,
+  initialRunRecord,
+  replayJournal,
+  withUpdatedStep,
+  type RunRecord,
+} from './run-record.ts';
 import { appError } from '../../kit/app-error.ts';
 
 export interface RunList {
@@ -119,7 +126,7 @@ const UNREADABLE: ReadonlySet<string | undefined> = new Set(['EACCES', 'EPERM', 
  */
 export async function loadRun(dataFolder: string, runId: string): Promise<RunRecord | null> {
   const record = await readRun(dataFolder, runId);
-  return record?.isDamaged && isDismissed(dataFolder, runId) ? null : record;
+  return record?.isDamaged && isJournalDismissed(dataFolder, runId) ? null : record;
 }
 
 async function readRun(dataFolder: string, runId: string): Promise<RunRecord | null> {
@@ -139,7 +146,7 @@ async function readRun(dataFolder: string, runId: string): Promise<RunRecord | n
   const { status } = record.state.run;
   if (isOver(status)) return record;
   if (written.isDamaged) return damagedRun(record);
-  return status === 'interrupted' || mayProcessBeAlive(record.owner) ? record : interrupt(record);
+  return status === 'interrupted' || mayProcessBeAlive(record.owner) ? record : markRunInterrupted(record);
 }
 
 const DAMAGED = appError('damaged', 'runbook.journal-run-damaged-nobody-can', {}, { retryable: false });
@@ -151,14 +158,14 @@ function unreadable(error: Error): AppError {
 
 /** Shows a run with a damaged journal as interrupted. It can only be stopped. */
 function damagedRun(record: RunRecord, error = DAMAGED): RunRecord {
-  return interrupt({ ...record, isDamaged: true }, error.toData());
+  return markRunInterrupted({ ...record, isDamaged: true }, error.toData());
 }
 
 /** All that is known of a run when not even its plan can be read: its id, which begins with the time of the start. */
 function recordOfId(runId: string): RunRecord {
   const [, day, hours, minutes, seconds] = /^(\d{4}-\d\d-\d\d)T(\d\d)-(\d\d)-(\d\d)Z/.exec(runId) ?? [];
   const startedMs = Date.parse(`${day}T${hours}:${minutes}:${seconds}Z`) || 0;
-  return recordOfPlan({
+  return initialRunRecord({
     type: 'plan',
     runId,
     plan: {
@@ -243,9 +250,9 @@ export function createRunView(initial: RunRecord, isWatchedFromAfar = false): Ru
     live: shown,
     record: () => record,
     change,
-    apply: (entry) => change((before) => applyEntry(before, entry)),
-    note: (stepId, reading) => gather((before) => withStep(before, stepId, { reading })),
-    progress: (stepId, progress) => gather((before) => withStep(before, stepId, { progress })),
+    apply: (entry) => change((before) => applyJournalEntry(before, entry)),
+    note: (stepId, reading) => gather((before) => withUpdatedStep(before, stepId, { reading })),
+    progress: (stepId, progress) => gather((before) => withUpdatedStep(before, stepId, { progress })),
     measure: (name, measure) => gatherState(({ measures }) => ({ measures: { ...measures, [name]: measure } })),
     probe: (point) => gatherState(({ probe }) => ({ probe: withProbePoint(probe, point) })),
   };

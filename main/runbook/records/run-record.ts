@@ -1,4 +1,4 @@
-// A run as its journal tells it. `applyEntry` turns entries into this record, both while a run goes on and when an old journal
+// A run as its journal tells it. `applyJournalEntry` turns entries into this record, both while a run goes on and when an old journal
 // is read. So screens never show what the journal does not hold. Pure.
 
 import type { ErrorData } from '../../../shared/errors.ts';
@@ -12,10 +12,10 @@ import {
   type RunStep,
 } from '../../../shared/model/run.ts';
 import { text, type Text, type Wording } from '../../../shared/text.ts';
-import { wasOwnFile } from './earlier-releases.ts';
+import { wasLegacyUserRunbook } from './earlier-releases.ts';
 import type { LeaseView } from '../../lease/lease.ts';
 import type { ProcessIdentity } from '../../kit/process/process-identity.ts';
-import type { JournalEntry, Verdict } from './journal.ts';
+import type { JournalEntry, StepCompletionVerdict } from './journal.ts';
 import { appError } from '../../kit/app-error.ts';
 
 export interface RunRecord {
@@ -37,7 +37,7 @@ export interface RunRecord {
   readonly isCleaning: boolean;
   /** True if part of the journal cannot be read. More may have happened than is shown. */
   readonly isDamaged: boolean;
-  readonly decisions: readonly Decision[];
+  readonly decisions: readonly OperatorDecision[];
   /** The newest line of the audit log that this run knows of. */
   readonly auditHead: AuditHead | null;
   readonly leases: readonly Pick<LeaseView, 'area' | 'scope' | 'fence'>[];
@@ -46,7 +46,7 @@ export interface RunRecord {
 }
 
 /** Who decided what, for the report. */
-export interface Decision {
+export interface OperatorDecision {
   readonly atMs: number;
   readonly by: string;
   readonly what:
@@ -70,16 +70,16 @@ export interface Decision {
 export function replayJournal(entries: readonly JournalEntry[]): RunRecord {
   const [first, ...rest] = entries;
   if (first?.type !== 'plan') throw appError('damaged', 'runbook.journal-run-does-not-begin');
-  return rest.reduce(applyEntry, recordOfPlan(first));
+  return rest.reduce(applyJournalEntry, initialRunRecord(first));
 }
 
 function isOfOwnRunbook({ origin, plan, data, atMs }: Extract<JournalEntry, { readonly type: 'plan' }>): boolean {
   if (origin !== undefined) return origin === 'own';
   if (typeof data !== 'object' || data === null || !('fileHash' in data)) return false;
-  return wasOwnFile(plan.runbookId, atMs);
+  return wasLegacyUserRunbook(plan.runbookId, atMs);
 }
 
-export function recordOfPlan(entry: Extract<JournalEntry, { readonly type: 'plan' }>): RunRecord {
+export function initialRunRecord(entry: Extract<JournalEntry, { readonly type: 'plan' }>): RunRecord {
   const { plan, operator, reason, approvedBy, confirmation, atMs } = entry;
   const steps = plan.steps.map(({ id }, index): RunStep => {
     const notBegun = { status: 'pending', startedMs: null, endedMs: null, reading: null, progress: null } as const;
@@ -145,7 +145,7 @@ export function recordOfPlan(entry: Extract<JournalEntry, { readonly type: 'plan
   return withDecision(approved, entry, { by: operator, what: 'started', words });
 }
 
-export function applyEntry(record: RunRecord, entry: JournalEntry): RunRecord {
+export function applyJournalEntry(record: RunRecord, entry: JournalEntry): RunRecord {
   const { state } = record;
   const { atMs } = entry;
   const nowRunning = { status: 'running', startedMs: atMs, endedMs: null } as const;
@@ -167,25 +167,25 @@ export function applyEntry(record: RunRecord, entry: JournalEntry): RunRecord {
       return withDecision(running, entry, { by: operator, what: undo ? 'undone' : 'resumed', words: reason });
     }
     case 'begin':
-      return withStep(record, entry.step, nowRunning);
+      return withUpdatedStep(record, entry.step, nowRunning);
     case 'intent': {
       const begun = [...record.begun.filter((step) => step !== entry.step), entry.step];
-      return { ...withStep(record, entry.step, nowRunning), begun };
+      return { ...withUpdatedStep(record, entry.step, nowRunning), begun };
     }
     case 'attempt':
-      return withStep(record, entry.step, { attempt: entry.attempt });
+      return withUpdatedStep(record, entry.step, { attempt: entry.attempt });
     case 'result': {
       const { step, status, reading, foreseen } = entry;
       const reported = { ...(reading !== null && { reading }), ...(foreseen !== undefined && { foreseen }) };
-      return withStep(record, step, { status, endedMs: atMs, ...reported });
+      return withUpdatedStep(record, step, { status, endedMs: atMs, ...reported });
     }
     case 'waiting': {
-      const begun = withStep(record, entry.step, nowRunning);
+      const begun = withUpdatedStep(record, entry.step, nowRunning);
       return withStatus({ ...begun, state: { ...begun.state, waitingFor: entry.step } }, 'waiting');
     }
     case 'answer': {
       const { value, note, by, step } = entry;
-      const answered = withStatus(withStep(record, step, { answer: { value, note, by } }), 'running');
+      const answered = withStatus(withUpdatedStep(record, step, { answer: { value, note, by } }), 'running');
       const words = note === '' ? value : `${value}: ${note}`;
       return withDecision(answered, entry, { by, what: 'answered', stepId: step, words });
     }
@@ -214,7 +214,7 @@ export function applyEntry(record: RunRecord, entry: JournalEntry): RunRecord {
       return withDecision(noted, entry, { by, what: 'handed over', words: handedTo });
     }
     case 'left':
-      return interrupt(record, entry.error ?? null);
+      return markRunInterrupted(record, entry.error ?? null);
     case 'stopped':
       return withDecision(record, entry, { by: entry.by, what: 'stopped', words: entry.reason });
     case 'cleaning':
@@ -246,7 +246,7 @@ export function applyEntry(record: RunRecord, entry: JournalEntry): RunRecord {
 }
 
 /** The run when its console has ended. Until the servers are asked, nobody knows whether a begun act happened. */
-export function interrupt(record: RunRecord, error = record.state.run.error): RunRecord {
+export function markRunInterrupted(record: RunRecord, error = record.state.run.error): RunRecord {
   const known = withSteps(record, (step) =>
     step.status === 'running' ? { ...step, status: record.begun.includes(step.id) ? 'unknown' : 'not-done' } : step,
   );
@@ -254,12 +254,12 @@ export function interrupt(record: RunRecord, error = record.state.run.error): Ru
 }
 
 /** Adds what the servers said about the acts of an interrupted run. */
-export function withVerdicts(record: RunRecord, verdicts: ReadonlyMap<string, Verdict>): RunRecord {
+export function withStepVerdicts(record: RunRecord, verdicts: ReadonlyMap<string, StepCompletionVerdict>): RunRecord {
   return withSteps(record, (step) => ({ ...step, status: verdicts.get(step.id) ?? step.status }));
 }
 
 /** True if an operator has to decide about the run: it was interrupted, or it ended and left something behind. */
-export function needsRecovery({ state, leftovers }: RunRecord): boolean {
+export function runNeedsRecovery({ state, leftovers }: RunRecord): boolean {
   const { status } = state.run;
   return status === 'interrupted' || (isOver(status) && status !== 'stopped' && leftovers.length > 0);
 }
@@ -278,13 +278,13 @@ function withStatus(
       ...state,
       waitingFor: status === 'waiting' ? state.waitingFor : null,
       canPause: (status === 'running' || status === 'waiting') && !isUndoing,
-      canCancel: isGoingOn(status) ? !isUndoing : needsRecovery({ ...record, state }),
+      canCancel: isGoingOn(status) ? !isUndoing : runNeedsRecovery({ ...record, state }),
       canResume: status === 'interrupted' && !isDamaged && !isCleaning && !state.run.dryRun,
     },
   };
 }
 
-export function withStep(record: RunRecord, id: string, change: Partial<RunStep>): RunRecord {
+export function withUpdatedStep(record: RunRecord, id: string, change: Partial<RunStep>): RunRecord {
   const step = record.state.steps[id];
   if (!step) return record;
   return { ...record, state: { ...record.state, steps: { ...record.state.steps, [id]: { ...step, ...change } } } };
@@ -298,7 +298,7 @@ function withSteps(record: RunRecord, change: (step: RunStep) => RunStep): RunRe
 function withDecision(
   record: RunRecord,
   { atMs }: JournalEntry,
-  decision: Pick<Decision, 'by' | 'what' | 'words'> & { readonly stepId?: string | null },
+  decision: Pick<OperatorDecision, 'by' | 'what' | 'words'> & { readonly stepId?: string | null },
 ): RunRecord {
   return { ...record, decisions: [...record.decisions, { stepId: null, ...decision, atMs }] };
 }

@@ -14,9 +14,9 @@ import { appError } from '../../kit/app-error.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { writeAtomically } from '../../kit/platform/files.ts';
 import { requireAppServers } from '../../readings/shared-reading.ts';
-import { commandFault, runLocally, shownOutput } from '../../runbook/local-command.ts';
+import { localCommandFailure, runLocalCommand, commandOutputTail } from '../../runbook/local-command.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
-import { NEVER_ABORTED } from '../../runbook/step-context.ts';
+import { NEVER_ABORTED_SIGNAL } from '../../runbook/step-context.ts';
 
 /** As it was when the plan was confirmed. */
 export type Tier = AppsTarget & { readonly nginx: NginxTarget };
@@ -103,9 +103,9 @@ export async function writeNginxFile(file: string, content: string): Promise<voi
 
 async function runNginx({ command: program }: NginxTarget, words: readonly string[]): Promise<void> {
   const command = { argv: [...program, ...words], exit: 0, contains: null, timeoutMs: 30_000, cwd: null };
-  const result = await runLocally(command, NEVER_ABORTED);
-  const fault = commandFault(command, result);
+  const result = await runLocalCommand(command, NEVER_ABORTED_SIGNAL);
+  const fault = localCommandFailure(command, result);
   if (fault === null) return;
-  const said = { command: quoteShellCommand(command.argv), fault, output: shownOutput(result) };
+  const said = { command: quoteShellCommand(command.argv), fault, output: commandOutputTail(result) };
   throw appError('blocked', 'apps.nginx-refused', said);
 }

@@ -19,7 +19,7 @@ import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import { createMongoAccess } from '../../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { encodeRespCommand } from '../../../main/redis/wire/resp.ts';
-import { LEFT_TO_OPERATORS, NEEDED_BY } from '../../../main/runbook/harm/service-limits.ts';
+import { KUBE_OPERATOR_BLOCKLIST, RUNBOOKS_NEEDING_COMMAND } from '../../../main/runbook/harm/service-limits.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Problem } from '../../../shared/model/health.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
@@ -262,14 +262,14 @@ test('runbooks that need a command which the servers lack are named before any p
     folder: await servers.newFolder(),
     redisSeeds: [`127.0.0.1:${node.port}`],
   });
-  assert.deepEqual(Object.keys(await app.call('runbooks.unavailable', { profileId })), NEEDED_BY.CONFIG);
+  assert.deepEqual(Object.keys(await app.call('runbooks.unavailable', { profileId })), RUNBOOKS_NEEDING_COMMAND.CONFIG);
   await assert.rejects(
     app.call('runbooks.plan', { profileId, runbookId: 'redis.configure', parameters: {} }),
     /needs CONFIG/,
   );
   const known = new Set((await app.call('runbooks.list', {})).map(({ id }) => id));
   assert.deepEqual(
-    Object.values({ ...NEEDED_BY, ...LEFT_TO_OPERATORS })
+    Object.values({ ...RUNBOOKS_NEEDING_COMMAND, ...KUBE_OPERATOR_BLOCKLIST })
       .flat()
       .filter((id) => !known.has(id)),
     [],

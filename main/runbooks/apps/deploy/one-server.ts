@@ -5,7 +5,7 @@ import { text } from '../../../../shared/text.ts';
 import { httpFailureReason, sendHttp } from '../../../connect/http.ts';
 import { readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { visible } from '../../../runbook/local-command.ts';
+import { escapeControlCharacters } from '../../../runbook/local-command.ts';
 import type { ActStep, ManualStep, Reading, RunbookContext, Step, StepContext } from '../../../runbook/runbook.ts';
 import { journalledAct } from '../../parts.ts';
 import { isDrained, type Tier, type Upstream } from '../nginx.ts';
@@ -101,7 +101,7 @@ async function send(context: RunbookContext, turn: ServerDeployment, url: string
     throw appError('unreachable', 'apps.deploy-refused', { ...about, reason: httpFailureReason(error) });
   });
   if (status >= 200 && status < 300) return;
-  const reason = `HTTP ${status} ${visible(body.slice(0, 200))}`.trim();
+  const reason = `HTTP ${status} ${escapeControlCharacters(body.slice(0, 200))}`.trim();
   throw appError('blocked', 'apps.deploy-refused', { ...about, reason });
 }
 

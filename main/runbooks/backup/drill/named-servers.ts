@@ -12,7 +12,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { restoreIdOfDatabase } from '../../../mongo/own-names.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import { NEVER_ABORTED } from '../../../runbook/step-context.ts';
+import { NEVER_ABORTED_SIGNAL } from '../../../runbook/step-context.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import { dropSideBySideDatabase } from '../restore/remove-staged.ts';
 import { openChosen } from '../stored-set.ts';
@@ -45,7 +45,7 @@ export interface NamedServers extends Servers {
 export async function openNamed(context: StepContext, data: NamedDrill, stop: AbortController): Promise<NamedServers> {
   const { servers, release } = await hold(context, data, (error) => stop.abort(error));
   const close = async (): Promise<void> => {
-    await removeOwn({ ...context, signal: NEVER_ABORTED }, data, servers).catch(() => undefined);
+    await removeOwn({ ...context, signal: NEVER_ABORTED_SIGNAL }, data, servers).catch(() => undefined);
     await release();
   };
   try {

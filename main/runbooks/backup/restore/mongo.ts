@@ -40,7 +40,7 @@ import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { quoteShellCommand } from '../../../kit/process/shell-words.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
-import { createPartsProgress } from '../../../runbook/progress.ts';
+import { createMultiPartProgress } from '../../../runbook/progress.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { MAJORITY, onPrimary } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
@@ -142,7 +142,7 @@ async function eachStored(
   work: (collection: CollectionManifest, onDocuments: (count: number, bytes: number) => void) => Promise<void>,
 ): Promise<Loaded> {
   const total = sum(stored.map(({ sizeBytes }) => sizeBytes));
-  const progress = createPartsProgress({ report: context.progress, unit: 'bytes', total, items: 'documents' });
+  const progress = createMultiPartProgress({ report: context.progress, unit: 'bytes', total, items: 'documents' });
   let documents = 0;
   await mapConcurrently(stored, COLLECTIONS_AT_ONCE, async (collection) => {
     context.signal.throwIfAborted();

@@ -11,7 +11,7 @@ import { removePath } from '../../../kit/platform/files.ts';
 import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import { NEVER_ABORTED } from '../../../runbook/step-context.ts';
+import { NEVER_ABORTED_SIGNAL } from '../../../runbook/step-context.ts';
 import { canReplay, type RedisRelease } from '../../../scratch/redis-programs.ts';
 import { readNamed, requireUsable } from '../drill/named-checks.ts';
 
@@ -64,7 +64,13 @@ export async function onSpare<Result>(
 ): Promise<Result> {
   const { otherConnections, operator, scratch, runId = randomUUID() } = context;
   // A cancelled replay still has to empty the server. Without the lease, the next write is refused.
-  const holder = { operator, runId, runbookId: 'backup.restore', signal: NEVER_ABORTED, onLost: () => undefined };
+  const holder = {
+    operator,
+    runId,
+    runbookId: 'backup.restore',
+    signal: NEVER_ABORTED_SIGNAL,
+    onLost: () => undefined,
+  };
   const held = await otherConnections!.hold({ profileId: id, areas: ['redis'], ...holder }).catch(asUnfit(id));
   const folder = scratch.workFolder(`${runId}-stream`);
   try {

@@ -20,7 +20,7 @@ import {
 } from '../../../backup/revert/revert.ts';
 import { beginUndoLog } from '../../../backup/revert/undo-log.ts';
 import { createRateLimiter } from '../../../backup/workers/pace.ts';
-import type { Intent } from '../../../runbook/harm/intents.ts';
+import type { DeclaredSideEffect } from '../../../runbook/harm/intents.ts';
 import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../../runbook/runbook.ts';
 import { redisTargetCheck } from '../restore/checks.ts';
 import { installedMongo, previewRevert, withMistake, type OpenMistake } from './open-mistake.ts';
@@ -47,7 +47,7 @@ export const backupRevert = defineRunbook({
   plan: planRevert,
   holds: ({ databases }: RevertData) => databases,
   intends: ({ databases }: RevertData) =>
-    databases.flatMap((each): Intent[] =>
+    databases.flatMap((each): DeclaredSideEffect[] =>
       each === 'redis' ? ['removes-keys'] : ['removes-documents', 'changes-collections'],
     ),
   database: ({ redisDatabase }: RevertData) => redisDatabase,

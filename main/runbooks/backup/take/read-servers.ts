@@ -27,7 +27,7 @@ import {
 } from '../../../backup/unfinished/kept-dump.ts';
 import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import { isShard } from '../../../mongo/reading/set-status.ts';
-import { createPartsProgress, type PartsProgress } from '../../../runbook/progress.ts';
+import { createMultiPartProgress, type MultiPartProgress } from '../../../runbook/progress.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import { timeText } from '../../parts.ts';
@@ -86,7 +86,7 @@ export const takeRedis = (data: TakeData): ActStep => ({
       // Shards are seldom of one size, so each may be twice the average.
       const format = { ...part.format(total), fileBytes: Math.min(total, (2 * total) / sources.length) };
       const detail = spaceLeft(format.room);
-      const progress = createPartsProgress({ report: context.progress, unit: 'bytes', total, detail });
+      const progress = createMultiPartProgress({ report: context.progress, unit: 'bytes', total, detail });
       const parts = await partsOf(context, data, format);
       const copy: typeof dumpRedis = parts
         ? (how) => distributeRedisDump(how, data.redisFrom, parts.handOut)
@@ -144,8 +144,8 @@ export const takeMongo = (data: TakeData): ActStep => ({
       const space = spaceLeft(format.room);
       let restart: Text | null = null;
       const detail = (): Text | null => restart ?? space();
-      const progressOfAll = (): PartsProgress =>
-        createPartsProgress({ report: context.progress, unit: 'bytes', total, items: 'documents', detail });
+      const progressOfAll = (): MultiPartProgress =>
+        createMultiPartProgress({ report: context.progress, unit: 'bytes', total, items: 'documents', detail });
       let progress = progressOfAll();
       if (part.kept.mongo !== null) await removeUnusedDumpFiles({ format }, kept ? resumableDumpFiles(kept) : []);
       const isOfShard = await withMongoErrors(formatAddress(member), () => isShard(first.client));

@@ -12,7 +12,7 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { keyName } from '../../../redis/keys/key-name.ts';
 import { compileKeyPattern, literalKeyOfPattern, keyPatternToBytes } from '../../../redis/keys/key-pattern.ts';
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { createPartsProgress } from '../../../runbook/progress.ts';
+import { createMultiPartProgress } from '../../../runbook/progress.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { keyOwners, type KeySelection } from './preview.ts';
 import { askNode, isElsewhere, nodesOfKey, type AskNode } from './where-keys-are.ts';
@@ -52,7 +52,7 @@ const PAUSE_MS = 500;
 export async function changeMatching(context: StepContext, change: MatchingChange): Promise<number> {
   const { clock, signal } = context;
   const only = literalKeyOfPattern(change.pattern);
-  const progress = createPartsProgress({ report: context.progress, unit: 'keys', total: change.expected });
+  const progress = createMultiPartProgress({ report: context.progress, unit: 'keys', total: change.expected });
   let changed = 0;
   let troubleSinceMs: number | null = null;
   let longPasses = 0;

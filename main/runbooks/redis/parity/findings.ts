@@ -6,7 +6,7 @@ import type { ParameterField, RunbookOffer } from '../../../../shared/model/run.
 import { inBoth, say, text, type Text } from '../../../../shared/text.ts';
 import type { Reading } from '../../../runbook/runbook.ts';
 import { choice, wordsIn } from '../../parts.ts';
-import type { Intent } from '../../../runbook/harm/intents.ts';
+import type { DeclaredSideEffect } from '../../../runbook/harm/intents.ts';
 
 export interface ParityFinding {
   /** Warnings are part of the plan's hash, so this holds no figure that changes by itself. */
@@ -25,7 +25,7 @@ export interface WithImpact {
 }
 
 /** The harm check must not stop a run for what its operator has accepted. */
-export function acceptedIn({ impact }: WithImpact): readonly Intent[] {
+export function acceptedIn({ impact }: WithImpact): readonly DeclaredSideEffect[] {
   return impact === 'accept' ? ['evicts-keys', 'refuses-clients'] : [];
 }
 

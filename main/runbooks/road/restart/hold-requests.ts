@@ -10,10 +10,10 @@ import type { AddressInfo } from 'node:net';
 import { dirname, join } from 'node:path';
 import { sendHttp } from '../../../connect/http.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { runLocally } from '../../../runbook/local-command.ts';
+import { runLocalCommand } from '../../../runbook/local-command.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { nginxInclude } from '../../../kit/writers/config-text.ts';
-import { NEVER_ABORTED } from '../../../runbook/step-context.ts';
+import { NEVER_ABORTED_SIGNAL } from '../../../runbook/step-context.ts';
 import { reloadNginx, requireCommands, writeNginxFile, type Tier } from '../../apps/nginx.ts';
 
 export type FrontedTier = Tier & { readonly balancer: string };
@@ -116,7 +116,7 @@ async function requireNoSatisfyAny({ nginx }: Tier): Promise<void> {
   const command = { argv: [...nginx.command, '-T'], exit: 0, contains: null, timeoutMs: 30_000, cwd: null };
   let isFound = false;
   let rest = '';
-  await runLocally(command, NEVER_ABORTED, (part) => {
+  await runLocalCommand(command, NEVER_ABORTED_SIGNAL, (part) => {
     const lines = rest + part.toString('latin1');
     isFound ||= /^[^#\n]*\bsatisfy\s+["']?any\b/m.test(lines);
     rest = lines.slice(lines.lastIndexOf('\n') + 1);
