@@ -161,7 +161,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
   const ownLibrary = await openLazyRunbookLibrary({
     settingsFolder: paths.settings,
     lifetime,
-    loadCode: async () => (await import('./runbooks/index.ts')).library,
+    loadCode: async () => (await import('./runbooks/index.ts')).builtInRunbooks,
     report,
   });
   const library = options.library ?? ownLibrary;

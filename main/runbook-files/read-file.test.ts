@@ -6,7 +6,7 @@ import { describe, test } from 'node:test';
 import { runbookTemplate, TEMPLATE_NAMES } from '../../shared/runbook-templates.ts';
 import { REMEDY_RUNBOOKS } from '../fleet/areas/remedies.ts';
 import { parseQuantity } from '../readings/reading.ts';
-import { library } from '../runbooks/index.ts';
+import { builtInRunbooks } from '../runbooks/index.ts';
 import { readRunbookFolder, shippedRunbooksFolder } from './file-library.ts';
 import { runbookJsonSchemaText } from './format.ts';
 import { fillUrlTemplate } from './http-request.ts';
@@ -16,7 +16,7 @@ import { resolveRunbookFiles } from './resolve-files.ts';
 import { fillTemplate, fillParameterTemplate, fillArgumentTemplate } from './wording.ts';
 
 const HEAD = 'runbook: own.try\ntitle: Try\nsummary: A try\narea: operations\n';
-const known = new Map(library.map((runbook) => [runbook.id, runbook]));
+const known = new Map(builtInRunbooks.map((runbook) => [runbook.id, runbook]));
 
 function faults(source: string): readonly string[] {
   return readRunbookFile(source, known).problems.map(({ line, column, message, hint }) =>
@@ -45,7 +45,7 @@ test('the published schema is the one of the code', async () => {
 });
 
 test('every shipped file and every template is without faults, and is named after its id', async () => {
-  const shipped = resolveRunbookFiles(library, await readRunbookFolder(shippedRunbooksFolder(), 'shipped'));
+  const shipped = resolveRunbookFiles(builtInRunbooks, await readRunbookFolder(shippedRunbooksFolder(), 'shipped'));
   assert.ok(shipped.length > 0);
   for (const { fileName, id, problems } of shipped) {
     assert.deepEqual(problems, [], fileName);
@@ -153,15 +153,15 @@ test('files that call each other in a circle are told so, and the others work', 
     origin: 'own' as const,
     source: `${HEAD.replace('own.try', id)}steps: [{ id: a, title: A, call: { runbook: ${calls} } }]\n`,
   });
-  const [a, b, c] = resolveRunbookFiles(library, [
+  const [a, b, c] = resolveRunbookFiles(builtInRunbooks, [
     file('own.a', 'own.b'),
     file('own.b', 'own.a'),
     file('own.c', 'backup.take'),
   ]);
   assert.match(a!.problems[0]!.message, /cycle: own\.a → own\.b → own\.a/);
   assert.equal(b!.runbook, null);
-  assert.equal(c!.runbook!.effect, library.find(({ id }) => id === 'backup.take')!.effect);
-  const [taken] = resolveRunbookFiles(library, [file('backup.take', 'mongo.failover')]);
+  assert.equal(c!.runbook!.effect, builtInRunbooks.find(({ id }) => id === 'backup.take')!.effect);
+  const [taken] = resolveRunbookFiles(builtInRunbooks, [file('backup.take', 'mongo.failover')]);
   assert.match(taken!.problems[0]!.message, /another runbook named backup\.take/);
 });
 

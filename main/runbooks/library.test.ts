@@ -6,8 +6,8 @@ import { readdirSync, readFileSync } from 'node:fs';
 import { test } from 'node:test';
 import { CARRIED_WORDS, say } from '../../shared/text.ts';
 import { placesOf } from '../../test/fixtures/places.ts';
-import { library } from './index.ts';
-import { blocks } from './parts.ts';
+import { builtInRunbooks } from './index.ts';
+import { failedCheckResult } from './parts.ts';
 
 /** Keys written as `text('…')` in the files of a runbook: all of its folder. */
 function literalKeys(runbookId: string): Set<string> {
@@ -26,13 +26,13 @@ function keysIn(sources: string): Set<string> {
 }
 
 test('ids are unique and named after their files', () => {
-  const ids = library.map(({ id }) => id);
+  const ids = builtInRunbooks.map(({ id }) => id);
   assert.equal(new Set(ids).size, ids.length);
   for (const id of ids) assert.match(id, /^[a-z]+\.[a-z-]+$/);
 });
 
 test('the parts that every runbook may use need no words of the runbook', () => {
-  assert.equal(say({}, blocks('nothing listens').text), 'nothing listens');
+  assert.equal(say({}, failedCheckResult('nothing listens').text), 'nothing listens');
   const keys = keysIn(readFileSync(new URL('parts.ts', import.meta.url), 'utf8'));
   assert.deepEqual(
     [...keys].filter((key) => !Object.hasOwn(CARRIED_WORDS.en, key)),
@@ -40,7 +40,7 @@ test('the parts that every runbook may use need no words of the runbook', () => 
   );
 });
 
-for (const runbook of library) {
+for (const runbook of builtInRunbooks) {
   test(`${runbook.id} says all of it in Arabic, with the same values`, () => {
     const { en, ar = {} } = runbook.texts;
     assert.deepEqual(Object.keys(ar).toSorted(), Object.keys(en).toSorted());

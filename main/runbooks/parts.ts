@@ -29,7 +29,7 @@ export function field(name: string, kind: ParameterField['kind'], hasHelp = true
 }
 
 /** `words`: where the words of its values stand. */
-export function choice(
+export function choiceField(
   name: string,
   initial: string,
   values: readonly string[],
@@ -40,12 +40,12 @@ export function choice(
 }
 
 /** A heading of the form. Its words are under `section.<name>`. */
-export function section(position: number, name: string): NonNullable<ParameterField['section']> {
+export function formSection(position: number, name: string): NonNullable<ParameterField['section']> {
   return { position, title: text(`section.${name}`) };
 }
 
 /** `name`: its label stands under `offer.<name>`, and may use the parameters and `values`. */
-export function offer(
+export function runbookOffer(
   name: string,
   runbookId: string,
   parameters: RunbookOffer['parameters'] = {},
@@ -57,20 +57,21 @@ export function offer(
 type Read = (context: RunbookContext) => Promise<Reading>;
 
 /** `reason`: an error that says why, or what the servers say. */
-export const blocks = (reason: AppError | string | Wording): Reading => ({
+export const failedCheckResult = (reason: AppError | string | Wording): Reading => ({
   ok: false,
   text: text('check.failed', { reason: reason instanceof AppError ? errorWording(reason) : reason }),
 });
 
 /** Says it in the words of an error. */
-export const blocked = (...why: Parameters<typeof appError> extends [unknown, ...infer Rest] ? Rest : never): Reading =>
-  blocks(appError('blocked', ...why));
+export const failedCheckFromErrorKey = (
+  ...why: Parameters<typeof appError> extends [unknown, ...infer Rest] ? Rest : never
+): Reading => failedCheckResult(appError('blocked', ...why));
 
 export function checkStep(
   id: string,
   title: Text,
   read: Read,
-  explain: (error: AppError) => Reading = blocks,
+  explain: (error: AppError) => Reading = failedCheckResult,
 ): CheckStep {
   return {
     kind: 'check',
@@ -90,7 +91,7 @@ export function check(id: string, read: Read): CheckStep {
 }
 
 /** One check for each function, by its name: `lag` is the check `lag`, titled `check.lag`. */
-export function checksNamed<Look>(
+export function checkStepsByName<Look>(
   looks: Readonly<Record<string, Look>>,
   read: (look: Look, context: RunbookContext) => Promise<Reading>,
 ): readonly CheckStep[] {
@@ -122,12 +123,12 @@ export function majorityOf(count: number): number {
 }
 
 /** In UTC, to the second. */
-export function timeText(atMs: number): string {
+export function formatUtcTime(atMs: number): string {
   return momentText(momentOfMs(atMs));
 }
 
 /** Answers `observe`. A server that is silent now does not prove that nothing happened. */
-export async function verdictOf(holds: () => Promise<boolean>): Promise<'done' | 'not-done' | 'unknown'> {
+export async function stepCompletionVerdict(holds: () => Promise<boolean>): Promise<'done' | 'not-done' | 'unknown'> {
   try {
     return (await holds()) ? 'done' : 'not-done';
   } catch (error) {
@@ -138,7 +139,7 @@ export async function verdictOf(holds: () => Promise<boolean>): Promise<'done' |
 
 const LONGEST_MS = 10 * 365 * 86_400_000;
 
-export const Duration = z
+export const DurationParameter = z
   .string()
   .transform((written) => parseDuration(written) ?? Number.NaN)
   .refine((ms) => ms >= 1000 && ms <= LONGEST_MS, 'schema.span');

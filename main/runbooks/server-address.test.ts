@@ -1,9 +1,9 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { serverAddress, serverAddresses } from './server-address.ts';
+import { serverAddressSchema, serverAddressListSchema } from './server-address.ts';
 
 test('several ports of a host are written as a range', () => {
-  assert.deepEqual(serverAddresses('7001-7006').parse('10.0.0.1:7901-7903, [::1]:7901 10.0.0.1:7902'), [
+  assert.deepEqual(serverAddressListSchema('7001-7006').parse('10.0.0.1:7901-7903, [::1]:7901 10.0.0.1:7902'), [
     '10.0.0.1:7901',
     '10.0.0.1:7902',
     '10.0.0.1:7903',
@@ -18,11 +18,11 @@ test('what is no address is refused with what to write instead', () => {
     ['10.0.0.1', '10.0.0.5:7001-7006'],
   ] as const)
     assert.throws(
-      () => serverAddresses('7001-7006').parse(`a:1, ${given}`),
+      () => serverAddressListSchema('7001-7006').parse(`a:1, ${given}`),
       (error: { hint: string; message: string }) => {
         assert.ok(error.message.includes(given) && error.hint.includes(example), `${error.message} ${error.hint}`);
         return true;
       },
     );
-  assert.throws(() => serverAddress(6379).parse('7901'), { details: { field: 'server' } });
+  assert.throws(() => serverAddressSchema(6379).parse('7901'), { details: { field: 'server' } });
 });

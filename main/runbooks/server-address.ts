@@ -11,7 +11,7 @@ const PORTS = /^(\[[0-9a-fA-F:.]+\]|[\w.-]+):(\d{1,5})-(\d{1,5})$/;
 const MAX_PORTS = 1000;
 
 /** `usual`: the port in the example that an error gives. `field`: of the form. */
-export const serverAddress = (usual: number, field = 'server') =>
+export const serverAddressSchema = (usual: number, field = 'server') =>
   z
     .string()
     .overwrite(plainTyped)
@@ -21,7 +21,7 @@ export const serverAddress = (usual: number, field = 'server') =>
     });
 
 /** Parted by commas or blanks, each once. `host:7001-7006` are six. */
-export const serverAddresses = (usual: string, field = 'servers') =>
+export const serverAddressListSchema = (usual: string, field = 'servers') =>
   z.string().transform((list) => [
     ...new Set(
       plainTyped(list)

@@ -1,13 +1,13 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { z } from 'zod';
-import { typedNumber } from './typed-number.ts';
+import { numberParameterSchema } from './typed-number.ts';
 
 test('a parameter takes any digits and units, and says what it takes where it cannot', () => {
   const schemas = {
-    rate: typedNumber(z.number().positive(), 'MB/s'),
-    seconds: typedNumber(z.number().int(), 's'),
-    count: typedNumber(z.number().int()),
+    rate: numberParameterSchema(z.number().positive(), 'MB/s'),
+    seconds: numberParameterSchema(z.number().int(), 's'),
+    count: numberParameterSchema(z.number().int()),
   };
   for (const [name, typed, expected] of [
     ['rate', '١٠', 10],

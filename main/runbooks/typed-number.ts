@@ -16,7 +16,7 @@ const PROBLEMS = {
 } as const satisfies Record<FieldUnit, string>;
 
 /** `bounds` checks the number. With a `unit`, a value may name another one: `rate=1 GB`, `delaySeconds=2 h`. */
-export function typedNumber(bounds: z.ZodNumber, unit?: FieldUnit) {
+export function numberParameterSchema(bounds: z.ZodNumber, unit?: FieldUnit) {
   const read = (typed: string): number | undefined => {
     if (unit !== undefined && /[\p{L}%٪]/u.test(typed)) return parseIn(unit, typed);
     return bounds.format === 'safeint' ? parseWhole(typed, -Infinity) : parseNumber(typed);

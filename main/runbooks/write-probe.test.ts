@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { createWriteGap } from './write-probe.ts';
+import { createWriteDowntimeMeter } from './write-probe.ts';
 
 test('the gap is the longest time between two acknowledged writes, whatever failed between', () => {
-  const gap = createWriteGap();
+  const gap = createWriteDowntimeMeter();
   gap.acknowledge(10);
   gap.acknowledge(15);
   gap.fail(20);
@@ -14,7 +14,7 @@ test('the gap is the longest time between two acknowledged writes, whatever fail
 });
 
 test('a late write is trouble too, and a gap that is still open counts', () => {
-  const gap = createWriteGap();
+  const gap = createWriteDowntimeMeter();
   gap.acknowledge(0);
   gap.acknowledge(80);
   assert.equal(gap.report(80).firstTroubleAtMs, 50);
@@ -23,13 +23,13 @@ test('a late write is trouble too, and a gap that is still open counts', () => {
 });
 
 test('with a single write there is no gap to tell', () => {
-  const gap = createWriteGap();
+  const gap = createWriteDowntimeMeter();
   gap.acknowledge(10);
   assert.equal(gap.report(12).gapMs, null);
 });
 
 test('where the primary was gone from the start, the gap begins with the first failed write', () => {
-  const gap = createWriteGap();
+  const gap = createWriteDowntimeMeter();
   gap.fail(10);
   for (const atMs of [130, 135]) gap.acknowledge(atMs);
   assert.equal(gap.report(136).gapMs, 120);

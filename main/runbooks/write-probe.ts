@@ -33,7 +33,7 @@ export interface WriteProbe<Server> {
 
 export function startWriteProbe<Server>(options: ProbeOptions<Server>): WriteProbe<Server> {
   const { context, servers, write, nextAfter, cleanUp } = options;
-  const gap = createWriteGap();
+  const gap = createWriteDowntimeMeter();
   const acknowledgedOn = new Set<Server>();
   const wakers = new Set<() => void>();
   const stopping = new AbortController();
@@ -95,15 +95,16 @@ export function startWriteProbe<Server>(options: ProbeOptions<Server>): WritePro
       await looping;
       const { firstTroubleAtMs, gapMs, ...counts } = gap.report(performance.now());
       await cleanUp(current);
-      if (firstTroubleAtMs !== null) measureMs(context, 'detection', Math.max(0, firstTroubleAtMs - sentAtMs));
-      if (gapMs !== null) measureMs(context, 'writeGap', gapMs);
+      if (firstTroubleAtMs !== null)
+        recordStepDurationMs(context, 'detection', Math.max(0, firstTroubleAtMs - sentAtMs));
+      if (gapMs !== null) recordStepDurationMs(context, 'writeGap', gapMs);
       for (const [name, value] of Object.entries(counts))
         context.measure(name, { label: text(`measure.${name}`), value, unit: 'count' });
     },
   };
 }
 
-export function measureMs(context: StepContext, name: string, ms: number): void {
+export function recordStepDurationMs(context: StepContext, name: string, ms: number): void {
   context.measure(name, { label: text(`measure.${name}`), value: Math.round(ms * 10) / 10, unit: 'ms' });
 }
 
@@ -128,7 +129,7 @@ interface WriteGap {
 /** A write that takes longer than this is trouble a client feels. */
 const LATE_MS = 50;
 
-export function createWriteGap(): WriteGap {
+export function createWriteDowntimeMeter(): WriteGap {
   let lastMs: number | null = null;
   let gapMs: number | null = null;
   let firstTroubleAtMs: number | null = null;

@@ -10,24 +10,24 @@ import { createMongoAccess } from '../../main/mongo/create-mongo-access.ts';
 import { createRedisAccess } from '../../main/redis/create-redis-access.ts';
 import { createRunbookEngine, type RunbookEngine } from '../../main/runbook/runbook-engine.ts';
 import { createScratchTargets } from '../../main/scratch/scratch-targets.ts';
-import { backupAcceptSize } from '../../main/runbooks/backup/accept-size/accept-size.ts';
-import { backupAdoptDump } from '../../main/runbooks/backup/adopt-dump/adopt-dump.ts';
-import { backupAdoptRdb } from '../../main/runbooks/backup/adopt-rdb/adopt-rdb.ts';
-import { backupCutOver } from '../../main/runbooks/backup/cut-over/cut-over.ts';
-import { backupDrill } from '../../main/runbooks/backup/drill/drill.ts';
-import { backupOplogSlice } from '../../main/runbooks/backup/oplog-slice/oplog-slice.ts';
-import { backupRestore } from '../../main/runbooks/backup/restore/restore.ts';
-import { backupTake } from '../../main/runbooks/backup/take/take.ts';
-import { backupRetain } from '../../main/runbooks/backup/retain/retain.ts';
-import { backupVerify } from '../../main/runbooks/backup/verify/verify.ts';
-import { backupCopy } from '../../main/runbooks/backup/copy/copy.ts';
-import { backupRevert } from '../../main/runbooks/backup/revert/revert.ts';
-import { backupCutBack } from '../../main/runbooks/backup/cut-back/cut-back.ts';
-import { backupImport } from '../../main/runbooks/backup/import/import.ts';
-import { backupRelease } from '../../main/runbooks/backup/release/release.ts';
-import { backupResume } from '../../main/runbooks/backup/resume/resume.ts';
-import { backupRotateKey } from '../../main/runbooks/backup/rotate-key/rotate-key.ts';
-import { backupUnpack } from '../../main/runbooks/backup/unpack/unpack.ts';
+import { acceptBackupSizeRunbook } from '../../main/runbooks/backup/accept-size/accept-size.ts';
+import { importMongodumpRunbook } from '../../main/runbooks/backup/adopt-dump/adopt-dump.ts';
+import { importRdbRunbook } from '../../main/runbooks/backup/adopt-rdb/adopt-rdb.ts';
+import { backupCutOverRunbook } from '../../main/runbooks/backup/cut-over/cut-over.ts';
+import { backupDrillRunbook } from '../../main/runbooks/backup/drill/drill.ts';
+import { backupOplogSliceRunbook } from '../../main/runbooks/backup/oplog-slice/oplog-slice.ts';
+import { backupRestoreRunbook } from '../../main/runbooks/backup/restore/restore.ts';
+import { takeBackupRunbook } from '../../main/runbooks/backup/take/take.ts';
+import { backupRetentionRunbook } from '../../main/runbooks/backup/retain/retain.ts';
+import { backupVerifyRunbook } from '../../main/runbooks/backup/verify/verify.ts';
+import { backupCopyRunbook } from '../../main/runbooks/backup/copy/copy.ts';
+import { backupRevertRunbook } from '../../main/runbooks/backup/revert/revert.ts';
+import { backupCutBackRunbook } from '../../main/runbooks/backup/cut-back/cut-back.ts';
+import { backupImportRunbook } from '../../main/runbooks/backup/import/import.ts';
+import { dropRestoreLeftoversRunbook } from '../../main/runbooks/backup/release/release.ts';
+import { backupResumeRunbook } from '../../main/runbooks/backup/resume/resume.ts';
+import { backupRotateKeyRunbook } from '../../main/runbooks/backup/rotate-key/rotate-key.ts';
+import { backupUnpackRunbook } from '../../main/runbooks/backup/unpack/unpack.ts';
 import { createRunbookLibrary, type RunbookContext } from '../../main/runbook/runbook.ts';
 import { createPasswordFiles } from '../../main/kit/files/password-files.ts';
 import { systemClock } from '../../main/kit/system-clock.ts';
@@ -35,7 +35,7 @@ import type { BackupSet } from '../../shared/model/backup.ts';
 import type { Lifetime } from '../../shared/lifetime.ts';
 import type { Profile, Retention, StoreKeys, StoreTarget } from '../../shared/model/profile.ts';
 import type { RunState } from '../../shared/model/run.ts';
-import { backupProveReplay } from '../../main/runbooks/backup/prove-replay/prove-replay.ts';
+import { backupProveReplayRunbook } from '../../main/runbooks/backup/prove-replay/prove-replay.ts';
 import { RTO_FILE_PREFIX } from '../../main/backup/recovery/rto-files.ts';
 import { RESTORE_GUIDE_FILE } from '../../main/backup/recovery/restore-guide.ts';
 
@@ -122,9 +122,31 @@ export async function backupBench({
     lifetime,
   });
   const library = createRunbookLibrary(() => [
-    ...[backupCopy, backupDrill, backupImport, backupOplogSlice, backupRestore, backupRetain],
-    ...[backupAdoptDump, backupAdoptRdb, backupResume, backupRotateKey, backupTake, backupUnpack, backupVerify],
-    ...[backupAcceptSize, backupCutBack, backupCutOver, backupProveReplay, backupRelease, backupRevert],
+    ...[
+      backupCopyRunbook,
+      backupDrillRunbook,
+      backupImportRunbook,
+      backupOplogSliceRunbook,
+      backupRestoreRunbook,
+      backupRetentionRunbook,
+    ],
+    ...[
+      importMongodumpRunbook,
+      importRdbRunbook,
+      backupResumeRunbook,
+      backupRotateKeyRunbook,
+      takeBackupRunbook,
+      backupUnpackRunbook,
+      backupVerifyRunbook,
+    ],
+    ...[
+      acceptBackupSizeRunbook,
+      backupCutBackRunbook,
+      backupCutOverRunbook,
+      backupProveReplayRunbook,
+      dropRestoreLeftoversRunbook,
+      backupRevertRunbook,
+    ],
   ]);
   const contextOf = (_profileId: string, signal: AbortSignal): RunbookContext => ({
     profile,

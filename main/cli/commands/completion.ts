@@ -61,7 +61,7 @@ function knownNames({ host, log }: Session, open: () => Promise<AppSession>): Sh
       const library = await openLazyRunbookLibrary({
         settingsFolder: host.paths.settings,
         lifetime,
-        loadCode: async () => (await import('../../runbooks/index.ts')).library,
+        loadCode: async () => (await import('../../runbooks/index.ts')).builtInRunbooks,
         report: (error) => log.error('engine.trouble', { error }),
       });
       await lifetime.dispose();

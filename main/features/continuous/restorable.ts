@@ -15,8 +15,8 @@ import { sumFileSizes } from '../../backup/set/files.ts';
 import { appError } from '../../kit/app-error.ts';
 import { isUnauthorized } from '../../mongo/errors.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
-import { prepareReplay, withRedisAt } from '../../runbooks/backup/restore/redis-state.ts';
-import { missingRights, needsOfReplay, onPrimary } from '../../runbooks/mongo/primary.ts';
+import { prepareRedisReplay, withRedisBackupAtTime } from '../../runbooks/backup/restore/redis-state.ts';
+import { findMissingPrivileges, privilegesForOplogReplay, withPrimaryClient } from '../../runbooks/mongo/primary.ts';
 import { inBackground } from '../../scratch/in-background.ts';
 
 /** Throws what is missing: files, the key, privileges, room or a server. `readsWrites`: it also goes through all writes since the full backup. */
@@ -32,11 +32,11 @@ async function requireRedis(context: RunbookContext, readsWrites: boolean): Prom
   const span = (await readRedisPitrCoverage(context.backups, context.profile.id)).spans.at(-1);
   if (span === undefined) return;
   const time = { atMs: span.toMs, ...(span.branch && { branch: span.branch }) };
-  const { histories } = await prepareReplay(context, time);
+  const { histories } = await prepareRedisReplay(context, time);
   await requireComplete(context, histories[0]!.set.manifest.id);
   const denied = await deniedRestoreCommands(context.redis!);
   if (denied.length > 0) throw appError('denied', 'backup.restore-needs-rights', { missing: denied.join(', ') });
-  if (readsWrites) await inBackground(context, (own) => withRedisAt(own, time, async () => undefined));
+  if (readsWrites) await inBackground(context, (own) => withRedisBackupAtTime(own, time, async () => undefined));
 }
 
 async function requireMongo(context: RunbookContext, readsWrites: boolean): Promise<void> {
@@ -49,10 +49,10 @@ async function requireMongo(context: RunbookContext, readsWrites: boolean): Prom
   });
   const { mongo, files } = (await backups.open(set.id, { signal })).manifest;
   await requireComplete(context, set.id);
-  await onPrimary(async (_, client) => {
+  await withPrimaryClient(async (_, client) => {
     // Either way of restoring will do.
-    const inPlace = await missingRights(client, needsOfReplay(mongo!.databases, true));
-    const beside = inPlace?.length ? await missingRights(client, needsOfReplay([], false)) : null;
+    const inPlace = await findMissingPrivileges(client, privilegesForOplogReplay(mongo!.databases, true));
+    const beside = inPlace?.length ? await findMissingPrivileges(client, privilegesForOplogReplay([], false)) : null;
     if (beside?.length) throw appError('denied', 'backup.restore-needs-rights', { missing: joinedWords(beside) });
     const stats = await client
       .db('admin')

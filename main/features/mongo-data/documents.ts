@@ -5,8 +5,8 @@ import type { z } from 'zod';
 import type { DocumentPage, DocumentQuery, FieldNode, FoundDocument } from '../../../shared/contract/mongo/data.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Session } from '../../fleet/session.ts';
-import { shortened } from '../../runbooks/data-edits/parts.ts';
-import { inTime } from '../../runbooks/mongo/indexes.ts';
+import { truncateWithEllipsis } from '../../runbooks/data-edits/parts.ts';
+import { queryOrNullOnTimeout } from '../../runbooks/mongo/indexes.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { MONGO_INSPECT_READ_OPTIONS } from '../ask-members.ts';
 import { sortsInMemory, winningPlanStages } from '../../mongo/queries/plan-stages.ts';
@@ -119,7 +119,7 @@ function treeOf(document: Buffer): readonly FieldNode[] {
   return parseBsonElements(document).map(([name, element]) => {
     const node = { name, type: bsonTypeName(element), text: formatMongosh(rawBsonValue(element)) };
     return isBsonObjectOrArray(element)
-      ? { ...node, text: shortened(node.text, 120), children: treeOf(element.bytes) }
+      ? { ...node, text: truncateWithEllipsis(node.text, 120), children: treeOf(element.bytes) }
       : node;
   });
 }
@@ -131,7 +131,7 @@ async function countOf(
 ): Promise<number | null> {
   if (stages !== null || (counting === 'quick' && documentEntries(filter).length > 0)) return null;
   const options = { ...MONGO_INSPECT_READ_OPTIONS, maxTimeMS: COUNT_MS, signal };
-  return inTime({ database: collection.dbName, collection: collection.collectionName }, () =>
+  return queryOrNullOnTimeout({ database: collection.dbName, collection: collection.collectionName }, () =>
     counting === 'quick' ? collection.estimatedDocumentCount(options) : collection.countDocuments(filter, options),
   );
 }

@@ -6,7 +6,7 @@ import { isWriteStage, limitPipelineToSample } from '../../mongo/queries/pipelin
 import { explainQuerySection, winningPlanStages } from '../../mongo/queries/plan-stages.ts';
 import { rawBsonDocument } from '../../mongo/values/documents.ts';
 import { formatMongoshIndented } from '../../mongo/values/print.ts';
-import { shortened } from '../../runbooks/data-edits/parts.ts';
+import { truncateWithEllipsis } from '../../runbooks/data-edits/parts.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import { requireCollectionExists } from './documents.ts';
 import { readQueryPlan, DIRECT_READ_PREFERENCE, type ParsedMongoQuery } from './query.ts';
@@ -40,7 +40,7 @@ export async function previewPipelineStages(
       );
       outputs.push({
         ...output,
-        documents: found.map((bytes) => shortened(formatMongoshIndented(rawBsonDocument(bytes)))),
+        documents: found.map((bytes) => truncateWithEllipsis(formatMongoshIndented(rawBsonDocument(bytes)))),
       });
     } catch (error) {
       if (!(error instanceof AppError) || signal.aborted) throw error;
@@ -61,7 +61,7 @@ export function explainQuery(query: ParsedMongoQuery, signal: AbortSignal): Prom
         ...planned.toReversed().map(({ stage, indexName }) => (indexName ? `${stage} ${indexName}` : String(stage))),
         ...later.filter((name) => name !== '$cursor'),
       ],
-      text: shortened(
+      text: truncateWithEllipsis(
         formatMongoshIndented(reply['stages'] ?? explainQuerySection(reply)['queryPlanner'] ?? reply),
         200_000,
       ),

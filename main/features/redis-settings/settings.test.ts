@@ -1,8 +1,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseAclList } from '../../redis/acl/acl-user.ts';
-import { parseConfigFile } from '../../runbooks/redis/configure/config-file.ts';
-import { comparable, settingName } from '../../runbooks/redis/configure/settings.ts';
+import { parseRedisConf } from '../../runbooks/redis/configure/config-file.ts';
+import { normaliseSettingValue, canonicalSettingName } from '../../runbooks/redis/configure/settings.ts';
 import { compareNodeSettings, type NodeSettings } from './settings.ts';
 import { toReplicationLogin } from '../../redis/acl/node-logins.ts';
 import { compareAclUsers, nodesFailingReplicationAuth } from './users.ts';
@@ -10,7 +10,7 @@ import { compareAclUsers, nodesFailingReplicationAuth } from './users.ts';
 const node = (server: string, settings: Record<string, string>, file?: string): NodeSettings => ({
   server,
   settings: new Map(Object.entries(settings)),
-  file: file === undefined ? null : parseConfigFile(file.split('\n')),
+  file: file === undefined ? null : parseRedisConf(file.split('\n')),
 });
 
 test('values are the same however they are written', () => {
@@ -22,15 +22,15 @@ test('values are the same however they are written', () => {
     ['notify-keyspace-events', 'Kg$lshzxetd', 'AK'],
     ['client-output-buffer-limit', 'slave 256mb 64mb 60', 'replica 268435456 67108864 60'],
   ] as const)
-    assert.equal(comparable(name, one), comparable(name, other), name);
-  assert.notEqual(comparable('maxmemory', '64mb'), comparable('maxmemory', '64m'));
+    assert.equal(normaliseSettingValue(name, one), normaliseSettingValue(name, other), name);
+  assert.notEqual(normaliseSettingValue('maxmemory', '64mb'), normaliseSettingValue('maxmemory', '64m'));
   for (const [older, usual] of [
     ['min-slaves-to-write', 'min-replicas-to-write'],
     ['hash-max-ziplist-entries', 'hash-max-listpack-entries'],
     ['primaryauth', 'masterauth'],
     ['min-replicas-max-lag', 'min-replicas-max-lag'],
   ] as const)
-    assert.equal(settingName(older), usual);
+    assert.equal(canonicalSettingName(older), usual);
 });
 
 test('settings differ, are each node’s own, or are secret', () => {

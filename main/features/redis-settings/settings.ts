@@ -3,9 +3,13 @@
 import type { SettingList, SettingRow, SettingValue, UnknownFile } from '../../../shared/contract/redis/settings.ts';
 import type { Session } from '../../fleet/session.ts';
 import { parseInfo } from '../../redis/reading/parse-info.ts';
-import { kindOf, comparable, settingName } from '../../runbooks/redis/configure/settings.ts';
+import {
+  classifyRedisSetting,
+  normaliseSettingValue,
+  canonicalSettingName,
+} from '../../runbooks/redis/configure/settings.ts';
 import { queryEachRedisNode, type NodeReply } from '../redis-insight/each-node.ts';
-import { settingsInFile, type FileSettings } from '../../runbooks/redis/configure/config-file.ts';
+import { readRedisConfSettings, type RedisConfSettings } from '../../runbooks/redis/configure/config-file.ts';
 
 export async function readRedisConfigDiff(session: Session, atMs: number, signal: AbortSignal): Promise<SettingList> {
   const questions = [
@@ -15,7 +19,7 @@ export async function readRedisConfigDiff(session: Session, atMs: number, signal
   const { answered, unread, nodes } = await queryEachRedisNode(session, questions, signal);
   const asked = await Promise.all(
     answered.map(async ({ server, replies: [config, info] }) => {
-      const file = Buffer.isBuffer(info) ? await settingsInFile(parseInfo(info.toString())) : 'elsewhere';
+      const file = Buffer.isBuffer(info) ? await readRedisConfSettings(parseInfo(info.toString())) : 'elsewhere';
       return { server, settings: pairsOf(config), file };
     }),
   );
@@ -37,24 +41,24 @@ export interface NodeSettings {
   readonly server: string;
   readonly settings: ReadonlyMap<string, string>;
   /** Null: not known. */
-  readonly file: FileSettings | null;
+  readonly file: RedisConfSettings | null;
 }
 
 /** Pure. Leaves out what must differ between nodes: ports, paths, addresses. */
 export function compareNodeSettings(nodes: readonly NodeSettings[]): readonly SettingRow[] {
   const byName = Map.groupBy(
     nodes.flatMap(({ server, settings, file }) =>
-      [...settings].map(([said, value]) => ({ server, said, value, file, name: settingName(said) })),
+      [...settings].map(([said, value]) => ({ server, said, value, file, name: canonicalSettingName(said) })),
     ),
     ({ name }) => name,
   );
   return [...byName]
     .flatMap(([name, all]): readonly SettingRow[] => {
-      const kind = kindOf(name);
+      const kind = classifyRedisSetting(name);
       if (kind === 'own') return [];
       const each = [...new Map(all.map((one) => [one.server, one])).values()]; // a server may tell it under two names
       // Secrets are the same only letter by letter.
-      const plain = (value: string): string => (kind === 'secret' ? value : comparable(name, value));
+      const plain = (value: string): string => (kind === 'secret' ? value : normaliseSettingValue(name, value));
       const distinct = [...new Set(each.map(({ value }) => plain(value)))];
       const groups = Map.groupBy(each, ({ value, file }) => {
         const saved = file?.get(name);

@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Plan } from '../../../shared/model/run.ts';
-import { library } from '../../runbooks/index.ts';
+import { builtInRunbooks } from '../../runbooks/index.ts';
 import { planBootstrapRehearsal, canSubstituteLabServers } from './new-servers.ts';
 
 test('built-in runbooks have stand-ins for their new servers; the road and a file that calls one have none', () => {
   assert.deepEqual(
-    library.filter((runbook) => !canSubstituteLabServers(runbook)).map(({ id }) => id),
+    builtInRunbooks.filter((runbook) => !canSubstituteLabServers(runbook)).map(({ id }) => id),
     ['road.grow-set', 'road.grow-cluster'], // the class lab is where the road is practised
   );
-  const called = library.find(({ id }) => id === 'mongo.add-member')!;
+  const called = builtInRunbooks.find(({ id }) => id === 'mongo.add-member')!;
   assert.equal(canSubstituteLabServers({ ...called, id: 'own.grow' }), false);
 });
 

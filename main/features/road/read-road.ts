@@ -8,7 +8,7 @@ import { shippedIdOfRun } from '../../../shared/runbook-id.ts';
 import { errorWording } from '../../kit/app-error.ts';
 import { appsReading, mongoReading, redisReading } from '../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
-import { freshBackup, usesOf } from '../../runbooks/road/road-parts.ts';
+import { findRecentBackup, readAppDriverModes } from '../../runbooks/road/road-parts.ts';
 import type { Engine } from '../feature.ts';
 import { evaluateScaleOutSteps, type ScaleOutFacts, type ValueOrReadFailure } from './stations.ts';
 
@@ -83,7 +83,7 @@ async function redisFacts(context: RunbookContext) {
 
 async function backupFacts(context: RunbookContext) {
   const kinds = (['mongo', 'redis'] as const).filter((kind) => context[kind] !== null);
-  const sets = await Promise.all(kinds.map((kind) => freshBackup(context, kind)));
+  const sets = await Promise.all(kinds.map((kind) => findRecentBackup(context, kind)));
   return {
     atMs: sets.includes(undefined) || sets.length === 0 ? null : Math.min(...sets.map((set) => set!.finishedMs)),
   };
@@ -94,7 +94,7 @@ async function appFacts(context: RunbookContext): Promise<ScaleOutFacts['apps']>
   if (instances.length === 0) return [];
   const [servers, uses] = await Promise.all([
     appsReading(context),
-    Promise.all(instances.map((app) => usesOf(context, app))),
+    Promise.all(instances.map((app) => readAppDriverModes(context, app))),
   ]);
   return servers.map(({ name, state, traffic }, index) => ({
     name,

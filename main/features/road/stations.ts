@@ -2,7 +2,7 @@
 
 import { STATIONS, type Station, type StationId } from '../../../shared/model/ready/road.ts';
 import { wordingsOf, type Wording } from '../../../shared/text.ts';
-import type { Uses } from '../../runbooks/road/road-parts.ts';
+import type { AppDriverModes } from '../../runbooks/road/road-parts.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -38,7 +38,7 @@ export interface ScaleOutFacts {
     readonly address: string;
     readonly isServing: boolean;
     readonly isSilent: boolean;
-    readonly uses: Uses;
+    readonly uses: AppDriverModes;
   }[];
   /** A run has switched the application since the last restart of a database. */
   readonly wereSwitched: boolean;

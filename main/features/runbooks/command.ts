@@ -61,12 +61,15 @@ export function registerRunbook(program: Command): void {
 
 function check(files: readonly string[], options: CommonOptions): Promise<void> {
   return runSession(options, async ({ printer, host }) => {
-    const [{ resolveRunbookFiles }, { readRunbookFolder, shippedRunbooksFolder, toRunbookSourceFile }, { library }] =
-      await Promise.all([
-        import('../../runbook-files/resolve-files.ts'),
-        import('../../runbook-files/file-library.ts'),
-        import('../../runbooks/index.ts'),
-      ]);
+    const [
+      { resolveRunbookFiles },
+      { readRunbookFolder, shippedRunbooksFolder, toRunbookSourceFile },
+      { builtInRunbooks },
+    ] = await Promise.all([
+      import('../../runbook-files/resolve-files.ts'),
+      import('../../runbook-files/file-library.ts'),
+      import('../../runbooks/index.ts'),
+    ]);
     const given = await Promise.all(
       files.map(async (path) => toRunbookSourceFile(path, await readSourceFileArgument(path, 'runbook'), 'own')),
     );
@@ -77,7 +80,7 @@ function check(files: readonly string[], options: CommonOptions): Promise<void> 
       ...shipped.filter(({ source }) => !given.some((file) => file.source === source)),
       ...own.filter(({ fileName }) => !names.has(fileName)),
     ];
-    const checked = resolveRunbookFiles(library, [...beside, ...given]).slice(beside.length);
+    const checked = resolveRunbookFiles(builtInRunbooks, [...beside, ...given]).slice(beside.length);
     const view = checked.map(({ fileName, id, problems }) => ({ file: fileName, runbookId: id, problems }));
     printer.result(view.map(withPlainProblems), () =>
       view.flatMap(({ file, problems }) => problems.map((problem) => formatRunbookFileProblem(file, problem))),
@@ -105,13 +108,14 @@ export function readSourceFileArgument(path: string, kind: FileKind): Promise<Pa
 
 function list(options: CommonOptions): Promise<void> {
   return runSession(options, async ({ printer, host }) => {
-    const [{ resolveRunbookFiles }, { readRunbookFolder, shippedRunbooksFolder }, { library }] = await Promise.all([
-      import('../../runbook-files/resolve-files.ts'),
-      import('../../runbook-files/file-library.ts'),
-      import('../../runbooks/index.ts'),
-    ]);
+    const [{ resolveRunbookFiles }, { readRunbookFolder, shippedRunbooksFolder }, { builtInRunbooks }] =
+      await Promise.all([
+        import('../../runbook-files/resolve-files.ts'),
+        import('../../runbook-files/file-library.ts'),
+        import('../../runbooks/index.ts'),
+      ]);
     const folder = userRunbooksFolder(host.paths.settings);
-    const files = resolveRunbookFiles(library, [
+    const files = resolveRunbookFiles(builtInRunbooks, [
       ...(await readRunbookFolder(shippedRunbooksFolder(), 'shipped')),
       ...(await readRunbookFolder(folder, 'own')),
     ]);

@@ -10,11 +10,11 @@ import { decodeDocument, decodeBsonElement, parseBsonElements } from '../../mong
 import { parseMongoshValue } from '../../mongo/values/parse.ts';
 import { formatMongoshIndented } from '../../mongo/values/print.ts';
 import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
-import type { RestoreData } from '../../runbooks/backup/restore/choice.ts';
-import { restoreWork } from '../../runbooks/backup/restore/mongo.ts';
+import type { RestorePlanData } from '../../runbooks/backup/restore/choice.ts';
+import { openMongoRestoreContext } from '../../runbooks/backup/restore/mongo.ts';
 import { withMongoErrors } from '../../runbooks/mongo/primary.ts';
 import type { PreviewProgressCallback } from './preview.ts';
-import { withMongoRestored } from '../../runbooks/backup/restore/on-scratch.ts';
+import { withScratchMongoRestore } from '../../runbooks/backup/restore/on-scratch.ts';
 
 const SHOWN_CHARACTERS = 20_000;
 const BATCH_DOCUMENTS = 500;
@@ -31,11 +31,11 @@ export async function previewMongoAtTime(
   const filter = asked.id === undefined ? null : { _id: { $eq: parseMongoshValue(asked.id, 'id') } };
   const restore = context.runbook('backup.restore');
   const parameters = { what: 'mongo', until: asked.at, collections: asked.collections };
-  const data = (await restore.plan(context, restore.parameters.parse(parameters))).data as RestoreData;
+  const data = (await restore.plan(context, restore.parameters.parse(parameters))).data as RestorePlanData;
   const progress: StepContext['progress'] = ({ done, total }) => report('replaying', total ? done / total : null);
-  return withMongoRestored(context, data, { progress, onWaiting: () => report('waiting') }, async (inside) => {
+  return withScratchMongoRestore(context, data, { progress, onWaiting: () => report('waiting') }, async (inside) => {
     report('comparing');
-    const { client, made, sideOf } = await restoreWork(inside, data);
+    const { client, made, sideOf } = await openMongoRestoreContext(inside, data);
     return await withMongoErrors(errorPart('server.primary'), async () => {
       if (filter !== null) {
         const restored = made.find((each) => namespaceOf(each) === asked.collections);

@@ -9,7 +9,7 @@ import type { PreviewedValue, PreviewResult } from '../../../shared/model/timeli
 import { SlotOwners } from '../../backup/redis/restore/slot-owners.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
-import { changesAt, keyAt } from '../../runbooks/backup/restore/redis-state.ts';
+import { keyChangesSinceTime, readKeyAtPointInTime } from '../../runbooks/backup/restore/redis-state.ts';
 import { readKeyValuePage } from '../redis-insight/key-details.ts';
 import type { PreviewProgressCallback } from './preview.ts';
 
@@ -27,11 +27,14 @@ export async function previewRedisAtTime(
   if (asked.key === undefined) {
     // As in a restore, a pattern means the connection's own database.
     const database = asked.redisDatabase ?? (asked.keys === undefined ? undefined : profile.redis?.database);
-    const { expired, ...changes } = await changesAt({ ...context, redis }, time, { keys: asked.keys, database });
+    const { expired, ...changes } = await keyChangesSinceTime({ ...context, redis }, time, {
+      keys: asked.keys,
+      database,
+    });
     return { changes, expired };
   }
   const [key, database] = [Buffer.from(asked.key), databaseOf(profile, asked.redisDatabase)];
-  const past = await keyAt(context, time, { key, database }, (scratch, node) =>
+  const past = await readKeyAtPointInTime(context, time, { key, database }, (scratch, node) =>
     readKeyValuePage(scratch.inDatabase(database), node, { key, from: '' }, signal),
   );
   const owners = new SlotOwners(redis);

@@ -9,17 +9,17 @@ import { findUndoLog, type UndoLogName } from '../../backup/revert/undo-log.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { previewRevert } from '../../runbooks/backup/revert/open-mistake.ts';
-import type { AskedRevert } from '../../runbooks/backup/revert/parameters.ts';
-import { databasesAsked } from '../../runbooks/backup/revert/selections.ts';
+import type { RevertRequest } from '../../runbooks/backup/revert/parameters.ts';
+import { databasesToRevert } from '../../runbooks/backup/revert/selections.ts';
 
 export async function previewOfRevert(
   context: RunbookContext,
   parameters: Readonly<Record<string, string>>,
   report: PreviewProgressCallback,
 ): Promise<readonly RevertPreview[]> {
-  const asked = parseRunbookParameters(context.runbook('backup.revert'), parameters) as AskedRevert;
+  const asked = parseRunbookParameters(context.runbook('backup.revert'), parameters) as RevertRequest;
   const previews: RevertPreview[] = [];
-  for (const database of await databasesAsked(context, asked)) {
+  for (const database of await databasesToRevert(context, asked)) {
     report('replaying');
     previews.push(
       await previewRevert(context, { asked, database, onWaiting: () => report('waiting') }, (share) =>

@@ -23,7 +23,7 @@ import { appError } from '../../kit/app-error.ts';
 import { toBsonElement } from '../../mongo/values/documents.ts';
 import { exactKeyPattern } from '../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
-import { planMongoHistory, planRedisHistory } from '../../runbooks/backup/revert/histories.ts';
+import { planMongoRevertHistory, planRedisRevertHistory } from '../../runbooks/backup/revert/histories.ts';
 import { withTemporaryMongo } from '../../runbooks/backup/revert/open-mistake.ts';
 
 const DAY_MS = 86_400_000;
@@ -67,7 +67,7 @@ async function documentHistory(
   };
   using index = new RevertWriteIndex();
   const writes = new MongoRevertChangeSet(
-    await (await planMongoHistory(context, after, after)).open(),
+    await (await planMongoRevertHistory(context, after, after)).open(),
     selection,
     index,
     server,
@@ -109,7 +109,7 @@ async function keyHistory(
   };
   using index = new RevertWriteIndex(REVERT_KEY_TABLES_SQL);
   const writes = new RedisRevertChangeSet(
-    await planRedisHistory(context, { fromMs, toMs: fromMs, isFlush: false }, Math.floor(clock.now())),
+    await planRedisRevertHistory(context, { fromMs, toMs: fromMs, isFlush: false }, Math.floor(clock.now())),
     selection,
     index,
   );

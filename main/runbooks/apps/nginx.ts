@@ -19,18 +19,18 @@ import type { RunbookContext } from '../../runbook/runbook.ts';
 import { NEVER_ABORTED_SIGNAL } from '../../runbook/step-context.ts';
 
 /** As it was when the plan was confirmed. */
-export type Tier = AppsTarget & { readonly nginx: NginxTarget };
-export type Upstream = AppInstance & { readonly upstream: string };
+export type NginxAppTier = AppsTarget & { readonly nginx: NginxTarget };
+export type NginxUpstreamServer = AppInstance & { readonly upstream: string };
 
 const [TEST, RELOAD] = [['-t'], ['-s', 'reload']] as const;
 
-export function tierOf(context: RunbookContext): Tier {
+export function requireNginxAppTier(context: RunbookContext): NginxAppTier {
   const apps = requireAppServers(context);
   if (apps.nginx === undefined) throw appError('bad_request', 'apps.no-nginx');
   return { ...apps, nginx: apps.nginx };
 }
 
-export function upstreamOf({ instances }: Tier, name: string): Upstream {
+export function findUpstreamServer({ instances }: NginxAppTier, name: string): NginxUpstreamServer {
   const found = instances.find((instance) => instance.name === name);
   const names = instances.map((instance) => instance.name).join(', ');
   if (found === undefined) throw appError('not_found', 'apps.no-such-server', { name, names });
@@ -39,22 +39,29 @@ export function upstreamOf({ instances }: Tier, name: string): Upstream {
 }
 
 /** By the file, because two profiles may name one nginx. Two runs at once could each drain the last server but one. */
-export function nginxLocks({ tier }: { readonly tier: Tier }): readonly string[] {
+export function nginxLocks({ tier }: { readonly tier: NginxAppTier }): readonly string[] {
   return [`nginx.${createHash('sha256').update(tier.nginx.upstreamFile).digest('hex').slice(0, 12)}`];
 }
 
-export function requireCommands({ profile }: RunbookContext): void {
+export function requireLocalCommandsAllowed({ profile }: RunbookContext): void {
   if (profile.localCommands !== true) throw appError('denied', 'apps.no-commands', { name: profile.name });
 }
 
 /** What the file says. Throws where it has no line for the server. */
-export async function isDrained({ nginx: { upstreamFile: file } }: Tier, { upstream }: Upstream): Promise<boolean> {
+export async function isUpstreamDrained(
+  { nginx: { upstreamFile: file } }: NginxAppTier,
+  { upstream }: NginxUpstreamServer,
+): Promise<boolean> {
   const found = isDrainedInUpstreamFile(await readNginxUpstreamFile(file), upstream);
   if (found === null) throw appError('not_found', 'apps.no-line', { file, upstream });
   return found;
 }
 
-export function nginxCommands({ nginx }: Tier, { upstream }: Upstream, drained: boolean): readonly PlannedCommand[] {
+export function nginxDrainCommands(
+  { nginx }: NginxAppTier,
+  { upstream }: NginxUpstreamServer,
+  drained: boolean,
+): readonly PlannedCommand[] {
   return [
     { where: nginx.upstreamFile, command: `server ${upstream} …${drained ? ' down' : ''};` },
     ...[TEST, RELOAD].map((words) => ({ where: 'nginx', command: quoteShellCommand([...nginx.command, ...words]) })),
@@ -62,20 +69,25 @@ export function nginxCommands({ nginx }: Tier, { upstream }: Upstream, drained: 
 }
 
 /** Safe to repeat. It reloads even where the file is right already: a console may have died between the two. */
-export async function setDrained(context: RunbookContext, tier: Tier, app: Upstream, drained: boolean): Promise<void> {
-  await changeUpstreams(context, tier, (before) => {
+export async function setUpstreamDrained(
+  context: RunbookContext,
+  tier: NginxAppTier,
+  app: NginxUpstreamServer,
+  drained: boolean,
+): Promise<void> {
+  await editNginxUpstreams(context, tier, (before) => {
     if (isDrainedInUpstreamFile(before, app.upstream) !== null)
       return withUpstreamDrained(before, app.upstream, drained);
     throw appError('not_found', 'apps.no-line', { file: tier.nginx.upstreamFile, upstream: app.upstream });
   });
 }
 
-export async function changeUpstreams(
+export async function editNginxUpstreams(
   context: RunbookContext,
-  tier: Tier,
+  tier: NginxAppTier,
   change: (content: string) => string,
 ): Promise<void> {
-  requireCommands(context);
+  requireLocalCommandsAllowed(context);
   context.assertMayChange();
   const file = tier.nginx.upstreamFile;
   const before = await readNginxUpstreamFile(file);

@@ -8,30 +8,41 @@ import { readAppServers, readAppServerHealth } from '../../fleet/areas/apps/read
 import { appError } from '../../kit/app-error.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
 import { check, field, journalledAct } from '../parts.ts';
-import { isDrained, nginxCommands, requireCommands, setDrained, type Tier, type Upstream } from './nginx.ts';
+import {
+  isUpstreamDrained,
+  nginxDrainCommands,
+  requireLocalCommandsAllowed,
+  setUpstreamDrained,
+  type NginxAppTier,
+  type NginxUpstreamServer,
+} from './nginx.ts';
 import { parseDuration } from '../../../shared/input/numbers.ts';
 
-export const INSTANCE_FIELD: ParameterField = { ...field('instance', 'app-instance', false), required: true };
-export const WAIT_FIELD: ParameterField = { ...field('wait', 'text'), initial: '30 s', rare: true };
+export const APP_INSTANCE_FIELD: ParameterField = { ...field('instance', 'app-instance', false), required: true };
+export const DRAIN_TIMEOUT_FIELD: ParameterField = { ...field('wait', 'text'), initial: '30 s', rare: true };
 
-export const UpToFiveMinutes = z
+export const DurationUpToFiveMinutes = z
   .string()
   .transform((written) => parseDuration(written) ?? Number.NaN)
   .refine((ms) => ms >= 1000 && ms <= 300_000, 'schema.five-minutes');
 
-export const LOOK_MS = 100;
+export const APP_POLL_INTERVAL_MS = 100;
 /** nginx returns from a reload before its old workers have stopped taking requests. */
 const QUIET_MS = 1000;
 
-export const nginxCheck = (tier: Tier, apps: readonly Upstream[]): CheckStep =>
+export const nginxCheck = (tier: NginxAppTier, apps: readonly NginxUpstreamServer[]): CheckStep =>
   check('nginx', async (context) => {
-    requireCommands(context);
-    for (const app of apps) await isDrained(tier, app);
+    requireLocalCommandsAllowed(context);
+    for (const app of apps) await isUpstreamDrained(tier, app);
     return { ok: true, text: text('nginx.ok', { file: tier.nginx.upstreamFile }) };
   });
 
 /** Throws `blocked` where there is none. */
-async function othersOf({ signal }: RunbookContext, tier: Tier, { name }: Upstream): Promise<readonly string[]> {
+async function othersOf(
+  { signal }: RunbookContext,
+  tier: NginxAppTier,
+  { name }: NginxUpstreamServer,
+): Promise<readonly string[]> {
   const instances = tier.instances.filter((instance) => instance.name !== name);
   const others = await readAppServers({ ...tier, instances }, signal);
   const serving = others.filter(({ state, traffic }) => state === 'healthy' && traffic === 'serving');
@@ -39,34 +50,47 @@ async function othersOf({ signal }: RunbookContext, tier: Tier, { name }: Upstre
   return serving.map((server) => server.name);
 }
 
-export const othersCheck = (tier: Tier, app: Upstream): CheckStep =>
+export const otherAppsServingCheck = (tier: NginxAppTier, app: NginxUpstreamServer): CheckStep =>
   check('others', async (context) => ({
     ok: true,
     text: text('others.ok', { names: someOf(await othersOf(context, tier, app)) }),
   }));
 
-export async function drain(context: RunbookContext, tier: Tier, app: Upstream): Promise<void> {
+export async function drainAppServer(
+  context: RunbookContext,
+  tier: NginxAppTier,
+  app: NginxUpstreamServer,
+): Promise<void> {
   await othersOf(context, tier, app);
-  await setDrained(context, tier, app, true);
+  await setUpstreamDrained(context, tier, app, true);
 }
 
-export async function undrain(context: RunbookContext, tier: Tier, app: Upstream): Promise<void> {
+export async function undrainAppServer(
+  context: RunbookContext,
+  tier: NginxAppTier,
+  app: NginxUpstreamServer,
+): Promise<void> {
   const { why } = await readAppServerHealth(app, context.signal);
   if (why !== null) throw appError('blocked', 'apps.not-healthy', { name: app.name, why });
-  await setDrained(context, tier, app, false);
+  await setUpstreamDrained(context, tier, app, false);
 }
 
 /**
  * Only the journal knows that nginx was reloaded: the file changes before. `wasOtherwise`: the act changes something, so there is
  * something to clean up.
  */
-export function trafficAct(tier: Tier, app: Upstream, to: 'drain' | 'undrain', wasOtherwise: boolean): ActStep {
-  const [there, back] = to === 'drain' ? [drain, undrain] : [undrain, drain];
+export function drainOrUndrainStep(
+  tier: NginxAppTier,
+  app: NginxUpstreamServer,
+  to: 'drain' | 'undrain',
+  wasOtherwise: boolean,
+): ActStep {
+  const [there, back] = to === 'drain' ? [drainAppServer, undrainAppServer] : [undrainAppServer, drainAppServer];
   const id = `${to}-${app.name}`;
   return journalledAct(id, {
     id,
     title: text(`act.${to}`, { name: app.name }),
-    commands: nginxCommands(tier, app, to === 'drain'),
+    commands: nginxDrainCommands(tier, app, to === 'drain'),
     outside: true,
     cancellable: false,
     async act(context) {
@@ -76,7 +100,7 @@ export function trafficAct(tier: Tier, app: Upstream, to: 'drain' | 'undrain', w
     ...(wasOtherwise && {
       cleanUpTitle: text(to === 'drain' ? 'cleanUp.undrain' : 'cleanUp.drain'),
       async cleanUp(context: StepContext) {
-        const isChanged = (await isDrained(tier, app)) === (to === 'drain');
+        const isChanged = (await isUpstreamDrained(tier, app)) === (to === 'drain');
         // Where the act was done and the file is as before, an earlier cleaning may have been cut off before its reload.
         if (isChanged || context.recorded(id) === true) await back(context, tier, app);
       },
@@ -85,7 +109,7 @@ export function trafficAct(tier: Tier, app: Upstream, to: 'drain' | 'undrain', w
 }
 
 /** Waits until the server has no request, and has got none for a while. Throws `timeout`. */
-export async function untilQuiet(context: StepContext, app: Upstream, waitMs: number): Promise<Text> {
+export async function waitForAppIdle(context: StepContext, app: NginxUpstreamServer, waitMs: number): Promise<Text> {
   const { clock, signal } = context;
   const untilMs = clock.now() + waitMs;
   let quiet: { readonly sinceMs: number; readonly served: number | null } | null = null;
@@ -101,20 +125,24 @@ export async function untilQuiet(context: StepContext, app: Upstream, waitMs: nu
     if (open !== null && nowMs >= untilMs && (quiet?.sinceMs ?? nowMs) >= untilMs)
       throw appError('timeout', 'apps.still-busy', { name: app.name, waitMs });
     if (open !== null) context.note(text('quiet.open', { open }));
-    await clock.sleep(LOOK_MS, signal);
+    await clock.sleep(APP_POLL_INTERVAL_MS, signal);
   }
 }
 
-export const quietAct = (app: Upstream, waitMs: number): ActStep =>
+export const waitForAppIdleStep = (app: NginxUpstreamServer, waitMs: number): ActStep =>
   journalledAct(`quiet-${app.name}`, {
     id: `quiet-${app.name}`,
     title: text('act.quiet', { name: app.name }),
     outside: true,
     cancellable: true,
-    act: (context) => untilQuiet(context, app, waitMs),
+    act: (context) => waitForAppIdle(context, app, waitMs),
   });
 
-export const trafficVerified = (tier: Tier, app: Upstream, wanted: 'drained' | 'serving'): VerifyStep => ({
+export const verifyDrainStateStep = (
+  tier: NginxAppTier,
+  app: NginxUpstreamServer,
+  wanted: 'drained' | 'serving',
+): VerifyStep => ({
   kind: 'verify',
   id: `is-${wanted}`,
   title: text(`verify.${wanted}`, { name: app.name }),
@@ -124,7 +152,7 @@ export const trafficVerified = (tier: Tier, app: Upstream, wanted: 'drained' | '
   async read({ signal }) {
     const why = wanted === 'serving' ? (await readAppServerHealth(app, signal)).why : null;
     if (why !== null) return { ok: false, text: text('is.unhealthy', { why }) };
-    const found = (await isDrained(tier, app)) ? 'drained' : 'serving';
+    const found = (await isUpstreamDrained(tier, app)) ? 'drained' : 'serving';
     return { ok: found === wanted, text: text(`is.${found}`) };
   },
 });

@@ -14,21 +14,21 @@ import { extractTar, detectTarArchive, type TarArchiveInfo } from '../../backup/
 import { COMPRESSIONS } from '../../backup/set/compression.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { ActStep, CheckStep, RunbookContext, Step, StepContext } from '../../runbook/runbook.ts';
-import { blocked, check, choice, field, timeText } from '../parts.ts';
+import { failedCheckFromErrorKey, check, choiceField, field, formatUtcTime } from '../parts.ts';
 import {
-  chooseStores,
-  copyTaken,
-  keyCheck,
-  othersCheck,
-  roomCheck,
-  storeCheck,
-  verifyListed,
-  type UnderWayData,
+  chooseBackupStores,
+  copyNewBackupStep,
+  encryptionKeyCheck,
+  noConcurrentBackupCheck,
+  storeFreeSpaceCheck,
+  backupStoreCheck,
+  verifyBackupListedStep,
+  type NewBackupPlanData,
 } from './new-set.ts';
-import { copyCheck, countBytes } from './stored-set.ts';
-import { finishSet } from './take/unfinished.ts';
+import { copyTargetStoreCheck, createByteProgress } from './stored-set.ts';
+import { finaliseBackupStep } from './take/unfinished.ts';
 
-export interface AdoptionData extends UnderWayData {
+export interface DumpImportPlanData extends NewBackupPlanData {
   /** In the store, at most. */
   readonly needsBytes: number;
   readonly copies: readonly string[];
@@ -39,7 +39,7 @@ const fields: readonly ParameterField[] = [
   { ...field('path', 'text'), required: true },
   { ...field('taken', 'text'), isMoment: true },
   field('store', 'backup-stores'),
-  { ...choice('compression', 'zstd', COMPRESSIONS, { hasHelp: false }), rare: true },
+  { ...choiceField('compression', 'zstd', COMPRESSIONS, { hasHelp: false }), rare: true },
 ];
 
 const Parameters = z.strictObject({
@@ -49,16 +49,16 @@ const Parameters = z.strictObject({
   compression: z.enum(COMPRESSIONS).default('zstd'),
 });
 
-export const ADOPTION_FORM = { fields, parameters: Parameters };
+export const DUMP_IMPORT_FORM = { fields, parameters: Parameters };
 
 /** How much a compressed dump may grow where the backup is not compressed. */
-export const COMPRESSION_RATIO = 10;
+export const DUMP_COMPRESSION_RATIO = 10;
 
 type Given = z.infer<typeof Parameters> & { readonly database?: string | undefined };
 
 /** Where the backup goes. */
-export async function planAdoption(context: RunbookContext, { path, store, compression, taken, database }: Given) {
-  const { made, copies } = await chooseStores(context, store);
+export async function planDumpImport(context: RunbookContext, { path, store, compression, taken, database }: Given) {
+  const { made, copies } = await chooseBackupStores(context, store);
   const stores = [...new Set([made, ...copies])];
   const parameters = {
     path,
@@ -77,23 +77,28 @@ export async function planAdoption(context: RunbookContext, { path, store, compr
   return { stores, common };
 }
 
-export interface TarData extends AdoptionData {
+export interface TarImportPlanData extends DumpImportPlanData {
   readonly tar: TarArchiveInfo;
-  readonly dated: NonNullable<AdoptionData['dated']>;
+  readonly dated: NonNullable<DumpImportPlanData['dated']>;
 }
 
 /** A tar has no index, so only the run finds out what is in it. */
-export async function planTar(context: RunbookContext, tar: TarArchiveInfo, given: Given, warnings: readonly Text[]) {
+export async function planTarImport(
+  context: RunbookContext,
+  tar: TarArchiveInfo,
+  given: Given,
+  warnings: readonly Text[],
+) {
   const { path, sizeBytes: bytes } = tar;
-  const { stores, common } = await planAdoption(context, { ...given, path });
+  const { stores, common } = await planDumpImport(context, { ...given, path });
   const nowMs = context.clock.now();
   const atMs = Math.min(tar.takenMs, nowMs);
-  const dated = given.taken === undefined ? { startedMs: atMs, finishedMs: atMs } : typedDate(given.taken, nowMs);
-  const data: TarData = {
+  const dated = given.taken === undefined ? { startedMs: atMs, finishedMs: atMs } : parseDumpDate(given.taken, nowMs);
+  const data: TarImportPlanData = {
     ...common,
     tar,
     dated,
-    needsBytes: bytes * (given.compression === 'none' ? COMPRESSION_RATIO : 1),
+    needsBytes: bytes * (given.compression === 'none' ? DUMP_COMPRESSION_RATIO : 1),
   };
   return {
     title: text('plan.title', { path }),
@@ -103,7 +108,7 @@ export async function planTar(context: RunbookContext, tar: TarArchiveInfo, give
       after: text('tar.after', { bytes }),
     })),
     warnings: [
-      text('warning.dated', { taken: timeText(dated.startedMs) }),
+      text('warning.dated', { taken: formatUtcTime(dated.startedMs) }),
       text('tar.warning'),
       ...warnings,
       ...(data.encrypts ? [text('warning.encrypted')] : []),
@@ -113,21 +118,21 @@ export async function planTar(context: RunbookContext, tar: TarArchiveInfo, give
   };
 }
 
-export const tarCheck = ({ tar }: TarData): CheckStep =>
+export const tarUnchangedCheck = ({ tar }: TarImportPlanData): CheckStep =>
   check('source', async () =>
     isSame(await detectTarArchive(tar.path), tar)
       ? { ok: true, text: text('tar.ok', { bytes: tar.sizeBytes }) }
-      : blocked('backup.dump-changed-since', { path: tar.path }),
+      : failedCheckFromErrorKey('backup.dump-changed-since', { path: tar.path }),
   );
 
-export async function withExtracted<Result>(
+export async function withExtractedTar<Result>(
   context: StepContext,
   tar: TarArchiveInfo,
   use: (folder: string) => Promise<Result>,
 ): Promise<Result> {
   const work = context.scratch.workFolder(`tar-${context.runId}`);
   const folder = join(work, basename(tar.path));
-  const read = countBytes(context, tar.sizeBytes);
+  const read = createByteProgress(context, tar.sizeBytes);
   const remove = () => rm(work, { recursive: true, force: true });
   const onRead = (bytes: number): Promise<void> => {
     read.add(bytes, text('tar.extracting'));
@@ -148,22 +153,22 @@ export async function withExtracted<Result>(
   }
 }
 
-export function adoptionSteps(data: AdoptionData, source: CheckStep, adopt: ActStep): readonly Step[] {
+export function dumpImportSteps(data: DumpImportPlanData, source: CheckStep, adopt: ActStep): readonly Step[] {
   return [
     source,
-    storeCheck(data),
-    ...data.copies.map(copyCheck),
-    othersCheck(data),
-    ...(data.encrypts ? [keyCheck(data)] : []),
-    roomCheck(data, () => Promise.resolve(data.needsBytes)),
+    backupStoreCheck(data),
+    ...data.copies.map(copyTargetStoreCheck),
+    noConcurrentBackupCheck(data),
+    ...(data.encrypts ? [encryptionKeyCheck(data)] : []),
+    storeFreeSpaceCheck(data, () => Promise.resolve(data.needsBytes)),
     adopt,
-    finishSet(data),
-    ...data.copies.map((store) => copyTaken(data, store)),
-    verifyListed(data),
+    finaliseBackupStep(data),
+    ...data.copies.map((store) => copyNewBackupStep(data, store)),
+    verifyBackupListedStep(data),
   ];
 }
 
-export function typedDate(taken: string, nowMs: number): NonNullable<UnderWayData['dated']> {
+export function parseDumpDate(taken: string, nowMs: number): NonNullable<NewBackupPlanData['dated']> {
   const parsed = parseDateTime(taken, 'start');
   const { value: atMs, fault } = parsed.fault || parsed.value <= nowMs ? parsed : refuse('date.future');
   if (fault) {

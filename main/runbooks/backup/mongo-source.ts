@@ -12,7 +12,7 @@ import { withMongoErrors } from '../mongo/primary.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { joinedWords, type Wording } from '../../../shared/text.ts';
 
-export interface MongoSource {
+export interface MongoBackupSource {
   readonly reading: MongoReading;
   readonly member: MongoMember;
   readonly client: MongoClient;
@@ -20,11 +20,11 @@ export interface MongoSource {
   readonly instead: string | null;
 }
 
-export const SOURCES = ['secondary-preferred', 'primary', 'secondary'] as const;
+export const BACKUP_READ_PREFERENCES = ['secondary-preferred', 'primary', 'secondary'] as const;
 
-export interface SourceChoice {
+export interface BackupReadPreference {
   /** `secondary`: never the primary, however few secondaries there are. `secondary-preferred`: the primary where none will do. */
-  readonly from: (typeof SOURCES)[number];
+  readonly from: (typeof BACKUP_READ_PREFERENCES)[number];
   /** Of a secondary. Null: any lag, and of one that is only preferred a short one. */
   readonly mostLagSeconds: number | null;
   /** Of a secondary: every one of them, as in the set's configuration. */
@@ -35,10 +35,13 @@ export interface SourceChoice {
 const PREFERRED_LAG_SECONDS = LAG_GRAVE_MS / 1000;
 
 /** The primary; without one, the secondary that is least behind. */
-const ANY: SourceChoice = { from: 'primary', mostLagSeconds: null, tags: {} };
+const ANY: BackupReadPreference = { from: 'primary', mostLagSeconds: null, tags: {} };
 
 /** Throws `blocked` when no member can be read, or none is as it was asked for. */
-export async function mongoSource(mongo: MongoAccess, choice: SourceChoice = ANY): Promise<MongoSource> {
+export async function chooseMongoBackupSource(
+  mongo: MongoAccess,
+  choice: BackupReadPreference = ANY,
+): Promise<MongoBackupSource> {
   const reading = await readWithRetry(() => mongo.read());
   const [member, instead] = await chooseMember(mongo, reading, choice);
   return { reading, member, client: mongo.member(member.key), instead };
@@ -47,7 +50,7 @@ export async function mongoSource(mongo: MongoAccess, choice: SourceChoice = ANY
 async function chooseMember(
   mongo: MongoAccess,
   reading: MongoReading,
-  choice: SourceChoice,
+  choice: BackupReadPreference,
 ): Promise<readonly [MongoMember, string | null]> {
   if (choice.from === 'primary' || reading.summary.mode === 'standalone') return [primaryOf(reading), null];
   if (choice.from === 'secondary') return [await secondaryOf(mongo, reading, choice), null];
@@ -90,7 +93,7 @@ function primaryOf(reading: MongoReading): MongoMember {
 async function secondaryOf(
   mongo: MongoAccess,
   reading: MongoReading,
-  { mostLagSeconds, tags }: SourceChoice,
+  { mostLagSeconds, tags }: BackupReadPreference,
 ): Promise<MongoMember> {
   const refused: Wording[] = [];
   for (const member of secondaries(reading)) {
@@ -126,14 +129,18 @@ async function tagsOf(client: MongoClient): Promise<Readonly<Record<string, unkn
 }
 
 /** Follows the choice when the member that is read goes away. */
-export function followingSource(mongo: MongoAccess, first: MongoSource, choice: SourceChoice): DumpSource {
+export function dumpSourceWithFailover(
+  mongo: MongoAccess,
+  first: MongoBackupSource,
+  choice: BackupReadPreference,
+): DumpSource {
   let { client } = first;
   return {
     client: () => client,
     primary: () => mongo.client(),
     async renew() {
       try {
-        ({ client } = await mongoSource(mongo, choice));
+        ({ client } = await chooseMongoBackupSource(mongo, choice));
       } catch (error) {
         if (!(error instanceof AppError)) throw error;
         // Nobody answers yet: the next try finds out, until it has waited long enough.

@@ -31,31 +31,31 @@ import type { BackupDraftOptions, BackupSetStore } from '../../backup/stores/set
 import type { WorkerPool } from '../../backup/workers/worker-pool.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
 import { check } from '../parts.ts';
-import { copyInto, damagedSet, readSet } from './stored-set.ts';
+import { copyBackupToStore, damagedBackupError, verifyWholeBackup } from './stored-set.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import { writeRestoreGuide } from '../../backup/recovery/restore-guide.ts';
 
-export const ALL_STORES = 'all';
+export const ALL_BACKUP_STORES = 'all';
 
 /** `wanted`: ids with commas between them, or `all`. Each once; empty where nothing is wanted. */
-export function namedStores({ stores }: Profile, wanted = ''): readonly string[] {
-  if (wanted.trim() === ALL_STORES) return stores.map(({ id }) => id);
+export function parseBackupStoreIds({ stores }: Profile, wanted = ''): readonly string[] {
+  if (wanted.trim() === ALL_BACKUP_STORES) return stores.map(({ id }) => id);
   return [...new Set(wordsOf(wanted))];
 }
 
-/** As `namedStores`; nothing means the first store. Throws `not_found`. */
-export async function chooseStores(
+/** As `parseBackupStoreIds`; nothing means the first store. Throws `not_found`. */
+export async function chooseBackupStores(
   { backups, profile }: RunbookContext,
   wanted: string | undefined,
 ): Promise<{ readonly made: BackupSetStore; readonly copies: readonly BackupSetStore[] }> {
-  const ids = namedStores(profile, wanted);
+  const ids = parseBackupStoreIds(profile, wanted);
   const chosen = await Promise.all((ids.length > 0 ? ids : [undefined]).map((id) => backups.find(id)));
   const made = chosen.find(({ kind }) => kind === 'local') ?? chosen[0]!;
   const others = chosen.filter((store) => store !== made);
   return { made, copies: made.kind === 'local' ? others : [...others, made] };
 }
 
-export const storeCheck = ({ store: storeId }: Pick<UnderWayData, 'store'>): CheckStep =>
+export const backupStoreCheck = ({ store: storeId }: Pick<NewBackupPlanData, 'store'>): CheckStep =>
   check('store', async ({ backups }) => {
     const { folder } = await backups.store(storeId);
     const probe = join(folder, `.write-probe-${process.pid}`);
@@ -69,7 +69,7 @@ export const storeCheck = ({ store: storeId }: Pick<UnderWayData, 'store'>): Che
     return { ok: true, text: text('store.ok', { folder }) };
   });
 
-export const othersCheck = ({ store: storeId }: Pick<UnderWayData, 'store'>): CheckStep =>
+export const noConcurrentBackupCheck = ({ store: storeId }: Pick<NewBackupPlanData, 'store'>): CheckStep =>
   check('others', async ({ backups }) => {
     const { folder } = await backups.store(storeId);
     const running = (await listPartialBackups(folder)).find(({ writer }) => writer !== null);
@@ -80,7 +80,7 @@ export const othersCheck = ({ store: storeId }: Pick<UnderWayData, 'store'>): Ch
 const CANARY = 'canary';
 
 /** A lost key or a mistyped passphrase is said before the backup: it must open what it seals, and its newest set of the store. */
-export const keyCheck = ({ store: storeId }: Pick<UnderWayData, 'store'>): CheckStep =>
+export const encryptionKeyCheck = ({ store: storeId }: Pick<NewBackupPlanData, 'store'>): CheckStep =>
   check('key', async ({ backups, profile }) => {
     const canary = await backups.keys.create(CANARY);
     if (canary === null) return { ok: true, text: text('key.none') };
@@ -98,8 +98,8 @@ export const keyCheck = ({ store: storeId }: Pick<UnderWayData, 'store'>): Check
 
 const SPACE_MARGIN = 1.2;
 
-export const roomCheck = (
-  { store }: Pick<UnderWayData, 'store'>,
+export const storeFreeSpaceCheck = (
+  { store }: Pick<NewBackupPlanData, 'store'>,
   bytesOf: (context: RunbookContext) => Promise<number>,
   madeFree: (context: RunbookContext) => Promise<number> = async () => 0,
 ): CheckStep =>
@@ -112,14 +112,14 @@ export const roomCheck = (
     return { ok, text: text(ok ? 'space.ok' : 'space.short', { free, need, reserve }) };
   });
 
-export interface SetUnderWay {
+export interface BackupInProgress {
   readonly id: string;
   readonly startedMs: number;
   /** The set's data key, as only the passphrase opens it; null: not encrypted. */
   readonly key: WrappedKey | null;
 }
 
-export interface UnderWayData {
+export interface NewBackupPlanData {
   readonly store: string;
   readonly compression: Compression;
   /** As the manifest keeps them. */
@@ -128,39 +128,39 @@ export interface UnderWayData {
   readonly dated?: { readonly startedMs: number; readonly finishedMs: number };
 }
 
-export function setUnderWay(context: StepContext): SetUnderWay | undefined {
-  return context.recorded('set') as SetUnderWay | undefined;
+export function backupInProgress(context: StepContext): BackupInProgress | undefined {
+  return context.recorded('set') as BackupInProgress | undefined;
 }
 
 /** The set this run writes into, without what an earlier attempt left of this part. Its name is in the journal before it exists.
  * `expectedBytes`: of this part, at most. */
-export async function openPart(
+export async function openBackupPart(
   context: StepContext,
   catalogue: BackupSetCatalogue,
-  { store, compression, dated }: UnderWayData,
+  { store, compression, dated }: NewBackupPlanData,
   part: string,
   pool: WorkerPool,
   expectedBytes: number | null,
   options: Pick<BackupDraftOptions, 'defersWrites'> = {},
 ): Promise<BackupWriteContext & { readonly room: DiskSpaceGuard }> {
-  const set = setUnderWay(context) ?? (await beginSet(context, catalogue, { startedMs: dated?.startedMs }));
+  const set = backupInProgress(context) ?? (await beginBackup(context, catalogue, { startedMs: dated?.startedMs }));
   const { files, watchRoom } = await (
     await catalogue.find(store)
   ).begin(set.id, { ...options, signal: context.signal });
   await files.remove(part);
-  const seal = await sealOf(catalogue, set);
+  const seal = await backupEncryptionOf(catalogue, set);
   return { files, compression, pool, seal, room: watchRoom(expectedBytes), fileBytes: expectedBytes ?? 0 };
 }
 
 /** Its id is in the journal after this. `earlier`: the unfinished set this run goes on with. `startedMs`: where it is not now. */
-export async function beginSet(
+export async function beginBackup(
   context: StepContext,
   { keys }: Pick<BackupSetCatalogue, 'keys'>,
   {
     earlier,
     startedMs = context.clock.now(),
-  }: { readonly earlier?: SetUnderWay | undefined; readonly startedMs?: number | undefined },
-): Promise<SetUnderWay> {
+  }: { readonly earlier?: BackupInProgress | undefined; readonly startedMs?: number | undefined },
+): Promise<BackupInProgress> {
   const id = makeBackupId(startedMs, context.runId);
   const set = earlier ?? { id, startedMs, key: await keys.create(id) };
   await context.record('set', set);
@@ -168,13 +168,13 @@ export async function beginSet(
 }
 
 /** Writes the manifest and gives the set its name. */
-export async function finishUnderWay(
+export async function finaliseBackup(
   context: StepContext,
   catalogue: BackupSetCatalogue,
-  { store, parameters, dated }: UnderWayData,
+  { store, parameters, dated }: NewBackupPlanData,
   content: Pick<Manifest, 'mongo' | 'redis' | 'oplog' | 'files'>,
 ): Promise<Manifest> {
-  const set = setUnderWay(context)!;
+  const set = backupInProgress(context)!;
   const manifest: Manifest = {
     ...CURRENT_MANIFEST_FORMAT,
     tool: { name: 'marsad', version: MANIFEST_TOOL_VERSION },
@@ -186,7 +186,7 @@ export async function finishUnderWay(
     finishedMs: dated?.finishedMs ?? context.clock.now(),
     ...content,
   };
-  const seal = await sealOf(catalogue, set);
+  const seal = await backupEncryptionOf(catalogue, set);
   const document = seal ? encryptManifest(manifest, set.key!, seal) : serialiseManifest(manifest);
   const target = await catalogue.find(store);
   await target.finish(manifest, document);
@@ -194,35 +194,35 @@ export async function finishUnderWay(
   return manifest;
 }
 
-export async function removeUnfinished(
+export async function removeUnfinishedBackup(
   context: StepContext,
   catalogue: BackupSetCatalogue,
   store: string,
 ): Promise<void> {
-  const set = setUnderWay(context);
+  const set = backupInProgress(context);
   if (set) await (await catalogue.find(store)).discard(set.id);
 }
 
 /** A bucket's default retention protects unfinished sets too. They stay listed, and must not stop the next backup. */
-export function unlessProtected(error: unknown): void {
+export function ignoreObjectLockError(error: unknown): void {
   if (!(error instanceof AppError) || error.code !== 'denied') throw error;
 }
 
-export async function sealOf(
+export async function backupEncryptionOf(
   catalogue: BackupSetCatalogue,
-  { id, key }: Pick<SetUnderWay, 'id' | 'key'>,
+  { id, key }: Pick<BackupInProgress, 'id' | 'key'>,
 ): Promise<BackupDataKey | null> {
   return key && { setId: id, dataKey: await catalogue.keys.open(id, key) };
 }
 
 /** Done when all files of that piece are where they must be, at full length. */
-export async function observePiece(
+export async function observeBackupPartWritten(
   context: StepContext,
   catalogue: BackupSetCatalogue,
   store: string,
   name: 'redis' | 'mongo' | 'oplog',
 ): Promise<'done' | 'not-done'> {
-  const set = setUnderWay(context);
+  const set = backupInProgress(context);
   const piece = context.recorded(name) as { readonly files: readonly ManifestFileEntry[] } | undefined;
   if (!set || !piece) return 'not-done';
   const known = piece.files.map(({ path }) => path);
@@ -231,38 +231,38 @@ export async function observePiece(
 }
 
 /** True if the set has its manifest. */
-export async function isFinished(store: BackupSetStore, setId: string): Promise<boolean> {
+export async function isBackupFinished(store: BackupSetStore, setId: string): Promise<boolean> {
   return (await store.folderOf(setId)) !== null || store.has(setId);
 }
 
-export async function observeFinished(
+export async function observeBackupFinished(
   context: StepContext,
   catalogue: BackupSetCatalogue,
   store: string,
 ): Promise<'done' | 'not-done'> {
-  const set = setUnderWay(context);
-  return set && (await isFinished(await catalogue.find(store), set.id)) ? 'done' : 'not-done';
+  const set = backupInProgress(context);
+  return set && (await isBackupFinished(await catalogue.find(store), set.id)) ? 'done' : 'not-done';
 }
 
-export async function observeCopied(
+export async function observeBackupCopied(
   context: StepContext,
   catalogue: BackupSetCatalogue,
   store: string,
 ): Promise<'done' | 'not-done'> {
-  const set = setUnderWay(context);
+  const set = backupInProgress(context);
   return set && (await (await catalogue.find(store)).has(set.id)) ? 'done' : 'not-done';
 }
 
-export const copyTaken = (data: Pick<UnderWayData, 'store'>, storeId: string): ActStep => ({
+export const copyNewBackupStep = (data: Pick<NewBackupPlanData, 'store'>, storeId: string): ActStep => ({
   kind: 'act',
   id: `copy-${storeId}`,
   title: text('act.copy', { store: storeId }),
   cancellable: true,
-  observe: (context) => observeCopied(context, context.backups, storeId),
+  observe: (context) => observeBackupCopied(context, context.backups, storeId),
   async act(context) {
-    const { id } = setUnderWay(context)!;
+    const { id } = backupInProgress(context)!;
     const source = await (await context.backups.find(data.store)).files(id, context.signal);
-    const done = await copyInto(context, storeId, source, { proven: null });
+    const done = await copyBackupToStore(context, storeId, source, { proven: null });
     await learnVerified(context, await context.backups.find(storeId), id);
     return done;
   },
@@ -271,17 +271,17 @@ export const copyTaken = (data: Pick<UnderWayData, 'store'>, storeId: string): A
 const VERIFIED = 'verified';
 
 /** What it finds stands beside the set, and with every copy: a store takes only files whose hash it has computed itself. */
-export const readBack = ({ store: storeId }: Pick<UnderWayData, 'store'>): ActStep => ({
+export const readBackNewBackupStep = ({ store: storeId }: Pick<NewBackupPlanData, 'store'>): ActStep => ({
   kind: 'act',
   id: 'read',
   title: text('act.read'),
   cancellable: true,
   observe: async (context) => (context.recorded(VERIFIED) === undefined ? 'not-done' : 'done'),
   async act(context) {
-    const { id } = setUnderWay(context)!;
+    const { id } = backupInProgress(context)!;
     const store = await context.backups.find(storeId);
     const files = await store.files(id, context.signal);
-    const read = await readSet(context, id, files, 'backup.take').catch(unlessArchived);
+    const read = await verifyWholeBackup(context, id, files, 'backup.take').catch(unlessArchived);
     if (read === null) {
       await context.record(VERIFIED, null);
       return text('read.archived');
@@ -289,7 +289,7 @@ export const readBack = ({ store: storeId }: Pick<UnderWayData, 'store'>): ActSt
     const { verified, reading } = read;
     if (await store.has(id)) await store.recordVerification(id, { verified });
     else await writeBackupVerification(files.place, { verified }); // an earlier version made it here, and has not uploaded it yet
-    if (!verified.ok) throw damagedSet(id, verified.faults);
+    if (!verified.ok) throw damagedBackupError(id, verified.faults);
     await context.record(VERIFIED, verified);
     return reading;
   },
@@ -307,17 +307,17 @@ async function learnVerified(context: StepContext, store: BackupSetStore, id: st
   if (verified) await store.recordVerification(id, { verified });
 }
 
-export const verifyListed = ({
+export const verifyBackupListedStep = ({
   store: made,
   copies = [],
-}: Pick<UnderWayData, 'store'> & { readonly copies?: readonly string[] }): VerifyStep => ({
+}: Pick<NewBackupPlanData, 'store'> & { readonly copies?: readonly string[] }): VerifyStep => ({
   kind: 'verify',
   id: 'listed',
   title: text('verify.listed'),
   timeoutMs: 5000,
   pollMs: 200,
   async read(context) {
-    const id = setUnderWay(context)?.id ?? '';
+    const id = backupInProgress(context)?.id ?? '';
     const missing = (reason: string | Wording) => ({ ok: false, text: text('listed.missing', { id, reason }) });
     const listed = (await context.backups.list()).find((set) => set.id === id);
     if (!listed) return missing(errorPart('backup.not-listed'));

@@ -34,13 +34,13 @@ import { withMongoErrors } from '../mongo/primary.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 
 /** As an operator would type it. */
-export function renameCommand(from: Namespace, to: Namespace): PlannedCommand {
+export function renameCollectionCommand(from: Namespace, to: Namespace): PlannedCommand {
   const [old, name] = [from, to].map((place) => JSON.stringify(namespaceOf(place)));
   return { where: to.database, command: `db.adminCommand({renameCollection: ${old}, to: ${name}})` };
 }
 
 /** Throws `not_found` naming what there is. */
-export async function restoredNamed(context: RunbookContext, id: string): Promise<RestoreOnServer> {
+export async function findRestoreById(context: RunbookContext, id: string): Promise<RestoreOnServer> {
   const all = await withMongoErrors(errorPart('server.primary'), () => findRestoresOnServer(mongoOf(context).client()));
   const found = all.find((each) => each.id === id.trim());
   if (found) return found;
@@ -56,7 +56,7 @@ const RECORD = 'restored';
 const PLACEMENTS = 'placements';
 
 /** On the server first, for every console; in the journal, for whoever goes on with this run. */
-export async function rememberRestored(context: StepContext, record: RestoredRecord): Promise<void> {
+export async function saveRestoreRecord(context: StepContext, record: RestoredRecord): Promise<void> {
   await writeRestoredRecord(context.mongo!.client(), record);
   await context.record(RECORD, record);
 }
@@ -68,7 +68,7 @@ function recordOf(context: StepContext): RestoredRecord {
 }
 
 /** What this run puts in place. Undefined before it has begun to. */
-export function placementsOf(context: StepContext): readonly CutoverEntry[] | undefined {
+export function recordedCutOverRenames(context: StepContext): readonly CutoverEntry[] | undefined {
   return context.recorded(PLACEMENTS) as readonly CutoverEntry[] | undefined;
 }
 
@@ -77,12 +77,13 @@ interface Placed extends CutOverResult {
 }
 
 /** `isChosen`: those that are put in place; the others stay beside. */
-export async function cutOverAll(
+export async function cutOverCollections(
   context: StepContext,
   isChosen: (collection: RestoredCollection) => boolean = () => true,
 ): Promise<Placed> {
   const client = context.mongo!.client();
-  const placements = placementsOf(context) ?? (await retryAfterElection(() => beginPlacing(context, isChosen)));
+  const placements =
+    recordedCutOverRenames(context) ?? (await retryAfterElection(() => beginPlacing(context, isChosen)));
   const { id } = recordOf(context);
   const exchanged = await swapInRestoredCollections({
     client,
@@ -90,21 +91,21 @@ export async function cutOverAll(
     placements,
     settle: () => awaitMajority(client, id),
   });
-  measure(context, exchanged);
+  recordCutOverTimings(context, exchanged);
   await context.record('mongo-placed', true);
   return { ...exchanged, collections: placements.length };
 }
 
 /** Nothing to do before the first rename, and after the last one, which is wanted. */
 export async function rollBackCutOver(context: StepContext): Promise<void> {
-  const placements = placementsOf(context);
+  const placements = recordedCutOverRenames(context);
   if (placements === undefined || context.recorded('mongo-placed') === true) return;
   const client = context.mongo!.client();
   const { id } = recordOf(context);
   await undoCollectionCutover({ client, id, placements, settle: () => awaitMajority(client, id) });
 }
 
-export function measure(context: StepContext, { longestGapMs, tookMs }: CutOverResult): void {
+export function recordCutOverTimings(context: StepContext, { longestGapMs, tookMs }: CutOverResult): void {
   context.measure('gap', { label: text('measure.gap'), value: longestGapMs, unit: 'ms' });
   context.measure('exchange', { label: text('measure.exchange'), value: tookMs, unit: 'ms' });
 }
@@ -135,7 +136,7 @@ async function beginPlacing(
     placements.push(placement);
     collections.push({ ...collection, ...placement });
   }
-  await rememberRestored(context, { ...recordOf(context), collections });
+  await saveRestoreRecord(context, { ...recordOf(context), collections });
   await context.record(PLACEMENTS, placements);
   return placements;
 }
@@ -164,7 +165,7 @@ export async function reportIndexFaults(
 }
 
 /** What MongoDB cannot rename: it is copied to its own name, which is free. */
-export interface CopiedEntry extends Namespace {
+export interface CutOverCopyEntry extends Namespace {
   readonly at: Namespace;
   readonly expiry?: CollectionExpiry;
 }
@@ -172,19 +173,19 @@ export interface CopiedEntry extends Namespace {
 const copied = (at: Namespace): string => `copied ${namespaceOf(at)}`;
 
 /** Both were found equal. */
-export function isCopied(context: StepContext, at: Namespace): boolean {
+export function isCollectionCopied(context: StepContext, at: Namespace): boolean {
   return context.recorded(copied(at)) === true;
 }
 
 /** The original is dropped when both were found equal. Stored functions beside go with their database instead. */
-export async function copyToName(
+export async function copyToFinalNamespace(
   context: StepContext,
-  { at, expiry, ...to }: CopiedEntry,
+  { at, expiry, ...to }: CutOverCopyEntry,
   onIndexes: (faults: IndexBuildFailures) => Promise<unknown>,
 ): Promise<void> {
   const client = mongoOf(context).client();
   const begun = `copying ${namespaceOf(to)}`;
-  if (!isCopied(context, at)) {
+  if (!isCollectionCopied(context, at)) {
     if (context.recorded(begun) !== true) {
       if ((await readCollectionsByName(client, to.database, to.name)).has(to.name))
         throw appError('conflict', 'backup.somebody-taken-name-meanwhile');

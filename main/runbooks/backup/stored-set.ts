@@ -14,7 +14,7 @@ import type { BackupSetStore } from '../../backup/stores/set-store.ts';
 import { type VerifyBackupOptions, verifyBackupSet } from '../../backup/verify-set.ts';
 import { createRateLimiter } from '../../backup/workers/pace.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext, VerifyStep } from '../../runbook/runbook.ts';
-import { blocked, blocks, check, checkStep, field, journalledAct } from '../parts.ts';
+import { failedCheckFromErrorKey, failedCheckResult, check, checkStep, field, journalledAct } from '../parts.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import type { FileFault } from '../../../shared/model/backup.ts';
 import { writeRestoreGuide } from '../../backup/recovery/restore-guide.ts';
@@ -22,7 +22,7 @@ import { writeRestoreGuide } from '../../backup/recovery/restore-guide.ts';
 const NEWEST = 'newest';
 
 /** Throws `not_found` where there is no set yet. An id is given back as it is: whoever opens the set tells that it is not there. */
-export async function chosenSet(
+export async function resolveBackupId(
   { backups, profile }: Pick<RunbookContext, 'backups' | 'profile'>,
   wanted: string,
 ): Promise<string> {
@@ -33,35 +33,41 @@ export async function chosenSet(
 }
 
 /** With the store whose copy is used: the one that is asked for, else the first that holds it. Throws `not_found`. */
-export async function chosenCopy(
+export async function resolveBackupCopy(
   context: RunbookContext,
   wanted: { readonly set: string; readonly store?: string | undefined },
 ): Promise<{ readonly set: string; readonly store: BackupSetStore; readonly fetchFrom: string | null }> {
   const { backups } = context;
-  const set = await chosenSet(context, wanted.set);
+  const set = await resolveBackupId(context, wanted.set);
   const store = wanted.store ? await backups.find(wanted.store) : await backups.holderOf(set);
   return { set, store, fetchFrom: store.kind === 's3' ? store.id : null };
 }
 
-export const setCheck = ({ set, fetchFrom }: { readonly set: string; readonly fetchFrom?: string | null }): CheckStep =>
+export const backupCompleteCheck = ({
+  set,
+  fetchFrom,
+}: {
+  readonly set: string;
+  readonly fetchFrom?: string | null;
+}): CheckStep =>
   check('set', async ({ backups }) => {
     const store = fetchFrom ? await backups.find(fetchFrom) : await backups.holderOf(set);
     const manifest = await backups.manifestOf(set, store.id);
     const { verified } = await store.verification(set);
     if (verified?.ok === false)
-      return blocked('backup.last-verification-found', {
+      return failedCheckFromErrorKey('backup.last-verification-found', {
         faults: verified.faults.length,
         file: verified.faults[0]?.file,
       });
     const incompleteness = await store.incompleteness(set);
-    if (incompleteness !== null) return blocks(incompleteness);
+    if (incompleteness !== null) return failedCheckResult(incompleteness);
     return { ok: true, text: text('set.ok', { files: manifest.files.length, bytes: backupSizeBytes(manifest) }) };
   });
 
-export const STORE_FIELD = field('store', 'backup-store');
+export const BACKUP_STORE_FIELD = field('store', 'backup-store');
 
 /** Nothing is downloaded here: later steps stream what they need. `once`: what a verification reads of small files is not fetched again. */
-export const fetchSet = (set: string, from: string, how: 'anew' | 'once'): ActStep =>
+export const openRemoteBackupStep = (set: string, from: string, how: 'anew' | 'once'): ActStep =>
   journalledAct('fetched', {
     id: 'fetch',
     title: text('act.fetch', { store: from }),
@@ -75,7 +81,7 @@ export const fetchSet = (set: string, from: string, how: 'anew' | 'once'): ActSt
     },
   });
 
-export const forgetFetched = (set: string, from: string): ActStep =>
+export const clearFetchedBackupStep = (set: string, from: string): ActStep =>
   journalledAct('forgotten', {
     id: 'forget',
     title: text('act.forget'),
@@ -87,7 +93,7 @@ export const forgetFetched = (set: string, from: string): ActStep =>
   });
 
 /** Shows bytes as they come. A total that was only expected grows with them. */
-export function countBytes({ progress }: StepContext, expected: number) {
+export function createByteProgress({ progress }: StepContext, expected: number) {
   let done = 0;
   return {
     add(bytes: number, detail: Text | null = null): void {
@@ -99,7 +105,7 @@ export function countBytes({ progress }: StepContext, expected: number) {
 }
 
 /** Reads the files of a set, every byte of them. `options`: of a restore, which needs only some. */
-export function readBytes(
+export function verifyFilesWithProgress(
   context: StepContext,
   files: BackupFiles,
   options: Pick<VerifyBackupOptions, 'only' | 'onlyBytesOf' | 'isJustWritten'> = {},
@@ -115,13 +121,15 @@ export function readBytes(
 }
 
 /** Every byte of it, with what is to be kept of the result. */
-export async function readSet(
+export async function verifyWholeBackup(
   context: StepContext,
   set: string,
   source: BackupFiles,
   by: 'backup.verify' | 'backup.take' = 'backup.verify',
 ): Promise<{ readonly verified: NonNullable<BackupVerification['verified']>; readonly reading: Text }> {
-  const { faults, files, bytes } = await readBytes(context, source, { isJustWritten: by === 'backup.take' });
+  const { faults, files, bytes } = await verifyFilesWithProgress(context, source, {
+    isJustWritten: by === 'backup.take',
+  });
   context.measure('faults', { label: text('measure.faults'), value: faults.length, unit: 'count' });
   const { unconfirmed } = (await context.backups.list()).find(({ id }) => id === set)?.mongo ?? {};
   return {
@@ -138,7 +146,7 @@ export async function readSet(
 const FAULTS_IN_WORDS = 3;
 
 /** Names the files that failed; the whole list stands beside the manifest. */
-export function damagedSet(set: string, faults: readonly FileFault[]): AppError {
+export function damagedBackupError(set: string, faults: readonly FileFault[]): AppError {
   const first = faults.slice(0, FAULTS_IN_WORDS).map(({ file, reason, said = { en: reason, ar: reason } }) => ({
     en: `${file}: ${said.en}`,
     ar: `${isolate(file, 'ar')}: ${said.ar}`,
@@ -154,7 +162,7 @@ export function damagedSet(set: string, faults: readonly FileFault[]): AppError 
 }
 
 /** The store can be written, read and cleaned up. Warnings of its test, such as a missing optional right, are shown and do not block. */
-export const copyCheck = (storeId: string): CheckStep =>
+export const copyTargetStoreCheck = (storeId: string): CheckStep =>
   checkStep(`check-store-${storeId}`, text('check.copy', { store: storeId }), async ({ backups }) => {
     const store = await backups.find(storeId);
     const found = await store.test();
@@ -162,7 +170,7 @@ export const copyCheck = (storeId: string): CheckStep =>
     return { ok: true, text: text('store.ok', { folder: store.place }) };
   });
 
-export async function copyInto(
+export async function copyBackupToStore(
   context: StepContext,
   storeId: string,
   source: BackupFiles,
@@ -171,7 +179,7 @@ export async function copyInto(
   const store = await context.backups.find(storeId);
   const files = await filesToCopy(source);
   const total = sumFileSizes(files);
-  const copied = countBytes(context, total);
+  const copied = createByteProgress(context, total);
   const work = { signal: context.signal, isDamaged, onBytes: (bytes: number) => copied.add(bytes) };
   await store.put(source.name, source, work, proven);
   await writeRestoreGuide(store);
@@ -179,7 +187,7 @@ export async function copyInto(
 }
 
 /** The copy is a whole set of its store. */
-export const verifyCopyListed = ({ set, to }: { readonly set: string; readonly to: string }): VerifyStep => ({
+export const verifyBackupCopyStep = ({ set, to }: { readonly set: string; readonly to: string }): VerifyStep => ({
   kind: 'verify',
   id: 'there',
   title: text('verify.there'),
@@ -190,7 +198,7 @@ export const verifyCopyListed = ({ set, to }: { readonly set: string; readonly t
     const incompleteness = await store.incompleteness(set);
     return incompleteness === null
       ? { ok: true, text: text('there.ok', { where: `${store.place}/${set}` }) }
-      : blocks(incompleteness);
+      : failedCheckResult(incompleteness);
   },
 });
 
@@ -201,16 +209,19 @@ interface ChosenCopy {
 }
 
 /** Opens the copy of the set that the plan chose. */
-export function openChosen({ backups, signal }: RunbookContext, { set, fetchFrom }: ChosenCopy): Promise<OpenedBackup> {
+export function openPlannedBackup(
+  { backups, signal }: RunbookContext,
+  { set, fetchFrom }: ChosenCopy,
+): Promise<OpenedBackup> {
   return backups.open(set, { storeId: fetchFrom, signal });
 }
 
 /** The set, giving its bytes no faster than asked for, and none while the run is paused. */
-export async function openPaced(
+export async function openThrottledBackup(
   context: StepContext,
   data: ChosenCopy & { readonly bytesPerSecond: number | null },
 ): Promise<OpenedBackup> {
   const { untilContinued, signal } = context;
   const pace = createRateLimiter({ bytesPerSecond: data.bytesPerSecond, untilContinued });
-  return { ...(await openChosen(context, data)), pace: (bytes) => pace.take(bytes, signal) };
+  return { ...(await openPlannedBackup(context, data)), pace: (bytes) => pace.take(bytes, signal) };
 }

@@ -6,10 +6,10 @@ import { isUrlOnSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
 import { field } from '../parts.ts';
 
-export const PATHS_FIELD = field('paths', 'list');
-export const PurgeParameters = z.strictObject({ paths: z.string().max(100_000).default('') });
+export const PURGE_PATHS_FIELD = field('paths', 'list');
+export const CachePurgeParameters = z.strictObject({ paths: z.string().max(100_000).default('') });
 
-export interface Purged {
+export interface CachePurgeTarget {
   /** Null: on every host of the site. */
   readonly origin: string | null;
   /** With its query, encoded as a browser sends it. It may hold one `*`. */
@@ -17,7 +17,7 @@ export interface Purged {
 }
 
 /** Paths, or whole addresses of the site; none: its listed addresses. Throws `bad_request`. */
-export function purgedOf(site: SiteTarget, typed: string): readonly Purged[] {
+export function parseCachePurgeTargets(site: SiteTarget, typed: string): readonly CachePurgeTarget[] {
   const named = typed.split(/[\s,]+/).filter(Boolean);
   return [...new Set(named.length > 0 ? named : site.addresses)].map((one) => {
     const isPath = /^\/(?![/\\])/.test(one);

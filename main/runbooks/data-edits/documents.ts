@@ -10,53 +10,61 @@ import { parseMongoshValue } from '../../mongo/values/parse.ts';
 import { formatMongosh } from '../../mongo/values/print.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
-import { collectionOf, mongoCall, runCommand, type Namespace } from '../mongo/indexes.ts';
-import { MAJORITY } from '../mongo/primary.ts';
+import { mongoCollectionHandle, withNamespaceErrors, runMongoCommand, type Namespace } from '../mongo/indexes.ts';
+import { MAJORITY_WRITE_CONCERN } from '../mongo/primary.ts';
 import { namespaceText } from '../mongo/reindex/plan.ts';
 import { field } from '../parts.ts';
-import { requireSeen, shortened } from './parts.ts';
+import { requireExpectedVersion, truncateWithEllipsis } from './parts.ts';
 
-export const MAX_DOCUMENT_TEXT = 1_500_000;
+export const MAX_DOCUMENT_TEXT_LENGTH = 1_500_000;
 
 export const namespaceField: ParameterField = { ...field('namespace', 'mongo-collection', false), required: true };
 
-export const ON_COLLECTION = {
+export const COLLECTION_RUNBOOK_DEFAULTS = {
   area: 'mongo',
   intends: () => ['changes-collections'] as const,
   collections: (data: Namespace) => [namespaceText(data)],
   about: (data: Namespace) => ({ collection: namespaceText(data) }),
 } as const;
 
-export function shellCommand(namespace: Namespace, method: string, ...args: readonly string[]): PlannedCommand {
+export function plannedMongoshCommand(
+  namespace: Namespace,
+  method: string,
+  ...args: readonly string[]
+): PlannedCommand {
   return {
     where: namespaceText(namespace),
-    command: `db.getCollection(${formatMongosh(namespace.collection)}).${method}(${shortened(args.join(', '), 20_000)})`,
+    command: `db.getCollection(${formatMongosh(namespace.collection)}).${method}(${truncateWithEllipsis(args.join(', '), 20_000)})`,
   };
 }
 
-export const idOf = (document: Buffer): unknown =>
+export const rawDocumentId = (document: Buffer): unknown =>
   rawBsonValue(parseBsonElements(document).find(([name]) => name === '_id')![1]);
 
 /** With `$eq`, a regular expression or an operator that was typed as the `_id` cannot select some other document. */
-export async function findById(context: RunbookContext, namespace: Namespace, id: unknown): Promise<Buffer | null> {
+export async function findDocumentById(
+  context: RunbookContext,
+  namespace: Namespace,
+  id: unknown,
+): Promise<Buffer | null> {
   const command = { find: namespace.collection, filter: { _id: { $eq: id } }, limit: 1 };
-  const [found] = await mongoCall(namespace, () =>
+  const [found] = await withNamespaceErrors(namespace, () =>
     readRawCursorDocuments(mongoOf(context).client(), namespace.database, command),
   );
   return found ?? null;
 }
 
 /** Throws if it is gone, or is no longer the version that was shown. */
-export async function shownDocument(
+export async function requireUnchangedDocument(
   context: RunbookContext,
   namespace: Namespace,
   id: string,
   expected: string | undefined,
 ): Promise<Buffer> {
-  const document = await findById(context, namespace, parseMongoshValue(id, 'id'));
+  const document = await findDocumentById(context, namespace, parseMongoshValue(id, 'id'));
   if (document === null)
     throw appError('not_found', 'mongo.no-such-document', { id, namespace: namespaceText(namespace) });
-  requireSeen(expected, documentVersionHash(document));
+  requireExpectedVersion(expected, documentVersionHash(document));
   return document;
 }
 
@@ -67,32 +75,37 @@ export async function writeIfUnchanged(
   { id, version }: { readonly id: unknown; readonly version: string },
   commandFor: (filter: Document) => Document,
 ): Promise<void> {
-  const document = await findById(context, namespace, id);
+  const document = await findDocumentById(context, namespace, id);
   if (document !== null && documentVersionHash(document) === version) {
     const filter = { _id: { $eq: id }, $expr: { $eq: ['$$ROOT', { $literal: rawBsonDocument(document) }] } };
-    if (Number((await write(context, namespace, commandFor(filter)))['n']) > 0) return;
+    if (Number((await runMajorityWrite(context, namespace, commandFor(filter)))['n']) > 0) return;
   }
   throw appError('conflict', 'mongo.document-changed', {}, { retryable: false });
 }
 
 /** Waits for a majority, and throws if the server rejects a document. */
-export async function write(context: RunbookContext, namespace: Namespace, command: Document): Promise<Document> {
-  const reply = await runCommand(context, namespace, { ...command, ...MAJORITY });
+export async function runMajorityWrite(
+  context: RunbookContext,
+  namespace: Namespace,
+  command: Document,
+): Promise<Document> {
+  const reply = await runMongoCommand(context, namespace, { ...command, ...MAJORITY_WRITE_CONCERN });
   const [fault] = (reply['writeErrors'] ?? []) as readonly Document[];
-  if (fault) throw appError('conflict', 'mongo.document-refused', { reason: refusalText(fault) }, { retryable: false });
+  if (fault)
+    throw appError('conflict', 'mongo.document-refused', { reason: formatWriteError(fault) }, { retryable: false });
   return reply;
 }
 
 /** With the rule that a validator names. After many errors in one batch, the server sends only their codes. */
-export function refusalText({ errmsg, code, errInfo }: Document): string {
-  const rule = errInfo?.details === undefined ? '' : `: ${shortened(formatMongosh(errInfo.details), 500)}`;
+export function formatWriteError({ errmsg, code, errInfo }: Document): string {
+  const rule = errInfo?.details === undefined ? '' : `: ${truncateWithEllipsis(formatMongosh(errInfo.details), 500)}`;
   return `${errmsg || `E${code}`}${rule}`;
 }
 
-export async function exists(context: RunbookContext, namespace: Namespace): Promise<boolean> {
+export async function collectionExists(context: RunbookContext, namespace: Namespace): Promise<boolean> {
   const options = { nameOnly: true, authorizedCollections: true };
-  const found = await mongoCall(namespace, () =>
-    collectionOf(context, namespace).db.listCollections({ name: namespace.collection }, options).toArray(),
+  const found = await withNamespaceErrors(namespace, () =>
+    mongoCollectionHandle(context, namespace).db.listCollections({ name: namespace.collection }, options).toArray(),
   );
   return found.length > 0;
 }

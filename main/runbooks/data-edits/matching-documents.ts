@@ -10,9 +10,14 @@ import { countFilterTypeMismatches } from '../../mongo/values/other-types.ts';
 import { parseDocumentFields } from '../../mongo/values/parse.ts';
 import { formatFieldsForPlan, formatMongosh } from '../../mongo/values/print.ts';
 import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
-import { collectionOf, lookAtPresent, mongoCall, type Namespace } from '../mongo/indexes.ts';
-import { idOf } from './documents.ts';
-import { shortened } from './parts.ts';
+import {
+  mongoCollectionHandle,
+  queryCaughtUpSecondary,
+  withNamespaceErrors,
+  type Namespace,
+} from '../mongo/indexes.ts';
+import { rawDocumentId } from './documents.ts';
+import { truncateWithEllipsis } from './parts.ts';
 
 export interface DocumentSelection extends Namespace {
   /** As BSON. */
@@ -42,19 +47,19 @@ export async function selectDocuments(
   if (fields.length === 0 && !typed.trim().startsWith('{'))
     throw appError('bad_request', 'mongo.needs-filter', {}, { details: { field: 'filter' } });
   const filter = documentFromEntries(fields.map(({ name, value }) => [name, value]));
-  const collection = collectionOf(context, namespace);
+  const collection = mongoCollectionHandle(context, namespace);
   const { signal } = context;
   const [sample, count, others] = await Promise.all([
-    lookAtPresent(context, namespace, (options) =>
+    queryCaughtUpSecondary(context, namespace, (options) =>
       collection
         .aggregate<Buffer>([{ $match: filter }, { $limit: SAMPLE }], { ...options, signal, raw: true })
         .toArray(),
     ),
-    lookAtPresent(context, namespace, (options) =>
+    queryCaughtUpSecondary(context, namespace, (options) =>
       collection.countDocuments(filter, { ...options, signal, maxTimeMS: LOOK_MS }),
     ),
     // It only informs, so the plan does without it when the server is slow or refuses.
-    lookAtPresent(context, namespace, (options) =>
+    queryCaughtUpSecondary(context, namespace, (options) =>
       countFilterTypeMismatches(collection, filter, { ...options, maxTimeMS: OTHER_TYPES_MS }),
     ).catch(() => null),
   ]);
@@ -74,8 +79,8 @@ export async function selectDocuments(
 }
 
 /** The values stand in `seen`, outside the plan's hash: what is confirmed is the filter, and applications go on writing meanwhile. */
-export function sampleChange(index: number, document: Buffer, before: string, after?: string): PlannedChange {
-  const values = { id: formatMongosh(idOf(document)), before: shortened(before, 500) };
+export function sampleDocumentChange(index: number, document: Buffer, before: string, after?: string): PlannedChange {
+  const values = { id: formatMongosh(rawDocumentId(document)), before: truncateWithEllipsis(before, 500) };
   return {
     where: `#${index + 1}`,
     now: text('sample.now'),
@@ -83,7 +88,7 @@ export function sampleChange(index: number, document: Buffer, before: string, af
     seen:
       after === undefined
         ? text('sample.deleted', values)
-        : text('sample.updated', { ...values, after: shortened(after, 500) }),
+        : text('sample.updated', { ...values, after: truncateWithEllipsis(after, 500) }),
   };
 }
 
@@ -91,7 +96,7 @@ export function sampleChange(index: number, document: Buffer, before: string, af
  * Each batch waits for a majority, so secondaries keep up, and the run can pause between two. In the order of `_id`, no document is met
  * twice, even if the change moves it in the index that the filter uses. `change` returns how many documents it has changed.
  */
-export async function changeInBatches(
+export async function changeDocumentsInBatches(
   context: StepContext,
   selection: DocumentSelection,
   change: (filter: Document) => Promise<number>,
@@ -104,15 +109,15 @@ export async function changeInBatches(
     batchSize: BATCH_DOCUMENTS,
     raw: true,
   } as const;
-  const cursor = collectionOf(context, selection).find<Buffer>(filter, {
+  const cursor = mongoCollectionHandle(context, selection).find<Buffer>(filter, {
     ...options,
     readPreference: 'primary',
     signal: context.signal,
   });
   let [seen, changed] = [0, 0];
   try {
-    while (await mongoCall(selection, () => cursor.hasNext())) {
-      const ids = cursor.readBufferedDocuments().map(idOf);
+    while (await withNamespaceErrors(selection, () => cursor.hasNext())) {
+      const ids = cursor.readBufferedDocuments().map(rawDocumentId);
       await context.untilContinued();
       changed += await change({ $and: [filter, { _id: { $in: ids } }] });
       seen += ids.length;

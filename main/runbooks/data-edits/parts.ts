@@ -7,28 +7,32 @@ import { appError } from '../../kit/app-error.ts';
 import type { ActStep } from '../../runbook/runbook.ts';
 import { field } from '../parts.ts';
 
-export const expectedField: ParameterField = { ...field('expected', 'text'), rare: true };
+export const expectedVersionField: ParameterField = { ...field('expected', 'text'), rare: true };
 
-export const changedSinceShown = (): AppError => appError('conflict', 'data.changed', {}, { retryable: false });
+export const versionConflictError = (): AppError => appError('conflict', 'data.changed', {}, { retryable: false });
 
-export function requireSeen(expected: string | undefined, version: string): void {
-  if (expected !== undefined && expected !== version) throw changedSinceShown();
+export function requireExpectedVersion(expected: string | undefined, version: string): void {
+  if (expected !== undefined && expected !== version) throw versionConflictError();
 }
 
-export const shortened = (value: string, maxLength = 2000): string =>
+export const truncateWithEllipsis = (value: string, maxLength = 2000): string =>
   (value.length > maxLength ? `${value.slice(0, maxLength)}…` : value).toWellFormed();
 
 /** Undefined: there is no such value. */
-export function valueChange(where: string, before: string | undefined, after: string | undefined): PlannedChange {
+export function plannedValueChange(
+  where: string,
+  before: string | undefined,
+  after: string | undefined,
+): PlannedChange {
   return {
     where,
-    now: before === undefined ? text('now.absent') : text('value', { value: shortened(before) }),
-    after: after === undefined ? text('after.gone') : text('value', { value: shortened(after) }),
+    now: before === undefined ? text('now.absent') : text('value', { value: truncateWithEllipsis(before) }),
+    after: after === undefined ? text('after.gone') : text('value', { value: truncateWithEllipsis(after) }),
   };
 }
 
 /** An act that would do harm if it ran twice, as `$inc` or RPUSH would. After a crash in its middle, it is never started again. */
-export function unrepeatableAct(step: Omit<ActStep, 'kind' | 'observe'>): ActStep {
+export function nonIdempotentStep(step: Omit<ActStep, 'kind' | 'observe'>): ActStep {
   return {
     ...step,
     kind: 'act',

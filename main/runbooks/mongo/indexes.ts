@@ -14,7 +14,7 @@ import { formatMongosh } from '../../mongo/values/print.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../runbook/runbook.ts';
 import type { IndexSpec } from './reindex/shield.ts';
-import { LEAVE_OUT_MS, watchBuild, type Namespace } from './watch-build.ts';
+import { COMMIT_QUORUM_WAIT_MS, watchIndexBuild, type Namespace } from './watch-build.ts';
 
 export type { Namespace } from './watch-build.ts';
 
@@ -31,24 +31,24 @@ const RETRY_PAUSE_MS = 500;
 const WORKED_MS = 30_000;
 
 /** What is journalled of a spec, and what two specs are compared by: its BSON, as extended JSON loses the order of numeric names. */
-export function specText(spec: IndexSpec): string {
+export function serialiseIndexSpec(spec: IndexSpec): string {
   return documentToBase64(withoutIndexNamespace(spec));
 }
 
 /** Also from journals of before, which hold extended JSON. */
-export function specFromText(value: string): IndexSpec {
+export function deserialiseIndexSpec(value: string): IndexSpec {
   return (value.startsWith('{') ? parseMetadataEjson(value) : documentFromBase64(value)) as IndexSpec;
 }
 
-export function isSameSpec(spec: IndexSpec | undefined, planned: string): boolean {
-  return spec !== undefined && specText(spec) === specText(specFromText(planned));
+export function isSameIndexSpec(spec: IndexSpec | undefined, planned: string): boolean {
+  return spec !== undefined && serialiseIndexSpec(spec) === serialiseIndexSpec(deserialiseIndexSpec(planned));
 }
 
-export function databaseOf(context: RunbookContext, { database }: Namespace): Db {
+export function mongoDatabaseHandle(context: RunbookContext, { database }: Namespace): Db {
   return mongoOf(context).client().db(database);
 }
 
-export async function mongoCall<T>({ database, collection }: Namespace, work: () => Promise<T>): Promise<T> {
+export async function withNamespaceErrors<T>({ database, collection }: Namespace, work: () => Promise<T>): Promise<T> {
   try {
     return await work();
   } catch (error) {
@@ -57,12 +57,15 @@ export async function mongoCall<T>({ database, collection }: Namespace, work: ()
 }
 
 /** For a look at a large collection that no index may help. */
-export const LOOK = { maxTimeMS: 30_000, readPreference: 'secondaryPreferred' } as const;
+export const COLLECTION_SCAN_OPTIONS = { maxTimeMS: 30_000, readPreference: 'secondaryPreferred' } as const;
 
 /** Null: it takes too long. */
-export async function inTime<Result>(namespace: Namespace, look: () => Promise<Result>): Promise<Result | null> {
+export async function queryOrNullOnTimeout<Result>(
+  namespace: Namespace,
+  look: () => Promise<Result>,
+): Promise<Result | null> {
   try {
-    return await mongoCall(namespace, look);
+    return await withNamespaceErrors(namespace, look);
   } catch (error) {
     if (error instanceof AppError && error.code === 'timeout') return null;
     throw error;
@@ -70,39 +73,39 @@ export async function inTime<Result>(namespace: Namespace, look: () => Promise<R
 }
 
 /** The same, once the secondary has what the primary has now: from MongoDB 8 a write is acknowledged before any secondary shows it. */
-export function lookAtPresent<Result>(
+export function queryCaughtUpSecondary<Result>(
   context: RunbookContext,
   namespace: Namespace,
   look: (options: AggregateOptions) => Promise<Result>,
 ): Promise<Result | null> {
-  const database = databaseOf(context, namespace);
-  return inTime(namespace, () =>
+  const database = mongoDatabaseHandle(context, namespace);
+  return queryOrNullOnTimeout(namespace, () =>
     database.client.withSession({ causalConsistency: true }, async (session) => {
       await database.command({ ping: 1 }, { session, readPreference: 'primaryPreferred' });
-      return look({ ...LOOK, session });
+      return look({ ...COLLECTION_SCAN_OPTIONS, session });
     }),
   );
 }
 
-export function collectionOf(context: RunbookContext, namespace: Namespace): Collection {
-  return databaseOf(context, namespace).collection(namespace.collection);
+export function mongoCollectionHandle(context: RunbookContext, namespace: Namespace): Collection {
+  return mongoDatabaseHandle(context, namespace).collection(namespace.collection);
 }
 
-export function runCommand(context: RunbookContext, namespace: Namespace, command: Document): Promise<Document> {
-  return mongoCall(namespace, () => databaseOf(context, namespace).command(command));
+export function runMongoCommand(context: RunbookContext, namespace: Namespace, command: Document): Promise<Document> {
+  return withNamespaceErrors(namespace, () => mongoDatabaseHandle(context, namespace).command(command));
 }
 
 /** A command as it can be pasted into mongosh. */
-export function pastedCommand({ database }: Namespace, command: Document): string {
+export function formatMongoshCommand({ database }: Namespace, command: Document): string {
   return `db.getSiblingDB(${JSON.stringify(database)}).runCommand(${formatMongosh(command)})`;
 }
 
-export async function isOutsideSet(context: RunbookContext, namespace: Namespace): Promise<boolean> {
-  return (await runCommand(context, namespace, { hello: 1 }))['setName'] === undefined;
+export async function isStandaloneMongod(context: RunbookContext, namespace: Namespace): Promise<boolean> {
+  return (await runMongoCommand(context, namespace, { hello: 1 }))['setName'] === undefined;
 }
 
 export function listIndexes(context: RunbookContext, namespace: Namespace): Promise<ListedIndexes> {
-  return mongoCall(namespace, async () => {
+  return withNamespaceErrors(namespace, async () => {
     // Everything as the server has it: a key written as 1.0 is built again as 1.0, and in its order.
     const command = { listIndexes: namespace.collection, includeIndexBuildInfo: true };
     const rows = await readRawCursorDocuments(mongoOf(context).client(), namespace.database, command);
@@ -126,21 +129,21 @@ export async function buildIndexes(
   context: StepContext,
   namespace: Namespace,
   specs: readonly IndexSpec[],
-  leaveOutMs = LEAVE_OUT_MS,
+  leaveOutMs = COMMIT_QUORUM_WAIT_MS,
 ): Promise<void> {
   const indexes = specs.map((spec) => withExplicitCollation(withoutIndexNamespace(spec)));
   const watching = new AbortController();
   const names = specs.map(({ name }) => name);
-  const watch = watchBuild(context, namespace, { names, leaveOutMs, signal: watching.signal });
+  const watch = watchIndexBuild(context, namespace, { names, leaveOutMs, signal: watching.signal });
   try {
     let deadlineMs = context.clock.now() + RETRY_FOR_MS;
     for (;;) {
       const beganMs = context.clock.now();
       try {
         // A server outside a set refuses a quorum.
-        const quorum = (await isOutsideSet(context, namespace)) ? {} : { commitQuorum: 'votingMembers' };
+        const quorum = (await isStandaloneMongod(context, namespace)) ? {} : { commitQuorum: 'votingMembers' };
         const command = { createIndexes: namespace.collection, indexes, ...quorum };
-        await runCommand(context, namespace, command);
+        await runMongoCommand(context, namespace, command);
         return;
       } catch (error) {
         const nowMs = context.clock.now();
@@ -156,11 +159,11 @@ export async function buildIndexes(
 }
 
 /** A build goes on when its client leaves, so a cancel has to drop it: that ends it. */
-export async function buildUnlessCancelled(
+export async function buildIndexesCancellable(
   context: StepContext,
   namespace: Namespace,
   specs: readonly IndexSpec[],
-  leaveOutMs = LEAVE_OUT_MS,
+  leaveOutMs = COMMIT_QUORUM_WAIT_MS,
 ): Promise<void> {
   const { signal } = context;
   signal.throwIfAborted();
@@ -200,7 +203,7 @@ export async function dropIndexes(
     const next = unfinished.length > 0 ? unfinished : finished;
     if (next.length === 0) return;
     try {
-      await runCommand(context, namespace, { dropIndexes: namespace.collection, index: next });
+      await runMongoCommand(context, namespace, { dropIndexes: namespace.collection, index: next });
     } catch (error) {
       const isGone = error instanceof AppError && error.code === 'not_found'; // finished or dropped since it was listed
       if (!(isGone || isPassing(error)) || context.clock.now() > deadlineMs) throw error;

@@ -7,7 +7,7 @@ import { mongoOf } from '../../readings/shared-reading.ts';
 import type { StepContext } from '../../runbook/runbook.ts';
 
 /** `command`: `{compact: 'orders'}`; its first field names it, and the collection. */
-export async function longCommand(
+export async function runLongMemberCommand(
   context: StepContext,
   member: MemberName,
   command: Document,
@@ -16,7 +16,7 @@ export async function longCommand(
   const [name, collection] = Object.entries(command)[0]!;
   const match = { [`command.${name}`]: collection, 'command.$db': database };
   const operation = { client: mongoOf(context).member(member.key), allUsers: true, match };
-  return killedOnCancel(context.signal, operation, () => runMemberCommand(context, member, command, { database }));
+  return withKillOpOnCancel(context.signal, operation, () => runMemberCommand(context, member, command, { database }));
 }
 
 /** How `$currentOp` finds it. A user needs no privilege to see and kill their own operations. */
@@ -26,7 +26,7 @@ interface Operation {
   readonly match: Document;
 }
 
-export async function killedOnCancel(
+export async function withKillOpOnCancel(
   signal: AbortSignal,
   operation: Operation,
   send: () => Promise<Document>,

@@ -11,11 +11,11 @@ import { MARSAD_DATABASE } from '../../mongo/mongo-access.ts';
 import { runMemberCommand } from '../../readings/mongo-command.ts';
 import { mongoOf } from '../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../runbook/runbook.ts';
-import { blocked, check } from '../parts.ts';
+import { failedCheckFromErrorKey, check } from '../parts.ts';
 import { errorPart } from '../../kit/app-error.ts';
 
 /** What is renamed or dropped stays so through an election. */
-export const MAJORITY = { writeConcern: { w: 'majority' } } as const;
+export const MAJORITY_WRITE_CONCERN = { writeConcern: { w: 'majority' } } as const;
 
 /** Runs work with a driver; what the driver says comes out as AppErrors, everything else unchanged. */
 export async function withMongoErrors<Result>(where: string | Wording, work: () => Promise<Result>): Promise<Result> {
@@ -28,31 +28,33 @@ export async function withMongoErrors<Result>(where: string | Wording, work: () 
 }
 
 /** Work of a step on the primary, which is in no plan without one. */
-export function onPrimary<Context extends RunbookContext, Result>(
+export function withPrimaryClient<Context extends RunbookContext, Result>(
   work: (context: Context, client: MongoClient) => Promise<Result>,
 ): (context: Context) => Promise<Result> {
   return (context) => withMongoErrors(errorPart('server.primary'), () => work(context, mongoOf(context).client()));
 }
 
 /** A check that asks the primary. */
-export const primaryCheck = (id: string, read: Parameters<typeof onPrimary<RunbookContext, Reading>>[0]): CheckStep =>
-  check(id, onPrimary(read));
+export const checkStepOnPrimary = (
+  id: string,
+  read: Parameters<typeof withPrimaryClient<RunbookContext, Reading>>[0],
+): CheckStep => check(id, withPrimaryClient(read));
 
-export const majorityCheck = (): CheckStep => ({
+export const majorityWriteCheck = (): CheckStep => ({
   kind: 'check',
   id: 'majority',
   title: text('check.majority'),
-  read: onPrimary(async ({ signal }, client) => {
+  read: withPrimaryClient(async ({ signal }, client) => {
     const ok = await hasMajority(client, signal);
     return { ok, text: text(ok ? 'majority.ok' : 'majority.not') };
   }),
 });
 
-export const mongoTargetCheck = (): CheckStep =>
-  primaryCheck('mongo', async ({ signal }, client) => {
+export const writablePrimaryCheck = (): CheckStep =>
+  checkStepOnPrimary('mongo', async ({ signal }, client) => {
     const hello = await client.db('admin').command({ hello: 1 });
-    if (hello['isWritablePrimary'] !== true) return blocked('backup.redis-no-primary-for-writes');
-    if (!(await hasMajority(client, signal))) return blocked('backup.no-majority-for-writes');
+    if (hello['isWritablePrimary'] !== true) return failedCheckFromErrorKey('backup.redis-no-primary-for-writes');
+    if (!(await hasMajority(client, signal))) return failedCheckFromErrorKey('backup.no-majority-for-writes');
     return { ok: true, text: text('mongo.ok', { host: String(hello['me'] ?? hello['primary'] ?? 'mongod') }) };
   });
 
@@ -67,18 +69,22 @@ interface Need {
 /** Leases and records of restores are kept there. */
 const OWN: Need = { database: MARSAD_DATABASE, actions: ['find', 'insert', 'update'], role: 'readWrite' };
 
-export function needsOfRenames(databases: readonly string[]): readonly Need[] {
+export function privilegesForRename(databases: readonly string[]): readonly Need[] {
   const actions = ['renameCollectionSameDB'];
   return [...new Set(databases)].map((database) => ({ database, actions, role: 'readWrite' }));
 }
 
 /** To give documents their time again after which they expire. */
-export function needsOfExpiry(databases: readonly string[]): readonly Need[] {
+export function privilegesForTtlChange(databases: readonly string[]): readonly Need[] {
   return [...new Set(databases)].map((database) => ({ database, actions: ['collMod'], role: 'dbAdmin' }));
 }
 
 /** `hasOplog`: the writes that were made during the backup are replayed. */
-export function needsOfRestore(databases: readonly string[], isInPlace: boolean, hasOplog = false): readonly Need[] {
+export function privilegesForRestore(
+  databases: readonly string[],
+  isInPlace: boolean,
+  hasOplog = false,
+): readonly Need[] {
   const making = ['createCollection', 'insert', 'createIndex', 'dropCollection'];
   const reading = ['find', 'listIndexes'];
   const replaying = hasOplog ? ['update', 'remove'] : [];
@@ -95,12 +101,18 @@ export function needsOfRestore(databases: readonly string[], isInPlace: boolean,
 }
 
 /** Slices of the oplog are replayed by `applyOps`, which also asks for the privilege of each write. Before 6.0 it has none of its own. */
-export function needsOfReplay(databases: readonly string[], isInPlace: boolean): readonly Need[] {
-  return [...needsOfRestore(databases, isInPlace, true), { database: null, actions: ['applyOps'], role: 'restore' }];
+export function privilegesForOplogReplay(databases: readonly string[], isInPlace: boolean): readonly Need[] {
+  return [
+    ...privilegesForRestore(databases, isInPlace, true),
+    { database: null, actions: ['applyOps'], role: 'restore' },
+  ];
 }
 
 /** Null where nobody signs in, so that everybody may. */
-export async function missingRights(client: MongoClient, needs: readonly Need[]): Promise<readonly Wording[] | null> {
+export async function findMissingPrivileges(
+  client: MongoClient,
+  needs: readonly Need[],
+): Promise<readonly Wording[] | null> {
   const status = await client.db('admin').command({ connectionStatus: 1, showPrivileges: true });
   const { authenticatedUsers = [], authenticatedUserPrivileges = [] } = (status['authInfo'] ?? {}) as Document;
   if (authenticatedUsers.length === 0) return null;
@@ -109,9 +121,9 @@ export async function missingRights(client: MongoClient, needs: readonly Need[])
   return needs.flatMap((need) => (isUnknown && need === ofReplay ? [] : lacking(need, authenticatedUserPrivileges)));
 }
 
-export const rightsCheck = (needs: readonly Need[]): CheckStep =>
-  primaryCheck('rights', async (_context, client) => {
-    const missing = await missingRights(client, needs);
+export const mongoPrivilegesCheck = (needs: readonly Need[]): CheckStep =>
+  checkStepOnPrimary('rights', async (_context, client) => {
+    const missing = await findMissingPrivileges(client, needs);
     if (missing === null) return { ok: true, text: text('rights.open') };
     return missing.length === 0
       ? { ok: true, text: text('rights.ok') }
@@ -119,7 +131,7 @@ export const rightsCheck = (needs: readonly Need[]): CheckStep =>
   });
 
 /** The member with the least free space, of those that tell. */
-export async function leastFreeSpace(
+export async function memberWithLeastFreeDisk(
   context: RunbookContext,
   members: readonly MemberName[],
   database = 'admin',

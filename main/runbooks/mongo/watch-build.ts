@@ -16,7 +16,7 @@ export interface Namespace {
 }
 
 /** Long enough for a member to restart. */
-export const LEAVE_OUT_MS = 300_000;
+export const COMMIT_QUORUM_WAIT_MS = 300_000;
 const PROGRESS_EVERY_MS = 300;
 const MEMBERS_EVERY_MS = 2_000;
 const READ_MS = 5_000;
@@ -29,12 +29,16 @@ interface WatchOptions {
   readonly signal: AbortSignal;
 }
 
-export async function watchBuild(context: StepContext, namespace: Namespace, options: WatchOptions): Promise<void> {
+export async function watchIndexBuild(
+  context: StepContext,
+  namespace: Namespace,
+  options: WatchOptions,
+): Promise<void> {
   const { signal } = options;
   const waiting = waitingFor(context, namespace, options);
   while (!signal.aborted) {
     try {
-      const builds = await currentBuilds(context, namespace);
+      const builds = await currentIndexBuilds(context, namespace);
       const progress = builds.find((build) => build['progress'] !== undefined)?.['progress'] as Document | undefined;
       if (progress) {
         const [done, total] = [Number(progress['done']), Number(progress['total'])];
@@ -64,14 +68,14 @@ function waitingFor(
     if (nowMs - lookedMs < MEMBERS_EVERY_MS) return;
     lookedMs = nowMs;
     const reading = await mongoOf(context).read({ timeoutMs: READ_MS });
-    const away = awayOf(reading);
+    const away = unavailableVoters(reading);
     if (away.length === 0) {
       awaySinceMs = null;
       if (isRead) context.note(text('build.members'));
       return;
     }
     awaySinceMs ??= nowMs;
-    const nodes = namesOf(away);
+    const nodes = formatMemberStates(away);
     // Whoever was left out of one index of this run is not waited for at the next.
     const leftMs = context.recorded(LEFT_OUT) === nodes ? 0 : awaySinceMs + leaveOutMs - nowMs;
     const { writeMajority } = reading.summary;
@@ -89,7 +93,7 @@ function waitingFor(
 }
 
 /** Index builds of this collection (or of any, without one) as the primary tells them, also those that only wait for other members. */
-export async function currentBuilds(
+export async function currentIndexBuilds(
   context: RunbookContext,
   namespace: Namespace,
   anyCollection = false,
@@ -104,18 +108,18 @@ export async function currentBuilds(
   );
 }
 
-export function votingOf({ members }: MongoReading): readonly MongoMember[] {
+export function dataBearingVoters({ members }: MongoReading): readonly MongoMember[] {
   return Object.values(members).filter((member) => member.votes !== 0 && !member.arbiter);
 }
 
-export function awayOf(reading: MongoReading): readonly MongoMember[] {
-  return votingOf(reading).filter((member) => member.presence !== 'live' || !isServing(member));
+export function unavailableVoters(reading: MongoReading): readonly MongoMember[] {
+  return dataBearingVoters(reading).filter((member) => member.presence !== 'live' || !isPrimaryOrSecondary(member));
 }
 
-export function isServing({ state }: MongoMember): boolean {
+export function isPrimaryOrSecondary({ state }: MongoMember): boolean {
   return state === 'PRIMARY' || state === 'SECONDARY';
 }
 
-export function namesOf(members: readonly MongoMember[]): string {
+export function formatMemberStates(members: readonly MongoMember[]): string {
   return members.map(({ host, port, state }) => `${formatAddress({ host, port })} (${state})`).join(', ');
 }

@@ -15,36 +15,36 @@ import type {
   ServiceCommand,
 } from '../../machines/machine-control.ts';
 import type { ActStep, Reading, RunbookContext, StepContext } from '../../runbook/runbook.ts';
-import { choice } from '../parts.ts';
-import { unlessRefused, type ReadFacts } from './server-facts.ts';
+import { choiceField } from '../parts.ts';
+import { nullOnServerError, type ReadServerProcessInfo } from './server-facts.ts';
 
-export const By = z.enum(['marsad', 'hand']).optional();
-export const BY_FIELD = choice('by', 'marsad', ['marsad', 'hand']);
+export const RestartMethod = z.enum(['marsad', 'hand']).optional();
+export const RESTART_METHOD_FIELD = choiceField('by', 'marsad', ['marsad', 'hand']);
 
 /** What the plan keeps of one restart. */
-export interface OwnRestart {
+export interface AutomatedRestart {
   readonly label: string;
   readonly service: MachineService;
   readonly commands: readonly ServiceCommand[];
 }
 
 interface Wanted {
-  readonly by: z.infer<typeof By>;
+  readonly by: z.infer<typeof RestartMethod>;
   readonly labels: readonly string[];
-  readonly readFacts: ReadFacts;
+  readonly readFacts: ReadServerProcessInfo;
   jobOf(server: ServerProcessInfo): MachineRestartJob | Promise<MachineRestartJob>;
 }
 
 interface Planned {
   /** By label. A server that is missing here is restarted by a person. */
-  readonly own: ReadonlyMap<string, OwnRestart>;
+  readonly own: ReadonlyMap<string, AutomatedRestart>;
   readonly warnings: readonly Text[];
 }
 
 /** Throws `blocked` unless every server that answers is one service, on which its job can be done. */
-export async function planOwnRestarts(context: RunbookContext, wanted: Wanted): Promise<Planned> {
+export async function planAutomatedRestarts(context: RunbookContext, wanted: Wanted): Promise<Planned> {
   const { machines } = context;
-  const own = new Map<string, OwnRestart>();
+  const own = new Map<string, AutomatedRestart>();
   if (machines === undefined || wanted.by === 'hand') return { own, warnings: [] };
   const all = await wanted.readFacts(context);
   const servers = all.filter(({ label }) => wanted.labels.includes(label));
@@ -59,7 +59,7 @@ export async function planOwnRestarts(context: RunbookContext, wanted: Wanted): 
 }
 
 /** A port-forward opens before the pod's server listens, and then closes. To a TLS client that looks like a server without TLS. */
-export function whilePodStarts<Context extends RunbookContext>(
+export function toleratePodStartupErrors<Context extends RunbookContext>(
   read: (context: Context) => Promise<Reading>,
 ): (context: Context) => Promise<Reading> {
   return (context) =>
@@ -81,7 +81,7 @@ interface Progress {
 interface Around {
   readonly id: string;
   readonly title: Text;
-  readonly readFacts: ReadFacts;
+  readonly readFacts: ReadServerProcessInfo;
   /** Whether the others can spare the server. Asked right before it is stopped: a run may resume hours after its checks. */
   canSpare(context: RunbookContext): Promise<Reading>;
 }
@@ -91,7 +91,7 @@ const SPARE_PAUSE_MS = 500;
 const BUDGET_MS = 10 * 60_000;
 const BUDGET_PAUSE_MS = 2_000;
 
-export function ownRestartStep(restart: OwnRestart, around: Around): ActStep {
+export function automatedRestartStep(restart: AutomatedRestart, around: Around): ActStep {
   const { label, service, commands } = restart;
   const { id, title, readFacts } = around;
   const progressOf = (context: StepContext) => context.recorded(id) as Progress | undefined;
@@ -106,13 +106,13 @@ export function ownRestartStep(restart: OwnRestart, around: Around): ActStep {
       const progress = progressOf(context);
       if (progress === undefined) return 'not-done';
       if (progress.done === commands.length) return 'done';
-      const state = await context.machines?.stateOf(service).catch(unlessRefused);
+      const state = await context.machines?.stateOf(service).catch(nullOnServerError);
       if (!state || state.status === 'changing') return 'unknown';
       if (state.status === 'stopped') return 'not-done';
       // If more than its start was left, somebody else has started it.
       if (state.instance !== progress.instance) return progress.done === commands.length - 1 ? 'done' : 'unknown';
       // Docker calls a container running while it stops, so only the server can tell that nothing was sent.
-      const server = (await readFacts(context).catch(unlessRefused))?.find((each) => each.label === label);
+      const server = (await readFacts(context).catch(nullOnServerError))?.find((each) => each.label === label);
       const mayRepeat = commands.slice(0, progress.done).every(({ leavesVolume }) => leavesVolume !== undefined);
       return server?.process === progress.process && mayRepeat ? 'not-done' : 'unknown';
     },
@@ -139,7 +139,7 @@ export function ownRestartStep(restart: OwnRestart, around: Around): ActStep {
 async function begin(
   context: StepContext,
   machines: MachineControl,
-  { label, service }: OwnRestart,
+  { label, service }: AutomatedRestart,
   { id, readFacts, canSpare }: Around,
 ): Promise<Progress> {
   // A budget waits for the readiness probe of the pod before. That may take long, so it comes before the other checks.

@@ -11,22 +11,22 @@ import { parseInfo } from '../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 
 /** Of all servers of the deployment. One that is down, or does not let this user ask, is left out. */
-export type ReadFacts = (context: RunbookContext) => Promise<readonly ServerProcessInfo[]>;
+export type ReadServerProcessInfo = (context: RunbookContext) => Promise<readonly ServerProcessInfo[]>;
 
 /** Null for the error of a server. */
-export function unlessRefused(error: unknown): null {
+export function nullOnServerError(error: unknown): null {
   if (error instanceof AppError && error.code !== 'internal') return null;
   throw error;
 }
 
 async function answered(asked: readonly Promise<ServerProcessInfo>[]): Promise<readonly ServerProcessInfo[]> {
-  return (await Promise.all(asked.map((facts) => facts.catch(unlessRefused)))).filter((facts) => facts !== null);
+  return (await Promise.all(asked.map((facts) => facts.catch(nullOnServerError)))).filter((facts) => facts !== null);
 }
 
-export const redisFacts: ReadFacts = async (context) =>
+export const readRedisProcessInfo: ReadServerProcessInfo = async (context) =>
   answered(
     Object.values((await clusterReading(context)).nodes).map(async (node) => {
-      const client = await redisOf(context).command(node.id, ['CLIENT', 'INFO']).catch(unlessRefused);
+      const client = await redisOf(context).command(node.id, ['CLIENT', 'INFO']).catch(nullOnServerError);
       const info = parseInfo(String(await redisOf(context).command(node.id, ['INFO', 'server'])));
       return {
         label: formatAddress(node),
@@ -40,7 +40,7 @@ export const redisFacts: ReadFacts = async (context) =>
     }),
   );
 
-export const mongoFacts: ReadFacts = async (context) =>
+export const readMongoProcessInfo: ReadServerProcessInfo = async (context) =>
   answered(
     Object.values((await mongoReading(context)).members).map(async (member) => {
       const name = toMemberName(member);

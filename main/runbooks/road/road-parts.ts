@@ -12,12 +12,12 @@ import { appError } from '../../kit/app-error.ts';
 import type { ActStep, CheckStep, LabControl, RunbookContext, Step, StepContext } from '../../runbook/runbook.ts';
 import { check, journalledAct } from '../parts.ts';
 
-export const YES_OR_STOP: readonly ManualAnswer[] = [
+export const YES_OR_STOP_ANSWERS: readonly ManualAnswer[] = [
   { value: 'done', label: text('answer.yes'), outcome: 'done' },
   { value: 'stop', label: text('answer.stop'), outcome: 'stop' },
 ];
 
-export function labIn({ lab }: RunbookContext): LabControl {
+export function requireLabControl({ lab }: RunbookContext): LabControl {
   if (lab !== undefined) return lab;
   throw appError('not_found', 'road.lab-gone');
 }
@@ -25,7 +25,7 @@ export function labIn({ lab }: RunbookContext): LabControl {
 const FRESH_MS = 86_400_000;
 
 /** The newest whole and undamaged one of the last day that holds this database. */
-export async function freshBackup(context: RunbookContext, of: 'redis' | 'mongo'): Promise<BackupSet | undefined> {
+export async function findRecentBackup(context: RunbookContext, of: 'redis' | 'mongo'): Promise<BackupSet | undefined> {
   return (await context.backups.list()).find(
     (set) =>
       set[of] !== null &&
@@ -35,37 +35,43 @@ export async function freshBackup(context: RunbookContext, of: 'redis' | 'mongo'
   );
 }
 
-export const backupCheck = (of: 'redis' | 'mongo'): CheckStep =>
+export const recentBackupCheck = (of: 'redis' | 'mongo'): CheckStep =>
   check('backup', async (context) => {
-    const set = await freshBackup(context, of);
+    const set = await findRecentBackup(context, of);
     return set ? { ok: true, text: text('backup.ok', { id: set.id }) } : { ok: false, text: text('backup.none') };
   });
 
-const Uses = z.object({
+const AppDriverModes = z.object({
   mongo: z.enum(['standalone', 'replica-set']).optional().catch(undefined),
   redis: z.enum(['standalone', 'cluster']).optional().catch(undefined),
 });
-export type Uses = z.infer<typeof Uses>;
+export type AppDriverModes = z.infer<typeof AppDriverModes>;
 
 /** No server can tell whether a client would follow it elsewhere. So the health address may: `{ "uses": { "redis": "cluster" } }`. */
-export async function usesOf({ signal }: RunbookContext, { health: url }: AppInstance): Promise<Uses> {
+export async function readAppDriverModes(
+  { signal }: RunbookContext,
+  { health: url }: AppInstance,
+): Promise<AppDriverModes> {
   try {
     const { body } = await sendHttp({ url, timeoutMs: 3000, signal, direct: true });
-    return z.object({ uses: Uses }).parse(JSON.parse(body)).uses;
+    return z.object({ uses: AppDriverModes }).parse(JSON.parse(body)).uses;
   } catch {
     return {}; // it does not tell
   }
 }
 
 /** The names of the application servers by what their Redis clients take the server for. */
-export async function redisClientsOf(context: RunbookContext) {
+export async function appsByRedisClientMode(context: RunbookContext) {
   const apps = context.profile.apps?.instances ?? [];
-  const uses = await Promise.all(apps.map((app) => usesOf(context, app)));
-  const named = (mode: Uses['redis']) => apps.filter((_, index) => uses[index]!.redis === mode).map(({ name }) => name);
+  const uses = await Promise.all(apps.map((app) => readAppDriverModes(context, app)));
+  const named = (mode: AppDriverModes['redis']) =>
+    apps.filter((_, index) => uses[index]!.redis === mode).map(({ name }) => name);
   return { cluster: named('cluster'), standalone: named('standalone'), untold: named(undefined) };
 }
 
-export function followAct(changeOf: (context: StepContext) => Promise<(profile: Profile) => Profile>): ActStep {
+export function updateConnectionStep(
+  changeOf: (context: StepContext) => Promise<(profile: Profile) => Profile>,
+): ActStep {
   return journalledAct('follow', {
     id: 'follow',
     title: text('act.follow-servers'),
@@ -80,5 +86,5 @@ export function followAct(changeOf: (context: StepContext) => Promise<(profile: 
 }
 
 /** Steps of another runbook, once for each server. */
-export const forServer = (steps: readonly Step[], number: number, server: string): readonly Step[] =>
+export const scopeStepsToServer = (steps: readonly Step[], number: number, server: string): readonly Step[] =>
   steps.map((step) => ({ ...step, id: `${step.id}-${number}`, phase: text('phase.server', { server }) }));

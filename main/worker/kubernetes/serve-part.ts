@@ -3,7 +3,7 @@
 import { BackupPartTicket } from '../../backup/parts/exchange.ts';
 import { appError } from '../../kit/app-error.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
-import { copyPart } from '../../runbooks/backup/take/in-parts.ts';
+import { copyBackupPart } from '../../runbooks/backup/take/in-parts.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import type { AppSession } from '../../terminal/session.ts';
 
@@ -12,5 +12,5 @@ export async function servePart(session: AppSession, encoded: string): Promise<v
   const index = process.env['JOB_COMPLETION_INDEX'] ?? '';
   if (ticket === undefined || !/^\d+$/.test(index)) throw appError('bad_request', 'worker.no-ticket');
   await connectProfile({ ...session, options: { ...session.options, profile: ticket.profileId } });
-  await copyPart(await session.app.contextOf(ticket.profileId, session.signal), ticket, Number(index));
+  await copyBackupPart(await session.app.contextOf(ticket.profileId, session.signal), ticket, Number(index));
 }

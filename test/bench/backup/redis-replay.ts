@@ -4,7 +4,7 @@
 import { rm, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { Redis } from 'ioredis';
-import { withRedisAt } from '../../../main/runbooks/backup/restore/redis-state.ts';
+import { withRedisBackupAtTime } from '../../../main/runbooks/backup/restore/redis-state.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
 import { serversIn } from '../../fixtures/servers.ts';
@@ -39,7 +39,7 @@ export async function replayRows(): Promise<readonly BenchRow[]> {
     await followed.stop();
     const { a: ours, b: peer } = await inTurn(
       RUNS,
-      () => timed(() => withRedisAt(bench.context, { atMs }, async () => undefined)),
+      () => timed(() => withRedisBackupAtTime(bench.context, { atMs }, async () => undefined)),
       () => timed(() => client.call('DEBUG', 'LOADAOF')),
     );
     return [

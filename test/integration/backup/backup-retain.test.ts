@@ -11,7 +11,7 @@ import { createS3Store } from '../../../main/backup/stores/s3-store.ts';
 import { writeBackupVerification } from '../../../main/backup/set/verification.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { say } from '../../../shared/text.ts';
-import { backupRetain } from '../../../main/runbooks/backup/retain/retain.ts';
+import { backupRetentionRunbook } from '../../../main/runbooks/backup/retain/retain.ts';
 import type { Plan } from '../../../shared/model/run.ts';
 import { DAY_MS, emptySetId, makeEmptySet } from '../../fixtures/backup/empty-set.ts';
 import { s3Server } from '../../fixtures/backup/s3-server.ts';
@@ -30,7 +30,7 @@ const listed = async ({ catalogue }: BackupBench): Promise<string[]> => (await c
 /** Everything the plan says, in English. */
 function sentences({ title, changes, warnings }: Plan): string {
   const of = [title, ...changes.flatMap(({ now, after }) => [now, after]), ...warnings];
-  return of.map((each) => say(backupRetain.texts.en, each)).join('\n');
+  return of.map((each) => say(backupRetentionRunbook.texts.en, each)).join('\n');
 }
 
 test('what is past its time goes, with what was left unfinished; the last proven set, and what is being written, stay', async () => {
@@ -67,7 +67,7 @@ test('what is past its time goes, with what was left unfinished; the last proven
   assert.deepEqual(await listed(bench), left);
   assert.deepEqual(await inStore(bench), [...left, recent].sort());
   const again = await bench.engine.plan('bench', 'backup.retain', {});
-  assert.equal(say(backupRetain.texts.en, again.title), 'Nothing to delete: no backup has expired');
+  assert.equal(say(backupRetentionRunbook.texts.en, again.title), 'Nothing to delete: no backup has expired');
   assertDone(await bench.run('backup.retain'));
 });
 

@@ -8,7 +8,7 @@ import fc from 'fast-check';
 import { Cluster, type Redis } from 'ioredis';
 import type { RequestOf } from '../../../shared/contract/index.ts';
 import type { KeyDetails, KeyList } from '../../../shared/contract/redis/insight.ts';
-import { compareAndWrite } from '../../../main/runbooks/redis/edit-key/compare-and-write.ts';
+import { compareAndSetCommand } from '../../../main/runbooks/redis/edit-key/compare-and-write.ts';
 import { runRunbook, startConsole } from '../../fixtures/console.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -223,7 +223,7 @@ test('an edit is refused once the value has changed, but not for another field',
   await assert.rejects(edit({ key: 'basket', action: 'delete', element: 'tea' }), { code: 'bad_request' });
   await assert.rejects(edit({ key: 'basket', action: 'add', element: 'tea', value: '1' }), /already/);
   // A change between the plan and the write is caught by the server.
-  const [, ...late] = compareAndWrite(
+  const [, ...late] = compareAndSetCommand(
     Buffer.from('basket'),
     [{ command: ['HGET', 'tea'], version: tea.version }],
     [['UNLINK']],

@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import type { AppError } from '../../../shared/errors.ts';
 import { aclPasswordHash, parseAclList } from '../../../main/redis/acl/acl-user.ts';
 import type { RedisReply } from '../../../main/redis/redis-access.ts';
-import { redisAclUser } from '../../../main/runbooks/redis/acl-user/acl-user.ts';
+import { redisAclUserRunbook } from '../../../main/runbooks/redis/acl-user/acl-user.ts';
 import type { StepContext } from '../../../main/runbook/runbook.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
@@ -132,9 +132,9 @@ test('a node dies in the middle: every other has exactly what it had, and the de
   await onAll('CONFIG', 'REWRITE');
   const linesNow = async () => (await onAll('ACL', 'LIST')).map((list) => lineOf(list, 'shop'));
   const before = await linesNow();
-  const { data } = await redisAclUser.plan(context, { user: 'shop', change: 'set', rules: '~* +@all' });
+  const { data } = await redisAclUserRunbook.plan(context, { user: 'shop', change: 'set', rules: '~* +@all' });
   const { nodes } = data as { nodes: readonly { id: string }[] };
-  const change = redisAclUser.steps(data).find(({ id }) => id === 'change')!;
+  const change = redisAclUserRunbook.steps(data).find(({ id }) => id === 'change')!;
   assert.equal(change.kind, 'act');
   const records = new Map<string, unknown>();
   const step = {
@@ -184,9 +184,9 @@ test('a node dies in the middle: every other has exactly what it had, and the de
 
 test('a new user that not every node takes is gone from all, also after a second try', async () => {
   const { context, versionsOf, onAll } = await benchOn({ replicasPerPrimary: 0 });
-  const { data } = await redisAclUser.plan(context, { user: 'shop', change: 'set', rules: '~cart:* +get' });
+  const { data } = await redisAclUserRunbook.plan(context, { user: 'shop', change: 'set', rules: '~cart:* +get' });
   const last = (data as { nodes: readonly { id: string }[] }).nodes.at(-1)!.id;
-  const change = redisAclUser.steps(data).find(({ id }) => id === 'change')!;
+  const change = redisAclUserRunbook.steps(data).find(({ id }) => id === 'change')!;
   assert.equal(change.kind, 'act');
   const refusing = new Proxy(context.redis!, {
     get: (target, name) =>

@@ -4,9 +4,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseInfo } from '../../../main/redis/reading/parse-info.ts';
-import { clusterWords, ownerOf } from '../../../main/runbooks/redis/slots/cluster-views.ts';
-import { untilReceiverWins } from '../../../main/runbooks/redis/slots/epochs.ts';
-import { giveSlots } from '../../../main/runbooks/redis/slots/give-slots.ts';
+import { readClusterSlotViews, findSlotOwner } from '../../../main/runbooks/redis/slots/cluster-views.ts';
+import { waitForReceiverEpoch } from '../../../main/runbooks/redis/slots/epochs.ts';
+import { assignUnservedSlots } from '../../../main/runbooks/redis/slots/give-slots.ts';
 import { moveSlots } from '../../../main/runbooks/redis/slots/move.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { startRelay, type Relay } from '../../fixtures/network/relay.ts';
@@ -44,12 +44,12 @@ async function clusterWithKey(version: ServerVersion | undefined) {
     await waitFor(async () => (await whoHeard(epoch)).length === cluster.nodes.length);
   };
   const allName = async (id: string): Promise<boolean> => {
-    const { maps } = await clusterWords(redis);
+    const { maps } = await readClusterSlotViews(redis);
     return [...maps.values()].every((map) => map.find(({ ranges }) => hasSlot(ranges, SLOT))?.id === id);
   };
   const hasKey = async (id: string) => (await tell(id, 'COUNTKEYSINSLOT', String(SLOT))) === 1;
-  const words = await clusterWords(redis);
-  const owner = ownerOf(words, SLOT)!.id;
+  const words = await readClusterSlotViews(redis);
+  const owner = findSlotOwner(words, SLOT)!.id;
   return {
     cluster,
     bench,
@@ -114,7 +114,7 @@ test('redis-6.2: a node that is given a slot keeps its keys, whomever replicas r
     await tell(by, 'SETSLOT', String(SLOT), 'STABLE');
     await tell(former, 'DELSLOTS', String(SLOT));
     await overtake(former, by);
-    await giveSlots(redis, { slots: [SLOT], by }, primaries);
+    await assignUnservedSlots(redis, { slots: [SLOT], by }, primaries);
     await assertKeptBy(by);
   }
   await cluster.stop();
@@ -130,10 +130,10 @@ test('redis-6.2: the chosen side of a split network keeps its keys when the netw
     await redis.command(id, ['CONFIG', 'REWRITE']);
   }
   await waitFor(async () => {
-    const lines = [...(await clusterWords(redis)).maps.values()].flat();
+    const lines = [...(await readClusterSlotViews(redis)).maps.values()].flat();
     return lines.every(({ id, busPort, isMyself }) => isMyself || busPort === buses.get(id)!.port);
   });
-  const [rival] = [...(await clusterWords(redis)).followed].find(([, primary]) => primary === owner)!;
+  const [rival] = [...(await readClusterSlotViews(redis)).followed].find(([, primary]) => primary === owner)!;
   await waitFor(() => hasKey(rival));
   // It then knows of no higher epoch than its own, and does not raise that again.
   await raiseForAll(owner);
@@ -151,7 +151,7 @@ test('redis-6.2: the chosen side of a split network keeps its keys when the netw
   assert.deepEqual(new Set(Object.values(steps).map(({ status }) => status)), new Set(['done']));
   const route = { redis, clock: bench.context.clock, from: rival, to: owner };
   await assert.rejects(
-    untilReceiverWins(route, AbortSignal.timeout(PATIENCE_MS)),
+    waitForReceiverEpoch(route, AbortSignal.timeout(PATIENCE_MS)),
     /has not seen the newest config epoch/,
   );
   for (const bus of buses.values()) bus.become('whole');

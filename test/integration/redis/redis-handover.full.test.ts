@@ -3,7 +3,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { parseInfo } from '../../../main/redis/reading/parse-info.ts';
-import { takesGroups } from '../../../main/runbooks/redis/slots/handover.ts';
+import { supportsSetslotInMulti } from '../../../main/runbooks/redis/slots/handover.ts';
 import { moveSlots } from '../../../main/runbooks/redis/slots/move.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { lacksTestServer } from '../../fixtures/test-servers.ts';
@@ -80,7 +80,7 @@ test('a receiver that is full, or a user who may not end a transaction, takes sl
 });
 
 test('Valkey and a Redis that moves slots by itself take them one by one', () => {
-  const takes = (info: string): boolean => takesGroups(parseInfo(info));
+  const takes = (info: string): boolean => supportsSetslotInMulti(parseInfo(info));
   assert.equal(takes('redis_version:7.2.4\r\n'), true);
   assert.equal(takes('redis_version:7.2.4\r\nvalkey_version:8.1.0\r\n'), false);
   assert.equal(takes('redis_version:8.4.0\r\n'), false);

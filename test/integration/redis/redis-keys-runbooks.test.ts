@@ -6,7 +6,7 @@ import { Cluster, Redis } from 'ioredis';
 import { compileKeyPattern, exactKeyPattern } from '../../../main/redis/keys/key-pattern.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import type { StepContext } from '../../../main/runbook/runbook.ts';
-import { changeMatching } from '../../../main/runbooks/redis/matching-keys/change-matching.ts';
+import { changeMatchingKeys } from '../../../main/runbooks/redis/matching-keys/change-matching.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import type { Text } from '../../../shared/text.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -223,7 +223,7 @@ test('keys that no node lets go are named, and the run ends', async () => {
     untilContinued: async () => undefined,
     missing: async (_name: string, what: Text) => void missing.push(what),
   } as unknown as StepContext;
-  const count = await changeMatching(context, {
+  const count = await changeMatchingKeys(context, {
     database: 0,
     pattern: '{stray}:*',
     expected: 1,

@@ -9,11 +9,11 @@ import { countSlots, hasSlot, SLOT_COUNT, slotOfKey } from '../../../shared/slot
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
 import { unjoinedNodeId } from '../../../main/redis/redis-access.ts';
-import { redisConfigure } from '../../../main/runbooks/redis/configure/configure.ts';
-import type { ConfigureData } from '../../../main/runbooks/redis/configure/plan.ts';
-import { redisCreateCluster } from '../../../main/runbooks/redis/create-cluster/create-cluster.ts';
+import { redisConfigureRunbook } from '../../../main/runbooks/redis/configure/configure.ts';
+import type { RedisConfigurePlanData } from '../../../main/runbooks/redis/configure/plan.ts';
+import { redisCreateClusterRunbook } from '../../../main/runbooks/redis/create-cluster/create-cluster.ts';
 import type { StepContext } from '../../../main/runbook/runbook.ts';
-import { readOutsider } from '../../../main/runbooks/redis/nodes/outsider.ts';
+import { readUnjoinedNode } from '../../../main/runbooks/redis/nodes/outsider.ts';
 import { startLedger } from '../../fixtures/cluster-ledger.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
@@ -227,12 +227,12 @@ test('with a password, and addresses that lead elsewhere from here: all goes the
     ...(await benchOn([addressOf(nodes[0]!)])).context,
     redis: createRedisAccess({ target, password, lifetime, clock: systemClock }),
   };
-  const { place, version } = await readOutsider(context, named[1]!);
+  const { place, version } = await readUnjoinedNode(context, named[1]!);
   assert.deepEqual([place.host, place.port, place.busPort], ['127.0.0.1', nodes[1]!.port, nodes[1]!.busPort]);
   assert.match(version, /^\d/);
   await assert.rejects(context.redis.command(unjoinedNodeId(named[1]!), ['CLUSTER', 'RESET']), { code: 'denied' });
-  const plan = await redisCreateCluster.plan(context, { servers: named, replicas: '0' });
-  const checks = redisCreateCluster.steps(plan.data).filter((step) => step.kind === 'check');
+  const plan = await redisCreateClusterRunbook.plan(context, { servers: named, replicas: '0' });
+  const checks = redisCreateClusterRunbook.steps(plan.data).filter((step) => step.kind === 'check');
   for (const check of checks) assert.equal((await check.read(context)).ok, true, check.id);
 });
 
@@ -360,8 +360,8 @@ test('a setting changes everywhere and stays in the files, or nowhere', async ()
 test('a run that is cut while files are written puts the old setting back into them', async () => {
   const node = await servers.redisNode();
   const { context } = await benchOn([addressOf(node)]);
-  const { data } = await redisConfigure.plan(context, { setting: 'timeout', value: '77' });
-  const [set, rewrite] = redisConfigure.steps(data).filter((step) => step.kind === 'act');
+  const { data } = await redisConfigureRunbook.plan(context, { setting: 'timeout', value: '77' });
+  const [set, rewrite] = redisConfigureRunbook.steps(data).filter((step) => step.kind === 'act');
   const records = new Map<string, unknown>();
   const step = {
     ...context,
@@ -380,9 +380,9 @@ test('a run that is cut while files are written puts the old setting back into t
 test('a node that is down keeps no other from its old setting, and is named', async () => {
   const cluster = await servers.redisCluster();
   const { context } = await benchOn(cluster.seeds);
-  const { data } = await redisConfigure.plan(context, { setting: 'timeout', value: '77' });
-  const set = redisConfigure.steps(data).find((step) => step.kind === 'act')!;
-  const { nodes } = data as ConfigureData;
+  const { data } = await redisConfigureRunbook.plan(context, { setting: 'timeout', value: '77' });
+  const set = redisConfigureRunbook.steps(data).find((step) => step.kind === 'act')!;
+  const { nodes } = data as RedisConfigurePlanData;
   await Promise.all(nodes.map(({ id }) => context.redis!.command(id, ['CONFIG', 'SET', 'timeout', '77'])));
   const [down, ...others] = nodes;
   await cluster.byId.get(down!.id)!.stop();

@@ -8,7 +8,7 @@ import { Cluster } from 'ioredis';
 import { appError } from '../../../main/kit/app-error.ts';
 import type { RedisAccess } from '../../../main/redis/redis-access.ts';
 import type { ActStep, StepContext } from '../../../main/runbook/runbook.ts';
-import { redisRenameKeys } from '../../../main/runbooks/redis/rename-keys/rename-keys.ts';
+import { redisRenameKeysRunbook } from '../../../main/runbooks/redis/rename-keys/rename-keys.ts';
 import type { Text } from '../../../shared/text.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -181,7 +181,7 @@ for (const moment of ['before', 'after'] as const)
       await Promise.all(names.map((name) => client.set(name, 'first')));
       const redis = bench.context.redis!;
       const data = { from, to, isCluster: true, expected: 60, nodes: [] };
-      const step = redisRenameKeys.steps(data).find((each): each is ActStep => each.kind === 'act')!;
+      const step = redisRenameKeysRunbook.steps(data).find((each): each is ActStep => each.kind === 'act')!;
       const journal = new Map<string, unknown>();
       const missing: Text[] = [];
       await assert.rejects(step.act(contextOn(cut(redis, moment), journal, missing)), { code: 'internal' });
@@ -215,7 +215,7 @@ for (const moment of ['before', 'after'] as const)
 /** Begins in `context`, and is cut off. Returns the step, to go on with. */
 async function begunRename(from: string, to: string, moment: 'before' | 'after', journal: Map<string, unknown>) {
   const data = { from, to, isCluster: true, expected: 1, nodes: [] };
-  const step = redisRenameKeys.steps(data).find((each): each is ActStep => each.kind === 'act')!;
+  const step = redisRenameKeysRunbook.steps(data).find((each): each is ActStep => each.kind === 'act')!;
   const context = contextOn(cut(bench.context.redis!, moment), journal, []);
   await assert.rejects(step.act(context), { code: 'internal' });
   return step;

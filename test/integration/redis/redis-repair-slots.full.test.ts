@@ -3,8 +3,8 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { Cluster } from 'ioredis';
-import { clusterWords } from '../../../main/runbooks/redis/slots/cluster-views.ts';
-import { rewriteLogs } from '../../../main/runbooks/redis/slots/remove-copies.ts';
+import { readClusterSlotViews } from '../../../main/runbooks/redis/slots/cluster-views.ts';
+import { rewriteAofAfterSlotMove } from '../../../main/runbooks/redis/slots/remove-copies.ts';
 import { hasSlot, slotOfKey } from '../../../shared/slots.ts';
 import { testServers, type TestClusterOptions } from '../../fixtures/servers.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -161,9 +161,9 @@ test('old copies that a server loaded at its start are no interrupted move: a de
 test('a receiver that lost slots to its own replica does not load their keys again at its next start', async () => {
   const { bench, redis, loser, heir, restart } = await clusterWithLoser();
   const wanted = [{ slot: loser.ranges[0]!.from, to: { id: loser.id, replicas: [heir.id] } }];
-  await rewriteLogs(
+  await rewriteAofAfterSlotMove(
     { redis, clock: bench.context.clock, signal: bench.context.signal },
-    await clusterWords(redis),
+    await readClusterSlotViews(redis),
     wanted,
   );
   const isRewritten = /aof_rewrite_in_progress:0\r\naof_rewrite_scheduled:0/;

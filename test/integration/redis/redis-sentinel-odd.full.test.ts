@@ -7,7 +7,7 @@ import { restoreKeys } from '../../../main/backup/redis/restore/restore-keys.ts'
 import { SlotOwners } from '../../../main/backup/redis/restore/slot-owners.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { createRedisAccess } from '../../../main/redis/create-redis-access.ts';
-import { monitorOn } from '../../../main/runbooks/redis/sentinel-monitor/watched.ts';
+import { sendSentinelMonitor } from '../../../main/runbooks/redis/sentinel-monitor/watched.ts';
 import { knownSentinels, opinionsIn } from '../../../shared/sentinel.ts';
 import { lossOf, namesOf, open, refusal, twoConsoles } from '../../fixtures/processes/lease-consoles.ts';
 import { testServers } from '../../fixtures/servers.ts';
@@ -85,7 +85,7 @@ test('a password that a Sentinel could not read again is not given to it', async
   const context = { ...bench.context, redis: writingRedis(accessTo(setup.seeds, { password: 'two words' }), lifetime) };
   const [asked] = (await redis.sentinels()).sentinels;
   const wanted = { master: 'other', address: '127.0.0.1:1', quorum: 1, options: {} };
-  await assert.rejects(monitorOn(context, { id: asked!.id, label: '' }, wanted), { code: 'bad_request' });
+  await assert.rejects(sendSentinelMonitor(context, { id: asked!.id, label: '' }, wanted), { code: 'bad_request' });
   await assert.rejects(bench.context.redis!.command(asked!.id, ['SENTINEL', 'MASTER', 'other']));
 });
 

@@ -3,9 +3,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import {
-  areTimeoutsRaised,
-  restoreTimeouts,
-  withPatience,
+  areNodeTimeoutsRaised,
+  resetNodeTimeouts,
+  withRaisedNodeTimeout,
 } from '../../../main/runbooks/redis/large-keys/node-timeout.ts';
 import { moveSlots } from '../../../main/runbooks/redis/slots/move.ts';
 import { countSlots, hasSlot, slotOfKey } from '../../../shared/slots.ts';
@@ -242,11 +242,11 @@ test('a slot with a very large key stays where it is until it is allowed to trav
   };
   await new Promise<void>((begun) => {
     // It never ends, like that of a console that is killed.
-    void withPatience(context, 51_000_000, () => new Promise(() => begun()));
+    void withRaisedNodeTimeout(context, 51_000_000, () => new Promise(() => begun()));
   });
   assert.match(await timeouts(), /40200/, 'nobody is taken for dead while the key travels');
-  assert.ok(areTimeoutsRaised(context), 'the next console sees it in the journal');
-  await restoreTimeouts(context);
-  assert.ok(!areTimeoutsRaised(context));
+  assert.ok(areNodeTimeoutsRaised(context), 'the next console sees it in the journal');
+  await resetNodeTimeouts(context);
+  assert.ok(!areNodeTimeoutsRaised(context));
   assert.equal(await timeouts(), before);
 });

@@ -8,7 +8,7 @@ import { ObjectId, type MongoClient } from 'mongodb';
 import { findRestoresOnServer } from '../../../main/backup/mongo/in-place/find-restored.ts';
 import { readCollectionsByName } from '../../../main/backup/mongo/in-place/put-in-place.ts';
 import type { MongoSetHandle } from '../../../main/lab/servers/mongo-set.ts';
-import { backupCutOver } from '../../../main/runbooks/backup/cut-over/cut-over.ts';
+import { backupCutOverRunbook } from '../../../main/runbooks/backup/cut-over/cut-over.ts';
 import type { BackupSet } from '../../../shared/model/backup.ts';
 import { testServers } from '../../fixtures/servers.ts';
 import { takeWay } from '../../fixtures/take-way.ts';
@@ -214,7 +214,7 @@ test('other indexes, other counts, and names that somebody took meanwhile hold i
 
 test('the audit log names what is copied into place, too', () => {
   const copies = [{ database: 'shop', name: 'weather', at: { database: 'shop__restore_a', name: 'weather' } }];
-  const about = backupCutOver.about?.({ id: 'a', entries: [], copies, acceptDifferences: false });
+  const about = backupCutOverRunbook.about?.({ id: 'a', entries: [], copies, acceptDifferences: false });
   assert.deepEqual(about, { restore: 'a', collections: ['shop.weather'] });
 });
 

@@ -8,9 +8,9 @@ import { Redis } from 'ioredis';
 import { serialiseManifest, readManifestJson } from '../../../main/backup/set/manifest.ts';
 import { readBackupVerification } from '../../../main/backup/set/verification.ts';
 import { createRunbookLibrary, type Runbook, type StepContext } from '../../../main/runbook/runbook.ts';
-import { backupDrill } from '../../../main/runbooks/backup/drill/drill.ts';
-import { backupRestore } from '../../../main/runbooks/backup/restore/restore.ts';
-import { backupTake } from '../../../main/runbooks/backup/take/take.ts';
+import { backupDrillRunbook } from '../../../main/runbooks/backup/drill/drill.ts';
+import { backupRestoreRunbook } from '../../../main/runbooks/backup/restore/restore.ts';
+import { takeBackupRunbook } from '../../../main/runbooks/backup/take/take.ts';
 import { journalledAct } from '../../../main/runbooks/parts.ts';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { errorPart } from '../../../main/kit/app-error.ts';
@@ -51,13 +51,13 @@ const hook = journalledAct('hook', {
   cancellable: true,
   act: (context) => whenRestored(context).then(() => undefined),
 });
-const restore: Runbook = { ...backupRestore, steps: (data) => [...backupRestore.steps(data), hook] };
+const restore: Runbook = { ...backupRestoreRunbook, steps: (data) => [...backupRestoreRunbook.steps(data), hook] };
 const source = await startConsole({
   lifetime: servers.lifetime,
   folder: await servers.newFolder('console'),
   redisSeeds: [`127.0.0.1:${sourceNode.port}`],
   mongo: sourceSet,
-  library: createRunbookLibrary(() => [backupTake, backupDrill, restore]),
+  library: createRunbookLibrary(() => [takeBackupRunbook, backupDrillRunbook, restore]),
 });
 const { app, profileId } = source;
 const set = (await runRunbook(source, 'backup.take')).outputs['set']!;

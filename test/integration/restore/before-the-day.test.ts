@@ -8,7 +8,7 @@ import { readRedisPitrCoverage } from '../../../main/backup/redis/stream/read-st
 import { requireRestorable } from '../../../main/features/continuous/restorable.ts';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { createRunbookLibrary, type Runbook } from '../../../main/runbook/runbook.ts';
-import { backupRestore } from '../../../main/runbooks/backup/restore/restore.ts';
+import { backupRestoreRunbook } from '../../../main/runbooks/backup/restore/restore.ts';
 import { journalledAct } from '../../../main/runbooks/parts.ts';
 import { inBackground } from '../../../main/scratch/in-background.ts';
 import { text } from '../../../shared/text.ts';
@@ -171,8 +171,9 @@ test('a key that differs after a restore is no fault only if the saved stream sh
     act: () => meanwhile().then(() => undefined),
   });
   const hooked: Runbook = {
-    ...backupRestore,
-    steps: (data) => backupRestore.steps(data).flatMap((step) => (step.id === 'redis-compare' ? [hook, step] : step)),
+    ...backupRestoreRunbook,
+    steps: (data) =>
+      backupRestoreRunbook.steps(data).flatMap((step) => (step.id === 'redis-compare' ? [hook, step] : step)),
   };
   const marsad = await open({ library: createRunbookLibrary(() => [hooked]) });
   const restore = () => runRunbook(marsad, 'backup.restore', { set: 'newest', redisConflict: 'replace' });

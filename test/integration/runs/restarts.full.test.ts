@@ -9,7 +9,7 @@ import { afterEach, test } from 'node:test';
 import { runProgram } from '../../../main/connect/programs.ts';
 import { SshTunnel } from '../../../main/connect/ssh-tunnel.ts';
 import { createMachineControl } from '../../../main/machines/create-machine-control.ts';
-import { mongoFacts } from '../../../main/runbooks/restarts/server-facts.ts';
+import { readMongoProcessInfo } from '../../../main/runbooks/restarts/server-facts.ts';
 import { RestartTarget } from '../../../shared/model/profile.ts';
 import { sshHostWithShell } from '../../fixtures/network/ssh-host.ts';
 import { PROJECT, serviceOf, standInsFor } from '../../fixtures/processes/service-managers.ts';
@@ -63,7 +63,7 @@ test('a setting holds no option, pattern or unit that is not a service', () => {
 });
 
 test('a server is only taken for the one service that has its process, or its address, and its age', async () => {
-  const facts = await mongoFacts({ ...bySystemd.context });
+  const facts = await readMongoProcessInfo({ ...bySystemd.context });
   const server = facts.find(({ label }) => label === member)!;
   const identify = (restarts: RestartTarget[], wanted = server, others = facts) =>
     createMachineControl({ profile: { restarts, ssh }, sshPassword: async () => undefined }).identify([wanted], others);
@@ -94,7 +94,7 @@ test('names that a server or a container reports reach the shell of an SSH host 
     profile: { restarts: [{ ...COMPOSE, ssh }] },
     sshPassword: async () => undefined,
   });
-  const server = (await mongoFacts({ ...byCompose.context })).find(({ label }) => label === member)!;
+  const server = (await readMongoProcessInfo({ ...byCompose.context })).find(({ label }) => label === member)!;
   const service = (await machines.identify([server], []))[0]!;
   const code = `/srv/x';touch ${mark};'$(touch ${mark})\`touch ${mark}\`\ntouch ${mark}`;
   const labelled = (name: string) => {

@@ -5,7 +5,7 @@ import { appendFile, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { createRunbookLibrary } from '../../../main/runbook/runbook.ts';
-import { library } from '../../../main/runbooks/index.ts';
+import { builtInRunbooks } from '../../../main/runbooks/index.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
@@ -22,7 +22,7 @@ const desk = await startConsole({
   lifetime,
   folder: join(folder, 'console'),
   profile: { apps, localCommands: true, stores: [] },
-  library: createRunbookLibrary(() => library.map((runbook) => ({ ...runbook, asksApproval: false }))),
+  library: createRunbookLibrary(() => builtInRunbooks.map((runbook) => ({ ...runbook, asksApproval: false }))),
 });
 const { app, profileId } = desk;
 const file = (): Promise<string> => readFile(apps.nginx.upstreamFile, 'utf8');
@@ -104,7 +104,7 @@ test('a deployment by hand waits while its server is drained, and no other run c
 });
 
 test('load on own servers asks a second person, keeps its limits, and ends at a guard rail', async () => {
-  assert.equal(library.find(({ id }) => id === 'apps.load')?.asksApproval, true);
+  assert.equal(builtInRunbooks.find(({ id }) => id === 'apps.load')?.asksApproval, true);
   for (const wrong of [{ users: '50001' }, { each: '6 min' }, { paths: 'http://elsewhere/' }, { errorPercent: '6' }])
     await assert.rejects(plan('apps.load', wrong as unknown as Record<string, string>), { code: 'bad_request' });
   await assert.rejects(

@@ -11,7 +11,7 @@ import { parse } from 'yaml';
 import { createPasswordFiles } from '../../../main/kit/files/password-files.ts';
 import { makeCertificates } from '../../../main/lab/servers/certificates.ts';
 import type { ServerTlsFiles } from '../../../main/lab/servers/redis-process.ts';
-import { linesFor } from '../../../main/runbooks/mongo/require-login/change.ts';
+import { mongodSecurityConfigLines } from '../../../main/runbooks/mongo/require-login/change.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import { PROFILE_ID } from '../../fixtures/console.ts';
 import { testKeyFile } from '../../fixtures/faults.ts';
@@ -75,7 +75,7 @@ async function createSite(own: Lifetime, step: Step, orderOf: (folder: string) =
   const etc = await servers.newFolder('etc');
   const [tls, key] = await Promise.all([makeCertificates(etc), testKeyFile(etc)]);
   const login = step === 'enforce' ? { username: ADMINISTRATOR, password: 'a proof' } : null;
-  const lines = linesFor({ step: 'prepare', login: true, tls: 'allowTLS', listen: null });
+  const lines = mongodSecurityConfigLines({ step: 'prepare', login: true, tls: 'allowTLS', listen: null });
   const prepared = await writeSettings(etc, lines, key, tls);
   const set = await servers.mongoSet(login === null ? {} : { args: ['--config', prepared], admin: login });
   const client = new MongoClient(set.uri, login === null ? {} : { auth: login, tls: true, tlsCAFile: tls.caFile });

@@ -9,7 +9,7 @@ import { setFlagsFromString } from 'node:v8';
 import { runInNewContext } from 'node:vm';
 import { readRunbookFolder, shippedRunbooksFolder } from '../../../main/runbook-files/file-library.ts';
 import { resolveRunbookFiles, type RunbookSourceFile } from '../../../main/runbook-files/resolve-files.ts';
-import { library } from '../../../main/runbooks/index.ts';
+import { builtInRunbooks } from '../../../main/runbooks/index.ts';
 import type { Runbook } from '../../../main/runbook/runbook.ts';
 import { MUTATIONS } from './mutations.ts';
 import { oneOf, seededRandom, type Prove } from '../proof.ts';
@@ -111,7 +111,7 @@ function setTrap() {
   Socket.prototype.connect = touch as unknown as typeof connect;
   syncBuiltinESMExports();
   return {
-    runbooks: library.map((runbook): Runbook => ({ ...runbook, plan: touch, steps: touch })),
+    runbooks: builtInRunbooks.map((runbook): Runbook => ({ ...runbook, plan: touch, steps: touch })),
     touched: () => touched,
     release() {
       childProcess.spawn = spawn;

@@ -9,7 +9,7 @@ import type { Wording } from '../../../../shared/text.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import { comparable, kindOf } from '../../../runbooks/redis/configure/settings.ts';
+import { normaliseSettingValue, classifyRedisSetting } from '../../../runbooks/redis/configure/settings.ts';
 import { provisionedServersOfKind, type DeploymentLayout, type ServerSetting } from '../files/layout.ts';
 import { redisSettings, sentinelOptions } from '../files/redis-conf.ts';
 import { MEGABYTE, announcedAddressOf } from '../prefill.ts';
@@ -109,7 +109,7 @@ export function compareRedisSetting(
     isSame:
       name === 'bind'
         ? unorderedListMatcher(value)
-        : (running) => comparable(name, running) === comparable(name, value),
+        : (running) => normaliseSettingValue(name, running) === normaliseSettingValue(name, value),
     remedy,
   });
 }
@@ -131,7 +131,8 @@ async function compareNode(
     if (name.startsWith('cluster-') && !isCluster) return manualRemedy(provisioningWording('hand.shape'));
     // One of these alone would cut clients or replicas off.
     if (name === 'port' || name.startsWith('tls-')) return manualRemedy(provisioningWording('hand.tls'));
-    if (own !== undefined || kindOf(name) !== 'common') return manualRemedy(provisioningWording('hand.file'));
+    if (own !== undefined || classifyRedisSetting(name) !== 'common')
+      return manualRemedy(provisioningWording('hand.file'));
     if (name === 'min-replicas-to-write' && nodes.filter(isInTouch).length < 2)
       return manualRemedy(provisioningWording('hand.replicas'));
     const warning = name === 'protected-mode' && users === 'nopass' ? provisioningWording('hand.passwordFirst') : null;

@@ -9,7 +9,10 @@ import { requireRedisWithState, type Session } from '../../../fleet/session.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { sendReadonlyPipeline } from '../../../redis/keys/scan-node.ts';
 import type { RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
-import { askNode, isElsewhere } from '../../../runbooks/redis/matching-keys/where-keys-are.ts';
+import {
+  createKeyCommandSender,
+  isRetryableClusterError,
+} from '../../../runbooks/redis/matching-keys/where-keys-are.ts';
 
 export type SendRedisCommands = (commands: readonly RedisCommand[]) => Promise<readonly RedisBufferReply[]>;
 
@@ -78,8 +81,8 @@ export async function readFromKeyOwner<Result>(
     return await firstResultFromNodes(keyspace, nodesInReadOrder(shardOfSlot(keyspace, slot), readFrom), read);
   } catch (error) {
     const importing = nodes.find(({ open }) => open.some((each) => each.kind === 'importing' && each.slot === slot));
-    if (importing === undefined || !isElsewhere(error as Error, ['ASK'])) throw error;
-    const ask = askNode(redis, importing, { signal });
+    if (importing === undefined || !isRetryableClusterError(error as Error, ['ASK'])) throw error;
+    const ask = createKeyCommandSender(redis, importing, { signal });
     return read(async (commands) => (await ask(commands)).map(unlessError), importing);
   }
 }

@@ -7,11 +7,11 @@ import { readAppServers, APP_VERSION_PATTERN } from '../../../fleet/areas/apps/r
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type CheckStep, type Step, type VerifyStep } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
-import { isDrained, nginxLocks, tierOf, upstreamOf } from '../nginx.ts';
-import { nginxCheck, othersCheck, UpToFiveMinutes, WAIT_FIELD } from '../traffic.ts';
-import { runs, deploymentSteps, type DeployData } from './one-server.ts';
+import { isUpstreamDrained, nginxLocks, requireNginxAppTier, findUpstreamServer } from '../nginx.ts';
+import { nginxCheck, otherAppsServingCheck, DurationUpToFiveMinutes, DRAIN_TIMEOUT_FIELD } from '../traffic.ts';
+import { checkDeployedVersion, deploymentSteps, type DeployPlanData } from './one-server.ts';
 
-export const appsDeploy = defineRunbook({
+export const appsDeployRunbook = defineRunbook({
   id: 'apps.deploy',
   area: 'operations',
   effect: 'write',
@@ -21,21 +21,21 @@ export const appsDeploy = defineRunbook({
   fields: [
     { ...field('version', 'text'), required: true },
     { ...field('within', 'text'), initial: '30 s' },
-    WAIT_FIELD,
+    DRAIN_TIMEOUT_FIELD,
   ],
   parameters: z.strictObject({
     version: z.string().trim().regex(APP_VERSION_PATTERN, 'schema.version'),
-    within: UpToFiveMinutes.default(30_000),
-    wait: UpToFiveMinutes.default(30_000),
+    within: DurationUpToFiveMinutes.default(30_000),
+    wait: DurationUpToFiveMinutes.default(30_000),
   }),
   async plan(context, { version, within: withinMs, wait: waitMs }) {
-    const tier = tierOf(context);
+    const tier = requireNginxAppTier(context);
     const servers = await readAppServers(tier, context.signal);
     const turns = servers
       .filter((server) => server.traffic !== 'drained' && (server.version !== version || server.state !== 'healthy'))
       // Those that are not healthy come first: they serve nobody, and are needed when the healthy ones have their turn.
       .toSorted((a, b) => Number(a.state === 'healthy') - Number(b.state === 'healthy'))
-      .map((server) => ({ ...upstreamOf(tier, server.name), former: server.version }));
+      .map((server) => ({ ...findUpstreamServer(tier, server.name), former: server.version }));
     if (turns.length === 0) throw appError('bad_request', 'apps.all-there', { version });
     const warning = (key: string, about: readonly { readonly name: string }[]) =>
       about.length === 0 ? [] : [text(`warning.${key}`, { names: someOf(about.map(({ name }) => name)) })];
@@ -64,10 +64,10 @@ export const appsDeploy = defineRunbook({
       data: { tier, turns, version, waitMs, withinMs },
     };
   },
-  locks: (data: DeployData) => nginxLocks(data),
-  steps: (data: DeployData): readonly Step[] => [
+  locks: (data: DeployPlanData) => nginxLocks(data),
+  steps: (data: DeployPlanData): readonly Step[] => [
     nginxCheck(data.tier, data.turns),
-    othersCheck(data.tier, data.turns[0]!),
+    otherAppsServingCheck(data.tier, data.turns[0]!),
     versionsCheck(data),
     ...data.turns.flatMap((turn) => deploymentSteps(data, turn)),
     allVerified(data),
@@ -75,7 +75,7 @@ export const appsDeploy = defineRunbook({
 });
 
 /** Else the old process, still healthy, would pass for the new one. */
-const versionsCheck = ({ tier, turns }: DeployData): CheckStep =>
+const versionsCheck = ({ tier, turns }: DeployPlanData): CheckStep =>
   check('versions', async ({ signal }) => {
     const servers = await readAppServers(
       { ...tier, instances: turns.filter(({ deploy }) => deploy !== undefined) },
@@ -86,7 +86,7 @@ const versionsCheck = ({ tier, turns }: DeployData): CheckStep =>
     return { ok: false, text: text('versions.not', { names: someOf(untold.map(({ name }) => name)) }) };
   });
 
-const allVerified = ({ tier, turns, version, withinMs }: DeployData): VerifyStep => ({
+const allVerified = ({ tier, turns, version, withinMs }: DeployPlanData): VerifyStep => ({
   kind: 'verify',
   id: 'all-new',
   title: text('verify.all'),
@@ -96,7 +96,8 @@ const allVerified = ({ tier, turns, version, withinMs }: DeployData): VerifyStep
   async read(context) {
     const wrong: string[] = [];
     for (const turn of turns)
-      if (!(await runs(context, turn, version)).ok || (await isDrained(tier, turn))) wrong.push(turn.name);
+      if (!(await checkDeployedVersion(context, turn, version)).ok || (await isUpstreamDrained(tier, turn)))
+        wrong.push(turn.name);
     if (wrong.length > 0) return { ok: false, text: text('all.not', { names: someOf(wrong) }) };
     return { ok: true, text: text('others.ok', { names: someOf(turns.map(({ name }) => name)) }) };
   },

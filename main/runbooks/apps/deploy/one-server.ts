@@ -8,16 +8,22 @@ import { appError } from '../../../kit/app-error.ts';
 import { escapeControlCharacters } from '../../../runbook/local-command.ts';
 import type { ActStep, ManualStep, Reading, RunbookContext, Step, StepContext } from '../../../runbook/runbook.ts';
 import { journalledAct } from '../../parts.ts';
-import { isDrained, type Tier, type Upstream } from '../nginx.ts';
-import { drain, LOOK_MS, quietAct, trafficAct, untilQuiet } from '../traffic.ts';
+import { isUpstreamDrained, type NginxAppTier, type NginxUpstreamServer } from '../nginx.ts';
+import {
+  drainAppServer,
+  APP_POLL_INTERVAL_MS,
+  waitForAppIdleStep,
+  drainOrUndrainStep,
+  waitForAppIdle,
+} from '../traffic.ts';
 
-export interface ServerDeployment extends Upstream {
+export interface ServerDeployment extends NginxUpstreamServer {
   /** The version that it told when the plan was made. */
   readonly former: string | null;
 }
 
-export interface DeployData {
-  readonly tier: Tier;
+export interface DeployPlanData {
+  readonly tier: NginxAppTier;
   readonly turns: readonly ServerDeployment[];
   readonly version: string;
   readonly waitMs: number;
@@ -29,12 +35,12 @@ const DEPLOY_MS = 300_000;
 /** Little patience with a new version is no reason to give up on the former one. */
 const BACK_MS = 60_000;
 
-export function deploymentSteps(data: DeployData, turn: ServerDeployment): readonly Step[] {
+export function deploymentSteps(data: DeployPlanData, turn: ServerDeployment): readonly Step[] {
   const { tier, version, waitMs, withinMs } = data;
   const { name, deploy: url } = turn;
   const steps: readonly Step[] = [
-    trafficAct(tier, turn, 'drain', true),
-    quietAct(turn, waitMs),
+    drainOrUndrainStep(tier, turn, 'drain', true),
+    waitForAppIdleStep(turn, waitMs),
     url === undefined ? byHand(data, turn) : deployAct(data, turn, url),
     {
       kind: 'verify',
@@ -42,23 +48,27 @@ export function deploymentSteps(data: DeployData, turn: ServerDeployment): reado
       title: text('verify.new', { name, version }),
       outside: true,
       timeoutMs: withinMs,
-      pollMs: 2 * LOOK_MS,
-      read: (context) => runs(context, turn, version),
+      pollMs: 2 * APP_POLL_INTERVAL_MS,
+      read: (context) => checkDeployedVersion(context, turn, version),
     },
-    trafficAct(tier, turn, 'undrain', false),
+    drainOrUndrainStep(tier, turn, 'undrain', false),
   ];
   return steps.map((step) => ({ ...step, phase: text('phase', { name }) }));
 }
 
 /** Of a server that never told a version and is deployed by hand, health is all that can be known. */
-export async function runs({ signal }: RunbookContext, turn: ServerDeployment, wanted: string): Promise<Reading> {
+export async function checkDeployedVersion(
+  { signal }: RunbookContext,
+  turn: ServerDeployment,
+  wanted: string,
+): Promise<Reading> {
   const { why, version } = await readAppServerHealth(turn, signal);
   if (why !== null) return { ok: false, text: text('is.unhealthy', { why }) };
   if (version === null) return { ok: turn.former === null && turn.deploy === undefined, text: text('new.untold') };
   return { ok: version === wanted, text: text(version === wanted ? 'new.ok' : 'new.other', { version }) };
 }
 
-const byHand = ({ version }: DeployData, { name }: ServerDeployment): ManualStep => ({
+const byHand = ({ version }: DeployPlanData, { name }: ServerDeployment): ManualStep => ({
   kind: 'manual',
   id: `deploy-${name}`,
   title: text('act.deploy', { name, version }),
@@ -72,7 +82,7 @@ const byHand = ({ version }: DeployData, { name }: ServerDeployment): ManualStep
 const bodyOf = ({ name: instance }: ServerDeployment, version: string): string => JSON.stringify({ instance, version });
 
 /** After a crash the same version may be sent twice, to a server that is drained. */
-function deployAct(data: DeployData, turn: ServerDeployment, url: string): ActStep {
+function deployAct(data: DeployPlanData, turn: ServerDeployment, url: string): ActStep {
   const { tier, version } = data;
   const { name, former } = turn;
   return journalledAct(`deploy-${name}`, {
@@ -82,7 +92,7 @@ function deployAct(data: DeployData, turn: ServerDeployment, url: string): ActSt
     outside: true,
     cancellable: false,
     async act(context) {
-      if (!(await isDrained(tier, turn))) throw appError('conflict', 'apps.not-drained', { name });
+      if (!(await isUpstreamDrained(tier, turn))) throw appError('conflict', 'apps.not-drained', { name });
       await send(context, turn, url, version);
       return undefined;
     },
@@ -108,22 +118,22 @@ async function send(context: RunbookContext, turn: ServerDeployment, url: string
 /** Leaves the server drained: cleaning up after its drain puts it back. */
 async function goBack(
   context: StepContext,
-  { tier, waitMs, withinMs }: DeployData,
+  { tier, waitMs, withinMs }: DeployPlanData,
   turn: ServerDeployment,
   { url, former }: { readonly url: string; readonly former: string },
 ): Promise<void> {
   const { clock } = context;
   if (context.recorded(`back-${turn.name}`) === true) return; // cleaning up was cut off, and is repeated
-  await drain(context, tier, turn);
-  await untilQuiet(context, turn, waitMs);
+  await drainAppServer(context, tier, turn);
+  await waitForAppIdle(context, turn, waitMs);
   // Also where it still tells the former version: the deployment that was asked for may only be on its way.
   await send(context, turn, url, former).catch(async (error: unknown) => {
-    if (!(await runs(context, turn, former)).ok) throw error;
+    if (!(await checkDeployedVersion(context, turn, former)).ok) throw error;
   });
   for (
     const untilMs = clock.now() + Math.max(withinMs, BACK_MS);
-    !(await runs(context, turn, former)).ok;
-    await clock.sleep(LOOK_MS)
+    !(await checkDeployedVersion(context, turn, former)).ok;
+    await clock.sleep(APP_POLL_INTERVAL_MS)
   )
     if (clock.now() >= untilMs) throw appError('timeout', 'apps.not-back', { name: turn.name, version: former });
   await context.record(`back-${turn.name}`, true);

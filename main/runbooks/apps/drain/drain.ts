@@ -4,37 +4,44 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { wordsIn } from '../../parts.ts';
-import { isDrained, nginxLocks, tierOf, upstreamOf, type Tier, type Upstream } from '../nginx.ts';
 import {
-  INSTANCE_FIELD,
+  isUpstreamDrained,
+  nginxLocks,
+  requireNginxAppTier,
+  findUpstreamServer,
+  type NginxAppTier,
+  type NginxUpstreamServer,
+} from '../nginx.ts';
+import {
+  APP_INSTANCE_FIELD,
   nginxCheck,
-  othersCheck,
-  quietAct,
-  trafficAct,
-  trafficVerified,
-  UpToFiveMinutes,
-  WAIT_FIELD,
+  otherAppsServingCheck,
+  waitForAppIdleStep,
+  drainOrUndrainStep,
+  verifyDrainStateStep,
+  DurationUpToFiveMinutes,
+  DRAIN_TIMEOUT_FIELD,
 } from '../traffic.ts';
 
 interface DrainData {
-  readonly tier: Tier;
-  readonly app: Upstream;
+  readonly tier: NginxAppTier;
+  readonly app: NginxUpstreamServer;
   readonly wasDrained: boolean;
   readonly waitMs: number;
 }
 
-export const appsDrain = defineRunbook({
+export const appsDrainRunbook = defineRunbook({
   id: 'apps.drain',
   area: 'operations',
   effect: 'write',
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [INSTANCE_FIELD, WAIT_FIELD],
-  parameters: z.strictObject({ instance: z.string(), wait: UpToFiveMinutes.default(30_000) }),
+  fields: [APP_INSTANCE_FIELD, DRAIN_TIMEOUT_FIELD],
+  parameters: z.strictObject({ instance: z.string(), wait: DurationUpToFiveMinutes.default(30_000) }),
   async plan(context, { instance: name, wait: waitMs }) {
-    const tier = tierOf(context);
-    const app = upstreamOf(tier, name);
-    const wasDrained = await isDrained(tier, app);
+    const tier = requireNginxAppTier(context);
+    const app = findUpstreamServer(tier, name);
+    const wasDrained = await isUpstreamDrained(tier, app);
     return {
       title: text('act.drain', { name }),
       changes: [{ where: name, now: text(wasDrained ? 'drained' : 'serving'), after: text('drained') }],
@@ -46,9 +53,9 @@ export const appsDrain = defineRunbook({
   locks: (data: DrainData) => nginxLocks(data),
   steps: ({ tier, app, wasDrained, waitMs }: DrainData): readonly Step[] => [
     nginxCheck(tier, [app]),
-    othersCheck(tier, app),
-    trafficAct(tier, app, 'drain', !wasDrained),
-    quietAct(app, waitMs),
-    trafficVerified(tier, app, 'drained'),
+    otherAppsServingCheck(tier, app),
+    drainOrUndrainStep(tier, app, 'drain', !wasDrained),
+    waitForAppIdleStep(app, waitMs),
+    verifyDrainStateStep(tier, app, 'drained'),
   ],
 });

@@ -12,8 +12,8 @@ import { createZipfSampler } from '../../../load/zipf.ts';
 import { requireAppServers, appsReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
-import { UpToFiveMinutes } from '../traffic.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { DurationUpToFiveMinutes } from '../traffic.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 
 interface LoadData {
@@ -37,7 +37,7 @@ const Paths = List.refine(
   'schema.paths',
 );
 
-export const appsLoad = defineRunbook({
+export const appsLoadTestRunbook = defineRunbook({
   id: 'apps.load',
   area: 'operations',
   effect: 'write', // a read-only profile refuses it
@@ -53,10 +53,10 @@ export const appsLoad = defineRunbook({
   ],
   parameters: z.strictObject({
     users: Users.default([1000]),
-    each: UpToFiveMinutes.default(30_000),
+    each: DurationUpToFiveMinutes.default(30_000),
     paths: Paths.default(['/']),
-    p95Ms: typedNumber(z.number().min(1).max(4000), 'ms').default(1000),
-    errorPercent: typedNumber(z.number().min(0).max(5), '%').default(1),
+    p95Ms: numberParameterSchema(z.number().min(1).max(4000), 'ms').default(1000),
+    errorPercent: numberParameterSchema(z.number().min(0).max(5), '%').default(1),
   }),
   async plan(context, { users, each: eachMs, paths, p95Ms, errorPercent }) {
     const { balancer } = requireAppServers(context);

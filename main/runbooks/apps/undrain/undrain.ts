@@ -5,27 +5,34 @@ import { text } from '../../../../shared/text.ts';
 import { readAppServerHealth } from '../../../fleet/areas/apps/read-apps.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { check, wordsIn } from '../../parts.ts';
-import { isDrained, nginxLocks, tierOf, upstreamOf, type Tier, type Upstream } from '../nginx.ts';
-import { INSTANCE_FIELD, nginxCheck, trafficAct, trafficVerified } from '../traffic.ts';
+import {
+  isUpstreamDrained,
+  nginxLocks,
+  requireNginxAppTier,
+  findUpstreamServer,
+  type NginxAppTier,
+  type NginxUpstreamServer,
+} from '../nginx.ts';
+import { APP_INSTANCE_FIELD, nginxCheck, drainOrUndrainStep, verifyDrainStateStep } from '../traffic.ts';
 
 interface UndrainData {
-  readonly tier: Tier;
-  readonly app: Upstream;
+  readonly tier: NginxAppTier;
+  readonly app: NginxUpstreamServer;
   readonly wasDrained: boolean;
 }
 
-export const appsUndrain = defineRunbook({
+export const appsUndrainRunbook = defineRunbook({
   id: 'apps.undrain',
   area: 'operations',
   effect: 'write',
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [INSTANCE_FIELD],
+  fields: [APP_INSTANCE_FIELD],
   parameters: z.strictObject({ instance: z.string() }),
   async plan(context, { instance: name }) {
-    const tier = tierOf(context);
-    const app = upstreamOf(tier, name);
-    const wasDrained = await isDrained(tier, app);
+    const tier = requireNginxAppTier(context);
+    const app = findUpstreamServer(tier, name);
+    const wasDrained = await isUpstreamDrained(tier, app);
     return {
       title: text('act.undrain', { name }),
       changes: [{ where: name, now: text(wasDrained ? 'drained' : 'serving'), after: text('serving') }],
@@ -42,7 +49,7 @@ export const appsUndrain = defineRunbook({
       if (why !== null) return { ok: false, text: text('is.unhealthy', { why }) };
       return { ok: true, text: text('healthy.ok', { latencyMs: latencyMs ?? 0 }) };
     }),
-    trafficAct(tier, app, 'undrain', wasDrained),
-    trafficVerified(tier, app, 'serving'),
+    drainOrUndrainStep(tier, app, 'undrain', wasDrained),
+    verifyDrainStateStep(tier, app, 'serving'),
   ],
 });

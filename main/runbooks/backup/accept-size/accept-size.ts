@@ -13,7 +13,7 @@ import { readOplogSlices } from '../../../backup/read-coverage.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type VerifyStep } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { chosenSet } from '../stored-set.ts';
+import { resolveBackupId } from '../stored-set.ts';
 
 interface AcceptData {
   readonly set: string;
@@ -23,7 +23,7 @@ interface AcceptData {
   readonly findings: readonly string[];
 }
 
-export const backupAcceptSize = defineRunbook({
+export const acceptBackupSizeRunbook = defineRunbook({
   id: 'backup.accept-size',
   area: 'backup',
   // It changes no server, but it lets retention delete: whoever may only read must not do that.
@@ -34,7 +34,7 @@ export const backupAcceptSize = defineRunbook({
   async plan(context, asked) {
     const { backups, profile } = context;
     backups.expire();
-    const id = await chosenSet(context, asked.set);
+    const id = await resolveBackupId(context, asked.set);
     const sets = (await backups.list()).filter(({ profileId }) => profileId === profile.id);
     const set = sets.find((each) => each.id === id);
     if (set === undefined) throw appError('not_found', 'backup.no-backup-set', { setId: id });

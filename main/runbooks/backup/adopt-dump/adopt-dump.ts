@@ -20,44 +20,44 @@ import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { restoreIdOfDatabase } from '../../../mongo/own-names.ts';
 import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../../runbook/runbook.ts';
-import { blocked, check, field, timeText, wordsIn } from '../../parts.ts';
+import { failedCheckFromErrorKey, check, field, formatUtcTime, wordsIn } from '../../parts.ts';
 import {
-  ADOPTION_FORM,
-  adoptionSteps,
-  COMPRESSION_RATIO,
-  planAdoption,
-  planTar,
-  tarCheck,
-  typedDate,
-  withExtracted,
-  type AdoptionData,
-  type TarData,
+  DUMP_IMPORT_FORM,
+  dumpImportSteps,
+  DUMP_COMPRESSION_RATIO,
+  planDumpImport,
+  planTarImport,
+  tarUnchangedCheck,
+  parseDumpDate,
+  withExtractedTar,
+  type DumpImportPlanData,
+  type TarImportPlanData,
 } from '../adoption.ts';
-import { observePiece, openPart, removeUnfinished } from '../new-set.ts';
-import { countBytes } from '../stored-set.ts';
-import { type MongoPiece } from '../take/unfinished.ts';
+import { observeBackupPartWritten, openBackupPart, removeUnfinishedBackup } from '../new-set.ts';
+import { createByteProgress } from '../stored-set.ts';
+import { type MongoManifestPart } from '../take/unfinished.ts';
 
-export const backupAdoptDump = defineRunbook({
+export const importMongodumpRunbook = defineRunbook({
   id: 'backup.adopt-dump',
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../take', '..'),
-  fields: [...ADOPTION_FORM.fields, { ...field('database', 'text'), rare: true }],
-  parameters: ADOPTION_FORM.parameters.extend({ database: z.string().min(1).max(63).optional() }),
+  fields: [...DUMP_IMPORT_FORM.fields, { ...field('database', 'text'), rare: true }],
+  parameters: DUMP_IMPORT_FORM.parameters.extend({ database: z.string().min(1).max(63).optional() }),
   async plan(context, given) {
     const { path: typed, taken, compression, database } = given;
     const tar = await detectTarArchive(resolve(typed));
-    if (tar !== null) return planTar(context, tar, given, [text('warning.moments'), text('warning.folder')]);
+    if (tar !== null) return planTarImport(context, tar, given, [text('warning.moments'), text('warning.folder')]);
     const dump = await inspectMongodump(resolve(typed), database);
     const { path, sizeBytes, collections } = dump;
     const ofUsers = collections.filter((each) => !isInAdminDatabase(each));
-    const dated = taken === undefined ? datesOf(dump, context.clock.now()) : typedDate(taken, context.clock.now());
-    const { stores, common } = await planAdoption(context, { ...given, path });
+    const dated = taken === undefined ? datesOf(dump, context.clock.now()) : parseDumpDate(taken, context.clock.now());
+    const { stores, common } = await planDumpImport(context, { ...given, path });
     const data: AdoptData = {
       ...common,
       path,
       seen: { sizeBytes, collections: collections.length, endedMs: dump.endedMs },
-      needsBytes: sizeBytes * (dump.isPacked && compression === 'none' ? COMPRESSION_RATIO : 1),
+      needsBytes: sizeBytes * (dump.isPacked && compression === 'none' ? DUMP_COMPRESSION_RATIO : 1),
       dated,
     };
     const hasOplog = dump.kind === 'folder' ? dump.oplogFile !== null : dump.hasOplog;
@@ -76,7 +76,7 @@ export const backupAdoptDump = defineRunbook({
         }),
       })),
       warnings: [
-        text('warning.dated', { taken: timeText(dated.startedMs) }),
+        text('warning.dated', { taken: formatUtcTime(dated.startedMs) }),
         text(hasOplog ? 'warning.oplog' : 'warning.moments'),
         ...(dump.kind === 'folder' ? [text('warning.folder')] : []),
         ...(dump.leftOut.length > 0
@@ -89,8 +89,8 @@ export const backupAdoptDump = defineRunbook({
       data,
     };
   },
-  steps: (data: AdoptData | TarData) =>
-    adoptionSteps(data, 'tar' in data ? tarCheck(data) : sourceCheck(data), adopt(data)),
+  steps: (data: AdoptData | TarImportPlanData) =>
+    dumpImportSteps(data, 'tar' in data ? tarUnchangedCheck(data) : sourceCheck(data), importMongodumpStep(data)),
 });
 
 /** No file tells more; a clock that was wrong must not date a set into the future. */
@@ -98,11 +98,11 @@ function datesOf({ beganMs, endedMs }: MongodumpSource, nowMs: number): AdoptDat
   return { startedMs: Math.min(beganMs, nowMs), finishedMs: Math.min(endedMs, nowMs) };
 }
 
-interface AdoptData extends AdoptionData {
+interface AdoptData extends DumpImportPlanData {
   readonly path: string;
   /** What was planned with: a dump that is being written, or was replaced, is another one. */
   readonly seen: { readonly sizeBytes: number; readonly collections: number; readonly endedMs: number };
-  readonly dated: NonNullable<AdoptionData['dated']>;
+  readonly dated: NonNullable<DumpImportPlanData['dated']>;
 }
 
 const sourceCheck = ({ path, seen, parameters }: AdoptData): CheckStep =>
@@ -111,20 +111,20 @@ const sourceCheck = ({ path, seen, parameters }: AdoptData): CheckStep =>
     const isSame = sizeBytes === seen.sizeBytes && collections.length === seen.collections && endedMs === seen.endedMs;
     return isSame
       ? { ok: true, text: text('source.ok', { collections: seen.collections, bytes: sizeBytes }) }
-      : blocked('backup.dump-changed-since', { path });
+      : failedCheckFromErrorKey('backup.dump-changed-since', { path });
   });
 
-export const adopt = (data: AdoptData | TarData): ActStep => ({
+export const importMongodumpStep = (data: AdoptData | TarImportPlanData): ActStep => ({
   kind: 'act',
   id: 'adopt',
   title: text('act.adopt'),
   cancellable: true,
-  observe: (context) => observePiece(context, context.backups, data.store, 'mongo'),
-  cleanUp: (context) => removeUnfinished(context, context.backups, data.store),
+  observe: (context) => observeBackupPartWritten(context, context.backups, data.store, 'mongo'),
+  cleanUp: (context) => removeUnfinishedBackup(context, context.backups, data.store),
   async act(context) {
     const { database } = data.parameters;
     if (!('tar' in data)) return write(context, data, await inspectMongodump(data.path, database));
-    return withExtracted(context, data.tar, async (folder) => write(context, data, await dumpIn(folder, database)));
+    return withExtractedTar(context, data.tar, async (folder) => write(context, data, await dumpIn(folder, database)));
   },
 });
 
@@ -140,11 +140,11 @@ async function dumpIn(folder: string, database: string | undefined): Promise<Mon
   return { ...dump, leftOut: [...dump.leftOut, ...names.filter((name) => name !== archives[0])] };
 }
 
-async function write(context: StepContext, data: AdoptData | TarData, dump: MongodumpSource): Promise<Text> {
+async function write(context: StepContext, data: AdoptData | TarImportPlanData, dump: MongodumpSource): Promise<Text> {
   const pool = new WorkerPool();
-  const read = countBytes(context, dump.sizeBytes);
+  const read = createByteProgress(context, dump.sizeBytes);
   try {
-    const format = await openPart(context, context.backups, data, MONGO_BACKUP_FOLDER, pool, data.needsBytes, {
+    const format = await openBackupPart(context, context.backups, data, MONGO_BACKUP_FOLDER, pool, data.needsBytes, {
       defersWrites: true,
     });
     const { collections, files, oplog } = await importMongodump(dump, {
@@ -167,7 +167,7 @@ async function write(context: StepContext, data: AdoptData | TarData, dump: Mong
       collections: [...collections],
       dump: { toolVersion: dump.toolVersion, oplog },
     };
-    await context.record('mongo', { mongo, files } satisfies MongoPiece);
+    await context.record('mongo', { mongo, files } satisfies MongoManifestPart);
     const documents = ofUsers.reduce((sum, collection) => sum + collection.documents, 0);
     const figures = { documents, collections: ofUsers.length, bytes: sumFileSizes(files) };
     if ('tar' in data && dump.leftOut.length > 0)

@@ -20,53 +20,53 @@ import { errorPart } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import { defineRunbook } from '../../../runbook/runbook.ts';
 import type { ActStep, CheckStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import { blocked, check, timeText, wordsIn } from '../../parts.ts';
+import { failedCheckFromErrorKey, check, formatUtcTime, wordsIn } from '../../parts.ts';
 import {
-  ADOPTION_FORM,
-  adoptionSteps,
-  COMPRESSION_RATIO,
-  planAdoption,
-  planTar,
-  tarCheck,
-  typedDate,
-  withExtracted,
-  type AdoptionData,
-  type TarData,
+  DUMP_IMPORT_FORM,
+  dumpImportSteps,
+  DUMP_COMPRESSION_RATIO,
+  planDumpImport,
+  planTarImport,
+  tarUnchangedCheck,
+  parseDumpDate,
+  withExtractedTar,
+  type DumpImportPlanData,
+  type TarImportPlanData,
 } from '../adoption.ts';
-import { observePiece, openPart, removeUnfinished } from '../new-set.ts';
-import { countBytes } from '../stored-set.ts';
+import { observeBackupPartWritten, openBackupPart, removeUnfinishedBackup } from '../new-set.ts';
+import { createByteProgress } from '../stored-set.ts';
 
-interface AdoptRdbData extends AdoptionData {
+interface AdoptRdbData extends DumpImportPlanData {
   /** As they were planned with. */
   readonly shards: readonly ShardToImport[];
 }
 
 const NAMES_SHOWN = 5;
 
-export const backupAdoptRdb = defineRunbook({
+export const importRdbRunbook = defineRunbook({
   id: 'backup.adopt-rdb',
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../take', '..'),
-  ...ADOPTION_FORM,
+  ...DUMP_IMPORT_FORM,
   async plan(context, given) {
     const { path: typed, taken, compression } = given;
     const tar = await detectTarArchive(resolve(typed));
-    if (tar !== null) return planTar(context, tar, given, []);
+    if (tar !== null) return planTarImport(context, tar, given, []);
     const found = await findRedisImportSources(typed);
-    const typedMs = taken === undefined ? undefined : typedDate(taken, context.clock.now()).startedMs;
+    const typedMs = taken === undefined ? undefined : parseDumpDate(taken, context.clock.now()).startedMs;
     const looks = await Promise.all(found.shards.map((shard) => lookAt(shard, context)));
     const shards = found.shards.map((shard, index) => ({ ...shard, takenMs: typedMs ?? looks[index]!.takenMs }));
     const times = shards.map(({ takenMs }) => takenMs);
     const dated = { startedMs: Math.min(...times), finishedMs: Math.max(...times) };
     const parts = shards.flatMap((shard) => shard.parts);
     const ratioOf = (path: string): number =>
-      compression !== 'zstd' && COMPRESSED_SUFFIX_PATTERN.test(path) ? COMPRESSION_RATIO : 1;
+      compression !== 'zstd' && COMPRESSED_SUFFIX_PATTERN.test(path) ? DUMP_COMPRESSION_RATIO : 1;
     const paths = shards.map(({ path }) => path);
-    const { stores, common } = await planAdoption(context, { ...given, path: paths.join(',') });
+    const { stores, common } = await planDumpImport(context, { ...given, path: paths.join(',') });
     const needsBytes = parts.reduce((sum, { path, sizeBytes }) => sum + sizeBytes * ratioOf(path), 0);
     const data: AdoptRdbData = { ...common, shards, needsBytes, dated };
-    const [from, to] = [timeText(dated.startedMs), timeText(dated.finishedMs)];
+    const [from, to] = [formatUtcTime(dated.startedMs), formatUtcTime(dated.finishedMs)];
     return {
       title: text('plan.title', { path: someOf(paths, NAMES_SHOWN) }),
       changes: stores.map(({ place }) => ({
@@ -86,8 +86,8 @@ export const backupAdoptRdb = defineRunbook({
       data,
     };
   },
-  steps: (data: AdoptRdbData | TarData) =>
-    adoptionSteps(data, 'tar' in data ? tarCheck(data) : sourceCheck(data), adopt(data)),
+  steps: (data: AdoptRdbData | TarImportPlanData) =>
+    dumpImportSteps(data, 'tar' in data ? tarUnchangedCheck(data) : sourceCheck(data), adopt(data)),
 });
 
 /** An RDB says when it was made. An AOF is as new as its last write. A wrong clock must not date a set into the future. */
@@ -104,22 +104,23 @@ const sourceCheck = ({ shards }: AdoptRdbData): CheckStep =>
   check('source', async () => {
     for (const { path, parts } of shards) {
       const [now] = (await findRedisImportSources(path)).shards;
-      if (JSON.stringify(now!.parts) !== JSON.stringify(parts)) return blocked('backup.dump-changed-since', { path });
+      if (JSON.stringify(now!.parts) !== JSON.stringify(parts))
+        return failedCheckFromErrorKey('backup.dump-changed-since', { path });
     }
     const bytes = sumFileSizes(shards.flatMap(({ parts }) => parts));
     return { ok: true, text: text('source.ok', { shards: shards.length, bytes }) };
   });
 
-const adopt = (data: AdoptRdbData | TarData): ActStep => ({
+const adopt = (data: AdoptRdbData | TarImportPlanData): ActStep => ({
   kind: 'act',
   id: 'adopt',
   title: text('act.adopt'),
   cancellable: true,
-  observe: (context) => observePiece(context, context.backups, data.store, 'redis'),
-  cleanUp: (context) => removeUnfinished(context, context.backups, data.store),
+  observe: (context) => observeBackupPartWritten(context, context.backups, data.store, 'redis'),
+  cleanUp: (context) => removeUnfinishedBackup(context, context.backups, data.store),
   async act(context) {
     if (!('tar' in data)) return write(context, data, []);
-    return withExtracted(context, data.tar, async (folder) => {
+    return withExtractedTar(context, data.tar, async (folder) => {
       const { shards, unused } = await findRedisImportSources(folder);
       const dated = shards.map((shard) => ({ ...shard, takenMs: data.dated.startedMs }));
       return write(
@@ -135,10 +136,10 @@ const adopt = (data: AdoptRdbData | TarData): ActStep => ({
 async function write(context: StepContext, data: AdoptRdbData, unused: readonly string[]): Promise<Text> {
   const { clock, signal } = context;
   const pool = new WorkerPool();
-  const read = countBytes(context, 2 * sumFileSizes(data.shards.flatMap(({ parts }) => parts)));
+  const read = createByteProgress(context, 2 * sumFileSizes(data.shards.flatMap(({ parts }) => parts)));
   try {
     const { redis, files, survey, unsealed } = await importRedisShards(data.shards, {
-      openFormat: () => openPart(context, context.backups, data, 'redis', pool, data.needsBytes),
+      openFormat: () => openBackupPart(context, context.backups, data, 'redis', pool, data.needsBytes),
       withServer: (use) => withServer(context, use),
       clock,
       signal,

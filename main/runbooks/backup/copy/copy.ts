@@ -15,8 +15,15 @@ import {
   type Step,
   type StepContext,
 } from '../../../runbook/runbook.ts';
-import { blocks, check, field, wordsIn } from '../../parts.ts';
-import { chosenSet, copyCheck, copyInto, fetchSet, forgetFetched, verifyCopyListed } from '../stored-set.ts';
+import { failedCheckResult, check, field, wordsIn } from '../../parts.ts';
+import {
+  resolveBackupId,
+  copyTargetStoreCheck,
+  copyBackupToStore,
+  openRemoteBackupStep,
+  clearFetchedBackupStep,
+  verifyBackupCopyStep,
+} from '../stored-set.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 
 interface CopyData {
@@ -28,7 +35,7 @@ interface CopyData {
   readonly fetches: boolean;
 }
 
-export const backupCopy = defineRunbook({
+export const backupCopyRunbook = defineRunbook({
   id: 'backup.copy',
   area: 'backup',
   effect: 'read',
@@ -40,7 +47,7 @@ export const backupCopy = defineRunbook({
   ],
   parameters: z.strictObject({ set: z.string().min(1), to: z.string().min(1), from: z.string().optional() }),
   async plan(context, { set: wanted, to: wantedTo, from: wantedFrom }) {
-    const set = await chosenSet(context, wanted);
+    const set = await resolveBackupId(context, wanted);
     const to = await context.backups.find(wantedTo);
     const from = wantedFrom ? await context.backups.find(wantedFrom) : await sourceOf(context, set);
     if (from === to) {
@@ -58,11 +65,11 @@ export const backupCopy = defineRunbook({
   },
   steps: (data: CopyData): readonly Step[] => [
     sourceCheck(data),
-    copyCheck(data.to),
-    ...(data.fetches ? [fetchSet(data.set, data.from!, 'anew')] : []),
+    copyTargetStoreCheck(data.to),
+    ...(data.fetches ? [openRemoteBackupStep(data.set, data.from!, 'anew')] : []),
     copySet(data),
-    verifyCopyListed(data),
-    ...(data.fetches ? [forgetFetched(data.set, data.from!)] : []),
+    verifyBackupCopyStep(data),
+    ...(data.fetches ? [clearFetchedBackupStep(data.set, data.from!)] : []),
   ],
 });
 
@@ -83,7 +90,7 @@ const sourceCheck = ({ set, from }: CopyData): CheckStep =>
     const incompleteness = await store.incompleteness(set);
     return incompleteness === null
       ? { ok: true, text: text('source.ok', { where: `${store.place}/${set}` }) }
-      : blocks(incompleteness);
+      : failedCheckResult(incompleteness);
   });
 
 const copySet = ({ set, from, to }: CopyData): ActStep => ({
@@ -99,7 +106,7 @@ const copySet = ({ set, from, to }: CopyData): ActStep => ({
     const verification = source === null ? await readBackupVerification(files.place) : await source.verification(set);
     const { verified, proven } = verification;
     const isDamaged = verified?.ok === false;
-    const copying = copyInto(context, to, files, { proven: isDamaged ? null : proven, isDamaged });
+    const copying = copyBackupToStore(context, to, files, { proven: isDamaged ? null : proven, isDamaged });
     const done = await copying.catch((error: unknown) => noteDamage(context, source, set, error));
     const target = await backups.find(to);
     if (isDamaged) await target.recordVerification(set, { verified }); // else it would take the place of a sound one

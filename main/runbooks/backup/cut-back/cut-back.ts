@@ -26,15 +26,21 @@ import {
   type RunbookContext,
   type Step,
 } from '../../../runbook/runbook.ts';
-import { mongoTargetCheck, needsOfRenames, onPrimary, primaryCheck, rightsCheck } from '../../mongo/primary.ts';
+import {
+  writablePrimaryCheck,
+  privilegesForRename,
+  withPrimaryClient,
+  checkStepOnPrimary,
+  mongoPrivilegesCheck,
+} from '../../mongo/primary.ts';
 import { field, wordsIn } from '../../parts.ts';
-import type { CutBackData } from '../cut-over/plan.ts';
-import { measure, renameCommand, restoredNamed } from '../restored.ts';
+import type { CutBackPlanData } from '../cut-over/plan.ts';
+import { recordCutOverTimings, renameCollectionCommand, findRestoreById } from '../restored.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 const READ_AT_ONCE = 8;
 
-export const backupCutBack = defineRunbook({
+export const backupCutBackRunbook = defineRunbook({
   id: 'backup.cut-back',
   area: 'backup',
   effect: 'destroy',
@@ -43,10 +49,10 @@ export const backupCutBack = defineRunbook({
   fields: [{ ...field('restored', 'mongo-restored'), required: true }],
   parameters: z.strictObject({ restored: z.string().min(1).max(100) }),
   async plan(context, { restored }) {
-    const found = await restoredNamed(context, restored);
+    const found = await findRestoreById(context, restored);
     const placements = cutoverEntriesToUndo(found);
     if (placements.length === 0) throw appError('bad_request', 'backup.nothing-restore-can-go-back', { id: found.id });
-    const data: CutBackData = { id: found.id, placements };
+    const data: CutBackPlanData = { id: found.id, placements };
     return {
       title: text('plan.title', { collections: placements.length }),
       changes: await changesOf(context, data),
@@ -56,17 +62,17 @@ export const backupCutBack = defineRunbook({
     };
   },
   holds: () => ['mongo'],
-  about: ({ id, placements }: CutBackData) => ({ restore: id, collections: placements.map(namespaceOf) }),
-  steps: (data: CutBackData): readonly Step[] => [
-    mongoTargetCheck(),
+  about: ({ id, placements }: CutBackPlanData) => ({ restore: id, collections: placements.map(namespaceOf) }),
+  steps: (data: CutBackPlanData): readonly Step[] => [
+    writablePrimaryCheck(),
     stillPlacedCheck(data),
-    rightsCheck(needsOfRenames(data.placements.map(({ database }) => database))),
+    mongoPrivilegesCheck(privilegesForRename(data.placements.map(({ database }) => database))),
     putBack(data),
   ],
 });
 
-function changesOf(context: RunbookContext, { id, placements }: CutBackData): Promise<readonly PlannedChange[]> {
-  return onPrimary((_context, client) =>
+function changesOf(context: RunbookContext, { id, placements }: CutBackPlanData): Promise<readonly PlannedChange[]> {
+  return withPrimaryClient((_context, client) =>
     mapConcurrently(placements, READ_AT_ONCE, async (each) => {
       const { database, name, was, restored } = each;
       const old =
@@ -85,8 +91,8 @@ function changesOf(context: RunbookContext, { id, placements }: CutBackData): Pr
 }
 
 /** What bears the names is still what was restored, and what it replaced is still kept. */
-const stillPlacedCheck = ({ id, placements }: CutBackData): CheckStep =>
-  primaryCheck('still', async (_context, client) => {
+const stillPlacedCheck = ({ id, placements }: CutBackPlanData): CheckStep =>
+  checkStepOnPrimary('still', async (_context, client) => {
     const found = (await findRestoresOnServer(client)).find((each) => each.id === id);
     const now = new Set((found === undefined ? [] : cutoverEntriesToUndo(found)).map(namespaceOf));
     const missing = placements.map(namespaceOf).filter((name) => !now.has(name));
@@ -95,10 +101,10 @@ const stillPlacedCheck = ({ id, placements }: CutBackData): CheckStep =>
       : { ok: false, text: text('still.not', { names: missing.join(', ') }) };
   });
 
-const putBack = ({ id, placements }: CutBackData): ActStep => {
+const putBack = ({ id, placements }: CutBackPlanData): ActStep => {
   const collections = placements.filter(({ restored }) => restored.type === 'collection');
   const rename = (database: string, name: string, to: string) =>
-    renameCommand({ database, name }, { database, name: to });
+    renameCollectionCommand({ database, name }, { database, name: to });
   const options = (context: RunbookContext): CutoverOptions => {
     const client = mongoOf(context).client();
     return { client, id, placements, settle: () => awaitMajority(client, id) };
@@ -118,14 +124,14 @@ const putBack = ({ id, placements }: CutBackData): ActStep => {
       return (await areBack(context, placements)) ? 'done' : 'not-done';
     },
     /** All or nothing: where it cannot be brought to its end, the restored ones stay in place. */
-    cleanUp: onPrimary(async (context) => {
+    cleanUp: withPrimaryClient(async (context) => {
       if (context.recorded('put-back') !== true) await swapInRestoredCollections(options(context));
     }),
-    act: onPrimary(async (context) => {
+    act: withPrimaryClient(async (context) => {
       const wasBegun = context.recorded('began') === true;
       await context.record('began', true);
       const exchanged = await undoCollectionCutover(options(context));
-      measure(context, exchanged);
+      recordCutOverTimings(context, exchanged);
       await context.record('put-back', true);
       const { longestGapMs: gapMs, tookMs, latecomers } = exchanged;
       const key = wasBegun ? 'putBack.resumed' : latecomers > 0 ? 'putBack.late' : 'putBack.done';

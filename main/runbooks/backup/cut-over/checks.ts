@@ -10,8 +10,8 @@ import { readCollectionsByName, type CollectionsByName } from '../../../backup/m
 import { toMemberName } from '../../../mongo/member-name.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
-import { leastFreeSpace, primaryCheck } from '../../mongo/primary.ts';
-import { isElsewhere, type CutOverData, type CutOverEntry } from './plan.ts';
+import { memberWithLeastFreeDisk, checkStepOnPrimary } from '../../mongo/primary.ts';
+import { isInStagingDatabase, type CutOverPlanData, type CutOverEntry } from './plan.ts';
 
 /** All collections of a check by their names, database by database. */
 async function namesOf(
@@ -25,8 +25,8 @@ async function namesOf(
 }
 
 /** What waits and what bears the names are the very ones that were planned with. */
-export const unchangedSincePlanCheck = ({ entries }: CutOverData): CheckStep =>
-  primaryCheck('still', async (context) => {
+export const unchangedSincePlanCheck = ({ entries }: CutOverPlanData): CheckStep =>
+  checkStepOnPrimary('still', async (context) => {
     const names = await namesOf(
       context,
       entries.flatMap(({ database, at }) => [database, at.database]),
@@ -41,8 +41,8 @@ export const unchangedSincePlanCheck = ({ entries }: CutOverData): CheckStep =>
   });
 
 /** Nobody has written to what waits since it was compared with the set: by count. */
-export const countsCheck = ({ entries, acceptDifferences }: CutOverData): CheckStep =>
-  primaryCheck('counts', async (_context, client) => {
+export const restoredCountsCheck = ({ entries, acceptDifferences }: CutOverPlanData): CheckStep =>
+  checkStepOnPrimary('counts', async (_context, client) => {
     const changed: string[] = [];
     let documents = 0;
     for (const entry of entries) {
@@ -56,8 +56,8 @@ export const countsCheck = ({ entries, acceptDifferences }: CutOverData): CheckS
   });
 
 /** An application that counts on an index or a validator finds it in the restored one, too. */
-export const sameDefinitionsCheck = ({ entries, acceptDifferences }: CutOverData): CheckStep =>
-  primaryCheck('same', async (_context, client) => {
+export const indexesAndValidatorsCheck = ({ entries, acceptDifferences }: CutOverPlanData): CheckStep =>
+  checkStepOnPrimary('same', async (_context, client) => {
     const both = entries.filter(({ live, type }) => live?.type === 'collection' && type === 'collection');
     const shapes = await readCollectionDefinitions(
       client,
@@ -79,13 +79,14 @@ function judged(id: string, wrong: readonly string[], count: number, isAccepted 
 }
 
 /** What is brought is there twice until its copy is whole, one collection after the other; on every member. */
-export const spaceCheck = ({ entries }: CutOverData): CheckStep =>
-  primaryCheck('space', async (context, client) => {
+export const cutOverDiskSpaceCheck = ({ entries }: CutOverPlanData): CheckStep =>
+  checkStepOnPrimary('space', async (context, client) => {
     let neededBytes = 0;
-    for (const { at } of entries.filter(isElsewhere)) neededBytes += (await readCollectionTotals(client, at)).sizeBytes;
+    for (const { at } of entries.filter(isInStagingDatabase))
+      neededBytes += (await readCollectionTotals(client, at)).sizeBytes;
     const members = Object.values((await mongoReading(context)).members);
     const serving = members.filter(({ presence, arbiter }) => presence === 'live' && !arbiter);
-    const least = await leastFreeSpace(context, serving.map(toMemberName));
+    const least = await memberWithLeastFreeDisk(context, serving.map(toMemberName));
     if (!least) return { ok: true, text: text('space.unknown', { neededBytes }) };
     const ok = least.freeBytes > neededBytes * 1.2;
     return { ok, text: text(ok ? 'space.ok' : 'space.short', { ...least, neededBytes }) };

@@ -22,39 +22,44 @@ import { isPerItemMongoError, mongoErrorReason } from '../../../backup/mongo/ser
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type Step, type StepContext, type VerifyStep } from '../../../runbook/runbook.ts';
 import {
-  MAJORITY,
-  mongoTargetCheck,
-  needsOfExpiry,
-  needsOfRenames,
-  onPrimary,
-  rightsCheck,
+  MAJORITY_WRITE_CONCERN,
+  writablePrimaryCheck,
+  privilegesForTtlChange,
+  privilegesForRename,
+  withPrimaryClient,
+  mongoPrivilegesCheck,
   withMongoErrors,
 } from '../../mongo/primary.ts';
 import { field, journalledAct, wordsIn } from '../../parts.ts';
 import {
-  copyToName,
-  isCopied,
+  copyToFinalNamespace,
+  isCollectionCopied,
   reportIndexFaults,
-  cutOverAll,
+  cutOverCollections,
   rollBackCutOver,
-  placementsOf,
-  rememberRestored,
-  renameCommand,
-  restoredNamed,
+  recordedCutOverRenames,
+  saveRestoreRecord,
+  renameCollectionCommand,
+  findRestoreById,
 } from '../restored.ts';
-import { countsCheck, sameDefinitionsCheck, spaceCheck, unchangedSincePlanCheck } from './checks.ts';
 import {
-  changesOf,
-  chooseWaiting,
-  incompleteAmong,
-  isElsewhere,
-  warningsOf,
-  type CutOverData,
+  restoredCountsCheck,
+  indexesAndValidatorsCheck,
+  cutOverDiskSpaceCheck,
+  unchangedSincePlanCheck,
+} from './checks.ts';
+import {
+  plannedCutOverChanges,
+  chooseCutOverCollections,
+  incompleteCutOverNamespaces,
+  isInStagingDatabase,
+  cutOverWarnings,
+  type CutOverPlanData,
   type CutOverEntry,
 } from './plan.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 
-export const backupCutOver = defineRunbook({
+export const backupCutOverRunbook = defineRunbook({
   id: 'backup.cut-over',
   area: 'backup',
   effect: 'destroy',
@@ -71,12 +76,12 @@ export const backupCutOver = defineRunbook({
     acceptDifferences: z.enum(['true', 'false']).default('false'),
   }),
   async plan(context, { restored, collections, acceptDifferences }) {
-    const found = await restoredNamed(context, restored);
-    const waiting = chooseWaiting(found, collections);
+    const found = await findRestoreById(context, restored);
+    const waiting = chooseCutOverCollections(found, collections);
     const chosen = [...waiting.placed, ...waiting.copied];
     const client = mongoOf(context).client();
-    const incomplete = incompleteAmong(found, collections);
-    const data: CutOverData = {
+    const incomplete = incompleteCutOverNamespaces(found, collections);
+    const data: CutOverPlanData = {
       id: found.id,
       acceptDifferences: acceptDifferences === 'true',
       ...(incomplete.length > 0 && { incomplete }),
@@ -100,32 +105,32 @@ export const backupCutOver = defineRunbook({
     return {
       title: text('plan.title', { set: found.record!.set, collections: chosen.length }),
       changes: await withMongoErrors(errorPart('server.primary'), () =>
-        changesOf(client, context.clock, found, chosen),
+        plannedCutOverChanges(client, context.clock, found, chosen),
       ),
-      warnings: warningsOf(found, data, waiting.left),
+      warnings: cutOverWarnings(found, data, waiting.left),
       wayBack: text('wayBack', { restored: found.id }),
       data,
     };
   },
   holds: () => ['mongo'],
-  about: ({ id, entries, copies = [] }: CutOverData) => ({
+  about: ({ id, entries, copies = [] }: CutOverPlanData) => ({
     restore: id,
     collections: [...entries, ...copies].map(namespaceOf),
   }),
-  steps: (data: CutOverData): readonly Step[] => {
-    const brings = data.entries.some(isElsewhere);
+  steps: (data: CutOverPlanData): readonly Step[] => {
+    const brings = data.entries.some(isInStagingDatabase);
     const copies = (data.copies ?? []).length > 0;
     const expiring = [...data.entries, ...(data.copies ?? [])].filter(({ expiry }) => expiry);
     return [
-      mongoTargetCheck(),
+      writablePrimaryCheck(),
       unchangedSincePlanCheck(data),
-      countsCheck(data),
-      sameDefinitionsCheck(data),
-      rightsCheck([
-        ...needsOfRenames(data.entries.map(({ database }) => database)),
-        ...needsOfExpiry(expiring.map(({ database }) => database)),
+      restoredCountsCheck(data),
+      indexesAndValidatorsCheck(data),
+      mongoPrivilegesCheck([
+        ...privilegesForRename(data.entries.map(({ database }) => database)),
+        ...privilegesForTtlChange(expiring.map(({ database }) => database)),
       ]),
-      ...(brings ? [spaceCheck(data), bringBeside(data)] : []),
+      ...(brings ? [cutOverDiskSpaceCheck(data), bringBeside(data)] : []),
       placeBeside(data),
       ...(copies ? [copyBeside(data)] : []),
       ...(data.entries.some(({ expiry }) => expiry) ? [letExpire(data)] : []),
@@ -138,16 +143,16 @@ export const backupCutOver = defineRunbook({
 const VERIFY = { timeoutMs: 60_000, pollMs: 500 } as const;
 
 /** The server itself copies them, with all that belongs to them, while nobody uses either name. */
-const bringBeside = ({ id, entries }: CutOverData): ActStep => {
-  const away = entries.filter(isElsewhere);
+const bringBeside = ({ id, entries }: CutOverPlanData): ActStep => {
+  const away = entries.filter(isInStagingDatabase);
   return journalledAct('brought', {
     id: 'bring',
     title: text('act.bring'),
     commands: away.map(({ database, name, at }) =>
-      renameCommand(at, { database, name: stagingCollectionName(id, { database, name }) }),
+      renameCollectionCommand(at, { database, name: stagingCollectionName(id, { database, name }) }),
     ),
     cancellable: true,
-    act: onPrimary(async (context) => {
+    act: withPrimaryClient(async (context) => {
       if (context.recorded('bringing') !== true) {
         await retryAfterElection(() => requireFree(context, id, away), context.signal);
         await context.record('bringing', true);
@@ -194,7 +199,7 @@ async function bringOne(context: StepContext, id: string, { database, name, at }
     try {
       await changeCollectionLimits(client, at, limits, 'lift');
       const names = { renameCollection: namespaceOf(at), to: namespaceOf(side) };
-      await client.db('admin').command({ ...names, dropTarget: isBrought, ...MAJORITY });
+      await client.db('admin').command({ ...names, dropTarget: isBrought, ...MAJORITY_WRITE_CONCERN });
     } catch (error) {
       if (isPerItemMongoError(error)) await changeCollectionLimits(client, at, limits, 'reinstate');
       throw error;
@@ -203,7 +208,7 @@ async function bringOne(context: StepContext, id: string, { database, name, at }
   await changeCollectionLimits(client, side, limits ?? [], 'reinstate');
 }
 
-const placeBeside = (data: CutOverData): ActStep => {
+const placeBeside = (data: CutOverPlanData): ActStep => {
   const { id, entries } = data;
   const chosen = new Set(entries.map(namespaceOf));
   const collections = entries.filter(({ type }) => type === 'collection');
@@ -213,22 +218,29 @@ const placeBeside = (data: CutOverData): ActStep => {
     title: text('act.place'),
     commands: collections.flatMap(({ database, name, live }) => [
       ...(live?.type === 'collection'
-        ? [renameCommand({ database, name }, { database, name: preRestoreCollectionName(id, { database, name }) })]
+        ? [
+            renameCollectionCommand(
+              { database, name },
+              { database, name: preRestoreCollectionName(id, { database, name }) },
+            ),
+          ]
         : []),
-      renameCommand({ database, name: stagingCollectionName(id, { database, name }) }, { database, name }),
+      renameCollectionCommand({ database, name: stagingCollectionName(id, { database, name }) }, { database, name }),
     ]),
     cancellable: false,
     cleanUpTitle: text('cleanUp.place'),
     async observe(context) {
       if (context.recorded('mongo-placed') !== true) return 'not-done';
-      return (await isCutoverComplete(mongoOf(context).client(), placementsOf(context) ?? [])) ? 'done' : 'not-done';
+      return (await isCutoverComplete(mongoOf(context).client(), recordedCutOverRenames(context) ?? []))
+        ? 'done'
+        : 'not-done';
     },
-    cleanUp: onPrimary((context) => rollBackCutOver(context)),
-    act: onPrimary(async (context) => {
-      const wasBegun = placementsOf(context) !== undefined;
+    cleanUp: withPrimaryClient((context) => rollBackCutOver(context)),
+    act: withPrimaryClient(async (context) => {
+      const wasBegun = recordedCutOverRenames(context) !== undefined;
       if (!wasBegun) await retryAfterElection(() => rememberFromServer(context, id));
       for (const where of data.incomplete ?? []) await context.missing(where, text('missing.restore', { where }));
-      const placed = await cutOverAll(context, (each) => chosen.has(namespaceOf(each)));
+      const placed = await cutOverCollections(context, (each) => chosen.has(namespaceOf(each)));
       const { longestGapMs: gapMs, tookMs, latecomers } = placed;
       const key = wasBegun ? 'place.resumed' : latecomers > 0 ? 'place.late' : 'place.done';
       return text(key, { collections: placed.collections, gapMs, tookMs, latecomers });
@@ -239,26 +251,26 @@ const placeBeside = (data: CutOverData): ActStep => {
 async function rememberFromServer(context: StepContext, id: string): Promise<void> {
   const record = (await readRestoredRecords(mongoOf(context).client())).find((each) => each.id === id);
   if (record === undefined) throw appError('conflict', 'backup.servers-do-not-know-restore', { id });
-  await rememberRestored(context, record);
+  await saveRestoreRecord(context, record);
 }
 
 /** Asked of the server once more, after everything. */
-const standsVerified = ({ entries }: CutOverData): VerifyStep => ({
+const standsVerified = ({ entries }: CutOverPlanData): VerifyStep => ({
   kind: 'verify',
   id: 'stands',
   title: text('verify.stands'),
   ...VERIFY,
   async read(context) {
     const ok = await withMongoErrors(errorPart('server.primary'), () =>
-      isCutoverComplete(mongoOf(context).client(), placementsOf(context) ?? []),
+      isCutoverComplete(mongoOf(context).client(), recordedCutOverRenames(context) ?? []),
     );
     return { ok, text: text(ok ? 'stands.ok' : 'stands.not', { collections: entries.length }) };
   },
 });
 
 /** Side databases in which only views are left that are in place too. */
-const removeEmptied = ({ entries, copies = [] }: CutOverData): ActStep => {
-  const databases = [...new Set([...entries.filter(isElsewhere), ...copies].map(({ at }) => at.database))];
+const removeEmptied = ({ entries, copies = [] }: CutOverPlanData): ActStep => {
+  const databases = [...new Set([...entries.filter(isInStagingDatabase), ...copies].map(({ at }) => at.database))];
   const placedViews = new Set(entries.filter(({ type }) => type === 'view').map(({ at }) => namespaceOf(at)));
   return journalledAct('emptied-removed', {
     id: 'remove-emptied',
@@ -268,33 +280,33 @@ const removeEmptied = ({ entries, copies = [] }: CutOverData): ActStep => {
       command: 'if (db.getCollectionNames().length === 0) db.dropDatabase()',
     })),
     cancellable: false,
-    act: onPrimary(async (context, client) => {
+    act: withPrimaryClient(async (context, client) => {
       for (const database of databases) {
         const isNeeded = [...(await readCollectionsByName(client, database))].some(
           ([name]) =>
             name !== 'system.views' &&
             !placedViews.has(namespaceOf({ database, name })) &&
-            !isCopied(context, { database, name }),
+            !isCollectionCopied(context, { database, name }),
         );
-        if (!isNeeded) await client.db(database).dropDatabase(MAJORITY);
+        if (!isNeeded) await client.db(database).dropDatabase(MAJORITY_WRITE_CONCERN);
       }
       return undefined;
     }),
   });
 };
 
-const copyBeside = ({ copies = [] }: CutOverData): ActStep =>
+const copyBeside = ({ copies = [] }: CutOverPlanData): ActStep =>
   journalledAct('copied', {
     id: 'copy',
     title: text('act.copy'),
     // What is begun bears the name clients use.
     cancellable: false,
-    act: onPrimary(async (context) => {
+    act: withPrimaryClient(async (context) => {
       let collections = 0;
       for (const entry of copies) {
         try {
           await retryAfterElection(
-            () => copyToName(context, entry, (faults) => reportIndexFaults(context, entry, faults)),
+            () => copyToFinalNamespace(context, entry, (faults) => reportIndexFaults(context, entry, faults)),
             context.signal,
           );
           collections += 1;
@@ -311,7 +323,7 @@ const copyBeside = ({ copies = [] }: CutOverData): ActStep =>
     }),
   });
 
-const letExpire = ({ entries }: CutOverData): ActStep => {
+const letExpire = ({ entries }: CutOverPlanData): ActStep => {
   const expiring = entries.flatMap(({ expiry, ...place }) => (expiry ? [{ ...place, expiry }] : []));
   return journalledAct('expiring', {
     id: 'expire',
@@ -331,7 +343,7 @@ const letExpire = ({ entries }: CutOverData): ActStep => {
           ]),
     ]),
     cancellable: false,
-    act: onPrimary(async (context, client) => {
+    act: withPrimaryClient(async (context, client) => {
       let collections = 0;
       for (const { expiry, ...place } of expiring) {
         try {

@@ -20,8 +20,8 @@ import {
 } from '../../../backup/mongo/in-place/find-restored.ts';
 import type { CollectionEntry, CutoverEntry } from '../../../backup/mongo/in-place/put-in-place.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
-import { timeText } from '../../parts.ts';
-import type { CopiedEntry } from '../restored.ts';
+import { formatUtcTime } from '../../parts.ts';
+import type { CutOverCopyEntry } from '../restored.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 export interface CutOverEntry extends Namespace {
@@ -35,23 +35,23 @@ export interface CutOverEntry extends Namespace {
   readonly expiry?: CollectionExpiry;
 }
 
-export interface CutOverData {
+export interface CutOverPlanData {
   readonly id: string;
   readonly entries: readonly CutOverEntry[];
   /** Absent: none. */
-  readonly copies?: readonly CopiedEntry[];
+  readonly copies?: readonly CutOverCopyEntry[];
   /** Namespaces that the restore left out or did not restore completely. */
   readonly incomplete?: readonly string[];
   readonly acceptDifferences: boolean;
 }
 
-export interface CutBackData {
+export interface CutBackPlanData {
   readonly id: string;
   readonly placements: readonly CutoverEntry[];
 }
 
 /** Lies in a database of its own, and has to be brought to where it belongs first. */
-export function isElsewhere({ at, database, type }: CutOverEntry): boolean {
+export function isInStagingDatabase({ at, database, type }: CutOverEntry): boolean {
   return type === 'collection' && at.database !== database;
 }
 
@@ -63,7 +63,7 @@ interface Waiting {
 }
 
 /** `patterns`: `shop.orders, shop.audit_*`; absent: all that can be put in place. */
-export function chooseWaiting(found: RestoreOnServer, patterns: string | undefined): Waiting {
+export function chooseCutOverCollections(found: RestoreOnServer, patterns: string | undefined): Waiting {
   if (found.record === null) throw appError('conflict', 'backup.restore-did-not-come-end', { id: found.id });
   const waiting = found.collections.filter(({ state }) => state === 'beside' || state === 'waiting');
   const words = patterns === undefined ? null : wordsOf(patterns);
@@ -86,14 +86,17 @@ export function chooseWaiting(found: RestoreOnServer, patterns: string | undefin
 }
 
 /** What the restore lacks of the collections that are asked for. */
-export function incompleteAmong({ record }: RestoreOnServer, patterns: string | undefined): readonly string[] {
+export function incompleteCutOverNamespaces(
+  { record }: RestoreOnServer,
+  patterns: string | undefined,
+): readonly string[] {
   const isAsked = (namespace: string): boolean => wordsOf(patterns ?? '*').some((word) => matches(word, namespace));
   return (record?.incomplete ?? []).filter(isAsked);
 }
 
 const READ_AT_ONCE = 8;
 
-export async function changesOf(
+export async function plannedCutOverChanges(
   client: MongoClient,
   clock: Clock,
   found: RestoreOnServer,
@@ -138,17 +141,17 @@ function indexesOf(
   return shapes.get(namespaceOf(place))?.indexes.length ?? 0;
 }
 
-export function warningsOf(
+export function cutOverWarnings(
   { record, kept }: RestoreOnServer,
-  { entries, copies = [], incomplete = [] }: CutOverData,
+  { entries, copies = [], incomplete = [] }: CutOverPlanData,
   left: readonly RestoredCollectionLocation[],
 ): readonly Text[] {
   const expiring = [...entries, ...copies].filter(({ expiry }) => expiry);
   return [
     ...(incomplete.length > 0 ? [text('warning.incomplete', { names: incomplete.join(', ') })] : []),
-    text('warning.lost', { moment: timeText(record!.momentMs) }),
+    text('warning.lost', { moment: formatUtcTime(record!.momentMs) }),
     text('warning.gap'),
-    ...(entries.some(isElsewhere) ? [text('warning.brings')] : []),
+    ...(entries.some(isInStagingDatabase) ? [text('warning.brings')] : []),
     ...(left.length > 0 ? [text('warning.left', { names: left.map(namespaceOf).join(', ') })] : []),
     ...(copies.length > 0 ? [text('warning.copied', { names: copies.map(namespaceOf).join(', ') })] : []),
     ...(expiring.length > 0 ? [text('warning.expiry', { names: expiring.map(namespaceOf).join(', ') })] : []),

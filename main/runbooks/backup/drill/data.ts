@@ -1,6 +1,6 @@
 // What the plan of a drill keeps in the journal.
 
-export interface DrillData {
+export interface RestoreDrillPlanData {
   readonly set: string;
   /** Whose copy is proven. */
   readonly store: string;
@@ -16,8 +16,8 @@ export interface DrillData {
   readonly into?: { readonly id: string; readonly name: string };
 }
 
-export type NamedDrill = DrillData & Required<Pick<DrillData, 'into'>>;
+export type ExternalDrillPlanData = RestoreDrillPlanData & Required<Pick<RestoreDrillPlanData, 'into'>>;
 
-export function isNamed(data: DrillData): data is NamedDrill {
+export function hasExternalDrillTarget(data: RestoreDrillPlanData): data is ExternalDrillPlanData {
   return data.into !== undefined;
 }

@@ -17,31 +17,31 @@ import {
   type StepContext,
 } from '../../../runbook/runbook.ts';
 import { checkStep, field, journalledAct, wordsIn } from '../../parts.ts';
-import { chosenCopy, openPaced, setCheck, STORE_FIELD } from '../stored-set.ts';
-import { isNamed, type DrillData, type NamedDrill } from './data.ts';
-import { readNamed, requireUsable } from './named-checks.ts';
-import { openNamed, removeLeftovers } from './named-servers.ts';
+import { resolveBackupCopy, openThrottledBackup, backupCompleteCheck, BACKUP_STORE_FIELD } from '../stored-set.ts';
+import { hasExternalDrillTarget, type RestoreDrillPlanData, type ExternalDrillPlanData } from './data.ts';
+import { readDrillTarget, requireUsableDrillTarget } from './named-checks.ts';
+import { openDrillTarget, cleanUpDrillTarget } from './named-servers.ts';
 import {
-  compareWithSet,
-  insideScratch,
-  isInPart,
+  compareDrillWithBackup,
+  scratchStepContext,
+  isPartialDrillRestore,
   requireRestorable,
-  restoreInside,
+  restoreIntoDrillServers,
   type DrillComparison,
 } from './scratch.ts';
-import { drillToTime, planDrillTime } from './to-time.ts';
-import { startScratch } from './start-scratch.ts';
+import { pointInTimeDrillStep, planPointInTimeDrill } from './to-time.ts';
+import { startDrillServers } from './start-scratch.ts';
 import { appError, errorWordingWithHint, errorPart, errorWording } from '../../../kit/app-error.ts';
-import { needsOf } from './needs.ts';
+import { drillResourceNeeds } from './needs.ts';
 
-export const backupDrill = defineRunbook({
+export const backupDrillRunbook = defineRunbook({
   id: 'backup.drill',
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../restore', '../../mongo'),
   fields: [
     { ...field('set', 'backup-set'), help: text('drill.field.set.help'), required: true },
-    STORE_FIELD,
+    BACKUP_STORE_FIELD,
     field('into', 'connection'),
     {
       ...field('until', 'text'),
@@ -58,24 +58,24 @@ export const backupDrill = defineRunbook({
     until: z.string().min(1).max(100).optional(),
   }),
   async plan(context, asked) {
-    const { set, store, fetchFrom } = await chosenCopy(context, asked);
+    const { set, store, fetchFrom } = await resolveBackupCopy(context, asked);
     const manifest = await context.backups.manifestOf(set, store.id);
     const { mongo, redis } = manifest;
-    const data: DrillData = {
+    const data: RestoreDrillPlanData = {
       set,
       store: store.id,
       fetchFrom,
       mongo: mongo && { version: mongo.version },
       redis: redis && { version: redis.version },
-      needs: needsOf(manifest),
+      needs: drillResourceNeeds(manifest),
       ...(asked.into !== undefined && { into: await connectionNamed(context, asked.into) }),
-      ...(await planDrillTime(context, asked)),
+      ...(await planPointInTimeDrill(context, asked)),
     };
     const counts = {
       documents: mongo?.collections.reduce((sum, { documents }) => sum + documents, 0) ?? 0,
       keys: redis?.shards.reduce((sum, { keys }) => sum + keys, 0) ?? 0,
     };
-    if (isNamed(data)) {
+    if (hasExternalDrillTarget(data)) {
       const { name } = data.into;
       return {
         title: text('drill.into.plan', { set, name }),
@@ -96,19 +96,22 @@ export const backupDrill = defineRunbook({
   },
   // Nothing of the profile's servers: a drill may go on beside anything.
   holds: () => [],
-  steps: (data: DrillData): readonly Step[] =>
-    isNamed(data)
-      ? [setCheck(data), namedCheck(data), drill(data), confirmRemoved(data)]
+  steps: (data: RestoreDrillPlanData): readonly Step[] =>
+    hasExternalDrillTarget(data)
+      ? [backupCompleteCheck(data), namedCheck(data), drill(data), confirmRemoved(data)]
       : [
-          setCheck(data),
+          backupCompleteCheck(data),
           programsCheck(data),
           roomCheck(data),
           drill(data),
-          ...(data.until ? [drillToTime(data.until)] : []),
+          ...(data.until ? [pointInTimeDrillStep(data.until)] : []),
         ],
 });
 
-async function connectionNamed({ otherConnections, signal }: RunbookContext, id: string): Promise<NamedDrill['into']> {
+async function connectionNamed(
+  { otherConnections, signal }: RunbookContext,
+  id: string,
+): Promise<ExternalDrillPlanData['into']> {
   if (otherConnections === undefined) throw appError('not_found', 'fleet.no-profile', { profileId: id });
   const { profile } = await otherConnections.read(id, signal);
   return { id, name: profile.name };
@@ -120,7 +123,7 @@ const check = (id: string, read: CheckStep['read']): CheckStep =>
     text: text('check.failed', { reason: errorWordingWithHint(error) }),
   }));
 
-const programsCheck = ({ mongo, redis }: DrillData): CheckStep =>
+const programsCheck = ({ mongo, redis }: RestoreDrillPlanData): CheckStep =>
   check('programs', async ({ scratch }) => {
     const found = await scratch.versions({ redis: redis !== null, mongo: mongo !== null });
     const programs: string[] = [];
@@ -142,7 +145,7 @@ const programsCheck = ({ mongo, redis }: DrillData): CheckStep =>
     return { ok: true, text: text('drill.programs.ok', { programs: programs.join(', ') }) };
   });
 
-const roomCheck = ({ needs }: DrillData): CheckStep =>
+const roomCheck = ({ needs }: RestoreDrillPlanData): CheckStep =>
   check('room', async ({ scratch }) => {
     const { diskBytes, memoryBytes } = await scratch.room();
     const values = { ...needs, freeDisk: diskBytes, freeMemory: memoryBytes };
@@ -151,21 +154,21 @@ const roomCheck = ({ needs }: DrillData): CheckStep =>
     return { ok: true, text: text('drill.room.ok', values) };
   });
 
-const namedCheck = (data: NamedDrill): CheckStep =>
+const namedCheck = (data: ExternalDrillPlanData): CheckStep =>
   check('into', async (context) => {
-    const named = await readNamed(context, data);
-    await requireUsable(context, named, data);
+    const named = await readDrillTarget(context, data);
+    await requireUsableDrillTarget(context, named, data);
     await requireRestorable({ ...context, ...named }, data);
     return { ok: true, text: text('drill.into.ok', { name: data.into.name }) };
   });
 
 /** The drill removes its data as it ends. If that failed, this fails the run, after the verdict has been stored. */
-const confirmRemoved = (data: NamedDrill): ActStep =>
+const confirmRemoved = (data: ExternalDrillPlanData): ActStep =>
   journalledAct('removed', {
     id: 'remove',
     title: text('drill.into.remove', { name: data.into.name }),
     cancellable: false,
-    act: (context) => removeLeftovers(context, data).then(() => undefined),
+    act: (context) => cleanUpDrillTarget(context, data).then(() => undefined),
   });
 
 const DIFFERENCES_IN_WORDS = 3;
@@ -173,10 +176,10 @@ const DIFFERENCES_IN_WORDS = 3;
 /** The set is at fault; anything else says nothing about it. */
 const FAULTS_OF_THE_SET: ReadonlySet<string> = new Set(['damaged', 'conflict', 'unsupported']);
 
-const drill = (data: DrillData): ActStep =>
+const drill = (data: RestoreDrillPlanData): ActStep =>
   journalledAct('drilled', {
     id: 'drill',
-    title: isNamed(data) ? text('drill.into.act', { name: data.into.name }) : text('drill.act'),
+    title: hasExternalDrillTarget(data) ? text('drill.into.act', { name: data.into.name }) : text('drill.act'),
     commands: [
       ...(data.mongo === null
         ? []
@@ -184,9 +187,9 @@ const drill = (data: DrillData): ActStep =>
       ...(data.redis === null ? [] : [{ where: 'redis-server', command: 'RESTORE <key> <ms> <payload> ABSTTL' }]),
     ],
     cancellable: true,
-    ...(isNamed(data) && { cleanUpTitle: text('drill.into.remove', { name: data.into.name }) }),
+    ...(hasExternalDrillTarget(data) && { cleanUpTitle: text('drill.into.remove', { name: data.into.name }) }),
     async cleanUp(context) {
-      if (isNamed(data)) await removeLeftovers(context, data);
+      if (hasExternalDrillTarget(data)) await cleanUpDrillTarget(context, data);
       await forget(context, data);
     },
     async act(context) {
@@ -227,22 +230,30 @@ interface Drilled extends DrillComparison {
   readonly isWhole: boolean;
 }
 
-async function restoreAndCompare(context: StepContext, data: DrillData, startedMs: number): Promise<Drilled> {
+async function restoreAndCompare(
+  context: StepContext,
+  data: RestoreDrillPlanData,
+  startedMs: number,
+): Promise<Drilled> {
   const stop = new AbortController();
   const signal = AbortSignal.any([context.signal, stop.signal]);
-  const named = isNamed(data) ? await openNamed(context, data, stop) : null;
+  const named = hasExternalDrillTarget(data) ? await openDrillTarget(context, data, stop) : null;
   const servers =
-    named ?? (await startScratch(context, { redis: data.redis !== null, mongo: data.mongo !== null }, stop));
-  const inside = insideScratch(context, servers, signal);
+    named ?? (await startDrillServers(context, { redis: data.redis !== null, mongo: data.mongo !== null }, stop));
+  const inside = scratchStepContext(context, servers, signal);
   const took = (): number => context.clock.now() - startedMs;
   const attempt = async (): Promise<Drilled> => {
     // Users and roles could replace the login of the drill itself.
     const options = { set: data.set, store: data.store, accounts: named === null };
-    await restoreInside(inside, options);
+    await restoreIntoDrillServers(inside, options);
     return {
       restoredMs: took(),
-      isWhole: !isInPart(inside) && !(await lacksAnything(context, data)),
-      ...(await compareWithSet(inside, await openPaced(inside, { ...data, bytesPerSecond: null }), options)),
+      isWhole: !isPartialDrillRestore(inside) && !(await lacksAnything(context, data)),
+      ...(await compareDrillWithBackup(
+        inside,
+        await openThrottledBackup(inside, { ...data, bytesPerSecond: null }),
+        options,
+      )),
     };
   };
   try {
@@ -254,7 +265,7 @@ async function restoreAndCompare(context: StepContext, data: DrillData, startedM
       return { restoredMs: took(), isWhole: false, compared: NOTHING_COMPARED, differences: [errorWording(error)] };
     });
     const [first] = drilled.differences;
-    if (named && first && (isInPart(inside) || !(await named.wereStable())))
+    if (named && first && (isPartialDrillRestore(inside) || !(await named.wereStable())))
       throw appError('conflict', 'drill.into-inconclusive', { name: named.profile.name, first }, { retryable: false });
     return drilled;
   } finally {
@@ -264,12 +275,12 @@ async function restoreAndCompare(context: StepContext, data: DrillData, startedM
 }
 
 /** A set that lacks something from the start is restored as it is, and proves nothing of the rest. */
-async function lacksAnything({ backups }: StepContext, { set, fetchFrom }: DrillData): Promise<boolean> {
+async function lacksAnything({ backups }: StepContext, { set, fetchFrom }: RestoreDrillPlanData): Promise<boolean> {
   return (await backups.manifestOf(set, fetchFrom ?? undefined)).mongo?.missing !== undefined;
 }
 
 /** What was brought from a bucket for this. */
-async function forget({ backups }: StepContext, { set, fetchFrom }: DrillData): Promise<void> {
+async function forget({ backups }: StepContext, { set, fetchFrom }: RestoreDrillPlanData): Promise<void> {
   if (fetchFrom !== null) await (await backups.find(fetchFrom)).dropFetched(set);
 }
 

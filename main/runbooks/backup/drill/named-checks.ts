@@ -14,20 +14,20 @@ import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import type { NamedDrill } from './data.ts';
+import type { ExternalDrillPlanData } from './data.ts';
 
-export type Servers = Pick<LeaseTarget, 'profile' | 'redis' | 'mongo'>;
+export type ConnectionAccess = Pick<LeaseTarget, 'profile' | 'redis' | 'mongo'>;
 
 const MAX_NAMES_SHOWN = 3;
 
 /** A drill, or a replay of Redis. */
-type NamedUse = Pick<NamedDrill, 'into' | 'mongo' | 'redis'>;
+type NamedUse = Pick<ExternalDrillPlanData, 'into' | 'mongo' | 'redis'>;
 
 /** Read-only access to the named servers. Throws if the rules of their connection forbid a drill, which asks nobody to confirm. */
-export async function readNamed(
+export async function readDrillTarget(
   { otherConnections, signal }: Pick<RunbookContext, 'otherConnections' | 'signal'>,
   data: NamedUse,
-): Promise<Servers> {
+): Promise<ConnectionAccess> {
   if (otherConnections === undefined) throw appError('not_found', 'fleet.no-profile', { profileId: data.into.id });
   const named = await otherConnections.read(data.into.id, signal);
   const { name, environment } = named.profile;
@@ -36,17 +36,21 @@ export async function readNamed(
   if (named.isReadOnly) throw appError('denied', 'drill.into-read-only', { name });
   if (data.mongo && !named.mongo) throw appError('blocked', 'drill.into-lacks-servers', { name, kind: 'MongoDB' });
   if (data.redis && !named.redis) throw appError('blocked', 'drill.into-lacks-servers', { name, kind: 'Redis' });
-  return usedBy(data, named);
+  return serversUsedByDrill(data, named);
 }
 
 /** A kind of server that the set has no data for is neither asked nor changed. */
-export function usedBy(data: NamedUse, { profile, redis, mongo }: Servers): Servers {
+export function serversUsedByDrill(data: NamedUse, { profile, redis, mongo }: ConnectionAccess): ConnectionAccess {
   return { profile, redis: data.redis && redis, mongo: data.mongo && mongo };
 }
 
 /** Throws the first reason why the drill cannot use these servers. */
-export async function requireUsable(source: Servers, named: Servers, data: NamedUse): Promise<void> {
-  await requireNotSource(usedBy(data, source), named);
+export async function requireUsableDrillTarget(
+  source: ConnectionAccess,
+  named: ConnectionAccess,
+  data: NamedUse,
+): Promise<void> {
+  await requireNotSource(serversUsedByDrill(data, source), named);
   const { name } = named.profile;
   const { mongo, redis } = named;
   if (mongo) await withMongoErrors(name, () => requireUsableMongo(mongo.client(), name, data.mongo!.version));
@@ -80,9 +84,9 @@ export async function keyCount(redis: RedisAccess): Promise<number> {
 }
 
 /** Addresses prove nothing behind tunnels and aliases. A source that cannot be asked might be these very servers, so that refuses, too. */
-async function requireNotSource(source: Servers, named: Servers): Promise<void> {
-  const ofNamed = await identitiesOf(named);
-  const ofSource = await identitiesOf(source).catch((error: unknown) => {
+async function requireNotSource(source: ConnectionAccess, named: ConnectionAccess): Promise<void> {
+  const ofNamed = await readServerIdentities(named);
+  const ofSource = await readServerIdentities(source).catch((error: unknown) => {
     if (!(error instanceof AppError) || error.code === 'cancelled') throw error;
     throw appError('blocked', 'drill.into-source-unknown', { reason: errorWording(error) });
   });
@@ -91,7 +95,11 @@ async function requireNotSource(source: Servers, named: Servers): Promise<void> 
 }
 
 /** The ids that the servers give themselves: of the processes of their primaries, and of a replica set. */
-export async function identitiesOf({ profile: { name }, mongo, redis }: Servers): Promise<readonly string[]> {
+export async function readServerIdentities({
+  profile: { name },
+  mongo,
+  redis,
+}: ConnectionAccess): Promise<readonly string[]> {
   const ofKinds = await Promise.all([
     mongo && withMongoErrors(name, () => mongoIdentities(mongo.client())),
     redis && redisIdentities(redis),

@@ -15,34 +15,38 @@ import type { StepContext } from '../../../runbook/runbook.ts';
 import { NEVER_ABORTED_SIGNAL } from '../../../runbook/step-context.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import { dropSideBySideDatabase } from '../restore/remove-staged.ts';
-import { openChosen } from '../stored-set.ts';
-import type { NamedDrill } from './data.ts';
+import { openPlannedBackup } from '../stored-set.ts';
+import type { ExternalDrillPlanData } from './data.ts';
 import {
   databaseNames,
-  identitiesOf,
+  readServerIdentities,
   keyCount,
-  readNamed,
-  requireUsable,
-  usedBy,
-  type Servers,
+  readDrillTarget,
+  requireUsableDrillTarget,
+  serversUsedByDrill,
+  type ConnectionAccess,
 } from './named-checks.ts';
 import { hasSlot, slotOfKey } from '../../../../shared/slots.ts';
-import { evictedOn } from '../restore/redis.ts';
+import { evictedKeysByNode } from '../restore/redis.ts';
 
 /** True in the journal while something of this run may be on the servers. */
 const IN_USE = 'named-servers-in-use';
 /** True in the journal once the marker is all that is left in Redis. */
 const REDIS_REMOVED = 'named-redis-removed';
 
-export interface NamedServers extends Servers {
+export interface LeasedDrillTarget extends ConnectionAccess {
   /** False if the servers restarted, failed over, evicted keys or were flushed since they were opened, or do not answer now. */
   wereStable(): Promise<boolean>;
-  /** Removes the drill's data and gives the leases back. Never throws: `removeLeftovers` tries again, and reports. */
+  /** Removes the drill's data and gives the leases back. Never throws: `cleanUpDrillTarget` tries again, and reports. */
   close(): Promise<void>;
 }
 
 /** `stop` is aborted with the reason if a lease is lost. */
-export async function openNamed(context: StepContext, data: NamedDrill, stop: AbortController): Promise<NamedServers> {
+export async function openDrillTarget(
+  context: StepContext,
+  data: ExternalDrillPlanData,
+  stop: AbortController,
+): Promise<LeasedDrillTarget> {
   const { servers, release } = await hold(context, data, (error) => stop.abort(error));
   const close = async (): Promise<void> => {
     await removeOwn({ ...context, signal: NEVER_ABORTED_SIGNAL }, data, servers).catch(() => undefined);
@@ -50,7 +54,7 @@ export async function openNamed(context: StepContext, data: NamedDrill, stop: Ab
   };
   try {
     await removeOwn(context, data, servers); // A resumed drill begins again.
-    await requireUsable(context, servers, data);
+    await requireUsableDrillTarget(context, servers, data);
     const { redis, profile } = servers;
     // Only a run may send FUNCTION, so the plan could not ask this.
     if (redis && (await libraryNames(redis)).length > 0)
@@ -70,15 +74,15 @@ export async function openNamed(context: StepContext, data: NamedDrill, stop: Ab
 }
 
 /** Safe to repeat. Asks no server if the journal says that nothing is left. */
-export async function removeLeftovers(context: StepContext, data: NamedDrill): Promise<void> {
+export async function cleanUpDrillTarget(context: StepContext, data: ExternalDrillPlanData): Promise<void> {
   if (context.recorded(IN_USE) !== true) return;
   const { servers, release } = await hold(context, data, () => undefined); // Without the lease the next write is refused.
   await removeOwn(context, data, servers).finally(release);
 }
 
-async function hold(context: StepContext, data: NamedDrill, onLost: (error: AppError) => void) {
+async function hold(context: StepContext, data: ExternalDrillPlanData, onLost: (error: AppError) => void) {
   const { operator, runId, signal } = context;
-  await readNamed(context, data);
+  await readDrillTarget(context, data);
   const opened = await context.otherConnections!.hold({
     profileId: data.into.id,
     areas: (['mongo', 'redis'] as const).filter((area) => data[area] !== null),
@@ -88,17 +92,21 @@ async function hold(context: StepContext, data: NamedDrill, onLost: (error: AppE
     signal,
     onLost,
   });
-  return { servers: usedBy(data, opened.context), release: opened.close };
+  return { servers: serversUsedByDrill(data, opened.context), release: opened.close };
 }
 
 /** Changes with every event by which the servers may have lost what they were given. */
-async function stateOf(context: StepContext, servers: Servers): Promise<string> {
+async function stateOf(context: StepContext, servers: ConnectionAccess): Promise<string> {
   const { redis } = servers;
   const isMarked = redis && (await hasMarker(context, redis));
-  return JSON.stringify([await identitiesOf(servers), redis && (await evictedOn(redis)), isMarked]);
+  return JSON.stringify([await readServerIdentities(servers), redis && (await evictedKeysByNode(redis)), isMarked]);
 }
 
-async function removeOwn(context: StepContext, data: NamedDrill, { mongo, redis, profile }: Servers): Promise<void> {
+async function removeOwn(
+  context: StepContext,
+  data: ExternalDrillPlanData,
+  { mongo, redis, profile }: ConnectionAccess,
+): Promise<void> {
   if (context.recorded(IN_USE) !== true) return;
   // One kind of server that is down must not keep the data on the other.
   const results = await Promise.allSettled([
@@ -120,7 +128,7 @@ async function removeDatabases(client: MongoClient, id: string): Promise<void> {
  * Keys have no name of the run in them, so they are removed by the names in the set, and only while the marker is there. Without it the
  * server was flushed or replaced, and keys of those names may be somebody's real restore.
  */
-async function removeFromRedis(context: StepContext, data: NamedDrill, redis: RedisAccess): Promise<void> {
+async function removeFromRedis(context: StepContext, data: ExternalDrillPlanData, redis: RedisAccess): Promise<void> {
   const markers = await markersOf(context, redis);
   const [keys, libraries] = [await keyCount(redis), await libraryNames(redis)];
   const isRemoved = context.recorded(REDIS_REMOVED) === true;
@@ -130,7 +138,7 @@ async function removeFromRedis(context: StepContext, data: NamedDrill, redis: Re
   }
   // A set that cannot be read any more is no obstacle if nothing but the marker was written.
   if (!isRemoved && (keys > markers.length || libraries.length > 0)) {
-    const set = await openChosen(context, data);
+    const set = await openPlannedBackup(context, data);
     const inSet = set.manifest.redis!;
     await removeKeys({ redis, set, inSet, clock: context.clock, signal: context.signal });
     const own = new Set(libraries.length > 0 ? (await readFunctionLibraries(set, inSet)).map(({ name }) => name) : []);

@@ -1,8 +1,8 @@
 // What scratch servers need to hold a set.
 
 import type { Manifest } from '../../../backup/set/manifest.ts';
-import { MEMORY_PER_BYTE } from '../restore/redis-state.ts';
-import type { DrillData } from './data.ts';
+import { MEMORY_PER_RDB_BYTE } from '../restore/redis-state.ts';
+import type { RestoreDrillPlanData } from './data.ts';
 
 /** mongod's journal and catalogue, before anything is in it. */
 const EMPTY_MONGO_BYTES = 128 * 1024 * 1024;
@@ -10,7 +10,7 @@ const MONGO_MEMORY_BYTES = 400 * 1024 * 1024;
 /** Documents are packed on disk, indexes come on top. */
 const DISK_PER_BYTE = 1.2;
 
-export function needsOf({ mongo, redis, files }: Manifest): DrillData['needs'] {
+export function drillResourceNeeds({ mongo, redis, files }: Manifest): RestoreDrillPlanData['needs'] {
   const plainBytes = (path: string): number => {
     const file = files.find((each) => each.path === path);
     return file?.chunks?.plainBytes ?? file?.sizeBytes ?? 0;
@@ -19,6 +19,6 @@ export function needsOf({ mongo, redis, files }: Manifest): DrillData['needs'] {
   const keys = redis?.shards.reduce((sum, { file }) => sum + plainBytes(file), 0) ?? 0;
   return {
     diskBytes: mongo === null ? 0 : Math.ceil(documents * DISK_PER_BYTE) + EMPTY_MONGO_BYTES,
-    memoryBytes: Math.ceil(keys * MEMORY_PER_BYTE) + (mongo === null ? 0 : MONGO_MEMORY_BYTES),
+    memoryBytes: Math.ceil(keys * MEMORY_PER_RDB_BYTE) + (mongo === null ? 0 : MONGO_MEMORY_BYTES),
   };
 }

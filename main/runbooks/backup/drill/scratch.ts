@@ -13,9 +13,9 @@ import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import type { RunbookContext, Step, StepContext } from '../../../runbook/runbook.ts';
 import type { ScratchTarget } from '../../../scratch/scratch-targets.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import type { RestoreData } from '../restore/choice.ts';
-import { incompleteOf } from '../restore/journalled.ts';
-import { countBytes } from '../stored-set.ts';
+import type { RestorePlanData } from '../restore/choice.ts';
+import { incompleteNamespaces } from '../restore/journalled.ts';
+import { createByteProgress } from '../stored-set.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 
 /**
@@ -29,7 +29,7 @@ const LEFT_TO_CALLER: ReadonlySet<string> = new Set(['redis-compare', 'redis-for
 const IN_PART = 'in-part';
 
 /** The scratch servers did not take all of it: no comparison proves the rest. */
-export function isInPart(inside: StepContext): boolean {
+export function isPartialDrillRestore(inside: StepContext): boolean {
   return inside.recorded(IN_PART) === true;
 }
 
@@ -49,7 +49,7 @@ interface AccountsOption {
 }
 
 /** What a step may reach inside a drill: the scratch servers instead of the profile's. */
-export function insideScratch(context: StepContext, scratch: DrillServers, signal: AbortSignal): StepContext {
+export function scratchStepContext(context: StepContext, scratch: DrillServers, signal: AbortSignal): StepContext {
   const records = new Map<string, unknown>();
   return {
     ...context,
@@ -68,7 +68,10 @@ export function insideScratch(context: StepContext, scratch: DrillServers, signa
 }
 
 /** Resolves when everything is there to be compared. Throws what backup.restore throws. */
-export async function restoreInside(context: StepContext, options: DrilledCopy & AccountsOption): Promise<void> {
+export async function restoreIntoDrillServers(
+  context: StepContext,
+  options: DrilledCopy & AccountsOption,
+): Promise<void> {
   for (const step of await restoreSteps(context, options)) {
     if (NOT_IN_A_DRILL.has(step.id) || (step.when && !(await step.when(context)))) continue;
     context.signal.throwIfAborted();
@@ -78,7 +81,7 @@ export async function restoreInside(context: StepContext, options: DrilledCopy &
 }
 
 /** A restore that proves no set, and leaves all comparing of keys and the replayed set to its caller. */
-export async function restoreUnproven(
+export async function restoreWithoutComparison(
   inside: StepContext,
   asked: Readonly<Record<string, string | undefined>>,
 ): Promise<void> {
@@ -107,7 +110,7 @@ async function restoreSteps(context: RunbookContext, { set, store, accounts }: D
   const restore = context.runbook('backup.restore');
   const { data } = await restore.plan(context, restore.parameters.parse({ set, store, ...PARAMETERS }));
   if (!accounts) return restore.steps(data);
-  return restore.steps(withAccounts(data as RestoreData, await context.backups.manifestOf(set, store)));
+  return restore.steps(withAccounts(data as RestorePlanData, await context.backups.manifestOf(set, store)));
 }
 
 async function perform(context: StepContext, step: Step): Promise<void> {
@@ -122,7 +125,7 @@ async function perform(context: StepContext, step: Step): Promise<void> {
 }
 
 /** A restore beside leaves users and roles alone, for they have no beside; scratch servers have no others. */
-function withAccounts(data: RestoreData, { mongo }: Manifest): RestoreData {
+function withAccounts(data: RestorePlanData, { mongo }: Manifest): RestorePlanData {
   const { users, roles } = accountCollections(mongo?.collections ?? []);
   return data.mongo === null ? data : { ...data, mongo: { ...data.mongo, accounts: users !== null || roles !== null } };
 }
@@ -134,13 +137,13 @@ export interface DrillComparison {
 }
 
 /** `context`: inside the scratch servers, where backup.restore has put the set beside. */
-export async function compareWithSet(
+export async function compareDrillWithBackup(
   context: StepContext,
   set: OpenedBackup,
   { accounts }: AccountsOption,
 ): Promise<DrillComparison> {
   const mongo = await compareMongo(context, set, accounts);
-  const redis = await compareRedis(context, set);
+  const redis = await compareRedisWithBackup(context, set);
   return {
     compared: { ...mongo.compared, ...redis.compared },
     differences: [...mongo.differences, ...redis.differences],
@@ -162,7 +165,7 @@ async function compareMongo(context: StepContext, set: OpenedBackup, accounts: b
   if (context.mongo === null) return { compared, differences: [] };
   const id = shortRestoreId(context.runId);
   const client = context.mongo.client();
-  const read = countBytes(context, sum('sizeBytes'));
+  const read = createByteProgress(context, sum('sizeBytes'));
   context.note(text('drill.compare.mongo'));
   const pace = createRateLimiter({ bytesPerSecond: null, untilContinued: context.untilContinued });
   const { signal } = context;
@@ -174,7 +177,7 @@ async function compareMongo(context: StepContext, set: OpenedBackup, accounts: b
       pace,
       signal,
       placeOf: (collection) => sideBySideNamespace(id, collection),
-      incomplete: new Set(incompleteOf(context)),
+      incomplete: new Set(incompleteNamespaces(context)),
       onDocuments: (_documents, bytes) => read.add(bytes),
     })),
     ...(await compareUsersAndRoles({ client, collections: all, pace, signal })),
@@ -182,7 +185,7 @@ async function compareMongo(context: StepContext, set: OpenedBackup, accounts: b
   return { compared, differences: differences.map(({ kind, where }) => errorPart(`drill.${kind}`, { where })) };
 }
 
-export async function compareRedis(context: StepContext, set: OpenedBackup) {
+export async function compareRedisWithBackup(context: StepContext, set: OpenedBackup) {
   const inSet = set.manifest.redis;
   if (inSet === null || context.redis === null) return { compared: { families: 0, keys: 0 }, differences: [] };
   const total = inSet.shards.reduce((sum, { keys }) => sum + keys, 0);

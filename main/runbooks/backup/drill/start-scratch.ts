@@ -11,7 +11,7 @@ const LOOK_EVERY_MS = 1000;
 const MIN_FREE_BYTES = 64 * 1024 * 1024;
 
 /** `stop` is aborted with the reason if the disk runs short. */
-export async function startScratch(
+export async function startDrillServers(
   context: StepContext,
   kinds: ScratchKinds,
   stop: AbortController,

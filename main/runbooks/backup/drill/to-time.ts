@@ -8,12 +8,12 @@ import { readBackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import type { ScratchKinds } from '../../../scratch/scratch-targets.ts';
-import { journalledAct, timeText } from '../../parts.ts';
-import { incompleteOf } from '../restore/journalled.ts';
-import { forgetReplayed, replayedSet } from '../restore/redis-state.ts';
-import type { DrillData } from './data.ts';
-import { compareRedis, insideScratch, restoreUnproven } from './scratch.ts';
-import { startScratch } from './start-scratch.ts';
+import { journalledAct, formatUtcTime } from '../../parts.ts';
+import { incompleteNamespaces } from '../restore/journalled.ts';
+import { removeReplayedBackup, replayIntoTempBackup } from '../restore/redis-state.ts';
+import type { RestoreDrillPlanData } from './data.ts';
+import { compareRedisWithBackup, scratchStepContext, restoreWithoutComparison } from './scratch.ts';
+import { startDrillServers } from './start-scratch.ts';
 import {
   readRestorableTimeRanges,
   type RestorableTimeRanges,
@@ -23,10 +23,10 @@ import { pointsFor } from '../../../../shared/backups/coverage.ts';
 import { readMongoPitrCoverage } from '../../../backup/read-coverage.ts';
 
 /** The random second is drawn in the run, because a plan must be the same when it is confirmed. */
-export async function planDrillTime(
+export async function planPointInTimeDrill(
   context: RunbookContext,
   { until, into }: { readonly until?: string | undefined; readonly into?: string | undefined },
-): Promise<Pick<DrillData, 'until'>> {
+): Promise<Pick<RestoreDrillPlanData, 'until'>> {
   if (until === undefined) return into === undefined && (await isContinuous(context)) ? { until: 'if-covered' } : {};
   if (until === 'off') return {};
   const details = { details: { field: 'until' } };
@@ -58,12 +58,12 @@ function randomMs(seconds: SecondRanges): number | undefined {
   return (last + left + 1) * 1000;
 }
 
-export const drillToTime = (until: string): ActStep =>
+export const pointInTimeDrillStep = (until: string): ActStep =>
   journalledAct('drilled-to-time', {
     id: 'drill-time',
     title: text('drill.time.act'),
     cancellable: true,
-    cleanUp: (context) => forgetReplayed(context, context.runId),
+    cleanUp: (context) => removeReplayedBackup(context, context.runId),
     async act(context) {
       const startedMs = context.clock.now();
       const { kinds, seconds } = await covered(context);
@@ -72,11 +72,11 @@ export const drillToTime = (until: string): ActStep =>
       if (atMs === undefined && until === 'if-covered') return text('drill.time.none');
       if (atMs === undefined) throw appError('bad_request', 'drill.no-covered-second');
       await context.output('until', new Date(atMs).toISOString());
-      await forgetReplayed(context, context.runId); // an interrupted attempt drew another second
-      const keys = await restoreTo(context, atMs, kinds).finally(() => forgetReplayed(context, context.runId));
+      await removeReplayedBackup(context, context.runId); // an interrupted attempt drew another second
+      const keys = await restoreTo(context, atMs, kinds).finally(() => removeReplayedBackup(context, context.runId));
       const databases = [kinds.mongo && 'MongoDB', kinds.redis && 'Redis'].filter(Boolean).join(', ');
       return text('drill.time.done', {
-        moment: timeText(atMs),
+        moment: formatUtcTime(atMs),
         took: context.clock.now() - startedMs,
         databases,
         keys,
@@ -87,20 +87,22 @@ export const drillToTime = (until: string): ActStep =>
 /** Resolves with the number of keys that were compared. Throws `damaged`, and what backup.restore throws. */
 async function restoreTo(context: StepContext, atMs: number, kinds: ScratchKinds): Promise<number> {
   // The replay comes first, because only one set of scratch servers runs at a time. The restore then finds its result.
-  const replayed = kinds.redis ? await replayedSet(context, { atMs }, context.runId, { timedUpToMs: atMs }) : null;
+  const replayed = kinds.redis
+    ? await replayIntoTempBackup(context, { atMs }, context.runId, { timedUpToMs: atMs })
+    : null;
   const stop = new AbortController();
-  const servers = await startScratch(context, kinds, stop);
+  const servers = await startDrillServers(context, kinds, stop);
   try {
-    const inside = insideScratch(context, servers, AbortSignal.any([context.signal, stop.signal]));
+    const inside = scratchStepContext(context, servers, AbortSignal.any([context.signal, stop.signal]));
 
     // Where two branches were live, either will do.
     const [, second] = pointsFor(await readMongoPitrCoverage(context.backups, context.profile.id), momentOfMs(atMs));
     const branch = kinds.mongo ? second?.branch : undefined;
     const asked = { until: new Date(atMs).toISOString(), what: 'all', redisConflict: 'replace', branch };
-    await restoreUnproven(inside, asked);
-    const redis = replayed && (await compareRedis(inside, replayed));
-    const [first] = [...incompleteOf(inside), ...(redis?.differences ?? [])];
-    if (first !== undefined) throw appError('damaged', 'drill.time-differs', { moment: timeText(atMs), first });
+    await restoreWithoutComparison(inside, asked);
+    const redis = replayed && (await compareRedisWithBackup(inside, replayed));
+    const [first] = [...incompleteNamespaces(inside), ...(redis?.differences ?? [])];
+    if (first !== undefined) throw appError('damaged', 'drill.time-differs', { moment: formatUtcTime(atMs), first });
     return redis?.compared.keys ?? 0;
   } finally {
     await servers.close();

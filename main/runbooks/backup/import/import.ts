@@ -8,8 +8,14 @@ import { backupSizeBytes } from '../../../backup/set/manifest-figures.ts';
 import { backupHeaderOf, openBackupSet, readStoredManifest } from '../../../backup/set/open-set.ts';
 import { backupFilesInFolder } from '../../../backup/set/set-files.ts';
 import { defineRunbook, type ActStep, type CheckStep, type Step } from '../../../runbook/runbook.ts';
-import { blocked, check, field, journalledAct, timeText, wordsIn } from '../../parts.ts';
-import { copyCheck, copyInto, damagedSet, readBytes, verifyCopyListed } from '../stored-set.ts';
+import { failedCheckFromErrorKey, check, field, journalledAct, formatUtcTime, wordsIn } from '../../parts.ts';
+import {
+  copyTargetStoreCheck,
+  copyBackupToStore,
+  damagedBackupError,
+  verifyFilesWithProgress,
+  verifyBackupCopyStep,
+} from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 interface ImportData {
@@ -18,7 +24,7 @@ interface ImportData {
   readonly to: string;
 }
 
-export const backupImport = defineRunbook({
+export const backupImportRunbook = defineRunbook({
   id: 'backup.import',
   area: 'backup',
   effect: 'read',
@@ -42,7 +48,7 @@ export const backupImport = defineRunbook({
         {
           where: `${to.place}/${id}`,
           now: text('change.now'),
-          after: text('change.after', { folder, taken: timeText(startedMs), bytes: backupSizeBytes(manifest) }),
+          after: text('change.after', { folder, taken: formatUtcTime(startedMs), bytes: backupSizeBytes(manifest) }),
         },
       ],
       warnings: [
@@ -55,10 +61,10 @@ export const backupImport = defineRunbook({
   },
   steps: (data: ImportData): readonly Step[] => [
     sourceCheck(data),
-    copyCheck(data.to),
+    copyTargetStoreCheck(data.to),
     verifyAll(data),
     copyIn(data),
-    verifyCopyListed(data),
+    verifyBackupCopyStep(data),
   ],
 });
 
@@ -67,7 +73,7 @@ const sourceCheck = ({ set, folder }: ImportData): CheckStep =>
     const { manifest } = await openBackupSet(backupFilesInFolder(folder), backups.keys);
     return manifest.id === set
       ? { ok: true, text: text('source.ok', { files: manifest.files.length, bytes: backupSizeBytes(manifest) }) }
-      : blocked('backup.folder-holds-other-set', { folder, id: manifest.id });
+      : failedCheckFromErrorKey('backup.folder-holds-other-set', { folder, id: manifest.id });
   });
 
 const verifyAll = ({ set, folder }: ImportData): ActStep =>
@@ -76,8 +82,8 @@ const verifyAll = ({ set, folder }: ImportData): ActStep =>
     title: text('act.verify'),
     cancellable: true,
     async act(context) {
-      const { faults, files, bytes } = await readBytes(context, backupFilesInFolder(folder));
-      if (faults.length > 0) throw damagedSet(set, faults);
+      const { faults, files, bytes } = await verifyFilesWithProgress(context, backupFilesInFolder(folder));
+      if (faults.length > 0) throw damagedBackupError(set, faults);
       return text('verify.done', { files, bytes });
     },
   });
@@ -90,7 +96,7 @@ const copyIn = ({ set, folder, to }: ImportData): ActStep => ({
   cancellable: true,
   observe: async ({ backups }) => ((await (await backups.find(to)).has(set)) ? 'done' : 'not-done'),
   async act(context) {
-    const done = await copyInto(context, to, backupFilesInFolder(folder), { proven: null });
+    const done = await copyBackupToStore(context, to, backupFilesInFolder(folder), { proven: null });
     await context.output('set', set);
     return done;
   },

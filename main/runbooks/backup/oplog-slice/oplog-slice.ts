@@ -23,29 +23,29 @@ import {
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { check, choice, field, wordsIn } from '../../parts.ts';
-import { followingSource, mongoSource, type MongoSource } from '../mongo-source.ts';
+import { check, choiceField, field, wordsIn } from '../../parts.ts';
+import { dumpSourceWithFailover, chooseMongoBackupSource, type MongoBackupSource } from '../mongo-source.ts';
 import {
-  chooseStores,
-  finishUnderWay,
-  keyCheck,
-  observeCopied,
-  observeFinished,
-  observePiece,
-  openPart,
-  removeUnfinished,
-  setUnderWay,
-  storeCheck,
-  type UnderWayData,
-  unlessProtected,
+  chooseBackupStores,
+  finaliseBackup,
+  encryptionKeyCheck,
+  observeBackupCopied,
+  observeBackupFinished,
+  observeBackupPartWritten,
+  openBackupPart,
+  removeUnfinishedBackup,
+  backupInProgress,
+  backupStoreCheck,
+  type NewBackupPlanData,
+  ignoreObjectLockError,
 } from '../new-set.ts';
-import { copyCheck, countBytes } from '../stored-set.ts';
+import { copyTargetStoreCheck, createByteProgress } from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { endOf } from '../../../../shared/backups/branches.ts';
 import type { SavedOplogHistory } from '../../../backup/mongo/oplog/lineage.ts';
 
 /** `store`: where it is made. */
-interface SliceData extends UnderWayData {
+interface SliceData extends NewBackupPlanData {
   /** Further stores it goes to, the one it is made for last. */
   readonly copies: readonly string[];
   readonly mongoFrom: 'primary' | 'secondary';
@@ -58,15 +58,15 @@ const Parameters = z.strictObject({
   compression: z.enum(COMPRESSIONS).default('zstd'),
 });
 
-export const backupOplogSlice = defineRunbook({
+export const backupOplogSliceRunbook = defineRunbook({
   id: 'backup.oplog-slice',
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
     field('store', 'backup-stores'),
-    choice('mongoFrom', 'primary', ['primary', 'secondary']),
-    { ...choice('compression', 'zstd', COMPRESSIONS, { hasHelp: false }), rare: true },
+    choiceField('mongoFrom', 'primary', ['primary', 'secondary']),
+    { ...choiceField('compression', 'zstd', COMPRESSIONS, { hasHelp: false }), rare: true },
   ],
   parameters: Parameters,
   async plan(context, { store, mongoFrom, compression }) {
@@ -74,7 +74,7 @@ export const backupOplogSlice = defineRunbook({
     if (summary.mode === 'standalone') {
       throw appError('unsupported', 'backup.standalone-mongodb-no-oplog-could');
     }
-    const { made, copies } = await chooseStores(context, store);
+    const { made, copies } = await chooseBackupStores(context, store);
     const data: SliceData = {
       store: made.id,
       copies: copies.map(({ id }) => id),
@@ -97,9 +97,9 @@ export const backupOplogSlice = defineRunbook({
   },
   holds: () => ['mongo'],
   steps: (data: SliceData): readonly Step[] => [
-    storeCheck(data),
-    ...data.copies.map(copyCheck),
-    ...(data.encrypts ? [keyCheck(data)] : []),
+    backupStoreCheck(data),
+    ...data.copies.map(copyTargetStoreCheck),
+    ...(data.encrypts ? [encryptionKeyCheck(data)] : []),
     rangeCheck(data),
     readSlice(data),
     finishSlice(data),
@@ -109,10 +109,10 @@ export const backupOplogSlice = defineRunbook({
 });
 
 function sliceSource({ mongo }: RunbookContext, { mongoFrom }: Pick<SliceData, 'mongoFrom'>) {
-  return mongoSource(mongo!, { from: mongoFrom, mostLagSeconds: null, tags: {} });
+  return chooseMongoBackupSource(mongo!, { from: mongoFrom, mostLagSeconds: null, tags: {} });
 }
 
-async function rangeNow(context: RunbookContext, { client, member }: MongoSource): Promise<OplogSliceRange> {
+async function rangeNow(context: RunbookContext, { client, member }: MongoBackupSource): Promise<OplogSliceRange> {
   const { backups, profile, signal } = context;
   backups.oplog.expire();
   const saved: SavedOplogHistory = {
@@ -137,7 +137,7 @@ const verifyCovered = (): VerifyStep => ({
   timeoutMs: 5000,
   pollMs: 200,
   async read(context) {
-    const id = setUnderWay(context)?.id ?? '';
+    const id = backupInProgress(context)?.id ?? '';
     const { spans } = await readMongoPitrCoverage(context.backups, context.profile.id);
     // Continuous backup may have saved the same writes meanwhile: then its slices are the ones that count.
     const own = pieceOf(context)?.oplog;
@@ -168,9 +168,9 @@ const readSlice = (data: SliceData): ActStep => ({
   cancellable: true,
   async observe(context) {
     if (!(await hasEntries(context))) return 'done';
-    return observePiece(context, context.backups.oplog, data.store, 'oplog');
+    return observeBackupPartWritten(context, context.backups.oplog, data.store, 'oplog');
   },
-  cleanUp: (context) => removeUnfinished(context, context.backups.oplog, data.store),
+  cleanUp: (context) => removeUnfinishedBackup(context, context.backups.oplog, data.store),
   async act(context) {
     await removeAbandoned(context, data);
     const source = await sliceSource(context, data);
@@ -181,12 +181,12 @@ const readSlice = (data: SliceData): ActStep => ({
     }
     const { member, reading } = source;
     const pool = new WorkerPool();
-    const read = countBytes(context, 0);
+    const read = createByteProgress(context, 0);
     try {
       const choice = { from: data.mongoFrom, mostLagSeconds: null, tags: {} } as const;
-      const format = await openPart(context, context.backups.oplog, data, OPLOG_FOLDER, pool, null);
+      const format = await openBackupPart(context, context.backups.oplog, data, OPLOG_FOLDER, pool, null);
       const dump = dumpOplog({
-        source: followingSource(context.mongo!, source, choice),
+        source: dumpSourceWithFailover(context.mongo!, source, choice),
         format,
         from,
         upTo,
@@ -226,7 +226,7 @@ function sayGap(error: unknown): never {
 async function removeAbandoned({ backups }: StepContext, { store }: SliceData): Promise<void> {
   const unfinished = (await backups.oplog.read()).stores[store]?.unfinished ?? [];
   for (const { name } of unfinished.filter((each) => each.name !== each.setId))
-    await backups.oplog.removeUnfinished(store, name).catch(unlessProtected);
+    await backups.oplog.removeUnfinished(store, name).catch(ignoreObjectLockError);
 }
 
 const finishSlice = (data: SliceData): ActStep => ({
@@ -235,12 +235,12 @@ const finishSlice = (data: SliceData): ActStep => ({
   title: text('act.finish'),
   cancellable: false,
   when: hasEntries,
-  observe: (context) => observeFinished(context, context.backups.oplog, data.store),
-  cleanUp: (context) => removeUnfinished(context, context.backups.oplog, data.store),
+  observe: (context) => observeBackupFinished(context, context.backups.oplog, data.store),
+  cleanUp: (context) => removeUnfinishedBackup(context, context.backups.oplog, data.store),
   async act(context) {
     const { oplog, files } = pieceOf(context)!;
     const content = { mongo: null, redis: null, oplog, files: [...files] };
-    const { id } = await finishUnderWay(context, context.backups.oplog, data, content);
+    const { id } = await finaliseBackup(context, context.backups.oplog, data, content);
     await context.output('slice', id);
     return text('finish.done', { id });
   },
@@ -253,10 +253,10 @@ const copySlices = (data: SliceData, storeId: string): ActStep => ({
   title: text('act.copy', { store: storeId }),
   cancellable: true,
   when: hasEntries,
-  observe: (context) => observeCopied(context, context.backups.oplog, storeId),
+  observe: (context) => observeBackupCopied(context, context.backups.oplog, storeId),
   async act(context) {
     const { oplog } = context.backups;
-    const { id: own } = setUnderWay(context)!;
+    const { id: own } = backupInProgress(context)!;
     const target = await oplog.find(storeId);
     const others = (await oplog.list())
       .filter(({ profileId, copies, id }) => profileId === context.profile.id && id !== own && !isIn(copies, storeId))

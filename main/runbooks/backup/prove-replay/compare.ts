@@ -17,11 +17,11 @@ import { withWorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { needsOf } from '../drill/needs.ts';
-import { insideScratch, restoreUnproven } from '../drill/scratch.ts';
-import { startScratch } from '../drill/start-scratch.ts';
-import { incompleteOf, replayedCollections } from '../restore/journalled.ts';
-import { forgetReplayed, replayedWhole } from '../restore/redis-state.ts';
+import { drillResourceNeeds } from '../drill/needs.ts';
+import { scratchStepContext, restoreWithoutComparison } from '../drill/scratch.ts';
+import { startDrillServers } from '../drill/start-scratch.ts';
+import { incompleteNamespaces, replayedCollections } from '../restore/journalled.ts';
+import { removeReplayedBackup, replayFullShardHistories } from '../restore/redis-state.ts';
 
 export interface ReplayComparison {
   /** Documents or keys. */
@@ -44,11 +44,13 @@ export async function compareRedisReplay(
   }));
   try {
     const histories = await openShardHistories(backups, from, sized, { signal });
-    const replayed = await replayedWhole(context, histories, runId, replayOn, { timedUpToMs: set.manifest.startedMs });
+    const replayed = await replayFullShardHistories(context, histories, runId, replayOn, {
+      timedUpToMs: set.manifest.startedMs,
+    });
     const { keys, different } = await compareRdbs(set, replayed, signal);
     return { count: keys, differences: different.map((name) => inBoth((language) => isolate(name, language))) };
   } finally {
-    await forgetReplayed(context, runId);
+    await removeReplayedBackup(context, runId);
   }
 }
 
@@ -60,17 +62,22 @@ export async function compareMongoReplay(
   await requireFit(context, set);
   const { mongo } = set.manifest;
   const stop = new AbortController();
-  const servers = await startScratch(context, { mongo: true, redis: false }, stop);
+  const servers = await startDrillServers(context, { mongo: true, redis: false }, stop);
   try {
     const signal = AbortSignal.any([context.signal, stop.signal]);
     // What a replay leaves out shows as a difference.
     const scratchRun = (runId: string): StepContext => ({
-      ...insideScratch(context, servers, signal),
+      ...scratchStepContext(context, servers, signal),
       runId,
       missing: async () => undefined,
     });
     const inside = scratchRun(context.runId);
-    await restoreUnproven(inside, { set: point.set.id, what: 'mongo', until: point.moment, branch: point.branch });
+    await restoreWithoutComparison(inside, {
+      set: point.set.id,
+      what: 'mongo',
+      until: point.moment,
+      branch: point.branch,
+    });
     const earlier = (await context.backups.manifestOf(point.set.id)).mongo!;
     // Neither backup claims to hold these as they were at its moment.
     const unclaimed = new Set(
@@ -86,7 +93,7 @@ export async function compareMongoReplay(
         set,
         collections,
         placeOf: (collection) => sideBySideNamespace(shortRestoreId(inside.runId), collection),
-        incomplete: new Set(incompleteOf(inside)),
+        incomplete: new Set(incompleteNamespaces(inside)),
         pace: NO_RATE_LIMIT,
         signal,
         onDocuments: () => undefined,
@@ -115,7 +122,7 @@ async function withContents(
   collections: readonly CollectionManifest[],
 ): Promise<readonly CollectionManifest[]> {
   if (!collections.some(({ replay }) => replay)) return collections;
-  await restoreUnproven(inside, { set: set.manifest.id, what: 'mongo' });
+  await restoreWithoutComparison(inside, { set: set.manifest.id, what: 'mongo' });
   const reading = {
     client: inside.mongo!.client(),
     pace: NO_RATE_LIMIT,
@@ -144,7 +151,7 @@ async function requireFit({ scratch }: StepContext, { manifest }: OpenedBackup):
       here: here!,
       setting: 'MARSAD_MONGOD',
     });
-  const { diskBytes: once, memoryBytes } = needsOf({ ...manifest, redis: null });
+  const { diskBytes: once, memoryBytes } = drillResourceNeeds({ ...manifest, redis: null });
   const diskBytes = oplog ? 2 * once : once;
   const { diskBytes: freeDisk, memoryBytes: freeMemory } = await scratch.room();
   if (freeDisk < diskBytes || freeMemory < memoryBytes)

@@ -14,9 +14,9 @@ import {
 import type { OpenedBackup } from '../../../backup/set/open-set.ts';
 import { appError, errorWordingWithHint, errorWording } from '../../../kit/app-error.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type StepContext } from '../../../runbook/runbook.ts';
-import { choice, field, journalledAct, wordsIn } from '../../parts.ts';
-import { forgetReplayed } from '../restore/redis-state.ts';
-import { chosenSet, setCheck } from '../stored-set.ts';
+import { choiceField, field, journalledAct, wordsIn } from '../../parts.ts';
+import { removeReplayedBackup } from '../restore/redis-state.ts';
+import { resolveBackupId, backupCompleteCheck } from '../stored-set.ts';
 import { compareMongoReplay, compareRedisReplay, type ReplayComparison } from './compare.ts';
 import { inBackground } from '../../../scratch/in-background.ts';
 
@@ -29,15 +29,15 @@ interface ProofData {
 
 const DIFFERENCES_IN_WORDS = 5;
 
-export const backupProveReplay = defineRunbook({
+export const backupProveReplayRunbook = defineRunbook({
   id: 'backup.prove-replay',
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '../restore', '../drill', '../../mongo'),
   fields: [
     { ...field('set', 'backup-set'), required: true },
-    choice('what', 'all', ['all', 'mongo', 'redis']),
-    { ...choice('priority', 'normal', ['normal', 'low']), rare: true },
+    choiceField('what', 'all', ['all', 'mongo', 'redis']),
+    { ...choiceField('priority', 'normal', ['normal', 'low']), rare: true },
     { ...field('replayOn', 'connection'), rare: true },
   ],
   parameters: z.strictObject({
@@ -47,7 +47,7 @@ export const backupProveReplay = defineRunbook({
     replayOn: z.string().min(1).max(100).optional(),
   }),
   async plan(context, asked) {
-    const set = await chosenSet(context, asked.set);
+    const set = await resolveBackupId(context, asked.set);
     await context.backups.holderOf(set);
     const wanted = DATABASE_KINDS.filter((side) => asked.what === 'all' || asked.what === side);
     const proofs = (await Promise.all(wanted.map((side) => proofOf(context, set, side)))).filter(
@@ -74,7 +74,7 @@ export const backupProveReplay = defineRunbook({
     };
   },
   holds: () => [],
-  steps: (data: ProofData) => [setCheck(data), ...data.sides.map((side) => prove(data, side))],
+  steps: (data: ProofData) => [backupCompleteCheck(data), ...data.sides.map((side) => prove(data, side))],
 });
 
 interface Proof {
@@ -108,7 +108,7 @@ const prove = ({ set, isGentle, replayOn }: ProofData, side: DatabaseKind): ActS
     id: `prove-${side}`,
     title: text('proof.act', { database: DATABASE_NAMES[side] }),
     cancellable: true,
-    cleanUp: (context) => forgetReplayed(context, context.runId),
+    cleanUp: (context) => removeReplayedBackup(context, context.runId),
     async act(context) {
       const { backups, signal, clock, runId } = context;
       const proof = await proofOf(context, set, side, replayOn);

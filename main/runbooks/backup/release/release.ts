@@ -26,9 +26,14 @@ import {
   type RunbookContext,
   type Step,
 } from '../../../runbook/runbook.ts';
-import { MAJORITY, mongoTargetCheck, onPrimary, primaryCheck } from '../../mongo/primary.ts';
-import { check, choice, field, wordsIn } from '../../parts.ts';
-import { restoredNamed } from '../restored.ts';
+import {
+  MAJORITY_WRITE_CONCERN,
+  writablePrimaryCheck,
+  withPrimaryClient,
+  checkStepOnPrimary,
+} from '../../mongo/primary.ts';
+import { check, choiceField, field, wordsIn } from '../../parts.ts';
+import { findRestoreById } from '../restored.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 const WHAT = ['kept', 'restored', 'all'] as const;
@@ -41,7 +46,7 @@ interface ReleaseData {
   readonly databases: readonly string[];
 }
 
-export const backupRelease = defineRunbook({
+export const dropRestoreLeftoversRunbook = defineRunbook({
   id: 'backup.release',
   area: 'backup',
   effect: 'destroy',
@@ -49,7 +54,7 @@ export const backupRelease = defineRunbook({
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('restored', 'mongo-restored'), required: true },
-    choice('what', 'kept', WHAT),
+    choiceField('what', 'kept', WHAT),
     field('typed', 'text'),
   ],
   parameters: z.strictObject({
@@ -58,7 +63,7 @@ export const backupRelease = defineRunbook({
     typed: z.string().max(100).default(''),
   }),
   async plan(context, { restored, what, typed }) {
-    const found = await restoredNamed(context, restored);
+    const found = await findRestoreById(context, restored);
     const data: ReleaseData = {
       id: found.id,
       isTyped: typed.trim() === found.id,
@@ -78,7 +83,7 @@ export const backupRelease = defineRunbook({
   about: ({ id, collections }: ReleaseData) => ({ restore: id, collections: collections.map(namespaceOf) }),
   steps: (data: ReleaseData): readonly Step[] => [
     typedCheck(data),
-    mongoTargetCheck(),
+    writablePrimaryCheck(),
     notNeededCheck(data),
     drop(data),
   ],
@@ -95,7 +100,7 @@ function nothingToRelease({ id, kept }: RestoreOnServer, what: (typeof WHAT)[num
 
 function changesOf(context: RunbookContext, data: ReleaseData): Promise<readonly PlannedChange[]> {
   const after = text('change.after');
-  return onPrimary(async (_context, client) => [
+  return withPrimaryClient(async (_context, client) => [
     ...(await mapConcurrently(data.collections, READ_AT_ONCE, async (place) => {
       const now = text('change.now', { ...(await readCollectionTotals(client, place)) });
       return { where: namespaceOf(place), now, after };
@@ -114,7 +119,7 @@ const typedCheck = ({ id, isTyped }: ReleaseData): CheckStep =>
 
 /** In the middle of an interrupted cut-over a kept collection may be the only one of its name. */
 const notNeededCheck = ({ collections }: ReleaseData): CheckStep =>
-  primaryCheck('needed', async (_context, client) => {
+  checkStepOnPrimary('needed', async (_context, client) => {
     const needed: string[] = [];
     for (const [database, mine] of Map.groupBy(collections, (each) => each.database)) {
       const names = await readCollectionsByName(client, database);
@@ -137,7 +142,7 @@ async function dropListed(client: MongoClient, { database, name, uuid }: Leftove
   const there = (await readCollectionsByName(client, database, name)).get(name);
   if (there === undefined) return;
   if (there.uuid !== uuid) throw appError('conflict', 'backup.another-collection-than-one-listed', { database, name });
-  await client.db(database).command({ drop: name, ...MAJORITY });
+  await client.db(database).command({ drop: name, ...MAJORITY_WRITE_CONCERN });
 }
 
 const drop = ({ id, collections, databases }: ReleaseData): ActStep => ({
@@ -160,7 +165,7 @@ const drop = ({ id, collections, databases }: ReleaseData): ActStep => ({
       !databases.some((name) => left?.sideDatabases.includes(name));
     return isGone ? 'done' : 'not-done';
   },
-  act: onPrimary(async (context, client) => {
+  act: withPrimaryClient(async (context, client) => {
     let done = 0;
     for (const each of collections) {
       context.signal.throwIfAborted();
@@ -171,7 +176,7 @@ const drop = ({ id, collections, databases }: ReleaseData): ActStep => ({
     }
     for (const database of databases) {
       context.signal.throwIfAborted();
-      await client.db(database).dropDatabase(MAJORITY);
+      await client.db(database).dropDatabase(MAJORITY_WRITE_CONCERN);
     }
     if (!(await findRestoresOnServer(client)).some((each) => each.id === id)) await clearRestoredRecord(client, id);
     return text('drop.done', { collections: collections.length, databases: databases.length });

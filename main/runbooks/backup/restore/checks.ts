@@ -30,8 +30,13 @@ import { primaryAddressFromInfo, parseInfo } from '../../../redis/reading/parse-
 import type { RedisAccess, RedisReading } from '../../../redis/redis-access.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { blocked, blocks, check } from '../../parts.ts';
-import { collectionsOf, targetOf, type MongoChoice, type RestoreData } from './choice.ts';
+import { failedCheckFromErrorKey, failedCheckResult, check } from '../../parts.ts';
+import {
+  collectionsToRestore,
+  restoreTargetNamespace,
+  type MongoRestoreSelection,
+  type RestorePlanData,
+} from './choice.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import { compileKeyPattern } from '../../../redis/keys/key-pattern.ts';
@@ -39,7 +44,10 @@ import { compileKeyPattern } from '../../../redis/keys/key-pattern.ts';
 const READ_AT_ONCE = 8;
 
 /** What an older server refuses is named before; the rest is restored. */
-export const mongoFormCheck = ({ set, fetchFrom }: RestoreData, choice: MongoChoice): CheckStep =>
+export const mongoCompatibilityCheck = (
+  { set, fetchFrom }: RestorePlanData,
+  choice: MongoRestoreSelection,
+): CheckStep =>
   check('mongoForm', async ({ backups, mongo, signal }) => {
     const version = await withMongoErrors(errorPart('server.primary'), () => readCompatibilityVersion(mongo!.client()));
     const manifest = await backups.manifestOf(set, fetchFrom ?? undefined);
@@ -49,8 +57,8 @@ export const mongoFormCheck = ({ set, fetchFrom }: RestoreData, choice: MongoCho
       return { ok: true, text: text('mongoForm.ok', values) };
     const opened = await backups.open(set, { storeId: fetchFrom, signal });
     const names: string[] = [];
-    await mapConcurrently(collectionsOf(manifest, choice), READ_AT_ONCE, async (collection) => {
-      const { database, name } = targetOf(choice, collection);
+    await mapConcurrently(collectionsToRestore(manifest, choice), READ_AT_ONCE, async (collection) => {
+      const { database, name } = restoreTargetNamespace(choice, collection);
       for (const { index, what, since } of mongoFeaturesNewerThan(
         version,
         await readCollectionMetadata(opened, collection),
@@ -61,30 +69,33 @@ export const mongoFormCheck = ({ set, fetchFrom }: RestoreData, choice: MongoCho
     return { ok: true, text: text('mongoForm.without', { ...values, names: names.sort().join(', ') }) };
   });
 
-export const redisChecks = (data: RestoreData): readonly CheckStep[] => [redisTargetCheck(), ...keysChecks(data)];
+export const redisRestoreChecks = (data: RestorePlanData): readonly CheckStep[] => [
+  redisRestoreTargetCheck(),
+  ...keyRestoreChecks(data),
+];
 
 /** Those that depend on the keys. */
-export const keysChecks = (data: RestoreData): readonly CheckStep[] => [
+export const keyRestoreChecks = (data: RestorePlanData): readonly CheckStep[] => [
   formCheck(data),
   fitCheck(data),
-  roomCheck(data),
+  redisRestoreMemoryCheck(data),
   persistenceCheck(data),
 ];
 
-const manifestOf = ({ backups }: RunbookContext, { set, fetchFrom }: RestoreData): Promise<Manifest> =>
+const manifestOf = ({ backups }: RunbookContext, { set, fetchFrom }: RestorePlanData): Promise<Manifest> =>
   backups.manifestOf(set, fetchFrom ?? undefined);
 
-export const redisTargetCheck = (): CheckStep =>
+export const redisRestoreTargetCheck = (): CheckStep =>
   check('redis', async (context) => {
     const redis = context.redis!;
     const { summary } = await redis.read();
     const refusal = whyNotThere(await redis.read(), context.profile.redis?.seeds ?? []) ?? (await whyNoWrites(redis));
-    if (refusal !== null) return blocks(refusal);
-    if (summary.state !== 'ok') return blocked('backup.cluster-not-ok');
+    if (refusal !== null) return failedCheckResult(refusal);
+    if (summary.state !== 'ok') return failedCheckFromErrorKey('backup.cluster-not-ok');
     if (summary.mode === 'cluster' && summary.slotsCovered < SLOT_COUNT)
-      return blocked('backup.slots-without-owner', { covered: summary.slotsCovered, all: SLOT_COUNT });
+      return failedCheckFromErrorKey('backup.slots-without-owner', { covered: summary.slotsCovered, all: SLOT_COUNT });
     if ((await deniedRestoreCommands(redis)).includes('RESTORE'))
-      return blocked('backup.restore-needs-rights', { missing: 'RESTORE' });
+      return failedCheckFromErrorKey('backup.restore-needs-rights', { missing: 'RESTORE' });
     return { ok: true, text: text('redis.ok', { mode: summary.mode, nodes: summary.known }) };
   });
 
@@ -118,7 +129,7 @@ function isReplica(server: string, primary: string): AppError {
 }
 
 /** Keys that the target cannot be given, whatever is tried, are named before; the rest is restored. */
-const formCheck = (data: RestoreData): CheckStep =>
+const formCheck = (data: RestorePlanData): CheckStep =>
   check('redisForm', async (context) => {
     const shards = (await manifestOf(context, data)).redis!.shards;
     const form = await readTargetRdbFormat(context.redis!);
@@ -145,7 +156,7 @@ function keysWithout(form: TargetRdbFormat, { keysByType = {}, rdbVersion }: Red
   }, 0);
 }
 
-const fitCheck = (data: RestoreData): CheckStep =>
+const fitCheck = (data: RestorePlanData): CheckStep =>
   check('redisLargest', async (context) => {
     const manifest = await manifestOf(context, data);
     const { shards } = manifest.redis!;
@@ -174,13 +185,14 @@ const fitCheck = (data: RestoreData): CheckStep =>
           database: database ?? null,
           onKeys: () => undefined,
         });
-    if (unfit.database > 0) return blocked('backup.keys-in-other-databases', { keys: unfit.database });
-    if (unfit.large > 0) return blocked('backup.value-too-large', { ...values, wanted: String(2 * largest) });
+    if (unfit.database > 0) return failedCheckFromErrorKey('backup.keys-in-other-databases', { keys: unfit.database });
+    if (unfit.large > 0)
+      return failedCheckFromErrorKey('backup.value-too-large', { ...values, wanted: String(2 * largest) });
     return { ok: true, text: text('redisLargest.chosen') };
   });
 
 /** A full cache evicts live keys to make room for restored ones, and those again for the next. */
-export const roomCheck = (data: RestoreData): CheckStep =>
+export const redisRestoreMemoryCheck = (data: RestorePlanData): CheckStep =>
   check('redisRoom', async (context) => {
     const { keys, database, whenFull } = data.redis!;
     const filter = keys === undefined ? null : compileKeyPattern(keys);
@@ -205,10 +217,10 @@ export const roomCheck = (data: RestoreData): CheckStep =>
   });
 
 /** Keys come as commands, so an append-only file holds them like any write; a restart loses none, whichever file it loads. */
-const persistenceCheck = (data: RestoreData): CheckStep =>
+const persistenceCheck = (data: RestorePlanData): CheckStep =>
   check('redisAof', async (context) => {
     const nodes = await readPersistenceModes(context.redis!);
-    if (nodes.some(({ isFailing }) => isFailing)) return blocked('backup.aof-cannot-be-written');
+    if (nodes.some(({ isFailing }) => isFailing)) return failedCheckFromErrorKey('backup.aof-cannot-be-written');
     const counts = Object.groupBy(nodes, ({ keeps }) => keeps);
     if (counts.nothing) {
       const [{ node }] = counts.nothing as [(typeof nodes)[number]];

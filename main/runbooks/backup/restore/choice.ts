@@ -19,7 +19,7 @@ import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
 import { appError, type ErrorKey } from '../../../kit/app-error.ts';
 
-export interface RedisRestore {
+export interface RedisRestoreOptions {
   readonly conflict: 'replace' | 'skip' | 'fail';
   /** Only keys that this pattern names, as in KEYS. Absent here and below: all, as before there was a choice. */
   readonly keys?: string;
@@ -42,7 +42,7 @@ export interface RedisRestore {
   readonly expectsNoFunctions?: true;
 }
 
-export interface RestoreData {
+export interface RestorePlanData {
   readonly set: string;
   /** The store it must be fetched from first; absent or null: it lies on this machine. */
   readonly fetchFrom?: string | null;
@@ -83,7 +83,7 @@ export interface RestoreData {
       readonly everyDatabase: boolean;
     };
   } | null;
-  readonly redis: RedisRestore | null;
+  readonly redis: RedisRestoreOptions | null;
   /** How fast bytes go to the servers at most, and are read back; null: as fast as it goes. */
   readonly bytesPerSecond: number | null;
   /** Everything the set holds is restored, users and roles aside: comparing it proves the set. */
@@ -98,20 +98,23 @@ interface LeftOut {
 }
 
 /** MongoDB renames no time series and no `system.js`: in place they are made under their own names, where those are free. */
-export function cannotBeRenamed({ name, type }: Pick<CollectionManifest, 'name' | 'type'>): boolean {
+export function isUnrenamableCollection({ name, type }: Pick<CollectionManifest, 'name' | 'type'>): boolean {
   return type === 'timeseries' || name === 'system.js';
 }
 
 /** True if the name is in use, and either what has it or what is to get it cannot be renamed. */
-export function isTaken(names: CollectionsByName, restored: Pick<CollectionManifest, 'name' | 'type'>): boolean {
+export function hasRestoreNameConflict(
+  names: CollectionsByName,
+  restored: Pick<CollectionManifest, 'name' | 'type'>,
+): boolean {
   const live = names.get(restored.name);
-  return live !== undefined && (live.type === 'timeseries' || cannotBeRenamed(restored));
+  return live !== undefined && (live.type === 'timeseries' || isUnrenamableCollection(restored));
 }
 
 /** The chosen collections, in the set's order. */
-export function collectionsOf(
+export function collectionsToRestore(
   { mongo }: Manifest,
-  { databases, only }: Pick<NonNullable<RestoreData['mongo']>, 'databases' | 'only'>,
+  { databases, only }: Pick<NonNullable<RestorePlanData['mongo']>, 'databases' | 'only'>,
 ): readonly CollectionManifest[] {
   const [inDatabases, named] = [new Set(databases), only && new Set(only)];
   return (mongo?.collections ?? []).filter(
@@ -120,9 +123,9 @@ export function collectionsOf(
 }
 
 /** What of the choice could not be read when the set was taken. */
-export function missingOf(
+export function missingFromBackup(
   { mongo }: Manifest,
-  { databases, only }: Pick<NonNullable<RestoreData['mongo']>, 'databases' | 'only'>,
+  { databases, only }: Pick<NonNullable<RestorePlanData['mongo']>, 'databases' | 'only'>,
 ): readonly UnreadableNamespace[] {
   const isChosen = ({ namespace }: UnreadableNamespace): boolean =>
     only?.includes(namespace) ?? databases.includes(namespace.split('.', 1)[0]!);
@@ -130,12 +133,15 @@ export function missingOf(
 }
 
 /** A collection that was restored, with what is to be made of it: indexes, options. */
-export interface MadeCollection extends Pick<CollectionManifest, 'database' | 'name' | 'type'> {
+export interface RestoredCollectionSpec extends Pick<CollectionManifest, 'database' | 'name' | 'type'> {
   metadata(): Promise<CollectionMetadata>;
 }
 
 /** What of MongoDB is restored, and under which names. */
-export type MongoChoice = Pick<NonNullable<RestoreData['mongo']>, 'databases' | 'only' | 'younger' | 'names'>;
+export type MongoRestoreSelection = Pick<
+  NonNullable<RestorePlanData['mongo']>,
+  'databases' | 'only' | 'younger' | 'names'
+>;
 
 interface Wanted {
   /** `shop, other` */
@@ -147,7 +153,7 @@ interface Wanted {
 }
 
 /** True if the set alone cannot tell what is meant: a pattern or an unknown name may stand for something that was created after it. */
-export function mayNameYounger({ mongo }: Manifest, { databases = '', collections = '' }: Wanted): boolean {
+export function mayMatchNewerCollections({ mongo }: Manifest, { databases = '', collections = '' }: Wanted): boolean {
   const inSet = new Set(mongo?.collections.map(namespaceOf));
   return (
     wordsOf(databases).some((name) => !mongo?.databases.includes(name)) ||
@@ -156,7 +162,11 @@ export function mayNameYounger({ mongo }: Manifest, { databases = '', collection
 }
 
 /** `created` are namespaces that were given after the set. Throws `bad_request` naming the word that fits nothing, or that is no name. */
-export function chooseCollections(manifest: Manifest, wanted: Wanted, created: readonly string[] = []): MongoChoice {
+export function chooseRestoreCollections(
+  manifest: Manifest,
+  wanted: Wanted,
+  created: readonly string[] = [],
+): MongoRestoreSelection {
   const inSet = new Set(manifest.mongo?.collections.map(namespaceOf));
   const known = [...new Set([...inSet, ...created])].map(parseNamespace);
   const databases = chooseDatabases(manifest, wanted.databases, created);
@@ -183,8 +193,8 @@ export function chooseCollections(manifest: Manifest, wanted: Wanted, created: r
 }
 
 /** Where a collection of the set ends up. */
-export function targetOf(
-  { names }: Pick<MongoChoice, 'names'>,
+export function restoreTargetNamespace(
+  { names }: Pick<MongoRestoreSelection, 'names'>,
   { database, name }: RestoreTargetNamespace,
 ): RestoreTargetNamespace {
   const renamed = names?.[`${database}.${name}`];
@@ -192,7 +202,7 @@ export function targetOf(
 }
 
 /** Databases in which something may be made or renamed. */
-export function targetDatabases({ databases, names = {} }: MongoChoice): readonly string[] {
+export function restoreTargetDatabases({ databases, names = {} }: MongoRestoreSelection): readonly string[] {
   return [...new Set([...databases, ...Object.values(names).map((name) => destinationOf(name).database)])];
 }
 
@@ -210,10 +220,10 @@ function chooseDatabases(
 }
 
 function withNames(
-  choice: Omit<MongoChoice, 'names'>,
+  choice: Omit<MongoRestoreSelection, 'names'>,
   collections: readonly RestoreTargetNamespace[],
   rename: string | undefined,
-): MongoChoice {
+): MongoRestoreSelection {
   if (rename === undefined) return choice;
   const names: Record<string, string> = {};
   for (const rule of wordsOf(rename)) {
@@ -262,8 +272,8 @@ function destinationOf(namespace: string): RestoreTargetNamespace {
     : { database: namespace.slice(0, dot), name: namespace.slice(dot + 1) };
 }
 
-export interface InPlacePlan {
-  readonly choice: MongoChoice;
+export interface InPlaceRestorePlan {
+  readonly choice: MongoRestoreSelection;
   readonly leftOut: readonly LeftOut[];
   readonly warnings: readonly Text[];
 }
@@ -272,17 +282,17 @@ export interface InPlacePlan {
  * What of the choice can be put in place. With a replay nothing is left out yet, because the oplog may give a name to another kind of
  * collection. Throws `unsupported` where nothing would be left.
  */
-export async function planInPlace(
+export async function planInPlaceRestore(
   context: RunbookContext,
   collections: readonly CollectionManifest[],
-  choice: MongoChoice,
+  choice: MongoRestoreSelection,
   isReplayed: boolean,
-): Promise<InPlacePlan> {
+): Promise<InPlaceRestorePlan> {
   const younger = (choice.younger ?? []).map((each) => ({ ...parseNamespace(each), type: 'collection' as const }));
   const all = [...collections, ...younger].map((each) => ({
     from: namespaceOf(each),
     type: each.type,
-    ...targetOf(choice, each),
+    ...restoreTargetNamespace(choice, each),
   }));
   const names = new Map<string, CollectionsByName>();
   for (const database of new Set(all.map((each) => each.database)))
@@ -291,15 +301,21 @@ export async function planInPlace(
       await withMongoErrors(database, () => readCollectionsByName(mongoOf(context).client(), database)),
     );
   const { taken = [], free = [] } = Object.groupBy(all, (each) =>
-    isTaken(names.get(each.database)!, each) ? 'taken' : 'free',
+    hasRestoreNameConflict(names.get(each.database)!, each) ? 'taken' : 'free',
   );
   const warning = (key: string, places: readonly RestoreTargetNamespace[]): Text[] =>
     places.length === 0 ? [] : [text(key, { names: places.map(namespaceOf).join(', ') })];
-  const warnings = [...warning('warning.taken', taken), ...warning('warning.direct', free.filter(cannotBeRenamed))];
+  const warnings = [
+    ...warning('warning.taken', taken),
+    ...warning('warning.direct', free.filter(isUnrenamableCollection)),
+  ];
   if (taken.length === 0) return { choice, leftOut: [], warnings };
   const where = namespaceOf(taken[0]!);
   if (free.length === 0 && !isReplayed) throw appError('unsupported', 'backup.place-taken', { where });
-  if (taken.every((each) => isTaken(names.get(each.database)!, { ...each, type: 'collection' })) && free.length === 0)
+  if (
+    taken.every((each) => hasRestoreNameConflict(names.get(each.database)!, { ...each, type: 'collection' })) &&
+    free.length === 0
+  )
     throw appError('unsupported', 'backup.cannot-put-place-at-moment', { name: where });
   if (isReplayed) return { choice, leftOut: [], warnings };
   const unwanted = new Set(taken.map(({ from }) => from));

@@ -7,7 +7,7 @@ import type { RestoredKeysComparison, KeyDifference } from '../../../backup/redi
 import { printableKeyName } from '../../../backup/redis/restore/keys.ts';
 import { readRedisSlices, readShardStream } from '../../../backup/redis/stream/read-stream.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import { SAVED_WITHIN_MS, untilSaved } from './until-saved.ts';
+import { CONTINUOUS_BACKUP_WAIT_MS, waitForContinuousBackup } from './until-saved.ts';
 import { readBackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 
 /** Any of their arguments may be a key that they change. Every other command changes its first. */
@@ -16,7 +16,7 @@ const SEVERAL_KEYS = /^(DEL|UNLINK|MSET.*|RENAME.*|COPY|[LS]MOVE|RPOPLPUSH|BITOP
 const MARGIN_MS = 2000;
 
 /** The comparison without the keys that clients have written since they were restored. `written`: how many those are. */
-export async function withoutClientWrites(
+export async function excludeClientWrittenKeys(
   context: RunbookContext,
   found: RestoredKeysComparison,
   sinceMs: number,
@@ -51,9 +51,9 @@ async function readWritten(
   backups.stream.expire();
   const isOn = (await readBackupHeartbeat(backups, profile.id))?.on;
   // The restore's own writes may keep the saving busy.
-  await untilSaved(context, clock.now(), 5 * SAVED_WITHIN_MS, async () => {
+  await waitForContinuousBackup(context, clock.now(), 5 * CONTINUOUS_BACKUP_WAIT_MS, async () => {
     const savedMs = (await slices()).reduce((latest, { upToMs }) => Math.max(latest, upToMs), 0);
-    return isOn || savedMs > sinceMs || savedMs > clock.now() - SAVED_WITHIN_MS ? savedMs : undefined;
+    return isOn || savedMs > sinceMs || savedMs > clock.now() - CONTINUOUS_BACKUP_WAIT_MS ? savedMs : undefined;
   });
   const byName = Map.groupBy(differences, ({ key }) => key.toString('latin1'));
   const written = new Set<KeyDifference>();

@@ -24,19 +24,30 @@ import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { parseRestoreCollectionName } from '../../../mongo/own-names.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
-import { MAJORITY, onPrimary } from '../../mongo/primary.ts';
+import { MAJORITY_WRITE_CONCERN, withPrimaryClient } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
-import { copyToName, cutOverAll, rollBackCutOver, placementsOf } from '../restored.ts';
-import { cannotBeRenamed, targetDatabases, type MadeCollection, type RestoreData } from './choice.ts';
-import { isSomethingMissing, leaveOut, noteIndexes, replayedCollections, reportMissing } from './journalled.ts';
-import { restoreWork, type RestoreWork } from './mongo.ts';
+import { copyToFinalNamespace, cutOverCollections, rollBackCutOver, recordedCutOverRenames } from '../restored.ts';
+import {
+  isUnrenamableCollection,
+  restoreTargetDatabases,
+  type RestoredCollectionSpec,
+  type RestorePlanData,
+} from './choice.ts';
+import {
+  isRestoreIncomplete,
+  skipFailedCollection,
+  recordIndexBuildFailures,
+  replayedCollections,
+  reportUnrestoredData,
+} from './journalled.ts';
+import { openMongoRestoreContext, type MongoRestoreContext } from './mongo.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export const cutOverMongo = (data: RestoreData): ActStep => ({
+export const mongoCutOverStep = (data: RestorePlanData): ActStep => ({
   kind: 'act',
   id: 'mongo-place',
   title: text('act.place'),
-  commands: targetDatabases(data.mongo!).flatMap((where) => [
+  commands: restoreTargetDatabases(data.mongo!).flatMap((where) => [
     {
       where,
       command: `db.adminCommand({renameCollection: '${where}.<collection>', to: '${where}.__before_<run>.<collection>'})`,
@@ -50,13 +61,15 @@ export const cutOverMongo = (data: RestoreData): ActStep => ({
   cleanUpTitle: text('cleanUp.place'),
   async observe(context) {
     if (context.recorded('mongo-placed') !== true) return 'not-done';
-    return (await isCutoverComplete(context.mongo!.client(), placementsOf(context) ?? [])) ? 'done' : 'not-done';
+    return (await isCutoverComplete(context.mongo!.client(), recordedCutOverRenames(context) ?? []))
+      ? 'done'
+      : 'not-done';
   },
   /** All or nothing: what is in place already goes aside again. */
-  cleanUp: onPrimary((context) => rollBackCutOver(context)),
-  act: onPrimary(async (context) => {
-    const { client, id } = await restoreWork(context, data);
-    const { collections, longestGapMs } = await cutOverAll(context);
+  cleanUp: withPrimaryClient((context) => rollBackCutOver(context)),
+  act: withPrimaryClient(async (context) => {
+    const { client, id } = await openMongoRestoreContext(context, data);
+    const { collections, longestGapMs } = await cutOverCollections(context);
     const kept = await keptCollections(data, client, id);
     return text(kept.length > 0 && data.mongo!.keepOld ? 'place.kept' : 'place.done', {
       collections,
@@ -67,31 +80,31 @@ export const cutOverMongo = (data: RestoreData): ActStep => ({
   }),
 });
 
-export const dropKept = (data: RestoreData): ActStep => ({
+export const dropReplacedCollectionsStep = (data: RestorePlanData): ActStep => ({
   kind: 'act',
   id: 'drop-kept',
   title: text('act.dropKept'),
-  commands: targetDatabases(data.mongo!).map((where) => ({
+  commands: restoreTargetDatabases(data.mongo!).map((where) => ({
     where,
     command: `db.getCollection('__before_<run>.<collection>').drop()`,
   })),
   cancellable: false,
   async observe(context) {
-    const { client, id } = await restoreWork(context, data);
+    const { client, id } = await openMongoRestoreContext(context, data);
     return (await keptCollections(data, client, id)).length === 0 ? 'done' : 'not-done';
   },
-  act: onPrimary(async (context) => {
-    const { client, id } = await restoreWork(context, data);
+  act: withPrimaryClient(async (context) => {
+    const { client, id } = await openMongoRestoreContext(context, data);
     const kept = await keptCollections(data, client, id);
-    if (isSomethingMissing(context)) return text('dropKept.missing', { collections: kept.length, restored: id });
-    for (const { database, name } of kept) await client.db(database).command({ drop: name, ...MAJORITY });
+    if (isRestoreIncomplete(context)) return text('dropKept.missing', { collections: kept.length, restored: id });
+    for (const { database, name } of kept) await client.db(database).command({ drop: name, ...MAJORITY_WRITE_CONCERN });
     await clearRestoredRecord(client, id);
     return text('dropKept.done', { collections: kept.length });
   }),
 });
 
 async function keptCollections(
-  { mongo }: RestoreData,
+  { mongo }: RestorePlanData,
   client: Parameters<typeof readCollectionsByName>[0],
   id: string,
 ): Promise<readonly { readonly database: string; readonly name: string }[]> {
@@ -100,39 +113,46 @@ async function keptCollections(
     return working?.kind === 'before' && working.id === id;
   };
   const found = await Promise.all(
-    targetDatabases(mongo!).map(async (database) =>
+    restoreTargetDatabases(mongo!).map(async (database) =>
       [...(await readCollectionsByName(client, database)).keys()].filter(isKept).map((name) => ({ database, name })),
     ),
   );
   return found.flat();
 }
 
-export const makeDirect = (data: RestoreData): ActStep => ({
+export const restoreUnrenamableStep = (data: RestorePlanData): ActStep => ({
   ...journalledAct('mongo-direct', {
     id: 'mongo-direct',
     title: text('act.direct'),
     // What is begun bears the name clients use.
     cancellable: false,
-    act: onPrimary(async (context) => {
-      const work = await restoreWork(context, data);
+    act: withPrimaryClient(async (context) => {
+      const work = await openMongoRestoreContext(context, data);
       let collections = 0;
       const make = async (collection: Namespace, making: Promise<boolean>): Promise<void> => {
-        if (await making.catch((error: unknown) => leaveOut(context, data, collection, error))) collections += 1;
+        if (await making.catch((error: unknown) => skipFailedCollection(context, data, collection, error)))
+          collections += 1;
       };
       for (const each of work.direct) await make(each, makeOne(context, data, work, each));
-      for (const each of work.made.filter(cannotBeRenamed)) await make(each, copyReplayed(context, work, each));
+      for (const each of work.made.filter(isUnrenamableCollection)) await make(each, copyReplayed(context, work, each));
       return text('direct.done', { collections });
     }),
   }),
-  ...(data.mongo!.replay && { when: async (context) => replayedCollections(context)?.some(cannotBeRenamed) ?? false }),
+  ...(data.mongo!.replay && {
+    when: async (context) => replayedCollections(context)?.some(isUnrenamableCollection) ?? false,
+  }),
 });
 
-async function copyReplayed(context: StepContext, work: RestoreWork, collection: MadeCollection): Promise<true> {
+async function copyReplayed(
+  context: StepContext,
+  work: MongoRestoreContext,
+  collection: RestoredCollectionSpec,
+): Promise<true> {
   const to = work.targetOf(collection);
   const expiry = collectionExpiryOf(await collection.metadata());
   const entry = { ...to, at: work.sideOf(collection), ...(expiry && { expiry }) };
   await retryAfterElection(
-    () => copyToName(context, entry, (faults) => noteIndexes(context, to, faults)),
+    () => copyToFinalNamespace(context, entry, (faults) => recordIndexBuildFailures(context, to, faults)),
     context.signal,
   );
   return true;
@@ -141,8 +161,8 @@ async function copyReplayed(context: StepContext, work: RestoreWork, collection:
 /** False where somebody else has taken the name meanwhile. */
 async function makeOne(
   context: StepContext,
-  data: RestoreData,
-  { client, set, targetOf }: RestoreWork,
+  data: RestorePlanData,
+  { client, set, targetOf }: MongoRestoreContext,
   collection: CollectionManifest,
 ): Promise<boolean> {
   const to = targetOf(collection);
@@ -151,7 +171,7 @@ async function makeOne(
   const there = (await readCollectionsByName(client, to.database, to.name)).get(to.name);
   const isOurs = context.recorded(begun) === true && there?.type === collection.type;
   if (there && !isOurs) {
-    await reportMissing(context, to, text('missing.taken', { where }));
+    await reportUnrestoredData(context, to, text('missing.taken', { where }));
     return false;
   }
   await context.record(begun, true);
@@ -168,20 +188,20 @@ async function makeOne(
   } finally {
     await pool.close();
   }
-  await noteIndexes(context, to, await buildIndexes(client, to, metadata, signal));
+  await recordIndexBuildFailures(context, to, await buildIndexes(client, to, metadata, signal));
   const expiry = collectionExpiryOf(metadata);
   if (expiry !== null) await enableCollectionTtl(client, to, { ...expiry, indexes: {} });
   return true;
 }
 
-export const restoreAccounts = (data: RestoreData): ActStep =>
+export const restoreMongoUsersStep = (data: RestorePlanData): ActStep =>
   journalledAct('mongo-accounts', {
     id: 'mongo-accounts',
     title: text('act.accounts'),
     commands: [{ where: ACCOUNT_DATABASE, command: 'mongorestore --restoreDbUsersAndRoles' }],
     cancellable: false,
-    act: onPrimary(async (context) => {
-      const work = await restoreWork(context, data);
+    act: withPrimaryClient(async (context) => {
+      const work = await openMongoRestoreContext(context, data);
       const { users, roles } = accountCollections(work.set.manifest.mongo?.collections ?? []);
       const names = { users: `marsad_users_${work.id}`, roles: `marsad_roles_${work.id}` };
       try {
@@ -198,12 +218,12 @@ export const restoreAccounts = (data: RestoreData): ActStep =>
 
 async function load(
   context: StepContext,
-  { client, set }: RestoreWork,
+  { client, set }: MongoRestoreContext,
   collection: CollectionManifest | null,
   name: string,
 ): Promise<number> {
   await drop(client, name); // of an earlier attempt
-  await client.db(ACCOUNT_DATABASE).createCollection(name, MAJORITY);
+  await client.db(ACCOUNT_DATABASE).createCollection(name, MAJORITY_WRITE_CONCERN);
   if (collection === null) return 0;
   const to = { database: ACCOUNT_DATABASE, name };
   const onDocuments = (): void => undefined;
@@ -216,5 +236,5 @@ async function load(
 }
 
 async function drop(client: MongoClient, name: string): Promise<void> {
-  await client.db(ACCOUNT_DATABASE).dropCollection(name, MAJORITY);
+  await client.db(ACCOUNT_DATABASE).dropCollection(name, MAJORITY_WRITE_CONCERN);
 }

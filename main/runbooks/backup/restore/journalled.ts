@@ -17,7 +17,7 @@ import type { CollectionManifest } from '../../../backup/set/manifest.ts';
 import { documentFromBase64, documentToBase64 } from '../../../mongo/values/documents.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { reportIndexFaults } from '../restored.ts';
-import type { MadeCollection, RestoreData } from './choice.ts';
+import type { RestoredCollectionSpec, RestorePlanData } from './choice.ts';
 
 interface Place {
   readonly database: string;
@@ -34,15 +34,15 @@ const notLoaded = (where: string): string => `mongo-not-loaded ${where}`;
 const refusedIn = (where: string): string => `mongo-refused ${where}`;
 
 /** Something the plan did not foresee. */
-export function isSomethingMissing(context: StepContext): boolean {
+export function isRestoreIncomplete(context: StepContext): boolean {
   return context.recorded(ANY) === true;
 }
 
-export function isLeftOut(context: StepContext, place: Place): boolean {
+export function isCollectionSkipped(context: StepContext, place: Place): boolean {
   return context.recorded(leftOut(namespaceOf(place))) === true;
 }
 
-export async function reportMissing(context: StepContext, place: Place, what: Text): Promise<void> {
+export async function reportUnrestoredData(context: StepContext, place: Place, what: Text): Promise<void> {
   await context.missing(namespaceOf(place), what);
   await noteLacking(context, place);
 }
@@ -52,27 +52,27 @@ const listing = new WeakMap<StepContext, Promise<void>>();
 
 async function noteLacking(context: StepContext, place: Place): Promise<void> {
   const add = (): Promise<void> =>
-    context.record(INCOMPLETE, [...new Set([...incompleteOf(context), namespaceOf(place)])]);
+    context.record(INCOMPLETE, [...new Set([...incompleteNamespaces(context), namespaceOf(place)])]);
   listing.set(context, listing.get(context)?.then(add) ?? add());
   await listing.get(context);
   await context.record(ANY, true);
 }
 
 /** Namespaces that were left out, or restored without some of their documents or indexes. */
-export function incompleteOf(context: StepContext): readonly string[] {
+export function incompleteNamespaces(context: StepContext): readonly string[] {
   return (context.recorded(INCOMPLETE) as readonly string[] | undefined) ?? [];
 }
 
 /** In place: its name is in use, and cannot be taken over. */
-export async function leaveOutTaken(context: StepContext, place: Place, target: Place): Promise<void> {
-  await reportMissing(context, target, text('missing.taken', { where: namespaceOf(target) }));
+export async function skipConflictingCollection(context: StepContext, place: Place, target: Place): Promise<void> {
+  await reportUnrestoredData(context, target, text('missing.taken', { where: namespaceOf(target) }));
   await context.record(leftOut(namespaceOf(place)), true);
 }
 
 /** Throws again what is not about this collection alone. */
-export async function leaveOut(
+export async function skipFailedCollection(
   context: StepContext,
-  { mongo }: RestoreData,
+  { mongo }: RestorePlanData,
   place: Place,
   error: unknown,
 ): Promise<void> {
@@ -81,39 +81,43 @@ export async function leaveOut(
   // What is replayed may drop it, or give its name to another one: whether it is missing is known after that.
   if (mongo?.replay && replayedCollections(context) === undefined)
     return context.record(notLoaded(namespaceOf(place)), reason);
-  await reportLeftOut(context, place, reason);
+  await reportSkippedCollection(context, place, reason);
   await context.record(leftOut(namespaceOf(place)), true);
 }
 
-export function reportLeftOut(context: StepContext, place: Place, reason: string | Wording): Promise<void> {
-  return reportMissing(context, place, text('missing.collection', { where: namespaceOf(place), reason }));
+export function reportSkippedCollection(context: StepContext, place: Place, reason: string | Wording): Promise<void> {
+  return reportUnrestoredData(context, place, text('missing.collection', { where: namespaceOf(place), reason }));
 }
 
 /** Why it could not be loaded before a replay. Undefined if it is there. */
-export function whyNotLoaded(context: StepContext, place: Place): string | Wording | undefined {
+export function collectionLoadFailure(context: StepContext, place: Place): string | Wording | undefined {
   return (context.recorded(notLoaded(namespaceOf(place))) as string | Wording | null | undefined) ?? undefined;
 }
 
 /** Documents the server does not take. A reading without a snapshot may see an _id twice, which the replay of its oplog puts right. */
-export async function noteRefused(
+export async function recordRejectedDocuments(
   context: StepContext,
-  { mongo }: RestoreData,
+  { mongo }: RestorePlanData,
   place: CollectionManifest,
   refused: RejectedDocumentsSummary | null,
 ): Promise<void> {
   const where = namespaceOf(place);
   // Nothing is written for the usual case: there may be tens of thousands of collections.
-  if (refused !== null || refusedOf(context, place) !== null) await context.record(refusedIn(where), refused);
+  if (refused !== null || rejectedDocumentsOf(context, place) !== null) await context.record(refusedIn(where), refused);
   if (refused === null || mongo?.replay?.isOfDump || place.replay?.isExact === false) return;
   const { documents, reason } = refused;
-  await reportMissing(context, place, text('missing.documents', { where, documents, reason }));
+  await reportUnrestoredData(context, place, text('missing.documents', { where, documents, reason }));
 }
 
-export function refusedOf(context: StepContext, place: Place): RejectedDocumentsSummary | null {
+export function rejectedDocumentsOf(context: StepContext, place: Place): RejectedDocumentsSummary | null {
   return (context.recorded(refusedIn(namespaceOf(place))) as RejectedDocumentsSummary | undefined) ?? null;
 }
 
-export async function noteIndexes(context: StepContext, place: Place, faults: IndexBuildFailures): Promise<void> {
+export async function recordIndexBuildFailures(
+  context: StepContext,
+  place: Place,
+  faults: IndexBuildFailures,
+): Promise<void> {
   if (await reportIndexFaults(context, place, faults)) await noteLacking(context, place);
 }
 
@@ -124,19 +128,22 @@ const POINT = 'replay-point';
 const FURTHER = 'replay-further';
 const NEEDED = 'replay-needed';
 
-export function recordReplayed(context: StepContext, collections: readonly ReplayCollectionState[]): Promise<void> {
+export function recordReplayedCollections(
+  context: StepContext,
+  collections: readonly ReplayCollectionState[],
+): Promise<void> {
   return context.record(COLLECTIONS, textOf(collections));
 }
 
 /** Undefined before the replay has come to its end. */
-export function replayedCollections(context: StepContext): readonly MadeCollection[] | undefined {
+export function replayedCollections(context: StepContext): readonly RestoredCollectionSpec[] | undefined {
   const recorded = context.recorded(COLLECTIONS);
   if (recorded === undefined) return undefined;
   return collectionsOf(recorded as Recorded).map((collection) => ({ ...collection, metadata: async () => collection }));
 }
 
 /** Before the first of them is made. */
-export function recordDatabases(context: StepContext, databases: readonly string[]): Promise<void> {
+export function recordReplayDatabases(context: StepContext, databases: readonly string[]): Promise<void> {
   return context.record(DATABASES, databases);
 }
 
@@ -145,18 +152,18 @@ export function databasesOfReplay(context: StepContext): readonly string[] {
 }
 
 /** Collections that have to be followed for those that were asked for: they bore other names before. */
-export function recordNeeded(context: StepContext, names: readonly string[]): Promise<void> {
+export function recordReplayNamespaces(context: StepContext, names: readonly string[]): Promise<void> {
   return context.record(NEEDED, names);
 }
 
 /** Undefined where all are, or none is replayed. */
-export function neededNames(context: StepContext): readonly string[] | undefined {
+export function namespacesToReplay(context: StepContext): readonly string[] | undefined {
   return context.recorded(NEEDED) as readonly string[] | undefined;
 }
 
 type Reached = Pick<ReplayCheckpoint, 'at' | 'operations'>;
 
-export async function recordPoint(context: StepContext, point: ReplayCheckpointUpdate): Promise<void> {
+export async function recordReplayCheckpoint(context: StepContext, point: ReplayCheckpointUpdate): Promise<void> {
   if (point === null) return context.record(POINT, null);
   const { at, operations, collections } = point;
   if (collections === null) return context.record(FURTHER, { at, operations } satisfies Reached);
@@ -164,7 +171,7 @@ export async function recordPoint(context: StepContext, point: ReplayCheckpointU
 }
 
 /** Null: an interrupted replay begins anew. */
-export function pointOf(context: StepContext): ReplayCheckpoint | null {
+export function lastReplayCheckpoint(context: StepContext): ReplayCheckpoint | null {
   const point = context.recorded(POINT) as (Reached & { readonly collections: Recorded }) | null | undefined;
   if (!point) return null;
   const further = context.recorded(FURTHER) as Reached | null | undefined;
@@ -173,7 +180,7 @@ export function pointOf(context: StepContext): ReplayCheckpoint | null {
 }
 
 /** Before everything is loaded anew. */
-export async function forgetPoints(context: StepContext): Promise<void> {
+export async function clearReplayCheckpoints(context: StepContext): Promise<void> {
   await context.record(POINT, null);
   await context.record(FURTHER, null);
 }

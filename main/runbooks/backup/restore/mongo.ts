@@ -42,42 +42,42 @@ import { quoteShellCommand } from '../../../kit/process/shell-words.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { createMultiPartProgress } from '../../../runbook/progress.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
-import { MAJORITY, onPrimary } from '../../mongo/primary.ts';
+import { MAJORITY_WRITE_CONCERN, withPrimaryClient } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
-import { rememberRestored } from '../restored.ts';
-import { openChosen, openPaced } from '../stored-set.ts';
+import { saveRestoreRecord } from '../restored.ts';
+import { openPlannedBackup, openThrottledBackup } from '../stored-set.ts';
 import {
-  cannotBeRenamed,
-  collectionsOf,
-  isTaken,
-  missingOf,
-  targetDatabases,
-  targetOf,
-  type MadeCollection,
-  type RestoreData,
+  isUnrenamableCollection,
+  collectionsToRestore,
+  hasRestoreNameConflict,
+  missingFromBackup,
+  restoreTargetDatabases,
+  restoreTargetNamespace,
+  type RestoredCollectionSpec,
+  type RestorePlanData,
 } from './choice.ts';
-import { REPLAYED_DOCUMENTS } from './forecast/duration.ts';
-import { estimateMongo } from './forecast/estimate.ts';
+import { REPLAYED_DOCS_JOURNAL_KEY } from './forecast/duration.ts';
+import { estimateMongoRestoreChanges } from './forecast/estimate.ts';
 import {
-  incompleteOf,
-  isLeftOut,
-  leaveOut,
-  leaveOutTaken,
-  neededNames,
-  noteIndexes,
-  noteRefused,
-  refusedOf,
+  incompleteNamespaces,
+  isCollectionSkipped,
+  skipFailedCollection,
+  skipConflictingCollection,
+  namespacesToReplay,
+  recordIndexBuildFailures,
+  recordRejectedDocuments,
+  rejectedDocumentsOf,
   replayedCollections,
-  whyNotLoaded,
+  collectionLoadFailure,
 } from './journalled.ts';
-import { removeStaged } from './remove-staged.ts';
+import { dropStagingCollections } from './remove-staged.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { settleTtl, suspendedOf, withSuspendedTtl } from './ttl.ts';
+import { applyRestoreTtlPolicy, ttlSuspendedNamespaces, withSuspendedTtl } from './ttl.ts';
 
 /** While one waits for the server to have its documents on disk, the other one sends. */
 const COLLECTIONS_AT_ONCE = 2;
 
-export interface RestoreWork {
+export interface MongoRestoreContext {
   readonly client: MongoClient;
   readonly set: OpenedBackup;
   /** All that is read of the set, views too. */
@@ -90,22 +90,25 @@ export interface RestoreWork {
   readonly id: string;
   readonly inPlace: boolean;
   /** What there is once all of it is loaded: as in the set, or as the oplog left it. */
-  readonly made: readonly MadeCollection[];
+  readonly made: readonly RestoredCollectionSpec[];
   /** What it is called in the end. */
   targetOf(collection: RestoreTargetNamespace): RestoreTargetNamespace;
   sideOf(collection: TypedNamespace): RestoreTargetNamespace;
 }
 
-export async function restoreWork(context: StepContext, data: RestoreData): Promise<RestoreWork> {
+export async function openMongoRestoreContext(
+  context: StepContext,
+  data: RestorePlanData,
+): Promise<MongoRestoreContext> {
   const mongo = data.mongo!;
-  const set = await openPaced(context, data);
+  const set = await openThrottledBackup(context, data);
   const id = shortRestoreId(context.runId);
   const inPlace = mongo.mode === 'in-place';
-  const needed = neededNames(context);
-  const all = collectionsOf(set.manifest, needed ? { ...mongo, only: needed } : mongo);
+  const needed = namespacesToReplay(context);
+  const all = collectionsToRestore(set.manifest, needed ? { ...mongo, only: needed } : mongo);
   // A replay needs them under side names, too. They are copied from there.
   const isDirect = (collection: CollectionManifest): boolean =>
-    inPlace && !mongo.replay && !collection.replay && cannotBeRenamed(collection);
+    inPlace && !mongo.replay && !collection.replay && isUnrenamableCollection(collection);
   const loaded = all.filter((collection) => !isDirect(collection));
   return {
     client: context.mongo!.client(),
@@ -114,7 +117,7 @@ export async function restoreWork(context: StepContext, data: RestoreData): Prom
       replayedCollections(context) ??
       loaded.map((each) => ({ ...each, metadata: () => readCollectionMetadata(set, each) }))
     )
-      .filter((collection) => !isLeftOut(context, collection))
+      .filter((collection) => !isCollectionSkipped(context, collection))
       .map((collection) => withSuspendedTtl(context, collection)),
     loaded,
     stored: loaded.filter(({ type }) => type !== 'view'),
@@ -122,9 +125,9 @@ export async function restoreWork(context: StepContext, data: RestoreData): Prom
     views: all.filter(({ type }) => type === 'view'),
     id,
     inPlace,
-    targetOf: (collection) => targetOf(mongo, collection),
+    targetOf: (collection) => restoreTargetNamespace(mongo, collection),
     sideOf(collection) {
-      const target = { ...collection, ...targetOf(mongo, collection) };
+      const target = { ...collection, ...restoreTargetNamespace(mongo, collection) };
       return inPlace
         ? { database: target.database, name: stagingCollectionName(id, target) }
         : sideBySideNamespace(id, target);
@@ -137,7 +140,7 @@ type Loaded = { readonly documents: number; readonly collections: number };
 /** Goes over collections of the set, a few at a time, and shows how far it is. One that the server refuses is left out. */
 async function eachStored(
   context: StepContext,
-  data: RestoreData,
+  data: RestorePlanData,
   stored: readonly CollectionManifest[],
   work: (collection: CollectionManifest, onDocuments: (count: number, bytes: number) => void) => Promise<void>,
 ): Promise<Loaded> {
@@ -152,39 +155,41 @@ async function eachStored(
       documents += count;
       progress.add(name, bytes, count);
     };
-    await work(collection, onDocuments).catch((error: unknown) => leaveOut(context, data, collection, error));
+    await work(collection, onDocuments).catch((error: unknown) =>
+      skipFailedCollection(context, data, collection, error),
+    );
     progress.end(name);
   });
   return { documents, collections: stored.length };
 }
 
-function likeMongorestore({ mode, only = [] }: NonNullable<RestoreData['mongo']>, database: string): string {
+function likeMongorestore({ mode, only = [] }: NonNullable<RestorePlanData['mongo']>, database: string): string {
   const included = only.filter((name) => name.startsWith(`${database}.`)).flatMap((name) => ['--nsInclude', name]);
   const to = `${database}${mode === 'in-place' ? '.' : ''}__restore_<run>.*`;
   return quoteShellCommand(['mongorestore', ...included, '--nsFrom', `${database}.*`, '--nsTo', to]);
 }
 
-export const loadMongo = (data: RestoreData): ActStep =>
+export const loadMongoBackupStep = (data: RestorePlanData): ActStep =>
   journalledAct('mongo-loaded', {
     id: 'mongo-load',
     title: text(data.mongo?.mode === 'in-place' ? 'act.load.inPlace' : 'act.load.beside'),
-    commands: targetDatabases(data.mongo!).map((database) => ({
+    commands: restoreTargetDatabases(data.mongo!).map((database) => ({
       where: database,
       command: likeMongorestore(data.mongo!, database),
     })),
     cancellable: true,
-    estimate: (context) => estimateMongo(context, data),
+    estimate: (context) => estimateMongoRestoreChanges(context, data),
     ...(data.mongo?.mode === 'in-place' && { cleanUpTitle: text('cleanUp.load.inPlace') }),
-    cleanUp: onPrimary((context) => removeStaged(context, data)),
-    act: onPrimary(async (context) => {
+    cleanUp: withPrimaryClient((context) => dropStagingCollections(context, data)),
+    act: withPrimaryClient(async (context) => {
       for (const { where, reason } of data.mongo?.leftOut ?? [])
         await context.missing(where, text(`missing.${reason}`, { where }));
-      const { manifest } = await openChosen(context, data);
-      for (const { namespace: where, reason } of missingOf(manifest, data.mongo!))
+      const { manifest } = await openPlannedBackup(context, data);
+      for (const { namespace: where, reason } of missingFromBackup(manifest, data.mongo!))
         await context.missing(where, text('missing.notInSet', { where, reason }));
-      const loaded = await loadBeside(context, data);
+      const loaded = await loadStagingCollections(context, data);
       if (data.mongo!.mode === 'in-place') return text('load.done', { ...loaded });
-      const databases = targetDatabases(data.mongo!).map((name) =>
+      const databases = restoreTargetDatabases(data.mongo!).map((name) =>
         sideBySideDatabase(shortRestoreId(context.runId), name),
       );
       return text('load.done.beside', { ...loaded, databases: someOf(databases) });
@@ -192,58 +197,69 @@ export const loadMongo = (data: RestoreData): ActStep =>
   });
 
 /** Under side names; what an earlier attempt of this same run made there goes first. */
-export async function loadBeside(context: StepContext, data: RestoreData): Promise<Loaded> {
-  await removeStaged(context, data);
-  const { client, id, stored } = await restoreWork(context, data);
+export async function loadStagingCollections(context: StepContext, data: RestorePlanData): Promise<Loaded> {
+  await dropStagingCollections(context, data);
+  const { client, id, stored } = await openMongoRestoreContext(context, data);
   // Before the first name is there: what it makes is never taken for a user's.
   await registerRestoreId(client, id);
-  return loadStored(context, data, stored);
+  return loadBackupCollections(context, data, stored);
 }
 
-export async function loadStored(context: StepContext, data: RestoreData, stored: RestoreWork['stored']) {
-  const { client, set, sideOf } = await restoreWork(context, data);
+export async function loadBackupCollections(
+  context: StepContext,
+  data: RestorePlanData,
+  stored: MongoRestoreContext['stored'],
+) {
+  const { client, set, sideOf } = await openMongoRestoreContext(context, data);
   const { signal } = context;
   return eachStored(context, data, stored, async (collection, onDocuments) => {
     const to = sideOf(collection);
     const metadata = await readCollectionMetadata(set, collection);
     await createCollection(client, to, metadata);
     const refused = await restoreDocuments({ client, set, collection, to, signal, onDocuments }, metadata);
-    await noteRefused(context, data, collection, refused);
+    await recordRejectedDocuments(context, data, collection, refused);
   });
 }
 
-export const compareMongo = (data: RestoreData): ActStep =>
+export const compareMongoRestoreStep = (data: RestorePlanData): ActStep =>
   journalledAct('mongo-equal', {
     id: 'mongo-compare',
     title: text('act.compare'),
     cancellable: true,
-    act: onPrimary(async (context) => {
-      const compared = await compareBeside(context, data);
-      const isLeftToReplay = compared.collections === 0 && (await restoreWork(context, data)).stored.length > 0;
+    act: withPrimaryClient(async (context) => {
+      const compared = await compareStagingCollections(context, data);
+      const isLeftToReplay =
+        compared.collections === 0 && (await openMongoRestoreContext(context, data)).stored.length > 0;
       return isLeftToReplay ? text('compare.withReplay') : text('compare.done', { ...compared });
     }),
   });
 
 /** Before any index is built: a TTL index would begin to delete at once. The replay of the set's oplog compares what it changes. */
-export async function compareBeside(context: StepContext, data: RestoreData): Promise<Loaded> {
-  const { stored } = await restoreWork(context, data);
-  return compareStored(
+export async function compareStagingCollections(context: StepContext, data: RestorePlanData): Promise<Loaded> {
+  const { stored } = await openMongoRestoreContext(context, data);
+  return compareBackupCollections(
     context,
     data,
     stored.filter(({ replay }) => !replay),
   );
 }
 
-export async function compareStored(context: StepContext, data: RestoreData, stored: RestoreWork['stored']) {
-  const { client, sideOf } = await restoreWork(context, data);
+export async function compareBackupCollections(
+  context: StepContext,
+  data: RestorePlanData,
+  stored: MongoRestoreContext['stored'],
+) {
+  const { client, sideOf } = await openMongoRestoreContext(context, data);
   const { signal, untilContinued } = context;
   const pool = new WorkerPool();
   const pace = createRateLimiter({ ...data, untilContinued });
   try {
-    const loaded = stored.filter((each) => !isLeftOut(context, each) && whyNotLoaded(context, each) === undefined);
+    const loaded = stored.filter(
+      (each) => !isCollectionSkipped(context, each) && collectionLoadFailure(context, each) === undefined,
+    );
     const compared = await eachStored(context, data, loaded, (collection, onDocuments) => {
       const options = { client, collection, at: sideOf(collection), pool, pace, signal, onDocuments };
-      return compareDocuments(options, refusedOf(context, collection));
+      return compareDocuments(options, rejectedDocumentsOf(context, collection));
     });
     return { ...compared, collections: stored.length };
   } finally {
@@ -251,16 +267,18 @@ export async function compareStored(context: StepContext, data: RestoreData, sto
   }
 }
 
-export const indexMongo = (data: RestoreData): ActStep =>
+export const buildRestoredIndexesStep = (data: RestorePlanData): ActStep =>
   journalledAct('mongo-indexed', {
     id: 'mongo-index',
     title: text('act.index'),
     cancellable: true,
-    act: onPrimary(async (context) => {
-      await leaveOutUnplaceable(context, await restoreWork(context, data));
+    act: withPrimaryClient(async (context) => {
+      await leaveOutUnplaceable(context, await openMongoRestoreContext(context, data));
       const expiring =
-        data.mongo!.mode === 'in-place' ? await settleTtl(context, data, await restoreWork(context, data)) : 0;
-      const work = await restoreWork(context, data);
+        data.mongo!.mode === 'in-place'
+          ? await applyRestoreTtlPolicy(context, data, await openMongoRestoreContext(context, data))
+          : 0;
+      const work = await openMongoRestoreContext(context, data);
       let indexes = 0;
       let lasting = 0;
       const stored = work.made.filter(({ type }) => type !== 'view');
@@ -269,14 +287,14 @@ export const indexMongo = (data: RestoreData): ActStep =>
         context.signal.throwIfAborted();
         const metadata = await collection.metadata();
         const side = work.sideOf(collection);
-        const isFinal = work.inPlace && !cannotBeRenamed(collection);
+        const isFinal = work.inPlace && !isUnrenamableCollection(collection);
         const faults = await buildIndexes(
           work.client,
           side,
           isFinal ? metadata : withoutExpiry(metadata),
           context.signal,
         );
-        await noteIndexes(context, collection, faults);
+        await recordIndexBuildFailures(context, collection, faults);
         const expiry = collectionExpiryOf(metadata);
         if (expiry !== null && isFinal) await enableCollectionTtl(work.client, side, { ...expiry, indexes: {} });
         if (expiry !== null && !work.inPlace) lasting += 1;
@@ -285,13 +303,13 @@ export const indexMongo = (data: RestoreData): ActStep =>
         context.progress({ done, total: stored.length, unit: 'files', detail: null });
       });
       for (const view of work.made.filter(({ type }) => type === 'view'))
-        await makeView(work, view).catch((error: unknown) => leaveOut(context, data, view, error));
+        await makeView(work, view).catch((error: unknown) => skipFailedCollection(context, data, view, error));
       const record = await recordOf(context, data, work);
-      await rememberRestored(context, record);
+      await saveRestoreRecord(context, record);
       if (data.mongo!.replay)
-        await context.record(REPLAYED_DOCUMENTS, sum(record.collections.map(({ documents }) => documents ?? 0)));
+        await context.record(REPLAYED_DOCS_JOURNAL_KEY, sum(record.collections.map(({ documents }) => documents ?? 0)));
       await context.output('restored', record.id);
-      const suspended = suspendedOf(context);
+      const suspended = ttlSuspendedNamespaces(context);
       if (suspended.length > 0) return text('index.done.suspended', { indexes, names: suspended.join(', ') });
       if (expiring > 0) return text('index.done.expiring', { indexes, documents: expiring });
       return text(lasting > 0 ? 'index.done.lasting' : 'index.done', { indexes, lasting });
@@ -299,36 +317,43 @@ export const indexMongo = (data: RestoreData): ActStep =>
   });
 
 /** After a replay it is known only now what each name stands for. One that cannot be taken over must not hold up the others. */
-async function leaveOutUnplaceable(context: StepContext, work: RestoreWork): Promise<void> {
+async function leaveOutUnplaceable(context: StepContext, work: MongoRestoreContext): Promise<void> {
   if (!work.inPlace) return;
   for (const [database, mine] of Map.groupBy(work.made, (each) => work.targetOf(each).database)) {
     const names = await readCollectionsByName(work.client, database);
     for (const collection of mine) {
       const target = work.targetOf(collection);
-      if (!isTaken(names, { ...collection, ...target })) continue;
-      await leaveOutTaken(context, collection, target);
+      if (!hasRestoreNameConflict(names, { ...collection, ...target })) continue;
+      await skipConflictingCollection(context, collection, target);
       await dropCollection(work.client, work.sideOf(collection));
     }
   }
 }
 
 /** In place a view is only tried, under a name that no collection waits under: what a server refuses must not hold up the exchange. */
-async function makeView({ client, id, inPlace, sideOf }: RestoreWork, view: MadeCollection): Promise<void> {
+async function makeView(
+  { client, id, inPlace, sideOf }: MongoRestoreContext,
+  view: RestoredCollectionSpec,
+): Promise<void> {
   const side = sideOf(view);
   const to = inPlace ? { ...side, name: scratchCollectionName(id) } : side;
   if (!(await readCollectionsByName(client, to.database, to.name)).has(to.name))
     await createCollection(client, to, await view.metadata());
-  if (inPlace) await client.db(to.database).command({ drop: to.name, ...MAJORITY });
+  if (inPlace) await client.db(to.database).command({ drop: to.name, ...MAJORITY_WRITE_CONCERN });
 }
 
 /** By their identities the restored collections are known again, whatever they are called by then. */
-async function recordOf(context: StepContext, { set, mongo }: RestoreData, work: RestoreWork): Promise<RestoredRecord> {
+async function recordOf(
+  context: StepContext,
+  { set, mongo }: RestorePlanData,
+  work: MongoRestoreContext,
+): Promise<RestoredRecord> {
   const { client, id, made, targetOf: finallyAt, sideOf } = work;
   const upTo = mongo!.replay?.upTo ?? work.set.manifest.mongo!.clusterTime;
   const names = new Map<string, CollectionsByName>();
   const collections: RestoredCollection[] = [];
-  const isRecorded = (each: MadeCollection): boolean =>
-    !isLeftOut(context, each) && !(work.inPlace && cannotBeRenamed(each));
+  const isRecorded = (each: RestoredCollectionSpec): boolean =>
+    !isCollectionSkipped(context, each) && !(work.inPlace && isUnrenamableCollection(each));
   for (const collection of made.filter(isRecorded)) {
     const side = sideOf(collection);
     if (!names.has(side.database)) names.set(side.database, await readCollectionsByName(client, side.database));
@@ -350,8 +375,8 @@ async function recordOf(context: StepContext, { set, mongo }: RestoreData, work:
       ...(expiry && { expiry }),
     });
   }
-  const lacking = incompleteOf(context).map((namespace) => namespaceOf(finallyAt(parseNamespace(namespace))));
-  const notInSet = missingOf(work.set.manifest, mongo!).map(({ namespace }) => namespace);
+  const lacking = incompleteNamespaces(context).map((namespace) => namespaceOf(finallyAt(parseNamespace(namespace))));
+  const notInSet = missingFromBackup(work.set.manifest, mongo!).map(({ namespace }) => namespace);
   const incomplete = [...new Set([...lacking, ...notInSet])];
   return {
     id,

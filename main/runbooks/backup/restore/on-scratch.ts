@@ -3,8 +3,8 @@
 import { randomUUID } from 'node:crypto';
 import { appError } from '../../../kit/app-error.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import type { RestoreData } from './choice.ts';
-import { UNTIMED } from './forecast/duration.ts';
+import type { RestorePlanData } from './choice.ts';
+import { SKIP_TIMING_JOURNAL_KEY } from './forecast/duration.ts';
 
 /** No index is built: a TTL index would delete what was there at that time. */
 const STEPS: ReadonlySet<string> = new Set(['verify-oplog', 'mongo-load', 'mongo-oplog', 'mongo-replay']);
@@ -14,9 +14,9 @@ interface Watching extends Pick<StepContext, 'progress'> {
 }
 
 /** The server exists only while `use` runs. */
-export async function withMongoRestored<Result>(
+export async function withScratchMongoRestore<Result>(
   context: RunbookContext,
-  data: RestoreData,
+  data: RestorePlanData,
   { onWaiting, progress }: Watching,
   use: (inside: StepContext) => Promise<Result>,
 ): Promise<Result> {
@@ -36,7 +36,7 @@ export async function withMongoRestored<Result>(
 
 /** What the steps record stays in memory. A collection that they leave out would make the answer wrong, so that is an error. */
 function stepContext(context: RunbookContext, progress: StepContext['progress']): StepContext {
-  const records = new Map<string, unknown>([[UNTIMED, true]]);
+  const records = new Map<string, unknown>([[SKIP_TIMING_JOURNAL_KEY, true]]);
   return {
     ...context,
     runId: randomUUID(),

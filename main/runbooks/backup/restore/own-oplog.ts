@@ -7,42 +7,49 @@ import { needsOplogReplay } from '../../../backup/mongo/oplog/saved-writes.ts';
 import { applyCapturedOplog } from '../../../backup/mongo/restore/apply-writes.ts';
 import { dropCollection } from '../../../backup/mongo/restore/load-collection.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
-import { onPrimary } from '../../mongo/primary.ts';
+import { withPrimaryClient } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
-import type { RestoreData } from './choice.ts';
-import { incompleteOf, isLeftOut, reportMissing, whyNotLoaded } from './journalled.ts';
-import { compareStored, loadStored, restoreWork } from './mongo.ts';
+import type { RestorePlanData } from './choice.ts';
+import {
+  incompleteNamespaces,
+  isCollectionSkipped,
+  reportUnrestoredData,
+  collectionLoadFailure,
+} from './journalled.ts';
+import { compareBackupCollections, loadBackupCollections, openMongoRestoreContext } from './mongo.ts';
 
 /** The number of the last write that a majority has. Absent or null before the first one is sent. */
 const APPLIED = 'own-oplog-applied';
 
-export const replayOwnOplog = (data: RestoreData): ActStep =>
+export const replayBackupOplogStep = (data: RestorePlanData): ActStep =>
   journalledAct('own-oplog-replayed', {
     id: 'mongo-oplog',
     title: text('act.ownOplog'),
     cancellable: true,
-    act: onPrimary(async (context) => text('ownOplog.done', await applyOwnOplog(context, data))),
+    act: withPrimaryClient(async (context) => text('ownOplog.done', await applyOwnOplog(context, data))),
   });
 
 /** After everything was loaded anew. */
-export async function applyOwnOplogAgain(context: StepContext, data: RestoreData): Promise<void> {
+export async function reapplyBackupOplog(context: StepContext, data: RestorePlanData): Promise<void> {
   await context.record(APPLIED, null);
   await applyOwnOplog(context, data);
 }
 
-async function applyOwnOplog(context: StepContext, data: RestoreData) {
-  const { client, set, stored, sideOf } = await restoreWork(context, data);
+async function applyOwnOplog(context: StepContext, data: RestorePlanData) {
+  const { client, set, stored, sideOf } = await openMongoRestoreContext(context, data);
   const replayed = stored.filter(needsOplogReplay);
   const applied = (context.recorded(APPLIED) as number | null | undefined) ?? null;
   // Buckets are changed by byte offsets, which must not happen twice. So an interrupted time series is loaded again.
   const fresh = new Set(replayed.filter(({ type }) => applied === null || type === 'timeseries'));
   if (applied !== null) {
     for (const each of fresh) await dropCollection(client, sideOf(each));
-    await loadStored(context, data, [...fresh]);
+    await loadBackupCollections(context, data, [...fresh]);
   }
-  await compareStored(context, data, [...fresh]);
+  await compareBackupCollections(context, data, [...fresh]);
   await context.record(APPLIED, applied ?? 0);
-  const loaded = replayed.filter((each) => !isLeftOut(context, each) && whyNotLoaded(context, each) === undefined);
+  const loaded = replayed.filter(
+    (each) => !isCollectionSkipped(context, each) && collectionLoadFailure(context, each) === undefined,
+  );
   const total = set.manifest.mongo!.oplog!.parts.reduce((sum, { documents }) => sum + documents, 0);
   const operations = await applyCapturedOplog({
     client,
@@ -60,8 +67,8 @@ async function applyOwnOplog(context: StepContext, data: RestoreData) {
     },
     async onFault(collection) {
       const where = namespaceOf(collection);
-      if (!incompleteOf(context).includes(where))
-        await reportMissing(context, collection, text('missing.writes', { where }));
+      if (!incompleteNamespaces(context).includes(where))
+        await reportUnrestoredData(context, collection, text('missing.writes', { where }));
     },
   });
   return { operations, collections: loaded.length };

@@ -18,25 +18,29 @@ import { readPersistenceModes } from '../../../backup/redis/restore/target.ts';
 import { readRedisPitrCoverage } from '../../../backup/redis/stream/read-stream.ts';
 import { appError, type ErrorKey } from '../../../kit/app-error.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { chosenCopy, chosenSet } from '../stored-set.ts';
-import type { RedisRestore, RestoreData } from './choice.ts';
-import { bringsAllKeys, planOfSet, redisRestore } from './plan.ts';
+import { resolveBackupCopy, resolveBackupId } from '../stored-set.ts';
+import type { RedisRestoreOptions, RestorePlanData } from './choice.ts';
+import { restoresAllKeysImplicitly, planRestoreFromBackup, toRedisRestoreOptions } from './plan.ts';
 import { planRedisPitr, planMongoPitr } from '../../../backup/recovery/planner.ts';
 import { DATABASE_KINDS, DATABASE_NAMES, type DatabaseKind } from '../../../../shared/backups/marks.ts';
 import type { RestoreRequest } from './parameters.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { proofsOf } from '../../../../shared/timeline/lanes.ts';
-import { SAVED_WITHIN_MS, untilSaved } from './until-saved.ts';
-import { withOutcome } from './forecast/outcome.ts';
-import { usualSpare } from './spare-server.ts';
+import { CONTINUOUS_BACKUP_WAIT_MS, waitForContinuousBackup } from './until-saved.ts';
+import { withRestoreOutcomeSummary } from './forecast/outcome.ts';
+import { defaultReplayServerId } from './spare-server.ts';
 
 /** An idle primary writes a no-op to its oplog every 10 s, but skips the first one after a write. Only that entry covers the time before it. */
 const IDLE_OPLOG_MS = 20_000;
 /** MongoDB's times are whole seconds. */
 const SAME_TIME_MS = 1000;
 
-export async function planRestore(context: RunbookContext, asked: RestoreRequest): Promise<PlanDraft<RestoreData>> {
-  const draft = await withOutcome(context, asked, await planAsked(context, await withSource(context, asked)));
+export async function planRestore(context: RunbookContext, asked: RestoreRequest): Promise<PlanDraft<RestorePlanData>> {
+  const draft = await withRestoreOutcomeSummary(
+    context,
+    asked,
+    await planAsked(context, await withSource(context, asked)),
+  );
   return { ...draft, warnings: [...(await failedProofs(context, asked, draft.data)), ...draft.warnings] };
 }
 
@@ -44,7 +48,7 @@ export async function planRestore(context: RunbookContext, asked: RestoreRequest
 async function failedProofs(
   { backups, profile }: RunbookContext,
   { from = profile.id }: RestoreRequest,
-  { mongo, redis }: RestoreData,
+  { mongo, redis }: RestorePlanData,
 ): Promise<readonly Text[]> {
   const times = { mongo: mongo?.replay && msOfMoment(mongo.replay.upTo), redis: redis?.time?.atMs };
   if ((times.mongo ?? times.redis) === undefined) return [];
@@ -56,7 +60,7 @@ async function failedProofs(
   );
 }
 
-async function planAsked(context: RunbookContext, asked: RestoreRequest): Promise<PlanDraft<RestoreData>> {
+async function planAsked(context: RunbookContext, asked: RestoreRequest): Promise<PlanDraft<RestorePlanData>> {
   const { set, until, redisUntil } = asked;
   if (set === undefined && until === undefined && redisUntil === undefined)
     throw appError('bad_request', 'backup.name-set-or-time', {}, { details: { field: 'set', isUnanswered: true } });
@@ -77,9 +81,11 @@ async function planAsked(context: RunbookContext, asked: RestoreRequest): Promis
   if (redisBranch !== undefined && time === null)
     throw appError('bad_request', 'backup.branch-needs-time', {}, { details: { field: 'branch' } });
   if (hasMongoTime) await untilOplogSaved(context, asked.from ?? context.profile.id, momentOf(until, 'until'));
-  if (time === null) return planOfSet(context, await withSet(context, asked));
+  if (time === null) return planRestoreFromBackup(context, await withSet(context, asked));
   const ofMongo = wanted.mongo && (set === undefined || (await holdsMongo(context, asked)));
-  const mongo = ofMongo ? await planOfSet(context, await withSet(context, { ...asked, what: 'mongo' })) : null;
+  const mongo = ofMongo
+    ? await planRestoreFromBackup(context, await withSet(context, { ...asked, what: 'mongo' }))
+    : null;
   return withRedis(context, asked, time, mongo);
 }
 
@@ -94,7 +100,7 @@ async function withSource({ backups, profile }: RunbookContext, asked: RestoreRe
     return appError('bad_request', key, { from, others }, { details: { field: 'from' } });
   };
   if (own.length === 0) throw refuse('backup.no-such-source');
-  const set = asked.set && (await chosenSet({ backups, profile: { ...profile, id: from } }, asked.set));
+  const set = asked.set && (await resolveBackupId({ backups, profile: { ...profile, id: from } }, asked.set));
   if (set !== undefined && !own.some(({ id }) => id === set)) throw refuse('backup.set-of-other-source');
   const sides = DATABASE_KINDS.filter((side) => own.some((each) => each[side] !== null));
   return { ...asked, set, what: what === 'usual' && sides.length === 1 ? sides[0]! : what };
@@ -118,7 +124,7 @@ function wantedBy(
 }
 
 async function holdsMongo(context: RunbookContext, { set, store }: RestoreRequest): Promise<boolean> {
-  const copy = await chosenCopy(context, { set: set!, store });
+  const copy = await resolveBackupCopy(context, { set: set!, store });
   return (await context.backups.manifestOf(copy.set, copy.store.id)).mongo !== null;
 }
 
@@ -133,7 +139,7 @@ async function redisTime(context: RunbookContext, asked: RestoreRequest): Promis
     (await readRedisPitrCoverage(backups, asked.from ?? profile.id, storeId)).spans.at(-1)?.toMs;
   if (asked.set !== undefined && field === 'until' && (await savedUpTo()) === undefined) return null;
   const atMs = parseDateTime(typed).value ?? msOfMoment(momentOf(typed, field));
-  await untilSaved(context, atMs, SAVED_WITHIN_MS, savedUpTo);
+  await waitForContinuousBackup(context, atMs, CONTINUOUS_BACKUP_WAIT_MS, savedUpTo);
   return {
     atMs,
     ...(asked.redisStop !== 'time' && { stop: asked.redisStop }),
@@ -155,7 +161,7 @@ async function untilOplogSaved(context: RunbookContext, source: string, moment: 
   const { backups } = context;
   const heartbeat = await readBackupHeartbeat(backups, source).catch(() => null); // the plan says it if the store cannot be read
   if (!heartbeat?.on) return;
-  await untilSaved(context, msOfMoment(moment), IDLE_OPLOG_MS + SAVED_WITHIN_MS, async () => {
+  await waitForContinuousBackup(context, msOfMoment(moment), IDLE_OPLOG_MS + CONTINUOUS_BACKUP_WAIT_MS, async () => {
     const last = (await readMongoPitrCoverage(backups, source)).spans.at(-1);
     return last && compareMoments(last.to, moment) < 0 ? msOfMoment(last.to) - 1 : undefined;
   });
@@ -183,20 +189,20 @@ async function withRedis(
   context: RunbookContext,
   asked: RestoreRequest,
   time: RedisPitrTarget,
-  mongo: PlanDraft<RestoreData> | null,
-): Promise<PlanDraft<RestoreData>> {
+  mongo: PlanDraft<RestorePlanData> | null,
+): Promise<PlanDraft<RestorePlanData>> {
   const { histories, exactMs } = await planRedisPitr(context.backups, context.profile.id, time, context.signal);
   const own = context.profile.redis?.database;
   const redisDatabase = asked.redisDatabase ?? (asked.redisKeys === undefined ? undefined : own);
-  const redis: RedisRestore = {
-    ...redisRestore({ ...asked, redisDatabase }, true),
+  const redis: RedisRestoreOptions = {
+    ...toRedisRestoreOptions({ ...asked, redisDatabase }, true),
     ...(asked.redisNewer === 'remove' && { removesNewer: true }),
     ...(histories.every(({ base }) => !base?.functions) && { expectsNoFunctions: true }),
     time,
   };
   const bytesPerSecond = asked.rate === undefined ? null : asked.rate * 1e6;
   const alone = { set: histories[0]!.set.manifest.id, mongo: null, bytesPerSecond };
-  const data: RestoreData = { ...(mongo?.data ?? alone), redis, isWhole: false };
+  const data: RestorePlanData = { ...(mongo?.data ?? alone), redis, isWhole: false };
   const moment = exactTimeText(time.atMs);
   const sum = (figure: 'keys' | 'keysWithTtl'): number =>
     histories.reduce((all, { base }) => all + (base?.[figure] ?? 0), 0);
@@ -205,10 +211,10 @@ async function withRedis(
   const upTo = mongo?.data.mongo?.replay?.upTo;
   const mode = mongo?.data.mongo?.mode ?? 'redis';
   const isAll = redis.conflict === 'replace' && (redis.keys ?? redis.database) === undefined;
-  const spare = time.replayOn ?? usualSpare();
+  const spare = time.replayOn ?? defaultReplayServerId();
   const warnings: readonly (Text | false)[] = [
     mongo === null && time.source !== undefined && text('warning.otherProfile', { profileId: time.source }),
-    mongo !== null && bringsAllKeys(asked) && text('warning.redisToo'),
+    mongo !== null && restoresAllKeysImplicitly(asked) && text('warning.redisToo'),
     redis.conflict === 'skip' && text('warning.time.existing'),
     text(time.stop ? 'warning.time.flush' : 'warning.time.exact', { moment, exactMs }),
     time.stop === 'flushdb' && text('warning.time.flushdb'),
@@ -247,7 +253,7 @@ async function withRedis(
   };
 }
 
-function wayBackOf({ mongo }: RestoreData): string {
+function wayBackOf({ mongo }: RestorePlanData): string {
   if (mongo === null) return 'redis';
   if (mongo.mode === 'beside') return 'beside';
   return mongo.keepOld ? 'kept' : 'dropped';

@@ -12,31 +12,31 @@ import { isUnauthorized } from '../../../mongo/errors.ts';
 import { readInternalNamespaces } from '../../../mongo/own-names.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { chosenCopy } from '../stored-set.ts';
+import { resolveBackupCopy } from '../stored-set.ts';
 import {
-  cannotBeRenamed,
-  chooseCollections,
-  collectionsOf,
-  mayNameYounger,
-  planInPlace,
-  targetDatabases,
-  targetOf,
-  type MongoChoice,
-  type RedisRestore,
-  type RestoreData,
+  isUnrenamableCollection,
+  chooseRestoreCollections,
+  collectionsToRestore,
+  mayMatchNewerCollections,
+  planInPlaceRestore,
+  restoreTargetDatabases,
+  restoreTargetNamespace,
+  type MongoRestoreSelection,
+  type RedisRestoreOptions,
+  type RestorePlanData,
 } from './choice.ts';
-import { markWarnings } from './forecast/mark-warnings.ts';
-import { namesCreatedIn, planReplay } from './replay.ts';
+import { backupQualityWarnings } from './forecast/mark-warnings.ts';
+import { namespacesCreatedInOplog, planOplogReplay } from './replay.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import type { RestoreRequest } from './parameters.ts';
 
 /** Redis is restored as the set holds it. */
-export async function planOfSet(
+export async function planRestoreFromBackup(
   context: RunbookContext,
   asked: RestoreRequest & { readonly set: string },
-): Promise<PlanDraft<RestoreData>> {
+): Promise<PlanDraft<RestorePlanData>> {
   const { what, until, mode, keepOld, accounts, rate } = asked;
-  const { set, store, fetchFrom } = await chosenCopy(context, asked);
+  const { set, store, fetchFrom } = await resolveBackupCopy(context, asked);
   const manifest = await context.backups.manifestOf(set, store.id);
   const mongo = what !== 'redis' && manifest.mongo !== null && context.mongo !== null;
   const couldRedis = what !== 'mongo' && manifest.redis !== null && context.redis !== null;
@@ -51,23 +51,27 @@ export async function planOfSet(
   const redis = couldRedis && !leavesRedis;
   if (!mongo && !redis) throw nothingToRestore(set, what, manifest);
   if (until !== undefined) requireFollowable(mode, asked);
-  const replay = mongo && until !== undefined ? await planReplay(context, manifest, { ...asked, until }) : undefined;
-  const created = replay && mayNameYounger(manifest, asked) ? await namesCreatedIn(context, manifest, replay) : [];
-  const chosen = mongo ? chooseCollections(manifest, asked, created) : { databases: [] };
+  const replay =
+    mongo && until !== undefined ? await planOplogReplay(context, manifest, { ...asked, until }) : undefined;
+  const created =
+    replay && mayMatchNewerCollections(manifest, asked)
+      ? await namespacesCreatedInOplog(context, manifest, replay)
+      : [];
+  const chosen = mongo ? chooseRestoreCollections(manifest, asked, created) : { databases: [] };
   const {
     choice: placed,
     leftOut,
     warnings: ofPlacing,
   } = mode === 'in-place'
-    ? await planInPlace(context, collectionsOf(manifest, chosen), chosen, replay !== undefined)
+    ? await planInPlaceRestore(context, collectionsToRestore(manifest, chosen), chosen, replay !== undefined)
     : { choice: chosen, leftOut: [], warnings: [] };
-  const collections = collectionsOf(manifest, placed);
+  const collections = collectionsToRestore(manifest, placed);
   if (mongo && accounts === 'true') requireAccounts(manifest, mode);
   // A pattern means the keys that the connection's other runbooks see. A whole restore covers all databases.
   const own = context.profile.redis?.database;
   const redisDatabase = asked.redisDatabase ?? (asked.redisKeys === undefined ? undefined : own);
   const reachesOthers = redis && own !== undefined && redisDatabase === undefined;
-  const data: RestoreData = {
+  const data: RestorePlanData = {
     set,
     fetchFrom,
     mongo: mongo
@@ -77,7 +81,8 @@ export async function planOfSet(
           keepOld: keepOld === 'true',
           ...(asked.mongoTtl !== 'stop' && { ttl: asked.mongoTtl }),
           ...(leftOut.length > 0 && { leftOut }),
-          ...(mode === 'in-place' && (replay || collections.some(cannotBeRenamed)) && { makesDirect: true as const }),
+          ...(mode === 'in-place' &&
+            (replay || collections.some(isUnrenamableCollection)) && { makesDirect: true as const }),
           accounts: accounts === 'true',
           ...(accounts === 'true' &&
             manifest.parameters['mongoAccounts'] === 'databases' && { lacksAdminAccounts: true as const }),
@@ -86,7 +91,7 @@ export async function planOfSet(
           ...(replay && { replay }),
         }
       : null,
-    redis: redis ? redisRestore({ ...asked, redisDatabase }, functionsIn(manifest) > 0) : null,
+    redis: redis ? toRedisRestoreOptions({ ...asked, redisDatabase }, backupRedisFunctionCount(manifest) > 0) : null,
     bytesPerSecond: rate === undefined ? null : rate * 1e6,
     isWhole:
       (mongo || manifest.mongo === null) &&
@@ -109,8 +114,8 @@ export async function planOfSet(
       ...(data.redis?.functions ? [functionsChange(manifest, data.redis.functions)] : []),
     ],
     warnings: [
-      ...(mongo && redis && bringsAllKeys(asked) ? [text('warning.redisToo')] : []),
-      ...(await markWarnings(context, manifest, data, wanted)),
+      ...(mongo && redis && restoresAllKeysImplicitly(asked) ? [text('warning.redisToo')] : []),
+      ...(await backupQualityWarnings(context, manifest, data, wanted)),
       ...(await warnings(context, manifest, data)),
       ...(redis && until !== undefined ? [text('warning.replayRedis')] : []),
       ...(reachesOthers ? [text('warning.redisDatabases', { database: own })] : []),
@@ -124,7 +129,7 @@ export async function planOfSet(
 }
 
 /** Only a part of MongoDB was named, and nothing was said of Redis. */
-export function bringsAllKeys({
+export function restoresAllKeysImplicitly({
   what,
   databases,
   collections,
@@ -139,7 +144,7 @@ export function bringsAllKeys({
   );
 }
 
-function wayBackKey({ mongo, redis }: RestoreData): string {
+function wayBackKey({ mongo, redis }: RestorePlanData): string {
   const replacesKeys = redis?.conflict === 'replace';
   if (mongo === null) return replacesKeys ? 'wayBack.onlyRedis' : 'wayBack.addsKeys';
   if (mongo.mode === 'in-place') return `wayBack.${mongo.keepOld ? 'kept' : 'dropped'}${replacesKeys ? '.redis' : ''}`;
@@ -176,7 +181,7 @@ function nothingToRestore(set: string, what: string, { mongo, redis }: Manifest)
 }
 
 /** Says of both what happens to them: `beside` is about MongoDB, and Redis keys have no beside. */
-function titleKey(mongo: 'beside' | 'in-place' | null, redis: RedisRestore | null): string {
+function titleKey(mongo: 'beside' | 'in-place' | null, redis: RedisRestoreOptions | null): string {
   if (redis === null) return mongo === 'in-place' ? 'plan.inPlace' : 'plan.title';
   const keys = redis.conflict === 'replace' ? 'replace' : 'missing';
   return mongo === null ? `plan.redis.${keys}` : `plan.${mongo === 'in-place' ? 'inPlace' : 'beside'}.${keys}`;
@@ -185,7 +190,7 @@ function titleKey(mongo: 'beside' | 'in-place' | null, redis: RedisRestore | nul
 async function mongoChanges(
   { mongo }: RunbookContext,
   collections: readonly CollectionManifest[],
-  chosen: MongoChoice,
+  chosen: MongoRestoreSelection,
   mode: 'beside' | 'in-place',
   replay: Replay | undefined,
 ): Promise<Plan['changes']> {
@@ -193,10 +198,10 @@ async function mongoChanges(
   const own = await withMongoErrors(errorPart('server.primary'), () => readInternalNamespaces(client));
   const younger = (chosen.younger ?? []).map((namespace) => ({ ...parseNamespace(namespace), documents: 0 }));
   const placed = [...collections, ...younger].map((collection) => ({
-    ...targetOf(chosen, collection),
+    ...restoreTargetNamespace(chosen, collection),
     documents: collection.documents,
   }));
-  const databases = targetDatabases(chosen).filter((name) => placed.some(({ database }) => database === name));
+  const databases = restoreTargetDatabases(chosen).filter((name) => placed.some(({ database }) => database === name));
   return Promise.all(
     databases.map((database) =>
       withMongoErrors(database, async () => {
@@ -240,7 +245,7 @@ function nullIfRefused(error: unknown): null {
   throw error;
 }
 
-export function redisRestore(
+export function toRedisRestoreOptions(
   {
     redisConflict,
     redisKeys,
@@ -252,7 +257,7 @@ export function redisRestore(
     redisSave,
   }: RestoreRequest,
   mayHaveFunctions: boolean,
-): RedisRestore {
+): RedisRestoreOptions {
   return {
     conflict: redisConflict,
     ...(redisKeys === undefined ? {} : { keys: redisKeys }),
@@ -270,16 +275,16 @@ function isPartOfRedis(
   { redisKeys, redisDatabase, redisTimes, redisFunctions }: RestoreRequest,
   manifest: Manifest,
 ): boolean {
-  const leavesFunctions = redisFunctions === 'none' && functionsIn(manifest) > 0;
+  const leavesFunctions = redisFunctions === 'none' && backupRedisFunctionCount(manifest) > 0;
   return redisKeys !== undefined || redisDatabase !== undefined || redisTimes === 'shift' || leavesFunctions;
 }
 
 /** Of one shard: all hold the same. */
-export function functionsIn({ redis }: Manifest): number {
+export function backupRedisFunctionCount({ redis }: Manifest): number {
   return Math.max(0, ...(redis?.shards ?? []).map(({ functions }) => functions));
 }
 
-function redisChange({ redis }: Manifest, { conflict, ...part }: RedisRestore): Plan['changes'][number] {
+function redisChange({ redis }: Manifest, { conflict, ...part }: RedisRestoreOptions): Plan['changes'][number] {
   const keys = redis!.shards.reduce((sum, shard) => sum + shard.keys, 0);
   const isPart = part.keys !== undefined || part.database !== undefined;
   const database = part.database ?? (redis!.shards.some(({ keysElsewhere }) => keysElsewhere > 0) ? null : 0);
@@ -293,7 +298,7 @@ function redisChange({ redis }: Manifest, { conflict, ...part }: RedisRestore): 
 }
 
 function functionsChange(manifest: Manifest, functions: 'missing' | 'replace'): Plan['changes'][number] {
-  const libraries = functionsIn(manifest);
+  const libraries = backupRedisFunctionCount(manifest);
   return {
     where: 'Redis',
     now: text('change.functions.now'),
@@ -301,14 +306,14 @@ function functionsChange(manifest: Manifest, functions: 'missing' | 'replace'): 
   };
 }
 
-type Replay = NonNullable<NonNullable<RestoreData['mongo']>['replay']>;
+type Replay = NonNullable<NonNullable<RestorePlanData['mongo']>['replay']>;
 
 /** Where Redis is left out because it would not be beside: what it would do. */
 function redisLeft({ redis }: Manifest): Text {
   return text('warning.redisBeside', { keys: redis!.shards.reduce((sum, { keys }) => sum + keys, 0) });
 }
 
-async function warnings(context: RunbookContext, manifest: Manifest, data: RestoreData): Promise<readonly Text[]> {
+async function warnings(context: RunbookContext, manifest: Manifest, data: RestorePlanData): Promise<readonly Text[]> {
   const { profile, redis } = context;
   const { profileId, mongo } = manifest;
   const signsIn = (profile.mongo?.username ?? profile.mongo?.signIn) !== undefined;
@@ -327,11 +332,13 @@ async function warnings(context: RunbookContext, manifest: Manifest, data: Resto
     ...(data.mongo?.lacksAdminAccounts ? [text('warning.accounts.admin')] : []),
     ...(nodes.some(({ keeps }) => keeps === 'nothing') && !data.redis?.saves ? [text('warning.redisNotKept')] : []),
     ...(data.redis?.shiftsTimes && hasKeysWithTtl ? [text('warning.redisTimes')] : []),
-    ...(data.redis && !data.redis.functions && functionsIn(manifest) > 0 ? [text('warning.functions')] : []),
+    ...(data.redis && !data.redis.functions && backupRedisFunctionCount(manifest) > 0
+      ? [text('warning.functions')]
+      : []),
   ];
 }
 
-function inPlaceWarning({ replay, keepOld }: NonNullable<RestoreData['mongo']>): Text {
+function inPlaceWarning({ replay, keepOld }: NonNullable<RestorePlanData['mongo']>): Text {
   const key = `warning.inPlace${replay ? '.until' : ''}${keepOld ? '' : '.dropped'}`;
   return replay ? text(key, { moment: momentText(replay.upTo) }) : text(key);
 }

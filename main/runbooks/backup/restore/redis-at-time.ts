@@ -10,51 +10,66 @@ import type { OpenedBackup } from '../../../backup/set/open-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ActStep, CheckStep, ChangeEstimate, StepContext, RunbookContext } from '../../../runbook/runbook.ts';
 import { check, journalledAct } from '../../parts.ts';
-import { keysChecks, redisTargetCheck, roomCheck } from './checks.ts';
-import type { RestoreData } from './choice.ts';
-import { redisSizeOf, REPLAYED_KEYS } from './forecast/duration.ts';
-import { estimateRedis } from './forecast/estimate.ts';
-import { functionsIn } from './plan.ts';
-import { forgetReplayed, prepareReplay, replayedSet, withRedisAt, MEMORY_PER_BYTE } from './redis-state.ts';
-import { compareRedis, keysOptions, checkKeyConflicts, restoreFunctions, restoreRedis } from './redis.ts';
+import { keyRestoreChecks, redisRestoreTargetCheck, redisRestoreMemoryCheck } from './checks.ts';
+import type { RestorePlanData } from './choice.ts';
+import { redisBackupSize, REPLAYED_KEYS_JOURNAL_KEY } from './forecast/duration.ts';
+import { estimateRedisRestoreChanges } from './forecast/estimate.ts';
+import { backupRedisFunctionCount } from './plan.ts';
+import {
+  removeReplayedBackup,
+  prepareRedisReplay,
+  replayIntoTempBackup,
+  withRedisBackupAtTime,
+  MEMORY_PER_RDB_BYTE,
+} from './redis-state.ts';
+import {
+  compareRedisRestoreStep,
+  keyRestoreOptions,
+  checkKeyConflicts,
+  restoreRedisFunctionsStep,
+  restoreRedisKeysStep,
+} from './redis.ts';
 import { exactTimeText } from '../../../../shared/backups/moment.ts';
 import { planRedisPitr } from '../../../backup/recovery/planner.ts';
 import { estimateRestoreMemory } from '../../../backup/redis/restore/room-for-keys.ts';
-import { readByTrial } from './forecast/trial.ts';
-import { usualSpare } from './spare-server.ts';
+import { checkByTrialRestore } from './forecast/trial.ts';
+import { defaultReplayServerId } from './spare-server.ts';
 
-export interface RedisSteps {
+export interface RedisRestoreSteps {
   readonly checks: readonly CheckStep[];
   /** They change nothing, and come before MongoDB is put in place. */
   readonly preparing: readonly ActStep[];
   readonly writing: readonly ActStep[];
 }
 
-export function redisAtTime(asked: RestoreData, time: RedisPitrTarget): RedisSteps {
+export function redisPointInTimeSteps(asked: RestorePlanData, time: RedisPitrTarget): RedisRestoreSteps {
   const data = { ...asked, fetchFrom: null };
   const { conflict, functions, removesNewer, expectsNoFunctions } = data.redis!;
-  const replayed = (context: StepContext): Promise<OpenedBackup> => replayedSet(context, time, context.runId);
+  const replayed = (context: StepContext): Promise<OpenedBackup> => replayIntoTempBackup(context, time, context.runId);
   const onReplayed = (step: ActStep): ActStep => ({
     ...step,
     act: async (context) => step.act(reading(context, await replayed(context))),
   });
   const hasFunctions = async (context: StepContext) => context.recorded(LIBRARIES) !== 0;
-  const keys = restoreRedis(data);
+  const keys = restoreRedisKeysStep(data);
   /** Libraries that only the stream has loaded come with the keys. */
   const withFunctions: ActStep['act'] = async (context) => {
-    if (functions && expectsNoFunctions && (await hasFunctions(context))) await restoreFunctions(data).act(context);
+    if (functions && expectsNoFunctions && (await hasFunctions(context)))
+      await restoreRedisFunctionsStep(data).act(context);
     return keys.act(context);
   };
   return {
-    checks: [redisTargetCheck(), replayCheck(time), roomAtTimeCheck(data, time)],
+    checks: [redisRestoreTargetCheck(), replayCheck(time), roomAtTimeCheck(data, time)],
     preparing: [replayRedis(data, time), ...(conflict === 'fail' ? [onReplayed(checkKeyConflicts(data))] : [])],
     writing: [
       ...[
         { ...keys, act: withFunctions, estimate: estimate(data, time) },
-        compareRedis(data),
+        compareRedisRestoreStep(data),
         ...(removesNewer ? [removeNewer(data)] : []),
       ].map(onReplayed),
-      ...(functions && !expectsNoFunctions ? [{ ...onReplayed(restoreFunctions(data)), when: hasFunctions }] : []),
+      ...(functions && !expectsNoFunctions
+        ? [{ ...onReplayed(restoreRedisFunctionsStep(data)), when: hasFunctions }]
+        : []),
       forget(),
     ],
   };
@@ -69,49 +84,49 @@ function reading<Context extends RunbookContext>(context: Context, set: OpenedBa
 
 const replayCheck = (time: RedisPitrTarget): CheckStep =>
   check('redisReplay', async (context) => {
-    const { server, version } = (await prepareReplay(context, time)).program;
+    const { server, version } = (await prepareRedisReplay(context, time)).program;
     return { ok: true, text: text('redisReplay.ok', { server: `${server} ${version}` }) };
   });
 
 /** It replays only if the full backup and the stream together might not fit. A plan writes to no spare server. */
-const roomAtTimeCheck = (data: RestoreData, time: RedisPitrTarget): CheckStep =>
+const roomAtTimeCheck = (data: RestorePlanData, time: RedisPitrTarget): CheckStep =>
   check('redisRoom', async (context) => {
     const { histories } = await planRedisPitr(context.backups, context.profile.id, time, context.signal);
     const { manifest } = histories[0]!.set;
     const nodes = await estimateRestoreMemory({ redis: context.redis!, manifest, set: null, isChosen: () => true });
     if (nodes.length === 0) return { ok: true, text: text('redisRoom.unlimited') };
-    const grownBytes = MEMORY_PER_BYTE * histories.reduce((sum, { streamBytes }) => sum + streamBytes, 0);
+    const grownBytes = MEMORY_PER_RDB_BYTE * histories.reduce((sum, { streamBytes }) => sum + streamBytes, 0);
     const least = nodes.reduce((a, b) => (a.freeBytes - a.needBytes <= b.freeBytes - b.needBytes ? a : b));
     const needBytes = Math.ceil(least.needBytes + grownBytes);
     if (needBytes <= least.freeBytes) return { ok: true, text: text('redisRoom.ok', { ...least, needBytes }) };
     const bytes =
-      (time.replayOn ?? usualSpare())
+      (time.replayOn ?? defaultReplayServerId())
         ? Infinity
         : histories.reduce((sum, { base }) => sum + (base?.memoryBytes ?? 0), grownBytes);
-    return readByTrial(context, bytes, (own) =>
-      withRedisAt(own, time, (set) => roomCheck(data).read(reading(own, set))),
+    return checkByTrialRestore(context, bytes, (own) =>
+      withRedisBackupAtTime(own, time, (set) => redisRestoreMemoryCheck(data).read(reading(own, set))),
     );
   });
 
-const replayRedis = (data: RestoreData, time: RedisPitrTarget): ActStep =>
+const replayRedis = (data: RestorePlanData, time: RedisPitrTarget): ActStep =>
   journalledAct('redis-replayed', {
     id: 'redis-replay',
     title: text('act.redisReplay', { moment: exactTimeText(time.atMs) }),
     cancellable: true,
     cleanUpTitle: text('act.redisForget'),
-    cleanUp: (context) => forgetReplayed(context, context.runId),
+    cleanUp: (context) => removeReplayedBackup(context, context.runId),
     async act(context) {
-      const set = await replayedSet(context, time, context.runId, {
+      const set = await replayIntoTempBackup(context, time, context.runId, {
         timedUpToMs: time.atMs,
         onWaiting: () => context.note(text('redisReplay.waiting')),
         onShards: (done, total) => context.progress({ done, total, unit: 'files', detail: null }),
       });
       const inside = reading(context, set);
       await requireFitting(inside, data);
-      await context.record(LIBRARIES, functionsIn(set.manifest));
-      await context.record(REPLAYED_KEYS, redisSizeOf(set.manifest));
+      await context.record(LIBRARIES, backupRedisFunctionCount(set.manifest));
+      await context.record(REPLAYED_KEYS_JOURNAL_KEY, redisBackupSize(set.manifest));
       let [keys, expired] = [0, 0];
-      await eachKeyToRestore(await keysOptions(inside, data), (key) => {
+      await eachKeyToRestore(await keyRestoreOptions(inside, data), (key) => {
         if (hasExpired(key, context.clock)) expired += 1;
         else keys += 1;
         return undefined;
@@ -121,20 +136,20 @@ const replayRedis = (data: RestoreData, time: RedisPitrTarget): ActStep =>
   });
 
 const estimate =
-  (data: RestoreData, time: RedisPitrTarget) =>
+  (data: RestorePlanData, time: RedisPitrTarget) =>
   (context: StepContext): Promise<ChangeEstimate> =>
-    withRedisAt(context, time, async (set) => {
-      const options = await keysOptions(reading(context, set), data, async ({ clock }) => clock.now());
-      const { changes, text: summary } = await estimateRedis(options, data);
+    withRedisBackupAtTime(context, time, async (set) => {
+      const options = await keyRestoreOptions(reading(context, set), data, async ({ clock }) => clock.now());
+      const { changes, text: summary } = await estimateRedisRestoreChanges(options, data);
       const after = text(data.redis!.removesNewer ? 'after.newer.remove' : 'after.stays');
       const newer = { where: '*', now: text('now.newer', { keys: await eachKeyNotInBackup(options) }), after };
       return { text: summary, changes: [...changes, newer] };
     });
 
 /** What a plan checks for an ordinary backup can be checked only now, still before anything is written. */
-async function requireFitting(context: StepContext, data: RestoreData): Promise<void> {
+async function requireFitting(context: StepContext, data: RestorePlanData): Promise<void> {
   const { texts } = context.runbook('backup.restore');
-  for (const step of keysChecks(data)) {
+  for (const step of keyRestoreChecks(data)) {
     const found = await step.read(context);
     if (found.ok) continue;
     const reason = inBoth((language) => say(texts[language] ?? texts.en, found.text, language));
@@ -142,14 +157,14 @@ async function requireFitting(context: StepContext, data: RestoreData): Promise<
   }
 }
 
-const removeNewer = (data: RestoreData): ActStep =>
+const removeNewer = (data: RestorePlanData): ActStep =>
   journalledAct('redis-newer-removed', {
     id: 'redis-remove-newer',
     title: text('act.redisNewer'),
     commands: [{ where: 'Redis', command: 'UNLINK <key>' }],
     cancellable: true,
     act: async (context) =>
-      text('redisNewer.done', { keys: await removeKeysNotInBackup(await keysOptions(context, data)) }),
+      text('redisNewer.done', { keys: await removeKeysNotInBackup(await keyRestoreOptions(context, data)) }),
   });
 
 const forget = (): ActStep =>
@@ -157,5 +172,5 @@ const forget = (): ActStep =>
     id: 'redis-forget',
     title: text('act.redisForget'),
     cancellable: false,
-    act: (context) => forgetReplayed(context, context.runId).then(() => undefined),
+    act: (context) => removeReplayedBackup(context, context.runId).then(() => undefined),
   });

@@ -21,20 +21,25 @@ import type { RedisProgram } from '../../../scratch/redis-programs.ts';
 import type { OpenScratchOptions } from '../../../scratch/scratch-targets.ts';
 import { compileKeyPattern } from '../../../redis/keys/key-pattern.ts';
 import { planRedisPitr } from '../../../backup/recovery/planner.ts';
-import { noteRedisReplay } from './forecast/duration.ts';
-import { onSpare, requireSpare, usualSpare, type SpareContext } from './spare-server.ts';
+import { recordRedisReplayTiming } from './forecast/duration.ts';
+import {
+  withReplayServer,
+  requireReplayServer,
+  defaultReplayServerId,
+  type ReplayServerContext,
+} from './spare-server.ts';
 import { requireNoHashFieldTtls } from '../../../backup/redis/replay/send-shard.ts';
 
-export type ReplayContext = Pick<RunbookContext, 'backups' | 'clock'> & SpareContext;
+export type RedisReplayContext = Pick<RunbookContext, 'backups' | 'clock'> & ReplayServerContext;
 
 /** What keys take in memory, by their bytes in an RDB. */
-export const MEMORY_PER_BYTE = 2.5;
+export const MEMORY_PER_RDB_BYTE = 2.5;
 const MAX_TRIES = 3;
 const END_OF_TIME_MS = 2 ** 48;
 /** Every Redis 8 has it built in. */
 const BUILT_IN_MODULE = 'vectorset';
 
-export interface Replayer {
+export interface RedisReplaySetup {
   readonly histories: readonly ShardHistory[];
   /** Of a spare server it has no path. */
   readonly program: RedisProgram;
@@ -43,16 +48,19 @@ export interface Replayer {
 }
 
 /** Reads no stream, so a plan can afford it. Throws `bad_request` in a gap, `not_found` without a fitting server, and `limited`. */
-export async function prepareReplay(context: ReplayContext, time: RedisPitrTarget): Promise<Replayer> {
+export async function prepareRedisReplay(
+  context: RedisReplayContext,
+  time: RedisPitrTarget,
+): Promise<RedisReplaySetup> {
   const { backups, profile, signal } = context;
   return replayerFor(context, (await planRedisPitr(backups, profile.id, time, signal)).histories, time.replayOn);
 }
 
 async function replayerFor(
-  context: ReplayContext,
+  context: RedisReplayContext,
   histories: readonly ShardHistory[],
-  spare = usualSpare(),
-): Promise<Replayer> {
+  spare = defaultReplayServerId(),
+): Promise<RedisReplaySetup> {
   const { scratch } = context;
   const wanted = (await Promise.all(histories.map(readRdbSourceServer))).reduce((a, b) =>
     isOlderVersion(a.version, b.version) ? b : a,
@@ -60,7 +68,7 @@ async function replayerFor(
   const sizes = histories.map(({ set, base, streamBytes }) => {
     const file = set.manifest.files.find(({ path }) => path === base?.file);
     const baseBytes = file?.chunks?.plainBytes ?? file?.sizeBytes ?? 0;
-    return { disk: 2 * baseBytes + streamBytes, memory: base?.memoryBytes ?? baseBytes * MEMORY_PER_BYTE };
+    return { disk: 2 * baseBytes + streamBytes, memory: base?.memoryBytes ?? baseBytes * MEMORY_PER_RDB_BYTE };
   });
   const diskBytes = sizes.reduce((sum, { disk }) => sum + disk, 0);
   const memoryBytes = Math.ceil(Math.max(...sizes.map(({ memory }) => memory)));
@@ -69,7 +77,7 @@ async function replayerFor(
     throw appError('limited', 'backup.replay-needs-room', { diskBytes, memoryBytes, freeDisk, freeMemory });
   if (spare !== undefined) {
     for (const history of histories) requireNoHashFieldTtls(history);
-    const release = await requireSpare(context, spare, wanted, memoryBytes);
+    const release = await requireReplayServer(context, spare, wanted, memoryBytes);
     return { histories, program: { ...release, path: '', isNamed: true }, spare };
   }
   const program = await scratch.programFor(wanted);
@@ -86,9 +94,9 @@ interface Watching extends Pick<ReplayShardsOptions, 'onShards'> {
   readonly timedUpToMs?: number;
 }
 
-/** Keeps the result under `name` until `forgetReplayed`, and replays only if it is not there. */
-export async function replayedSet(
-  context: ReplayContext,
+/** Keeps the result under `name` until `removeReplayedBackup`, and replays only if it is not there. */
+export async function replayIntoTempBackup(
+  context: RedisReplayContext,
   time: RedisPitrTarget,
   name: string,
   watching: Watching = {},
@@ -99,7 +107,7 @@ export async function replayedSet(
   const kept = await openReplayedBackup(folder, histories[0]!.set);
   if (kept) return kept;
   for (let tries = 1; ; tries += 1) {
-    const replayer = await prepareReplay(context, time);
+    const replayer = await prepareRedisReplay(context, time);
     try {
       return await replay(context, replayer, { ...watching, time, folder });
     } catch (error) {
@@ -110,9 +118,9 @@ export async function replayedSet(
   }
 }
 
-/** Replays all of these histories, whatever their times. Keeps the result as `replayedSet` does. */
-export async function replayedWhole(
-  context: ReplayContext,
+/** Replays all of these histories, whatever their times. Keeps the result as `replayIntoTempBackup` does. */
+export async function replayFullShardHistories(
+  context: RedisReplayContext,
   histories: readonly ShardHistory[],
   name: string,
   replayOn?: string,
@@ -127,8 +135,8 @@ export async function replayedWhole(
 }
 
 async function replay(
-  context: ReplayContext,
-  replayer: Replayer,
+  context: RedisReplayContext,
+  replayer: RedisReplaySetup,
   { onWaiting: tellWaiting, timedUpToMs, ...options }: Watching & Pick<ReplayShardsOptions, 'time' | 'folder'>,
 ): Promise<OpenedBackup> {
   const { clock, signal } = context;
@@ -148,21 +156,26 @@ async function replay(
     signal,
   });
   if (timedUpToMs !== undefined && !hasWaited)
-    await noteRedisReplay(context, replayer.histories[0]!.set.manifest, timedUpToMs, performance.now() - startedMs);
+    await recordRedisReplayTiming(
+      context,
+      replayer.histories[0]!.set.manifest,
+      timedUpToMs,
+      performance.now() - startedMs,
+    );
   return set;
 }
 
-export function forgetReplayed({ scratch }: Pick<ReplayContext, 'scratch'>, name: string): Promise<void> {
+export function removeReplayedBackup({ scratch }: Pick<RedisReplayContext, 'scratch'>, name: string): Promise<void> {
   return removePath(scratch.workFolder(name));
 }
 
 async function onReplayer<Result>(
-  context: ReplayContext,
-  { program: redisProgram, spare }: Replayer,
+  context: RedisReplayContext,
+  { program: redisProgram, spare }: RedisReplaySetup,
   use: (redis: RedisAccess) => Promise<Result>,
   reported: Partial<Pick<OpenScratchOptions, 'onWaiting' | 'onFolder'>> = {},
 ): Promise<Result> {
-  if (spare !== undefined) return onSpare(context, spare, redisProgram, use, reported.onFolder);
+  if (spare !== undefined) return withReplayServer(context, spare, redisProgram, use, reported.onFolder);
   const { scratch, signal } = context;
   const kinds = { redis: true, mongo: false, allowsDebug: true };
   const target = await scratch.open({ ...kinds, redisProgram, signal, onWaiting: () => undefined, ...reported });
@@ -174,28 +187,28 @@ async function onReplayer<Result>(
 }
 
 /** The set exists only while `use` runs. */
-export async function withRedisAt<Result>(
-  context: ReplayContext,
+export async function withRedisBackupAtTime<Result>(
+  context: RedisReplayContext,
   time: RedisPitrTarget,
   use: (set: OpenedBackup) => Promise<Result>,
 ): Promise<Result> {
   const name = randomUUID();
   try {
-    return await use(await replayedSet(context, time, name));
+    return await use(await replayIntoTempBackup(context, time, name));
   } finally {
-    await forgetReplayed(context, name);
+    await removeReplayedBackup(context, name);
   }
 }
 
 /** `read` gets a scratch server that holds only this key, with the TTL that it had then, or nothing. */
-export function keyAt<Result>(
-  context: ReplayContext,
+export function readKeyAtPointInTime<Result>(
+  context: RedisReplayContext,
   time: RedisPitrTarget,
   { key, database }: { readonly key: Buffer; readonly database: number },
   read: (redis: RedisAccess, node: string) => Promise<Result>,
 ): Promise<Result> {
-  return withRedisAt(context, time, async (set) =>
-    onReplayer(context, await prepareReplay(context, time), async (redis) => {
+  return withRedisBackupAtTime(context, time, async (set) =>
+    onReplayer(context, await prepareRedisReplay(context, time), async (redis) => {
       const chosen = { filter: (name: Uint8Array) => key.equals(name), database, shiftsToMs: context.clock.now() };
       const how = { form: null, conflict: 'replace', onAgain: () => undefined } as const;
       await restoreKeys({ ...allKeysOf(context, redis, set), ...chosen, ...how });
@@ -205,18 +218,18 @@ export function keyAt<Result>(
 }
 
 /** Compares that time with the servers now. `keys` is a pattern. */
-export function changesAt(
-  context: ReplayContext & { readonly redis: RedisAccess },
+export function keyChangesSinceTime(
+  context: RedisReplayContext & { readonly redis: RedisAccess },
   time: RedisPitrTarget,
   { keys, database }: { readonly keys?: string | undefined; readonly database?: number | undefined } = {},
 ): Promise<RestoreKeyChangeCounts> {
   const chosen = { filter: keys === undefined ? null : compileKeyPattern(keys), database: database ?? null };
-  return withRedisAt(context, time, (set) =>
+  return withRedisBackupAtTime(context, time, (set) =>
     countRestoreKeyChanges({ ...allKeysOf(context, context.redis, set), ...chosen }),
   );
 }
 
-function allKeysOf({ clock, signal }: ReplayContext, redis: RedisAccess, set: OpenedBackup): KeyRestoreContext {
+function allKeysOf({ clock, signal }: RedisReplayContext, redis: RedisAccess, set: OpenedBackup): KeyRestoreContext {
   const all = { filter: null, database: null, shiftsToMs: null };
   return { redis, set, inSet: set.manifest.redis!, ...all, clock, signal, onKeys: () => undefined };
 }

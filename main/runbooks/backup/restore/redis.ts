@@ -23,12 +23,12 @@ import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.t
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { journalledAct } from '../../parts.ts';
-import { openChosen, openPaced } from '../stored-set.ts';
-import type { RedisRestore, RestoreData } from './choice.ts';
-import { estimateRedis } from './forecast/estimate.ts';
+import { openPlannedBackup, openThrottledBackup } from '../stored-set.ts';
+import type { RedisRestoreOptions, RestorePlanData } from './choice.ts';
+import { estimateRedisRestoreChanges } from './forecast/estimate.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { compileKeyPattern } from '../../../redis/keys/key-pattern.ts';
-import { withoutClientWrites } from './client-writes.ts';
+import { excludeClientWrittenKeys } from './client-writes.ts';
 
 /** More than this share of keys that are not as in the set cannot be clients writing meanwhile. */
 const MAX_CHANGED_SHARE = 0.05;
@@ -36,12 +36,12 @@ const MAX_CHANGED_SHARE = 0.05;
 const EVICTED = 'redis-evicted-before';
 const BEGUN_MS = 'redis-begun-ms';
 
-export async function keysOptions(
+export async function keyRestoreOptions(
   context: StepContext,
-  data: RestoreData,
+  data: RestorePlanData,
   shiftsTo: (context: StepContext) => Promise<number> = shiftMoment,
 ): Promise<KeyRestoreContext> {
-  const set = await openPaced(context, data);
+  const set = await openThrottledBackup(context, data);
   const inSet = set.manifest.redis!;
   const total = inSet.shards.reduce((sum, { keys }) => sum + keys, 0);
   const { keys, database, shiftsTimes, leavesUnfit } = data.redis!;
@@ -69,14 +69,14 @@ async function shiftMoment(context: StepContext): Promise<number> {
 }
 
 /** Where no key may exist: looks at all of them before the first is written. */
-export const checkKeyConflicts = (data: RestoreData): ActStep =>
+export const checkKeyConflicts = (data: RestorePlanData): ActStep =>
   journalledAct('redis-free', {
     id: 'redis-look',
     title: text('act.look'),
     commands: [{ where: 'Redis', command: 'EXISTS <key>' }],
     cancellable: true,
     async act(context) {
-      const { existing, example } = await countExistingKeys(await keysOptions(context, data));
+      const { existing, example } = await countExistingKeys(await keyRestoreOptions(context, data));
       if (existing > 0) {
         throw appError(
           'conflict',
@@ -89,7 +89,7 @@ export const checkKeyConflicts = (data: RestoreData): ActStep =>
     },
   });
 
-export const restoreRedis = (data: RestoreData): ActStep => {
+export const restoreRedisKeysStep = (data: RestorePlanData): ActStep => {
   const conflict = data.redis!.conflict;
   return journalledAct('redis-restored', {
     id: 'redis-restore',
@@ -99,7 +99,7 @@ export const restoreRedis = (data: RestoreData): ActStep => {
     ],
     cancellable: true,
     estimate: async (context) =>
-      estimateRedis(await keysOptions(context, data, async ({ clock }) => clock.now()), data),
+      estimateRedisRestoreChanges(await keyRestoreOptions(context, data, async ({ clock }) => clock.now()), data),
     async act(context) {
       const wasBegun = context.recorded('redis-begun') === true;
       await context.record('redis-begun', true);
@@ -107,21 +107,21 @@ export const restoreRedis = (data: RestoreData): ActStep => {
       // After a crash, keys that exist may be those this very run has written.
       const policy = wasBegun && conflict === 'fail' ? 'skip' : conflict;
       const redis = context.redis!;
-      if (context.recorded(EVICTED) === undefined) await context.record(EVICTED, await evictedOn(redis));
+      if (context.recorded(EVICTED) === undefined) await context.record(EVICTED, await evictedKeysByNode(redis));
       const { restored, skipped, expired, left } = await restoreKeys({
-        ...(await keysOptions(context, data)),
+        ...(await keyRestoreOptions(context, data)),
         form: await readTargetRdbFormat(redis),
         conflict: policy,
         onAgain: () => context.note(text('redis.again')),
       });
       for (const [index, { why, ...values }] of left.entries())
         await context.missing(`redis-${why}-${index}`, text(`redis.left.${why}`, { ...values }));
-      const modules = modulesWithMore(await openChosen(context, data), data.redis!);
+      const modules = modulesWithMore(await openPlannedBackup(context, data), data.redis!);
       if (modules.length > 0) {
         await context.missing('redis-modules', text('redis.left.more', { modules: modules.join(', ') }));
         await context.record('redis-in-part', true);
       }
-      const lacksFunctions = lacksAskedFunctions(await openPaced(context, data), data.redis!);
+      const lacksFunctions = lacksAskedFunctions(await openThrottledBackup(context, data), data.redis!);
       if (lacksFunctions) await context.missing('redis-functions', text('redis.left.functions'));
       if (left.length > 0 || lacksFunctions) await context.record('redis-in-part', true);
       await context.record('redis-skipped', skipped);
@@ -133,7 +133,7 @@ export const restoreRedis = (data: RestoreData): ActStep => {
   });
 };
 
-export const compareRedis = (data: RestoreData): ActStep =>
+export const compareRedisRestoreStep = (data: RestorePlanData): ActStep =>
   journalledAct('redis-compared', {
     id: 'redis-compare',
     title: text('act.redisCompare'),
@@ -146,7 +146,7 @@ export const compareRedis = (data: RestoreData): ActStep =>
     ],
     cancellable: true,
     async act(context) {
-      const found = await compareRestoredKeys(await keysOptions(context, data));
+      const found = await compareRestoredKeys(await keyRestoreOptions(context, data));
       const skipped = Number(context.recorded('redis-skipped') ?? 0);
       const left = Number(context.recorded('redis-left') ?? 0);
       const evicted = await evictedSince(context);
@@ -155,7 +155,7 @@ export const compareRedis = (data: RestoreData): ActStep =>
       // The stream shows an eviction as it shows a client's DEL.
       const asksStream = evicted === 0 && (found.missing > left || found.otherTtl + found.otherValue > mayDiffer);
       const { compared, missing, missingExample, otherTtl, otherValue, sampled, example, written } = asksStream
-        ? await withoutClientWrites(context, found, Number(context.recorded(BEGUN_MS) ?? context.clock.now()))
+        ? await excludeClientWrittenKeys(context, found, Number(context.recorded(BEGUN_MS) ?? context.clock.now()))
         : { ...found, written: 0 };
       const different = missing + otherTtl + otherValue;
       if (evicted > 0)
@@ -207,14 +207,14 @@ export const compareRedis = (data: RestoreData): ActStep =>
   });
 
 /** What they keep beside their keys comes with no key; whoever restores a few keys does not ask for it. */
-function modulesWithMore({ manifest }: OpenedBackup, { keys, database }: RedisRestore): readonly string[] {
+function modulesWithMore({ manifest }: OpenedBackup, { keys, database }: RedisRestoreOptions): readonly string[] {
   if (keys !== undefined || database !== undefined) return [];
   const modules = manifest.redis!.shards.flatMap((shard) => Object.entries(shard.modules ?? {}));
   return [...new Set(modules.flatMap(([name, { hasMore }]) => (hasMore ? [name] : [])))].sort();
 }
 
 /** The server refused them to the scan that made the set. */
-function lacksAskedFunctions({ manifest }: OpenedBackup, { keys, database }: RedisRestore): boolean {
+function lacksAskedFunctions({ manifest }: OpenedBackup, { keys, database }: RedisRestoreOptions): boolean {
   const isWhole = keys === undefined && database === undefined;
   return isWhole && manifest.redis!.shards.some(({ functionsDenied }) => functionsDenied);
 }
@@ -222,7 +222,7 @@ function lacksAskedFunctions({ manifest }: OpenedBackup, { keys, database }: Red
 const keysIn = (left: readonly UnrestoredKeys[]): number => left.reduce((sum, { keys }) => sum + keys, 0);
 
 /** By node; nothing of one that does not tell. */
-export async function evictedOn(redis: RedisAccess): Promise<Readonly<Record<string, number>>> {
+export async function evictedKeysByNode(redis: RedisAccess): Promise<Readonly<Record<string, number>>> {
   const counts = await Promise.all(
     (await primariesOf(redis)).map(async ({ id }) => {
       const info = parseInfo(String(await redis.command(id, ['INFO', 'stats']).catch(() => '')));
@@ -235,11 +235,11 @@ export async function evictedOn(redis: RedisAccess): Promise<Readonly<Record<str
 
 async function evictedSince(context: StepContext): Promise<number> {
   const before = (context.recorded(EVICTED) ?? {}) as Readonly<Record<string, number>>;
-  const now = await evictedOn(context.redis!);
+  const now = await evictedKeysByNode(context.redis!);
   return Object.entries(now).reduce((sum, [id, count]) => sum + Math.max(0, count - (before[id] ?? count)), 0);
 }
 
-export const saveRedis = (): ActStep =>
+export const persistRedisStep = (): ActStep =>
   journalledAct('redis-saved', {
     id: 'redis-save',
     title: text('act.redisSave'),
@@ -255,7 +255,7 @@ export const saveRedis = (): ActStep =>
 /** A server before Redis 7 has no functions; some take no new ones. The keys are there all the same. */
 const REFUSALS: ReadonlySet<string> = new Set(['unsupported', 'denied', 'conflict', 'bad_request']);
 
-export const restoreFunctions = (data: RestoreData): ActStep => {
+export const restoreRedisFunctionsStep = (data: RestorePlanData): ActStep => {
   const replaces = data.redis!.functions === 'replace';
   return journalledAct('redis-functions', {
     id: 'redis-functions',
@@ -263,7 +263,7 @@ export const restoreFunctions = (data: RestoreData): ActStep => {
     commands: [{ where: 'Redis', command: `FUNCTION LOAD ${replaces ? 'REPLACE ' : ''}<code>` }],
     cancellable: true,
     async act(context) {
-      const set = await openChosen(context, data);
+      const set = await openPlannedBackup(context, data);
       try {
         const libraries = await readFunctionLibraries(set, set.manifest.redis!);
         const options = { replaces, signal: context.signal };

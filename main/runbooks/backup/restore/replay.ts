@@ -19,25 +19,25 @@ import type { MongodumpManifest, Manifest, UnreadableNamespace } from '../../../
 import { backupFileFault, verifyBackupSet } from '../../../backup/verify-set.ts';
 import { readInternalNamespaces } from '../../../mongo/own-names.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import { onPrimary, withMongoErrors } from '../../mongo/primary.ts';
+import { withPrimaryClient, withMongoErrors } from '../../mongo/primary.ts';
 import { journalledAct } from '../../parts.ts';
-import { damagedSet } from '../stored-set.ts';
-import { missingOf, type RestoreData } from './choice.ts';
+import { damagedBackupError } from '../stored-set.ts';
+import { missingFromBackup, type RestorePlanData } from './choice.ts';
 import {
-  forgetPoints,
-  neededNames,
-  pointOf,
-  recordDatabases,
-  recordNeeded,
-  recordPoint,
-  recordReplayed,
-  refusedOf,
+  clearReplayCheckpoints,
+  namespacesToReplay,
+  lastReplayCheckpoint,
+  recordReplayDatabases,
+  recordReplayNamespaces,
+  recordReplayCheckpoint,
+  recordReplayedCollections,
+  rejectedDocumentsOf,
   replayedCollections,
-  reportLeftOut,
-  whyNotLoaded,
+  reportSkippedCollection,
+  collectionLoadFailure,
 } from './journalled.ts';
-import { compareBeside, loadBeside, restoreWork } from './mongo.ts';
-import { applyOwnOplogAgain } from './own-oplog.ts';
+import { compareStagingCollections, loadStagingCollections, openMongoRestoreContext } from './mongo.ts';
+import { reapplyBackupOplog } from './own-oplog.ts';
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import { planMongoPitr } from '../../../backup/recovery/planner.ts';
 import { hashOplogEntry } from '../../../backup/mongo/oplog/lineage.ts';
@@ -48,10 +48,10 @@ const OF_MOMENT = { field: 'until' } as const;
 /** Every entry of a dump counts: which of them its collections held already nobody knows. */
 const BEFORE_ALL: Moment = '0.0';
 
-type Replay = NonNullable<NonNullable<RestoreData['mongo']>['replay']>;
+type Replay = NonNullable<NonNullable<RestorePlanData['mongo']>['replay']>;
 
 /** Throws `bad_request` where the moment cannot be reached from that set, with the nearest that can. */
-export async function planReplay(
+export async function planOplogReplay(
   { backups, profile, clock, mongo: servers }: RunbookContext,
   { id, profileId, mongo }: Manifest,
   { until, databases, collections, branch, from }: WantedReplay,
@@ -121,7 +121,7 @@ function replayOfDump(
 }
 
 /** Reads the slices for what users have created since the set. */
-export async function namesCreatedIn(
+export async function namespacesCreatedInOplog(
   context: RunbookContext,
   { id }: Manifest,
   replayOf: Replay,
@@ -132,7 +132,7 @@ export async function namesCreatedIn(
     if (isOfDump) yield* readOplogEntries([await backups.open(id)], upTo);
     for (const slice of slices) {
       signal.throwIfAborted();
-      yield* readOplogEntries([await openPlanned(context, replayOf, slice)], upTo);
+      yield* readOplogEntries([await openPlannedOplogSlice(context, replayOf, slice)], upTo);
     }
   }
   const own = await withMongoErrors(errorPart('server.primary'), () => readInternalNamespaces(context.mongo!.client()));
@@ -143,7 +143,7 @@ export async function namesCreatedIn(
   });
 }
 
-export const verifySlices = (data: RestoreData, replayOf: Replay): ActStep =>
+export const verifyOplogSlicesStep = (data: RestorePlanData, replayOf: Replay): ActStep =>
   journalledAct('oplog-verified', {
     id: 'verify-oplog',
     title: text('act.verifyOplog'),
@@ -153,10 +153,10 @@ export const verifySlices = (data: RestoreData, replayOf: Replay): ActStep =>
       let bytes = 0;
       const verified = new Set<string>();
       for (const [index, planned] of slices.entries()) {
-        const slice = await openPlanned(context, replayOf, planned);
+        const slice = await openPlannedOplogSlice(context, replayOf, planned);
         const { id, oplog, files } = slice.manifest;
         if (id === planned.id && (!oplog || buildOplogSliceHeader(id, oplog, files).link !== planned.link))
-          throw damagedSet(id, [backupFileFault(id, errorPart('damage.other-slice'))]);
+          throw damagedBackupError(id, [backupFileFault(id, errorPart('damage.other-slice'))]);
         if (!verified.has(id)) bytes += await verifySlice(context, slice);
         verified.add(id);
         context.progress({ done: index + 1, total: slices.length, unit: 'files', detail: null });
@@ -164,20 +164,23 @@ export const verifySlices = (data: RestoreData, replayOf: Replay): ActStep =>
       await requireSameHistory(context, data, replayOf);
       const { only } = data.mongo!;
       if (only !== undefined) {
-        const opened = await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
+        const opened = await Promise.all(slices.map((slice) => openPlannedOplogSlice(context, replayOf, slice)));
         const { renames } = await surveyOplog(readOplogEntries(opened, upTo, { isLent: true }), after);
-        await recordNeeded(context, [...namespacesAcrossRenames(only, renames)]);
+        await recordReplayNamespaces(context, [...namespacesAcrossRenames(only, renames)]);
       }
       return text('verifyOplog.done', { slices: slices.length, bytes });
     },
   });
 
 /** The slices must hold the very entry that the set was taken at. */
-async function requireSameHistory(context: RunbookContext, data: RestoreData, replayOf: Replay): Promise<void> {
+async function requireSameHistory(context: RunbookContext, data: RestorePlanData, replayOf: Replay): Promise<void> {
   const { mongo } = await context.backups.manifestOf(data.set, data.fetchFrom ?? undefined);
   const [expected, first] = [mongo?.lineage?.entry?.hash, replayOf.slices[0]];
   if (expected === undefined || first === undefined) return;
-  for await (const { at, fields } of readOplogEntries([await openPlanned(context, replayOf, first)], replayOf.after))
+  for await (const { at, fields } of readOplogEntries(
+    [await openPlannedOplogSlice(context, replayOf, first)],
+    replayOf.after,
+  ))
     if (at === replayOf.after && hashOplogEntry(fields) === expected) return;
   throw appError('conflict', 'backup.set-of-other-history', { id: data.set }, { retryable: false });
 }
@@ -190,7 +193,7 @@ async function verifySlice(context: RunbookContext, slice: OpenOplogSlice): Prom
       keys: context.backups.keys,
       signal: context.signal,
     });
-    if (faults.length > 0) throw damagedSet(slice.manifest.id, faults);
+    if (faults.length > 0) throw damagedBackupError(slice.manifest.id, faults);
     return bytes;
   } catch (error) {
     const merged = await slice.replacement?.();
@@ -199,7 +202,7 @@ async function verifySlice(context: RunbookContext, slice: OpenOplogSlice): Prom
   }
 }
 
-export function openPlanned(
+export function openPlannedOplogSlice(
   { backups: { oplog }, profile, signal }: RunbookContext,
   { source }: Replay,
   slice: PlannedOplogSlice,
@@ -207,7 +210,7 @@ export function openPlanned(
   return openOplogSlice({ oplog, profileId: source ?? profile.id, signal }, slice);
 }
 
-export const replayMongo = (data: RestoreData, replayOf: Replay): ActStep => ({
+export const replayOplogStep = (data: RestorePlanData, replayOf: Replay): ActStep => ({
   kind: 'act',
   id: 'mongo-replay',
   title: text('act.replay', { moment: momentText(replayOf.upTo) }),
@@ -217,17 +220,17 @@ export const replayMongo = (data: RestoreData, replayOf: Replay): ActStep => ({
   })),
   cancellable: true,
   observe: async (context) => (replayedCollections(context) ? 'done' : 'not-done'),
-  act: onPrimary(async (context) => {
+  act: withPrimaryClient(async (context) => {
     const replayed = await replayFrom(context, data, replayOf).catch((error: unknown) => {
       if (!(error instanceof ReplayNotResumable)) throw error;
       return null;
     });
-    if (replayed === null) await forgetPoints(context);
+    if (replayed === null) await clearReplayCheckpoints(context);
     const { operations, accountChanges, ...all } = replayed ?? (await replayFrom(context, data, replayOf));
     for (const each of all.collections)
-      if (each.leftOut !== undefined) await reportLeftOut(context, each, each.leftOut);
+      if (each.leftOut !== undefined) await reportSkippedCollection(context, each, each.leftOut);
     const collections = all.collections.filter(({ leftOut }) => leftOut === undefined);
-    await recordReplayed(context, collections);
+    await recordReplayedCollections(context, collections);
     const moment = momentText(replayOf.upTo);
     const figures = { operations, collections: collections.length, moment, accountChanges };
     return text(accountChanges === 0 ? 'replay.done' : 'replay.done.accounts', figures);
@@ -235,25 +238,27 @@ export const replayMongo = (data: RestoreData, replayOf: Replay): ActStep => ({
 });
 
 /** Goes on at the last point of an interrupted attempt; where there is none, what is there is loaded anew. */
-async function replayFrom(context: StepContext, data: RestoreData, replayOf: Replay) {
+async function replayFrom(context: StepContext, data: RestorePlanData, replayOf: Replay) {
   const { upTo, after, slices, everyDatabase, isOfDump = false } = replayOf;
-  const from = pointOf(context);
+  const from = lastReplayCheckpoint(context);
   if (from) context.note(text('replay.goesOn', { operations: from.operations }));
   else if (context.recorded('replay-begun') === true) {
-    await forgetPoints(context);
-    await loadBeside(context, data);
-    await compareBeside(context, data);
-    if (data.mongo!.hasOplog) await applyOwnOplogAgain(context, data);
+    await clearReplayCheckpoints(context);
+    await loadStagingCollections(context, data);
+    await compareStagingCollections(context, data);
+    if (data.mongo!.hasOplog) await reapplyBackupOplog(context, data);
   }
   await context.record('replay-begun', true);
-  const { client, id, set, loaded, sideOf } = await restoreWork(context, data);
-  const opened = isOfDump ? [set] : await Promise.all(slices.map((slice) => openPlanned(context, replayOf, slice)));
+  const { client, id, set, loaded, sideOf } = await openMongoRestoreContext(context, data);
+  const opened = isOfDump
+    ? [set]
+    : await Promise.all(slices.map((slice) => openPlannedOplogSlice(context, replayOf, slice)));
   const paced = opened.map((slice) => ({ ...slice, ...(set.pace && { pace: set.pace }) }));
   const found = await surveyOplog(readOplogEntries(opened, upTo, { isLent: true }), after);
   const own = await readInternalNamespaces(client, found.restores);
   const isWanted = (database: string): boolean =>
     data.mongo!.databases.includes(database) || (everyDatabase && !own.hasDatabase(database));
-  await recordDatabases(context, [...found.databases].filter(isWanted));
+  await recordReplayDatabases(context, [...found.databases].filter(isWanted));
   let operations = from?.operations ?? 0;
   const collections = await replayOplog({
     client,
@@ -261,11 +266,11 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
     survey: found,
     after,
     collections: [
-      ...missingOf(set.manifest, data.mongo!).flatMap(asLeftOut),
+      ...missingFromBackup(set.manifest, data.mongo!).flatMap(asLeftOut),
       ...(await Promise.all(
         loaded.map(async (each) => {
           const { database, name, type } = each;
-          const leftOut = whyNotLoaded(context, each);
+          const leftOut = collectionLoadFailure(context, each);
           return {
             ...(await readCollectionMetadata(set, each)),
             database,
@@ -280,17 +285,17 @@ async function replayFrom(context: StepContext, data: RestoreData, replayOf: Rep
       ...(isOfDump
         ? loaded.map(namespaceOf)
         : (set.manifest.mongo?.apart ?? []).map(({ namespace }) => namespaceOf(parseUserNamespace(namespace)))),
-      ...loaded.filter((each) => refusedOf(context, each) !== null).map(namespaceOf),
+      ...loaded.filter((each) => rejectedDocumentsOf(context, each) !== null).map(namespaceOf),
     ]),
     isWanted,
     own,
     only: data.mongo!.only
-      ? { needed: new Set(neededNames(context) ?? data.mongo!.only), asked: new Set(data.mongo!.only) }
+      ? { needed: new Set(namespacesToReplay(context) ?? data.mongo!.only), asked: new Set(data.mongo!.only) }
       : null,
     placeOf: sideOf,
     scratchName: scratchCollectionName(id),
     from,
-    onPoint: (point) => recordPoint(context, point),
+    onPoint: (point) => recordReplayCheckpoint(context, point),
     signal: context.signal,
     onOperations: (count) => {
       operations += count;

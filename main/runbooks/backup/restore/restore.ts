@@ -6,113 +6,144 @@ import { collectionDataFiles } from '../../../backup/mongo/collections/data-file
 import { isInAdminDatabase } from '../../../backup/mongo/collections/names.ts';
 import type { BackupSetStore } from '../../../backup/stores/set-store.ts';
 import { defineRunbook, type ActStep, type Step, type StepContext } from '../../../runbook/runbook.ts';
-import { mongoTargetCheck, needsOfRestore, rightsCheck, needsOfReplay } from '../../mongo/primary.ts';
+import {
+  writablePrimaryCheck,
+  privilegesForRestore,
+  mongoPrivilegesCheck,
+  privilegesForOplogReplay,
+} from '../../mongo/primary.ts';
 import { journalledAct, wordsIn } from '../../parts.ts';
-import { damagedSet, fetchSet, forgetFetched, openChosen, readBytes, setCheck } from '../stored-set.ts';
-import { mongoFormCheck, redisChecks } from './checks.ts';
-import { collectionsOf, targetDatabases, type RestoreData } from './choice.ts';
-import { isSomethingMissing } from './journalled.ts';
-import { compareMongo, indexMongo, loadMongo } from './mongo.ts';
-import { replayOwnOplog } from './own-oplog.ts';
-import { dropKept, makeDirect, cutOverMongo, restoreAccounts } from './in-place.ts';
-import { Parameters, RESTORE_FIELDS } from './parameters.ts';
+import {
+  damagedBackupError,
+  openRemoteBackupStep,
+  clearFetchedBackupStep,
+  openPlannedBackup,
+  verifyFilesWithProgress,
+  backupCompleteCheck,
+} from '../stored-set.ts';
+import { mongoCompatibilityCheck, redisRestoreChecks } from './checks.ts';
+import { collectionsToRestore, restoreTargetDatabases, type RestorePlanData } from './choice.ts';
+import { isRestoreIncomplete } from './journalled.ts';
+import { compareMongoRestoreStep, buildRestoredIndexesStep, loadMongoBackupStep } from './mongo.ts';
+import { replayBackupOplogStep } from './own-oplog.ts';
+import {
+  dropReplacedCollectionsStep,
+  restoreUnrenamableStep,
+  mongoCutOverStep,
+  restoreMongoUsersStep,
+} from './in-place.ts';
+import { RestoreParameters, RESTORE_FORM_FIELDS } from './parameters.ts';
 import { planRestore } from './plan-time.ts';
-import { redisAtTime, type RedisSteps } from './redis-at-time.ts';
-import { compareRedis, checkKeyConflicts, restoreFunctions, restoreRedis, saveRedis } from './redis.ts';
-import { replayMongo, verifySlices } from './replay.ts';
-import { timed } from './forecast/duration.ts';
-import { ttlCheck } from './forecast/ttl-check.ts';
+import { redisPointInTimeSteps, type RedisRestoreSteps } from './redis-at-time.ts';
+import {
+  compareRedisRestoreStep,
+  checkKeyConflicts,
+  restoreRedisFunctionsStep,
+  restoreRedisKeysStep,
+  persistRedisStep,
+} from './redis.ts';
+import { replayOplogStep, verifyOplogSlicesStep } from './replay.ts';
+import { withRestoreStepTiming } from './forecast/duration.ts';
+import { restoreTtlExpiryCheck } from './forecast/ttl-check.ts';
 
-export const backupRestore = defineRunbook({
+export const backupRestoreRunbook = defineRunbook({
   id: 'backup.restore',
   area: 'backup',
   effect: 'destroy',
   mayOnlyAdd: true,
-  intends: ({ mongo, redis }: RestoreData) => [
+  intends: ({ mongo, redis }: RestorePlanData) => [
     ...(mongo ? (['changes-collections', 'removes-documents'] as const) : []),
     ...(redis ? (['removes-keys'] as const) : []),
     ...(redis?.whenFull === 'go-on' ? (['evicts-keys'] as const) : []),
   ],
   texts: wordsIn(import.meta.dirname, '../../mongo'),
-  fields: RESTORE_FIELDS,
-  parameters: Parameters,
+  fields: RESTORE_FORM_FIELDS,
+  parameters: RestoreParameters,
   plan: planRestore,
-  database: ({ redis }: RestoreData) => redis?.database,
-  holds: ({ mongo, redis }: RestoreData) => [
+  database: ({ redis }: RestorePlanData) => redis?.database,
+  holds: ({ mongo, redis }: RestorePlanData) => [
     ...(mongo ? ['mongo' as const] : []),
     ...(redis ? ['redis' as const] : []),
   ],
-  about: ({ set, mongo }: RestoreData) => ({
+  about: ({ set, mongo }: RestorePlanData) => ({
     set,
     ...(mongo && { databases: mongo.databases, ...(mongo.only && { collections: mongo.only }) }),
   }),
-  steps(data: RestoreData): readonly Step[] {
+  steps(data: RestorePlanData): readonly Step[] {
     const { mongo, redis } = data;
     const inPlace = mongo?.mode === 'in-place';
-    const keys = redis && (redis.time ? redisAtTime(data, redis.time) : redisOfSet(data));
+    const keys = redis && (redis.time ? redisPointInTimeSteps(data, redis.time) : redisOfSet(data));
     // A replay of Redis reads bases of its own, and checks every chunk as it does.
     const readsSet = mongo !== null || !redis?.time;
     return [
-      ...(readsSet ? [setCheck(data)] : []),
+      ...(readsSet ? [backupCompleteCheck(data)] : []),
       ...(mongo
         ? [
-            mongoTargetCheck(),
-            rightsCheck(
+            writablePrimaryCheck(),
+            mongoPrivilegesCheck(
               mongo.replay
-                ? needsOfReplay(targetDatabases(mongo), inPlace)
-                : needsOfRestore(targetDatabases(mongo), inPlace, mongo.hasOplog),
+                ? privilegesForOplogReplay(restoreTargetDatabases(mongo), inPlace)
+                : privilegesForRestore(restoreTargetDatabases(mongo), inPlace, mongo.hasOplog),
             ),
-            mongoFormCheck(data, mongo),
-            ...(mongo.checksTtl ? [ttlCheck(data)] : []),
+            mongoCompatibilityCheck(data, mongo),
+            ...(mongo.checksTtl ? [restoreTtlExpiryCheck(data)] : []),
           ]
         : []),
       ...(keys?.checks ?? []),
-      ...(data.fetchFrom ? [fetchSet(data.set, data.fetchFrom, 'once')] : []),
+      ...(data.fetchFrom ? [openRemoteBackupStep(data.set, data.fetchFrom, 'once')] : []),
       ...(readsSet ? [verifyBeforeRestore(data)] : []),
-      ...(mongo?.replay && !mongo.replay.isOfDump ? [verifySlices(data, mongo.replay)] : []),
-      ...(mongo ? [loadMongo(data), compareMongo(data)] : []),
-      ...(mongo?.hasOplog ? [replayOwnOplog(data)] : []),
-      ...(mongo?.replay ? [replayMongo(data, mongo.replay)] : []),
-      ...(mongo ? [indexMongo(data)] : []),
+      ...(mongo?.replay && !mongo.replay.isOfDump ? [verifyOplogSlicesStep(data, mongo.replay)] : []),
+      ...(mongo ? [loadMongoBackupStep(data), compareMongoRestoreStep(data)] : []),
+      ...(mongo?.hasOplog ? [replayBackupOplogStep(data)] : []),
+      ...(mongo?.replay ? [replayOplogStep(data, mongo.replay)] : []),
+      ...(mongo ? [buildRestoredIndexesStep(data)] : []),
       ...(keys?.preparing ?? []),
-      ...(inPlace ? [cutOverMongo(data)] : []),
-      ...(mongo?.makesDirect ? [makeDirect(data)] : []),
-      ...(mongo?.accounts ? [restoreAccounts(data)] : []),
+      ...(inPlace ? [mongoCutOverStep(data)] : []),
+      ...(mongo?.makesDirect ? [restoreUnrenamableStep(data)] : []),
+      ...(mongo?.accounts ? [restoreMongoUsersStep(data)] : []),
       ...(keys?.writing ?? []),
-      ...(redis?.saves ? [saveRedis()] : []),
+      ...(redis?.saves ? [persistRedisStep()] : []),
       ...(readsSet ? [markProven(data)] : []),
-      ...(data.fetchFrom ? [forgetFetched(data.set, data.fetchFrom)] : []),
-      ...(inPlace && !mongo.keepOld ? [dropKept(data)] : []),
-    ].map((step) => timed(step, data));
+      ...(data.fetchFrom ? [clearFetchedBackupStep(data.set, data.fetchFrom)] : []),
+      ...(inPlace && !mongo.keepOld ? [dropReplacedCollectionsStep(data)] : []),
+    ].map((step) => withRestoreStepTiming(step, data));
   },
 });
 
-function redisOfSet(data: RestoreData): RedisSteps {
+function redisOfSet(data: RestorePlanData): RedisRestoreSteps {
   const { conflict, functions } = data.redis!;
   return {
-    checks: redisChecks(data),
+    checks: redisRestoreChecks(data),
     preparing: conflict === 'fail' ? [checkKeyConflicts(data)] : [],
-    writing: [restoreRedis(data), compareRedis(data), ...(functions ? [restoreFunctions(data)] : [])],
+    writing: [
+      restoreRedisKeysStep(data),
+      compareRedisRestoreStep(data),
+      ...(functions ? [restoreRedisFunctionsStep(data)] : []),
+    ],
   };
 }
 
-function readFrom({ backups }: StepContext, set: string, fetchFrom: RestoreData['fetchFrom']): Promise<BackupSetStore> {
+function readFrom(
+  { backups }: StepContext,
+  set: string,
+  fetchFrom: RestorePlanData['fetchFrom'],
+): Promise<BackupSetStore> {
   return fetchFrom ? backups.find(fetchFrom) : backups.holderOf(set);
 }
 
-const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestoreData): ActStep =>
+const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestorePlanData): ActStep =>
   journalledAct('set-verified', {
     id: 'verify-set',
     title: text('act.verify'),
     cancellable: true,
     async act(context) {
       const startedMs = context.clock.now();
-      const { files: source, manifest } = await openChosen(context, { set, fetchFrom });
+      const { files: source, manifest } = await openPlannedBackup(context, { set, fetchFrom });
       const shards = new Set(redis && !redis.time ? manifest.redis?.shards.map(({ file }) => file) : []);
       const used = new Set([
         ...(mongo
           ? [
-              ...collectionsOf(manifest, mongo),
+              ...collectionsToRestore(manifest, mongo),
               ...(mongo.accounts ? (manifest.mongo?.collections.filter(isInAdminDatabase) ?? []) : []),
             ].flatMap((each) => [each.metadataFile, ...collectionDataFiles(each).map(({ file }) => file)])
           : []),
@@ -120,7 +151,7 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestoreData): Act
         ...(mongo?.hasOplog ? (manifest.mongo?.oplog?.parts ?? []).map(({ file }) => file) : []),
         ...shards,
       ]);
-      const { faults, files, bytes } = await readBytes(context, source, {
+      const { faults, files, bytes } = await verifyFilesWithProgress(context, source, {
         only: ({ path }) => used.has(path),
         // Documents are loaded beside, and compared before they count. Keys go among those in use.
         onlyBytesOf: ({ path }) => !shards.has(path),
@@ -132,14 +163,14 @@ const verifyBeforeRestore = ({ set, fetchFrom, mongo, redis }: RestoreData): Act
         ).recordVerification(set, {
           verified: { atMs: context.clock.now(), ok: false, by, faults: [...faults] },
         });
-        throw damagedSet(set, faults);
+        throw damagedBackupError(set, faults);
       }
       await context.record('started', startedMs);
       return text('verify.done', { files, bytes });
     },
   });
 
-const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestoreData): ActStep => ({
+const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestorePlanData): ActStep => ({
   kind: 'act',
   id: 'prove',
   title: text('act.prove'),
@@ -149,7 +180,7 @@ const markProven = ({ set, fetchFrom, isWhole, mongo, redis }: RestoreData): Act
     const isMongoEqual = mongo === null || context.recorded('mongo-equal') === true;
     const isRedisEqual = redis === null || context.recorded('redis-equal') === true;
     const keepsFunctions = Number(context.recorded('redis-functions-left') ?? 0) > 0;
-    const isMissing = isSomethingMissing(context) || context.recorded('redis-in-part') === true;
+    const isMissing = isRestoreIncomplete(context) || context.recorded('redis-in-part') === true;
     const isUncompared = context.recorded('redis-uncompared') === true;
     const isProof = !isUncompared && isWhole && isMongoEqual && isRedisEqual && !keepsFunctions && !isMissing;
     if (isProof) {

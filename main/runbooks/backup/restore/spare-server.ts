@@ -13,30 +13,30 @@ import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { NEVER_ABORTED_SIGNAL } from '../../../runbook/step-context.ts';
 import { canReplay, type RedisRelease } from '../../../scratch/redis-programs.ts';
-import { readNamed, requireUsable } from '../drill/named-checks.ts';
+import { readDrillTarget, requireUsableDrillTarget } from '../drill/named-checks.ts';
 
-export type SpareContext = Pick<
+export type ReplayServerContext = Pick<
   RunbookContext,
   'profile' | 'redis' | 'otherConnections' | 'operator' | 'scratch' | 'signal'
 > &
   Partial<Pick<StepContext, 'runId'>>;
 
 /** The connection that replays when no run names one. */
-export function usualSpare(): string | undefined {
+export function defaultReplayServerId(): string | undefined {
   return process.env['MARSAD_REPLAY_ON'] || undefined;
 }
 
 /** Resolves with what it runs. Throws `limited`. */
-export function requireSpare(
-  context: SpareContext,
+export function requireReplayServer(
+  context: ReplayServerContext,
   id: string,
   wanted: RedisRelease,
   memoryBytes = 0,
 ): Promise<RedisRelease> {
   const read = async (): Promise<RedisRelease> => {
     const use = { into: { id, name: id }, mongo: null, redis: wanted };
-    const named = await readNamed(context, use);
-    await requireUsable({ ...context, mongo: null }, named, use);
+    const named = await readDrillTarget(context, use);
+    await requireUsableDrillTarget({ ...context, mongo: null }, named, use);
     const { summary, nodes } = await named.redis!.read();
     const [node, ...others] = Object.keys(nodes);
     if (summary.mode === 'cluster' || others.length > 0) throw appError('blocked', 'backup.spare-not-standalone');
@@ -55,8 +55,8 @@ export function requireSpare(
 }
 
 /** `onFolder` gets a private folder, which is removed afterwards. */
-export async function onSpare<Result>(
-  context: SpareContext,
+export async function withReplayServer<Result>(
+  context: ReplayServerContext,
   id: string,
   release: RedisRelease,
   use: (redis: RedisAccess) => Promise<Result>,
@@ -74,7 +74,7 @@ export async function onSpare<Result>(
   const held = await otherConnections!.hold({ profileId: id, areas: ['redis'], ...holder }).catch(asUnfit(id));
   const folder = scratch.workFolder(`${runId}-stream`);
   try {
-    await requireSpare(context, id, release);
+    await requireReplayServer(context, id, release);
     const redis = held.context.redis!;
     const [node] = Object.keys((await redis.read()).nodes);
     await removePath(folder);

@@ -9,34 +9,36 @@ import { countExpiredDocuments } from '../../../backup/mongo/collections/expiry.
 import { namespaceOf, type Namespace } from '../../../backup/mongo/collections/names.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import type { MadeCollection, RestoreData } from './choice.ts';
+import type { RestoredCollectionSpec, RestorePlanData } from './choice.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 
 /** The TTL monitor runs once a minute, and may fall somewhat behind. */
-export const OVERDUE_MS = 10 * 60_000;
+export const TTL_MONITOR_GRACE_MS = 10 * 60_000;
 
 const SUSPENDED = 'ttl-suspended';
 
 interface Loaded {
   readonly client: MongoClient;
-  readonly made: readonly MadeCollection[];
-  sideOf(collection: MadeCollection): Namespace;
+  readonly made: readonly RestoredCollectionSpec[];
+  sideOf(collection: RestoredCollectionSpec): Namespace;
 }
 
 /** Resolves with the number of documents that will expire. Throws `blocked` where that undoes the restore, and nobody has said what to do. */
-export async function settleTtl(
+export async function applyRestoreTtlPolicy(
   context: StepContext,
-  { mongo }: RestoreData,
+  { mongo }: RestorePlanData,
   { client, made, sideOf }: Loaded,
 ): Promise<number> {
   const { replay, ttl } = mongo!;
-  const endangered = [...suspendedOf(context)];
+  const endangered = [...ttlSuspendedNamespaces(context)];
   let [expiring, overdue] = [0, 0];
   for (const collection of made.filter(({ type }) => type !== 'view')) {
     const [at, metadata] = [sideOf(collection), await collection.metadata()];
     const now = await countExpiredDocuments(client, at, metadata, context.clock.now()).catch(unlessUnauthorized);
     const isJudged = now > 0 && replay !== undefined && ttl !== 'go-on';
-    const then = isJudged ? await countExpiredDocuments(client, at, metadata, msOfMoment(replay.upTo) - OVERDUE_MS) : 0;
+    const then = isJudged
+      ? await countExpiredDocuments(client, at, metadata, msOfMoment(replay.upTo) - TTL_MONITOR_GRACE_MS)
+      : 0;
     const all = then === 0 ? 0 : await client.db(at.database).collection(at.name).countDocuments();
     if (then >= DELETE_BURST_THRESHOLD || then > all / 2) {
       endangered.push(namespaceOf(collection));
@@ -61,12 +63,12 @@ function unlessUnauthorized(error: unknown): number {
 }
 
 /** The namespaces whose TTL is suspended. */
-export function suspendedOf(context: StepContext): readonly string[] {
+export function ttlSuspendedNamespaces(context: StepContext): readonly string[] {
   return (context.recorded(SUSPENDED) as readonly string[] | undefined) ?? [];
 }
 
-export function withSuspendedTtl(context: StepContext, collection: MadeCollection): MadeCollection {
-  if (!suspendedOf(context).includes(namespaceOf(collection))) return collection;
+export function withSuspendedTtl(context: StepContext, collection: RestoredCollectionSpec): RestoredCollectionSpec {
+  if (!ttlSuspendedNamespaces(context).includes(namespaceOf(collection))) return collection;
   // Even the longest TTL would delete documents that are dated 1970, as placeholders often are.
   const withoutTtl = ({ expireAfterSeconds: _seconds, ...rest }: Document): Document => rest;
   return {

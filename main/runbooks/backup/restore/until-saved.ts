@@ -3,11 +3,11 @@
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 
 /** Continuous backup saves more often than this. */
-export const SAVED_WITHIN_MS = 12_000;
+export const CONTINUOUS_BACKUP_WAIT_MS = 12_000;
 const LOOK_EVERY_MS = 500;
 
 /** Waits a little for writes of a moment ago, if the saving is under way. Whoever asks next says what is not covered. */
-export async function untilSaved(
+export async function waitForContinuousBackup(
   context: RunbookContext,
   atMs: number,
   withinMs: number,
@@ -17,7 +17,8 @@ export async function untilSaved(
   const startedMs = clock.now();
   while (atMs <= startedMs && clock.now() < startedMs + withinMs) {
     const savedMs = await savedUpTo();
-    if (savedMs === undefined || savedMs >= atMs || savedMs < clock.now() - withinMs - SAVED_WITHIN_MS) return;
+    if (savedMs === undefined || savedMs >= atMs || savedMs < clock.now() - withinMs - CONTINUOUS_BACKUP_WAIT_MS)
+      return;
     await clock.sleep(LOOK_EVERY_MS, signal);
     for (const catalogue of [backups.oplog, backups.stream]) catalogue.expire();
   }

@@ -13,17 +13,17 @@ import {
   type ResumableBackupParts,
 } from '../../../backup/unfinished/take-over.ts';
 import { defineRunbook, type CheckStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, field, timeText, wordsIn } from '../../parts.ts';
-import { followingSource, mongoSource } from '../mongo-source.ts';
-import type { SetUnderWay } from '../new-set.ts';
-import { consistencyWarnings } from '../take/consistency.ts';
-import { holdsOfTake, prepareTake, TakeParameters, type TakeData } from '../take/plan.ts';
-import { actsOfTake, checksOfTake, serverChecks } from '../take/take.ts';
+import { check, field, formatUtcTime, wordsIn } from '../../parts.ts';
+import { dumpSourceWithFailover, chooseMongoBackupSource } from '../mongo-source.ts';
+import type { BackupInProgress } from '../new-set.ts';
+import { backupConsistencyWarnings } from '../take/consistency.ts';
+import { backupLeaseAreas, prepareBackupPlan, TakeBackupParameters, type TakeBackupPlanData } from '../take/plan.ts';
+import { takeBackupSteps, backupDestinationChecks, backupSourceChecks } from '../take/take.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-type ResumeData = TakeData & { readonly resumes: SetUnderWay };
+type ResumeData = TakeBackupPlanData & { readonly resumes: BackupInProgress };
 
-export const backupResume = defineRunbook({
+export const backupResumeRunbook = defineRunbook({
   id: 'backup.resume',
   area: 'backup',
   effect: 'read',
@@ -34,9 +34,9 @@ export const backupResume = defineRunbook({
   async plan(context, { set: setId }) {
     const { storeId, lines } = await findUnfinished(context, setId);
     const { id, startedMs, key } = lines.begin;
-    const resumes: SetUnderWay = { id, startedMs, key };
+    const resumes: BackupInProgress = { id, startedMs, key };
     const { kept, parameters } = await openUnfinished(context, lines);
-    const { data: asked, stores } = await prepareTake(context, askedThen(parameters));
+    const { data: asked, stores } = await prepareBackupPlan(context, askedThen(parameters));
     if (asked.store !== storeId) {
       throw appError('bad_request', 'backup.set-begun-another-store-than', { id });
     }
@@ -50,7 +50,7 @@ export const backupResume = defineRunbook({
         after: text(data.mongo && data.redis ? 'change.all' : data.mongo ? 'change.mongo' : 'change.redis'),
       })),
       warnings: [
-        ...(data.mongo ? ((await consistencyWarnings(context, data)) ?? []) : []),
+        ...(data.mongo ? ((await backupConsistencyWarnings(context, data)) ?? []) : []),
         ...(kept.redis !== null && data.mongo ? [text('warning.apart', { at: redisTime(kept) })] : []),
         ...(data.redis && kept.redis === null ? [text('warning.redis')] : []),
       ],
@@ -58,24 +58,24 @@ export const backupResume = defineRunbook({
       data,
     };
   },
-  holds: holdsOfTake,
+  holds: backupLeaseAreas,
   steps: (data: ResumeData): readonly Step[] => [
-    ...checksOfTake(data),
+    ...backupDestinationChecks(data),
     ...(data.redis ? [redisRest(data)] : []),
     ...(data.mongo ? [mongoRest(data)] : []),
-    ...serverChecks(data),
-    ...actsOfTake(data),
+    ...backupSourceChecks(data),
+    ...takeBackupSteps(data),
   ],
 });
 
-function askedThen(parameters: Readonly<Record<string, string>>): TakeParameters {
-  const parsed = TakeParameters.safeParse(parameters);
+function askedThen(parameters: Readonly<Record<string, string>>): TakeBackupParameters {
+  const parsed = TakeBackupParameters.safeParse(parameters);
   if (parsed.success) return parsed.data;
   throw damaged('damage.unfinished-set-asked-for-in');
 }
 
 /** What is finished of servers the profile does not name any more would belong to no manifest. */
-function requireServers(setId: string, kept: ResumableBackupParts, { mongo, redis }: TakeData): void {
+function requireServers(setId: string, kept: ResumableBackupParts, { mongo, redis }: TakeBackupPlanData): void {
   const gone = [
     ...(kept.redis !== null && !redis ? ['Redis'] : []),
     ...(kept.mongo !== null && !mongo ? ['MongoDB'] : []),
@@ -125,7 +125,7 @@ async function keptOf({ backups }: RunbookContext, { store, resumes }: ResumeDat
 }
 
 const redisTime = ({ redis }: ResumableBackupParts): string =>
-  timeText(Math.min(...(redis?.redis.shards ?? []).map(({ startedMs }) => startedMs)));
+  formatUtcTime(Math.min(...(redis?.redis.shards ?? []).map(({ startedMs }) => startedMs)));
 
 /** All shards are copied together, or the set would say less of them than it seems to: half of them is nothing. */
 const redisRest = (data: ResumeData): CheckStep =>
@@ -140,10 +140,10 @@ const mongoRest = (data: ResumeData): CheckStep =>
   check('mongoRest', async (context) => {
     const { mongo } = await keptOf(context, data);
     if (mongo === null) return { ok: true, text: text('mongoRest.none') };
-    const first = await mongoSource(context.mongo!, data.mongoFrom);
-    const source = followingSource(context.mongo!, first, data.mongoFrom);
+    const first = await chooseMongoBackupSource(context.mongo!, data.mongoFrom);
+    const source = dumpSourceWithFailover(context.mongo!, first, data.mongoFrom);
     const served = await canResumeDump(toDumpResumeState(mongo), source, context.signal);
-    const moment = timeText(mongo.begunMs);
+    const moment = formatUtcTime(mongo.begunMs);
     const of = mongo.moment.found.length + (mongo.moment.accounts?.length ?? 0);
     return {
       ok: true,

@@ -21,7 +21,7 @@ import type { RunbookContext } from '../../../runbook/runbook.ts';
 
 const DAY_MS = 86_400_000;
 
-export interface StoreDecision {
+export interface StoreRetentionDecision {
   readonly store: BackupSetStore;
   readonly rule: Retention;
   /** Sets of this profile in the store. */
@@ -44,7 +44,7 @@ export async function readRetentionDecisions(
   { backups, profile, clock }: Pick<RunbookContext, 'backups' | 'profile' | 'clock'>,
   storeIds: readonly string[],
   unfinishedDays: number,
-): Promise<readonly StoreDecision[]> {
+): Promise<readonly StoreRetentionDecision[]> {
   backups.expire();
   backups.oplog.expire();
   backups.stream.expire();
@@ -59,7 +59,7 @@ export async function readRetentionDecisions(
     nowMs,
     await readRedisSlices(backups.stream, profile.id),
   );
-  const decisions = stores.map(async (store, index): Promise<StoreDecision[]> => {
+  const decisions = stores.map(async (store, index): Promise<StoreRetentionDecision[]> => {
     const own = all.find((each) => each.store === store.id);
     if (own === undefined) return []; // its rule was taken away since the plan was made
     const over = own.fates.filter(isExpired).reverse();

@@ -27,26 +27,26 @@ import {
   type StepContext,
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
-import { checkStep, field, timeText, wordsIn } from '../../parts.ts';
-import { ALL_STORES, namedStores } from '../new-set.ts';
-import { readRetentionDecisions, type StoreDecision } from './decision.ts';
+import { checkStep, field, formatUtcTime, wordsIn } from '../../parts.ts';
+import { ALL_BACKUP_STORES, parseBackupStoreIds } from '../new-set.ts';
+import { readRetentionDecisions, type StoreRetentionDecision } from './decision.ts';
 import { errorPart, appError } from '../../../kit/app-error.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 
 const UNFINISHED_DAYS = 7;
 
-export const backupRetain = defineRunbook({
+export const backupRetentionRunbook = defineRunbook({
   id: 'backup.retain',
   area: 'backup',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname),
   fields: [
-    { ...field('store', 'backup-stores'), initial: ALL_STORES },
+    { ...field('store', 'backup-stores'), initial: ALL_BACKUP_STORES },
     { ...field('unfinishedDays', 'number'), initial: String(UNFINISHED_DAYS) },
   ],
   parameters: z.strictObject({
     store: z.string().optional(),
-    unfinishedDays: typedNumber(z.number().int().min(1).max(36_500), 'd').default(UNFINISHED_DAYS),
+    unfinishedDays: numberParameterSchema(z.number().int().min(1).max(36_500), 'd').default(UNFINISHED_DAYS),
   }),
   async plan(context, { store: wanted, unfinishedDays }) {
     const stores = await chooseRuledStores(context, wanted);
@@ -104,7 +104,7 @@ async function chooseRuledStores(
   { backups, profile }: RunbookContext,
   wanted: string | undefined,
 ): Promise<readonly BackupSetStore[]> {
-  const named = namedStores(profile, wanted);
+  const named = parseBackupStoreIds(profile, wanted);
   const ids = named.length > 0 ? named : profile.stores.map(({ id }) => id);
   const stores = await Promise.all(ids.map((id) => backups.find(id)));
   const ruled = profile.stores.filter(({ keep }) => keep !== undefined).map(({ id }) => id);
@@ -115,12 +115,12 @@ async function chooseRuledStores(
   throw appError('bad_request', 'backup.everything-no-rule-how-long', { which });
 }
 
-function changesOf({ store, rule, goes, unfinished, slices, redisSlices }: StoreDecision): Plan['changes'] {
+function changesOf({ store, rule, goes, unfinished, slices, redisSlices }: StoreRetentionDecision): Plan['changes'] {
   return [
     ...goes.map((fate) => ({ where: `${store.place}/${fate.set.id}`, now: nowText(fate), after: goesText(rule) })),
     ...unfinished.map(({ name, lastWriteMs }) => ({
       where: `${store.place}/${name}`,
-      now: text('unfinished.now', { at: timeText(lastWriteMs) }),
+      now: text('unfinished.now', { at: formatUtcTime(lastWriteMs) }),
       after: text('unfinished.after'),
     })),
     ...slices.slice(-1).map(({ upTo }) => ({
@@ -130,14 +130,14 @@ function changesOf({ store, rule, goes, unfinished, slices, redisSlices }: Store
     })),
     ...redisSlices.slice(-1).map(({ upToMs }) => ({
       where: `${store.place}/${REDIS_STREAM_STORE_FOLDER}`,
-      now: text('slices.now', { slices: redisSlices.length, upTo: timeText(upToMs) }),
+      now: text('slices.now', { slices: redisSlices.length, upTo: formatUtcTime(upToMs) }),
       after: text('slices.after'),
     })),
   ];
 }
 
 function nowText({ set, elsewhere }: SetRetention): Text {
-  const about = { point: timeText(restorePointMs(set)), bytes: set.sizeBytes };
+  const about = { point: formatUtcTime(restorePointMs(set)), bytes: set.sizeBytes };
   return elsewhere.length === 0
     ? text('now.last', about)
     : text('now.also', { ...about, stores: elsewhere.join(', ') });
@@ -155,7 +155,7 @@ function goesText({ days, count, ...calendar }: Retention): Text {
 
 async function warningsOf(
   { backups, profile }: RunbookContext,
-  decisions: readonly StoreDecision[],
+  decisions: readonly StoreRetentionDecision[],
 ): Promise<readonly Text[]> {
   const all = await backups.list();
   const own = all.filter(({ profileId }) => profileId === profile.id);
@@ -169,11 +169,11 @@ async function warningsOf(
     ...(decisions[0]?.holds ?? []).map(({ side, set, shrink }) =>
       text('warning.hold', { kind: DATABASE_NAMES[side], set: set.id, what: shrinkWords(shrink) }),
     ),
-    ...(lost > 0 ? [text('warning.points', { lost, oldest: timeText(Math.min(...oldest)) })] : []),
+    ...(lost > 0 ? [text('warning.points', { lost, oldest: formatUtcTime(Math.min(...oldest)) })] : []),
     ...decisions.flatMap(({ store, guarded, locked }) => [
       ...guarded.map(({ set, keptBy }) => text(`warning.${keptBy.at(-1)}`, { set: set.id, store: store.id })),
       ...locked.map(({ set, untilMs }) =>
-        text('warning.locked', { set: set.id, store: store.id, until: timeText(untilMs) }),
+        text('warning.locked', { set: set.id, store: store.id, until: formatUtcTime(untilMs) }),
       ),
     ]),
     ...(going.size > 0 && own.every(({ proven }) => proven === null) ? [text('warning.neverProven')] : []),
@@ -223,7 +223,7 @@ interface Going extends Pick<ActStep, 'id' | 'title' | 'commands'> {
   readonly spared: string;
   catalogueOf(backups: BackupCatalogue): BackupSetCatalogue;
   /** By the rules as they are right before removing. */
-  mayGo(now: StoreDecision): readonly string[];
+  mayGo(now: StoreRetentionDecision): readonly string[];
   done(going: number, spared: number): Text;
 }
 

@@ -29,10 +29,10 @@ import type { MongoRevertSelection, RedisRevertSelection } from '../../../backup
 import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import { untilSaved } from '../restore/until-saved.ts';
-import { forgetReplayed, replayedWhole } from '../restore/redis-state.ts';
-import type { AskedRevert } from './parameters.ts';
-import { timeAsked } from './selections.ts';
+import { waitForContinuousBackup } from '../restore/until-saved.ts';
+import { removeReplayedBackup, replayFullShardHistories } from '../restore/redis-state.ts';
+import type { RevertRequest } from './parameters.ts';
+import { parseRevertTime } from './selections.ts';
 
 /** Continuous backup saves more often than this. */
 const SAVED_WITHIN_MS = 12_000;
@@ -50,14 +50,18 @@ function notCovered(database: Database, field: 'from' | 'to', spans: readonly (r
   });
 }
 
-export interface PlannedHistory {
+export interface PlannedRevertHistory {
   /** False if the writes between the last saved one and now cannot be read. */
   readonly isComplete: boolean;
   open(): Promise<MongoRevertSource>;
 }
 
 /** `upTo` must be covered, too. */
-export async function planMongoHistory(context: RunbookContext, after: Moment, upTo: Moment): Promise<PlannedHistory> {
+export async function planMongoRevertHistory(
+  context: RunbookContext,
+  after: Moment,
+  upTo: Moment,
+): Promise<PlannedRevertHistory> {
   const { backups, profile, clock, mongo, signal } = context;
   const client = mongo!.client();
   const coverage = await withOplogRolloverCheck(await readMongoPitrCoverage(backups, profile.id), mongo, clock);
@@ -112,15 +116,15 @@ export async function planMongoHistory(context: RunbookContext, after: Moment, u
 }
 
 /** The last point in time of the window that has to be covered. A mark is made of saved writes, so its beginning is enough. */
-export function mongoWindow(
+export function mongoRevertWindow(
   { rules }: MongoRevertSelection,
-  asked: AskedRevert,
+  asked: RevertRequest,
 ): readonly [after: Moment, upTo: Moment] {
   const starts = rules.map(({ after }) => after);
-  return [starts.reduce(earlier), asked.mark ? starts.reduce(later) : timeAsked(asked, 'to').moment];
+  return [starts.reduce(earlier), asked.mark ? starts.reduce(later) : parseRevertTime(asked, 'to').moment];
 }
 
-export function redisWindow({ rules }: RedisRevertSelection): Period & { readonly isFlush: boolean } {
+export function redisRevertWindow({ rules }: RedisRevertSelection): Period & { readonly isFlush: boolean } {
   const isFlush = rules.every(({ kinds }) => kinds.join() === 'drop');
   return {
     fromMs: Math.min(...rules.map(({ fromMs }) => fromMs)),
@@ -130,14 +134,19 @@ export function redisWindow({ rules }: RedisRevertSelection): Period & { readonl
 }
 
 /** `isFlush`: a flush is a place in the stream, which is exact even where times are not. `seenUpToMs`: it waits for the writes up to then. */
-export async function planRedisHistory(
+export async function planRedisRevertHistory(
   context: RunbookContext,
-  { fromMs, toMs, isFlush }: ReturnType<typeof redisWindow>,
+  { fromMs, toMs, isFlush }: ReturnType<typeof redisRevertWindow>,
   seenUpToMs = toMs,
 ): Promise<RedisRevertSource> {
   const { backups, profile, clock, signal } = context;
   const coverageNow = (): Promise<RedisCoverage> => readRedisPitrCoverage(backups, profile.id);
-  await untilSaved(context, seenUpToMs, SAVED_WITHIN_MS, async () => (await coverageNow()).spans.at(-1)?.toMs);
+  await waitForContinuousBackup(
+    context,
+    seenUpToMs,
+    SAVED_WITHIN_MS,
+    async () => (await coverageNow()).spans.at(-1)?.toMs,
+  );
   const { spans: all, reaches } = await coverageNow();
   const branch = reaches.at(-1)?.branch;
   const spans = all.filter((span) => (span.branch ?? branch) === branch);
@@ -167,9 +176,9 @@ export async function planRedisHistory(
     async replay(histories, use) {
       const name = randomUUID();
       try {
-        await use(await replayedWhole(context, histories, name));
+        await use(await replayFullShardHistories(context, histories, name));
       } finally {
-        await forgetReplayed(context, name);
+        await removeReplayedBackup(context, name);
       }
     },
   };

@@ -22,20 +22,20 @@ import { mapConcurrently } from '../../../kit/at-once.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ScratchTarget, ScratchTargets } from '../../../scratch/scratch-targets.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { mongoWindow, planMongoHistory, planRedisHistory, redisWindow } from './histories.ts';
-import type { AskedRevert } from './parameters.ts';
-import { mongoSelection, redisSelection } from './selections.ts';
+import { mongoRevertWindow, planMongoRevertHistory, planRedisRevertHistory, redisRevertWindow } from './histories.ts';
+import type { RevertRequest } from './parameters.ts';
+import { mongoWritesToRevert, redisWritesToRevert } from './selections.ts';
 import type { RevertChangeSet } from '../../../backup/revert/merge.ts';
 
-export interface OpenMistake<Value> {
+export interface RevertSession<Value> {
   readonly mistake: RevertChangeSet<Value>;
   readonly live: LiveValueAccess<Value>;
   readonly definitions: readonly CollectionRecreatePlan[];
   readonly skipped: readonly SkippedDefinition[];
 }
 
-export interface MistakeRequest {
-  readonly asked: AskedRevert;
+export interface RevertSessionOptions {
+  readonly asked: RevertRequest;
   readonly database: Database;
   /** It waits until the writes up to now are saved. */
   readonly isRun: boolean;
@@ -43,10 +43,10 @@ export interface MistakeRequest {
 }
 
 /** The temporary server and the index exist while `use` runs. */
-export async function withMistake<Result>(
+export async function withRevertSession<Result>(
   context: RunbookContext,
-  { asked, database, isRun, onWaiting }: MistakeRequest,
-  use: <Value>(open: OpenMistake<Value>) => Promise<Result>,
+  { asked, database, isRun, onWaiting }: RevertSessionOptions,
+  use: <Value>(open: RevertSession<Value>) => Promise<Result>,
 ): Promise<Result> {
   const { backups, profile, clock, signal } = context;
   using index = new RevertWriteIndex(REVERT_KEY_TABLES_SQL);
@@ -59,9 +59,9 @@ export async function withMistake<Result>(
   if (database === 'redis') {
     const live = await createLiveKeyAccess(context.redis!, clock, signal);
     if (asked.undo) return await undo(live, asked.undo);
-    const { selection } = await redisSelection(context, asked);
+    const { selection } = await redisWritesToRevert(context, asked);
     const mistake = new RedisRevertChangeSet(
-      await planRedisHistory(context, redisWindow(selection), isRun ? Math.floor(clock.now()) : undefined),
+      await planRedisRevertHistory(context, redisRevertWindow(selection), isRun ? Math.floor(clock.now()) : undefined),
       selection,
       index,
     );
@@ -72,8 +72,8 @@ export async function withMistake<Result>(
     const client = context.mongo!.client();
     const live = createLiveDocumentAccess(client, signal);
     if (asked.undo) return undo(live, asked.undo);
-    const { selection } = await mongoSelection(context, asked);
-    const history = await planMongoHistory(context, ...mongoWindow(selection, asked));
+    const { selection } = await mongoWritesToRevert(context, asked);
+    const history = await planMongoRevertHistory(context, ...mongoRevertWindow(selection, asked));
     const mistake = new MongoRevertChangeSet(await history.open(), selection, index, server);
     await mistake.load();
     const unknown = wordsOf(asked.collections ?? '').find((pattern) => !mistake.knows(pattern));
@@ -100,7 +100,7 @@ export async function withMistake<Result>(
 }
 
 /** Null if this machine has none. */
-export async function installedMongo(scratch: ScratchTargets): Promise<string | null> {
+export async function installedMongoVersion(scratch: ScratchTargets): Promise<string | null> {
   try {
     return (await scratch.versions({ mongo: true, redis: false })).mongo;
   } catch (error) {
@@ -116,7 +116,7 @@ export async function withTemporaryMongo<Result>(
   use: (server: TemporaryMongo) => Promise<Result>,
 ): Promise<Result> {
   let opening: Promise<ScratchTarget> | undefined;
-  const isInstalled = (await installedMongo(scratch)) !== null;
+  const isInstalled = (await installedMongoVersion(scratch)) !== null;
   const server: TemporaryMongo = async (work) =>
     !isInstalled && !work?.stores
       ? mongo!.client()
@@ -134,10 +134,10 @@ export async function withTemporaryMongo<Result>(
 
 export function previewRevert(
   context: RunbookContext,
-  request: Omit<MistakeRequest, 'isRun'>,
+  request: Omit<RevertSessionOptions, 'isRun'>,
   onShare: (share: number) => void,
 ): Promise<RevertPreview> {
-  return withMistake(context, { ...request, isRun: false }, async ({ mistake, live, definitions, skipped }) => ({
+  return withRevertSession(context, { ...request, isRun: false }, async ({ mistake, live, definitions, skipped }) => ({
     database: request.database,
     ...(await previewRevertChangeSet(mistake, live, {
       oldWins: request.asked.conflict === 'old',

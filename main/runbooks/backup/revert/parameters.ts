@@ -1,11 +1,11 @@
 // What a revert can be asked for, and its form.
 
 import { z } from 'zod';
-import { choice, field, section } from '../../parts.ts';
+import { choiceField, field, formSection } from '../../parts.ts';
 import { WRITE_KINDS } from '../../../../shared/model/revert.ts';
 import type { ParameterField } from '../../../../shared/model/run.ts';
 import { wordsOf } from '../../../../shared/name-patterns.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 
 const typed = (most: number) => z.string().min(1).max(most).optional();
 
@@ -23,7 +23,7 @@ export const RevertParameters = z.strictObject({
   what: z.enum(['usual', 'all', 'mongo', 'redis']).default('usual'),
   collections: typed(10_000),
   redisKeys: typed(20_000),
-  redisDatabase: typedNumber(z.number().int().min(0).max(1_000_000)).optional(),
+  redisDatabase: numberParameterSchema(z.number().int().min(0).max(1_000_000)).optional(),
   kinds: z
     .string()
     .transform((list) => [...wordsOf(list)])
@@ -34,23 +34,23 @@ export const RevertParameters = z.strictObject({
   id: typed(4000),
   conflict: z.enum(['newer', 'old']).default('newer'),
   /** Documents or keys per second. */
-  rate: typedNumber(z.number().int().positive().max(10_000_000)).optional(),
+  rate: numberParameterSchema(z.number().int().positive().max(10_000_000)).optional(),
 });
 
-export type AskedRevert = z.output<typeof RevertParameters>;
+export type RevertRequest = z.output<typeof RevertParameters>;
 
 const ofMongo = { name: 'what', in: ['usual', 'all', 'mongo'] } as const;
 const ofRedis = { name: 'what', in: ['usual', 'all', 'redis'] } as const;
-const [WHEN, WHAT] = [section(1, 'when'), section(2, 'what')];
+const [WHEN, WHAT] = [formSection(1, 'when'), formSection(2, 'what')];
 
-export const REVERT_FIELDS: readonly ParameterField[] = [
+export const REVERT_FORM_FIELDS: readonly ParameterField[] = [
   { ...field('from', 'text'), isMoment: true, section: WHEN },
   { ...field('to', 'text'), isMoment: true, section: WHEN },
-  { ...choice('what', 'usual', ['usual', 'all', 'mongo', 'redis'], { hasHelp: false }), section: WHAT },
+  { ...choiceField('what', 'usual', ['usual', 'all', 'mongo', 'redis'], { hasHelp: false }), section: WHAT },
   { ...field('collections', 'text'), when: ofMongo, section: WHAT },
   { ...field('redisKeys', 'text'), when: ofRedis, section: WHAT },
   { ...field('fields', 'text'), section: WHAT },
-  { ...choice('conflict', 'newer', ['newer', 'old']), section: WHAT },
+  { ...choiceField('conflict', 'newer', ['newer', 'old']), section: WHAT },
   { ...field('kinds', 'text'), rare: true },
   { ...field('filter', 'text'), when: ofMongo, rare: true },
   { ...field('id', 'text'), when: ofMongo, rare: true },

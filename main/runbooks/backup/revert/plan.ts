@@ -14,19 +14,19 @@ import { requireRevertibleCollection } from '../../../backup/revert/mongo/mongo-
 import { appError, errorPart } from '../../../kit/app-error.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { mongoWindow, planMongoHistory, planRedisHistory, redisWindow } from './histories.ts';
-import type { AskedRevert } from './parameters.ts';
+import { mongoRevertWindow, planMongoRevertHistory, planRedisRevertHistory, redisRevertWindow } from './histories.ts';
+import type { RevertRequest } from './parameters.ts';
 import {
-  databasesAsked,
-  marksAsked,
-  mongoSelection,
-  redisDatabaseAsked,
-  redisSelection,
-  timeAsked,
+  databasesToRevert,
+  parseRevertTimelineMarks,
+  mongoWritesToRevert,
+  redisDatabaseToRevert,
+  redisWritesToRevert,
+  parseRevertTime,
 } from './selections.ts';
 
-export interface RevertData {
-  readonly asked: AskedRevert;
+export interface RevertPlanData {
+  readonly asked: RevertRequest;
   readonly databases: readonly Database[];
   readonly redisDatabase?: number | undefined;
   /** The databases of MongoDB that are known to be written to. */
@@ -40,8 +40,8 @@ interface PlannedPart {
   readonly isComplete: boolean;
 }
 
-export async function planRevert(context: RunbookContext, asked: AskedRevert): Promise<PlanDraft<RevertData>> {
-  const databases = await databasesAsked(context, asked);
+export async function planRevert(context: RunbookContext, asked: RevertRequest): Promise<PlanDraft<RevertPlanData>> {
+  const databases = await databasesToRevert(context, asked);
   const parts = await Promise.all(
     databases.map(async (database): Promise<PlannedPart> => {
       if (asked.undo) return { database, targets: [], fields: [], isComplete: true };
@@ -57,7 +57,7 @@ export async function planRevert(context: RunbookContext, asked: AskedRevert): P
       parts.flatMap((part) => part.fields),
       5,
     );
-  const marks = marksAsked(asked);
+  const marks = parseRevertTimelineMarks(asked);
   const values = { where: parts.map(where).join(', '), fields };
   const isEverything = [asked.mark, asked.undo, asked.kinds, asked.fields, asked.filter, asked.id].every(
     (each) => each === undefined,
@@ -90,13 +90,13 @@ export async function planRevert(context: RunbookContext, asked: AskedRevert): P
     data: {
       asked,
       databases,
-      redisDatabase: redisDatabaseAsked(context, asked),
+      redisDatabase: redisDatabaseToRevert(context, asked),
       mongoDatabases: [...new Set(collections.flatMap((name) => /^[^*.]+(?=\.)/.exec(name) ?? []))],
     },
   };
 }
 
-function titleOf(asked: AskedRevert, marks: readonly MarkName[], where: string): Text {
+function titleOf(asked: RevertRequest, marks: readonly MarkName[], where: string): Text {
   const [mark] = marks;
   if (asked.undo) return text('plan.undo', { run: asked.undo });
   if (marks.length > 1) return text('plan.marks', { marks: marks.length });
@@ -107,14 +107,14 @@ function titleOf(asked: AskedRevert, marks: readonly MarkName[], where: string):
     });
   return text('plan.window', {
     where,
-    from: exactTimeText(timeAsked(asked, 'from').atMs),
-    to: exactTimeText(timeAsked(asked, 'to').atMs),
+    from: exactTimeText(parseRevertTime(asked, 'from').atMs),
+    to: exactTimeText(parseRevertTime(asked, 'to').atMs),
   });
 }
 
-async function planDocuments(context: RunbookContext, asked: AskedRevert): Promise<PlannedPart> {
-  const { selection, names } = await mongoSelection(context, asked);
-  const { isComplete } = await planMongoHistory(context, ...mongoWindow(selection, asked));
+async function planDocuments(context: RunbookContext, asked: RevertRequest): Promise<PlannedPart> {
+  const { selection, names } = await mongoWritesToRevert(context, asked);
+  const { isComplete } = await planMongoRevertHistory(context, ...mongoRevertWindow(selection, asked));
   const ofMarks = names.every(({ collections }) => collections) ? names.flatMap(({ collections }) => collections!) : [];
   const targets = asked.collections === undefined ? [...new Set(ofMarks)] : wordsOf(asked.collections);
   for (const name of targets.filter((each) => !each.includes('*'))) {
@@ -126,9 +126,9 @@ async function planDocuments(context: RunbookContext, asked: AskedRevert): Promi
   return { database: 'mongo', targets, fields: names.flatMap(({ fields = [] }) => fields), isComplete };
 }
 
-async function planKeys(context: RunbookContext, asked: AskedRevert): Promise<PlannedPart> {
-  const { selection, names } = await redisSelection(context, asked);
-  const { isComplete } = await planRedisHistory(context, redisWindow(selection));
+async function planKeys(context: RunbookContext, asked: RevertRequest): Promise<PlannedPart> {
+  const { selection, names } = await redisWritesToRevert(context, asked);
+  const { isComplete } = await planRedisRevertHistory(context, redisRevertWindow(selection));
   const ofMarks = names.every(({ families }) => families) ? names.flatMap(({ families }) => families!) : [];
   return {
     database: 'redis',

@@ -5,7 +5,7 @@ import ar from '../../../../shared/views/ar.json' with { type: 'json' };
 import en from '../../../../shared/views/en.json' with { type: 'json' };
 import { inBoth, say, text, wordsText, type Text } from '../../../../shared/text.ts';
 import { check, journalledAct, wordsIn } from '../../parts.ts';
-import { mongoTargetCheck, rightsCheck } from '../../mongo/primary.ts';
+import { writablePrimaryCheck, mongoPrivilegesCheck } from '../../mongo/primary.ts';
 import { DATABASE_NAMES } from '../../../../shared/backups/marks.ts';
 import type { SkippedDefinition } from '../../../../shared/model/revert.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
@@ -22,10 +22,10 @@ import { beginUndoLog } from '../../../backup/revert/undo-log.ts';
 import { createRateLimiter } from '../../../backup/workers/pace.ts';
 import type { DeclaredSideEffect } from '../../../runbook/harm/intents.ts';
 import { defineRunbook, type ActStep, type CheckStep, type StepContext } from '../../../runbook/runbook.ts';
-import { redisTargetCheck } from '../restore/checks.ts';
-import { installedMongo, previewRevert, withMistake, type OpenMistake } from './open-mistake.ts';
-import { REVERT_FIELDS, RevertParameters, type AskedRevert } from './parameters.ts';
-import { planRevert, type RevertData } from './plan.ts';
+import { redisRestoreTargetCheck } from '../restore/checks.ts';
+import { installedMongoVersion, previewRevert, withRevertSession, type RevertSession } from './open-mistake.ts';
+import { REVERT_FORM_FIELDS, RevertParameters, type RevertRequest } from './parameters.ts';
+import { planRevert, type RevertPlanData } from './plan.ts';
 
 const VIEW_WORDS = { en, ar };
 const COMMANDS = {
@@ -37,24 +37,27 @@ const COMMANDS = {
   redis: ['EVALSHA <compare-and-set> 1 <key> <current> <old>'],
 } as const;
 
-export const backupRevert = defineRunbook({
+export const backupRevertRunbook = defineRunbook({
   id: 'backup.revert',
   area: 'backup',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '../../mongo'),
-  fields: REVERT_FIELDS,
+  fields: REVERT_FORM_FIELDS,
   parameters: RevertParameters,
   plan: planRevert,
-  holds: ({ databases }: RevertData) => databases,
-  intends: ({ databases }: RevertData) =>
+  holds: ({ databases }: RevertPlanData) => databases,
+  intends: ({ databases }: RevertPlanData) =>
     databases.flatMap((each): DeclaredSideEffect[] =>
       each === 'redis' ? ['removes-keys'] : ['removes-documents', 'changes-collections'],
     ),
-  database: ({ redisDatabase }: RevertData) => redisDatabase,
-  steps: (data: RevertData) => [...checksOf(data), ...data.databases.map((database) => revertIn(database, data.asked))],
+  database: ({ redisDatabase }: RevertPlanData) => redisDatabase,
+  steps: (data: RevertPlanData) => [
+    ...checksOf(data),
+    ...data.databases.map((database) => revertIn(database, data.asked)),
+  ],
 });
 
-function checksOf({ asked, databases, mongoDatabases }: RevertData): readonly CheckStep[] {
+function checksOf({ asked, databases, mongoDatabases }: RevertPlanData): readonly CheckStep[] {
   const kinds = { mongo: databases.includes('mongo'), redis: databases.includes('redis') };
   const needs = mongoDatabases.map((database) => ({
     database,
@@ -64,7 +67,7 @@ function checksOf({ asked, databases, mongoDatabases }: RevertData): readonly Ch
   const programs = check('programs', async ({ scratch }) => {
     const versions = {
       ...(await scratch.versions({ ...kinds, mongo: false })),
-      mongo: kinds.mongo && (await installedMongo(scratch)),
+      mongo: kinds.mongo && (await installedMongoVersion(scratch)),
     };
     if (versions.mongo === null) return { ok: true, text: text('programs.onPrimary') };
     return {
@@ -75,14 +78,14 @@ function checksOf({ asked, databases, mongoDatabases }: RevertData): readonly Ch
     };
   });
   return [
-    ...(kinds.mongo ? [mongoTargetCheck()] : []),
-    ...(needs.length > 0 ? [rightsCheck(needs)] : []),
-    ...(kinds.redis ? [redisTargetCheck()] : []),
+    ...(kinds.mongo ? [writablePrimaryCheck()] : []),
+    ...(needs.length > 0 ? [mongoPrivilegesCheck(needs)] : []),
+    ...(kinds.redis ? [redisRestoreTargetCheck()] : []),
     ...(asked.undo ? [] : [programs]),
   ];
 }
 
-function revertIn(database: Database, asked: AskedRevert): ActStep {
+function revertIn(database: Database, asked: RevertRequest): ActStep {
   const request = (context: StepContext) => ({ asked, database, onWaiting: () => context.note(text('waiting')) });
   return journalledAct(`${database}-reverted`, {
     id: `revert-${database}`,
@@ -96,7 +99,7 @@ function revertIn(database: Database, asked: AskedRevert): ActStep {
     },
     act(context) {
       context.note(text('reading'));
-      return withMistake(context, { ...request(context), isRun: true }, (open) =>
+      return withRevertSession(context, { ...request(context), isRun: true }, (open) =>
         apply(context, database, asked, open),
       );
     },
@@ -106,8 +109,8 @@ function revertIn(database: Database, asked: AskedRevert): ActStep {
 async function apply<Value>(
   context: StepContext,
   database: Database,
-  { rate, conflict }: AskedRevert,
-  open: OpenMistake<Value>,
+  { rate, conflict }: RevertRequest,
+  open: RevertSession<Value>,
 ): Promise<Text> {
   const { backups, profile, runId, signal } = context;
   const { mistake, live, definitions } = open;

@@ -26,9 +26,9 @@ import { isReadOnlyCommand } from '../../../mongo/guard.ts';
 import { toBsonElement } from '../../../mongo/values/documents.ts';
 import { compileKeyPattern } from '../../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import type { AskedRevert } from './parameters.ts';
+import type { RevertRequest } from './parameters.ts';
 
-export interface SelectedWrites<Selection> {
+export interface WritesToRevert<Selection> {
   readonly selection: Selection;
   readonly names: readonly TimelineMarkRevertRule<unknown>['names'][];
 }
@@ -37,7 +37,7 @@ function refuse(key: ErrorKey, field: string, values: Readonly<Record<string, Te
   throw appError('bad_request', key, { field, ...values }, { details: { field } });
 }
 
-export function marksAsked({ mark = '' }: AskedRevert): readonly MarkName[] {
+export function parseRevertTimelineMarks({ mark = '' }: RevertRequest): readonly MarkName[] {
   return wordsOf(mark).map((id) => parseMarkId(id) ?? refuse('revert.no-such-mark', 'mark', { mark: id }));
 }
 
@@ -46,7 +46,7 @@ interface TypedTime {
   readonly atMs: number;
 }
 
-export function timeAsked(asked: AskedRevert, field: 'from' | 'to'): TypedTime {
+export function parseRevertTime(asked: RevertRequest, field: 'from' | 'to'): TypedTime {
   const until = asked[field];
   if (until === undefined)
     throw appError('bad_request', 'revert.needs-window', {}, { details: { field, isUnanswered: true } });
@@ -57,10 +57,10 @@ export function timeAsked(asked: AskedRevert, field: 'from' | 'to'): TypedTime {
 
 const OF_DATABASE = { mongo: ['collections', 'filter', 'id'], redis: ['redisKeys', 'redisDatabase'] } as const;
 
-export async function databasesAsked(context: RunbookContext, asked: AskedRevert): Promise<readonly Database[]> {
+export async function databasesToRevert(context: RunbookContext, asked: RevertRequest): Promise<readonly Database[]> {
   const { backups, profile } = context;
   const { what, undo, mark } = asked;
-  const given = (names: readonly (keyof AskedRevert)[]): string | undefined =>
+  const given = (names: readonly (keyof RevertRequest)[]): string | undefined =>
     names.find((name) => asked[name] !== undefined);
   const clash = undo
     ? given(['from', 'to', 'mark', 'kinds', 'fields', ...OF_DATABASE.mongo, ...OF_DATABASE.redis])
@@ -69,7 +69,7 @@ export async function databasesAsked(context: RunbookContext, asked: AskedRevert
   const empty = (['mark', 'collections', 'fields'] as const).find((name) => wordsOf(asked[name] ?? '*').length === 0);
   if (empty) refuse('revert.empty-list', empty);
   if (!undo && !mark) {
-    const [from, to] = [timeAsked(asked, 'from'), timeAsked(asked, 'to')];
+    const [from, to] = [parseRevertTime(asked, 'from'), parseRevertTime(asked, 'to')];
     if ((compareMoments(from.moment, to.moment) || from.atMs - to.atMs) >= 0) refuse('revert.empty-window', 'to');
   }
 
@@ -82,7 +82,8 @@ export async function databasesAsked(context: RunbookContext, asked: AskedRevert
     );
     databases = databases.filter((_, index) => logs[index] !== null);
     if (databases.length === 0) refuse('revert.no-such-run', 'undo', { run: undo });
-  } else if (mark) databases = databases.filter((side) => marksAsked(asked).some(({ database }) => database === side));
+  } else if (mark)
+    databases = databases.filter((side) => parseRevertTimelineMarks(asked).some(({ database }) => database === side));
   else if (what === 'usual') {
     const { kinds: saved } = await readRestorableTimeRanges(backups, profile.id, { mongo: true, redis: true });
     const choices = [databases.filter((side) => given(OF_DATABASE[side])), databases.filter((side) => saved[side])];
@@ -102,18 +103,18 @@ const markSource = ({ backups, profile, signal }: RunbookContext): TimelineMarkS
   signal,
 });
 
-export async function mongoSelection(
+export async function mongoWritesToRevert(
   context: RunbookContext,
-  asked: AskedRevert,
-): Promise<SelectedWrites<MongoRevertSelection>> {
+  asked: RevertRequest,
+): Promise<WritesToRevert<MongoRevertSelection>> {
   const { collections = '*', fields, filter, id, kinds = WRITE_KINDS } = asked;
   const marks = await Promise.all(
-    marksAsked(asked)
+    parseRevertTimelineMarks(asked)
       .filter(({ database }) => database === 'mongo')
       .map((mark) => mongoRevertRuleForMark(markSource(context), mark)),
   );
   const windowRule = (): MongoRevertRule => {
-    const [from, to] = [timeAsked(asked, 'from'), timeAsked(asked, 'to')];
+    const [from, to] = [parseRevertTime(asked, 'from'), parseRevertTime(asked, 'to')];
     // A cluster time knows whole seconds. Within one, the primary's clock decides.
     const end =
       to.atMs % 1000 === 0 ? { upTo: to.moment, toMs: Infinity } : { upTo: momentOfMs(to.atMs + 1000), toMs: to.atMs };
@@ -134,29 +135,29 @@ export async function mongoSelection(
 }
 
 /** As in a restore, a pattern means the connection's own database. */
-export function redisDatabaseAsked(
+export function redisDatabaseToRevert(
   { profile }: RunbookContext,
-  { redisDatabase, redisKeys }: AskedRevert,
+  { redisDatabase, redisKeys }: RevertRequest,
 ): number | undefined {
   return redisDatabase ?? (redisKeys === undefined ? undefined : profile.redis?.database);
 }
 
-export async function redisSelection(
+export async function redisWritesToRevert(
   context: RunbookContext,
-  asked: AskedRevert,
-): Promise<SelectedWrites<RedisRevertSelection>> {
+  asked: RevertRequest,
+): Promise<WritesToRevert<RedisRevertSelection>> {
   const { redisKeys = '*', fields, kinds = WRITE_KINDS } = asked;
   if (kinds.includes('insert') && !kinds.includes('update')) refuse('revert.no-redis-inserts', 'kinds');
   const marks = await Promise.all(
-    marksAsked(asked)
+    parseRevertTimelineMarks(asked)
       .filter(({ database }) => database === 'redis')
       .map((mark) => redisRevertRuleForMark(markSource(context), mark)),
   );
-  const [fits, only] = [compileKeyPattern(redisKeys), redisDatabaseAsked(context, asked)];
+  const [fits, only] = [compileKeyPattern(redisKeys), redisDatabaseToRevert(context, asked)];
   const selection: RedisRevertSelection = {
     rules: asked.mark
       ? marks.map(({ rule }) => rule)
-      : [{ fromMs: timeAsked(asked, 'from').atMs, toMs: timeAsked(asked, 'to').atMs, kinds }],
+      : [{ fromMs: parseRevertTime(asked, 'from').atMs, toMs: parseRevertTime(asked, 'to').atMs, kinds }],
     hasKey: (key, database = only) => (only ?? database) === database && fits(key),
     fields: fields === undefined ? undefined : wordsOf(fields).map((name) => keyMemberFieldPath(Buffer.from(name))),
   };

@@ -31,7 +31,7 @@ interface RotateData {
   readonly copies: readonly Copy[];
 }
 
-export const backupRotateKey = defineRunbook({
+export const backupRotateKeyRunbook = defineRunbook({
   id: 'backup.rotate-key',
   area: 'backup',
   effect: 'read',

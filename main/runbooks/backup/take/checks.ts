@@ -17,20 +17,20 @@ import { sumFileSizes } from '../../../backup/set/files.ts';
 import { isUnauthorized, toMongoError } from '../../../mongo/errors.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { blocks, check, checkStep, offer } from '../../parts.ts';
-import { mongoSource } from '../mongo-source.ts';
-import { roomCheck } from '../new-set.ts';
-import type { TakeData } from './plan.ts';
-import { failedBefore } from './unfinished.ts';
+import { failedCheckResult, check, checkStep, runbookOffer } from '../../parts.ts';
+import { chooseMongoBackupSource } from '../mongo-source.ts';
+import { storeFreeSpaceCheck } from '../new-set.ts';
+import type { TakeBackupPlanData } from './plan.ts';
+import { earlierFailedBackups } from './unfinished.ts';
 import { errorWordingWithHint } from '../../../kit/app-error.ts';
 import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
 
-export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
+export const mongoBackupSourceCheck = ({ mongoFrom, leavesDenied }: TakeBackupPlanData): CheckStep =>
   checkStep(
     'check-mongo',
     text('check.mongo'),
     async ({ mongo, signal }) => {
-      const { member, client, instead } = await mongoSource(mongo!, mongoFrom);
+      const { member, client, instead } = await chooseMongoBackupSource(mongo!, mongoFrom);
       // Who may not see what a database holds cannot copy it: said before the run, not by it.
       const { denied } = await withMongoErrors(member.host, () => groupDatabasesByAccess(client));
       const [first] = denied.values();
@@ -44,10 +44,10 @@ export const mongoCheck = ({ mongoFrom, leavesDenied }: TakeData): CheckStep =>
       return { ok: true, text: text(key, { host: formatAddress(member), state: member.state }) };
     },
     // The hint names the role that is missing.
-    (error) => blocks(errorWordingWithHint(error)),
+    (error) => failedCheckResult(errorWordingWithHint(error)),
   );
 
-export const coverageCheck = ({ redisFrom, redisBy, parameters }: TakeData): CheckStep =>
+export const redisBackupCoverageCheck = ({ redisFrom, redisBy, parameters }: TakeBackupPlanData): CheckStep =>
   check('redis', async ({ redis, signal }) => {
     const reading = await readRedisWithRetry(redis!, signal);
     const nodes = chooseShardBackupSources(reading, redisFrom).map(({ node }) => node);
@@ -65,30 +65,32 @@ export const coverageCheck = ({ redisFrom, redisBy, parameters }: TakeData): Che
       );
     } catch (error) {
       if (!(error instanceof AppError)) throw error;
-      const offers = [offer('scan', 'backup.take', { ...parameters, redisBy: 'scan' })];
-      return { ...blocks(errorWordingWithHint(error)), offers };
+      const offers = [runbookOffer('scan', 'backup.take', { ...parameters, redisBy: 'scan' })];
+      return { ...failedCheckResult(errorWordingWithHint(error)), offers };
     }
     return { ok: true, text: text('redis.ok', figures) };
   });
 
-export const spaceCheck = (data: TakeData): CheckStep =>
-  roomCheck(
+export const backupSpaceCheck = (data: TakeBackupPlanData): CheckStep =>
+  storeFreeSpaceCheck(
     data,
-    async (context) => (data.mongo ? await mongoBytes(context) : 0) + (data.redis ? await redisBytes(context) : 0),
+    async (context) =>
+      (data.mongo ? await estimateMongoBackupBytes(context) : 0) +
+      (data.redis ? await estimateRedisBackupBytes(context) : 0),
     // Of a set that is gone on with, what is there needs no room again; what failed before makes room for a new one.
     async (context) => sumFileSizes(await unfinishedNow(context, data)),
   );
 
-async function unfinishedNow(context: RunbookContext, data: TakeData) {
+async function unfinishedNow(context: RunbookContext, data: TakeBackupPlanData) {
   const { store, resumes } = data;
-  if (resumes === undefined) return failedBefore(context, data);
+  if (resumes === undefined) return earlierFailedBackups(context, data);
   const { unfinished = [] } = (await context.backups.read()).stores[store] ?? {};
   return unfinished.filter(({ setId }) => setId === resumes.id);
 }
 
 /** Uncompressed: what it takes at most. */
-export async function mongoBytes({ mongo }: RunbookContext): Promise<number> {
-  const { client, member } = await mongoSource(mongo!);
+export async function estimateMongoBackupBytes({ mongo }: RunbookContext): Promise<number> {
+  const { client, member } = await chooseMongoBackupSource(mongo!);
   return withMongoErrors(formatAddress(member), async () => {
     let bytes = 0;
     for (const database of await listUserDatabases(client)) bytes += await databaseBytes(client, database);
@@ -113,7 +115,7 @@ async function databaseBytes(client: MongoClient, database: string): Promise<num
   return bytes;
 }
 
-export async function redisBytes({ redis, signal }: RunbookContext): Promise<number> {
+export async function estimateRedisBackupBytes({ redis, signal }: RunbookContext): Promise<number> {
   const { nodes, figures } = await readRedisWithRetry(redis!, signal);
   return cacheTotals({ redisNodes: nodes, redisFigures: figures }).usedMemoryBytes ?? 0;
 }

@@ -4,9 +4,9 @@ import { shrinksWords } from '../../../../shared/backups/mark-words.ts';
 import { holdsOn, openShrinks } from '../../../../shared/backups/shrink.ts';
 import { inBoth, text } from '../../../../shared/text.ts';
 import type { VerifyStep } from '../../../runbook/runbook.ts';
-import { setUnderWay } from '../new-set.ts';
+import { backupInProgress } from '../new-set.ts';
 
-export const compareSize: VerifyStep = {
+export const compareBackupSizeStep: VerifyStep = {
   kind: 'verify',
   id: 'size',
   title: text('verify.size'),
@@ -14,7 +14,7 @@ export const compareSize: VerifyStep = {
   pollMs: 500,
   async read(context) {
     const sets = await context.backups.list();
-    const taken = sets.find(({ id }) => id === setUnderWay(context)?.id);
+    const taken = sets.find(({ id }) => id === backupInProgress(context)?.id);
     const lines = shrinksWords(taken ? openShrinks(taken) : []);
     if (taken && lines.length > 0) {
       await context.output('shrunk', taken.id);

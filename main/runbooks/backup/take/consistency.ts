@@ -9,8 +9,8 @@ import type { MongoAccess } from '../../../mongo/mongo-access.ts';
 import { isShard } from '../../../mongo/reading/set-status.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { mongoSource } from '../mongo-source.ts';
-import type { TakeData } from './plan.ts';
+import { chooseMongoBackupSource } from '../mongo-source.ts';
+import type { TakeBackupPlanData } from './plan.ts';
 import { canReadOplog, oldestOplogEntry, OPLOG_NAMESPACE } from '../../../backup/mongo/oplog/find-entry.ts';
 
 /** The oplog is read every second, so it only has to outlast an election or a short interruption. */
@@ -22,12 +22,12 @@ const MIN_SHARE = 0.5;
 const wasWindowShort = new WeakMap<MongoAccess, boolean>();
 
 /** Null if the servers cannot be asked now: the checks say that. */
-export async function consistencyWarnings(
+export async function backupConsistencyWarnings(
   { mongo, isConfirmed }: RunbookContext,
-  { mongoFrom }: TakeData,
+  { mongoFrom }: TakeBackupPlanData,
 ): Promise<readonly Text[] | null> {
   try {
-    const { reading, member, client } = await mongoSource(mongo!, mongoFrom);
+    const { reading, member, client } = await chooseMongoBackupSource(mongo!, mongoFrom);
     if (reading.summary.mode !== 'replica-set') return [text('warning.standalone')];
     return await withMongoErrors(member.host, async () => {
       const ofShard = (await isShard(client)) ? [text('warning.shard')] : [];

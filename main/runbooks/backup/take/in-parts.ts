@@ -14,14 +14,14 @@ import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { followingSource, mongoSource, SOURCES } from '../mongo-source.ts';
-import { sealOf, setUnderWay } from '../new-set.ts';
-import type { TakeData } from './plan.ts';
+import { dumpSourceWithFailover, chooseMongoBackupSource, BACKUP_READ_PREFERENCES } from '../mongo-source.ts';
+import { backupEncryptionOf, backupInProgress } from '../new-set.ts';
+import type { TakeBackupPlanData } from './plan.ts';
 
 const Order = z.strictObject({
   work: z.union([RedisBackupPart, MongoBackupPart]),
   mongoFrom: z.strictObject({
-    from: z.enum(SOURCES),
+    from: z.enum(BACKUP_READ_PREFERENCES),
     mostLagSeconds: z.number().nullable(),
     tags: z.record(z.string(), z.string()),
   }),
@@ -32,20 +32,20 @@ const Order = z.strictObject({
 });
 type Order = z.infer<typeof Order>;
 
-export interface BackupParts {
+export interface BackupPartDispatcher {
   readonly count: number;
   handOut(works: readonly Order['work'][], signal?: AbortSignal): Promise<readonly unknown[]>;
 }
 
 /** Null: this process copies everything. */
-export async function partsOf(
+export async function createBackupPartDispatcher(
   context: StepContext,
-  data: TakeData,
+  data: TakeBackupPlanData,
   format: BackupWriteContext,
-): Promise<BackupParts | null> {
+): Promise<BackupPartDispatcher | null> {
   const runner = data.parts === undefined ? null : await context.partRunner?.();
   if (!runner) return null;
-  const { id: setId, key } = setUnderWay(context)!;
+  const { id: setId, key } = backupInProgress(context)!;
   const about = { version: MANIFEST_TOOL_VERSION, profileId: context.profile.id, store: data.store, setId, key };
   const { mongoFrom, compression, isGentle, bytesPerSecond: ofAll } = data;
   return {
@@ -61,7 +61,7 @@ export async function partsOf(
 }
 
 /** One attempt at one part. It only reads the servers, under the lease of the run that handed it out. */
-export async function copyPart(context: RunbookContext, ticket: BackupPartTicket, index: number): Promise<void> {
+export async function copyBackupPart(context: RunbookContext, ticket: BackupPartTicket, index: number): Promise<void> {
   const { backups, clock, signal } = context;
   if (ticket.version !== MANIFEST_TOOL_VERSION)
     throw appError('conflict', 'worker.other-version', {
@@ -69,7 +69,7 @@ export async function copyPart(context: RunbookContext, ticket: BackupPartTicket
       theirs: MANIFEST_TOOL_VERSION,
       ours: ticket.version,
     });
-  const seal = await sealOf(backups, { id: ticket.setId, key: ticket.key });
+  const seal = await backupEncryptionOf(backups, { id: ticket.setId, key: ticket.key });
   const store = await backups.find(ticket.store);
   if (await store.has(ticket.setId)) throw appError('conflict', 'worker.order-withdrawn');
   const draft = await store.begin(ticket.setId, { signal });
@@ -85,8 +85,8 @@ export async function copyPart(context: RunbookContext, ticket: BackupPartTicket
         const reading = { lifetime, connectionName: null, permit: context.assertMayChange, confirm: async () => {} };
         return await dumpRedisPart(work, { ...how, redis: context.redis!.forRun(reading), clock });
       }
-      const first = await mongoSource(context.mongo!, mongoFrom);
-      const source = followingSource(context.mongo!, first, mongoFrom);
+      const first = await chooseMongoBackupSource(context.mongo!, mongoFrom);
+      const source = dumpSourceWithFailover(context.mongo!, first, mongoFrom);
       return await withMongoErrors(first.member.host, () => dumpMongoPart(work, { ...how, ...speed, source }));
     } finally {
       await lifetime.dispose();

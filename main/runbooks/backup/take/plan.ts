@@ -16,16 +16,16 @@ import {
 import { COMPRESSIONS, type Compression } from '../../../backup/set/compression.ts';
 import type { BackupSetStore } from '../../../backup/stores/set-store.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import { choice, field } from '../../parts.ts';
-import { SOURCES, type SourceChoice } from '../mongo-source.ts';
-import { chooseStores, type SetUnderWay } from '../new-set.ts';
+import { choiceField, field } from '../../parts.ts';
+import { BACKUP_READ_PREFERENCES, type BackupReadPreference } from '../mongo-source.ts';
+import { chooseBackupStores, type BackupInProgress } from '../new-set.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
 
-export interface TakeData {
+export interface TakeBackupPlanData {
   /** The unfinished set to go on with. Absent: a new one is made. */
-  readonly resumes?: SetUnderWay;
+  readonly resumes?: BackupInProgress;
   readonly mongo: boolean;
   readonly redis: boolean;
   /** Where the set is made: the first of the chosen stores that lies on this machine, else a bucket's folder here. */
@@ -35,7 +35,7 @@ export interface TakeData {
   readonly redisFrom: RedisBackupSourceRole;
   /** Absent in runs of older versions, which used PSYNC. */
   readonly redisBy?: RedisBackupMethod;
-  readonly mongoFrom: SourceChoice;
+  readonly mongoFrom: BackupReadPreference;
   readonly mongoAccounts: UsersAndRolesScope;
   /** Goes on without the databases that this user may not read. */
   readonly leavesDenied?: true;
@@ -55,15 +55,15 @@ export interface TakeData {
 
 const TAG = /^[^:,\s]+:[^:,\s]+$/;
 
-export const TakeParameters = z.strictObject({
+export const TakeBackupParameters = z.strictObject({
   what: z.enum(['all', 'mongo', 'redis']).default('all'),
   store: z.string().optional(),
   redisFrom: z.enum(REDIS_BACKUP_SOURCE_ROLES).default('auto'),
   redisBy: z.enum(REDIS_BACKUP_METHODS).default('psync'),
   compression: z.enum(COMPRESSIONS).default('zstd'),
-  mongoFrom: z.enum(SOURCES).default('secondary-preferred'),
+  mongoFrom: z.enum(BACKUP_READ_PREFERENCES).default('secondary-preferred'),
   /** Seconds. */
-  mongoLag: typedNumber(z.number().min(0).max(86_400), 's').optional(),
+  mongoLag: numberParameterSchema(z.number().min(0).max(86_400), 's').optional(),
   mongoTags: z
     .string()
     .refine((words) => wordsOf(words).every((word) => TAG.test(word)), 'schema.tags')
@@ -72,15 +72,15 @@ export const TakeParameters = z.strictObject({
   /** Databases that the user may not read. */
   mongoDenied: z.enum(['stop', 'leave-out']).default('stop'),
   /** Megabytes per second. */
-  rate: typedNumber(z.number().positive().max(100_000), 'MB/s').optional(),
+  rate: numberParameterSchema(z.number().positive().max(100_000), 'MB/s').optional(),
   priority: z.enum(['normal', 'low']).default('normal'),
   verify: z.enum(['true', 'false']).default('true'),
 });
 
-export type TakeParameters = z.infer<typeof TakeParameters>;
+export type TakeBackupParameters = z.infer<typeof TakeBackupParameters>;
 
 /** Lag and tags are about secondaries: for the primary they mean nothing. */
-function sourceChoice({ mongoFrom, mongoLag, mongoTags = '' }: TakeParameters): SourceChoice {
+function sourceChoice({ mongoFrom, mongoLag, mongoTags = '' }: TakeBackupParameters): BackupReadPreference {
   return {
     from: mongoFrom,
     mostLagSeconds: mongoLag ?? null,
@@ -94,37 +94,37 @@ const ofRedis = { name: 'what', in: ['all', 'redis'] } as const;
 
 const ofSecondary = { name: 'mongoFrom', in: ['secondary-preferred', 'secondary'] } as const;
 
-export const TAKE_FIELDS: readonly ParameterField[] = [
-  choice('what', 'all', ['all', 'mongo', 'redis'], { hasHelp: false }),
+export const TAKE_BACKUP_FORM_FIELDS: readonly ParameterField[] = [
+  choiceField('what', 'all', ['all', 'mongo', 'redis'], { hasHelp: false }),
   field('store', 'backup-stores'),
-  { ...choice('redisFrom', 'auto', REDIS_BACKUP_SOURCE_ROLES), when: ofRedis },
-  { ...choice('redisBy', 'psync', REDIS_BACKUP_METHODS), when: ofRedis, rare: true },
-  { ...choice('mongoFrom', 'secondary-preferred', SOURCES), when: ofMongo },
+  { ...choiceField('redisFrom', 'auto', REDIS_BACKUP_SOURCE_ROLES), when: ofRedis },
+  { ...choiceField('redisBy', 'psync', REDIS_BACKUP_METHODS), when: ofRedis, rare: true },
+  { ...choiceField('mongoFrom', 'secondary-preferred', BACKUP_READ_PREFERENCES), when: ofMongo },
   { ...field('mongoLag', 'number'), when: ofSecondary },
   { ...field('mongoTags', 'list'), when: ofSecondary },
-  { ...choice('mongoAccounts', 'databases', ['databases', 'all', 'none']), when: ofMongo, rare: true },
-  { ...choice('mongoDenied', 'stop', ['stop', 'leave-out']), when: ofMongo, rare: true },
+  { ...choiceField('mongoAccounts', 'databases', ['databases', 'all', 'none']), when: ofMongo, rare: true },
+  { ...choiceField('mongoDenied', 'stop', ['stop', 'leave-out']), when: ofMongo, rare: true },
   { ...field('rate', 'number'), rare: true },
-  { ...choice('priority', 'normal', ['normal', 'low']), rare: true },
+  { ...choiceField('priority', 'normal', ['normal', 'low']), rare: true },
   { ...field('verify', 'boolean'), initial: 'true', rare: true },
-  { ...choice('compression', 'zstd', COMPRESSIONS), rare: true },
+  { ...choiceField('compression', 'zstd', COMPRESSIONS), rare: true },
 ];
 
 /** `stores`: where the set will be, the one it is made in first. Throws `bad_request`, `not_found`. */
-export async function prepareTake(
+export async function prepareBackupPlan(
   context: RunbookContext,
-  parameters: TakeParameters,
-): Promise<{ readonly data: TakeData; readonly stores: readonly BackupSetStore[] }> {
+  parameters: TakeBackupParameters,
+): Promise<{ readonly data: TakeBackupPlanData; readonly stores: readonly BackupSetStore[] }> {
   const { what, store: storeId, redisFrom, compression } = parameters;
   const mongo = what !== 'redis' && context.mongo !== null;
   const redis = what !== 'mongo' && context.redis !== null;
   if (!mongo && !redis) {
     throw appError('bad_request', 'backup.profile-no-take-backup', { value: what === 'all' ? 'server' : what });
   }
-  const { made, copies } = await chooseStores(context, storeId);
+  const { made, copies } = await chooseBackupStores(context, storeId);
   const stores = [...new Set([made, ...copies])];
   const runner = made.kind === 's3' ? await context.partRunner?.() : null;
-  const data: TakeData = {
+  const data: TakeBackupPlanData = {
     mongo,
     redis,
     store: (await context.backups.store(made.id)).id,
@@ -149,7 +149,7 @@ export async function prepareTake(
   return { data, stores };
 }
 
-export const holdsOfTake = ({ mongo, redis }: TakeData) => [
+export const backupLeaseAreas = ({ mongo, redis }: TakeBackupPlanData) => [
   ...(mongo ? ['mongo' as const] : []),
   ...(redis ? ['redis' as const] : []),
 ];

@@ -30,13 +30,18 @@ import { isShard } from '../../../mongo/reading/set-status.ts';
 import { createMultiPartProgress, type MultiPartProgress } from '../../../runbook/progress.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../mongo/primary.ts';
-import { timeText } from '../../parts.ts';
-import { followingSource, mongoSource } from '../mongo-source.ts';
-import { observePiece } from '../new-set.ts';
-import { mongoBytes, redisBytes } from './checks.ts';
-import { partsOf } from './in-parts.ts';
-import type { TakeData } from './plan.ts';
-import { cleanUpTaken, takePart, type MongoPiece, type PartUnderWay } from './unfinished.ts';
+import { formatUtcTime } from '../../parts.ts';
+import { dumpSourceWithFailover, chooseMongoBackupSource } from '../mongo-source.ts';
+import { observeBackupPartWritten } from '../new-set.ts';
+import { estimateMongoBackupBytes, estimateRedisBackupBytes } from './checks.ts';
+import { createBackupPartDispatcher } from './in-parts.ts';
+import type { TakeBackupPlanData } from './plan.ts';
+import {
+  cleanUpAbortedBackup,
+  takeResumableBackupPart,
+  type MongoManifestPart,
+  type BackupPartInProgress,
+} from './unfinished.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { readRedisWithRetry } from '../../../backup/read-with-retry.ts';
 import { pitrBaseBackups, readOplogSlices } from '../../../backup/read-coverage.ts';
@@ -52,22 +57,22 @@ function spaceLeft(room: DiskSpaceGuard): () => Text | null {
   };
 }
 
-export const takeRedis = (data: TakeData): ActStep => ({
+export const backUpRedisStep = (data: TakeBackupPlanData): ActStep => ({
   kind: 'act',
   id: 'redis',
   title: text('act.redis'),
   commands: data.commands.redis,
   cancellable: true,
-  observe: (context) => observePiece(context, context.backups, data.store, 'redis'),
-  cleanUp: (context) => cleanUpTaken(context, data),
+  observe: (context) => observeBackupPartWritten(context, context.backups, data.store, 'redis'),
+  cleanUp: (context) => cleanUpAbortedBackup(context, data),
   act: (context) =>
-    takePart(context, data, async (part) => {
+    takeResumableBackupPart(context, data, async (part) => {
       const redis = context.redis!;
       const { kept } = part;
       if (kept.redis !== null) {
         await context.record('redis', kept.redis);
         const { shards } = kept.redis.redis;
-        const at = timeText(Math.min(...shards.map(({ startedMs }) => startedMs)));
+        const at = formatUtcTime(Math.min(...shards.map(({ startedMs }) => startedMs)));
         return text('redis.kept', { keys: keysOf(kept.redis), shards: shards.length, at });
       }
       const reading = await readRedisWithRetry(redis, context.signal);
@@ -79,7 +84,7 @@ export const takeRedis = (data: TakeData): ActStep => ({
           redis,
         },
       );
-      const total = await redisBytes(context);
+      const total = await estimateRedisBackupBytes(context);
       const method = data.redisBy ?? 'psync';
       if (method === 'psync') context.note(text('redis.waiting'));
       const nameOf = ({ node }: ShardBackupSource): string => formatAddress(node);
@@ -87,7 +92,7 @@ export const takeRedis = (data: TakeData): ActStep => ({
       const format = { ...part.format(total), fileBytes: Math.min(total, (2 * total) / sources.length) };
       const detail = spaceLeft(format.room);
       const progress = createMultiPartProgress({ report: context.progress, unit: 'bytes', total, detail });
-      const parts = await partsOf(context, data, format);
+      const parts = await createBackupPartDispatcher(context, data, format);
       const copy: typeof dumpRedis = parts
         ? (how) => distributeRedisDump(how, data.redisFrom, parts.handOut)
         : dumpRedis;
@@ -117,29 +122,29 @@ export const takeRedis = (data: TakeData): ActStep => ({
 
 const keysOf = ({ redis }: RedisDumpResult): number => redis.shards.reduce((sum, { keys }) => sum + keys, 0);
 
-export const takeMongo = (data: TakeData): ActStep => ({
+export const backUpMongoStep = (data: TakeBackupPlanData): ActStep => ({
   kind: 'act',
   id: 'mongo',
   title: text('act.mongo'),
   commands: data.commands.mongo,
   cancellable: true,
-  observe: (context) => observePiece(context, context.backups, data.store, 'mongo'),
-  cleanUp: (context) => cleanUpTaken(context, data),
+  observe: (context) => observeBackupPartWritten(context, context.backups, data.store, 'mongo'),
+  cleanUp: (context) => cleanUpAbortedBackup(context, data),
   act: (context) =>
-    takePart(context, data, async (part) => {
+    takeResumableBackupPart(context, data, async (part) => {
       if (context.recorded('redis') !== undefined && part.kept.redis === null)
         throw appError('damaged', 'backup.files-redis-not-unfinished-set');
-      const first = await mongoSource(context.mongo!, data.mongoFrom);
+      const first = await chooseMongoBackupSource(context.mongo!, data.mongoFrom);
       const { member, reading, instead } = first;
       if (instead !== null) context.note(text('mongo.instead', { host: formatAddress(member), state: member.state }));
-      const source = followingSource(context.mongo!, first, data.mongoFrom);
+      const source = dumpSourceWithFailover(context.mongo!, first, data.mongoFrom);
       const { allowed, denied } = data.leavesDenied
         ? await withMongoErrors(formatAddress(member), () => groupDatabasesByAccess(first.client))
         : { allowed: [], denied: new Map<string, unknown>() };
       // What was denied when the moment was chosen may be allowed by now, and is not in it.
       const kept = await keptMongo(context, part, source, allowed);
       let startedMs = kept === null ? context.clock.now() : part.kept.mongo!.begunMs;
-      const total = await mongoBytes(context);
+      const total = await estimateMongoBackupBytes(context);
       const format = part.format(total);
       const space = spaceLeft(format.room);
       let restart: Text | null = null;
@@ -149,7 +154,7 @@ export const takeMongo = (data: TakeData): ActStep => ({
       let progress = progressOfAll();
       if (part.kept.mongo !== null) await removeUnusedDumpFiles({ format }, kept ? resumableDumpFiles(kept) : []);
       const isOfShard = await withMongoErrors(formatAddress(member), () => isShard(first.client));
-      const parts = await partsOf(context, data, format);
+      const parts = await createBackupPartDispatcher(context, data, format);
       const dump = dumpMongo({
         source,
         format,
@@ -202,7 +207,7 @@ export const takeMongo = (data: TakeData): ActStep => ({
         databases: [...databases, ...denied.keys()].sort(),
         collections: [...collections],
       };
-      await context.record('mongo', { mongo, files } satisfies MongoPiece);
+      await context.record('mongo', { mongo, files } satisfies MongoManifestPart);
       const documents = collections.reduce((sum, collection) => sum + collection.documents, 0);
       const figures = { documents, collections: collections.length, bytes: sumFileSizes(files) };
       if (clusterTime === null) return text(isUnconfirmed ? 'mongo.done.unconfirmed' : 'mongo.done', figures);
@@ -232,14 +237,14 @@ async function lineageOf(
 /** What an earlier run has finished. Null if everything has to be read again. */
 async function keptMongo(
   context: StepContext,
-  part: PartUnderWay,
+  part: BackupPartInProgress,
   source: DumpSource,
   needed: readonly string[],
 ): Promise<DumpResumeState | null> {
   const { mongo } = part.kept;
   if (mongo === null) return null;
   const kept = toDumpResumeState(mongo);
-  const moment = timeText(mongo.begunMs);
+  const moment = formatUtcTime(mongo.begunMs);
   const hasAll = needed.every((name) => kept.found.databases.includes(name));
   if (hasAll && (await canResumeDump(kept, source, context.signal))) {
     context.note(text('mongo.kept', { collections: mongo.collections.length, moment }));

@@ -4,29 +4,48 @@
 import { text, someOf, type Text } from '../../../../shared/text.ts';
 import { defineRunbook, type Step, type RunbookContext } from '../../../runbook/runbook.ts';
 import { wordsIn } from '../../parts.ts';
-import { copyTaken, keyCheck, othersCheck, readBack, storeCheck, verifyListed } from '../new-set.ts';
-import { copyCheck } from '../stored-set.ts';
-import { coverageCheck, mongoCheck, spaceCheck, mongoBytes, redisBytes } from './checks.ts';
-import { compareSize } from './compare-size.ts';
-import { consistencyWarnings } from './consistency.ts';
-import { holdsOfTake, prepareTake, TAKE_FIELDS, TakeParameters, type TakeData } from './plan.ts';
-import { takeMongo, takeRedis } from './read-servers.ts';
-import { failedBefore, finishSet } from './unfinished.ts';
+import {
+  copyNewBackupStep,
+  encryptionKeyCheck,
+  noConcurrentBackupCheck,
+  readBackNewBackupStep,
+  backupStoreCheck,
+  verifyBackupListedStep,
+} from '../new-set.ts';
+import { copyTargetStoreCheck } from '../stored-set.ts';
+import {
+  redisBackupCoverageCheck,
+  mongoBackupSourceCheck,
+  backupSpaceCheck,
+  estimateMongoBackupBytes,
+  estimateRedisBackupBytes,
+} from './checks.ts';
+import { compareBackupSizeStep } from './compare-size.ts';
+import { backupConsistencyWarnings } from './consistency.ts';
+import {
+  backupLeaseAreas,
+  prepareBackupPlan,
+  TAKE_BACKUP_FORM_FIELDS,
+  TakeBackupParameters,
+  type TakeBackupPlanData,
+} from './plan.ts';
+import { backUpMongoStep, backUpRedisStep } from './read-servers.ts';
+import { earlierFailedBackups, finaliseBackupStep } from './unfinished.ts';
 import type { Measure } from '../../../../shared/model/run.ts';
 
-export const backupTake = defineRunbook({
+export const takeBackupRunbook = defineRunbook({
   id: 'backup.take',
   area: 'backup',
   effect: 'read',
   copiesContent: true,
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: TAKE_FIELDS,
-  parameters: TakeParameters,
+  fields: TAKE_BACKUP_FORM_FIELDS,
+  parameters: TakeBackupParameters,
   async plan(context, parameters) {
-    const { data, stores } = await prepareTake(context, parameters);
+    const { data, stores } = await prepareBackupPlan(context, parameters);
     const { mongo, redis } = data;
-    const failed = await failedBefore(context, data);
-    const inconsistencies = mongo ? await consistencyWarnings(context, data) : null;
+    const failed = await earlierFailedBackups(context, data);
+    const inconsistencies = mongo ? await backupConsistencyWarnings(context, data) : null;
     const signsIn = (context.profile.mongo?.username ?? context.profile.mongo?.signIn) !== undefined;
     const what = mongo && redis ? 'all' : mongo ? 'mongo' : 'redis';
     const consistent = inconsistencies?.length === 0 ? '.consistent' : '';
@@ -60,47 +79,50 @@ export const backupTake = defineRunbook({
       data,
     };
   },
-  holds: holdsOfTake,
-  steps: (data: TakeData): readonly Step[] => [
-    ...checksOfTake(data),
-    ...(data.encrypts ? [keyCheck(data)] : []),
-    ...serverChecks(data),
-    ...actsOfTake(data),
+  holds: backupLeaseAreas,
+  steps: (data: TakeBackupPlanData): readonly Step[] => [
+    ...backupDestinationChecks(data),
+    ...(data.encrypts ? [encryptionKeyCheck(data)] : []),
+    ...backupSourceChecks(data),
+    ...takeBackupSteps(data),
   ],
 });
 
 /** A size that cannot be read is left out: the checks say why. */
-async function sizesOf(context: RunbookContext, { mongo, redis }: TakeData): Promise<readonly Measure[]> {
-  const sizes = await Promise.allSettled([mongo ? mongoBytes(context) : 0, redis ? redisBytes(context) : 0]);
+async function sizesOf(context: RunbookContext, { mongo, redis }: TakeBackupPlanData): Promise<readonly Measure[]> {
+  const sizes = await Promise.allSettled([
+    mongo ? estimateMongoBackupBytes(context) : 0,
+    redis ? estimateRedisBackupBytes(context) : 0,
+  ]);
   const labels = [text('outcome.mongoBytes'), text('outcome.redisBytes')];
   return sizes.flatMap((size, index) =>
     size.status === 'fulfilled' && size.value > 0 ? [{ label: labels[index]!, value: size.value, unit: 'bytes' }] : [],
   );
 }
 
-function redisWarning({ redisBy, commands }: TakeData): Text {
+function redisWarning({ redisBy, commands }: TakeBackupPlanData): Text {
   if (redisBy === 'scan') return text('warning.redisScan');
   return text(commands.redis.length === 1 ? 'warning.fork' : 'warning.redis');
 }
 
-export const checksOfTake = (data: TakeData): readonly Step[] => [
-  storeCheck(data),
-  ...(data.copies ?? []).map(copyCheck),
-  othersCheck(data),
+export const backupDestinationChecks = (data: TakeBackupPlanData): readonly Step[] => [
+  backupStoreCheck(data),
+  ...(data.copies ?? []).map(copyTargetStoreCheck),
+  noConcurrentBackupCheck(data),
 ];
 
-export const serverChecks = (data: TakeData): readonly Step[] => [
-  ...(data.mongo ? [mongoCheck(data)] : []),
-  ...(data.redis ? [coverageCheck(data)] : []),
-  spaceCheck(data),
+export const backupSourceChecks = (data: TakeBackupPlanData): readonly Step[] => [
+  ...(data.mongo ? [mongoBackupSourceCheck(data)] : []),
+  ...(data.redis ? [redisBackupCoverageCheck(data)] : []),
+  backupSpaceCheck(data),
 ];
 
-export const actsOfTake = (data: TakeData): readonly Step[] => [
-  ...(data.redis ? [takeRedis(data)] : []),
-  ...(data.mongo ? [takeMongo(data)] : []),
-  finishSet(data),
-  ...(data.verifies ? [readBack(data)] : []),
-  ...(data.copies ?? []).map((store) => copyTaken(data, store)),
-  verifyListed(data),
-  compareSize,
+export const takeBackupSteps = (data: TakeBackupPlanData): readonly Step[] => [
+  ...(data.redis ? [backUpRedisStep(data)] : []),
+  ...(data.mongo ? [backUpMongoStep(data)] : []),
+  finaliseBackupStep(data),
+  ...(data.verifies ? [readBackNewBackupStep(data)] : []),
+  ...(data.copies ?? []).map((store) => copyNewBackupStep(data, store)),
+  verifyBackupListedStep(data),
+  compareBackupSizeStep,
 ];

@@ -20,22 +20,22 @@ import { resumePartialBackup, type ResumableBackupParts } from '../../../backup/
 import { WorkerPool } from '../../../backup/workers/worker-pool.ts';
 import type { ActStep, StepContext } from '../../../runbook/runbook.ts';
 import {
-  beginSet,
-  finishUnderWay,
-  isFinished,
-  observeFinished,
-  sealOf,
-  setUnderWay,
-  unlessProtected,
-  type SetUnderWay,
-  type UnderWayData,
+  beginBackup,
+  finaliseBackup,
+  isBackupFinished,
+  observeBackupFinished,
+  backupEncryptionOf,
+  backupInProgress,
+  ignoreObjectLockError,
+  type BackupInProgress,
+  type NewBackupPlanData,
 } from '../new-set.ts';
-import type { TakeData } from './plan.ts';
+import type { TakeBackupPlanData } from './plan.ts';
 import { appError } from '../../../kit/app-error.ts';
 
 const KEPT = 'kept-unfinished';
 
-export interface PartUnderWay {
+export interface BackupPartInProgress {
   /** `expectedBytes`: of this part, at most. */
   format(expectedBytes: number): BackupWriteContext & { readonly room: DiskSpaceGuard };
   /** What is finished already, each file of it as it was written. */
@@ -43,23 +43,23 @@ export interface PartUnderWay {
   readonly note: BackupJournalWriter['append'];
 }
 
-export const takePart = (
+export const takeResumableBackupPart = (
   context: StepContext,
-  data: TakeData,
-  work: (part: PartUnderWay) => Promise<Text>,
+  data: TakeBackupPlanData,
+  work: (part: BackupPartInProgress) => Promise<Text>,
 ): Promise<Text> => keepingFinished(context, data, () => openAndTake(context, data, work));
 
 async function openAndTake(
   context: StepContext,
-  data: TakeData,
-  work: (part: PartUnderWay) => Promise<Text>,
+  data: TakeBackupPlanData,
+  work: (part: BackupPartInProgress) => Promise<Text>,
 ): Promise<Text> {
   const { backups, profile, operator, runId, clock, signal } = context;
   const { folder: storeFolder } = await backups.store(data.store);
-  const set = setUnderWay(context) ?? (await begin(context, data));
+  const set = backupInProgress(context) ?? (await begin(context, data));
   const store = await backups.find(data.store);
-  if (await isFinished(store, set.id)) throw finishedAlready(set);
-  const seal = await sealOf(backups, set);
+  if (await isBackupFinished(store, set.id)) throw finishedAlready(set);
+  const seal = await backupEncryptionOf(backups, set);
   const isOwn = await isWrittenByThisProcess(partialBackupPath(storeFolder, set.id));
   const { folder, files, watchRoom } = await store.begin(set.id, { signal, defersWrites: true });
   const header = { format: 'marsad-unfinished', formatVersion: 1, ...set, profileId: profile.id } as const;
@@ -92,23 +92,24 @@ async function openAndTake(
   }
 }
 
-function finishedAlready({ id }: SetUnderWay): AppError {
+function finishedAlready({ id }: BackupInProgress): AppError {
   return appError('conflict', 'backup.set-finished-by-another-run', { id }, { retryable: false });
 }
 
 /** A new set takes the place of those that failed before: they hold no part it does not, and would fill the disk one by one. */
-async function begin(context: StepContext, data: TakeData): Promise<SetUnderWay> {
+async function begin(context: StepContext, data: TakeBackupPlanData): Promise<BackupInProgress> {
   if (data.resumes === undefined) {
     const store = await context.backups.find(data.store);
-    for (const { setId } of await failedBefore(context, data)) await store.discard(setId).catch(unlessProtected);
+    for (const { setId } of await earlierFailedBackups(context, data))
+      await store.discard(setId).catch(ignoreObjectLockError);
   }
-  return beginSet(context, context.backups, { earlier: data.resumes });
+  return beginBackup(context, context.backups, { earlier: data.resumes });
 }
 
 /** Unfinished sets of this profile whose runs failed, with no part the new set lacks: only `backup.resume` goes on with them. */
-export async function failedBefore(
+export async function earlierFailedBackups(
   { backups, profile }: Pick<StepContext, 'backups' | 'profile'>,
-  { store, mongo, redis }: Pick<TakeData, 'store' | 'mongo' | 'redis'>,
+  { store, mongo, redis }: Pick<TakeBackupPlanData, 'store' | 'mongo' | 'redis'>,
 ) {
   const { unfinished = [] } = (await backups.read()).stores[store] ?? {};
   return unfinished.filter(
@@ -124,7 +125,7 @@ export async function failedBefore(
 /** Where the work fails, what the set's journal names as finished stays. What is cancelled is for the clean-up alone. */
 async function keepingFinished<Done>(
   context: StepContext,
-  data: Pick<TakeData, 'store' | 'resumes'>,
+  data: Pick<TakeBackupPlanData, 'store' | 'resumes'>,
   work: () => Promise<Done>,
 ): Promise<Done> {
   try {
@@ -138,10 +139,10 @@ async function keepingFinished<Done>(
 
 async function keepFinished(
   context: StepContext,
-  { store, resumes }: Pick<TakeData, 'store' | 'resumes'>,
+  { store, resumes }: Pick<TakeBackupPlanData, 'store' | 'resumes'>,
   reason: unknown,
 ): Promise<void> {
-  const set = setUnderWay(context);
+  const set = backupInProgress(context);
   if (set === undefined) return;
   const { folder } = await context.backups.store(store);
   const partial = partialBackupPath(folder, set.id);
@@ -156,20 +157,20 @@ async function keepFinished(
 async function noteWhy(
   { backups, clock }: StepContext,
   partial: string,
-  set: SetUnderWay,
+  set: BackupInProgress,
   why: Omit<Parameters<typeof recordBackupStopped>[3], 'atMs'>,
 ): Promise<void> {
   const lines = await readBackupJournal(partial);
   if (lines !== null)
-    await recordBackupStopped(partial, lines, await sealOf(backups, set), { ...why, atMs: clock.now() });
+    await recordBackupStopped(partial, lines, await backupEncryptionOf(backups, set), { ...why, atMs: clock.now() });
 }
 
 /** Of a run that ended before its end. What was left to go on from stays, and so does what this run only went on with. */
-export async function cleanUpTaken(
+export async function cleanUpAbortedBackup(
   context: StepContext,
-  { store, resumes }: Pick<TakeData, 'store' | 'resumes'>,
+  { store, resumes }: Pick<TakeBackupPlanData, 'store' | 'resumes'>,
 ): Promise<void> {
-  const set = setUnderWay(context);
+  const set = backupInProgress(context);
   if (set === undefined) return;
   const { folder } = await context.backups.store(store);
   const partial = partialBackupPath(folder, set.id);
@@ -185,23 +186,23 @@ export async function cleanUpTaken(
 }
 
 /** What an act leaves in the journal under `mongo`. */
-export interface MongoPiece {
+export interface MongoManifestPart {
   readonly mongo: MongoManifest;
   readonly files: readonly ManifestFileEntry[];
 }
 
-export const finishSet = (data: UnderWayData): ActStep => ({
+export const finaliseBackupStep = (data: NewBackupPlanData): ActStep => ({
   kind: 'act',
   id: 'finish',
   title: text('act.finish'),
   cancellable: false,
-  observe: (context) => observeFinished(context, context.backups, data.store),
-  cleanUp: (context) => cleanUpTaken(context, data),
+  observe: (context) => observeBackupFinished(context, context.backups, data.store),
+  cleanUp: (context) => cleanUpAbortedBackup(context, data),
   act: (context) =>
     keepingFinished(context, data, async () => {
       const redis = (context.recorded('redis') as RedisDumpResult | undefined) ?? null;
-      const mongo = (context.recorded('mongo') as MongoPiece | undefined) ?? null;
-      const manifest = await finishUnderWay(context, context.backups, data, {
+      const mongo = (context.recorded('mongo') as MongoManifestPart | undefined) ?? null;
+      const manifest = await finaliseBackup(context, context.backups, data, {
         mongo: mongo?.mongo ?? null,
         redis: redis?.redis ?? null,
         files: [...(redis?.files ?? []), ...(mongo?.files ?? [])],

@@ -21,8 +21,16 @@ import {
   type StepContext,
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
-import { blocked, check, field, wordsIn } from '../../parts.ts';
-import { chosenCopy, countBytes, damagedSet, fetchSet, forgetFetched, openChosen, STORE_FIELD } from '../stored-set.ts';
+import { failedCheckFromErrorKey, check, field, wordsIn } from '../../parts.ts';
+import {
+  resolveBackupCopy,
+  createByteProgress,
+  damagedBackupError,
+  openRemoteBackupStep,
+  clearFetchedBackupStep,
+  openPlannedBackup,
+  BACKUP_STORE_FIELD,
+} from '../stored-set.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { removePath, renamePath, fsyncFolder } from '../../../kit/platform/files.ts';
 import { isFileManagerFile } from '../../../kit/platform/file-names.ts';
@@ -35,7 +43,7 @@ interface UnpackData {
   readonly plainBytes: number;
 }
 
-export const backupUnpack = defineRunbook({
+export const backupUnpackRunbook = defineRunbook({
   id: 'backup.unpack',
   area: 'backup',
   effect: 'read',
@@ -43,7 +51,7 @@ export const backupUnpack = defineRunbook({
   fields: [
     { ...field('set', 'backup-set', false), required: true },
     { ...field('folder', 'text'), required: true },
-    { ...STORE_FIELD, rare: true },
+    { ...BACKUP_STORE_FIELD, rare: true },
   ],
   parameters: z.strictObject({
     set: z.string().min(1),
@@ -51,7 +59,7 @@ export const backupUnpack = defineRunbook({
     store: z.string().optional(),
   }),
   async plan(context, asked) {
-    const { set, store, fetchFrom } = await chosenCopy(context, asked);
+    const { set, store, fetchFrom } = await resolveBackupCopy(context, asked);
     const folder = resolve(asked.folder);
     await requireFree(folder);
     const { manifest, seal } = await openStoredManifest(await store.document(set), context.backups.keys);
@@ -81,10 +89,10 @@ export const backupUnpack = defineRunbook({
   steps: (data: UnpackData): readonly Step[] => [
     setCheck(data),
     placeCheck(data),
-    ...(data.fetchFrom ? [fetchSet(data.set, data.fetchFrom, 'once')] : []),
+    ...(data.fetchFrom ? [openRemoteBackupStep(data.set, data.fetchFrom, 'once')] : []),
     unpack(data),
     verifyFiles(data),
-    ...(data.fetchFrom ? [forgetFetched(data.set, data.fetchFrom)] : []),
+    ...(data.fetchFrom ? [clearFetchedBackupStep(data.set, data.fetchFrom)] : []),
   ],
 });
 
@@ -113,7 +121,7 @@ const placeCheck = ({ folder, plainBytes }: UnpackData): CheckStep =>
       (found) => found.isDirectory(),
       () => false,
     );
-    if (!isFolder) return blocked('backup.parent-no-folder', { parent });
+    if (!isFolder) return failedCheckFromErrorKey('backup.parent-no-folder', { parent });
     const { freeBytes } = await requireDiskSpace(parent, plainBytes);
     return { ok: true, text: text('place.ok', { free: freeBytes, need: plainBytes }) };
   });
@@ -131,7 +139,7 @@ const unpack = (data: UnpackData): ActStep => ({
   cleanUp: (context) => removePath(partialOf(context, data)),
   async act(context) {
     const { folder, plainBytes } = data;
-    const opened = await openChosen(context, data);
+    const opened = await openPlannedBackup(context, data);
     const partial = partialOf(context, data);
     await context.record('begun', true);
     await removePath(partial);
@@ -139,7 +147,7 @@ const unpack = (data: UnpackData): ActStep => ({
     await mkdir(partial, { mode: 0o700 }).catch((error: unknown) => {
       throw toBackupStoreError(error, partial);
     });
-    const written = countBytes(context, plainBytes);
+    const written = createByteProgress(context, plainBytes);
     await unpackBackupSet(
       { ...opened, pace: () => context.untilContinued() },
       {
@@ -165,7 +173,7 @@ async function verifyWhatHasNoChunks(
     only: ({ chunks }) => chunks === undefined,
     signal,
   });
-  if (faults.length > 0) throw damagedSet(manifest.id, faults);
+  if (faults.length > 0) throw damagedBackupError(manifest.id, faults);
 }
 
 /** Only onto nothing, or onto a folder that is empty. */

@@ -4,7 +4,14 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { defineRunbook, type ActStep, type Step } from '../../../runbook/runbook.ts';
 import { field, journalledAct, wordsIn } from '../../parts.ts';
-import { chosenCopy, damagedSet, fetchSet, forgetFetched, readSet, STORE_FIELD } from '../stored-set.ts';
+import {
+  resolveBackupCopy,
+  damagedBackupError,
+  openRemoteBackupStep,
+  clearFetchedBackupStep,
+  verifyWholeBackup,
+  BACKUP_STORE_FIELD,
+} from '../stored-set.ts';
 
 interface VerifyData {
   readonly set: string;
@@ -14,15 +21,15 @@ interface VerifyData {
   readonly fetchFrom?: string | null;
 }
 
-export const backupVerify = defineRunbook({
+export const backupVerifyRunbook = defineRunbook({
   id: 'backup.verify',
   area: 'backup',
   effect: 'read',
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [{ ...field('set', 'backup-set'), required: true }, STORE_FIELD],
+  fields: [{ ...field('set', 'backup-set'), required: true }, BACKUP_STORE_FIELD],
   parameters: z.strictObject({ set: z.string().min(1), store: z.string().optional() }),
   async plan(context, asked) {
-    const { set, store, fetchFrom } = await chosenCopy(context, asked);
+    const { set, store, fetchFrom } = await resolveBackupCopy(context, asked);
     return {
       title: text('plan.title', { set }),
       changes: [{ where: `${store.place}/${set}`, now: text('change.now'), after: text('change.after') }],
@@ -33,9 +40,9 @@ export const backupVerify = defineRunbook({
   },
   steps: (data: VerifyData): readonly Step[] => [
     presentCheck(data),
-    ...(data.fetchFrom ? [fetchSet(data.set, data.fetchFrom, 'anew')] : []),
+    ...(data.fetchFrom ? [openRemoteBackupStep(data.set, data.fetchFrom, 'anew')] : []),
     readEverything(data),
-    ...(data.fetchFrom ? [forgetFetched(data.set, data.fetchFrom)] : []),
+    ...(data.fetchFrom ? [clearFetchedBackupStep(data.set, data.fetchFrom)] : []),
   ],
 });
 
@@ -61,11 +68,11 @@ function readEverything({ set, store: storeId }: VerifyData): ActStep {
     cancellable: true,
     async act(context) {
       const store = storeId === undefined ? await context.backups.holderOf(set) : await context.backups.find(storeId);
-      const { verified, reading } = await readSet(context, set, await store.files(set, context.signal));
+      const { verified, reading } = await verifyWholeBackup(context, set, await store.files(set, context.signal));
       const written = store.recordVerification(set, { verified });
       if (!verified.ok) {
         await written.catch(() => undefined); // a store that cannot be written must not hide the damage
-        throw damagedSet(set, verified.faults);
+        throw damagedBackupError(set, verified.faults);
       }
       await written;
       return reading;

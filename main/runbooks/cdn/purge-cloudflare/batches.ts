@@ -3,27 +3,31 @@
 import { fitsPath } from '../../../../shared/model/ready/cdn.ts';
 import type { SiteTarget } from '../../../../shared/model/ready/site.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { Purged } from '../purged.ts';
+import type { CachePurgeTarget } from '../purged.ts';
 
 /** What one request may name, on every plan of Cloudflare. */
 const MAX = { hosts: 30, prefixes: 30, files: 100 } as const;
 type Kind = keyof typeof MAX;
 
-export interface PurgeBatch {
+export interface CloudflarePurgeBatch {
   readonly kind: Kind;
   readonly names: readonly string[];
 }
 
 /** Cloudflare knows a `*` only behind a folder. Any other stands for the listed addresses that fit it. */
-export const isOnlyListed = ({ path }: Purged): boolean => path.includes('*') && !/^[^?]*\/\*$/.test(path);
+export const isUnsupportedPurgeWildcard = ({ path }: CachePurgeTarget): boolean =>
+  path.includes('*') && !/^[^?]*\/\*$/.test(path);
 
-export function batchesOf({ addresses }: SiteTarget, purged: readonly Purged[]): readonly PurgeBatch[] {
+export function cloudflarePurgeBatches(
+  { addresses }: SiteTarget,
+  purged: readonly CachePurgeTarget[],
+): readonly CloudflarePurgeBatch[] {
   const listed = addresses.map((address) => new URL(address));
   const names = { hosts: new Set<string>(), prefixes: new Set<string>(), files: new Set<string>() };
   for (const one of purged) {
     const { path } = one;
     const origins = one.origin === null ? listed.map(({ origin }) => origin) : [one.origin];
-    if (isOnlyListed(one)) {
+    if (isUnsupportedPurgeWildcard(one)) {
       const fitting = listed.filter((url) => origins.includes(url.origin) && fitsPath(path, url.pathname));
       if (fitting.length === 0) throw appError('bad_request', 'edge.fits-none', { path });
       for (const { origin, pathname, search } of fitting) names.files.add(origin + pathname + search);

@@ -5,12 +5,12 @@ import { requireProfileSite } from '../../../fleet/profiles/site-of.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { check, wordsIn } from '../../parts.ts';
-import { PATHS_FIELD, purgedOf, PurgeParameters } from '../purged.ts';
-import { batchesOf, isOnlyListed, type PurgeBatch } from './batches.ts';
+import { PURGE_PATHS_FIELD, parseCachePurgeTargets, CachePurgeParameters } from '../purged.ts';
+import { cloudflarePurgeBatches, isUnsupportedPurgeWildcard, type CloudflarePurgeBatch } from './batches.ts';
 
 interface PurgeData {
   readonly zone: string;
-  readonly batches: readonly PurgeBatch[];
+  readonly batches: readonly CloudflarePurgeBatch[];
 }
 
 /** Keeps a purge below the 800 addresses a second of the free plan. */
@@ -24,20 +24,20 @@ async function tokenOf({ cloudflareToken, profile }: RunbookContext): Promise<st
 
 const acceptedOf = (context: StepContext): number => Number(context.recorded('accepted') ?? 0);
 
-export const cdnPurgeCloudflare = defineRunbook({
+export const cdnPurgeCloudflareRunbook = defineRunbook({
   id: 'cdn.purge-cloudflare',
   area: 'operations',
   effect: 'write',
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [PATHS_FIELD],
-  parameters: PurgeParameters,
+  fields: [PURGE_PATHS_FIELD],
+  parameters: CachePurgeParameters,
   async plan({ profile }, { paths }) {
     const site = requireProfileSite(profile);
     const zone = site.cloudflareZone;
     if (zone === undefined) throw appError('bad_request', 'edge.no-zone', { name: profile.name });
-    const purged = purgedOf(site, paths);
-    const batches = batchesOf(site, purged);
+    const purged = parseCachePurgeTargets(site, paths);
+    const batches = cloudflarePurgeBatches(site, purged);
     return {
       title: text('plan', { paths: someOf([...new Set(purged.map(({ path }) => path))], 1) }),
       changes: batches.map(({ kind, names }) => ({
@@ -48,7 +48,7 @@ export const cdnPurgeCloudflare = defineRunbook({
       warnings: [
         text('warning.origin'),
         text('warning.count'),
-        ...purged.filter(isOnlyListed).map(({ path }) => text('warning.listed', { path })),
+        ...purged.filter(isUnsupportedPurgeWildcard).map(({ path }) => text('warning.listed', { path })),
       ],
       wayBack: text('wayBack'),
       data: { zone, batches },
@@ -70,11 +70,11 @@ export const cdnPurgeCloudflare = defineRunbook({
       observe: async (context) => (acceptedOf(context) === batches.length ? 'done' : 'not-done'),
       async act(context) {
         const token = await tokenOf(context);
-        const { sendBatch } = await import('./send.ts');
+        const { sendCloudflarePurge } = await import('./send.ts');
         for (let index = acceptedOf(context); index < batches.length; index += 1) {
           await context.untilContinued();
           if (index > 0) await context.clock.sleep(PACE_MS, context.signal);
-          await sendBatch(context, zone, token, batches[index]!);
+          await sendCloudflarePurge(context, zone, token, batches[index]!);
           await context.record('accepted', index + 1);
           context.progress({ done: (100 * (index + 1)) / batches.length, total: 100, unit: 'percent', detail: null });
         }

@@ -7,7 +7,7 @@ import { text } from '../../../../shared/text.ts';
 import { sendHttp, type HttpResponse } from '../../../connect/http.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import type { PurgeBatch } from './batches.ts';
+import type { CloudflarePurgeBatch } from './batches.ts';
 
 const API = 'https://api.cloudflare.com/client/v4';
 const MAX_TRIES = 6;
@@ -24,7 +24,12 @@ const Envelope = z.object({
 });
 
 /** Waits as long as Cloudflare asks for, and tries again: a purge that is sent twice does no harm. */
-export async function sendBatch(context: StepContext, zone: string, token: string, batch: PurgeBatch): Promise<void> {
+export async function sendCloudflarePurge(
+  context: StepContext,
+  zone: string,
+  token: string,
+  batch: CloudflarePurgeBatch,
+): Promise<void> {
   const { signal, clock } = context;
   const request = {
     url: purgeUrl(zone),

@@ -8,7 +8,7 @@ import { appError } from '../../../kit/app-error.ts';
 import { mapConcurrently } from '../../../kit/at-once.ts';
 import { openRegularFile } from '../../../kit/files/plain-file.ts';
 
-export interface CacheFile {
+export interface NginxCacheFile {
   readonly file: string;
   /** Of the request, with its query. */
   readonly path: string;
@@ -22,12 +22,12 @@ const HEAD_BYTES = 9000;
 const MAX_LEVELS = 3;
 
 /** A pattern without a query stands for the path with any query. */
-export function isPurged(pattern: string, { path }: CacheFile): boolean {
+export function matchesPurgePattern(pattern: string, { path }: NginxCacheFile): boolean {
   return fitsPath(pattern, pattern.includes('?') ? path : path.split('?')[0]!);
 }
 
 /** Throws `denied` where the folder cannot be read. */
-export async function cacheFilesIn(folder: string, signal: AbortSignal): Promise<readonly CacheFile[]> {
+export async function listNginxCacheFiles(folder: string, signal: AbortSignal): Promise<readonly NginxCacheFile[]> {
   try {
     const files = await namesIn(folder, 0, signal);
     const read = await mapConcurrently(files, 8, (file, stopped) => (stopped.throwIfAborted(), readHead(file)), signal);
@@ -50,7 +50,7 @@ async function namesIn(folder: string, level: number, signal: AbortSignal): Prom
   return found.flat();
 }
 
-async function readHead(file: string): Promise<CacheFile | null> {
+async function readHead(file: string): Promise<NginxCacheFile | null> {
   const handle = await openRegularFile(file).catch((error: NodeJS.ErrnoException) => {
     if (error.code === 'ENOENT') return null; // nginx has removed it meanwhile
     throw error;

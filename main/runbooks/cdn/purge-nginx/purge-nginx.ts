@@ -7,8 +7,8 @@ import { requireProfileSite } from '../../../fleet/profiles/site-of.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, journalledAct, wordsIn } from '../../parts.ts';
-import { PATHS_FIELD, purgedOf, PurgeParameters } from '../purged.ts';
-import { cacheFilesIn, isPurged, type CacheFile } from './cache-files.ts';
+import { PURGE_PATHS_FIELD, parseCachePurgeTargets, CachePurgeParameters } from '../purged.ts';
+import { listNginxCacheFiles, matchesPurgePattern, type NginxCacheFile } from './cache-files.ts';
 
 interface PurgeData {
   readonly folder: string;
@@ -25,11 +25,11 @@ function folderOf({ profile }: RunbookContext, planned?: string): string {
 }
 
 async function chosenOf(context: RunbookContext, { folder, paths }: PurgeData) {
-  const all = await cacheFilesIn(folderOf(context, folder), context.signal);
-  return { all, chosen: all.filter((file) => paths.some((path) => isPurged(path, file))) };
+  const all = await listNginxCacheFiles(folderOf(context, folder), context.signal);
+  return { all, chosen: all.filter((file) => paths.some((path) => matchesPurgePattern(path, file))) };
 }
 
-const sumOf = (files: readonly CacheFile[]) => ({
+const sumOf = (files: readonly NginxCacheFile[]) => ({
   count: files.length,
   sizeBytes: files.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0),
 });
@@ -37,17 +37,19 @@ const sumOf = (files: readonly CacheFile[]) => ({
 /** The time of a file is a little coarser than the clock. */
 const CLOCK_SLACK_MS = 50;
 
-export const cdnPurgeNginx = defineRunbook({
+export const cdnPurgeNginxRunbook = defineRunbook({
   id: 'cdn.purge-nginx',
   area: 'operations',
   effect: 'write',
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '..'),
-  fields: [PATHS_FIELD],
-  parameters: PurgeParameters,
+  fields: [PURGE_PATHS_FIELD],
+  parameters: CachePurgeParameters,
   async plan(context, parameters) {
     const folder = folderOf(context);
-    const paths = [...new Set(purgedOf(requireProfileSite(context.profile), parameters.paths).map(({ path }) => path))];
+    const paths = [
+      ...new Set(parseCachePurgeTargets(requireProfileSite(context.profile), parameters.paths).map(({ path }) => path)),
+    ];
     const { chosen } = await chosenOf(context, { folder, paths });
     return {
       title: text('plan', { paths: someOf(paths, 1) }),
@@ -55,7 +57,7 @@ export const cdnPurgeNginx = defineRunbook({
         where: path,
         now: text('now'),
         after: text('after'),
-        seen: text('seen', sumOf(chosen.filter((file) => isPurged(path, file)))),
+        seen: text('seen', sumOf(chosen.filter((file) => matchesPurgePattern(path, file)))),
       })),
       warnings: [text('warning.origin'), text('warning.hosts', { folder })],
       wayBack: text('wayBack'),

@@ -7,37 +7,37 @@ import { isAdministrator, summariseUserPrivileges } from '../../../mongo/queries
 import { readConnectionsByUser, parseLoginHistory, unauthenticatedClientsAt } from '../../../mongo/reading/sign-ins.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import { MAJORITY, withMongoErrors } from '../primary.ts';
+import { MAJORITY_WRITE_CONCERN, withMongoErrors } from '../primary.ts';
 
-export interface Role {
+export interface MongoRole {
   readonly role: string;
   readonly db: string;
 }
 
-export interface Account {
+export interface MongoUserAccount {
   readonly name: string;
   /** The user signs in at this database. */
   readonly database: string;
-  readonly roles: readonly Role[];
+  readonly roles: readonly MongoRole[];
 }
 
-export function accountId({ database, name }: Pick<Account, 'database' | 'name'>): string {
+export function mongoUserId({ database, name }: Pick<MongoUserAccount, 'database' | 'name'>): string {
   return `${database}.${name}`;
 }
 
-export function rolesText(roles: readonly Role[]): string {
+export function formatMongoRoles(roles: readonly MongoRole[]): string {
   return roles.map(({ role, db }) => `${role}@${db}`).join(', ');
 }
 
 /** The server tells them in an order of its own. */
-export function haveSameRoles(a: Pick<Account, 'roles'>, b: Pick<Account, 'roles'>): boolean {
-  const sorted = ({ roles }: Pick<Account, 'roles'>): string =>
-    rolesText(roles.toSorted((x, y) => (rolesText([x]) < rolesText([y]) ? -1 : 1)));
+export function haveSameRoles(a: Pick<MongoUserAccount, 'roles'>, b: Pick<MongoUserAccount, 'roles'>): boolean {
+  const sorted = ({ roles }: Pick<MongoUserAccount, 'roles'>): string =>
+    formatMongoRoles(roles.toSorted((x, y) => (formatMongoRoles([x]) < formatMongoRoles([y]) ? -1 : 1)));
   return sorted(a) === sorted(b);
 }
 
 /** `readWrite@shop, read@logs`. Throws `bad_request`. */
-export function typedRoles(typed: string): readonly Role[] {
+export function parseMongoRoles(typed: string): readonly MongoRole[] {
   const names = typed.split(/[\s,]+/).filter((name) => name !== '');
   return names.map((name) => {
     const [role, db, ...rest] = name.split('@');
@@ -50,10 +50,10 @@ const ask = (context: RunbookContext, database: string, command: Document): Prom
   withMongoErrors(database, () => mongoOf(context).client().db(database).command(command));
 
 /** `wanted`: a name, or `<database>.<name>` where several databases have one of that name. Throws `not_found`. */
-export async function findAccount(
+export async function findMongoUser(
   context: RunbookContext,
   wanted: string,
-): Promise<Account & { readonly raw: Document }> {
+): Promise<MongoUserAccount & { readonly raw: Document }> {
   const all = ((await ask(context, 'admin', { usersInfo: { forAllDBs: true } }))['users'] ?? []) as readonly Document[];
   const found = all.filter((user) => wanted === user['user'] || wanted === user['_id']);
   if (found.length === 1) {
@@ -61,7 +61,7 @@ export async function findAccount(
     const which = { user: found[0]!['user'], db: found[0]!['db'] };
     const reported = await ask(context, 'admin', { usersInfo: which, showAuthenticationRestrictions: true });
     const { user, db, roles, ...raw } = (reported['users'] as readonly Document[])[0] ?? found[0]!;
-    return { name: String(user), database: String(db), roles: roles as readonly Role[], raw };
+    return { name: String(user), database: String(db), roles: roles as readonly MongoRole[], raw };
   }
   throw appError('not_found', 'mongo.no-such-user', {
     wanted,
@@ -69,48 +69,59 @@ export async function findAccount(
   });
 }
 
-export async function exists(
+export async function mongoUserExists(
   context: RunbookContext,
-  { name, database }: Pick<Account, 'name' | 'database'>,
+  { name, database }: Pick<MongoUserAccount, 'name' | 'database'>,
 ): Promise<boolean> {
   const { users } = await ask(context, database, { usersInfo: { user: name, db: database } });
   return (users as readonly unknown[]).length > 0;
 }
 
 /** `more`: what else the new user shall have in common with another. Goes on where an interrupted run ended. */
-export async function createAccount(context: StepContext, account: Account, more: Document = {}): Promise<string> {
+export async function createMongoUser(
+  context: StepContext,
+  account: MongoUserAccount,
+  more: Document = {},
+): Promise<string> {
   const { name, database, roles } = account;
-  const id = accountId(account);
+  const id = mongoUserId(account);
   await context.record(createdName(account), true);
   const pwd = await context.passwords.make(id);
-  const command = (await exists(context, account)) ? 'updateUser' : 'createUser';
-  await ask(context, database, { [command]: name, pwd, roles, ...more, ...MAJORITY });
+  const command = (await mongoUserExists(context, account)) ? 'updateUser' : 'createUser';
+  await ask(context, database, { [command]: name, pwd, roles, ...more, ...MAJORITY_WRITE_CONCERN });
   return context.passwords.fileOf(id);
 }
 
-const createdName = (account: Pick<Account, 'name' | 'database'>): string => `created ${accountId(account)}`;
+const createdName = (account: Pick<MongoUserAccount, 'name' | 'database'>): string => `created ${mongoUserId(account)}`;
 
 /** True if it was this run that made the user. */
-export function hasCreated(context: StepContext, account: Account): boolean {
+export function wasUserCreatedByRun(context: StepContext, account: MongoUserAccount): boolean {
   return context.recorded(createdName(account)) === true;
 }
 
 /** Takes a user away again that this run made, unless somebody works with it already. */
-export async function undoAccount(context: StepContext, account: Account): Promise<void> {
-  if (hasCreated(context, account) && (await usersOf(context, account)).length === 0)
-    await dropAccount(context, account);
+export async function undoCreateMongoUser(context: StepContext, account: MongoUserAccount): Promise<void> {
+  if (wasUserCreatedByRun(context, account) && (await appsConnectedAsUser(context, account)).length === 0)
+    await dropMongoUser(context, account);
 }
 
 /** Throws where the servers refuse it. */
-export async function signInAs(context: RunbookContext, account: Pick<Account, 'name' | 'database'>): Promise<void> {
-  const id = accountId(account);
+export async function testMongoUserLogin(
+  context: RunbookContext,
+  account: Pick<MongoUserAccount, 'name' | 'database'>,
+): Promise<void> {
+  const id = mongoUserId(account);
   const password = await context.passwords.read(id);
   if (password === null) throw appError('not_found', 'mongo.no-password-file', { file: context.passwords.fileOf(id) });
   await mongoOf(context).signIn({ username: account.name, password, authSource: account.database });
 }
 
-export async function dropAccount(context: RunbookContext, account: Pick<Account, 'name' | 'database'>): Promise<void> {
-  if (await exists(context, account)) await ask(context, account.database, { dropUser: account.name, ...MAJORITY });
+export async function dropMongoUser(
+  context: RunbookContext,
+  account: Pick<MongoUserAccount, 'name' | 'database'>,
+): Promise<void> {
+  if (await mongoUserExists(context, account))
+    await ask(context, account.database, { dropUser: account.name, ...MAJORITY_WRITE_CONCERN });
 }
 
 /** Asks every member with data. Throws where one does not tell: nobody may be locked out unseen. */
@@ -143,12 +154,12 @@ export async function unauthenticatedClients(context: RunbookContext): Promise<r
 }
 
 /** Applications that are signed in as this user, on any member. One that tells no name is a question mark. */
-export async function usersOf(
+export async function appsConnectedAsUser(
   context: RunbookContext,
-  account: Pick<Account, 'name' | 'database'>,
+  account: Pick<MongoUserAccount, 'name' | 'database'>,
 ): Promise<readonly string[]> {
   const found = (await onEach(context, (client) => readConnectionsByUser(client, LOOK))).flatMap(
-    (each) => each.get(accountId(account)) ?? [],
+    (each) => each.get(mongoUserId(account)) ?? [],
   );
   return [...new Set(found.flatMap(({ applications }) => (applications.length === 0 ? ['?'] : applications)))];
 }
@@ -156,24 +167,24 @@ export async function usersOf(
 /** When somebody last signed in as this user, as far as the logs still tell. */
 export async function lastSignIn(
   context: RunbookContext,
-  account: Pick<Account, 'name' | 'database'>,
+  account: Pick<MongoUserAccount, 'name' | 'database'>,
 ): Promise<number | null> {
   const logs = await onEach(context, (client) => client.db('admin').command({ getLog: 'global' }, LOOK));
   const times = logs.flatMap(
-    ({ log }) => parseLoginHistory(log as readonly string[]).lastMs.get(accountId(account)) ?? [],
+    ({ log }) => parseLoginHistory(log as readonly string[]).lastMs.get(mongoUserId(account)) ?? [],
   );
   return times.length === 0 ? null : Math.max(...times);
 }
 
 /** The console's own user; null where it does not sign in. */
-export async function ownAccount(context: RunbookContext): Promise<string | null> {
+export async function currentMongoUser(context: RunbookContext): Promise<string | null> {
   const { authInfo } = await ask(context, 'admin', { connectionStatus: 1 });
   const [own] = (authInfo?.['authenticatedUsers'] ?? []) as readonly Document[];
   return own === undefined ? null : `${String(own['db'])}.${String(own['user'])}`;
 }
 
 /** True if nobody could manage users any more without this one. */
-export async function isLastAdministrator(context: RunbookContext, account: Account): Promise<boolean> {
+export async function isLastAdministrator(context: RunbookContext, account: MongoUserAccount): Promise<boolean> {
   const managesUsers = async (user: unknown, db: unknown): Promise<boolean> => {
     const reported = await ask(context, 'admin', { usersInfo: { user, db }, showPrivileges: true });
     const [found] = reported['users'] as readonly Document[];
@@ -184,7 +195,7 @@ export async function isLastAdministrator(context: RunbookContext, account: Acco
   };
   if (!(await managesUsers(account.name, account.database))) return false;
   const { users } = await ask(context, 'admin', { usersInfo: { forAllDBs: true } });
-  for (const { user, db } of (users as readonly Document[]).filter(({ _id }) => _id !== accountId(account)))
+  for (const { user, db } of (users as readonly Document[]).filter(({ _id }) => _id !== mongoUserId(account)))
     if (await managesUsers(user, db)) return false;
   return true;
 }

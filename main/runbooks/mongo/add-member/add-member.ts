@@ -19,32 +19,44 @@ import {
   type StepContext,
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
-import { check, choice, field, wordsIn, verdictOf } from '../../parts.ts';
+import { check, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
-  isChanged,
-  onMajority,
-  readConfiguration,
-  reconfigure,
+  isReconfigApplied,
+  verifyConfigCommittedStep,
+  readReplicaSetConfiguration,
+  reconfigureReplicaSet,
   type ReplicaSetChange,
   type ReplicaSetConfiguration,
   type ConfiguredMember,
 } from '../members/configuration.ts';
-import { askNewcomer, mayJoin } from '../members/newcomer.ts';
-import { evenVotes, MAX_VOTERS, votesCheck, votesOf, votesText, withVote } from '../members/votes.ts';
+import { inspectJoiningMember, checkMemberCanJoin } from '../members/newcomer.ts';
+import {
+  evenVoterCountWarning,
+  MAX_VOTING_MEMBERS,
+  reconfigQuorumCheck,
+  replicaSetQuorum,
+  describeQuorum,
+  grantMemberVote,
+} from '../members/votes.ts';
 import { writeConcernCheck } from '../members/write-concern.ts';
-import { setWrites, wouldChangeWrites, WRITES, type Writes } from '../members/writes.ts';
-import { serverAddress } from '../../server-address.ts';
+import {
+  setDefaultWriteConcernStep,
+  changesImplicitWriteConcern,
+  WRITE_CONCERN_CHOICES,
+  type WriteConcernChoice,
+} from '../members/writes.ts';
+import { serverAddressSchema } from '../../server-address.ts';
 import { DEFAULT_MONGO_PORT } from '../../../mongo/mongo-access.ts';
-import { majorityCheck, onPrimary } from '../primary.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { majorityWriteCheck, withPrimaryClient } from '../primary.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 
 const KINDS = ['data', 'hidden', 'arbiter'] as const;
 
 const Parameters = z.strictObject({
-  address: serverAddress(DEFAULT_MONGO_PORT, 'address'),
+  address: serverAddressSchema(DEFAULT_MONGO_PORT, 'address'),
   kind: z.enum(KINDS).default('data'),
-  priority: typedNumber(z.number().min(0).max(1000)).default(1),
-  writes: z.enum(WRITES).default('majority'),
+  priority: numberParameterSchema(z.number().min(0).max(1000)).default(1),
+  writes: z.enum(WRITE_CONCERN_CHOICES).default('majority'),
 });
 
 interface AddData {
@@ -54,12 +66,12 @@ interface AddData {
   readonly priority: number;
   readonly wireVersion: number;
   /** What a write waits for where the application does not say, set before an arbiter would change it silently. Null: nothing to set. */
-  readonly writes: Writes | null;
+  readonly writes: WriteConcernChoice | null;
   /** As many vote as MongoDB allows: it holds a copy, and cannot lead. */
   readonly isVoteless?: boolean;
 }
 
-export const mongoAddMember = defineRunbook({
+export const mongoAddMemberRunbook = defineRunbook({
   id: 'mongo.add-member',
   area: 'mongo',
   effect: 'write',
@@ -68,13 +80,13 @@ export const mongoAddMember = defineRunbook({
   texts: wordsIn(import.meta.dirname, '..', '../members'),
   fields: [
     { ...field('address', 'text'), required: true },
-    choice('kind', 'data', KINDS, { hasHelp: false }),
+    choiceField('kind', 'data', KINDS, { hasHelp: false }),
     { ...field('priority', 'number'), initial: '1', when: { name: 'kind', in: ['data'] } },
-    { ...choice('writes', 'majority', WRITES), when: { name: 'kind', in: ['arbiter'] } },
+    { ...choiceField('writes', 'majority', WRITE_CONCERN_CHOICES), when: { name: 'kind', in: ['arbiter'] } },
   ],
   parameters: Parameters,
   async plan(context, { address, kind, priority, writes }) {
-    const [configuration, hello] = await Promise.all([readConfiguration(context), primaryHello(context)]);
+    const [configuration, hello] = await Promise.all([readReplicaSetConfiguration(context), primaryHello(context)]);
     if (configuration.members.some(({ host }) => host === address))
       throw appError('bad_request', 'mongo.member-there', { label: address }, { details: { field: 'address' } });
     const plain: AddData = {
@@ -85,22 +97,22 @@ export const mongoAddMember = defineRunbook({
       writes: null,
     };
     const added = joined(plain)(configuration)!;
-    const after = withVote(plain)(added) ?? added;
+    const after = grantMemberVote(plain)(added) ?? added;
     const isVoteless = after.members.some((member) => member.host === address && member.votes === 0);
     const data: AddData = {
       ...plain,
       ...(isVoteless && { priority: 0, isVoteless }),
-      writes: (await wouldChangeWrites(context, configuration, after)) ? writes : null,
+      writes: (await changesImplicitWriteConcern(context, configuration, after)) ? writes : null,
     };
     return {
       title: text(`plan.title.${kind}`, { node: address }),
       changes: [
         { where: address, now: text('now.none'), after: text(`after.${kind}`, { priority: data.priority }) },
-        { where: configuration._id, now: votesText(configuration.members), after: votesText(after.members) },
+        { where: configuration._id, now: describeQuorum(configuration.members), after: describeQuorum(after.members) },
       ],
       warnings: [
-        ...(isVoteless ? [text('warning.voteless', { node: address, most: MAX_VOTERS })] : []),
-        ...evenVotes(after.members),
+        ...(isVoteless ? [text('warning.voteless', { node: address, most: MAX_VOTING_MEMBERS })] : []),
+        ...evenVoterCountWarning(after.members),
         ...arbiterWarnings(data, after),
       ],
       wayBack: text('wayBack', { node: address }),
@@ -108,25 +120,25 @@ export const mongoAddMember = defineRunbook({
     };
   },
   steps: (data: AddData): readonly Step[] => [
-    majorityCheck(),
+    majorityWriteCheck(),
     check('newcomer', async (context) =>
-      mayJoin(await askNewcomer(context, data.address), data.address, data.wireVersion),
+      checkMemberCanJoin(await inspectJoiningMember(context, data.address), data.address, data.wireVersion),
     ),
-    votesCheck(joined(data)),
+    reconfigQuorumCheck(joined(data)),
     writeConcernCheck(joined(data)),
-    ...(data.writes === null ? [] : [setWrites(data.writes)]),
+    ...(data.writes === null ? [] : [setDefaultWriteConcernStep(data.writes)]),
     join(data),
     isHeard(data),
     ...(data.kind === 'arbiter' ? [] : [hasCaughtUp(data), ...(data.isVoteless ? [] : [giveVote(data)])]),
-    onMajority,
+    verifyConfigCommittedStep,
   ],
 });
 
-const primaryHello = onPrimary(async (_context, client) => client.db('admin').command({ hello: 1 }));
+const primaryHello = withPrimaryClient(async (_context, client) => client.db('admin').command({ hello: 1 }));
 
 function arbiterWarnings({ kind, writes }: AddData, { members }: ReplicaSetConfiguration): readonly Text[] {
   if (kind !== 'arbiter') return [];
-  const { writers, writersNeeded } = votesOf(members);
+  const { writers, writersNeeded } = replicaSetQuorum(members);
   return [
     ...(writers <= writersNeeded ? [text('warning.arbiter', { writers })] : []),
     ...(writes === null ? [] : [text(`warning.writes.${writes}`)]),
@@ -171,12 +183,12 @@ function join(data: AddData): ActStep {
     ],
     cancellable: false,
     cleanUpTitle: text('cleanUp', { node: data.address }),
-    observe: (context) => verdictOf(() => isChanged(context, joined(data))),
+    observe: (context) => stepCompletionVerdict(() => isReconfigApplied(context, joined(data))),
     async act(context) {
-      await reconfigure(context, joined(data));
+      await reconfigureReplicaSet(context, joined(data));
       return undefined;
     },
-    cleanUp: (context) => reconfigure(context, withoutNewcomer(data)),
+    cleanUp: (context) => reconfigureReplicaSet(context, withoutNewcomer(data)),
   };
 }
 
@@ -244,9 +256,9 @@ function giveVote(data: AddData): ActStep {
       ...(data.priority === 0 ? [] : [{ where: 'primary', command: `rs.reconfig(…)  // priority: ${data.priority}` }]),
     ],
     cancellable: false,
-    observe: (context) => verdictOf(() => isChanged(context, withVote(data))),
+    observe: (context) => stepCompletionVerdict(() => isReconfigApplied(context, grantMemberVote(data))),
     async act(context) {
-      await reconfigure(context, withVote(data));
+      await reconfigureReplicaSet(context, grantMemberVote(data));
       return undefined;
     },
   };

@@ -19,12 +19,18 @@ import {
 import { formatMongosh } from '../../../mongo/values/print.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { exists, namespaceField, ON_COLLECTION, shellCommand, write } from '../../data-edits/documents.ts';
-import { shortened, unrepeatableAct } from '../../data-edits/parts.ts';
+import {
+  collectionExists,
+  namespaceField,
+  COLLECTION_RUNBOOK_DEFAULTS,
+  plannedMongoshCommand,
+  runMajorityWrite,
+} from '../../data-edits/documents.ts';
+import { truncateWithEllipsis, nonIdempotentStep } from '../../data-edits/parts.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { collectionOf, lookAtPresent, mongoCall, type Namespace } from '../indexes.ts';
-import { killedOnCancel } from '../long-command.ts';
-import { majorityCheck } from '../primary.ts';
+import { mongoCollectionHandle, queryCaughtUpSecondary, withNamespaceErrors, type Namespace } from '../indexes.ts';
+import { withKillOpOnCancel } from '../long-command.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { parseNamespace } from '../reindex/plan.ts';
 
 /** Its namespace is the collection that is written. */
@@ -36,8 +42,8 @@ interface AggregateData extends Namespace {
   readonly shown: string;
 }
 
-export const mongoAggregate = defineRunbook({
-  ...ON_COLLECTION,
+export const mongoAggregateRunbook = defineRunbook({
+  ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.aggregate',
   effect: 'destroy',
   mayOnlyAdd: true,
@@ -55,11 +61,13 @@ export const mongoAggregate = defineRunbook({
     const targetName = targetOf(last, source);
     const target = parseNamespace(targetName);
     // A mistyped source reads as empty, and `$out` would empty the target.
-    if (!(await exists(context, source))) throw appError('not_found', 'mongo.no-collection', { name });
-    const isThere = await exists(context, target);
-    const documents = await mongoCall(target, () => collectionOf(context, target).estimatedDocumentCount());
-    const sample = await lookAtPresent(context, source, (options) =>
-      collectionOf(context, source)
+    if (!(await collectionExists(context, source))) throw appError('not_found', 'mongo.no-collection', { name });
+    const isThere = await collectionExists(context, target);
+    const documents = await withNamespaceErrors(target, () =>
+      mongoCollectionHandle(context, target).estimatedDocumentCount(),
+    );
+    const sample = await queryCaughtUpSecondary(context, source, (options) =>
+      mongoCollectionHandle(context, source)
         .aggregate<Buffer>([...limitPipelineToSample(stages.slice(0, -1)), { $limit: 1 }], {
           ...options,
           raw: true,
@@ -69,7 +77,7 @@ export const mongoAggregate = defineRunbook({
     );
     const replaces = isThere && last.name === '$out';
     const sentence = sample?.[0]
-      ? text('output.example', { document: shortened(formatMongosh(rawBsonDocument(sample[0])), 400) })
+      ? text('output.example', { document: truncateWithEllipsis(formatMongosh(rawBsonDocument(sample[0])), 400) })
       : text(sample ? 'output.none' : 'output.unknown');
     return {
       title: text('plan.title', { source: name, target: targetName }),
@@ -95,11 +103,11 @@ export const mongoAggregate = defineRunbook({
     };
   },
   steps: ({ source, pipeline, shown }: AggregateData): readonly Step[] => [
-    majorityCheck(),
-    unrepeatableAct({
+    majorityWriteCheck(),
+    nonIdempotentStep({
       id: 'aggregate',
       title: text('act.aggregate'),
-      commands: [shellCommand(source, 'aggregate', shown)],
+      commands: [plannedMongoshCommand(source, 'aggregate', shown)],
       cancellable: true,
       async act(context) {
         const comment = `marsad ${context.runId}`;
@@ -111,7 +119,7 @@ export const mongoAggregate = defineRunbook({
           comment,
         };
         const operation = { client: mongoOf(context).client(), allUsers: false, match: { 'command.comment': comment } };
-        await killedOnCancel(context.signal, operation, () => write(context, source, command));
+        await withKillOpOnCancel(context.signal, operation, () => runMajorityWrite(context, source, command));
         return undefined;
       },
     }),

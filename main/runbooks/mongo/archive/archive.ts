@@ -18,11 +18,17 @@ import { countFilterTypeMismatches } from '../../../mongo/values/other-types.ts'
 import { parseDocument, parseDocumentFields } from '../../../mongo/values/parse.ts';
 import { formatFieldsForPlan, formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, choice, field, wordsIn, Duration } from '../../parts.ts';
-import { type Namespace, inTime, collectionOf, LOOK, lookAtPresent } from '../indexes.ts';
-import { majorityCheck } from '../primary.ts';
+import { check, choiceField, field, wordsIn, DurationParameter } from '../../parts.ts';
+import {
+  type Namespace,
+  queryOrNullOnTimeout,
+  mongoCollectionHandle,
+  COLLECTION_SCAN_OPTIONS,
+  queryCaughtUpSecondary,
+} from '../indexes.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import { keepsDocuments } from './destination.ts';
+import { checkArchiveDestination } from './destination.ts';
 import { moveDocuments } from './move-documents.ts';
 
 const ACTIONS = ['archive', 'delete'] as const;
@@ -33,7 +39,7 @@ const Parameters = z.strictObject({
   what: z.enum(ACTIONS).default('archive'),
   only: z.string().max(10_000).default(''),
   date: z.string().max(200).default(''),
-  olderThan: Duration.optional(),
+  olderThan: DurationParameter.optional(),
   into: z
     .string()
     .regex(/^$|^[^.\s$]+\.[^\s$]+$/, 'write database.collection')
@@ -55,7 +61,7 @@ interface ArchiveData {
 const DONE = 'moved';
 const BEFORE = 'before';
 
-export const mongoArchive = defineRunbook({
+export const mongoArchiveRunbook = defineRunbook({
   id: 'mongo.archive',
   area: 'mongo',
   effect: 'destroy',
@@ -68,7 +74,7 @@ export const mongoArchive = defineRunbook({
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },
-    choice('what', 'archive', ACTIONS, { hasHelp: false }),
+    choiceField('what', 'archive', ACTIONS, { hasHelp: false }),
     field('only', 'text'),
     field('date', 'text'),
     field('olderThan', 'text'),
@@ -116,14 +122,14 @@ export const mongoArchive = defineRunbook({
     };
   },
   steps: (data: ArchiveData): readonly Step[] => [
-    majorityCheck(),
+    majorityWriteCheck(),
     check('dates', (context) => areDates(context, data)),
     check('types', (context) => readOtherTypes(context, data)),
     ...(data.into === null
       ? []
       : [
           check('expiry', (context) =>
-            keepsDocuments(context, { ...data, into: data.into!, filter: filterNow(context, data) }),
+            checkArchiveDestination(context, { ...data, into: data.into!, filter: filterNow(context, data) }),
           ),
         ]),
     {
@@ -183,8 +189,10 @@ const SAMPLE_LENGTH = 200;
 
 /** What the rule finds, so that nobody deletes something else by mistake. Empty: finding them takes too long. */
 async function samplesOf(context: RunbookContext, from: Namespace, filter: Document): Promise<string> {
-  const options = { ...LOOK, raw: true, limit: SAMPLES };
-  const found = await inTime(from, () => collectionOf(context, from).find(filter, options).toArray());
+  const options = { ...COLLECTION_SCAN_OPTIONS, raw: true, limit: SAMPLES };
+  const found = await queryOrNullOnTimeout(from, () =>
+    mongoCollectionHandle(context, from).find(filter, options).toArray(),
+  );
   return (found ?? []).map((raw) => sampleText(decodeDocument(Buffer.from(raw as unknown as Uint8Array)))).join(' · ');
 }
 
@@ -203,14 +211,19 @@ function sampleText(document: Document): string {
 
 /** Null: it would take too long. */
 function countOf(context: RunbookContext, from: Namespace, filter: Document): Promise<number | null> {
-  return inTime(from, () => collectionOf(context, from).countDocuments(filter, LOOK));
+  return queryOrNullOnTimeout(from, () =>
+    mongoCollectionHandle(context, from).countDocuments(filter, COLLECTION_SCAN_OPTIONS),
+  );
 }
 
 /** A text that looks like a date is older than nothing: the rule would find no document, and nobody would notice. */
 async function areDates(context: RunbookContext, { from, date }: ArchiveData): Promise<Reading> {
   if (date === null) return { ok: true, text: text('dates.none') };
   const isThere = (filter: Document) =>
-    inTime(from, async () => (await collectionOf(context, from).findOne(filter, LOOK)) !== null);
+    queryOrNullOnTimeout(
+      from,
+      async () => (await mongoCollectionHandle(context, from).findOne(filter, COLLECTION_SCAN_OPTIONS)) !== null,
+    );
   const isDated = await isThere({ [date]: { $type: 'date' } });
   if (isDated === null) return { ok: true, text: text('dates.unknown', { date }) };
   const ok = isDated || (await isThere({})) === false;
@@ -223,8 +236,11 @@ const OTHER_TYPES_MS = 15_000;
 async function readOtherTypes(context: RunbookContext, data: ArchiveData): Promise<Reading> {
   const unknown = { ok: true, text: text('types.unknown') };
   const filter = filterNow(context, data);
-  const found = await lookAtPresent(context, data.from, (options) =>
-    countFilterTypeMismatches(collectionOf(context, data.from), filter, { ...options, maxTimeMS: OTHER_TYPES_MS }),
+  const found = await queryCaughtUpSecondary(context, data.from, (options) =>
+    countFilterTypeMismatches(mongoCollectionHandle(context, data.from), filter, {
+      ...options,
+      maxTimeMS: OTHER_TYPES_MS,
+    }),
   ).catch((error: unknown) => {
     // The server has accepted the rule for the count. It can still refuse one of its paths in an expression.
     if (error instanceof AppError && !error.retryable) return null;

@@ -6,7 +6,13 @@ import { readRawCursorDocuments } from '../../../backup/mongo/bson/raw-batches.t
 import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
-import { collectionOf, databaseOf, lookAtPresent, mongoCall, type Namespace } from '../indexes.ts';
+import {
+  mongoCollectionHandle,
+  mongoDatabaseHandle,
+  queryCaughtUpSecondary,
+  withNamespaceErrors,
+  type Namespace,
+} from '../indexes.ts';
 
 export interface ArchiveDestination {
   /** Why documents would vanish or change there. Null: it keeps them. */
@@ -19,9 +25,9 @@ export interface ArchiveDestination {
   readonly isValidated: boolean;
 }
 
-export async function readDestination(context: RunbookContext, into: Namespace): Promise<ArchiveDestination> {
-  return mongoCall(into, async () => {
-    const [found] = await databaseOf(context, into)
+export async function readArchiveDestination(context: RunbookContext, into: Namespace): Promise<ArchiveDestination> {
+  return withNamespaceErrors(into, async () => {
+    const [found] = await mongoDatabaseHandle(context, into)
       .listCollections({ name: into.collection }, { nameOnly: false })
       .toArray();
     if (found === undefined) return { danger: null, constraints: [], isValidated: false }; // the first insert creates it
@@ -34,7 +40,7 @@ export async function readDestination(context: RunbookContext, into: Namespace):
     if (found.type === 'view' || found.type === 'timeseries') return refused({ kind: found.type });
     if (options['capped']) return refused({ kind: 'capped' });
     if (options['expireAfterSeconds'] !== undefined) return refused({ kind: 'clustered' });
-    const indexes: readonly Document[] = await collectionOf(context, into).listIndexes().toArray();
+    const indexes: readonly Document[] = await mongoCollectionHandle(context, into).listIndexes().toArray();
     const expiring = indexes.find((index) => index['expireAfterSeconds'] !== undefined);
     if (expiring) return refused({ kind: 'there', name: String(expiring['name']) });
     const isValidated =
@@ -54,11 +60,11 @@ export async function readDestination(context: RunbookContext, into: Namespace):
   });
 }
 
-export async function keepsDocuments(
+export async function checkArchiveDestination(
   context: RunbookContext,
   { from, into, filter }: { readonly from: Namespace; readonly into: Namespace; readonly filter: Document },
 ): Promise<Reading> {
-  const { danger, constraints, isValidated } = await readDestination(context, into);
+  const { danger, constraints, isValidated } = await readArchiveDestination(context, into);
   const values = { into: `${into.database}.${into.collection}` };
   if (danger) return { ok: false, text: text(`expiry.${danger.kind}`, { ...values, name: danger.name ?? '' }) };
   const count = isValidated ? await countRejected(context, from, into, filter) : 0;
@@ -75,13 +81,13 @@ async function countRejected(
   filter: Document,
 ): Promise<number | null> {
   const command = { listCollections: 1, filter: { name: into.collection } };
-  const [found] = await mongoCall(into, () =>
+  const [found] = await withNamespaceErrors(into, () =>
     readRawCursorDocuments(mongoOf(context).client(), into.database, command),
   );
   const { validator = {}, collation } = found === undefined ? {} : decodeDocument(found)['options'];
   // One query has one collation, and the rule needs that of the source. The run itself reports what the archive then refuses.
   if (collation !== undefined) return null;
-  return lookAtPresent(context, from, (options) =>
-    collectionOf(context, from).countDocuments({ $and: [filter, { $nor: [validator] }] }, options),
+  return queryCaughtUpSecondary(context, from, (options) =>
+    mongoCollectionHandle(context, from).countDocuments({ $and: [filter, { $nor: [validator] }] }, options),
   );
 }

@@ -23,9 +23,9 @@ import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import type { Namespace } from '../indexes.ts';
 import { withMongoErrors } from '../primary.ts';
-import { readDestination } from './destination.ts';
+import { readArchiveDestination } from './destination.ts';
 
-export interface MovedDocuments {
+export interface MoveDocumentsResult {
   readonly removed: number;
   /** They changed between the copy and the removal. */
   readonly changed: number;
@@ -35,13 +35,13 @@ export interface MovedDocuments {
   readonly taken: readonly unknown[];
 }
 
-export interface Recount {
+export interface ArchiveCountComparison {
   /** So many of the moved documents were looked for in the archive at the end, by their `_id`. */
   readonly expected: number;
   readonly found: number;
 }
 
-export interface MoveOptions {
+export interface MoveDocumentsOptions {
   readonly from: Namespace;
   /** Null: they are deleted. */
   readonly into: Namespace | null;
@@ -62,8 +62,8 @@ const CURSOR_NOT_FOUND = 43;
 
 export async function moveDocuments(
   context: StepContext,
-  options: MoveOptions,
-): Promise<MovedDocuments & { readonly recount: Recount | null }> {
+  options: MoveDocumentsOptions,
+): Promise<MoveDocumentsResult & { readonly recount: ArchiveCountComparison | null }> {
   const { from, into, filter, total } = options;
   const client = mongoOf(context).client();
   const others = into === null ? false : await comparesByLanguage(client, into);
@@ -71,7 +71,7 @@ export async function moveDocuments(
   const othersKeepUp = pacer(context, into);
   const movedIds: BsonElement[] = [];
   let movedIdBytes = 0;
-  let moved: MovedDocuments = NOTHING;
+  let moved: MoveDocumentsResult = NOTHING;
   let lastGoodMs = context.clock.now();
   /** Sent, and not known to be over. */
   let open: readonly Buffer[] = [];
@@ -120,7 +120,11 @@ export async function moveDocuments(
 }
 
 /** Each of `idLists` is a BSON array. */
-async function recount(client: MongoClient, into: Namespace, idLists: readonly BsonElement[]): Promise<Recount> {
+async function recount(
+  client: MongoClient,
+  into: Namespace,
+  idLists: readonly BsonElement[],
+): Promise<ArchiveCountComparison> {
   let [expected, found] = [0, 0];
   for (const ids of idLists) {
     const command = { count: into.collection, query: { _id: { $in: rawBsonValue(ids) } } };
@@ -130,9 +134,9 @@ async function recount(client: MongoClient, into: Namespace, idLists: readonly B
   return { expected, found };
 }
 
-const NOTHING: MovedDocuments = { removed: 0, changed: 0, refused: 0, taken: [] };
+const NOTHING: MoveDocumentsResult = { removed: 0, changed: 0, refused: 0, taken: [] };
 
-function sumOf(one: MovedDocuments, other: MovedDocuments): MovedDocuments {
+function sumOf(one: MoveDocumentsResult, other: MoveDocumentsResult): MoveDocumentsResult {
   return {
     removed: one.removed + other.removed,
     changed: one.changed + other.changed,
@@ -160,11 +164,11 @@ type Languages = Readonly<Record<'from' | 'into', boolean>>;
 
 async function moveBatch(
   client: MongoClient,
-  { from, into }: MoveOptions,
+  { from, into }: MoveDocumentsOptions,
   languages: Languages,
   batch: readonly Buffer[],
   isAgain: boolean,
-): Promise<MovedDocuments & { readonly gone: readonly Buffer[] }> {
+): Promise<MoveDocumentsResult & { readonly gone: readonly Buffer[] }> {
   const { documents, refused, others } =
     into === null ? { documents: batch, refused: 0, others: [] } : await copy(client, into, batch);
   const deleted = await deleteUnchanged(client, from, documents, languages.from);
@@ -296,7 +300,7 @@ function pacer(context: StepContext, into: Namespace | null): () => Promise<void
   let lookedMs = 0;
   return async () => {
     if (context.clock.now() - lookedMs < LOOK_EVERY_MS) return;
-    if (into !== null && (await readDestination(context, into)).danger !== null)
+    if (into !== null && (await readArchiveDestination(context, into)).danger !== null)
       throw appError('blocked', 'mongo.archive-loses', { into: `${into.database}.${into.collection}` });
     for (;;) {
       const reading = await mongoOf(context).read({ timeoutMs: 5_000 });

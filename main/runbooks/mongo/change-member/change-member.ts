@@ -7,30 +7,30 @@ import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type CheckStep, type Step } from '../../../runbook/runbook.ts';
-import { choice, field, wordsIn, verdictOf } from '../../parts.ts';
+import { choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
-  delayOf,
-  isChanged,
-  onMajority,
-  readConfiguration,
-  reconfigure,
-  withMember,
+  secondaryDelaySeconds,
+  isReconfigApplied,
+  verifyConfigCommittedStep,
+  readReplicaSetConfiguration,
+  reconfigureReplicaSet,
+  withMemberConfig,
   type ReplicaSetChange,
   type ConfiguredMember,
 } from '../members/configuration.ts';
-import { evenVotes, standbyWarning, votesCheck, votesText } from '../members/votes.ts';
+import { evenVoterCountWarning, lastElectableWarning, reconfigQuorumCheck, describeQuorum } from '../members/votes.ts';
 import { reconfigureWarnings, writeConcernCheck } from '../members/write-concern.ts';
-import { setWrites, wouldChangeWrites } from '../members/writes.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { setDefaultWriteConcernStep, changesImplicitWriteConcern } from '../members/writes.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 
 const SAME = ['same', 'yes', 'no'] as const;
 
 const Parameters = z.strictObject({
   member: z.string().min(1),
-  priority: typedNumber(z.number().min(0).max(1000)).optional(),
+  priority: numberParameterSchema(z.number().min(0).max(1000)).optional(),
   votes: z.enum(SAME).default('same'),
   hidden: z.enum(SAME).default('same'),
-  delaySeconds: typedNumber(z.number().int().min(0).max(31_536_000), 's').optional(),
+  delaySeconds: numberParameterSchema(z.number().int().min(0).max(31_536_000), 's').optional(),
   tags: z.string().trim().max(2_000).default(''),
 });
 
@@ -54,7 +54,7 @@ interface ChangeData {
   readonly setsWrites?: boolean;
 }
 
-export const mongoChangeMember = defineRunbook({
+export const mongoChangeMemberRunbook = defineRunbook({
   id: 'mongo.change-member',
   area: 'mongo',
   effect: 'write',
@@ -64,14 +64,14 @@ export const mongoChangeMember = defineRunbook({
   fields: [
     { ...field('member', 'mongo-member', false), required: true },
     field('priority', 'number'),
-    choice('votes', 'same', SAME, { words: 'choice' }),
-    choice('hidden', 'same', SAME, { words: 'choice' }),
+    choiceField('votes', 'same', SAME, { words: 'choice' }),
+    choiceField('hidden', 'same', SAME, { words: 'choice' }),
     field('delaySeconds', 'number'),
     { ...field('tags', 'text'), rare: true },
   ],
   parameters: Parameters,
   async plan(context, parameters) {
-    const [reading, configuration] = await Promise.all([mongoReading(context), readConfiguration(context)]);
+    const [reading, configuration] = await Promise.all([mongoReading(context), readReplicaSetConfiguration(context)]);
     const member = findMember(reading, parameters.member);
     const label = toMemberName(member).label;
     const now = configuration.members.find(({ _id }) => _id === member.memberId);
@@ -90,7 +90,7 @@ export const mongoChangeMember = defineRunbook({
     const data: ChangeData = {
       ...plain,
       isNewVoter: before.votes === 0 && wanted.votes > 0,
-      setsWrites: await wouldChangeWrites(context, configuration, after),
+      setsWrites: await changesImplicitWriteConcern(context, configuration, after),
     };
     return {
       title: text('plan.title', { node: label }),
@@ -99,14 +99,14 @@ export const mongoChangeMember = defineRunbook({
         ...(tags === undefined ? [] : [{ where: label, now: tagsInWords(tagsOf(now)), after: tagsInWords(tags) }]),
         {
           where: configuration._id,
-          now: votesText(configuration.members),
-          after: votesText(after.members),
+          now: describeQuorum(configuration.members),
+          after: describeQuorum(after.members),
         },
       ],
       warnings: [
-        ...evenVotes(after.members),
+        ...evenVoterCountWarning(after.members),
         ...reconfigureWarnings(reading, configuration, after),
-        ...(wanted.priority === 0 ? standbyWarning(reading, member.key) : []),
+        ...(wanted.priority === 0 ? lastElectableWarning(reading, member.key) : []),
         ...(tags === undefined ? [] : [text('warning.tags', { tags: tagsText(tagsOf(now)) })]),
         ...(data.setsWrites ? [text('warning.writes.majority')] : []),
         ...electionWarning(Object.values(reading.members), member, wanted),
@@ -118,29 +118,29 @@ export const mongoChangeMember = defineRunbook({
     };
   },
   steps: (data: ChangeData): readonly Step[] => [
-    votesCheck(changeTo(data)),
+    reconfigQuorumCheck(changeTo(data)),
     writeConcernCheck(changeTo(data)),
     mayStayPrimary(data),
-    ...(data.setsWrites ? [setWrites('majority')] : []),
+    ...(data.setsWrites ? [setDefaultWriteConcernStep('majority')] : []),
     {
       kind: 'act',
       id: 'change',
       title: text('act.change', { node: data.member.label }),
       commands: commandsOf(data).map((command) => ({ where: 'primary', command })),
       cancellable: false,
-      observe: (context) => verdictOf(() => isChanged(context, changeTo(data))),
+      observe: (context) => stepCompletionVerdict(() => isReconfigApplied(context, changeTo(data))),
       async act(context) {
-        await reconfigure(context, changeTo(data));
+        await reconfigureReplicaSet(context, changeTo(data));
         return undefined;
       },
     },
-    onMajority,
+    verifyConfigCommittedStep,
   ],
 });
 
 function standingOf(member: ConfiguredMember): Standing {
   const { priority = 1, votes = 1, hidden = false } = member;
-  return { priority, votes, hidden, delaySeconds: delayOf(member) };
+  return { priority, votes, hidden, delaySeconds: secondaryDelaySeconds(member) };
 }
 
 /** Who is hidden, late on purpose or has no vote can never lead: the server insists on priority 0. */
@@ -190,7 +190,7 @@ function changeTo({ memberId, wanted, tags }: ChangeData): ReplicaSetChange {
     if (hasTags && (Object.keys(wanted) as (keyof Standing)[]).every((name) => is[name] === wanted[name])) return null;
     const { delaySeconds, ...rest } = wanted;
     const delay = 'slaveDelay' in member ? { slaveDelay: delaySeconds } : { secondaryDelaySecs: delaySeconds };
-    return withMember(now, memberId, { ...member, ...rest, ...delay, ...(tags && { tags }) });
+    return withMemberConfig(now, memberId, { ...member, ...rest, ...delay, ...(tags && { tags }) });
   };
 }
 

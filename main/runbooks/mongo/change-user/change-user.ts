@@ -5,31 +5,31 @@ import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { check, choice, field, verdictOf, wordsIn } from '../../parts.ts';
+import { check, choiceField, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
-  accountId,
-  dropAccount,
-  exists,
-  findAccount,
+  mongoUserId,
+  dropMongoUser,
+  mongoUserExists,
+  findMongoUser,
   haveSameRoles,
   isLastAdministrator,
   lastSignIn,
-  ownAccount,
-  rolesText,
-  typedRoles,
-  usersOf,
-  type Account,
-  type Role,
+  currentMongoUser,
+  formatMongoRoles,
+  parseMongoRoles,
+  appsConnectedAsUser,
+  type MongoUserAccount,
+  type MongoRole,
 } from '../accounts/accounts.ts';
-import { MAJORITY, majorityCheck, withMongoErrors } from '../primary.ts';
+import { MAJORITY_WRITE_CONCERN, majorityWriteCheck, withMongoErrors } from '../primary.ts';
 
 interface ChangeData {
-  readonly account: Account;
+  readonly account: MongoUserAccount;
   /** Null: the user is dropped. */
-  readonly roles: readonly Role[] | null;
+  readonly roles: readonly MongoRole[] | null;
 }
 
-export const mongoChangeUser = defineRunbook({
+export const mongoChangeUserRunbook = defineRunbook({
   id: 'mongo.change-user',
   area: 'mongo',
   effect: 'write',
@@ -37,7 +37,7 @@ export const mongoChangeUser = defineRunbook({
   texts: wordsIn(import.meta.dirname, '..', '../accounts'),
   fields: [
     { ...field('user', 'text', false), required: true },
-    choice('change', 'roles', ['roles', 'drop'], { hasHelp: false }),
+    choiceField('change', 'roles', ['roles', 'drop'], { hasHelp: false }),
     { ...field('roles', 'list'), when: { name: 'change', in: ['roles'] } },
   ],
   parameters: z.strictObject({
@@ -46,28 +46,30 @@ export const mongoChangeUser = defineRunbook({
     roles: z.string().max(2_000).default(''),
   }),
   async plan(context, { user, change, roles: typed }) {
-    const { raw: _raw, ...account } = await findAccount(context, user);
-    const roles = change === 'drop' ? null : typedRoles(typed);
+    const { raw: _raw, ...account } = await findMongoUser(context, user);
+    const roles = change === 'drop' ? null : parseMongoRoles(typed);
     if (roles?.length === 0) throw appError('bad_request', 'mongo.no-roles', {}, { details: { field: 'roles' } });
-    if (accountId(account) === (await ownAccount(context)))
+    if (mongoUserId(account) === (await currentMongoUser(context)))
       throw appError('conflict', 'mongo.own-user', {}, { retryable: false });
     if (roles && haveSameRoles({ roles }, account)) throw appError('bad_request', 'mongo.nothing-to-change');
     return {
       title: text(`plan.title.${change}`, { name: account.name }),
       changes: [
         {
-          where: accountId(account),
-          now: text('after.roles', { roles: rolesText(account.roles) || '–' }),
-          after: roles === null ? text('after.dropped') : text('after.roles', { roles: rolesText(roles) || '–' }),
+          where: mongoUserId(account),
+          now: text('after.roles', { roles: formatMongoRoles(account.roles) || '–' }),
+          after:
+            roles === null ? text('after.dropped') : text('after.roles', { roles: formatMongoRoles(roles) || '–' }),
         },
       ],
       warnings: roles === null ? [] : [text('warning.atOnce')],
-      wayBack: roles === null ? text('wayBack.dropped') : text('wayBack.roles', { roles: rolesText(account.roles) }),
+      wayBack:
+        roles === null ? text('wayBack.dropped') : text('wayBack.roles', { roles: formatMongoRoles(account.roles) }),
       data: { account, roles } satisfies ChangeData,
     };
   },
   steps: ({ account, roles }: ChangeData): readonly Step[] => [
-    majorityCheck(),
+    majorityWriteCheck(),
     check('administrator', async (context) => {
       const ok = !(await isLastAdministrator(context, account));
       return { ok, text: text(ok ? 'administrator.ok' : 'administrator.none') };
@@ -75,7 +77,10 @@ export const mongoChangeUser = defineRunbook({
     ...(roles === null
       ? [
           check('unused', async (context) => {
-            const [applications, lastMs] = await Promise.all([usersOf(context, account), lastSignIn(context, account)]);
+            const [applications, lastMs] = await Promise.all([
+              appsConnectedAsUser(context, account),
+              lastSignIn(context, account),
+            ]);
             if (applications.length > 0)
               return { ok: false, text: text('unused.not', { applications: someOf(applications) }) };
             return { ok: true, text: lastMs === null ? text('unused.ok') : text('unused.last', { lastMs }) };
@@ -97,18 +102,18 @@ export const mongoChangeUser = defineRunbook({
       ],
       cancellable: false,
       observe: (context) =>
-        verdictOf(async () => {
-          if (!(await exists(context, account))) return roles === null;
-          return roles !== null && haveSameRoles({ roles }, await findAccount(context, accountId(account)));
+        stepCompletionVerdict(async () => {
+          if (!(await mongoUserExists(context, account))) return roles === null;
+          return roles !== null && haveSameRoles({ roles }, await findMongoUser(context, mongoUserId(account)));
         }),
       async act(context) {
-        if (roles === null) await dropAccount(context, account);
+        if (roles === null) await dropMongoUser(context, account);
         else
           await withMongoErrors(account.database, () =>
             mongoOf(context)
               .client()
               .db(account.database)
-              .command({ updateUser: account.name, roles, ...MAJORITY }),
+              .command({ updateUser: account.name, roles, ...MAJORITY_WRITE_CONCERN }),
           );
         return undefined;
       },

@@ -10,31 +10,31 @@ import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { choice, field, wordsIn } from '../../parts.ts';
-import { planFailover as planStepDown, type StepDownData } from '../failover/plan.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
+import { planMongoFailover as planStepDown, type StepDownPlanData } from '../failover/plan.ts';
 import type { Namespace } from '../indexes.ts';
-import { longCommand } from '../long-command.ts';
-import { sparedStep, stepDownSteps } from '../members/by-hand.ts';
-import { stopWarnings } from '../members/write-concern.ts';
-import { majorityCheck } from '../primary.ts';
+import { runLongMemberCommand } from '../long-command.ts';
+import { waitUntilSafeToStopStep, stepDownSteps } from '../members/by-hand.ts';
+import { memberStopWarnings } from '../members/write-concern.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 
 interface CompactData {
   readonly collections: readonly Namespace[];
   readonly members: readonly MemberName[];
   /** Of the last member; null: it is no primary, or the server stands alone. */
-  readonly stepDown: StepDownData | null;
+  readonly stepDown: StepDownPlanData | null;
   readonly isSet: boolean;
 }
 
-export const mongoCompact = defineRunbook({
+export const mongoCompactRunbook = defineRunbook({
   id: 'mongo.compact',
   area: 'mongo',
   effect: 'write',
   texts: wordsIn(import.meta.dirname, '../failover', '..', '../members'),
   fields: [
     { ...field('collections', 'mongo-collections'), required: true },
-    choice('primary', 'last', ['last', 'leave']),
+    choiceField('primary', 'last', ['last', 'leave']),
   ],
   parameters: z.strictObject({
     collections: z.string().min(1).max(10_000),
@@ -70,7 +70,7 @@ export const mongoCompact = defineRunbook({
       }),
       warnings: [
         ...(slow.length > 0 ? [text('warning.standsStill', { nodes: slow.map(formatAddress).join(', ') })] : []),
-        ...stopWarnings(reading, slow.map(toMemberName)),
+        ...memberStopWarnings(reading, slow.map(toMemberName)),
         ...(chosen.some(isPrimary) ? [text('warning.election')] : []),
         ...(isSet ? [] : [text('warning.alone')]),
       ],
@@ -84,11 +84,11 @@ export const mongoCompact = defineRunbook({
     };
   },
   steps: ({ collections, members, stepDown, isSet }: CompactData): readonly Step[] => [
-    majorityCheck(),
+    majorityWriteCheck(),
     ...members.flatMap((member, index) =>
       [
         ...(stepDown?.primary.key === member.key ? stepDownSteps(stepDown) : []),
-        ...(isSet ? [sparedStep(member, index + 1)] : []),
+        ...(isSet ? [waitUntilSafeToStopStep(member, index + 1)] : []),
         compactStep(member, collections, index + 1),
       ].map((step) => ({ ...step, phase: text('phase.member', { node: member.label }) })),
     ),
@@ -132,7 +132,7 @@ function compactStep(member: MemberName, collections: readonly Namespace[], numb
           detail: text('at', { name }),
         });
         const before = await fileBytes(context, member, place);
-        await longCommand(context, member, { compact: place.collection }, place.database);
+        await runLongMemberCommand(context, member, { compact: place.collection }, place.database);
         freedBytes += Math.max(0, before - (await fileBytes(context, member, place)));
         finished.push(name);
         await context.record(done, finished);

@@ -10,33 +10,33 @@ import { supersedingIndexes, formatIndexKey, parseLiveIndex } from '../../../mon
 import { differsOnlyInTtl, findIndexMatches } from '../../../mongo/queries/same-index.ts';
 import { documentEntries } from '../../../mongo/values/documents.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, Duration, field, wordsIn } from '../../parts.ts';
+import { check, DurationParameter, field, wordsIn } from '../../parts.ts';
 import {
-  buildUnlessCancelled,
+  buildIndexesCancellable,
   dropIndexes,
-  isOutsideSet,
+  isStandaloneMongod,
   listIndexes,
-  specFromText,
-  specText,
-  lookAtPresent,
-  collectionOf,
-  mongoCall,
-  pastedCommand,
+  deserialiseIndexSpec,
+  serialiseIndexSpec,
+  queryCaughtUpSecondary,
+  mongoCollectionHandle,
+  withNamespaceErrors,
+  formatMongoshCommand,
   readyIndexes,
 } from '../indexes.ts';
-import { majorityCheck } from '../primary.ts';
-import { builds, members } from '../reindex/checks.ts';
+import { majorityWriteCheck } from '../primary.ts';
+import { checkNoIndexBuilds, checkVotingMembersUp } from '../reindex/checks.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import { LEAVE_OUT_MS } from '../watch-build.ts';
+import { COMMIT_QUORUM_WAIT_MS } from '../watch-build.ts';
 import { compareWithExistingIndexes } from './definition.ts';
-import { fewExpired, otherExpiry, planOtherExpiry, type Expiring } from './expiry.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { checkTtlIndexDeletions, changeIndexTtlStep, planIndexTtlChange, type TtlIndexPlanData } from './expiry.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 
 const Parameters = z.strictObject({
   namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'write database.collection'),
   keys: z.string().min(1).max(2_000),
   unique: z.enum(['true', 'false']).default('false'),
-  expireAfterSeconds: typedNumber(z.number().int().min(0).max(2_147_483_647), 's').optional(),
+  expireAfterSeconds: numberParameterSchema(z.number().int().min(0).max(2_147_483_647), 's').optional(),
   sparse: z.enum(['true', 'false']).default('false'),
   only: z.string().max(10_000).default(''),
   collation: z.string().max(1_000).default(''),
@@ -44,10 +44,10 @@ const Parameters = z.strictObject({
   options: z.string().max(10_000).default(''),
   acceptDeletes: z.enum(['true', 'false']).default('false'),
   acceptUnseen: z.enum(['true', 'false']).default('false'),
-  leaveOutAfter: Duration.default(LEAVE_OUT_MS),
+  leaveOutAfter: DurationParameter.default(COMMIT_QUORUM_WAIT_MS),
 });
 
-interface CreateData extends Expiring {
+interface CreateData extends TtlIndexPlanData {
   /** A server outside a replica set: it waits for nobody. */
   readonly isAlone?: true;
   /** These two are absent in runs of older versions. */
@@ -55,7 +55,7 @@ interface CreateData extends Expiring {
   readonly leaveOutMs?: number;
 }
 
-export const mongoCreateIndex = defineRunbook({
+export const mongoCreateIndexRunbook = defineRunbook({
   id: 'mongo.create-index',
   area: 'mongo',
   effect: 'write',
@@ -81,16 +81,16 @@ export const mongoCreateIndex = defineRunbook({
     const namespace = parseNamespace(parameters.namespace);
     await requireCollection(context, namespace);
     const there = await readyIndexes(context, namespace);
-    const { spec, collation, matches, rival } = await mongoCall(namespace, () =>
-      compareWithExistingIndexes(collectionOf(context, namespace), parameters, there),
+    const { spec, collation, matches, rival } = await withNamespaceErrors(namespace, () =>
+      compareWithExistingIndexes(mongoCollectionHandle(context, namespace), parameters, there),
     );
     const wanted = parseLiveIndex({ ...spec, collation });
     const acceptDeletes = parameters.acceptDeletes === 'true';
     const timed = matches.find((match) => differsOnlyInTtl(spec, match));
-    if (timed !== undefined) return planOtherExpiry(namespace, timed.index, { spec, acceptDeletes });
+    if (timed !== undefined) return planIndexTtlChange(namespace, timed.index, { spec, acceptDeletes });
     if (rival !== undefined)
       throw appError('conflict', 'mongo.index-there', { name: rival.name }, { retryable: false });
-    const isAlone = await isOutsideSet(context, namespace);
+    const isAlone = await isStandaloneMongod(context, namespace);
     const [better] = supersedingIndexes(wanted, there);
     const replaced = there.filter((index) => supersedingIndexes(index, [wanted]).length > 0).map(({ name }) => name);
     return {
@@ -110,7 +110,7 @@ export const mongoCreateIndex = defineRunbook({
       wayBack: text('wayBack', { name: spec.name }),
       data: {
         ...namespace,
-        spec: specText(spec),
+        spec: serialiseIndexSpec(spec),
         acceptDeletes,
         acceptUnseen: parameters.acceptUnseen === 'true',
         leaveOutMs: parameters.leaveOutAfter,
@@ -119,13 +119,15 @@ export const mongoCreateIndex = defineRunbook({
     };
   },
   steps: (data: CreateData): readonly Step[] => {
-    const spec = specFromText(data.spec);
+    const spec = deserialiseIndexSpec(data.spec);
     const isThere = async (context: RunbookContext): Promise<boolean> => {
       const live = await readyIndexes(context, data);
-      const matches = await mongoCall(data, () => findIndexMatches(collectionOf(context, data), spec, live));
+      const matches = await withNamespaceErrors(data, () =>
+        findIndexMatches(mongoCollectionHandle(context, data), spec, live),
+      );
       return matches.some(({ index, differences }) => index.name === spec.name && differences.length === 0);
     };
-    const expired = check('expired', (context) => fewExpired(context, data));
+    const expired = check('expired', (context) => checkTtlIndexDeletions(context, data));
     const isBuilt: Step = {
       kind: 'verify',
       id: 'there',
@@ -141,11 +143,11 @@ export const mongoCreateIndex = defineRunbook({
         return { ok, text: text(ok ? 'there.ok' : 'there.not') };
       },
     };
-    if (data.isThere) return [majorityCheck(), expired, otherExpiry(data, isThere), isBuilt];
+    if (data.isThere) return [majorityWriteCheck(), expired, changeIndexTtlStep(data, isThere), isBuilt];
     return [
-      majorityCheck(),
-      ...(data.isAlone ? [] : [check('members', members)]),
-      check('builds', (context) => builds(context, data)),
+      majorityWriteCheck(),
+      ...(data.isAlone ? [] : [check('members', checkVotingMembersUp)]),
+      check('builds', (context) => checkNoIndexBuilds(context, data)),
       ...(spec['unique'] === true ? [check('duplicates', (context) => noDuplicates(context, data))] : []),
       ...(spec['expireAfterSeconds'] === undefined ? [] : [expired]),
       {
@@ -155,7 +157,7 @@ export const mongoCreateIndex = defineRunbook({
         commands: [
           {
             where: `${data.database}.${data.collection}`,
-            command: pastedCommand(data, {
+            command: formatMongoshCommand(data, {
               createIndexes: data.collection,
               indexes: [spec],
               ...(!data.isAlone && { commitQuorum: 'votingMembers' }),
@@ -166,7 +168,7 @@ export const mongoCreateIndex = defineRunbook({
         cleanUpTitle: text('cleanUp', { name: spec.name }),
         observe: async (context) => ((await isThere(context)) ? 'done' : 'not-done'),
         async act(context) {
-          await buildUnlessCancelled(context, data, [spec], data.leaveOutMs);
+          await buildIndexesCancellable(context, data, [spec], data.leaveOutMs);
           await context.record('built', true);
           return undefined;
         },
@@ -183,7 +185,12 @@ export const mongoCreateIndex = defineRunbook({
 
 /** A build that fails does so at its very end. Where nobody could look, that needs consent. */
 async function noDuplicates(context: RunbookContext, data: CreateData): Promise<Reading> {
-  const { key, partialFilterExpression: only = {}, sparse, collation = SIMPLE_COLLATION } = specFromText(data.spec);
+  const {
+    key,
+    partialFilterExpression: only = {},
+    sparse,
+    collation = SIMPLE_COLLATION,
+  } = deserialiseIndexSpec(data.spec);
   const fields = documentEntries(key).map(([name]) => name);
   const values = Object.fromEntries(fields.map((name, index) => [`k${index}`, entryOf(`$${name}`)]));
   const pipeline = [
@@ -195,8 +202,8 @@ async function noDuplicates(context: RunbookContext, data: CreateData): Promise<
     { $match: { count: { $gt: 1 } } },
     { $limit: 1 },
   ];
-  const found = await lookAtPresent(context, data, (options) =>
-    collectionOf(context, data)
+  const found = await queryCaughtUpSecondary(context, data, (options) =>
+    mongoCollectionHandle(context, data)
       .aggregate(pipeline, { allowDiskUse: true, ...options, collation })
       .toArray(),
   );

@@ -14,7 +14,7 @@ import { documentEntries, getDocumentField } from '../../../mongo/values/documen
 import { parseDocument } from '../../../mongo/values/parse.ts';
 import type { IndexSpec } from '../reindex/shield.ts';
 
-export interface TypedIndex {
+export interface IndexFormInput {
   readonly keys: string;
   readonly name?: string;
   readonly unique?: 'true' | 'false';
@@ -34,7 +34,7 @@ const OWN_PARAMETERS = new Map([
 ]);
 
 /** Throws `bad_request` for keys that are no index. */
-export function specOf(typed: TypedIndex): IndexSpec {
+export function parseIndexSpec(typed: IndexFormInput): IndexSpec {
   const { keys, name = '', unique, sparse, expireAfterSeconds, only = '', collation = '', options = '' } = typed;
   const key = parseDocument(keys, 'keys');
   const kinds = documentEntries(key).map(([field, kind]) => [field, kindText(kind)] as const);
@@ -72,7 +72,7 @@ function kindText(kind: unknown): string | null {
   return !Array.isArray(kind) && /^-?1$/.test(String(kind)) ? String(kind) : null;
 }
 
-export interface ComparedIndex {
+export interface ExistingIndexComparison {
   /** With the collation that it gets, and a name that is free. */
   readonly spec: IndexSpec;
   /** The collation as the server spells it out. */
@@ -85,10 +85,10 @@ export interface ComparedIndex {
 /** How the index would stand among those that the collection has. Throws where the server refuses its filter or its collation. */
 export async function compareWithExistingIndexes(
   collection: Collection,
-  typed: TypedIndex,
+  typed: IndexFormInput,
   live: readonly LiveIndex[],
-): Promise<ComparedIndex> {
-  const wanted = withEffectiveCollation(specOf(typed), live);
+): Promise<ExistingIndexComparison> {
+  const wanted = withEffectiveCollation(parseIndexSpec(typed), live);
   const query = await normaliseQuery(collection, wanted['partialFilterExpression'] ?? {}, wanted['collation']);
   const matches = await findIndexMatches(collection, wanted, live);
   // A second index that differs only in being unique or sparse is seldom meant, so it takes a name of its own to get one.

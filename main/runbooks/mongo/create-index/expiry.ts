@@ -6,18 +6,18 @@ import type { LiveIndex } from '../../../mongo/queries/live-index.ts';
 import { documentEntries } from '../../../mongo/values/documents.ts';
 import type { ActStep, PlanDraft, Reading, RunbookContext } from '../../../runbook/runbook.ts';
 import {
-  collectionOf,
-  lookAtPresent,
-  pastedCommand,
-  runCommand,
-  specFromText,
-  specText,
+  mongoCollectionHandle,
+  queryCaughtUpSecondary,
+  formatMongoshCommand,
+  runMongoCommand,
+  deserialiseIndexSpec,
+  serialiseIndexSpec,
   type Namespace,
 } from '../indexes.ts';
 import type { IndexSpec } from '../reindex/shield.ts';
 
-export interface Expiring extends Namespace {
-  /** Its BSON, as `specText` writes it. */
+export interface TtlIndexPlanData extends Namespace {
+  /** Its BSON, as `serialiseIndexSpec` writes it. */
   readonly spec: string;
   readonly acceptDeletes: boolean;
   /** The index is there, and only its time is changed. */
@@ -28,12 +28,12 @@ export interface Expiring extends Namespace {
 const MAX_AT_ONCE = 10_000;
 
 /** What nobody could count may be everything: that needs the same consent as too many. */
-export async function fewExpired(context: RunbookContext, data: Expiring): Promise<Reading> {
-  const { key, expireAfterSeconds, partialFilterExpression: only = {}, collation } = specFromText(data.spec);
+export async function checkTtlIndexDeletions(context: RunbookContext, data: TtlIndexPlanData): Promise<Reading> {
+  const { key, expireAfterSeconds, partialFilterExpression: only = {}, collation } = deserialiseIndexSpec(data.spec);
   const before = new Date(context.clock.now() - Number(expireAfterSeconds) * 1000);
   const filter = { $and: [{ [documentEntries(key)[0]![0]]: { $lt: before } }, only as Document] };
-  const count = await lookAtPresent(context, data, (options) =>
-    collectionOf(context, data).countDocuments(filter, {
+  const count = await queryCaughtUpSecondary(context, data, (options) =>
+    mongoCollectionHandle(context, data).countDocuments(filter, {
       limit: MAX_AT_ONCE + 1,
       ...options,
       ...(collation && { collation }),
@@ -45,11 +45,11 @@ export async function fewExpired(context: RunbookContext, data: Expiring): Promi
   return { ok, text: text(ok ? `expired.${found}.accepted` : `expired.${found}`, { most: MAX_AT_ONCE }) };
 }
 
-export function planOtherExpiry(
+export function planIndexTtlChange(
   namespace: Namespace,
   { name, ttlSeconds }: LiveIndex,
   { spec, acceptDeletes }: { readonly spec: IndexSpec; readonly acceptDeletes: boolean },
-): PlanDraft<Expiring> {
+): PlanDraft<TtlIndexPlanData> {
   const where = `${namespace.database}.${namespace.collection}`;
   const [wasMs, ttlMs] = [Number(ttlSeconds) * 1000, Number(spec['expireAfterSeconds']) * 1000];
   return {
@@ -59,12 +59,15 @@ export function planOtherExpiry(
     ],
     warnings: [text('warning.ttl', { ttlMs })],
     wayBack: text('wayBack.expiry', { seconds: Number(ttlSeconds) }),
-    data: { ...namespace, spec: specText({ ...spec, name }), acceptDeletes, isThere: true },
+    data: { ...namespace, spec: serialiseIndexSpec({ ...spec, name }), acceptDeletes, isThere: true },
   };
 }
 
-export function otherExpiry(data: Expiring, isDone: (context: RunbookContext) => Promise<boolean>): ActStep {
-  const { name, expireAfterSeconds } = specFromText(data.spec);
+export function changeIndexTtlStep(
+  data: TtlIndexPlanData,
+  isDone: (context: RunbookContext) => Promise<boolean>,
+): ActStep {
+  const { name, expireAfterSeconds } = deserialiseIndexSpec(data.spec);
   const command = { collMod: data.collection, index: { name, expireAfterSeconds } };
   return {
     kind: 'act',
@@ -73,13 +76,13 @@ export function otherExpiry(data: Expiring, isDone: (context: RunbookContext) =>
     commands: [
       {
         where: `${data.database}.${data.collection}`,
-        command: pastedCommand(data, command),
+        command: formatMongoshCommand(data, command),
       },
     ],
     cancellable: false,
     observe: async (context) => ((await isDone(context)) ? 'done' : 'not-done'),
     async act(context) {
-      await runCommand(context, data, command);
+      await runMongoCommand(context, data, command);
       return undefined;
     },
   };

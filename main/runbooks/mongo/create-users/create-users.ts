@@ -4,20 +4,20 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { field, verdictOf, wordsIn } from '../../parts.ts';
+import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
-  accountId,
-  createAccount,
-  exists,
-  rolesText,
-  signInAs,
-  undoAccount,
-  type Account,
-  type Role,
+  mongoUserId,
+  createMongoUser,
+  mongoUserExists,
+  formatMongoRoles,
+  testMongoUserLogin,
+  undoCreateMongoUser,
+  type MongoUserAccount,
+  type MongoRole,
 } from '../accounts/accounts.ts';
-import { majorityCheck, rightsCheck } from '../primary.ts';
+import { majorityWriteCheck, mongoPrivilegesCheck } from '../primary.ts';
 
-const ROLES: Readonly<Record<string, (database: string) => readonly Role[]>> = {
+const ROLES: Readonly<Record<string, (database: string) => readonly MongoRole[]>> = {
   app: (db) => [
     { role: 'readWrite', db },
     { role: 'dbAdmin', db },
@@ -28,10 +28,10 @@ const ROLES: Readonly<Record<string, (database: string) => readonly Role[]>> = {
 const KINDS = Object.keys(ROLES);
 
 interface CreateData {
-  readonly accounts: readonly Account[];
+  readonly accounts: readonly MongoUserAccount[];
 }
 
-export const mongoCreateUsers = defineRunbook({
+export const mongoCreateUsersRunbook = defineRunbook({
   id: 'mongo.create-users',
   area: 'mongo',
   effect: 'write',
@@ -59,16 +59,16 @@ export const mongoCreateUsers = defineRunbook({
         { kind: odd ?? '', kinds: KINDS.join(', ') },
         { details: { field: 'kinds' } },
       );
-    const accounts = wanted.map((kind): Account => {
+    const accounts = wanted.map((kind): MongoUserAccount => {
       return { name: `${prefix || database}_${kind}`, database: 'admin', roles: ROLES[kind]!(database) };
     });
-    const known = await Promise.all(accounts.map((account) => exists(context, account)));
+    const known = await Promise.all(accounts.map((account) => mongoUserExists(context, account)));
     const taken = accounts.filter((_, index) => known[index]);
     if (taken.length > 0)
       throw appError(
         'conflict',
         'mongo.user-is-there',
-        { names: taken.map(accountId).join(', ') },
+        { names: taken.map(mongoUserId).join(', ') },
         { retryable: false },
       );
     return {
@@ -76,7 +76,7 @@ export const mongoCreateUsers = defineRunbook({
       changes: accounts.map((account) => ({
         where: account.name,
         now: text('now.none'),
-        after: text('after.roles', { roles: rolesText(account.roles) }),
+        after: text('after.roles', { roles: formatMongoRoles(account.roles) }),
       })),
       warnings: [],
       wayBack: text('wayBack.drop'),
@@ -84,8 +84,8 @@ export const mongoCreateUsers = defineRunbook({
     };
   },
   steps: ({ accounts }: CreateData): readonly Step[] => [
-    majorityCheck(),
-    rightsCheck([{ database: 'admin', actions: ['createUser', 'grantRole'], role: 'userAdminAnyDatabase' }]),
+    majorityWriteCheck(),
+    mongoPrivilegesCheck([{ database: 'admin', actions: ['createUser', 'grantRole'], role: 'userAdminAnyDatabase' }]),
     ...accounts.map((account): Step => ({
       kind: 'act',
       id: `create-${account.name}`,
@@ -97,10 +97,10 @@ export const mongoCreateUsers = defineRunbook({
         },
       ],
       cancellable: false,
-      observe: (context) => verdictOf(() => exists(context, account)),
-      act: async (context) => text('create.file', { file: await createAccount(context, account) }),
+      observe: (context) => stepCompletionVerdict(() => mongoUserExists(context, account)),
+      act: async (context) => text('create.file', { file: await createMongoUser(context, account) }),
       cleanUpTitle: text('cleanUp.drop', { name: account.name }),
-      cleanUp: (context) => undoAccount(context, account),
+      cleanUp: (context) => undoCreateMongoUser(context, account),
     })),
     {
       kind: 'verify',
@@ -109,7 +109,7 @@ export const mongoCreateUsers = defineRunbook({
       timeoutMs: 30_000,
       pollMs: 500,
       async read(context) {
-        for (const account of accounts) await signInAs(context, account);
+        for (const account of accounts) await testMongoUserLogin(context, account);
         return { ok: true, text: text('signIn.ok') };
       },
     },

@@ -8,25 +8,25 @@ import { documentVersionHash } from '../../../mongo/values/edits.ts';
 import { formatMongoshIndented, formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type ActStep, type PlanDraft, type Step } from '../../../runbook/runbook.ts';
 import {
-  findById,
-  idOf,
+  findDocumentById,
+  rawDocumentId,
   namespaceField,
-  ON_COLLECTION,
-  shellCommand,
-  shownDocument,
-  write,
+  COLLECTION_RUNBOOK_DEFAULTS,
+  plannedMongoshCommand,
+  requireUnchangedDocument,
+  runMajorityWrite,
   writeIfUnchanged,
 } from '../../data-edits/documents.ts';
 import {
-  changeInBatches,
-  sampleChange,
+  changeDocumentsInBatches,
+  sampleDocumentChange,
   selectDocuments,
   type DocumentSelection,
 } from '../../data-edits/matching-documents.ts';
-import { expectedField, valueChange } from '../../data-edits/parts.ts';
-import { field, journalledAct, verdictOf, wordsIn } from '../../parts.ts';
+import { expectedVersionField, plannedValueChange } from '../../data-edits/parts.ts';
+import { field, journalledAct, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
-import { majorityCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 
 interface OneDocument extends Namespace {
@@ -35,13 +35,13 @@ interface OneDocument extends Namespace {
   readonly version: string;
 }
 
-export const mongoDeleteDocuments = defineRunbook({
-  ...ON_COLLECTION,
+export const mongoDeleteDocumentsRunbook = defineRunbook({
+  ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.delete-documents',
   effect: 'destroy',
   intends: () => ['changes-collections', 'removes-documents'],
   texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
-  fields: [namespaceField, field('filter', 'text'), field('id', 'text'), expectedField],
+  fields: [namespaceField, field('filter', 'text'), field('id', 'text'), expectedVersionField],
   parameters: z.strictObject({
     namespace: z.string(),
     filter: z.string().max(100_000).default(''),
@@ -59,7 +59,7 @@ export const mongoDeleteDocuments = defineRunbook({
     if (id === undefined) {
       const { selection, sample, ...summary } = await selectDocuments(context, namespace, filter);
       const changes = sample.map((document, index) =>
-        sampleChange(index, document, formatMongosh(rawBsonDocument(document))),
+        sampleDocumentChange(index, document, formatMongosh(rawBsonDocument(document))),
       );
       return {
         ...summary,
@@ -69,18 +69,22 @@ export const mongoDeleteDocuments = defineRunbook({
         data: selection,
       };
     }
-    const document = await shownDocument(context, namespace, id, expected);
-    const shownId = formatMongosh(idOf(document));
+    const document = await requireUnchangedDocument(context, namespace, id, expected);
+    const shownId = formatMongosh(rawDocumentId(document));
     return {
       title: text('plan.one', { id: shownId, namespace: name }),
-      changes: [valueChange(shownId, formatMongoshIndented(rawBsonDocument(document)), undefined)],
+      changes: [plannedValueChange(shownId, formatMongoshIndented(rawBsonDocument(document)), undefined)],
       warnings: [],
       wayBack: text('wayBack'),
-      data: { ...namespace, id: documentToBase64({ _id: idOf(document) }), version: documentVersionHash(document) },
+      data: {
+        ...namespace,
+        id: documentToBase64({ _id: rawDocumentId(document) }),
+        version: documentVersionHash(document),
+      },
     };
   },
   steps: (data: DocumentSelection | OneDocument): readonly Step[] => [
-    majorityCheck(),
+    majorityWriteCheck(),
     'id' in data ? deleteOne(data) : deleteMany(data),
   ],
 });
@@ -91,9 +95,9 @@ function deleteOne(data: OneDocument): ActStep {
     kind: 'act',
     id: 'delete',
     title: text('act.one'),
-    commands: [shellCommand(data, 'deleteOne', formatMongosh({ _id: id }))],
+    commands: [plannedMongoshCommand(data, 'deleteOne', formatMongosh({ _id: id }))],
     cancellable: false,
-    observe: (context) => verdictOf(async () => (await findById(context, data, id)) === null),
+    observe: (context) => stepCompletionVerdict(async () => (await findDocumentById(context, data, id)) === null),
     async act(context) {
       await writeIfUnchanged(context, data, { id, version: data.version }, (q) => ({
         delete: data.collection,
@@ -108,11 +112,11 @@ function deleteMany(data: DocumentSelection): ActStep {
   return journalledAct('deleted', {
     id: 'delete',
     title: text('act.many'),
-    commands: [shellCommand(data, 'deleteMany', data.shownFilter)],
+    commands: [plannedMongoshCommand(data, 'deleteMany', data.shownFilter)],
     cancellable: true,
     async act(context) {
-      const documents = await changeInBatches(context, data, async (q) =>
-        Number((await write(context, data, { delete: data.collection, deletes: [{ q, limit: 0 }] }))['n']),
+      const documents = await changeDocumentsInBatches(context, data, async (q) =>
+        Number((await runMajorityWrite(context, data, { delete: data.collection, deletes: [{ q, limit: 0 }] }))['n']),
       );
       return text('act.done', { documents });
     },

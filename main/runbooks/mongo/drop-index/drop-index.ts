@@ -8,20 +8,20 @@ import { parseLiveIndex, type LiveIndex } from '../../../mongo/queries/live-inde
 import { withExplicitCollation, defaultCollationIn } from '../../../mongo/queries/same-index.ts';
 import { formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, choice, field, wordsIn } from '../../parts.ts';
+import { check, choiceField, field, wordsIn } from '../../parts.ts';
 import {
   dropIndexes,
   listIndexes,
-  pastedCommand,
-  runCommand,
-  specFromText,
-  specText,
+  formatMongoshCommand,
+  runMongoCommand,
+  deserialiseIndexSpec,
+  serialiseIndexSpec,
   type Namespace,
 } from '../indexes.ts';
-import { majorityCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import type { IndexSpec } from '../reindex/shield.ts';
-import { hiddenSince, slowSince } from './watched.ts';
+import { indexHiddenSinceMs, slowCollectionScansSince } from './watched.ts';
 
 const ACTIONS = ['hide', 'drop', 'show'] as const;
 
@@ -33,7 +33,7 @@ interface DropData extends Namespace {
   readonly acceptVisible: boolean;
 }
 
-export const mongoDropIndex = defineRunbook({
+export const mongoDropIndexRunbook = defineRunbook({
   id: 'mongo.drop-index',
   area: 'mongo',
   effect: 'write',
@@ -43,7 +43,7 @@ export const mongoDropIndex = defineRunbook({
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },
     { ...field('index', 'text', false), required: true },
-    choice('action', 'hide', ACTIONS),
+    choiceField('action', 'hide', ACTIONS),
     { ...field('acceptVisible', 'boolean'), rare: true, when: { name: 'action', in: ['drop'] } },
   ],
   parameters: z.strictObject({
@@ -90,13 +90,13 @@ export const mongoDropIndex = defineRunbook({
         ...namespace,
         action,
         name,
-        spec: specText(spec),
+        spec: serialiseIndexSpec(spec),
         acceptVisible: acceptVisible === 'true',
       } satisfies DropData,
     };
   },
   steps: (data: DropData): readonly Step[] => [
-    majorityCheck(),
+    majorityWriteCheck(),
     ...(data.action === 'drop' ? [check('hidden', (context) => wasWatched(context, data))] : []),
     {
       kind: 'act',
@@ -107,7 +107,7 @@ export const mongoDropIndex = defineRunbook({
       observe: async (context) => ((await isDone(context, data)) ? 'done' : 'not-done'),
       async act(context) {
         if (data.action === 'drop') await dropIndexes(context, data, [data.name]);
-        else await runCommand(context, data, commandOf(data));
+        else await runMongoCommand(context, data, commandOf(data));
         return undefined;
       },
     },
@@ -132,7 +132,7 @@ function commandOf({ action, collection, name }: DropData) {
 
 function buildAgain(namespace: Namespace, { hidden: _hidden, ...spec }: IndexSpec, all: readonly LiveIndex[]): string {
   const index = defaultCollationIn(all) === undefined ? spec : withExplicitCollation(spec);
-  return pastedCommand(namespace, { createIndexes: namespace.collection, indexes: [index] });
+  return formatMongoshCommand(namespace, { createIndexes: namespace.collection, indexes: [index] });
 }
 
 async function isDone(context: RunbookContext, data: DropData): Promise<boolean> {
@@ -145,10 +145,10 @@ async function isDone(context: RunbookContext, data: DropData): Promise<boolean>
 const WATCHED_MS = 86_400_000;
 
 async function wasWatched(context: RunbookContext, { name, spec, acceptVisible, ...namespace }: DropData) {
-  const now = (await listIndexes(context, namespace)).ready.get(name) ?? specFromText(spec);
+  const now = (await listIndexes(context, namespace)).ready.get(name) ?? deserialiseIndexSpec(spec);
   if (!parseLiveIndex(now).isHidden)
     return { ok: acceptVisible, text: text(acceptVisible ? 'hidden.accepted' : 'hidden.not') };
-  const sinceMs = await hiddenSince(context, namespace, name);
+  const sinceMs = await indexHiddenSinceMs(context, namespace, name);
   const hiddenMs = sinceMs === null ? null : Math.max(0, context.clock.now() - sinceMs);
   if (hiddenMs !== null && hiddenMs >= WATCHED_MS) return { ok: true, text: text('hidden.is', { hiddenMs }) };
   const key = hiddenMs === null ? 'hidden.unknown' : 'hidden.short';
@@ -156,8 +156,8 @@ async function wasWatched(context: RunbookContext, { name, spec, acceptVisible, 
 }
 
 async function slower(context: RunbookContext, namespace: Namespace, name: string): Promise<Text> {
-  const sinceMs = await hiddenSince(context, namespace, name);
+  const sinceMs = await indexHiddenSinceMs(context, namespace, name);
   if (sinceMs === null) return text('slower.unknown');
-  const { count, slowestMs } = await slowSince(context, namespace, sinceMs);
+  const { count, slowestMs } = await slowCollectionScansSince(context, namespace, sinceMs);
   return count === 0 ? text('slower.none') : text('slower.some', { count, slowestMs });
 }

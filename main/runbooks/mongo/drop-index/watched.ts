@@ -12,7 +12,7 @@ const LOOK_MS = 8_000;
  * A server counts the use of an index anew when it is hidden, and when the server starts. So it was hidden at the oldest of these moments, or
  * before. Null: no member tells.
  */
-export async function hiddenSince(
+export async function indexHiddenSinceMs(
   context: RunbookContext,
   { database, collection }: Namespace,
   name: string,
@@ -29,7 +29,7 @@ export async function hiddenSince(
 }
 
 /** Slow queries that read the whole collection, as far back as the members remember them. */
-export async function slowSince(
+export async function slowCollectionScansSince(
   context: RunbookContext,
   { database, collection }: Namespace,
   sinceMs: number,

@@ -18,14 +18,14 @@ import {
 import { parseDocumentFields } from '../../../mongo/values/parse.ts';
 import { formatMongosh } from '../../../mongo/values/print.ts';
 
-export interface Edit {
+export interface DocumentEdit {
   /** `shown`: the new value as the plan shows it. */
   readonly differences: readonly (DocumentFieldDiff & { readonly shown: string | undefined })[];
   /** The whole new document, if `$set` and `$unset` cannot make it: its fields have another order, or names that no path reaches. */
   readonly replacement?: Buffer;
 }
 
-export function editOfFields(stored: Buffer, typedSet: string, typedUnset: string): Edit {
+export function documentEditFromFields(stored: Buffer, typedSet: string, typedUnset: string): DocumentEdit {
   const document = decodeDocument(stored);
   const elementAt = (path: string): BsonElement | undefined => {
     const value = valueAtFieldPath(document, path);
@@ -51,7 +51,7 @@ export function editOfFields(stored: Buffer, typedSet: string, typedUnset: strin
   return { differences };
 }
 
-export function editOfText(stored: Buffer, typed: string): Edit {
+export function documentEditFromText(stored: Buffer, typed: string): DocumentEdit {
   const { bytes, print } = parseEditedDocument(typed, stored, 'document');
   const { differences, isUpdate } = diffDocuments(stored, bytes);
   if (bytes.equals(stored) || (isUpdate && differences.length === 0)) throw appError('bad_request', 'data.unchanged');

@@ -22,21 +22,21 @@ import { documentVersionHash } from '../../../mongo/values/edits.ts';
 import { formatFieldsForPlan, formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import {
-  findById,
-  idOf,
-  MAX_DOCUMENT_TEXT,
+  findDocumentById,
+  rawDocumentId,
+  MAX_DOCUMENT_TEXT_LENGTH,
   namespaceField,
-  ON_COLLECTION,
-  shellCommand,
-  shownDocument,
+  COLLECTION_RUNBOOK_DEFAULTS,
+  plannedMongoshCommand,
+  requireUnchangedDocument,
   writeIfUnchanged,
 } from '../../data-edits/documents.ts';
-import { expectedField, valueChange } from '../../data-edits/parts.ts';
-import { field, verdictOf, wordsIn } from '../../parts.ts';
+import { expectedVersionField, plannedValueChange } from '../../data-edits/parts.ts';
+import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
-import { majorityCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
-import { editOfFields, editOfText, type Edit } from './changes.ts';
+import { documentEditFromFields, documentEditFromText, type DocumentEdit } from './changes.ts';
 
 interface EditData extends Namespace {
   /** `{_id}` as BSON. */
@@ -52,8 +52,8 @@ interface EditData extends Namespace {
   readonly replacement?: string;
 }
 
-export const mongoEditDocument = defineRunbook({
-  ...ON_COLLECTION,
+export const mongoEditDocumentRunbook = defineRunbook({
+  ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.edit-document',
   effect: 'write',
   texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
@@ -63,41 +63,41 @@ export const mongoEditDocument = defineRunbook({
     field('set', 'text'),
     field('unset', 'list'),
     { ...field('document', 'text'), rare: true },
-    expectedField,
+    expectedVersionField,
   ],
   parameters: z.strictObject({
     namespace: z.string().regex(/^[^.\s$]+\.[^$]+$/, 'write database.collection'),
     id: z.string().min(1).max(10_000),
     set: z.string().max(1_000_000).default(''),
     unset: z.string().max(10_000).default(''),
-    document: z.string().max(MAX_DOCUMENT_TEXT).optional(),
+    document: z.string().max(MAX_DOCUMENT_TEXT_LENGTH).optional(),
     expected: z.string().max(100).optional(),
   }),
   // The audit log has the difference. It need not hold the rest of the document.
-  about: (data: EditData) => ({ ...ON_COLLECTION.about(data), document: null }),
+  about: (data: EditData) => ({ ...COLLECTION_RUNBOOK_DEFAULTS.about(data), document: null }),
   async plan(context, { namespace: name, id, set, unset, document, expected }) {
     const namespace = parseNamespace(name);
     if (document !== undefined && set + unset !== '')
       throw appError('bad_request', 'data.not-together', { one: 'document', other: set ? 'set' : 'unset' });
     await requireCollection(context, namespace);
-    const stored = await shownDocument(context, namespace, id, expected);
+    const stored = await requireUnchangedDocument(context, namespace, id, expected);
     const { differences, replacement } =
-      document === undefined ? editOfFields(stored, set, unset) : editOfText(stored, document);
+      document === undefined ? documentEditFromFields(stored, set, unset) : documentEditFromText(stored, document);
     const retyped = differences.filter(
       ({ before, after }) => before && after && before.type !== BSONType.null && before.type !== after.type,
     );
     const byPath = replacement ? [] : differences;
-    const byId = { _id: idOf(stored) };
-    const undo = shellCommand(
+    const byId = { _id: rawDocumentId(stored) };
+    const undo = plannedMongoshCommand(
       namespace,
       'updateOne',
       formatMongosh(byId),
       formatMongosh(operatorsOf(updateTo('before', byPath))),
     );
     return {
-      title: text('plan.title', { id: formatMongosh(idOf(stored)), namespace: name }),
+      title: text('plan.title', { id: formatMongosh(rawDocumentId(stored)), namespace: name }),
       changes: differences.map(({ path, before, shown }) =>
-        valueChange(path, before && formatMongosh(rawBsonValue(before)), shown),
+        plannedValueChange(path, before && formatMongosh(rawBsonValue(before)), shown),
       ),
       warnings: [
         ...retyped.map(({ path }) => text('warning.type', { path })),
@@ -119,14 +119,16 @@ export const mongoEditDocument = defineRunbook({
     };
   },
   steps: (data: EditData): readonly Step[] => [
-    majorityCheck(),
+    majorityWriteCheck(),
     {
       kind: 'act',
       id: 'write',
       title: text('act.write'),
-      commands: [shellCommand(data, 'updateOne', formatMongosh(documentFromBase64(data.id)), updateText(data))],
+      commands: [
+        plannedMongoshCommand(data, 'updateOne', formatMongosh(documentFromBase64(data.id)), updateText(data)),
+      ],
       cancellable: false,
-      observe: (context) => verdictOf(() => isWritten(context, data)),
+      observe: (context) => stepCompletionVerdict(() => isWritten(context, data)),
       async act(context) {
         // Unlike a replacement, a pipeline takes any field name, and only the difference goes into the oplog.
         const u = data.replacement
@@ -143,7 +145,7 @@ export const mongoEditDocument = defineRunbook({
 
 type Update = Pick<EditData, 'set' | 'unset'>;
 
-function updateTo(state: 'before' | 'after', differences: Edit['differences']): Update {
+function updateTo(state: 'before' | 'after', differences: DocumentEdit['differences']): Update {
   return {
     set: documentToBase64(
       documentFromEntries(
@@ -173,7 +175,7 @@ function updateText(data: EditData): string {
 /** An application may change the document again at once, so a write that was acknowledged counts without a look. */
 async function isWritten(context: StepContext, data: EditData): Promise<boolean> {
   if (context.recorded('written') === true) return true;
-  const stored = await findById(context, data, documentFromBase64(data.id)['_id']);
+  const stored = await findDocumentById(context, data, documentFromBase64(data.id)['_id']);
   if (stored === null) return false;
   if (data.replacement) return stored.toString('base64') === data.replacement;
   const document = decodeDocument(stored);

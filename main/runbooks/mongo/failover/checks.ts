@@ -6,20 +6,20 @@ import { findMember, toMemberName } from '../../../mongo/member-name.ts';
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
-import { checksNamed, majorityOf } from '../../parts.ts';
-import { candidatesOf, canLead, lagOf, type StepDownData } from './plan.ts';
+import { checkStepsByName, majorityOf } from '../../parts.ts';
+import { electableSecondaries, canBecomePrimary, memberLagMs, type StepDownPlanData } from './plan.ts';
 
 /** An election this fresh may not have settled: members still choose whom to copy from. */
 const QUIET_MS = 10_000;
 
-type Look = (reading: MongoReading, data: StepDownData, context: RunbookContext) => Reading;
+type Look = (reading: MongoReading, data: StepDownPlanData, context: RunbookContext) => Reading;
 
-export function stepDownChecks(data: StepDownData): readonly CheckStep[] {
+export function stepDownChecks(data: StepDownPlanData): readonly CheckStep[] {
   const looks: Readonly<Record<string, Look>> = { primary, majority, successor, lag, calm };
-  return checksNamed(looks, async (look, context) => look(await mongoReading(context), data, context));
+  return checkStepsByName(looks, async (look, context) => look(await mongoReading(context), data, context));
 }
 
-function primary({ summary, members }: MongoReading, data: StepDownData): Reading {
+function primary({ summary, members }: MongoReading, data: StepDownPlanData): Reading {
   if (summary.primary === null) return { ok: false, text: text('primary.none') };
   const ok = summary.primary === data.primary.key;
   const now = members[summary.primary];
@@ -43,24 +43,24 @@ function majority({ summary: { voters, votersUp } }: MongoReading): Reading {
   };
 }
 
-function successor(reading: MongoReading, data: StepDownData): Reading {
+function successor(reading: MongoReading, data: StepDownPlanData): Reading {
   if (data.successor === null) {
-    const names = candidatesOf(reading).map((member) => toMemberName(member).label);
+    const names = electableSecondaries(reading).map((member) => toMemberName(member).label);
     return names.length > 0
       ? { ok: true, text: text('successor.any', { nodes: names.join(', ') }) }
       : { ok: false, text: text('successor.none') };
   }
   const member = findMember(reading, data.successor.key);
   const values = { node: data.successor.label, state: member.state, priority: member.priority ?? '?' };
-  if (!canLead(member)) return { ok: false, text: text('successor.notElectable', values) };
+  if (!canBecomePrimary(member)) return { ok: false, text: text('successor.notElectable', values) };
   if (member.isFsyncLocked === true) return { ok: false, text: text('successor.locked', values) };
   const ok = member.state === 'SECONDARY' && member.presence === 'live';
   return { ok, text: text(ok ? 'successor.ok' : 'successor.notReady', values) };
 }
 
-function lag(reading: MongoReading, data: StepDownData): Reading {
-  const member = data.successor === null ? candidatesOf(reading)[0] : findMember(reading, data.successor.key);
-  const lagMs = member ? lagOf(reading, member) : Number.POSITIVE_INFINITY;
+function lag(reading: MongoReading, data: StepDownPlanData): Reading {
+  const member = data.successor === null ? electableSecondaries(reading)[0] : findMember(reading, data.successor.key);
+  const lagMs = member ? memberLagMs(reading, member) : Number.POSITIVE_INFINITY;
   if (!member || !Number.isFinite(lagMs)) return { ok: false, text: text('lag.unknown') };
   const ok = lagMs < FAILOVER_LAG_MS;
   return {
@@ -69,7 +69,7 @@ function lag(reading: MongoReading, data: StepDownData): Reading {
   };
 }
 
-function calm({ members, summary }: MongoReading, _data: StepDownData, { clock }: RunbookContext): Reading {
+function calm({ members, summary }: MongoReading, _data: StepDownPlanData, { clock }: RunbookContext): Reading {
   const restless = Object.values(members).find((member) => ['ROLLBACK', 'STARTUP', 'STARTUP2'].includes(member.state));
   if (restless)
     return { ok: false, text: text('calm.restless', { node: toMemberName(restless).label, state: restless.state }) };

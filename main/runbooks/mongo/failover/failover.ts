@@ -8,40 +8,46 @@ import type { MemberName } from '../../../mongo/member-name.ts';
 import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { field, majorityOf, wordsIn } from '../../parts.ts';
-import { measureMs } from '../../write-probe.ts';
+import { recordStepDurationMs } from '../../write-probe.ts';
 import { stepDownChecks } from './checks.ts';
 import {
-  CATCH_UP_SECONDS,
-  FREEZE_SECONDS,
-  Parameters,
-  planFailover,
+  SECONDARY_CATCH_UP_SECONDS,
+  ELECTION_FREEZE_SECONDS,
+  MongoFailoverParameters,
+  planMongoFailover,
   STEP_DOWN_SECONDS,
-  type StepDownData,
+  type StepDownPlanData,
 } from './plan.ts';
-import { dropProbe, startMongoProbe, whoTakesWrites } from './probe.ts';
+import { dropWriteProbeCollection, startMongoWriteProbe, findWritablePrimary } from './probe.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-const STEP_DOWN = { replSetStepDown: STEP_DOWN_SECONDS, secondaryCatchUpPeriodSecs: CATCH_UP_SECONDS } as const;
+const STEP_DOWN = {
+  replSetStepDown: STEP_DOWN_SECONDS,
+  secondaryCatchUpPeriodSecs: SECONDARY_CATCH_UP_SECONDS,
+} as const;
 
 const shell = (command: object): string => `db.adminCommand(${JSON.stringify(command)})`;
 
-export const mongoFailover = defineRunbook({
+export const mongoFailoverRunbook = defineRunbook({
   id: 'mongo.failover',
   area: 'mongo',
   effect: 'write',
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname),
   fields: [field('successor', 'mongo-member')],
-  parameters: Parameters,
-  plan: planFailover,
-  steps: (data: StepDownData): readonly Step[] => [
+  parameters: MongoFailoverParameters,
+  plan: planMongoFailover,
+  steps: (data: StepDownPlanData): readonly Step[] => [
     ...stepDownChecks(data),
     {
       kind: 'act',
       id: 'step-down',
       title: text('act.stepDown', { primary: data.primary.label }),
       commands: [
-        ...data.frozen.map(({ label }) => ({ where: label, command: shell({ replSetFreeze: FREEZE_SECONDS }) })),
+        ...data.frozen.map(({ label }) => ({
+          where: label,
+          command: shell({ replSetFreeze: ELECTION_FREEZE_SECONDS }),
+        })),
         { where: data.primary.label, command: shell(STEP_DOWN) },
         ...(data.successor ? [{ where: data.successor.label, command: shell({ replSetStepUp: 1 }) }] : []),
         ...data.frozen.map(({ label }) => ({ where: label, command: shell({ replSetFreeze: 0 }) })),
@@ -57,7 +63,7 @@ export const mongoFailover = defineRunbook({
       /** What a run leaves that ended in the middle ends by itself, too: this only makes it sooner. */
       async cleanUp(context) {
         await freeze(context, data, 0);
-        await dropProbe(context, data.members);
+        await dropWriteProbeCollection(context, data.members);
       },
     },
     {
@@ -78,8 +84,8 @@ export const mongoFailover = defineRunbook({
       timeoutMs: 30_000,
       pollMs: 50,
       async read(context) {
-        const member = await whoTakesWrites(context, othersOf(data));
-        await dropProbe(context, data.members);
+        const member = await findWritablePrimary(context, othersOf(data));
+        await dropWriteProbeCollection(context, data.members);
         return member
           ? { ok: true, text: text('writes.ok', { node: member.label }) }
           : { ok: false, text: text('writes.not') };
@@ -113,20 +119,20 @@ const ELECTION_TIMEOUT_MS = 30_000;
  * Under a stopwatch. The others are frozen while a chosen successor stands for election; the freeze ends by itself, whatever happens
  * here.
  */
-async function stepDown(context: StepContext, data: StepDownData): Promise<Text> {
-  const probe = startMongoProbe(context, [data.primary, ...othersOf(data)]);
+async function stepDown(context: StepContext, data: StepDownPlanData): Promise<Text> {
+  const probe = startMongoWriteProbe(context, [data.primary, ...othersOf(data)]);
   let sentAtMs = performance.now();
   try {
     await probe.warm(WARM_MS);
-    await freeze(context, data, FREEZE_SECONDS);
+    await freeze(context, data, ELECTION_FREEZE_SECONDS);
     sentAtMs = performance.now();
     await runMemberCommand(context, data.primary, STEP_DOWN);
-    measureMs(context, 'accepted', performance.now() - sentAtMs);
+    recordStepDurationMs(context, 'accepted', performance.now() - sentAtMs);
     const now = await awaitElection(context, data);
-    measureMs(context, 'promotion', performance.now() - sentAtMs);
+    recordStepDurationMs(context, 'promotion', performance.now() - sentAtMs);
     if (data.successor && now.key !== data.successor.key) throw otherElected(data.successor, now);
     await awaitAgreement(context, data);
-    measureMs(context, 'agreement', performance.now() - sentAtMs);
+    recordStepDurationMs(context, 'agreement', performance.now() - sentAtMs);
     await probe.acknowledgedBy(now, RESUME_MS);
     return text('act.done', { node: now.label });
   } finally {
@@ -134,7 +140,7 @@ async function stepDown(context: StepContext, data: StepDownData): Promise<Text>
   }
 }
 
-function othersOf({ members, primary }: StepDownData): readonly MemberName[] {
+function othersOf({ members, primary }: StepDownPlanData): readonly MemberName[] {
   return members.filter(({ key }) => key !== primary.key);
 }
 
@@ -147,13 +153,13 @@ function hellos(context: StepContext, members: readonly MemberName[]): Promise<r
 }
 
 /** The member that calls itself primary and is not the old one. */
-async function elected(context: StepContext, data: StepDownData): Promise<MemberName | null> {
+async function elected(context: StepContext, data: StepDownPlanData): Promise<MemberName | null> {
   const others = othersOf(data);
   const answers = await hellos(context, others);
   return others[answers.findIndex((hello) => hello?.['isWritablePrimary'] === true)] ?? null;
 }
 
-async function freeze(context: StepContext, data: StepDownData, seconds: number): Promise<void> {
+async function freeze(context: StepContext, data: StepDownPlanData, seconds: number): Promise<void> {
   const freezes = await Promise.allSettled(
     data.frozen.map((member) => runMemberCommand(context, member, { replSetFreeze: seconds }, { timeoutMs: 5000 })),
   );
@@ -163,7 +169,7 @@ async function freeze(context: StepContext, data: StepDownData, seconds: number)
 }
 
 /** A chosen successor is asked to stand at once, instead of when the election timeout is over. */
-async function awaitElection(context: StepContext, data: StepDownData): Promise<MemberName> {
+async function awaitElection(context: StepContext, data: StepDownPlanData): Promise<MemberName> {
   const deadlineMs = performance.now() + ELECTION_TIMEOUT_MS;
   let standAtMs = performance.now();
   for (;;) {
@@ -185,7 +191,7 @@ async function awaitElection(context: StepContext, data: StepDownData): Promise<
   }
 }
 
-async function awaitAgreement(context: StepContext, data: StepDownData): Promise<void> {
+async function awaitAgreement(context: StepContext, data: StepDownPlanData): Promise<void> {
   const deadlineMs = performance.now() + ELECTION_TIMEOUT_MS;
   while (performance.now() < deadlineMs) {
     const { agreed, needed } = await agreement(context, data);
@@ -198,7 +204,7 @@ async function awaitAgreement(context: StepContext, data: StepDownData): Promise
 /** How many members name one and the same primary, other than the old one: `host:port` as the set is configured. */
 async function agreement(
   context: StepContext,
-  { members, primary: old, voters }: StepDownData,
+  { members, primary: old, voters }: StepDownPlanData,
 ): Promise<{ readonly agreed: number; readonly needed: number }> {
   const named = (await hellos(context, members)).map((hello) => {
     const { isWritablePrimary, me, primary } = hello ?? {};

@@ -10,7 +10,7 @@ import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export interface StepDownData {
+export interface StepDownPlanData {
   readonly setName: string;
   readonly primary: MemberName;
   /** Who shall be elected; null: whoever the set elects. */
@@ -23,31 +23,31 @@ export interface StepDownData {
 }
 
 export const STEP_DOWN_SECONDS = 60;
-export const CATCH_UP_SECONDS = 10;
-export const FREEZE_SECONDS = 60;
+export const SECONDARY_CATCH_UP_SECONDS = 10;
+export const ELECTION_FREEZE_SECONDS = 60;
 
-export function canLead(member: MongoMember): boolean {
+export function canBecomePrimary(member: MongoMember): boolean {
   return isElectable(member) && member.delaySeconds === 0;
 }
 
 /** Members that could be elected now, the freshest first. */
-export function candidatesOf(reading: MongoReading): readonly MongoMember[] {
+export function electableSecondaries(reading: MongoReading): readonly MongoMember[] {
   return Object.values(reading.members)
-    .filter((member) => member.state === 'SECONDARY' && member.presence === 'live' && canLead(member))
+    .filter((member) => member.state === 'SECONDARY' && member.presence === 'live' && canBecomePrimary(member))
     .filter(({ isFsyncLocked }) => isFsyncLocked !== true)
-    .toSorted((a, b) => lagOf(reading, a) - lagOf(reading, b));
+    .toSorted((a, b) => memberLagMs(reading, a) - memberLagMs(reading, b));
 }
 
-export function lagOf(reading: MongoReading, member: MongoMember): number {
+export function memberLagMs(reading: MongoReading, member: MongoMember): number {
   return mongoFigure(reading.figures[member.key], 'lagMs') ?? Number.POSITIVE_INFINITY;
 }
 
-export const Parameters = z.strictObject({ successor: z.string().min(1).optional() });
+export const MongoFailoverParameters = z.strictObject({ successor: z.string().min(1).optional() });
 
-export async function planFailover(
+export async function planMongoFailover(
   context: RunbookContext,
-  parameters: z.output<typeof Parameters>,
-): Promise<PlanDraft<StepDownData>> {
+  parameters: z.output<typeof MongoFailoverParameters>,
+): Promise<PlanDraft<StepDownPlanData>> {
   const reading = await mongoReading(context);
   if (reading.summary.mode !== 'replica-set') {
     throw appError('unsupported', 'mongo.server-not-part-replica-set');
@@ -66,7 +66,7 @@ export async function planFailover(
   }
   const frozen = members.filter(
     (member) =>
-      successor && member !== primary && member !== successor && canLead(member) && member.presence === 'live',
+      successor && member !== primary && member !== successor && canBecomePrimary(member) && member.presence === 'live',
   );
   const names = { primary: toMemberName(primary).label, successor: successor ? toMemberName(successor).label : '' };
   return {
@@ -81,7 +81,9 @@ export async function planFailover(
         now: text('now.primary'),
         after: text('after.notPrimary', { seconds: STEP_DOWN_SECONDS }),
       },
-      ...members.filter((member) => member !== primary && canLead(member)).map((member) => changeOf(member, successor)),
+      ...members
+        .filter((member) => member !== primary && canBecomePrimary(member))
+        .map((member) => changeOf(member, successor)),
     ],
     warnings: [...priorityWarnings(members, successor), text('warning.writes')],
     wayBack: text('wayBack', { ...names, seconds: STEP_DOWN_SECONDS }),
@@ -107,14 +109,14 @@ function changeOf(member: MongoMember, successor: MongoMember | null) {
       ? text('after.maybe')
       : member === successor
         ? text('after.primary')
-        : text('after.secondary', { seconds: FREEZE_SECONDS });
+        : text('after.secondary', { seconds: ELECTION_FREEZE_SECONDS });
   return { where: toMemberName(member).label, now: text('now.secondary', { priority: member.priority ?? '?' }), after };
 }
 
 function priorityWarnings(members: readonly MongoMember[], successor: MongoMember | null): readonly Text[] {
   if (!successor) return [];
   const higher = members.filter(
-    (member) => canLead(member) && (member.priority ?? 0) > (successor.priority ?? Infinity),
+    (member) => canBecomePrimary(member) && (member.priority ?? 0) > (successor.priority ?? Infinity),
   );
   return higher.map((member) =>
     text('warning.priority', {

@@ -10,7 +10,7 @@ import { startWriteProbe, type WriteProbe } from '../../write-probe.ts';
 const WRITE = { database: MARSAD_DATABASE, timeoutMs: 2000 } as const;
 
 /** `members`: who may be primary, the present one first. */
-export function startMongoProbe(context: StepContext, members: readonly MemberName[]): WriteProbe<MemberName> {
+export function startMongoWriteProbe(context: StepContext, members: readonly MemberName[]): WriteProbe<MemberName> {
   return startWriteProbe({
     context,
     servers: members,
@@ -26,12 +26,12 @@ export function startMongoProbe(context: StepContext, members: readonly MemberNa
       if (reply['writeConcernError']) throw new Error('writeConcernError');
       return Number(reply['value']?.['counter'] ?? 0);
     },
-    cleanUp: () => dropProbe(context, members),
+    cleanUp: () => dropWriteProbeCollection(context, members),
   });
 }
 
 /** The member that acknowledges a write with a majority now. */
-export async function whoTakesWrites(
+export async function findWritablePrimary(
   context: StepContext,
   members: readonly MemberName[],
 ): Promise<MemberName | undefined> {
@@ -43,7 +43,7 @@ export async function whoTakesWrites(
 }
 
 /** Asks every member, for only the primary can drop it. */
-export async function dropProbe(context: StepContext, members: readonly MemberName[]): Promise<void> {
+export async function dropWriteProbeCollection(context: StepContext, members: readonly MemberName[]): Promise<void> {
   const drop = { drop: collectionOf(context) };
   await Promise.allSettled(members.map((member) => runMemberCommand(context, member, drop, WRITE)));
 }

@@ -16,10 +16,14 @@ import {
   type RunbookContext,
   type Step,
 } from '../../../runbook/runbook.ts';
-import { check, field, majorityOf, timeText, verdictOf, wordsIn } from '../../parts.ts';
-import { isTermAgreed, type ReplicaSetConfiguration, type ConfiguredMember } from '../members/configuration.ts';
-import { evenVotes, votesText } from '../members/votes.ts';
-import { forcedWarnings } from '../members/write-concern.ts';
+import { check, field, majorityOf, formatUtcTime, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import {
+  hasCommitInCurrentTerm,
+  type ReplicaSetConfiguration,
+  type ConfiguredMember,
+} from '../members/configuration.ts';
+import { evenVoterCountWarning, describeQuorum } from '../members/votes.ts';
+import { forcedReconfigWarnings } from '../members/write-concern.ts';
 
 interface ForceData {
   /** The one with the newest data: it is told first. */
@@ -45,7 +49,7 @@ const ANSWER_MS = 5_000;
 /** Longer than the pause between two heartbeats of the members. */
 const SECOND_LOOK_MS = 5_000;
 
-export const mongoForceReconfigure = defineRunbook({
+export const mongoForceReconfigureRunbook = defineRunbook({
   id: 'mongo.force-reconfigure',
   area: 'mongo',
   effect: 'destroy',
@@ -64,7 +68,7 @@ export const mongoForceReconfigure = defineRunbook({
     return {
       title: text('plan.title', { set: now._id, count: next.members.length }),
       changes: [
-        { where: now._id, now: votesText(now.members), after: votesText(next.members) },
+        { where: now._id, now: describeQuorum(now.members), after: describeQuorum(next.members) },
         ...next.members.map(({ host }) => ({ where: host, now: text('now.answers'), after: text('after.stays') })),
         ...lost.map((host) => ({ where: host, now: text('now.lost'), after: text('after.gone'), removes: host })),
       ],
@@ -72,11 +76,11 @@ export const mongoForceReconfigure = defineRunbook({
         ...(lost.length === 0
           ? []
           : [
-              text('warning.lost', { nodes, at: timeText(newestMs), node: freshest.label }),
+              text('warning.lost', { nodes, at: formatUtcTime(newestMs), node: freshest.label }),
               text('warning.elsewhere', { nodes }),
             ]),
-        ...evenVotes(next.members),
-        ...forcedWarnings(await mongoOf(context).read({ timeoutMs: ANSWER_MS }), next),
+        ...evenVoterCountWarning(next.members),
+        ...forcedReconfigWarnings(await mongoOf(context).read({ timeoutMs: ANSWER_MS }), next),
       ],
       wayBack: text('wayBack'),
       data,
@@ -95,7 +99,7 @@ export const mongoForceReconfigure = defineRunbook({
       commands: [{ where: data.member.label, command: commandOf(data) }],
       cancellable: false,
       observe: (context) =>
-        verdictOf(async () => {
+        stepCompletionVerdict(async () => {
           const { members } = await configurationAt(context, data.member);
           return members.every(({ _id }) => data.left.includes(_id));
         }),
@@ -149,7 +153,7 @@ async function lookAround(context: RunbookContext): Promise<Outlook> {
     newestMs: best.atMs,
     heard: [...new Set(up.map(({ _id }) => Number(_id)))].toSorted((a, b) => a - b),
     primary: (up.find(({ state }) => state === 1)?.['name'] as string | undefined) ?? null,
-    isStuck: answers.some(({ status }) => status['myState'] === 1 && !isTermAgreed(status)),
+    isStuck: answers.some(({ status }) => status['myState'] === 1 && !hasCommitInCurrentTerm(status)),
   };
 }
 

@@ -12,14 +12,19 @@ import { CSV_DELIMITERS } from '../../../mongo/import/csv-layout.ts';
 import { inspectImportFile, type ImportFile } from '../../../mongo/import/import-file.ts';
 import { parseDocumentFields } from '../../../mongo/values/parse.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { exists, namespaceField, ON_COLLECTION, shellCommand } from '../../data-edits/documents.ts';
-import { unrepeatableAct } from '../../data-edits/parts.ts';
-import { choice, field, wordsIn } from '../../parts.ts';
+import {
+  collectionExists,
+  namespaceField,
+  COLLECTION_RUNBOOK_DEFAULTS,
+  plannedMongoshCommand,
+} from '../../data-edits/documents.ts';
+import { nonIdempotentStep } from '../../data-edits/parts.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
-import { majorityCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { parseNamespace } from '../reindex/plan.ts';
-import { insertRows } from './insert-rows.ts';
-import { previewFile } from './preview.ts';
+import { insertImportRows } from './insert-rows.ts';
+import { previewImportFile } from './preview.ts';
 
 interface FileState {
   readonly sizeBytes: number;
@@ -33,8 +38,8 @@ interface ImportData extends Namespace, ImportFile, FileState {
 
 const DELIMITER_NAMES = ['auto', 'comma', 'semicolon', 'tab', 'pipe'] as const;
 
-export const mongoImport = defineRunbook({
-  ...ON_COLLECTION,
+export const mongoImportRunbook = defineRunbook({
+  ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.import',
   effect: 'write',
   texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
@@ -42,8 +47,8 @@ export const mongoImport = defineRunbook({
     { ...namespaceField, kind: 'text' }, // it may be a new one
     { ...field('file', 'text'), required: true },
     field('types', 'text'),
-    { ...choice('encoding', 'auto', IMPORT_ENCODINGS, { hasHelp: false }), rare: true },
-    { ...choice('delimiter', 'auto', DELIMITER_NAMES, { hasHelp: false }), rare: true },
+    { ...choiceField('encoding', 'auto', IMPORT_ENCODINGS, { hasHelp: false }), rare: true },
+    { ...choiceField('delimiter', 'auto', DELIMITER_NAMES, { hasHelp: false }), rare: true },
     { ...field('header', 'number', false), rare: true },
     { ...field('columns', 'list'), rare: true },
   ],
@@ -81,10 +86,10 @@ export const mongoImport = defineRunbook({
     if (format === 'JSON' && forCsv) throw appError('bad_request', 'data.not-together', { one: forCsv, other: format });
     const values = { format, sizeBytes: state.sizeBytes, namespace: name };
     return {
-      ...(await previewFile(inspected, context.signal)),
+      ...(await previewImportFile(inspected, context.signal)),
       title: text('plan.title', { namespace: name }),
       outcome: {
-        sentence: text((await exists(context, namespace)) ? 'outcome.adds' : 'outcome.creates', values),
+        sentence: text((await collectionExists(context, namespace)) ? 'outcome.adds' : 'outcome.creates', values),
         figures: [],
       },
       wayBack: text('wayBack'),
@@ -92,12 +97,17 @@ export const mongoImport = defineRunbook({
     };
   },
   steps: (data: ImportData): readonly Step[] => [
-    majorityCheck(),
-    unrepeatableAct({
+    majorityWriteCheck(),
+    nonIdempotentStep({
       id: 'import',
       title: text('act.import'),
       commands: [
-        shellCommand(data, 'insertMany', `<${data.file}, ${data.sizeBytes} B, ${data.modified}>`, '{ ordered: false }'),
+        plannedMongoshCommand(
+          data,
+          'insertMany',
+          `<${data.file}, ${data.sizeBytes} B, ${data.modified}>`,
+          '{ ordered: false }',
+        ),
       ],
       cancellable: true,
       async act(context) {
@@ -105,7 +115,7 @@ export const mongoImport = defineRunbook({
         if (sizeBytes !== data.sizeBytes || modified !== data.modified)
           throw appError('conflict', 'import.file-changed', {}, { retryable: false });
         const files = filesOf(context);
-        return insertRows(context, files, data).finally(() => files.removeUpload(data.file));
+        return insertImportRows(context, files, data).finally(() => files.removeUpload(data.file));
       },
     }),
   ],

@@ -7,14 +7,14 @@ import type { DataImportFileStore } from '../../../kit/files/import-files.ts';
 import { readImportBatches, type ImportBatch, type ImportFile } from '../../../mongo/import/import-file.ts';
 import { BSONType, rawBsonValue } from '../../../mongo/values/documents.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import { refusalText } from '../../data-edits/documents.ts';
-import { runCommand, type Namespace } from '../indexes.ts';
-import { MAJORITY } from '../primary.ts';
+import { formatWriteError } from '../../data-edits/documents.ts';
+import { runMongoCommand, type Namespace } from '../indexes.ts';
+import { MAJORITY_WRITE_CONCERN } from '../primary.ts';
 
 /** The server explains the errors of one batch only up to a megabyte of text. */
 const BATCH_ROWS = 5000;
 
-export async function insertRows(
+export async function insertImportRows(
   context: StepContext,
   files: DataImportFileStore,
   data: Namespace & ImportFile & { readonly sizeBytes: number },
@@ -26,12 +26,17 @@ export async function insertRows(
     const reply: Document =
       rows.length === 0
         ? { n: 0 }
-        : await runCommand(context, data, { insert: data.collection, documents, ordered: false, ...MAJORITY });
+        : await runMongoCommand(context, data, {
+            insert: data.collection,
+            documents,
+            ordered: false,
+            ...MAJORITY_WRITE_CONCERN,
+          });
     const failed = [
       ...rejected.map((row) => ({ ...row, reason: row.error.message })),
       ...((reply['writeErrors'] ?? []) as readonly Document[]).map((fault) => ({
         ...rows[Number(fault['index'])]!,
-        reason: refusalText(fault),
+        reason: formatWriteError(fault),
       })),
     ].toSorted((a, b) => a.line - b.line);
     total.documents += Number(reply['n']);

@@ -8,11 +8,11 @@ import { readImportBatches, type ImportFile } from '../../../mongo/import/import
 import { parseBsonElements, rawBsonValue, bsonTypeName, type BsonElement } from '../../../mongo/values/documents.ts';
 import { isBsonObjectOrArray } from '../../../mongo/values/edits.ts';
 import { formatMongosh } from '../../../mongo/values/print.ts';
-import { shortened } from '../../data-edits/parts.ts';
+import { truncateWithEllipsis } from '../../data-edits/parts.ts';
 
 const MAX_JSON_FIELDS = 100;
 
-export async function previewFile(
+export async function previewImportFile(
   file: ImportFile,
   signal: AbortSignal,
 ): Promise<{ changes: readonly PlannedChange[]; warnings: readonly Text[] }> {
@@ -49,7 +49,7 @@ function fieldChange(
 ): PlannedChange {
   return {
     where,
-    now: text('value', { value: example ? shortened(formatMongosh(rawBsonValue(example)), 80) : '–' }),
+    now: text('value', { value: example ? truncateWithEllipsis(formatMongosh(rawBsonValue(example)), 80) : '–' }),
     after: text(`type.${kind}`, { type }),
   };
 }
@@ -78,7 +78,7 @@ function csvWarnings({ headerLine, columns }: CsvLayout): readonly Text[] {
     ...columns.flatMap(({ name, type, doubt }, index) => {
       if (name === '' && type === 'skip') return text('warning.unnamed', { position: index + 1 });
       if (doubt === undefined) return [];
-      const values = { name, types: doubt.types.join(' / '), value: shortened(doubt.value, 60) };
+      const values = { name, types: doubt.types.join(' / '), value: truncateWithEllipsis(doubt.value, 60) };
       return text(doubt.types.length > 1 ? 'warning.ambiguous' : 'warning.mixed', values);
     }),
   ];

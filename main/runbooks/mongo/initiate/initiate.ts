@@ -8,17 +8,17 @@ import { DEFAULT_MONGO_PORT, newServerKey } from '../../../mongo/mongo-access.ts
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type CheckStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { checkStep, field, wordsIn } from '../../parts.ts';
-import { serverAddress, serverAddresses } from '../../server-address.ts';
-import { askNewcomer, mayJoin } from '../members/newcomer.ts';
-import { evenVotes } from '../members/votes.ts';
+import { serverAddressSchema, serverAddressListSchema } from '../../server-address.ts';
+import { inspectJoiningMember, checkMemberCanJoin } from '../members/newcomer.ts';
+import { evenVoterCountWarning } from '../members/votes.ts';
 
 const Parameters = z.strictObject({
   name: z
     .string()
     .trim()
     .regex(/^[\w.-]{1,100}$/),
-  servers: serverAddresses('27017-27019'),
-  arbiter: serverAddress(DEFAULT_MONGO_PORT, 'arbiter').optional(),
+  servers: serverAddressListSchema('27017-27019'),
+  arbiter: serverAddressSchema(DEFAULT_MONGO_PORT, 'arbiter').optional(),
 });
 
 interface InitiateData {
@@ -28,7 +28,7 @@ interface InitiateData {
   readonly arbiter: string | null;
 }
 
-export const mongoInitiate = defineRunbook({
+export const mongoInitiateRunbook = defineRunbook({
   id: 'mongo.initiate',
   area: 'mongo',
   effect: 'write',
@@ -55,7 +55,7 @@ export const mongoInitiate = defineRunbook({
         after: text(arbiterOnly ? 'after.arbiter' : index === 0 ? 'after.first' : 'after.member'),
       })),
       warnings: [
-        ...evenVotes(members),
+        ...evenVoterCountWarning(members),
         ...(servers.length + (arbiter === null ? 0 : 1) < 3 ? [text('warning.few')] : []),
         ...(servers.some((each) => /^(localhost|127\.)/.test(each)) ? [text('warning.loopback')] : []),
       ],
@@ -134,21 +134,23 @@ function configurationOf({ name, servers, arbiter }: InitiateData) {
 
 /** All but the one that begins have to be empty. */
 async function withDataFirst(context: RunbookContext, addresses: readonly string[]): Promise<readonly string[]> {
-  const newcomers = await Promise.all(addresses.map((address) => askNewcomer(context, address).catch(() => null)));
+  const newcomers = await Promise.all(
+    addresses.map((address) => inspectJoiningMember(context, address).catch(() => null)),
+  );
   const isFull = (address: string): boolean => (newcomers[addresses.indexOf(address)]?.databases ?? []).length > 0;
   return addresses.toSorted((a, b) => Number(isFull(b)) - Number(isFull(a)));
 }
 
 function canJoin(address: string, index: number): CheckStep {
   return checkStep(`server-${index + 1}`, text('check.server', { node: address }), async (context) => {
-    const newcomer = await askNewcomer(context, address);
-    return mayJoin(index === 0 ? { ...newcomer, databases: [] } : newcomer, address);
+    const newcomer = await inspectJoiningMember(context, address);
+    return checkMemberCanJoin(index === 0 ? { ...newcomer, databases: [] } : newcomer, address);
   });
 }
 
 async function setNameOf(context: RunbookContext, { servers }: InitiateData): Promise<string | null> {
   try {
-    return (await askNewcomer(context, servers[0]!)).setName;
+    return (await inspectJoiningMember(context, servers[0]!)).setName;
   } catch (error) {
     if (isNoReplicaSetError(error)) return null;
     throw error;

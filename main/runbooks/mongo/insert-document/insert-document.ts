@@ -14,17 +14,17 @@ import { parseDocumentFields } from '../../../mongo/values/parse.ts';
 import { formatFieldsForPlan, formatMongosh } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import {
-  findById,
-  MAX_DOCUMENT_TEXT,
+  findDocumentById,
+  MAX_DOCUMENT_TEXT_LENGTH,
   namespaceField,
-  ON_COLLECTION,
-  shellCommand,
-  write,
+  COLLECTION_RUNBOOK_DEFAULTS,
+  plannedMongoshCommand,
+  runMajorityWrite,
 } from '../../data-edits/documents.ts';
-import { valueChange } from '../../data-edits/parts.ts';
-import { field, verdictOf, wordsIn } from '../../parts.ts';
+import { plannedValueChange } from '../../data-edits/parts.ts';
+import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
-import { majorityCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 
 interface InsertData extends Namespace {
@@ -33,13 +33,13 @@ interface InsertData extends Namespace {
   readonly shown: string;
 }
 
-export const mongoInsertDocument = defineRunbook({
-  ...ON_COLLECTION,
+export const mongoInsertDocumentRunbook = defineRunbook({
+  ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.insert-document',
   effect: 'write',
   texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
   fields: [namespaceField, { ...field('document', 'text'), required: true }],
-  parameters: z.strictObject({ namespace: z.string(), document: z.string().max(MAX_DOCUMENT_TEXT) }),
+  parameters: z.strictObject({ namespace: z.string(), document: z.string().max(MAX_DOCUMENT_TEXT_LENGTH) }),
   async plan(context, { namespace: name, document }) {
     const namespace = parseNamespace(name);
     await requireCollection(context, namespace);
@@ -49,12 +49,12 @@ export const mongoInsertDocument = defineRunbook({
       value: new ObjectId(),
       volatile: 'ObjectId()',
     };
-    if (await findById(context, namespace, id.value))
+    if (await findDocumentById(context, namespace, id.value))
       throw appError('bad_request', 'mongo.id-taken', { id: formatMongosh(id.value) });
     const all = [id, ...fields.filter((each) => each !== id)];
     return {
       title: text('plan.title', { namespace: name }),
-      changes: all.map((each) => valueChange(each.name, undefined, each.volatile ?? formatMongosh(each.value))),
+      changes: all.map((each) => plannedValueChange(each.name, undefined, each.volatile ?? formatMongosh(each.value))),
       warnings: [],
       wayBack: text('wayBack'),
       data: {
@@ -68,21 +68,21 @@ export const mongoInsertDocument = defineRunbook({
     const document = documentFromBase64(data.document);
     const id = getDocumentField(document, '_id');
     return [
-      majorityCheck(),
+      majorityWriteCheck(),
       {
         kind: 'act',
         id: 'insert',
         title: text('title'),
-        commands: [shellCommand(data, 'insertOne', data.shown)],
+        commands: [plannedMongoshCommand(data, 'insertOne', data.shown)],
         cancellable: false,
         observe: (context) =>
-          verdictOf(
+          stepCompletionVerdict(
             async () =>
               context.recorded('inserted') === true ||
-              (await findById(context, data, id))?.toString('base64') === data.document,
+              (await findDocumentById(context, data, id))?.toString('base64') === data.document,
           ),
         async act(context) {
-          await write(context, data, { insert: data.collection, documents: [document] });
+          await runMajorityWrite(context, data, { insert: data.collection, documents: [document] });
           // An application may change or take the document at once.
           await Promise.all([context.record('inserted', true), context.output('id', formatMongosh(id))]);
           return text('act.done', { id: formatMongosh(id) });

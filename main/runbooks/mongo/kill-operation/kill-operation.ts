@@ -8,7 +8,7 @@ import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { namedMemberOrPrimary, runningOperations, type RunningOperation } from '../../../readings/mongo-operations.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { majorityCheck } from '../primary.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { plainTyped } from '../../../../shared/input/typed-text.ts';
 
@@ -23,7 +23,7 @@ interface KillData {
 /** A killed operation stops where it next looks for that: seconds, seldom more. */
 const GONE_MS = 60_000;
 
-export const mongoKillOperation = defineRunbook({
+export const mongoKillOperationRunbook = defineRunbook({
   id: 'mongo.kill-operation',
   area: 'mongo',
   effect: 'write',
@@ -53,7 +53,7 @@ export const mongoKillOperation = defineRunbook({
     };
   },
   steps: (data: KillData): readonly Step[] => [
-    majorityCheck(),
+    majorityWriteCheck(),
     {
       kind: 'check',
       id: 'runs',

@@ -19,7 +19,7 @@ const WRITES = 30;
 /** One that is not reached by then is told as such: a member is down. */
 const ANSWER_MS = 5_000;
 
-export const mongoMeasureWrites = defineRunbook({
+export const mongoMeasureWritesRunbook = defineRunbook({
   id: 'mongo.measure-writes',
   area: 'mongo',
   effect: 'write',

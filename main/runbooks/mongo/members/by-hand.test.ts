@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { memberKey, mongoFigures, mongoReading } from '../../../../test/fixtures/fleet-rows.ts';
-import { sparing } from './by-hand.ts';
+import { checkMemberSafeToStop } from './by-hand.ts';
 
 const STALE = { state: 'RECOVERING' };
 
@@ -24,8 +24,12 @@ function fiveMembers(...stale: readonly number[]) {
 
 test('two members that serve nothing do not wait for each other, as long as a majority serves', () => {
   const [healthy, stale] = [3, 4].map((number) => ({ key: memberKey(number), label: `db-${number}` }));
-  assert.equal(sparing(fiveMembers(3, 4), stale!).text.key, 'spared.majority');
-  assert.equal(sparing(fiveMembers(4), healthy!).text.key, 'spared.not', 'it serves: it waits until the other is back');
-  assert.equal(sparing(fiveMembers(2, 3, 4), stale!).text.key, 'spared.not');
-  assert.equal(sparing(fiveMembers(), stale!).text.key, 'spared.ok');
+  assert.equal(checkMemberSafeToStop(fiveMembers(3, 4), stale!).text.key, 'spared.majority');
+  assert.equal(
+    checkMemberSafeToStop(fiveMembers(4), healthy!).text.key,
+    'spared.not',
+    'it serves: it waits until the other is back',
+  );
+  assert.equal(checkMemberSafeToStop(fiveMembers(2, 3, 4), stale!).text.key, 'spared.not');
+  assert.equal(checkMemberSafeToStop(fiveMembers(), stale!).text.key, 'spared.ok');
 });

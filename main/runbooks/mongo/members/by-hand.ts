@@ -13,11 +13,11 @@ import { runMemberCommand, nullIfDenied } from '../../../readings/mongo-command.
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext, Step, VerifyStep } from '../../../runbook/runbook.ts';
 import { majorityOf } from '../../parts.ts';
-import { ownRestartStep, whilePodStarts, type OwnRestart } from '../../restarts/own-restart.ts';
-import { mongoFacts } from '../../restarts/server-facts.ts';
-import { mongoFailover } from '../failover/failover.ts';
-import { planFailover as planStepDown, type StepDownData } from '../failover/plan.ts';
-import { harmOfStopping, stopsMajorityWrites } from './write-concern.ts';
+import { automatedRestartStep, toleratePodStartupErrors, type AutomatedRestart } from '../../restarts/own-restart.ts';
+import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
+import { mongoFailoverRunbook } from '../failover/failover.ts';
+import { planMongoFailover as planStepDown, type StepDownPlanData } from '../failover/plan.ts';
+import { writeConcernGapIfStopped, stopsMajorityWrites } from './write-concern.ts';
 
 /** A member as it is before somebody restarts it. */
 export interface MemberBeforeRestart {
@@ -25,14 +25,17 @@ export interface MemberBeforeRestart {
   /** Of the process that is to end: every start of a mongod has its own. Null: it did not tell. */
   readonly process: string | null;
   /** Absent: a person restarts it. */
-  readonly own?: OwnRestart | undefined;
+  readonly own?: AutomatedRestart | undefined;
 }
 
 const SERVING: readonly string[] = ['PRIMARY', 'SECONDARY', 'ARBITER'];
 /** Copying everything anew takes days on a large set. */
 const BACK_MS = 14 * 86_400_000;
 
-export async function handled(context: RunbookContext, member: MemberName): Promise<MemberBeforeRestart> {
+export async function readMemberBeforeRestart(
+  context: RunbookContext,
+  member: MemberName,
+): Promise<MemberBeforeRestart> {
   return { member, process: await askMember(context, member).then(processIn, () => null) };
 }
 
@@ -45,7 +48,7 @@ function processIn(hello: Document): string | null {
   return id === undefined ? null : String(id);
 }
 
-export interface ByHand {
+export interface MemberRestartInstructions {
   readonly number: number;
   readonly title: Text;
   /** Told beside the question; `guide.why`, `guide.how`, `guide.worked` unless they are here. */
@@ -55,7 +58,7 @@ export interface ByHand {
 }
 
 /** Waits until the others are there and up to date. */
-export function sparedStep(member: MemberName, number: number): VerifyStep {
+export function waitUntilSafeToStopStep(member: MemberName, number: number): VerifyStep {
   return {
     kind: 'verify',
     id: `spared-${number}`,
@@ -66,18 +69,18 @@ export function sparedStep(member: MemberName, number: number): VerifyStep {
   };
 }
 
-export function byHandSteps(
+export function memberRestartSteps(
   { member, process, own }: MemberBeforeRestart,
-  { number, title, how, worked }: ByHand,
+  { number, title, how, worked }: MemberRestartInstructions,
 ): readonly Step[] {
   const question = `restart-${number}`;
   return [
-    sparedStep(member, number),
+    waitUntilSafeToStopStep(member, number),
     own
-      ? ownRestartStep(own, {
+      ? automatedRestartStep(own, {
           id: question,
           title,
-          readFacts: mongoFacts,
+          readFacts: readMongoProcessInfo,
           canSpare: (context) => canSpare(context, member),
         })
       : {
@@ -103,7 +106,7 @@ export function byHandSteps(
       timeoutMs: BACK_MS,
       pollMs: 500,
       when: async (context) => context.answerOf(question) !== 'skip',
-      read: whilePodStarts(async (context) => {
+      read: toleratePodStartupErrors(async (context) => {
         const hello = await askMember(context, member).catch(nullIfDenied);
         // An emptied member has no users yet, and the driver signs in at an arbiter that does not yet know that it is one.
         if (hello === null) return { ok: false, text: text('back.refuses') };
@@ -125,14 +128,14 @@ async function requireSecondary(context: RunbookContext, { key, label }: MemberN
 
 async function canSpare(context: RunbookContext, member: MemberName): Promise<Reading> {
   await requireSecondary(context, member);
-  return sparing(await mongoReading(context), member);
+  return checkMemberSafeToStop(await mongoReading(context), member);
 }
 
 /**
  * All others are there and up to date, so the set keeps its majority and its data. For one that serves nothing now, a majority of the others is
  * enough: two such members would wait for each other.
  */
-export function sparing(reading: MongoReading, member: Pick<MemberName, 'key' | 'label'>): Reading {
+export function checkMemberSafeToStop(reading: MongoReading, member: Pick<MemberName, 'key' | 'label'>): Reading {
   const lost = Object.values(reading.members).filter(({ key, hidden, delaySeconds }) => {
     if (key === member.key) return false;
     const each = reading.members[key]!;
@@ -147,7 +150,7 @@ export function sparing(reading: MongoReading, member: Pick<MemberName, 'key' | 
     return { ok: true, text: text('spared.majority', { nodes: someOf(lost.map(formatAddress)) }) };
   if (lost.length > 0) return { ok: false, text: text('spared.not', { nodes: someOf(lost.map(formatAddress)) }) };
   if (Object.values(reading.members).length < 3) return { ok: false, text: text('spared.alone') };
-  const shortfall = harmOfStopping(reading, member);
+  const shortfall = writeConcernGapIfStopped(reading, member);
   if (shortfall !== null) return { ok: true, text: text('spared.defaultWaits', { node: member.label, shortfall }) };
   const key = stopsMajorityWrites(reading, member) ? 'spared.writesWait' : 'spared.ok';
   return { ok: true, text: text(key, { node: member.label }) };
@@ -181,10 +184,10 @@ function isInStep(reading: MongoReading, { key }: MemberName): Reading {
 // Work on the primary: another member leads first.
 
 /** As the failover runbook does it, unless somebody else leads by then. Its words are in `../failover`. */
-export function stepDownSteps(data: StepDownData): readonly Step[] {
+export function stepDownSteps(data: StepDownPlanData): readonly Step[] {
   const leads = async (context: RunbookContext): Promise<boolean> =>
     (await mongoReading(context)).summary.primary === data.primary.key;
-  return mongoFailover
+  return mongoFailoverRunbook
     .steps(data)
     .filter(({ kind }) => kind === 'act')
     .map((step) => ({ ...step, when: leads }));
@@ -194,11 +197,11 @@ export function stepDownSteps(data: StepDownData): readonly Step[] {
 
 export interface MemberRestart extends MemberBeforeRestart {
   /** Only the primary has one. */
-  readonly stepDown: StepDownData | null;
+  readonly stepDown: StepDownPlanData | null;
 }
 
 /** Secondaries first, the primary last. */
-export async function restartOrder(
+export async function memberRestartOrder(
   context: RunbookContext,
   members: readonly MongoMember[],
 ): Promise<readonly MemberRestart[]> {
@@ -207,14 +210,14 @@ export async function restartOrder(
     members
       .toSorted((a, b) => Number(a.key === primary) - Number(b.key === primary))
       .map(async (member) => ({
-        ...(await handled(context, toMemberName(member))),
+        ...(await readMemberBeforeRestart(context, toMemberName(member))),
         stepDown: member.key === primary ? (await planStepDown(context, {})).data : null,
       })),
   );
 }
 
 /** A phase for each member. `number` counts from 1. */
-export function restartStepsOf<One extends MemberRestart>(
+export function rollingRestartSteps<One extends MemberRestart>(
   turns: readonly One[],
   stepsOf: (turn: One, number: number) => readonly Step[],
 ): Step[] {

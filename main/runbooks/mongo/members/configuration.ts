@@ -30,19 +30,19 @@ export interface ReplicaSetConfiguration extends Document {
 export type ReplicaSetChange = (now: ReplicaSetConfiguration) => ReplicaSetConfiguration | null;
 
 /** Asks the primary. */
-export async function readConfiguration(context: RunbookContext): Promise<ReplicaSetConfiguration> {
+export async function readReplicaSetConfiguration(context: RunbookContext): Promise<ReplicaSetConfiguration> {
   return (await ask(context, { replSetGetConfig: 1 }))['config'] as ReplicaSetConfiguration;
 }
 
-export async function isChanged(context: RunbookContext, change: ReplicaSetChange): Promise<boolean> {
-  return change(await readConfiguration(context)) === null;
+export async function isReconfigApplied(context: RunbookContext, change: ReplicaSetChange): Promise<boolean> {
+  return change(await readReplicaSetConfiguration(context)) === null;
 }
 
 /**
  * False: no majority has acknowledged anything since the present primary was elected, so it refuses every change that is not forced. `status`:
  * its replSetGetStatus. Right after an election this lasts for a moment only.
  */
-export function isTermAgreed({ term, optimes }: Document): boolean {
+export function hasCommitInCurrentTerm({ term, optimes }: Document): boolean {
   return Number((optimes as Document | undefined)?.['lastCommittedOpTime']?.t ?? term) >= Number(term);
 }
 
@@ -58,14 +58,16 @@ const NODE_NOT_FOUND = 74;
 const PASSING: ReadonlySet<unknown> = new Set([50, 109, 308]);
 
 /** Repeats the change until the servers have it, through elections. Throws what they say against it. */
-export async function reconfigure(context: StepContext, change: ReplicaSetChange): Promise<void> {
+export async function reconfigureReplicaSet(context: StepContext, change: ReplicaSetChange): Promise<void> {
   const deadlineMs = context.clock.now() + GIVE_UP_MS;
   for (;;) {
-    const now = await readConfiguration(context).catch((error: unknown) => passing(error, deadlineMs, context));
+    const now = await readReplicaSetConfiguration(context).catch((error: unknown) =>
+      passing(error, deadlineMs, context),
+    );
     if (now !== null) {
       const wanted = change(now);
       if (wanted === null) return;
-      const next = votesFirst(now, wanted);
+      const next = grantVotesBeforePriority(now, wanted);
       try {
         await ask(context, { replSetReconfig: { ...next, version: now.version + 1 }, maxTimeMS: WAIT_MS });
         if (next === wanted) return;
@@ -82,7 +84,10 @@ export async function reconfigure(context: StepContext, change: ReplicaSetChange
  * A member that gets its vote and may lead at once could win with the vote of an arbiter while it lacks what a majority has acknowledged. So it
  * may lead only after a second change: before that one, the server waits until a majority has everything.
  */
-export function votesFirst(now: ReplicaSetConfiguration, wanted: ReplicaSetConfiguration): ReplicaSetConfiguration {
+export function grantVotesBeforePriority(
+  now: ReplicaSetConfiguration,
+  wanted: ReplicaSetConfiguration,
+): ReplicaSetConfiguration {
   const voters = new Set(now.members.filter(({ votes = 1 }) => votes > 0).map(({ _id }) => _id));
   const isEarly = ({ _id, votes = 1, priority = 1 }: ConfiguredMember): boolean =>
     votes > 0 && priority > 0 && !voters.has(_id);
@@ -102,7 +107,7 @@ function passing(error: unknown, deadlineMs: number, context: StepContext): null
 /** The same code says that the configuration is refused, and that somebody else was faster. */
 async function requireOtherVersion(context: StepContext, error: unknown, version: number): Promise<void> {
   if (!(error instanceof AppError) || error.details?.['serverCode'] !== INCOMPATIBLE) return;
-  if ((await readConfiguration(context)).version === version) throw error;
+  if ((await readReplicaSetConfiguration(context)).version === version) throw error;
 }
 
 async function ask(context: RunbookContext, command: Document): Promise<Document> {
@@ -117,7 +122,7 @@ async function ask(context: RunbookContext, command: Document): Promise<Document
   }
 }
 
-export function withMember(
+export function withMemberConfig(
   now: ReplicaSetConfiguration,
   id: number,
   member: ConfiguredMember,
@@ -126,12 +131,12 @@ export function withMember(
 }
 
 /** Before MongoDB 5 a delay had another name. */
-export function delayOf(member: ConfiguredMember): number {
+export function secondaryDelaySeconds(member: ConfiguredMember): number {
   return Number(member['secondaryDelaySecs'] ?? member['slaveDelay'] ?? 0);
 }
 
 /** Only a configuration that a majority has survives the loss of the primary. */
-export const onMajority: VerifyStep = {
+export const verifyConfigCommittedStep: VerifyStep = {
   kind: 'verify',
   id: 'majority-has-it',
   title: text('verify.configuration'),

@@ -8,7 +8,7 @@ import type { RunbookContext } from '../../../runbook/runbook.ts';
 const DEFAULT_FOLDER = '/data/db';
 
 /** Null: it does not tell. */
-export async function dataFolderOf(context: RunbookContext, member: MemberName): Promise<string | null> {
+export async function readMemberDbPath(context: RunbookContext, member: MemberName): Promise<string | null> {
   const options = await runMemberCommand(context, member, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }).catch(
     () => null,
   );

@@ -9,7 +9,7 @@ import { newServerKey } from '../../../mongo/mongo-access.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
 
-export interface NewMember {
+export interface JoiningMemberInfo {
   /** Null: it is in no set. */
   readonly setName: string | null;
   /** It was started as a member of a set. */
@@ -21,7 +21,7 @@ export interface NewMember {
 
 const ANSWER_MS = 5_000;
 
-export async function askNewcomer(context: RunbookContext, address: string): Promise<NewMember> {
+export async function inspectJoiningMember(context: RunbookContext, address: string): Promise<JoiningMemberInfo> {
   const ask = async (command: Document): Promise<Document> => {
     try {
       const admin = mongoOf(context).member(newServerKey(address)).db('admin');
@@ -45,7 +45,7 @@ export async function askNewcomer(context: RunbookContext, address: string): Pro
 }
 
 /** What keeps it from joining, or that nothing does. `wireVersion`: of those that are there. */
-export function mayJoin(newcomer: NewMember, address: string, wireVersion = 0): Reading {
+export function checkMemberCanJoin(newcomer: JoiningMemberInfo, address: string, wireVersion = 0): Reading {
   const { setName, isMember, databases } = newcomer;
   if (setName !== null) return { ok: false, text: text('newcomer.taken', { node: address, set: setName }) };
   if (!isMember) return { ok: false, text: text('newcomer.alone', { node: address }) };

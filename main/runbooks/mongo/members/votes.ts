@@ -10,15 +10,15 @@ import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading } from '../../../runbook/runbook.ts';
 import { check, majorityOf } from '../../parts.ts';
 import {
-  isTermAgreed,
-  readConfiguration,
-  withMember,
+  hasCommitInCurrentTerm,
+  readReplicaSetConfiguration,
+  withMemberConfig,
   type ReplicaSetChange,
   type ConfiguredMember,
 } from './configuration.ts';
-import { asAcknowledger } from './write-concern.ts';
+import { toWriteConcernMember } from './write-concern.ts';
 
-export interface Votes {
+export interface ReplicaSetQuorum {
   readonly voters: number;
   /** So many have to be up for a primary. */
   readonly needed: number;
@@ -28,22 +28,22 @@ export interface Votes {
 }
 
 /** The server takes no more. */
-export const MAX_VOTERS = 7;
+export const MAX_VOTING_MEMBERS = 7;
 
-export function votesOf(members: readonly ConfiguredMember[]): Votes {
+export function replicaSetQuorum(members: readonly ConfiguredMember[]): ReplicaSetQuorum {
   const voting = members.filter(({ votes = 1 }) => votes > 0);
-  const writes = majorityRequirement(members.map((member) => asAcknowledger(member, true)));
+  const writes = majorityRequirement(members.map((member) => toWriteConcernMember(member, true)));
   const needed = majorityOf(voting.length);
   return { voters: voting.length, needed, writers: writes.configured, writersNeeded: writes.needed };
 }
 
 /** For plans: `3 voting members; 2 keep a primary, 2 with data keep majority writes going`. */
-export function votesText(members: readonly ConfiguredMember[]): Text {
-  return text('votes.are', { ...votesOf(members) });
+export function describeQuorum(members: readonly ConfiguredMember[]): Text {
+  return text('votes.are', { ...replicaSetQuorum(members) });
 }
 
 /** For one that came without a vote. Where as many vote as may, it stays so: its copy is worth having all the same. */
-export function withVote({
+export function grantMemberVote({
   address,
   priority,
 }: {
@@ -54,8 +54,8 @@ export function withVote({
     const member = now.members.find(({ host }) => host === address);
     if (member === undefined) throw appError('conflict', 'mongo.member-changed-meanwhile', { label: address });
     if (member.votes === 1 && member.priority === priority) return null;
-    if (member.votes === 0 && votesOf(now.members).voters >= MAX_VOTERS) return null;
-    return withMember(now, member._id, { ...member, votes: 1, priority });
+    if (member.votes === 0 && replicaSetQuorum(now.members).voters >= MAX_VOTING_MEMBERS) return null;
+    return withMemberConfig(now, member._id, { ...member, votes: 1, priority });
   };
 }
 
@@ -65,46 +65,48 @@ type IsUp = (id: number) => boolean;
  * Why this configuration would harm the set, or null. `isUp`: by the id of the member. `now`: majority writes may stand still already; then a
  * change is no harm, and may be the way out.
  */
-export function faultOf(
+export function unsafeReconfigReason(
   members: readonly ConfiguredMember[],
   isUp: IsUp,
   now: readonly ConfiguredMember[] = [],
 ): Text | null {
-  const { voters, needed } = votesOf(members);
-  if (voters > MAX_VOTERS) return text('votes.tooMany', { voters, most: MAX_VOTERS });
+  const { voters, needed } = replicaSetQuorum(members);
+  if (voters > MAX_VOTING_MEMBERS) return text('votes.tooMany', { voters, most: MAX_VOTING_MEMBERS });
   if (!members.some(({ priority = 1, arbiterOnly }) => priority > 0 && arbiterOnly !== true))
     return text('votes.nobody');
   const up = members.filter(({ _id, votes = 1 }) => votes > 0 && isUp(_id));
   if (up.length < needed) return text('votes.few', { up: up.length, needed });
   const [before, after] = [now, members].map((some) =>
-    majorityRequirement(some.map((member) => asAcknowledger(member, isUp(member._id)))),
+    majorityRequirement(some.map((member) => toWriteConcernMember(member, isUp(member._id)))),
   ) as [Requirement, Requirement];
   const isWorse = after.needed - after.available > Math.max(0, before.needed - before.available);
   return isWorse ? text('votes.fewWriters', { up: after.available, needed: after.needed }) : null;
 }
 
 /** One vote more costs nothing and would not let one member more fail: so an even number is worth a word. */
-export function evenVotes(members: readonly ConfiguredMember[]): readonly Text[] {
-  const { voters } = votesOf(members);
+export function evenVoterCountWarning(members: readonly ConfiguredMember[]): readonly Text[] {
+  const { voters } = replicaSetQuorum(members);
   return voters % 2 === 0 && voters > 0 ? [text('warning.even', { voters })] : [];
 }
 
 /** For a plan after which this member can no longer be elected. */
-export function standbyWarning({ members, figures, summary }: MongoReading, key: string): readonly Text[] {
+export function lastElectableWarning({ members, figures, summary }: MongoReading, key: string): readonly Text[] {
   const standbys = Object.values(members).filter(
     (each) => each.key !== summary.primary && standbyObstacle(each, mongoFigure(figures[each.key], 'lagMs')) === null,
   );
   return standbys.length === 1 && standbys[0]!.key === key ? [text('warning.lastStandby')] : [];
 }
 
-export const votesCheck = (change: ReplicaSetChange): CheckStep =>
+export const reconfigQuorumCheck = (change: ReplicaSetChange): CheckStep =>
   check('votes', async (context): Promise<Reading> => {
-    const [now, reading] = await Promise.all([readConfiguration(context), mongoReading(context)]);
+    const [now, reading] = await Promise.all([readReplicaSetConfiguration(context), mongoReading(context)]);
     const { members } = change(now) ?? now;
-    const fault = faultOf(members, (id) => isUpIn(reading, id), now.members);
+    const fault = unsafeReconfigReason(members, (id) => isUpIn(reading, id), now.members);
     if (fault !== null) return { ok: false, text: fault };
-    const isTaken = isTermAgreed(await mongoOf(context).client().db('admin').command({ replSetGetStatus: 1 }));
-    return { ok: isTaken, text: isTaken ? votesText(members) : text('votes.refused') };
+    const isTaken = hasCommitInCurrentTerm(
+      await mongoOf(context).client().db('admin').command({ replSetGetStatus: 1 }),
+    );
+    return { ok: isTaken, text: isTaken ? describeQuorum(members) : text('votes.refused') };
   });
 
 /** As the set hears from it, and not only this console. */

@@ -19,8 +19,8 @@ import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading } from '../../../runbook/runbook.ts';
 import { check } from '../../parts.ts';
 import {
-  delayOf,
-  readConfiguration,
+  secondaryDelaySeconds,
+  readReplicaSetConfiguration,
   type ReplicaSetChange,
   type ReplicaSetConfiguration,
   type ConfiguredMember,
@@ -43,9 +43,14 @@ function presentMembers({ members, figures }: MongoReading) {
   return acknowledgersOf(Object.values(members), ({ key }) => mongoFigure(figures[key], 'lagMs'));
 }
 
-export function asAcknowledger(member: ConfiguredMember, isUp: boolean): Acknowledger {
+export function toWriteConcernMember(member: ConfiguredMember, isUp: boolean): Acknowledger {
   const { arbiterOnly: arbiter = false, votes = 1 } = member;
-  return { arbiter, votes, tags: (member['tags'] ?? {}) as Document, acknowledges: isUp && delayOf(member) === 0 };
+  return {
+    arbiter,
+    votes,
+    tags: (member['tags'] ?? {}) as Document,
+    acknowledges: isUp && secondaryDelaySeconds(member) === 0,
+  };
 }
 
 function reconfiguring(reading: MongoReading, now: ReplicaSetConfiguration, next: ReplicaSetConfiguration): Transition {
@@ -56,7 +61,7 @@ function reconfiguring(reading: MongoReading, now: ReplicaSetConfiguration, next
       (each) => each.memberId === _id && (each.acknowledges || (each.delaySeconds > 0 && each.state === 'SECONDARY')),
     );
   const membersOf = ({ members }: ReplicaSetConfiguration) =>
-    members.map((member) => asAcknowledger(member, isUp(member)));
+    members.map((member) => toWriteConcernMember(member, isUp(member)));
   return { modes: parseWriteConcernModes(now), before: membersOf(now), after: membersOf(next) };
 }
 
@@ -67,7 +72,7 @@ function stopping(reading: MongoReading, { key }: Pick<MemberName, 'key'>): Tran
 }
 
 /** What writes that name no write concern would lack while this member is stopped. Null: nothing, or it is not known. */
-export function harmOfStopping(reading: MongoReading, member: Pick<MemberName, 'key'>): Wording | null {
+export function writeConcernGapIfStopped(reading: MongoReading, member: Pick<MemberName, 'key'>): Wording | null {
   const { defaultW = null, writeConcernModes = null } = reading.summary;
   return defaultW === null || writeConcernModes === null ? null : harmTo(defaultW, stopping(reading, member));
 }
@@ -77,9 +82,9 @@ export function stopsMajorityWrites(reading: MongoReading, member: Pick<MemberNa
 }
 
 /** For a plan that stops these members, one at a time. */
-export function stopWarnings(reading: MongoReading, members: readonly MemberName[]): readonly Text[] {
+export function memberStopWarnings(reading: MongoReading, members: readonly MemberName[]): readonly Text[] {
   return members.flatMap((member) => {
-    const shortfall = harmOfStopping(reading, member);
+    const shortfall = writeConcernGapIfStopped(reading, member);
     if (shortfall !== null) return [text('warning.stopsWrites', { node: member.label, shortfall })];
     const others = namedConcernsHarmed(reading, stopping(reading, member));
     return others.map((other) => text('warning.stopsSomeWrites', { node: member.label, shortfall: other }));
@@ -103,9 +108,9 @@ export function reconfigureWarnings(
 }
 
 /** For a forced configuration, which goes ahead whatever the default write concern lacks. */
-export function forcedWarnings(reading: MongoReading, next: ReplicaSetConfiguration): readonly Text[] {
+export function forcedReconfigWarnings(reading: MongoReading, next: ReplicaSetConfiguration): readonly Text[] {
   const { defaultW = null } = reading.summary;
-  const members = next.members.map((member) => asAcknowledger(member, true));
+  const members = next.members.map((member) => toWriteConcernMember(member, true));
   const shortfall = defaultW === null ? null : shortfallOf(defaultW, parseWriteConcernModes(next), members);
   return shortfall === null
     ? []
@@ -115,12 +120,12 @@ export function forcedWarnings(reading: MongoReading, next: ReplicaSetConfigurat
 /** Blocks a configuration that the default write concern cannot live with. */
 export const writeConcernCheck = (change: ReplicaSetChange): CheckStep =>
   check('writeConcern', async (context) => {
-    const [now, reading] = await Promise.all([readConfiguration(context), mongoReading(context)]);
+    const [now, reading] = await Promise.all([readReplicaSetConfiguration(context), mongoReading(context)]);
     return verdictOn(reading, [reconfiguring(reading, now, change(now) ?? now)]);
   });
 
 /** Blocks work that keeps a member away for long, such as an initial sync, where the default write concern needs that member. */
-export const longStopCheck = (members: readonly MemberName[]): CheckStep =>
+export const downtimeWriteConcernCheck = (members: readonly MemberName[]): CheckStep =>
   check('writeConcern', async (context) => {
     const reading = await mongoReading(context);
     return verdictOn(

@@ -4,21 +4,21 @@
 import { text } from '../../../../shared/text.ts';
 import type { ActStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { isWriteConcernTimeout } from '../../../mongo/errors.ts';
-import { verdictOf } from '../../parts.ts';
-import { onPrimary } from '../primary.ts';
+import { stepCompletionVerdict } from '../../parts.ts';
+import { withPrimaryClient } from '../primary.ts';
 import type { ReplicaSetConfiguration } from './configuration.ts';
-import { votesOf } from './votes.ts';
+import { replicaSetQuorum } from './votes.ts';
 
-export const WRITES = ['majority', 'one'] as const;
-export type Writes = (typeof WRITES)[number];
+export const WRITE_CONCERN_CHOICES = ['majority', 'one'] as const;
+export type WriteConcernChoice = (typeof WRITE_CONCERN_CHOICES)[number];
 
-export async function wouldChangeWrites(
+export async function changesImplicitWriteConcern(
   context: RunbookContext,
   before: ReplicaSetConfiguration,
   after: ReplicaSetConfiguration,
 ): Promise<boolean> {
   const waitsForOne = ({ members }: ReplicaSetConfiguration): boolean => {
-    const { needed, writers } = votesOf(members);
+    const { needed, writers } = replicaSetQuorum(members);
     return members.some(({ arbiterOnly }) => arbiterOnly === true) && writers <= needed;
   };
   if (waitsForOne(before) === waitsForOne(after)) return false;
@@ -26,13 +26,13 @@ export async function wouldChangeWrites(
 }
 
 /** Null: nobody has said it. Before MongoDB 5 nothing depends on it. */
-const writesNow = onPrimary(async (_context, client): Promise<unknown> => {
+const writesNow = withPrimaryClient(async (_context, client): Promise<unknown> => {
   const reply = await client.db('admin').command({ getDefaultRWConcern: 1 });
   if (reply['defaultWriteConcernSource'] === undefined) return 1;
   return reply['defaultWriteConcernSource'] === 'global' ? reply['defaultWriteConcern']?.['w'] : null;
 });
 
-export function setWrites(writes: Writes): ActStep {
+export function setDefaultWriteConcernStep(writes: WriteConcernChoice): ActStep {
   const w = writes === 'majority' ? 'majority' : 1;
   const command = { setDefaultRWConcern: 1, defaultWriteConcern: { w } };
   return {
@@ -41,8 +41,8 @@ export function setWrites(writes: Writes): ActStep {
     title: text('act.writes'),
     commands: [{ where: 'primary', command: `db.adminCommand(${JSON.stringify(command)})` }],
     cancellable: false,
-    observe: (context) => verdictOf(async () => (await writesNow(context)) === w),
-    act: onPrimary(async (_context, client) => {
+    observe: (context) => stepCompletionVerdict(async () => (await writesNow(context)) === w),
+    act: withPrimaryClient(async (_context, client) => {
       // Without a majority the primary has it all the same, and the configuration that follows asks nobody else.
       await client
         .db('admin')

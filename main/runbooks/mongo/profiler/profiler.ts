@@ -14,10 +14,10 @@ import {
   type Step,
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
-import { choice, field, journalledAct, wordsIn } from '../../parts.ts';
-import { majorityCheck } from '../primary.ts';
+import { choiceField, field, journalledAct, wordsIn } from '../../parts.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 import { parseDuration } from '../../../../shared/input/numbers.ts';
 
 const LEVELS = ['off', 'slow', 'all'] as const;
@@ -39,14 +39,14 @@ interface ProfilerData {
   readonly former: readonly ProfilerState[];
 }
 
-export const mongoProfiler = defineRunbook({
+export const mongoProfilerRunbook = defineRunbook({
   id: 'mongo.profiler',
   area: 'mongo',
   effect: 'write',
   intends: () => ['removes-documents'],
   texts: wordsIn(import.meta.dirname, '..'),
   fields: [
-    choice('level', 'slow', LEVELS, { hasHelp: false, words: 'field.level' }),
+    choiceField('level', 'slow', LEVELS, { hasHelp: false, words: 'field.level' }),
     { ...field('slowMs', 'number', false), initial: '100' },
     { ...field('for', 'text'), initial: '10 min', when: { name: 'level', in: ['slow', 'all'] } },
     field('member', 'mongo-member'),
@@ -54,7 +54,7 @@ export const mongoProfiler = defineRunbook({
   ],
   parameters: z.strictObject({
     level: z.enum(LEVELS).default('slow'),
-    slowMs: typedNumber(z.number().int().min(1).max(3_600_000), 'ms').default(100),
+    slowMs: numberParameterSchema(z.number().int().min(1).max(3_600_000), 'ms').default(100),
     for: SomeTime.default(600_000),
     member: z.string().optional(),
     database: z.string().max(64).default(''),
@@ -93,7 +93,7 @@ export const mongoProfiler = defineRunbook({
     };
   },
   steps: (data: ProfilerData): readonly Step[] => [
-    majorityCheck(),
+    majorityWriteCheck(),
     setProfiler(data),
     isSet(data),
     ...(data.forMs > 0 ? [putBackLater(data)] : []),

@@ -3,12 +3,18 @@
 import { text } from '../../../../shared/text.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
-import { checksNamed } from '../../parts.ts';
-import { leastFreeSpace } from '../primary.ts';
-import { databaseOf, listIndexes, mongoCall, type Namespace } from '../indexes.ts';
-import { awayOf, currentBuilds, isServing, namesOf, votingOf } from '../watch-build.ts';
-import { differingIndexes, type ReindexData } from './plan.ts';
-import { isShieldName } from './shield.ts';
+import { checkStepsByName } from '../../parts.ts';
+import { memberWithLeastFreeDisk } from '../primary.ts';
+import { mongoDatabaseHandle, listIndexes, withNamespaceErrors, type Namespace } from '../indexes.ts';
+import {
+  unavailableVoters,
+  currentIndexBuilds,
+  isPrimaryOrSecondary,
+  formatMemberStates,
+  dataBearingVoters,
+} from '../watch-build.ts';
+import { indexesChangedSincePlan, type ReindexPlanData } from './plan.ts';
+import { isStandInIndexName } from './shield.ts';
 
 const MAX_INDEXES = 64;
 /** A member that falls behind longer than the oplog reaches has to be copied anew. */
@@ -19,40 +25,42 @@ const BUILT_BYTES_PER_MS = 2_000;
 const OPLOG_FULL = 0.9;
 const SLOW_MEMBER_MS = 10_000;
 
-type Look = (context: RunbookContext, data: ReindexData) => Promise<Reading>;
+type Look = (context: RunbookContext, data: ReindexPlanData) => Promise<Reading>;
 
-export function reindexChecks(data: ReindexData): readonly CheckStep[] {
+export function reindexChecks(data: ReindexPlanData): readonly CheckStep[] {
   const looks: Readonly<Record<string, Look>> =
-    data.mode === 'replica-set' ? { members, specs, guarded, space, builds, oplog } : { specs, space, builds };
-  return checksNamed(looks, (look, context) => look(context, data));
+    data.mode === 'replica-set'
+      ? { members: checkVotingMembersUp, specs, guarded, space, builds: checkNoIndexBuilds, oplog }
+      : { specs, space, builds: checkNoIndexBuilds };
+  return checkStepsByName(looks, (look, context) => look(context, data));
 }
 
 /** The commit quorum is all voting members: one that is away would hold the build for as long as it is. */
-export async function members(context: RunbookContext): Promise<Reading> {
+export async function checkVotingMembersUp(context: RunbookContext): Promise<Reading> {
   let reading = await mongoReading(context);
-  let away = awayOf(reading);
+  let away = unavailableVoters(reading);
   // Well as the set sees it, and only slow to answer here: asked once more.
-  if (away.length > 0 && away.every(isServing)) {
+  if (away.length > 0 && away.every(isPrimaryOrSecondary)) {
     reading = await mongoOf(context).read({ timeoutMs: SLOW_MEMBER_MS });
-    away = awayOf(reading);
+    away = unavailableVoters(reading);
   }
   if (reading.summary.primary === null) return { ok: false, text: text('members.noPrimary') };
   // A hidden voter that is away would hold the build just as well, and nobody could say so.
   if (reading.summary.votersUp === null) return { ok: false, text: text('members.unknown') };
-  if (away.length === 0) return { ok: true, text: text('members.ok', { count: votingOf(reading).length }) };
+  if (away.length === 0) return { ok: true, text: text('members.ok', { count: dataBearingVoters(reading).length }) };
   return {
     ok: false,
     text: text('members.away', {
-      nodes: namesOf(away),
+      nodes: formatMemberStates(away),
     }),
   };
 }
 
-async function specs(context: RunbookContext, data: ReindexData): Promise<Reading> {
+async function specs(context: RunbookContext, data: ReindexPlanData): Promise<Reading> {
   const { ready } = await listIndexes(context, data);
-  const leftover = [...ready.keys()].filter(isShieldName);
+  const leftover = [...ready.keys()].filter(isStandInIndexName);
   if (leftover.length > 0) return { ok: false, text: text('specs.leftover', { names: leftover.join(', ') }) };
-  const differing = differingIndexes(ready, data);
+  const differing = indexesChangedSincePlan(ready, data);
   if (differing.length > 0) return { ok: false, text: text('specs.changed', { names: differing.join(', ') }) };
   const most = ready.size + Math.max(0, ...data.indexes.map(({ shields }) => shields.length));
   if (data.mode === 'replica-set' && most > MAX_INDEXES)
@@ -60,7 +68,7 @@ async function specs(context: RunbookContext, data: ReindexData): Promise<Readin
   return { ok: true, text: text('specs.ok', { count: data.indexes.length }) };
 }
 
-async function guarded(_context: RunbookContext, data: ReindexData): Promise<Reading> {
+async function guarded(_context: RunbookContext, data: ReindexPlanData): Promise<Reading> {
   const names = data.indexes
     .filter(({ gaps }) => gaps.length > 0)
     .map(({ name }) => name)
@@ -70,18 +78,18 @@ async function guarded(_context: RunbookContext, data: ReindexData): Promise<Rea
 }
 
 /** The largest index and its shields have to fit beside what is there, on every member. */
-async function space(context: RunbookContext, data: ReindexData): Promise<Reading> {
+async function space(context: RunbookContext, data: ReindexPlanData): Promise<Reading> {
   const sizes = await indexSizes(context, data);
   const neededBytes = 2 * Math.max(0, ...data.indexes.map(({ name }) => sizes.get(name) ?? 0));
-  const least = await leastFreeSpace(context, data.members, data.database);
+  const least = await memberWithLeastFreeDisk(context, data.members, data.database);
   if (!least) return { ok: true, text: text('space.unknown', { neededBytes }) };
   const ok = least.freeBytes > neededBytes * 1.2;
   return { ok, text: text(ok ? 'space.ok' : 'space.short', { ...least, neededBytes }) };
 }
 
-async function indexSizes(context: RunbookContext, data: ReindexData): Promise<ReadonlyMap<string, number>> {
-  const stats = await mongoCall(data, () =>
-    databaseOf(context, data)
+async function indexSizes(context: RunbookContext, data: ReindexPlanData): Promise<ReadonlyMap<string, number>> {
+  const stats = await withNamespaceErrors(data, () =>
+    mongoDatabaseHandle(context, data)
       .collection(data.collection)
       .aggregate([{ $collStats: { storageStats: {} } }])
       .toArray(),
@@ -90,15 +98,15 @@ async function indexSizes(context: RunbookContext, data: ReindexData): Promise<R
   return new Map(Object.entries(sizes).map(([name, size]) => [name, Number(size)]));
 }
 
-export async function builds(context: RunbookContext, data: Namespace): Promise<Reading> {
-  const count = (await currentBuilds(context, data, true)).length;
+export async function checkNoIndexBuilds(context: RunbookContext, data: Namespace): Promise<Reading> {
+  const count = (await currentIndexBuilds(context, data, true)).length;
   return { ok: count === 0, text: text(count === 0 ? 'builds.none' : 'builds.some', { count }) };
 }
 
-async function oplog(context: RunbookContext, data: ReindexData): Promise<Reading> {
+async function oplog(context: RunbookContext, data: ReindexPlanData): Promise<Reading> {
   const [{ summary }, [stats]] = await Promise.all([
     mongoReading(context),
-    mongoCall(data, () =>
+    withNamespaceErrors(data, () =>
       mongoOf(context)
         .client()
         .db('local')

@@ -6,7 +6,7 @@ import { isServerWideErrorCode } from '../../../backup/mongo/server-errors.ts';
 import { errorWording } from '../../../kit/app-error.ts';
 import { formatMongosh } from '../../../mongo/values/print.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import { specFromText } from '../indexes.ts';
+import { deserialiseIndexSpec } from '../indexes.ts';
 import type { PlannedIndex } from './plan.ts';
 
 /** `untouched`: the original index still serves. `gone`: it was dropped, and only its shields are left. */
@@ -16,23 +16,27 @@ const DUPLICATE_KEY = 11_000;
 /** Somebody aborted or killed the build, and hardly wants the next one to begin. */
 const ABORTED_CODES: ReadonlySet<number> = new Set([276, 11_601]);
 
-export function outcomeOf(context: StepContext, { name }: PlannedIndex): Outcome | undefined {
+export function abandonedReindexOutcome(context: StepContext, { name }: PlannedIndex): Outcome | undefined {
   return context.recorded(`givenUp:${name}`) as Outcome | undefined;
 }
 
-export async function giveUp(
+export async function abandonIndexRebuild(
   context: StepContext,
   index: PlannedIndex,
   outcome: Outcome,
   error: AppError,
 ): Promise<undefined> {
-  const values = { index: index.name, reason: errorWording(error), spec: formatMongosh(specFromText(index.spec)) };
+  const values = {
+    index: index.name,
+    reason: errorWording(error),
+    spec: formatMongosh(deserialiseIndexSpec(index.spec)),
+  };
   await context.missing(`index:${index.name}`, text(`missing.${outcome}`, values));
   await context.record(`givenUp:${index.name}`, outcome);
 }
 
 /** For `catch`. Throws again what would fail the next index too, such as a full disk or a missing privilege. */
-export function giveUpIfRejected(
+export function abandonIndexIfRejected(
   context: StepContext,
   index: PlannedIndex,
   outcome: Outcome,
@@ -42,5 +46,5 @@ export function giveUpIfRejected(
   const code = error.details?.['serverCode'];
   if (typeof code !== 'number' || isServerWideErrorCode(code) || ABORTED_CODES.has(code)) throw error;
   if (code !== DUPLICATE_KEY && error.code !== 'bad_request') throw error;
-  return giveUp(context, index, outcome, error);
+  return abandonIndexRebuild(context, index, outcome, error);
 }

@@ -7,13 +7,20 @@ import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { SYSTEM_DATABASES } from '../../../mongo/mongo-access.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { databaseOf, isSameSpec, listIndexes, mongoCall, specText, type Namespace } from '../indexes.ts';
-import { isShieldName, isTextIndex, shieldingOf, type IndexSpec } from './shield.ts';
+import {
+  mongoDatabaseHandle,
+  isSameIndexSpec,
+  listIndexes,
+  withNamespaceErrors,
+  serialiseIndexSpec,
+  type Namespace,
+} from '../indexes.ts';
+import { isStandInIndexName, isTextIndex, planStandInIndexes, type IndexSpec } from './shield.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { Duration } from '../../parts.ts';
-import { LEAVE_OUT_MS } from '../watch-build.ts';
+import { DurationParameter } from '../../parts.ts';
+import { COMMIT_QUORUM_WAIT_MS } from '../watch-build.ts';
 
-export interface ReindexData extends Namespace {
+export interface ReindexPlanData extends Namespace {
   readonly mode: 'replica-set' | 'standalone';
   /** Where commands go, for the screen; they follow the primary. */
   readonly where: string;
@@ -27,33 +34,36 @@ export interface ReindexData extends Namespace {
 
 export interface PlannedIndex {
   readonly name: string;
-  /** Its BSON, as `specText` writes it. */
+  /** Its BSON, as `serialiseIndexSpec` writes it. */
   readonly spec: string;
   readonly shields: readonly { readonly name: string; readonly spec: string }[];
   readonly gaps: readonly ('queries' | 'uniqueness')[];
 }
 
 /** Names of the planned indexes that are gone, or no longer as they were. */
-export function differingIndexes(ready: ReadonlyMap<string, IndexSpec>, { indexes }: ReindexData): readonly string[] {
-  return indexes.filter(({ name, spec }) => !isSameSpec(ready.get(name), spec)).map(({ name }) => name);
+export function indexesChangedSincePlan(
+  ready: ReadonlyMap<string, IndexSpec>,
+  { indexes }: ReindexPlanData,
+): readonly string[] {
+  return indexes.filter(({ name, spec }) => !isSameIndexSpec(ready.get(name), spec)).map(({ name }) => name);
 }
 
 export function namespaceText({ database, collection }: Namespace): string {
   return `${database}.${collection}`;
 }
 
-export const Parameters = z.strictObject({
+export const ReindexParameters = z.strictObject({
   namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'schema.namespace'),
   index: z.string().min(1).optional(),
   acceptUnguarded: z.enum(['true', 'false']).default('false'),
   acceptShortOplog: z.enum(['true', 'false']).default('false'),
-  leaveOutAfter: Duration.default(LEAVE_OUT_MS),
+  leaveOutAfter: DurationParameter.default(COMMIT_QUORUM_WAIT_MS),
 });
 
 export async function planReindex(
   context: RunbookContext,
-  parameters: z.output<typeof Parameters>,
-): Promise<PlanDraft<ReindexData>> {
+  parameters: z.output<typeof ReindexParameters>,
+): Promise<PlanDraft<ReindexPlanData>> {
   const namespace = parseNamespace(parameters.namespace);
   const reading = await mongoReading(context);
   await requireCollection(context, namespace);
@@ -108,8 +118,8 @@ export function parseNamespace(namespace: string): Namespace {
 
 export async function requireCollection(context: RunbookContext, namespace: Namespace): Promise<void> {
   const name = namespaceText(namespace);
-  const [found] = await mongoCall(namespace, () =>
-    databaseOf(context, namespace).listCollections({ name: namespace.collection }).toArray(),
+  const [found] = await withNamespaceErrors(namespace, () =>
+    mongoDatabaseHandle(context, namespace).listCollections({ name: namespace.collection }).toArray(),
   );
   if (!found) throw appError('not_found', 'mongo.no-collection', { name });
   if (found.type !== 'collection') {
@@ -126,10 +136,10 @@ function chooseIndexes(
   ready: readonly IndexSpec[],
   wanted: string | undefined,
   namespace: Namespace,
-  mode: ReindexData['mode'],
+  mode: ReindexPlanData['mode'],
 ): readonly IndexSpec[] {
   const own = ready.filter(
-    (spec) => spec.name !== '_id_' && spec['clustered'] === undefined && !isShieldName(spec.name),
+    (spec) => spec.name !== '_id_' && spec['clustered'] === undefined && !isStandInIndexName(spec.name),
   );
   const name = namespaceText(namespace);
   if (wanted === undefined) return own;
@@ -146,17 +156,17 @@ function chooseIndexes(
   );
 }
 
-function plannedIndex(spec: IndexSpec, mode: ReindexData['mode'], serverMajor: number): PlannedIndex {
-  const { shields, gaps } = mode === 'standalone' ? { shields: [], gaps: [] } : shieldingOf(spec, serverMajor);
+function plannedIndex(spec: IndexSpec, mode: ReindexPlanData['mode'], serverMajor: number): PlannedIndex {
+  const { shields, gaps } = mode === 'standalone' ? { shields: [], gaps: [] } : planStandInIndexes(spec, serverMajor);
   return {
     name: spec.name,
-    spec: specText(spec),
-    shields: shields.map((shield) => ({ name: shield.name, spec: specText(shield) })),
+    spec: serialiseIndexSpec(spec),
+    shields: shields.map((shield) => ({ name: shield.name, spec: serialiseIndexSpec(shield) })),
     gaps,
   };
 }
 
-function afterOf(index: PlannedIndex, spec: IndexSpec, mode: ReindexData['mode']): Text {
+function afterOf(index: PlannedIndex, spec: IndexSpec, mode: ReindexPlanData['mode']): Text {
   if (mode === 'standalone') return text('after.locked');
   if (index.gaps[0]) return text(`after.gap.${index.gaps[0]}`);
   return text(spec['hidden'] === true ? 'after.hidden' : 'after.shielded');

@@ -15,16 +15,22 @@ import { field, wordsIn } from '../../parts.ts';
 import { reindexChecks } from './checks.ts';
 import {
   buildIndexes,
-  buildUnlessCancelled,
+  buildIndexesCancellable,
   dropIndexes,
-  isSameSpec,
+  isSameIndexSpec,
   listIndexes,
-  mongoCall,
-  runCommand,
-  specFromText,
+  withNamespaceErrors,
+  runMongoCommand,
+  deserialiseIndexSpec,
 } from '../indexes.ts';
-import { giveUp, giveUpIfRejected, outcomeOf } from './give-up.ts';
-import { differingIndexes, Parameters, planReindex, type PlannedIndex, type ReindexData } from './plan.ts';
+import { abandonIndexRebuild, abandonIndexIfRejected, abandonedReindexOutcome } from './give-up.ts';
+import {
+  indexesChangedSincePlan,
+  ReindexParameters,
+  planReindex,
+  type PlannedIndex,
+  type ReindexPlanData,
+} from './plan.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { formatMongosh } from '../../../mongo/values/print.ts';
 import { withExplicitCollation } from '../../../mongo/queries/same-index.ts';
@@ -32,12 +38,12 @@ import { awaitMajorityCommitTime } from '../../../backup/mongo/copy/moment.ts';
 import { isUnauthorized } from '../../../mongo/errors.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 
-export const mongoReindex = defineRunbook({
+export const mongoReindexRunbook = defineRunbook({
   id: 'mongo.reindex',
   area: 'mongo',
   effect: 'destroy',
   intends: () => ['changes-collections'],
-  collections: ({ database, collection }: ReindexData) => [`${database}.${collection}`],
+  collections: ({ database, collection }: ReindexPlanData) => [`${database}.${collection}`],
   texts: wordsIn(import.meta.dirname),
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },
@@ -46,9 +52,9 @@ export const mongoReindex = defineRunbook({
     { ...field('acceptShortOplog', 'boolean', false), initial: 'false' },
     { ...field('leaveOutAfter', 'text'), rare: true },
   ],
-  parameters: Parameters,
+  parameters: ReindexParameters,
   plan: planReindex,
-  steps: (data: ReindexData): readonly Step[] => [
+  steps: (data: ReindexPlanData): readonly Step[] => [
     ...reindexChecks(data),
     ...(data.mode === 'standalone' ? standaloneSteps(data) : rebuildSteps(data)),
     validate(data),
@@ -59,7 +65,7 @@ export const mongoReindex = defineRunbook({
  * On a replica set, four steps for each index: shield, rebuild, compare, unshield. At every moment the original or its shields serve,
  * and the journal knows the definition before the original is dropped.
  */
-function rebuildSteps(data: ReindexData): readonly Step[] {
+function rebuildSteps(data: ReindexPlanData): readonly Step[] {
   return data.indexes.flatMap((index, position) => {
     const isShielded = index.shields.length > 0;
     const number = position + 1;
@@ -72,7 +78,7 @@ function rebuildSteps(data: ReindexData): readonly Step[] {
   });
 }
 
-function shieldStep(data: ReindexData, index: PlannedIndex, number: number): ActStep {
+function shieldStep(data: ReindexPlanData, index: PlannedIndex, number: number): ActStep {
   const names = index.shields.map(({ name }) => name);
   const specs = index.shields.map(({ spec }) => spec);
   return {
@@ -82,14 +88,14 @@ function shieldStep(data: ReindexData, index: PlannedIndex, number: number): Act
     commands: [command(data, createCommand(data, specs))],
     cancellable: true,
     async observe(context) {
-      if (outcomeOf(context, index)) return 'done';
+      if (abandonedReindexOutcome(context, index)) return 'done';
       const { ready } = await listIndexes(context, data);
       return names.every((name) => ready.has(name)) ? 'done' : 'not-done';
     },
     async act(context) {
-      return buildUnlessCancelled(context, data, specs.map(specFromText), data.leaveOutMs).then(
+      return buildIndexesCancellable(context, data, specs.map(deserialiseIndexSpec), data.leaveOutMs).then(
         () => text('act.shielded', { index: index.name }),
-        (error: unknown) => giveUpIfRejected(context, index, 'untouched', error),
+        (error: unknown) => abandonIndexIfRejected(context, index, 'untouched', error),
       );
     },
     async cleanUp(context) {
@@ -107,9 +113,9 @@ function shieldStep(data: ReindexData, index: PlannedIndex, number: number): Act
   };
 }
 
-function rebuildStep(data: ReindexData, index: PlannedIndex, number: number): ActStep {
+function rebuildStep(data: ReindexPlanData, index: PlannedIndex, number: number): ActStep {
   const dropped = `dropped:${index.name}`;
-  const wanted = specFromText(index.spec);
+  const wanted = deserialiseIndexSpec(index.spec);
   const isThere = async (context: StepContext): Promise<boolean> =>
     (await listIndexes(context, data)).ready.has(index.name);
   return {
@@ -122,18 +128,18 @@ function rebuildStep(data: ReindexData, index: PlannedIndex, number: number): Ac
     ],
     cancellable: false,
     async observe(context) {
-      if (outcomeOf(context, index)) return 'done';
+      if (abandonedReindexOutcome(context, index)) return 'done';
       return context.recorded(dropped) === true && (await isThere(context)) ? 'done' : 'not-done';
     },
     async act(context) {
-      if (outcomeOf(context, index)) return undefined;
+      if (abandonedReindexOutcome(context, index)) return undefined;
       const { ready } = await listIndexes(context, data);
       const now = ready.get(index.name);
       if (now !== undefined && context.recorded(dropped) !== true) {
-        if (!isSameSpec(now, index.spec)) return giveUp(context, index, 'untouched', changed(index));
+        if (!isSameIndexSpec(now, index.spec)) return abandonIndexRebuild(context, index, 'untouched', changed(index));
         // A run that could not write any more has dropped them without a word: they are built again before anything else.
         const missing = index.shields.filter(({ name }) => !ready.has(name));
-        const specs = missing.map(({ spec }) => specFromText(spec));
+        const specs = missing.map(({ spec }) => deserialiseIndexSpec(spec));
         if (specs.length > 0) await buildIndexes(context, data, specs, data.leaveOutMs);
         await context.record(`spec:${index.name}`, index.spec);
         await dropIndexes(context, data, [index.name]);
@@ -142,7 +148,7 @@ function rebuildStep(data: ReindexData, index: PlannedIndex, number: number): Ac
       if (context.recorded(dropped) !== true) await context.record(dropped, true);
       return buildIndexes(context, data, [wanted], data.leaveOutMs).then(
         () => text('act.rebuilt', { index: index.name }),
-        (error: unknown) => giveUpIfRejected(context, index, 'gone', error),
+        (error: unknown) => abandonIndexIfRejected(context, index, 'gone', error),
       );
     },
     /** Whatever went wrong, the index has to be there in the end. */
@@ -152,31 +158,31 @@ function rebuildStep(data: ReindexData, index: PlannedIndex, number: number): Ac
   };
 }
 
-function compareStep(data: ReindexData, index: PlannedIndex, number: number): Step {
+function compareStep(data: ReindexPlanData, index: PlannedIndex, number: number): Step {
   return {
     kind: 'verify',
     id: `compare-${number}`,
     title: text('verify.compare', { index: index.name }),
-    when: async (context) => outcomeOf(context, index) === undefined,
+    when: async (context) => abandonedReindexOutcome(context, index) === undefined,
     timeoutMs: 10_000,
     pollMs: 100,
     async read(context) {
       const now = (await listIndexes(context, data)).ready.get(index.name);
-      const ok = isSameSpec(now, index.spec);
+      const ok = isSameIndexSpec(now, index.spec);
       const key = ok ? 'compare.same' : now ? 'compare.different' : 'compare.missing';
       return { ok, text: text(key, { index: index.name }) };
     },
   };
 }
 
-function unshieldStep(data: ReindexData, index: PlannedIndex, number: number): ActStep {
+function unshieldStep(data: ReindexPlanData, index: PlannedIndex, number: number): ActStep {
   const names = index.shields.map(({ name }) => name);
   return {
     kind: 'act',
     id: `unshield-${number}`,
     title: text('act.unshield', { index: index.name }),
     commands: names.map((name) => command(data, { dropIndexes: data.collection, index: name })),
-    when: async (context) => outcomeOf(context, index) !== 'gone',
+    when: async (context) => abandonedReindexOutcome(context, index) !== 'gone',
     cancellable: false,
     async observe(context) {
       const { ready, building } = await listIndexes(context, data);
@@ -197,15 +203,15 @@ function changed({ name }: PlannedIndex): AppError {
   return appError('conflict', 'mongo.no-longer-planned-not-touched', { name }, { retryable: false });
 }
 
-function createCommand(data: ReindexData, specs: readonly string[]) {
+function createCommand(data: ReindexPlanData, specs: readonly string[]) {
   return {
     createIndexes: data.collection,
-    indexes: specs.map(specFromText).map(withExplicitCollation),
+    indexes: specs.map(deserialiseIndexSpec).map(withExplicitCollation),
     commitQuorum: 'votingMembers',
   };
 }
 
-function command(data: ReindexData, body: object) {
+function command(data: ReindexPlanData, body: object) {
   return {
     where: data.where,
     command: `db.getSiblingDB(${JSON.stringify(data.database)}).runCommand(${formatMongosh(body)})`,
@@ -215,9 +221,9 @@ function command(data: ReindexData, body: object) {
 const DONE = 'reindexed';
 
 /** On a standalone server `reIndex` itself rebuilds all indexes of a collection. Nothing can be read or written meanwhile. */
-function standaloneSteps(data: ReindexData): readonly Step[] {
+function standaloneSteps(data: ReindexPlanData): readonly Step[] {
   const differing = async (context: StepContext): Promise<readonly string[]> =>
-    differingIndexes((await listIndexes(context, data)).ready, data);
+    indexesChangedSincePlan((await listIndexes(context, data)).ready, data);
   const reIndex = { reIndex: data.collection };
   const specs = data.indexes.map(({ spec }) => spec);
   return [
@@ -233,7 +239,7 @@ function standaloneSteps(data: ReindexData): readonly Step[] {
       async act(context) {
         await context.record('specs', specs);
         await restoreMissing(context, data);
-        await runCommand(context, data, reIndex);
+        await runMongoCommand(context, data, reIndex);
         await context.record(DONE, true);
         return undefined;
       },
@@ -256,16 +262,16 @@ function standaloneSteps(data: ReindexData): readonly Step[] {
 }
 
 /** A server that died in the middle of a reIndex may come back without some indexes. */
-async function restoreMissing(context: StepContext, data: ReindexData): Promise<void> {
+async function restoreMissing(context: StepContext, data: ReindexPlanData): Promise<void> {
   const { ready } = await listIndexes(context, data);
   const missing = data.indexes.filter(({ name }) => !ready.has(name));
   if (missing.length === 0) return;
-  const indexes = missing.map(({ spec }) => withExplicitCollation(specFromText(spec)));
-  await runCommand(context, data, { createIndexes: data.collection, indexes });
+  const indexes = missing.map(({ spec }) => withExplicitCollation(deserialiseIndexSpec(spec)));
+  await runMongoCommand(context, data, { createIndexes: data.collection, indexes });
 }
 
 /** The server's own judgement at the end: it walks the collection and its indexes. */
-function validate(data: ReindexData): VerifyStep {
+function validate(data: ReindexPlanData): VerifyStep {
   // In a set it blocks nobody. Outside one, where reIndex locks the collection too, MongoDB 8 refuses to do it in the background.
   const background = data.mode !== 'standalone';
   const body = { validate: data.collection, background };
@@ -277,8 +283,8 @@ function validate(data: ReindexData): VerifyStep {
     timeoutMs: 0, // its answer is final
     pollMs: 1000,
     async read(context) {
-      if (background) await mongoCall(data, () => untilCheckpoint(context));
-      const { valid, errors = [], keysPerIndex = {} } = await runCommand(context, data, body);
+      if (background) await withNamespaceErrors(data, () => untilCheckpoint(context));
+      const { valid, errors = [], keysPerIndex = {} } = await runMongoCommand(context, data, body);
       const counts = Object.values(keysPerIndex as Record<string, number>);
       const keys = counts.reduce((sum, count) => sum + Number(count), 0);
       if (valid === true) return { ok: true, text: text('valid.ok', { keys }) };

@@ -35,11 +35,11 @@ const SHARED_OPTIONS = [
   'max',
 ] as const;
 
-export function isShieldName(name: string): boolean {
+export function isStandInIndexName(name: string): boolean {
   return name.startsWith(SHIELD_PREFIX);
 }
 
-export function shieldingOf(spec: IndexSpec, serverMajor: number): Shielding {
+export function planStandInIndexes(spec: IndexSpec, serverMajor: number): Shielding {
   const { isHidden, isUnique } = parseLiveIndex(spec);
   const query = isHidden ? 'needless' : queryShield(spec);
   const unique = !isUnique ? 'needless' : uniqueShield(spec, serverMajor);

@@ -6,17 +6,17 @@ import { appError } from '../../../kit/app-error.ts';
 import { findMember, toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { field, wordsIn, verdictOf } from '../../parts.ts';
+import { field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import {
-  isChanged,
-  onMajority,
-  readConfiguration,
-  reconfigure,
+  isReconfigApplied,
+  verifyConfigCommittedStep,
+  readReplicaSetConfiguration,
+  reconfigureReplicaSet,
   type ReplicaSetChange,
 } from '../members/configuration.ts';
-import { evenVotes, standbyWarning, votesCheck, votesText } from '../members/votes.ts';
+import { evenVoterCountWarning, lastElectableWarning, reconfigQuorumCheck, describeQuorum } from '../members/votes.ts';
 import { reconfigureWarnings, writeConcernCheck } from '../members/write-concern.ts';
-import { setWrites, wouldChangeWrites } from '../members/writes.ts';
+import { setDefaultWriteConcernStep, changesImplicitWriteConcern } from '../members/writes.ts';
 
 interface RemoveData {
   readonly member: MemberName;
@@ -34,7 +34,7 @@ const without =
     return members.length === now.members.length ? null : { ...now, members };
   };
 
-export const mongoRemoveMember = defineRunbook({
+export const mongoRemoveMemberRunbook = defineRunbook({
   id: 'mongo.remove-member',
   area: 'mongo',
   effect: 'write',
@@ -44,7 +44,7 @@ export const mongoRemoveMember = defineRunbook({
   fields: [{ ...field('member', 'mongo-member', false), required: true }],
   parameters: z.strictObject({ member: z.string().min(1) }),
   async plan(context, parameters) {
-    const [reading, configuration] = await Promise.all([mongoReading(context), readConfiguration(context)]);
+    const [reading, configuration] = await Promise.all([mongoReading(context), readReplicaSetConfiguration(context)]);
     const member = findMember(reading, parameters.member);
     const { label } = toMemberName(member);
     const configured = configuration.members.find(({ _id }) => _id === member.memberId);
@@ -52,18 +52,18 @@ export const mongoRemoveMember = defineRunbook({
     const plain: RemoveData = { member: toMemberName(member), memberId: member.memberId, host: configured.host };
     const after = without(plain)(configuration)!;
     const { members } = after;
-    const data: RemoveData = { ...plain, setsWrites: await wouldChangeWrites(context, configuration, after) };
+    const data: RemoveData = { ...plain, setsWrites: await changesImplicitWriteConcern(context, configuration, after) };
     const copies = members.filter(({ arbiterOnly }) => arbiterOnly !== true).length;
     return {
       title: text('plan.title', { node: label }),
       changes: [
         { where: label, now: text('now.member', { state: member.state }), after: text('after.gone'), removes: label },
-        { where: configuration._id, now: votesText(configuration.members), after: votesText(members) },
+        { where: configuration._id, now: describeQuorum(configuration.members), after: describeQuorum(members) },
       ],
       warnings: [
-        ...evenVotes(members),
+        ...evenVoterCountWarning(members),
         ...reconfigureWarnings(reading, configuration, after),
-        ...standbyWarning(reading, member.key),
+        ...lastElectableWarning(reading, member.key),
         ...(data.setsWrites ? [text('warning.writes.majority')] : []),
         ...(copies < 2 && !member.arbiter ? [text('warning.lastCopy')] : []),
         ...(member.presence === 'live' ? [text('warning.stop', { node: label })] : []),
@@ -85,21 +85,21 @@ export const mongoRemoveMember = defineRunbook({
         };
       },
     },
-    votesCheck(without(data)),
+    reconfigQuorumCheck(without(data)),
     writeConcernCheck(without(data)),
-    ...(data.setsWrites ? [setWrites('majority')] : []),
+    ...(data.setsWrites ? [setDefaultWriteConcernStep('majority')] : []),
     {
       kind: 'act',
       id: 'remove',
       title: text('act.remove', { node: data.member.label }),
       commands: [{ where: 'primary', command: `rs.remove(${JSON.stringify(data.host)})` }],
       cancellable: false,
-      observe: (context) => verdictOf(() => isChanged(context, without(data))),
+      observe: (context) => stepCompletionVerdict(() => isReconfigApplied(context, without(data))),
       async act(context) {
-        await reconfigure(context, without(data));
+        await reconfigureReplicaSet(context, without(data));
         return undefined;
       },
     },
-    onMajority,
+    verifyConfigCommittedStep,
   ],
 });

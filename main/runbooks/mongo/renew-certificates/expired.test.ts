@@ -1,15 +1,15 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { runbookTargetAreas } from '../../../runbook/target-locks.ts';
-import { expiredPlan } from './expired.ts';
-import { mongoRenewCertificates } from './renew-certificates.ts';
+import { planExpiredCertRenewal } from './expired.ts';
+import { renewMongoCertsRunbook } from './renew-certificates.ts';
 
 test('an expired certificate is replaced without a lease and without a command: both would need a new connection', () => {
-  const { data } = expiredPlan([{ key: 'rs/0', label: 'db:27017' }]);
-  assert.deepEqual(runbookTargetAreas(mongoRenewCertificates, data), []);
+  const { data } = planExpiredCertRenewal([{ key: 'rs/0', label: 'db:27017' }]);
+  assert.deepEqual(runbookTargetAreas(renewMongoCertsRunbook, data), []);
   assert.deepEqual(
-    mongoRenewCertificates.steps(data).map(({ kind }) => kind),
+    renewMongoCertsRunbook.steps(data).map(({ kind }) => kind),
     ['manual', 'verify', 'verify'],
   );
-  assert.deepEqual(runbookTargetAreas(mongoRenewCertificates, []), ['mongo']);
+  assert.deepEqual(runbookTargetAreas(renewMongoCertsRunbook, []), ['mongo']);
 });

@@ -7,9 +7,9 @@ import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { newServerKey } from '../../../mongo/mongo-access.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import type { PlanDraft, RunbookContext, Step, VerifyStep } from '../../../runbook/runbook.ts';
-import { timeText } from '../../parts.ts';
+import { formatUtcTime } from '../../parts.ts';
 
-export interface ExpiredData {
+export interface ExpiredCertsPlanData {
   readonly expired: readonly MemberName[];
 }
 
@@ -20,7 +20,7 @@ function isExpiry(error: unknown): boolean {
 }
 
 /** The primary comes last. Where no member can be read any more, only the addresses of the connection are known. */
-export async function expiredMembers(context: RunbookContext): Promise<readonly MemberName[]> {
+export async function membersWithExpiredCerts(context: RunbookContext): Promise<readonly MemberName[]> {
   const members = await mongoReading(context).then(
     ({ members: all, summary: { primary } }) =>
       Object.values(all)
@@ -34,7 +34,7 @@ export async function expiredMembers(context: RunbookContext): Promise<readonly 
   return members.filter((_, index) => found[index]);
 }
 
-export function expiredPlan(expired: readonly MemberName[]): PlanDraft<ExpiredData> {
+export function planExpiredCertRenewal(expired: readonly MemberName[]): PlanDraft<ExpiredCertsPlanData> {
   return {
     title: text('plan.expired', { count: expired.length }),
     changes: expired.map(({ label }) => ({ where: label, now: text('now.expired'), after: text('after.valid') })),
@@ -45,7 +45,7 @@ export function expiredPlan(expired: readonly MemberName[]): PlanDraft<ExpiredDa
 }
 
 /** Nobody waits until a member is in step: it cannot reach those whose certificates are still the old ones. */
-export function expiredSteps({ expired }: ExpiredData): readonly Step[] {
+export function expiredCertRenewalSteps({ expired }: ExpiredCertsPlanData): readonly Step[] {
   return [...expired.flatMap(stepsFor), primaryStep];
 }
 
@@ -73,7 +73,7 @@ function stepsFor({ key, label: node }: MemberName, index: number): readonly Ste
       async read(context) {
         try {
           const life = await mongoOf(context).certificate(key);
-          return { ok: life !== null, text: text('valid.ok', { at: timeText(life?.toMs ?? 0) }) };
+          return { ok: life !== null, text: text('valid.ok', { at: formatUtcTime(life?.toMs ?? 0) }) };
         } catch (error) {
           if (isExpiry(error)) return { ok: false, text: text('valid.expired') };
           throw error;

@@ -14,9 +14,14 @@ import {
   type Step,
   type StepContext,
 } from '../../../runbook/runbook.ts';
-import { timeText, verdictOf, wordsIn } from '../../parts.ts';
-import { majorityCheck } from '../primary.ts';
-import { expiredMembers, expiredPlan, expiredSteps, type ExpiredData } from './expired.ts';
+import { formatUtcTime, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { majorityWriteCheck } from '../primary.ts';
+import {
+  membersWithExpiredCerts,
+  planExpiredCertRenewal,
+  expiredCertRenewalSteps,
+  type ExpiredCertsPlanData,
+} from './expired.ts';
 
 interface Renewed {
   readonly member: MemberName;
@@ -26,12 +31,12 @@ interface Renewed {
   readonly endMs: number;
 }
 
-type RenewData = readonly Renewed[] | ExpiredData;
+type RenewData = readonly Renewed[] | ExpiredCertsPlanData;
 
 /** Older ones read their certificate only when they start. */
 const FIRST_MAJOR = 5;
 
-export const mongoRenewCertificates = defineRunbook({
+export const renewMongoCertsRunbook = defineRunbook({
   id: 'mongo.renew-certificates',
   area: 'mongo',
   effect: 'write',
@@ -41,8 +46,8 @@ export const mongoRenewCertificates = defineRunbook({
   parameters: z.strictObject({}),
   holds: (data: RenewData) => ('expired' in data ? [] : ['mongo']),
   async plan(context): Promise<PlanDraft<RenewData>> {
-    const expired = await expiredMembers(context);
-    if (expired.length > 0) return expiredPlan(expired);
+    const expired = await membersWithExpiredCerts(context);
+    if (expired.length > 0) return planExpiredCertRenewal(expired);
     const members = Object.values((await mongoReading(context)).members);
     // Nobody can sign in to an arbiter, so nobody can tell it to read its file again.
     const live = members.filter(({ presence, arbiter }) => presence === 'live' && !arbiter);
@@ -57,7 +62,7 @@ export const mongoRenewCertificates = defineRunbook({
       title: text('plan.title', { count: renewed.length }),
       changes: renewed.map(({ member, endMs }) => ({
         where: member.label,
-        now: text('now.ends', { at: timeText(endMs) }),
+        now: text('now.ends', { at: formatUtcTime(endMs) }),
         after: text('after.later'),
       })),
       warnings: [
@@ -70,7 +75,7 @@ export const mongoRenewCertificates = defineRunbook({
     };
   },
   steps: (data: RenewData): readonly Step[] =>
-    'expired' in data ? expiredSteps(data) : [majorityCheck(), ...data.flatMap(stepsFor)],
+    'expired' in data ? expiredCertRenewalSteps(data) : [majorityWriteCheck(), ...data.flatMap(stepsFor)],
 });
 
 async function look(context: RunbookContext, member: MemberName): Promise<Renewed> {
@@ -111,13 +116,13 @@ function stepsFor({ member, file, endMs }: Renewed, index: number): readonly Ste
       commands: [{ where: node, command: 'db.adminCommand({ rotateCertificates: 1 })' }],
       cancellable: false,
       when: isWanted,
-      observe: (context) => verdictOf(async () => (await endNow(context)) > endMs),
+      observe: (context) => stepCompletionVerdict(async () => (await endNow(context)) > endMs),
       async act(context) {
         await runMemberCommand(context, member, { rotateCertificates: 1 }, { timeoutMs: 30_000 });
         // MongoDB answers "ok" to the old file, too.
         const nowMs = await endNow(context);
         if (nowMs <= endMs)
-          throw appError('conflict', 'mongo.old-certificate', { node, at: timeText(nowMs) }, { retryable: false });
+          throw appError('conflict', 'mongo.old-certificate', { node, at: formatUtcTime(nowMs) }, { retryable: false });
         return undefined;
       },
     },
@@ -130,7 +135,10 @@ function stepsFor({ member, file, endMs }: Renewed, index: number): readonly Ste
       when: isWanted,
       async read(context) {
         const nowMs = await endNow(context);
-        return { ok: nowMs > endMs, text: text(nowMs > endMs ? 'valid.ok' : 'valid.same', { at: timeText(nowMs) }) };
+        return {
+          ok: nowMs > endMs,
+          text: text(nowMs > endMs ? 'valid.ok' : 'valid.same', { at: formatUtcTime(nowMs) }),
+        };
       },
     },
   ];

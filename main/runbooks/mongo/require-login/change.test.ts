@@ -1,19 +1,28 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { say } from '../../../../shared/text.ts';
-import { changesFor, linesFor, type LoginChange, type Found, type LoginRequest } from './change.ts';
-import { guideFor, mongoRequireLogin } from './require-login.ts';
+import {
+  planMemberSecurityChanges,
+  mongodSecurityConfigLines,
+  type MemberSecurityChange,
+  type MemberSecurityState,
+  type EnableAuthRequest,
+} from './change.ts';
+import { securityChangeInstructions, mongoRequireLoginRunbook } from './require-login.ts';
 
-const member = (found: Partial<Found> = {}): Found => ({
+const member = (found: Partial<MemberSecurityState> = {}): MemberSecurityState => ({
   host: 'db-1',
   door: 'closed',
   encryption: 'none',
   addresses: ['0.0.0.0'],
   ...found,
 });
-const linesOf = (members: readonly Found[], wish: Partial<LoginRequest>): readonly (string | null)[] =>
-  changesFor(members, { step: 'prepare', tls: false, listensAtOwn: false, ...wish }).map(
-    (change) => change && linesFor(change).replaceAll(/\s+/g, ' ').trim(),
+const linesOf = (
+  members: readonly MemberSecurityState[],
+  wish: Partial<EnableAuthRequest>,
+): readonly (string | null)[] =>
+  planMemberSecurityChanges(members, { step: 'prepare', tls: false, listensAtOwn: false, ...wish }).map(
+    (change) => change && mongodSecurityConfigLines(change).replaceAll(/\s+/g, ' ').trim(),
   );
 
 test('no member of a set with logins is told to take strangers, not even one that does not answer', () => {
@@ -44,10 +53,10 @@ test('a member without TLS among those that require it gets its files, and calls
   assert.deepEqual(others, [null, null]);
 });
 
-const guideOf = (change: Partial<LoginChange>, language: 'en' | 'ar' = 'en'): string =>
+const guideOf = (change: Partial<MemberSecurityChange>, language: 'en' | 'ar' = 'en'): string =>
   say(
-    mongoRequireLogin.texts[language]!,
-    guideFor({ step: 'enforce', login: true, tls: null, listen: null, ...change }, 'key'),
+    mongoRequireLoginRunbook.texts[language]!,
+    securityChangeInstructions({ step: 'enforce', login: true, tls: null, listen: null, ...change }, 'key'),
     language,
   );
 

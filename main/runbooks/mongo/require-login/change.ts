@@ -1,24 +1,24 @@
 // What one member still needs, and the lines of mongod.conf for it. A member that requires a login is never told to take strangers again.
 
-import type { Entrance } from './doors.ts';
+import type { MemberAuthAndBindIps } from './doors.ts';
 
 /** `both`: it takes connections with TLS and without. */
-export type Encryption = 'none' | 'both' | 'only' | 'unknown';
+export type MemberTlsMode = 'none' | 'both' | 'only' | 'unknown';
 
-export interface LoginRequest {
+export interface EnableAuthRequest {
   readonly step: 'prepare' | 'enforce';
   readonly tls: boolean;
   readonly listensAtOwn: boolean;
 }
 
-export interface Found extends Entrance {
+export interface MemberSecurityState extends MemberAuthAndBindIps {
   readonly host: string;
-  readonly encryption: Encryption;
+  readonly encryption: MemberTlsMode;
 }
 
 /** What shall be different after its restart. */
-export interface LoginChange {
-  readonly step: LoginRequest['step'];
+export interface MemberSecurityChange {
+  readonly step: EnableAuthRequest['step'];
   readonly login: boolean;
   /** Its new mode; null: as before. */
   readonly tls: 'allowTLS' | 'preferTLS' | 'requireTLS' | null;
@@ -28,11 +28,14 @@ export interface LoginChange {
 
 const LOCAL = /^(?:localhost|127\.0\.0\.1|::1|\/.*)$/;
 
-export const listensAtOwn = (addresses: readonly string[], host: string): boolean =>
+export const bindsOnlyOwnAddress = (addresses: readonly string[], host: string): boolean =>
   addresses.every((address) => address === host || LOCAL.test(address));
 
 /** One for each member, in their order. Null: that one is as wished. */
-export function changesFor(members: readonly Found[], wish: LoginRequest): readonly (LoginChange | null)[] {
+export function planMemberSecurityChanges(
+  members: readonly MemberSecurityState[],
+  wish: EnableAuthRequest,
+): readonly (MemberSecurityChange | null)[] {
   const isPreparing = wish.step === 'prepare';
   // A member that does not answer is taken to be like the others.
   const isClosed = members.some(({ door }) => door === 'closed') && members.every(({ door }) => !isForAll(door));
@@ -45,23 +48,23 @@ export function changesFor(members: readonly Found[], wish: LoginRequest): reado
       ? encryption === 'none' || (encryption === 'unknown' && !haveTls)
       : encryption !== 'only';
     const tls = wish.tls && lacksTls ? (isPreparing ? firstMode : 'requireTLS') : null;
-    const listensElsewhere = wish.listensAtOwn && (addresses === null || !listensAtOwn(addresses, host));
+    const listensElsewhere = wish.listensAtOwn && (addresses === null || !bindsOnlyOwnAddress(addresses, host));
     if (!login && tls === null && !listensElsewhere) return null;
     return { step: wish.step, login, tls, listen: wish.listensAtOwn ? host : null };
   });
 }
 
 /** The name by which it shall listen, where its machine may take that name for another address than the others do. */
-export const nameToCheck = ({ listen }: LoginChange): string | null =>
+export const bindHostnameToVerify = ({ listen }: MemberSecurityChange): string | null =>
   listen === null || LOCAL.test(listen) ? null : listen;
 
-const isForAll = (door: Found['door']): boolean => door === 'open' || door === 'both';
+const isForAll = (door: MemberSecurityState['door']): boolean => door === 'open' || door === 'both';
 
 /**
  * Of mongod.conf, in the words of its file. Only the first run names files: in the second a member has its key, its certificates and its rule for
  * those of clients, and they may be its own.
  */
-export function linesFor({ step, login, tls, listen }: LoginChange): string {
+export function mongodSecurityConfigLines({ step, login, tls, listen }: MemberSecurityChange): string {
   const isPreparing = step === 'prepare';
   const security = ['security:', '  keyFile: /etc/mongodb.key', '  transitionToAuth: true'];
   const files = [

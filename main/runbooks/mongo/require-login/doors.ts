@@ -10,35 +10,39 @@ import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 
 /** `both`: it takes logins, and strangers as well. `unknown`: it does not answer. */
-export type Door = 'open' | 'both' | 'closed' | 'unknown';
+export type MemberAuthMode = 'open' | 'both' | 'closed' | 'unknown';
 
-export interface Entrance {
-  readonly door: Door;
+export interface MemberAuthAndBindIps {
+  readonly door: MemberAuthMode;
   /** Where it listens. Null: it does not tell, as arbiters do not once there are logins. */
   readonly addresses: readonly string[] | null;
 }
 
 /** Throws an AppError. */
-export async function settingsOf(context: RunbookContext, member: MemberName): Promise<Document> {
+export async function readMemberStartupOptions(context: RunbookContext, member: MemberName): Promise<Document> {
   return (await runMemberCommand(context, member, { getCmdLineOpts: 1 }, { timeoutMs: 5_000 }))['parsed'] ?? {};
 }
 
-export async function entranceOf(context: RunbookContext, member: MemberName): Promise<Entrance> {
+export async function readMemberAuthAndBindIps(
+  context: RunbookContext,
+  member: MemberName,
+): Promise<MemberAuthAndBindIps> {
   try {
-    const { security = {}, net = {} } = await settingsOf(context, member);
+    const { security = {}, net = {} } = await readMemberStartupOptions(context, member);
     const addresses = net.bindIpAll === true ? ['*'] : String(net.bindIp ?? 'localhost').split(/\s*,\s*/);
     if (security.transitionToAuth === true) return { door: 'both', addresses };
     const hasKey = security.keyFile !== undefined || security.clusterAuthMode !== undefined;
     return { door: hasKey || security.authorization === 'enabled' ? 'closed' : 'open', addresses };
   } catch (error) {
     // A member that takes strangers refuses nobody anything.
-    const isRefused = error instanceof AppError && error.code === 'denied' && !(await isOpen(context, member));
+    const isRefused =
+      error instanceof AppError && error.code === 'denied' && !(await allowsUnauthenticated(context, member));
     return { door: isRefused ? 'closed' : 'unknown', addresses: null };
   }
 }
 
 /** False only where it refuses a stranger. One that is silent may still be open. */
-export async function isOpen(context: RunbookContext, { label }: MemberName): Promise<boolean> {
+export async function allowsUnauthenticated(context: RunbookContext, { label }: MemberName): Promise<boolean> {
   try {
     const admin = mongoOf(context).member(newServerKey(label)).db('admin');
     await admin.command({ hostInfo: 1 }, { maxTimeMS: 5_000 });

@@ -9,15 +9,15 @@ import { runMemberCommand, nullIfDenied } from '../../../readings/mongo-command.
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import type { RunbookContext, Step } from '../../../runbook/runbook.ts';
 import { check, journalledAct } from '../../parts.ts';
-import type { Encryption } from './change.ts';
-import { settingsOf } from './doors.ts';
+import type { MemberTlsMode } from './change.ts';
+import { readMemberStartupOptions } from './doors.ts';
 
 const HELLO = encodeMongoProbeCommand({ hello: 1 });
 const CLIENT_AUTH = '1.3.6.1.5.5.7.3.2';
 const LIMIT = { timeoutMs: 10_000 };
 
 /** Tried and not asked: so it is known of an arbiter too, which tells nobody its settings. */
-export async function encryptionOf(context: RunbookContext, { key }: MemberName): Promise<Encryption> {
+export async function probeMemberTlsMode(context: RunbookContext, { key }: MemberName): Promise<MemberTlsMode> {
   const endpoint = mongoOf(context).probeEndpoint(key);
   const [secure, plain] = await Promise.all([
     probeTlsHandshake(endpoint, {}, context.signal),
@@ -33,14 +33,14 @@ async function faultOf(context: RunbookContext, member: MemberName): Promise<Tex
   const node = member.label;
   const shaken = await probeTlsHandshake(mongoOf(context).probeEndpoint(member.key), {}, context.signal);
   if (shaken.how !== 'answered')
-    return text((await encryptionOf(context, member)) === 'none' ? 'certificates.none' : 'certificates.silent', {
+    return text((await probeMemberTlsMode(context, member)) === 'none' ? 'certificates.none' : 'certificates.silent', {
       node,
     });
   const { distrust, certificate } = shaken.answer;
   if (distrust !== null) return text('certificates.untrusted', { node, why: distrust });
   if (certificate?.keyUsage?.includes(CLIENT_AUTH) ?? true) return null;
   // A member that calls another shows its certificate as a client, unless it has a second one or is told to show none.
-  const settings = await settingsOf(context, member).catch(nullIfDenied);
+  const settings = await readMemberStartupOptions(context, member).catch(nullIfDenied);
   const showsIt =
     settings !== null &&
     settings['net']?.tls?.clusterFile === undefined &&
@@ -49,7 +49,7 @@ async function faultOf(context: RunbookContext, member: MemberName): Promise<Tex
 }
 
 /** `silent`: arbiters that take no command, because they require a login and have no users. They are restarted first instead. */
-export function tlsSteps(members: readonly MemberName[], silent: readonly string[]): readonly Step[] {
+export function tlsUpgradeSteps(members: readonly MemberName[], silent: readonly string[]): readonly Step[] {
   return [
     // Only a restart takes a member back from preferTLS.
     check('certificates', async (context) => {

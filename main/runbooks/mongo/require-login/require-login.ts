@@ -12,33 +12,33 @@ import { appError } from '../../../kit/app-error.ts';
 import { toMemberName, type MemberName } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, choice, journalledAct, verdictOf, wordsIn } from '../../parts.ts';
+import { check, choiceField, journalledAct, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
-  createAccount,
-  exists,
-  hasCreated,
-  ownAccount,
-  signInAs,
+  createMongoUser,
+  mongoUserExists,
+  wasUserCreatedByRun,
+  currentMongoUser,
+  testMongoUserLogin,
   unauthenticatedClients,
-  undoAccount,
-  type Account,
+  undoCreateMongoUser,
+  type MongoUserAccount,
 } from '../accounts/accounts.ts';
-import { byHandSteps, restartOrder, restartStepsOf, type MemberRestart } from '../members/by-hand.ts';
-import { majorityCheck } from '../primary.ts';
+import { memberRestartSteps, memberRestartOrder, rollingRestartSteps, type MemberRestart } from '../members/by-hand.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import {
-  changesFor,
-  linesFor,
-  listensAtOwn,
-  nameToCheck,
-  type LoginChange,
-  type Found,
-  type LoginRequest,
+  planMemberSecurityChanges,
+  mongodSecurityConfigLines,
+  bindsOnlyOwnAddress,
+  bindHostnameToVerify,
+  type MemberSecurityChange,
+  type MemberSecurityState,
+  type EnableAuthRequest,
 } from './change.ts';
-import { entranceOf, isOpen } from './doors.ts';
-import { encryptionOf, tlsSteps } from './encryption.ts';
+import { readMemberAuthAndBindIps, allowsUnauthenticated } from './doors.ts';
+import { probeMemberTlsMode, tlsUpgradeSteps } from './encryption.ts';
 
 interface LoginData {
-  readonly step: LoginRequest['step'];
+  readonly step: EnableAuthRequest['step'];
   /** Some member changes who gets in. */
   readonly login: boolean;
   readonly tls: boolean;
@@ -47,15 +47,19 @@ interface LoginData {
   readonly members: readonly MemberName[];
   /** Keys of the arbiters that require a login. */
   readonly silent: readonly string[];
-  readonly restarts: readonly (MemberRestart & { readonly change: LoginChange })[];
+  readonly restarts: readonly (MemberRestart & { readonly change: MemberSecurityChange })[];
 }
 
 /** Who looks after the users from then on. */
-const ADMINISTRATOR: Account = { name: 'marsad_admin', database: 'admin', roles: [{ role: 'root', db: 'admin' }] };
+const ADMINISTRATOR: MongoUserAccount = {
+  name: 'marsad_admin',
+  database: 'admin',
+  roles: [{ role: 'root', db: 'admin' }],
+};
 const keyName = (set: string): string => `key of ${set}`;
 const WORDS = wordsIn(import.meta.dirname, '../failover', '..', '../accounts', '../members');
 
-export const mongoRequireLogin = defineRunbook({
+export const mongoRequireLoginRunbook = defineRunbook({
   id: 'mongo.require-login',
   area: 'mongo',
   effect: 'write',
@@ -64,9 +68,9 @@ export const mongoRequireLogin = defineRunbook({
   guided: true,
   texts: WORDS,
   fields: [
-    choice('step', 'prepare', ['prepare', 'enforce']),
-    choice('tls', 'no', ['no', 'yes']),
-    choice('listen', 'same', ['same', 'own']),
+    choiceField('step', 'prepare', ['prepare', 'enforce']),
+    choiceField('tls', 'no', ['no', 'yes']),
+    choiceField('listen', 'same', ['same', 'own']),
   ],
   parameters: z.strictObject({
     step: z.enum(['prepare', 'enforce']).default('prepare'),
@@ -77,11 +81,11 @@ export const mongoRequireLogin = defineRunbook({
     const reading = await mongoReading(context);
     if (reading.summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     const set = reading.summary.name;
-    const wish: LoginRequest = { step, tls: typedTls === 'yes', listensAtOwn: listen === 'own' };
+    const wish: EnableAuthRequest = { step, tls: typedTls === 'yes', listensAtOwn: listen === 'own' };
     // Arbiters first: one that takes no command learns only by its restart to call the others with TLS.
     const members = presentIn(reading.members).toSorted((a, b) => Number(b.arbiter) - Number(a.arbiter));
     const found = await Promise.all(members.map((member) => lookAt(context, member, wish)));
-    const changes = changesFor(found, wish);
+    const changes = planMemberSecurityChanges(found, wish);
     const left = members.filter((_, index) => changes[index] !== null);
     if (left.length === 0) throw appError('bad_request', whyNothingIsLeft(found, wish));
     const login = changes.some((change) => change?.login);
@@ -91,7 +95,10 @@ export const mongoRequireLogin = defineRunbook({
     if (step === 'prepare' && login && keyed.length > 0 && (await context.passwords.read(keyName(set))) === null)
       throw appError('blocked', 'mongo.key-elsewhere', { nodes: keyed.map(formatAddress).join(', ') });
     const indexOf = ({ member }: MemberRestart): number => members.findIndex(({ key }) => key === member.key);
-    const restarts = (await restartOrder(context, left)).map((turn) => ({ ...turn, change: changes[indexOf(turn)]! }));
+    const restarts = (await memberRestartOrder(context, left)).map((turn) => ({
+      ...turn,
+      change: changes[indexOf(turn)]!,
+    }));
     const about = login ? 'login' : tls ? 'tls' : 'listen';
     return {
       title: text(about === 'listen' ? 'plan.listen' : `plan.${about}.${step}`, { set }),
@@ -119,26 +126,26 @@ export const mongoRequireLogin = defineRunbook({
     const { step, login, tls, members } = data;
     const isEnforcing = step === 'enforce';
     return [
-      majorityCheck(),
+      majorityWriteCheck(),
       ...(login && !isEnforcing ? prepareSteps(data) : []),
       ...(isEnforcing ? enforceSteps(data) : []),
-      ...restartStepsOf(data.restarts, (turn, number) => [
-        ...byHandSteps(turn, {
+      ...rollingRestartSteps(data.restarts, (turn, number) => [
+        ...memberRestartSteps(turn, {
           number,
           title: text('manual.restart', { node: turn.member.label }),
-          how: guideFor(turn.change, data.keyFile),
+          how: securityChangeInstructions(turn.change, data.keyFile),
         }),
         changedStep(turn.member, turn.change, number),
       ]),
-      ...(login && isEnforcing ? [noneStep('closed', members, isOpen)] : []),
+      ...(login && isEnforcing ? [noneStep('closed', members, allowsUnauthenticated)] : []),
       ...(tls && isEnforcing ? [noneStep('encrypted', members, takesPlainText)] : []),
     ];
   },
 });
 
-export function guideFor(change: LoginChange, key: string): Text {
-  const lines = linesFor(change);
-  const host = nameToCheck(change);
+export function securityChangeInstructions(change: MemberSecurityChange, key: string): Text {
+  const lines = mongodSecurityConfigLines(change);
+  const host = bindHostnameToVerify(change);
   const advice = text('guide.address', { command: `\`getent ahosts ${host}\`` });
   const address = host === null ? '' : inBoth((language) => say(WORDS[language], advice, language));
   if (!change.login) return text('guide.change', { lines, address });
@@ -146,19 +153,27 @@ export function guideFor(change: LoginChange, key: string): Text {
   return text(lines === '' ? 'guide.enforceOnly' : 'guide.enforce', { lines, address });
 }
 
-async function lookAt(context: RunbookContext, member: MongoMember, { tls }: LoginRequest): Promise<Found> {
+async function lookAt(
+  context: RunbookContext,
+  member: MongoMember,
+  { tls }: EnableAuthRequest,
+): Promise<MemberSecurityState> {
   const name = toMemberName(member);
-  const encryption = tls ? await encryptionOf(context, name) : 'unknown';
-  return { ...(await entranceOf(context, name)), host: member.host, encryption };
+  const encryption = tls ? await probeMemberTlsMode(context, name) : 'unknown';
+  return { ...(await readMemberAuthAndBindIps(context, name)), host: member.host, encryption };
 }
 
-function whyNothingIsLeft(found: readonly Found[], { step, tls, listensAtOwn: own }: LoginRequest) {
+function whyNothingIsLeft(found: readonly MemberSecurityState[], { step, tls, listensAtOwn: own }: EnableAuthRequest) {
   const isHalfWay = found.some(({ door, encryption }) => door === 'both' || encryption === 'both');
   if (step === 'prepare' && isHalfWay) return tls ? 'mongo.tls-taken' : 'mongo.logins-taken';
   return tls || own ? 'mongo.closed-already' : 'mongo.logins-required';
 }
 
-function rowsOf(where: string, found: Found, { step, login, tls, listen }: LoginChange): readonly PlannedChange[] {
+function rowsOf(
+  where: string,
+  found: MemberSecurityState,
+  { step, login, tls, listen }: MemberSecurityChange,
+): readonly PlannedChange[] {
   const isPreparing = step === 'prepare';
   const row = (now: Text, after: Text): PlannedChange => ({ where, now, after });
   const { addresses } = found;
@@ -168,13 +183,13 @@ function rowsOf(where: string, found: Found, { step, login, tls, listen }: Login
       ? [row(text(isPreparing ? 'now.open' : 'now.both'), text(isPreparing ? 'now.both' : 'after.closed'))]
       : []),
     ...(tls ? [row(text(`tls.${found.encryption}`), text(isPreparing ? 'tls.both' : 'tls.only'))] : []),
-    ...(listen === null || (addresses !== null && listensAtOwn(addresses, listen))
+    ...(listen === null || (addresses !== null && bindsOnlyOwnAddress(addresses, listen))
       ? []
       : [row(listens, text('after.listens', { host: listen }))]),
   ];
 }
 
-function wayBackOf(step: LoginRequest['step'], login: boolean, tls: boolean): Text {
+function wayBackOf(step: EnableAuthRequest['step'], login: boolean, tls: boolean): Text {
   // With allowTLS a member calls the others without TLS, and those that still require it would refuse.
   if (tls && step === 'enforce') return text(login ? 'wayBack.tls' : 'wayBack.onlyTls', { mode: 'preferTLS' });
   if (tls) return text('wayBack.allowTls');
@@ -189,13 +204,14 @@ function prepareSteps({ set, keyFile }: LoginData): readonly Step[] {
       title: text('act.create', { name: ADMINISTRATOR.name }),
       cancellable: false,
       // Whoever has it already goes on working with it.
-      when: async (context) => hasCreated(context, ADMINISTRATOR) || !(await exists(context, ADMINISTRATOR)),
-      observe: (context) => verdictOf(() => exists(context, ADMINISTRATOR)),
-      act: async (context) => text('create.file', { file: await createAccount(context, ADMINISTRATOR) }),
+      when: async (context) =>
+        wasUserCreatedByRun(context, ADMINISTRATOR) || !(await mongoUserExists(context, ADMINISTRATOR)),
+      observe: (context) => stepCompletionVerdict(() => mongoUserExists(context, ADMINISTRATOR)),
+      act: async (context) => text('create.file', { file: await createMongoUser(context, ADMINISTRATOR) }),
       cleanUpTitle: text('cleanUp.drop', { name: ADMINISTRATOR.name }),
       async cleanUp(context) {
         // Once a member asks for logins, nobody could manage it any more.
-        if (context.answerOf('restart-1') === null) await undoAccount(context, ADMINISTRATOR);
+        if (context.answerOf('restart-1') === null) await undoCreateMongoUser(context, ADMINISTRATOR);
       },
     },
     {
@@ -204,9 +220,9 @@ function prepareSteps({ set, keyFile }: LoginData): readonly Step[] {
       title: text('verify.signIn'),
       timeoutMs: 30_000,
       pollMs: 500,
-      when: async (context) => hasCreated(context, ADMINISTRATOR),
+      when: async (context) => wasUserCreatedByRun(context, ADMINISTRATOR),
       async read(context) {
-        await signInAs(context, ADMINISTRATOR);
+        await testMongoUserLogin(context, ADMINISTRATOR);
         return { ok: true, text: text('signIn.ok') };
       },
     },
@@ -226,19 +242,19 @@ function enforceSteps({ login, tls, members, silent }: LoginData): readonly Step
   return [
     // Else the console would lock itself out.
     check('own', async (context) => {
-      const own = await ownAccount(context);
+      const own = await currentMongoUser(context);
       if (own === null) return { ok: false, text: text('own.not', { name: ADMINISTRATOR.name }) };
       const isReady = !tls || context.profile.mongo?.tls !== undefined;
       return { ok: isReady, text: text(isReady ? 'own.ok' : 'own.noTls', { name: own }) };
     }),
     ...(login ? loginChecks(members) : []),
-    ...(tls ? tlsSteps(members, silent) : []),
+    ...(tls ? tlsUpgradeSteps(members, silent) : []),
   ];
 }
 
 const loginChecks = (members: readonly MemberName[]): readonly Step[] => [
   check('keys', async (context) => {
-    const found = await Promise.all(members.map((member) => entranceOf(context, member)));
+    const found = await Promise.all(members.map((member) => readMemberAuthAndBindIps(context, member)));
     const open = members.filter((_, index) => found[index]!.door === 'open').map(({ label }) => label);
     return {
       ok: open.length === 0,
@@ -253,7 +269,7 @@ const loginChecks = (members: readonly MemberName[]): readonly Step[] => [
 ];
 
 /** A member that was only restarted is as before, and the next one must not leave the set for nothing. */
-const changedStep = (member: MemberName, change: LoginChange, number: number): Step => ({
+const changedStep = (member: MemberName, change: MemberSecurityChange, number: number): Step => ({
   kind: 'verify',
   id: `changed-${number}`,
   title: text('verify.changed', { node: member.label }),
@@ -263,22 +279,29 @@ const changedStep = (member: MemberName, change: LoginChange, number: number): S
   async read(context) {
     const { step, login, tls, listen } = change;
     const isEnforcing = step === 'enforce';
-    const { door, addresses } = await entranceOf(context, member);
+    const { door, addresses } = await readMemberAuthAndBindIps(context, member);
     if (login && door !== (isEnforcing ? 'closed' : 'both')) return { ok: false, text: text(`door.${door}`) };
-    const encryption = tls ? await encryptionOf(context, member) : null;
+    const encryption = tls ? await probeMemberTlsMode(context, member) : null;
     if (encryption !== null && encryption !== (isEnforcing ? 'only' : 'both'))
       return { ok: false, text: text(`tls.${encryption}`) };
     if (listen === null) return { ok: true, text: text('changed.ok') };
     if (addresses === null) return { ok: true, text: text('now.untold') };
-    return { ok: listensAtOwn(addresses, listen), text: text('now.listens', { addresses: addresses.join(', ') }) };
+    return {
+      ok: bindsOnlyOwnAddress(addresses, listen),
+      text: text('now.listens', { addresses: addresses.join(', ') }),
+    };
   },
 });
 
 const takesPlainText = async (context: RunbookContext, member: MemberName): Promise<boolean> =>
-  (await encryptionOf(context, member)) !== 'only';
+  (await probeMemberTlsMode(context, member)) !== 'only';
 
 /** Asks all members, also those that the person left out. */
-const noneStep = (id: 'closed' | 'encrypted', members: readonly MemberName[], isAtFault: typeof isOpen): Step => ({
+const noneStep = (
+  id: 'closed' | 'encrypted',
+  members: readonly MemberName[],
+  isAtFault: typeof allowsUnauthenticated,
+): Step => ({
   kind: 'verify',
   id,
   title: text(`verify.${id}`),

@@ -9,9 +9,9 @@ import { findMember, toMemberName, type MemberName } from '../../../mongo/member
 import { runMemberCommand } from '../../../readings/mongo-command.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, field, wordsIn, verdictOf } from '../../parts.ts';
-import { leastFreeSpace } from '../primary.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { check, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { memberWithLeastFreeDisk } from '../primary.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 
 const MEGABYTE = 1_048_576;
 /** The server takes nothing smaller or larger. */
@@ -23,14 +23,14 @@ interface ResizeData {
   readonly members: readonly { readonly member: MemberName; readonly formerMb: number }[];
 }
 
-export const mongoResizeOplog = defineRunbook({
+export const mongoResizeOplogRunbook = defineRunbook({
   id: 'mongo.resize-oplog',
   area: 'mongo',
   effect: 'write',
   texts: wordsIn(import.meta.dirname),
   fields: [{ ...field('sizeMb', 'number'), required: true }, field('member', 'mongo-member')],
   parameters: z.strictObject({
-    sizeMb: typedNumber(z.number().int().min(SMALLEST_MB).max(LARGEST_MB), 'MiB'),
+    sizeMb: numberParameterSchema(z.number().int().min(SMALLEST_MB).max(LARGEST_MB), 'MiB'),
     member: z.string().min(1).optional(),
   }),
   async plan(context, { sizeMb, member: wanted }) {
@@ -57,7 +57,7 @@ export const mongoResizeOplog = defineRunbook({
   steps: (data: ResizeData): readonly Step[] => [
     check('space', async (context) => {
       const growth = Math.max(...data.members.map(({ formerMb }) => data.sizeMb - formerMb)) * MEGABYTE;
-      const least = await leastFreeSpace(
+      const least = await memberWithLeastFreeDisk(
         context,
         data.members.map(({ member }) => member),
       );
@@ -74,7 +74,8 @@ export const mongoResizeOplog = defineRunbook({
         { where: member.label, command: `db.adminCommand({ replSetResizeOplog: 1, size: Double(${data.sizeMb}) })` },
       ],
       cancellable: false,
-      observe: (context) => verdictOf(async () => (await oplogBytes(context, member)) === data.sizeMb * MEGABYTE),
+      observe: (context) =>
+        stepCompletionVerdict(async () => (await oplogBytes(context, member)) === data.sizeMb * MEGABYTE),
       async act(context) {
         const command = { replSetResizeOplog: 1, size: new Double(data.sizeMb) };
         await runMemberCommand(context, member, command, { timeoutMs: 60_000 });

@@ -8,13 +8,13 @@ import { findMember } from '../../../mongo/member-name.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { By, BY_FIELD, planOwnRestarts } from '../../restarts/own-restart.ts';
-import { mongoFacts } from '../../restarts/server-facts.ts';
-import { dataFolderOf } from '../members/data-folder.ts';
-import { byHandSteps, restartOrder, restartStepsOf, type MemberRestart } from '../members/by-hand.ts';
-import { stopWarnings } from '../members/write-concern.ts';
-import { majorityCheck } from '../primary.ts';
-import { upgradeCheck, versionStep } from './upgrade.ts';
+import { RestartMethod, RESTART_METHOD_FIELD, planAutomatedRestarts } from '../../restarts/own-restart.ts';
+import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
+import { readMemberDbPath } from '../members/data-folder.ts';
+import { memberRestartSteps, memberRestartOrder, rollingRestartSteps, type MemberRestart } from '../members/by-hand.ts';
+import { memberStopWarnings } from '../members/write-concern.ts';
+import { majorityWriteCheck } from '../primary.ts';
+import { mongoUpgradeCheck, verifyMemberVersionStep } from './upgrade.ts';
 import { plainTyped } from '../../../../shared/input/typed-text.ts';
 
 interface RestartData {
@@ -25,14 +25,14 @@ interface RestartData {
   readonly areDown?: boolean;
 }
 
-export const mongoRestartMembers = defineRunbook({
+export const mongoRestartMembersRunbook = defineRunbook({
   id: 'mongo.restart-members',
   area: 'mongo',
   effect: 'write',
   needsNoMajority: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../failover', '..', '../members', '../../restarts'),
-  fields: [field('members', 'list'), field('version', 'text'), BY_FIELD],
+  fields: [field('members', 'list'), field('version', 'text'), RESTART_METHOD_FIELD],
   parameters: z.strictObject({
     members: z.string().default(''),
     version: z
@@ -40,21 +40,21 @@ export const mongoRestartMembers = defineRunbook({
       .overwrite(plainTyped)
       .regex(/^\d+(\.\d+){1,2}$/)
       .optional(),
-    by: By,
+    by: RestartMethod,
   }),
   async plan(context, { members: typed, version = null, by }) {
     const reading = await mongoReading(context);
     if (reading.summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     const named = typed.split(/[\s,]+/).filter((name) => name !== '');
     const wanted = named.length === 0 ? Object.values(reading.members) : named.map((name) => findMember(reading, name));
-    const turns = await restartOrder(context, [...new Set(wanted)]);
-    const { own, warnings } = await planOwnRestarts(context, {
+    const turns = await memberRestartOrder(context, [...new Set(wanted)]);
+    const { own, warnings } = await planAutomatedRestarts(context, {
       by,
       labels: turns.map(({ member }) => member.label),
-      readFacts: mongoFacts,
+      readFacts: readMongoProcessInfo,
       async jobOf({ label }) {
         const { member } = turns.find((turn) => turn.member.label === label)!;
-        return { kind: version === null ? 'restart' : 'upgrade', folder: await dataFolderOf(context, member) };
+        return { kind: version === null ? 'restart' : 'upgrade', folder: await readMemberDbPath(context, member) };
       },
     });
     const restarts = turns.map((turn) => ({ ...turn, own: own.get(turn.member.label) }));
@@ -68,7 +68,7 @@ export const mongoRestartMembers = defineRunbook({
       warnings: [
         ...warnings,
         ...(restarts.some(({ stepDown }) => stepDown) ? [text('warning.writes')] : []),
-        ...stopWarnings(
+        ...memberStopWarnings(
           reading,
           restarts.map(({ member }) => member),
         ),
@@ -78,15 +78,15 @@ export const mongoRestartMembers = defineRunbook({
     };
   },
   steps: ({ version, restarts, areDown }: RestartData): readonly Step[] => [
-    ...(areDown ? [] : [majorityCheck()]),
-    ...(version === null ? [] : [upgradeCheck(version)]),
-    ...restartStepsOf(restarts, (turn, number) => [
-      ...byHandSteps(turn, {
+    ...(areDown ? [] : [majorityWriteCheck()]),
+    ...(version === null ? [] : [mongoUpgradeCheck(version)]),
+    ...rollingRestartSteps(restarts, (turn, number) => [
+      ...memberRestartSteps(turn, {
         number,
         title: text('manual.restart', { node: turn.member.label }),
         how: text('guide.how'),
       }),
-      ...(version === null ? [] : [versionStep(turn.member, version, number)]),
+      ...(version === null ? [] : [verifyMemberVersionStep(turn.member, version, number)]),
     ]),
   ],
 });

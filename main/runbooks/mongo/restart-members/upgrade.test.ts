@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { mayUpgrade } from './upgrade.ts';
+import { checkMongoUpgradePath } from './upgrade.ts';
 
 test('one major version at a time, from data that are marked as of the present one', () => {
   const verdict = (wanted: string, oldest: string, compatible: string): string =>
-    mayUpgrade(wanted, { oldest, compatible }).text.key;
+    checkMongoUpgradePath(wanted, { oldest, compatible }).text.key;
   assert.equal(verdict('6.0.20', '6.0.5', '6.0'), 'upgrade.ok');
   assert.equal(verdict('7.0', '6.0.5', '6.0'), 'upgrade.ok');
   assert.equal(verdict('5.0', '4.4.29', '4.4'), 'upgrade.ok');

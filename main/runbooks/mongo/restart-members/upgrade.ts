@@ -13,7 +13,7 @@ const majorOf = (version: string): number => Number.parseInt(version, 10);
 const minorOf = (version: string): number => Number(version.split('.')[1] ?? 0);
 
 /** `compatible`: the version as which the data are marked. */
-export function mayUpgrade(
+export function checkMongoUpgradePath(
   wanted: string,
   { oldest, compatible }: { readonly oldest: string; readonly compatible: string },
 ): Reading {
@@ -30,21 +30,21 @@ export function mayUpgrade(
   return { ok: true, text: text('upgrade.ok', values) };
 }
 
-export const upgradeCheck = (wanted: string): CheckStep =>
+export const mongoUpgradeCheck = (wanted: string): CheckStep =>
   check('upgrade', async (context) => {
     const { members } = await mongoReading(context);
     const versions = Object.values(members).flatMap(({ version }) => (version === '' ? [] : [version]));
     const asked = { getParameter: 1, featureCompatibilityVersion: 1 };
     const reported = await runMemberCommand(context, await requireMongoPrimary(context), asked, { timeoutMs: 5_000 });
     const compatible = String(reported['featureCompatibilityVersion']?.['version']);
-    return mayUpgrade(wanted, {
+    return checkMongoUpgradePath(wanted, {
       oldest: versions.toSorted((a, b) => majorOf(a) - majorOf(b) || minorOf(a) - minorOf(b))[0]!,
       compatible,
     });
   });
 
 /** A member that came back as it was did not get the new program. */
-export const versionStep = (member: MemberName, wanted: string, number: number): VerifyStep => ({
+export const verifyMemberVersionStep = (member: MemberName, wanted: string, number: number): VerifyStep => ({
   kind: 'verify',
   id: `version-${number}`,
   title: text('verify.version', { node: member.label, wanted }),

@@ -10,11 +10,11 @@ import { runMemberCommand, nullIfDenied } from '../../../readings/mongo-command.
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
-import { By, BY_FIELD, planOwnRestarts } from '../../restarts/own-restart.ts';
-import { mongoFacts } from '../../restarts/server-facts.ts';
-import { dataFolderOf } from '../members/data-folder.ts';
-import { byHandSteps, handled, type MemberBeforeRestart } from '../members/by-hand.ts';
-import { longStopCheck, stopWarnings } from '../members/write-concern.ts';
+import { RestartMethod, RESTART_METHOD_FIELD, planAutomatedRestarts } from '../../restarts/own-restart.ts';
+import { readMongoProcessInfo } from '../../restarts/server-facts.ts';
+import { readMemberDbPath } from '../members/data-folder.ts';
+import { memberRestartSteps, readMemberBeforeRestart, type MemberBeforeRestart } from '../members/by-hand.ts';
+import { downtimeWriteConcernCheck, memberStopWarnings } from '../members/write-concern.ts';
 
 interface ResyncData {
   readonly restart: MemberBeforeRestart;
@@ -23,27 +23,27 @@ interface ResyncData {
   readonly isPod?: true;
 }
 
-export const mongoResyncMember = defineRunbook({
+export const mongoResyncMemberRunbook = defineRunbook({
   id: 'mongo.resync-member',
   area: 'mongo',
   effect: 'write',
   needsNoMajority: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '..', '../members', '../../restarts'),
-  fields: [{ ...field('member', 'mongo-member', false), required: true }, BY_FIELD],
-  parameters: z.strictObject({ member: z.string().min(1), by: By }),
+  fields: [{ ...field('member', 'mongo-member', false), required: true }, RESTART_METHOD_FIELD],
+  parameters: z.strictObject({ member: z.string().min(1), by: RestartMethod }),
   async plan(context, { member: wanted, by }) {
     const reading = await mongoReading(context);
     const member = findMember(reading, wanted);
     const name = toMemberName(member);
     if (member.arbiter) throw appError('bad_request', 'mongo.arbiter-has-no-data', { label: name.label });
-    const [folder, restart] = [await dataFolderOf(context, name), await handled(context, name)];
+    const [folder, restart] = [await readMemberDbPath(context, name), await readMemberBeforeRestart(context, name)];
     // Named after the process that ends: the same in every plan for it, and another for each resync.
     const aside = PRE_RESYNC_FOLDER_PREFIX + (restart.process ?? '').replaceAll(/\W/g, '');
-    const planned = await planOwnRestarts(context, {
+    const planned = await planAutomatedRestarts(context, {
       by,
       labels: [name.label],
-      readFacts: mongoFacts,
+      readFacts: readMongoProcessInfo,
       jobOf: () => ({ kind: 'resync', folder: folder ?? '?', aside }),
     });
     const own = planned.own.get(name.label);
@@ -57,7 +57,7 @@ export const mongoResyncMember = defineRunbook({
     return {
       title: text('plan.title', { node: name.label }),
       changes: [{ where: name.label, now: text('now.state', { state: member.state }), after: text('after.copied') }],
-      warnings: [text('warning.load'), ...planned.warnings, ...stopWarnings(reading, [name])],
+      warnings: [text('warning.load'), ...planned.warnings, ...memberStopWarnings(reading, [name])],
       wayBack: own ? byMarsad : byHand,
       data,
     };
@@ -72,8 +72,8 @@ export const mongoResyncMember = defineRunbook({
       const key = others.length === 0 ? 'copies.none' : others.length === 1 ? 'copies.one' : 'copies.ok';
       return { ok: others.length > 0, text: text(key, { count: others.length }) };
     }),
-    longStopCheck([restart.member]),
-    ...byHandSteps(restart, {
+    downtimeWriteConcernCheck([restart.member]),
+    ...memberRestartSteps(restart, {
       number: 1,
       worked: (context) => ranInitialSync(context, restart.member),
       title: text('manual.resync', { node: restart.member.label }),

@@ -10,11 +10,11 @@ import { findIndexMatches, withEffectiveCollation } from '../../../mongo/queries
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type VerifyStep } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
-import { specOf } from '../create-index/definition.ts';
-import { pastedCommand, readyIndexes, specFromText, specText } from '../indexes.ts';
-import { byHandSteps, restartOrder, restartStepsOf, type MemberRestart } from '../members/by-hand.ts';
-import { longStopCheck, stopWarnings } from '../members/write-concern.ts';
-import { majorityCheck, withMongoErrors } from '../primary.ts';
+import { parseIndexSpec } from '../create-index/definition.ts';
+import { formatMongoshCommand, readyIndexes, deserialiseIndexSpec, serialiseIndexSpec } from '../indexes.ts';
+import { memberRestartSteps, memberRestartOrder, rollingRestartSteps, type MemberRestart } from '../members/by-hand.ts';
+import { downtimeWriteConcernCheck, memberStopWarnings } from '../members/write-concern.ts';
+import { majorityWriteCheck, withMongoErrors } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 
 interface Wanted {
@@ -27,7 +27,7 @@ interface RollData extends Wanted {
   readonly turns: readonly MemberRestart[];
 }
 
-export const mongoRollIndex = defineRunbook({
+export const rollingIndexBuildRunbook = defineRunbook({
   id: 'mongo.roll-index',
   area: 'mongo',
   effect: 'write',
@@ -52,14 +52,17 @@ export const mongoRollIndex = defineRunbook({
     const { summary, members } = reading;
     if (summary.mode !== 'replica-set') throw appError('unsupported', 'mongo.server-not-part-replica-set');
     await requireCollection(context, parseNamespace(namespace));
-    const spec = withEffectiveCollation(specOf({ keys, only }), await readyIndexes(context, parseNamespace(namespace)));
-    const wanted: Wanted = { ...parseNamespace(namespace), spec: specText(spec) };
+    const spec = withEffectiveCollation(
+      parseIndexSpec({ keys, only }),
+      await readyIndexes(context, parseNamespace(namespace)),
+    );
+    const wanted: Wanted = { ...parseNamespace(namespace), spec: serialiseIndexSpec(spec) };
     const holders = Object.values(members).filter(({ arbiter }) => !arbiter);
     const found = await Promise.all(holders.map((member) => indexOn(context, toMemberName(member), wanted)));
     const lacking = holders.filter((_, index) => found[index] === 'none');
     if (lacking.length === 0 || found.includes('other'))
       throw appError('conflict', 'mongo.index-there', { name: spec.name }, { retryable: false });
-    const turns = await restartOrder(context, lacking);
+    const turns = await memberRestartOrder(context, lacking);
     return {
       title: text('plan.title', { keys: formatIndexKey(parseLiveIndex(spec).key), namespace }),
       changes: turns.map(({ member }) => ({
@@ -67,17 +70,21 @@ export const mongoRollIndex = defineRunbook({
         now: text('now.none'),
         after: text('after.built', { name: spec.name }),
       })),
-      warnings: [text('warning.spare'), text('warning.window'), ...stopWarnings(reading, lacking.map(toMemberName))],
+      warnings: [
+        text('warning.spare'),
+        text('warning.window'),
+        ...memberStopWarnings(reading, lacking.map(toMemberName)),
+      ],
       wayBack: text('wayBack'),
       data: { ...wanted, turns } satisfies RollData,
     };
   },
   steps: (data: RollData): readonly Step[] => [
-    majorityCheck(),
-    longStopCheck(data.turns.map(({ member }) => member)),
+    majorityWriteCheck(),
+    downtimeWriteConcernCheck(data.turns.map(({ member }) => member)),
     windowCheck,
-    ...restartStepsOf(data.turns, (turn, number) => [
-      ...byHandSteps(turn, {
+    ...rollingRestartSteps(data.turns, (turn, number) => [
+      ...memberRestartSteps(turn, {
         number,
         title: text('manual.build', { node: turn.member.label }),
         how: text('guide.how', { command: buildCommand(data) }),
@@ -94,7 +101,10 @@ const windowCheck = check('window', async (context) => {
 });
 
 function buildCommand(wanted: Wanted): string {
-  return pastedCommand(wanted, { createIndexes: wanted.collection, indexes: [specFromText(wanted.spec)] });
+  return formatMongoshCommand(wanted, {
+    createIndexes: wanted.collection,
+    indexes: [deserialiseIndexSpec(wanted.spec)],
+  });
 }
 
 /** A member that was only restarted has no index, and the next one must not leave the set for nothing. */
@@ -113,7 +123,7 @@ const builtStep = (member: MemberName, wanted: Wanted, number: number): VerifySt
 
 /** `other`: one with its name or its fields is there, and differs. */
 function indexOn(context: RunbookContext, member: MemberName, wanted: Wanted): Promise<'none' | 'same' | 'other'> {
-  const spec = specFromText(wanted.spec);
+  const spec = deserialiseIndexSpec(wanted.spec);
   const collection = mongoOf(context).member(member.key).db(wanted.database).collection(wanted.collection);
   return withMongoErrors(member.label, async () => {
     const live = await listLiveIndexes(collection, { maxTimeMS: 5_000 });

@@ -5,22 +5,22 @@ import { z } from 'zod';
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { field, verdictOf, wordsIn } from '../../parts.ts';
+import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import {
-  accountId,
-  createAccount,
-  exists,
-  findAccount,
-  ownAccount,
-  rolesText,
-  signInAs,
-  undoAccount,
-  type Account,
+  mongoUserId,
+  createMongoUser,
+  mongoUserExists,
+  findMongoUser,
+  currentMongoUser,
+  formatMongoRoles,
+  testMongoUserLogin,
+  undoCreateMongoUser,
+  type MongoUserAccount,
 } from '../accounts/accounts.ts';
-import { majorityCheck, rightsCheck } from '../primary.ts';
+import { majorityWriteCheck, mongoPrivilegesCheck } from '../primary.ts';
 
 interface RotateData {
-  readonly next: Account;
+  readonly next: MongoUserAccount;
   /** What else they have in common: notes, and from where the user may sign in. */
   readonly more: Readonly<Record<string, unknown>>;
 }
@@ -28,7 +28,7 @@ interface RotateData {
 /** The names take turns: `shop_app`, `shop_app-b`, `shop_app`. */
 const SECOND = '-b';
 
-export const mongoRotatePassword = defineRunbook({
+export const mongoRotatePasswordRunbook = defineRunbook({
   id: 'mongo.rotate-password',
   area: 'mongo',
   effect: 'write',
@@ -37,18 +37,18 @@ export const mongoRotatePassword = defineRunbook({
   fields: [{ ...field('user', 'text', false), required: true }],
   parameters: z.strictObject({ user: z.string().min(1).max(200) }),
   async plan(context, { user }) {
-    const { raw, ...old } = await findAccount(context, user);
-    if (accountId(old) === (await ownAccount(context)))
+    const { raw, ...old } = await findMongoUser(context, user);
+    if (mongoUserId(old) === (await currentMongoUser(context)))
       throw appError('conflict', 'mongo.own-user', {}, { retryable: false });
     const name = old.name.endsWith(SECOND) ? old.name.slice(0, -SECOND.length) : `${old.name}${SECOND}`;
     const next = { ...old, name };
-    if (await exists(context, next))
-      throw appError('conflict', 'mongo.user-is-there', { names: accountId(next) }, { retryable: false });
+    if (await mongoUserExists(context, next))
+      throw appError('conflict', 'mongo.user-is-there', { names: mongoUserId(next) }, { retryable: false });
     const { customData, authenticationRestrictions } = raw;
     return {
       title: text('plan.title', { name: old.name }),
       changes: [
-        { where: next.name, now: text('now.none'), after: text('after.roles', { roles: rolesText(old.roles) }) },
+        { where: next.name, now: text('now.none'), after: text('after.roles', { roles: formatMongoRoles(old.roles) }) },
         { where: old.name, now: text('now.works'), after: text('after.works') },
       ],
       warnings: [text('warning.name', { next: next.name }), text('warning.then', { old: old.name })],
@@ -63,31 +63,31 @@ export const mongoRotatePassword = defineRunbook({
     };
   },
   steps: ({ next, more }: RotateData): readonly Step[] => [
-    majorityCheck(),
-    rightsCheck([{ database: 'admin', actions: ['createUser', 'grantRole'], role: 'userAdminAnyDatabase' }]),
+    majorityWriteCheck(),
+    mongoPrivilegesCheck([{ database: 'admin', actions: ['createUser', 'grantRole'], role: 'userAdminAnyDatabase' }]),
     {
       kind: 'act',
       id: 'create',
       title: text('act.create', { name: next.name }),
       cancellable: false,
-      observe: (context) => verdictOf(() => exists(context, next)),
-      act: async (context) => text('create.file', { file: await createAccount(context, next, more) }),
+      observe: (context) => stepCompletionVerdict(() => mongoUserExists(context, next)),
+      act: async (context) => text('create.file', { file: await createMongoUser(context, next, more) }),
       cleanUpTitle: text('cleanUp.drop', { name: next.name }),
-      cleanUp: (context) => undoAccount(context, next),
+      cleanUp: (context) => undoCreateMongoUser(context, next),
     },
     // Where it may sign in from some machines only, this one may not be among them.
     ...(more['authenticationRestrictions'] ? [] : [signInStep(next)]),
   ],
 });
 
-const signInStep = (account: Account): Step => ({
+const signInStep = (account: MongoUserAccount): Step => ({
   kind: 'verify',
   id: 'sign-in',
   title: text('verify.signIn'),
   timeoutMs: 30_000,
   pollMs: 500,
   async read(context) {
-    await signInAs(context, account);
+    await testMongoUserLogin(context, account);
     return { ok: true, text: text('signIn.ok') };
   },
 });

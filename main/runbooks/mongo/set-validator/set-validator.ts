@@ -17,9 +17,15 @@ import { parseDocumentFields } from '../../../mongo/values/parse.ts';
 import { formatMongosh } from '../../../mongo/values/print.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, choice, field, verdictOf, wordsIn } from '../../parts.ts';
-import { collectionOf, lookAtPresent, mongoCall, runCommand, type Namespace } from '../indexes.ts';
-import { majorityCheck, MAJORITY } from '../primary.ts';
+import { check, choiceField, field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import {
+  mongoCollectionHandle,
+  queryCaughtUpSecondary,
+  withNamespaceErrors,
+  runMongoCommand,
+  type Namespace,
+} from '../indexes.ts';
+import { majorityWriteCheck, MAJORITY_WRITE_CONCERN } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 
 const MODES = {
@@ -40,7 +46,7 @@ interface ValidatorData extends Namespace {
   readonly mode: Mode;
 }
 
-export const mongoSetValidator = defineRunbook({
+export const mongoSetValidatorRunbook = defineRunbook({
   id: 'mongo.set-validator',
   area: 'mongo',
   effect: 'write',
@@ -50,7 +56,7 @@ export const mongoSetValidator = defineRunbook({
   fields: [
     { ...field('namespace', 'mongo-collection', false), required: true },
     field('validator', 'text'),
-    choice('mode', 'refuse', MODE_NAMES),
+    choiceField('mode', 'refuse', MODE_NAMES),
   ],
   parameters: z.strictObject({
     namespace: z.string().regex(/^[^.\s$]+\.[^\s$]+$/, 'schema.namespace'),
@@ -74,7 +80,7 @@ export const mongoSetValidator = defineRunbook({
     };
   },
   steps: (data: ValidatorData): readonly Step[] => [
-    majorityCheck(),
+    majorityWriteCheck(),
     check('fit', (context) => documentsFit(context, data)),
     {
       kind: 'act',
@@ -82,9 +88,9 @@ export const mongoSetValidator = defineRunbook({
       title: text('act.set'),
       commands: [{ where: `${data.database}.${data.collection}`, command: formatMongosh(commandOf(data)) }],
       cancellable: false,
-      observe: (context) => verdictOf(() => isSet(context, data)),
+      observe: (context) => stepCompletionVerdict(() => isSet(context, data)),
       async act(context) {
-        await runCommand(context, data, { ...commandOf(data), ...MAJORITY });
+        await runMongoCommand(context, data, { ...commandOf(data), ...MAJORITY_WRITE_CONCERN });
         return undefined;
       },
     },
@@ -127,7 +133,7 @@ function commandOf({ collection, validator, mode }: ValidatorData): Document {
 
 async function ruleOf(context: RunbookContext, namespace: Namespace): Promise<Rule> {
   const command = { listCollections: 1, filter: { name: namespace.collection } };
-  const [found] = await mongoCall(namespace, () =>
+  const [found] = await withNamespaceErrors(namespace, () =>
     readRawCursorDocuments(mongoOf(context).client(), namespace.database, command),
   );
   const options: Document = found === undefined ? {} : decodeDocument(found)['options'];
@@ -145,8 +151,8 @@ async function isSet(context: RunbookContext, data: ValidatorData): Promise<bool
 async function documentsFit(context: RunbookContext, data: ValidatorData): Promise<Reading> {
   const validator = documentFromBase64(data.validator);
   if (isEmpty(validator) || data.mode === 'off') return { ok: true, text: text('fit.free') };
-  const misfits = await lookAtPresent(context, data, (options) =>
-    collectionOf(context, data).countDocuments({ $nor: [validator] }, { ...options, limit: MAX_COUNTED }),
+  const misfits = await queryCaughtUpSecondary(context, data, (options) =>
+    mongoCollectionHandle(context, data).countDocuments({ $nor: [validator] }, { ...options, limit: MAX_COUNTED }),
   );
   if (misfits === 0) return { ok: true, text: text('fit.all') };
   const ok = data.mode !== 'refuse';

@@ -13,7 +13,7 @@ import { decodeDocument } from '../../../mongo/values/documents.ts';
 import { mongoOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
-import { compareWithExistingIndexes, specOf } from '../create-index/definition.ts';
+import { compareWithExistingIndexes, parseIndexSpec } from '../create-index/definition.ts';
 import { readyIndexes, type Namespace } from '../indexes.ts';
 import { withMongoErrors } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
@@ -30,7 +30,7 @@ const SAMPLE_BYTES = 256 * 1024 * 1024;
 const BATCH = 1_000;
 const QUERIES = 20;
 
-export const mongoTryIndex = defineRunbook({
+export const mongoTryIndexRunbook = defineRunbook({
   id: 'mongo.try-index',
   area: 'mongo',
   effect: 'read',
@@ -50,7 +50,7 @@ export const mongoTryIndex = defineRunbook({
   async plan(context, { namespace: typed, keys, query, collation }) {
     const namespace = parseNamespace(typed);
     await requireCollection(context, namespace);
-    specOf({ keys, collation });
+    parseIndexSpec({ keys, collation });
     if (parseQueryShape(query) === null)
       throw appError('bad_request', 'mongo.no-shape', { query }, { details: { field: 'query' } });
     return {

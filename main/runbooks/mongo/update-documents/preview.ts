@@ -15,9 +15,9 @@ import { diffDocuments } from '../../../mongo/values/edits.ts';
 import { formatMongosh } from '../../../mongo/values/print.ts';
 
 /** Runs stages on the document. */
-export type Compute = (stages: readonly Document[]) => Promise<Buffer>;
+export type RunPipelineOnDocument = (stages: readonly Document[]) => Promise<Buffer>;
 
-export interface UpdatePreview {
+export interface DocumentUpdatePreview {
   readonly before: string;
   readonly after: string;
 }
@@ -67,7 +67,7 @@ const EXPRESSIONS: Readonly<Record<string, (now: unknown, argument: unknown) => 
 };
 
 /** Throws unless the document consists of update operators: without them, it would replace every document. */
-export function operationsOf(update: Document): readonly Operation[] {
+export function parseUpdateOperators(update: Document): readonly Operation[] {
   const refuse = () => appError('bad_request', 'mongo.needs-operators', {}, { details: { field: 'update' } });
   const operations = documentEntries(update).flatMap(([operator, fields]) => {
     if (!isDocument(fields) || !(Object.hasOwn(EXPRESSIONS, operator) || operator === '$bit')) throw refuse();
@@ -78,7 +78,7 @@ export function operationsOf(update: Document): readonly Operation[] {
 }
 
 /** False for positional paths, conditions and modifiers, which have no expression that is sure to give the same. */
-export function canPreview({ operator, path, argument }: Operation): boolean {
+export function canPreviewUpdateOperator({ operator, path, argument }: Operation): boolean {
   if (operator === '$bit' || path.includes('$')) return false;
   if (operator === '$pull') return !/^(?:[{/]|new Map|BSONRegExp)/.test(formatMongosh(argument));
   if (operator === '$currentDate') return !isDocument(argument);
@@ -90,11 +90,11 @@ export function canPreview({ operator, path, argument }: Operation): boolean {
   );
 }
 
-export async function previewOperators(
+export async function previewOperatorUpdate(
   bytes: Buffer,
   typed: readonly Operation[],
-  compute: Compute,
-): Promise<UpdatePreview> {
+  compute: RunPipelineOnDocument,
+): Promise<DocumentUpdatePreview> {
   const document = decodeDocument(bytes);
   const operations = typed.flatMap((operation): readonly Operation[] => {
     const { operator, path, argument } = operation;
@@ -106,7 +106,9 @@ export async function previewOperators(
   });
   const expressions = operations.map((each, index) => [
     `v${index}`,
-    canPreview(each) ? EXPRESSIONS[each.operator]!(valueAtFieldPath(document, each.path), each.argument) : ABSENT,
+    canPreviewUpdateOperator(each)
+      ? EXPRESSIONS[each.operator]!(valueAtFieldPath(document, each.path), each.argument)
+      : ABSENT,
   ]);
   const computed = decodeDocument(await compute([{ $project: Object.fromEntries(expressions) }]));
   return {
@@ -114,21 +116,23 @@ export async function previewOperators(
       .map(({ path }) => (path.includes('$') ? `${path}: ?` : fieldText(path, valueAtFieldPath(document, path))))
       .join(', '),
     after: operations
-      .map((each, index) => (canPreview(each) ? fieldText(each.path, computed[`v${index}`]) : `${each.path}: ?`))
+      .map((each, index) =>
+        canPreviewUpdateOperator(each) ? fieldText(each.path, computed[`v${index}`]) : `${each.path}: ?`,
+      )
       .join(', '),
   };
 }
 
-export async function previewPipeline(
+export async function previewPipelineUpdate(
   bytes: Buffer,
   stages: readonly Document[],
-  compute: Compute,
-): Promise<UpdatePreview> {
+  compute: RunPipelineOnDocument,
+): Promise<DocumentUpdatePreview> {
   // An update keeps the `_id` that a stage leaves out.
   const differences = diffDocuments(bytes, await compute(stages)).differences.filter(
     ({ path, after }) => path !== '_id' || after,
   );
-  const fields = (when: keyof UpdatePreview): string =>
+  const fields = (when: keyof DocumentUpdatePreview): string =>
     differences.map(({ path, [when]: element }) => fieldText(path, element && rawBsonValue(element))).join(', ') || '=';
   return { before: fields('before'), after: fields('after') };
 }

@@ -14,25 +14,30 @@ import {
 import { parseDocumentFields } from '../../../mongo/values/parse.ts';
 import { formatFieldsForPlan } from '../../../mongo/values/print.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { namespaceField, ON_COLLECTION, shellCommand, write } from '../../data-edits/documents.ts';
 import {
-  changeInBatches,
-  sampleChange,
+  namespaceField,
+  COLLECTION_RUNBOOK_DEFAULTS,
+  plannedMongoshCommand,
+  runMajorityWrite,
+} from '../../data-edits/documents.ts';
+import {
+  changeDocumentsInBatches,
+  sampleDocumentChange,
   selectDocuments,
   type DocumentSelection,
 } from '../../data-edits/matching-documents.ts';
-import { unrepeatableAct } from '../../data-edits/parts.ts';
+import { nonIdempotentStep } from '../../data-edits/parts.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { collectionOf, LOOK, mongoCall } from '../indexes.ts';
-import { majorityCheck } from '../primary.ts';
+import { mongoCollectionHandle, COLLECTION_SCAN_OPTIONS, withNamespaceErrors } from '../indexes.ts';
+import { majorityWriteCheck } from '../primary.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 import {
-  canPreview,
-  operationsOf,
-  previewOperators,
-  previewPipeline,
-  type Compute,
-  type UpdatePreview,
+  canPreviewUpdateOperator,
+  parseUpdateOperators,
+  previewOperatorUpdate,
+  previewPipelineUpdate,
+  type RunPipelineOnDocument,
+  type DocumentUpdatePreview,
 } from './preview.ts';
 
 interface UpdateData extends DocumentSelection {
@@ -41,8 +46,8 @@ interface UpdateData extends DocumentSelection {
   readonly shownUpdate: string;
 }
 
-export const mongoUpdateDocuments = defineRunbook({
-  ...ON_COLLECTION,
+export const mongoUpdateDocumentsRunbook = defineRunbook({
+  ...COLLECTION_RUNBOOK_DEFAULTS,
   id: 'mongo.update-documents',
   effect: 'destroy',
   texts: wordsIn(import.meta.dirname, '..', '../../data-edits'),
@@ -64,14 +69,14 @@ export const mongoUpdateDocuments = defineRunbook({
     const changes = sample.map(async (document, index) => {
       const { before, after } = await update.preview(document, async (stages) => {
         const pipeline = [{ $limit: 1 }, { $replaceWith: { $literal: rawBsonDocument(document) } }, ...stages];
-        const options = { ...LOOK, readPreference: 'primaryPreferred', raw: true } as const;
-        const [result] = await mongoCall(namespace, () =>
-          collectionOf(context, namespace).aggregate<Buffer>(pipeline, options).toArray(),
+        const options = { ...COLLECTION_SCAN_OPTIONS, readPreference: 'primaryPreferred', raw: true } as const;
+        const [result] = await withNamespaceErrors(namespace, () =>
+          mongoCollectionHandle(context, namespace).aggregate<Buffer>(pipeline, options).toArray(),
         );
         if (result === undefined) throw appError('not_found', 'mongo.none-match', { namespace: name });
         return result;
       });
-      return sampleChange(index, document, before, after);
+      return sampleDocumentChange(index, document, before, after);
     });
     return {
       title: text('plan.title', { namespace: name }),
@@ -87,17 +92,19 @@ export const mongoUpdateDocuments = defineRunbook({
     };
   },
   steps: (data: UpdateData): readonly Step[] => [
-    majorityCheck(),
-    unrepeatableAct({
+    majorityWriteCheck(),
+    nonIdempotentStep({
       id: 'update',
       title: text('act.update'),
-      commands: [shellCommand(data, 'updateMany', data.shownFilter, data.shownUpdate)],
+      commands: [plannedMongoshCommand(data, 'updateMany', data.shownFilter, data.shownUpdate)],
       cancellable: true,
       async act(context) {
         const { u } = documentFromBase64(data.update);
-        const documents = await changeInBatches(context, data, async (q) =>
+        const documents = await changeDocumentsInBatches(context, data, async (q) =>
           Number(
-            (await write(context, data, { update: data.collection, updates: [{ q, u, multi: true }] }))['nModified'],
+            (await runMajorityWrite(context, data, { update: data.collection, updates: [{ q, u, multi: true }] }))[
+              'nModified'
+            ],
           ),
         );
         return text('act.done', { documents });
@@ -110,7 +117,7 @@ interface Update {
   readonly value: Document;
   readonly shown: string;
   readonly unpreviewed: readonly string[];
-  preview(document: Buffer, compute: Compute): Promise<UpdatePreview>;
+  preview(document: Buffer, compute: RunPipelineOnDocument): Promise<DocumentUpdatePreview>;
 }
 
 const UPDATE_STAGES = /^\$(?:addFields|set|project|unset|replaceRoot|replaceWith)$/;
@@ -122,15 +129,20 @@ function parseUpdate(typed: string, collection: string): Update {
       throw appError('bad_request', 'mongo.needs-operators', {}, { details: { field: 'update' } });
     const value = stages.map(({ document }) => document);
     const shown = `[${stages.map((stage) => stage.text).join(', ')}]`;
-    return { value, shown, unpreviewed: [], preview: (document, compute) => previewPipeline(document, value, compute) };
+    return {
+      value,
+      shown,
+      unpreviewed: [],
+      preview: (document, compute) => previewPipelineUpdate(document, value, compute),
+    };
   }
   const fields = parseDocumentFields(typed, 'update');
   const value = documentFromEntries(fields.map((each) => [each.name, each.value]));
-  const operations = operationsOf(value);
+  const operations = parseUpdateOperators(value);
   return {
     value,
     shown: formatFieldsForPlan(fields),
-    unpreviewed: operations.filter((each) => !canPreview(each)).map(({ path }) => path),
-    preview: (document, compute) => previewOperators(document, operations, compute),
+    unpreviewed: operations.filter((each) => !canPreviewUpdateOperator(each)).map(({ path }) => path),
+    preview: (document, compute) => previewOperatorUpdate(document, operations, compute),
   };
 }

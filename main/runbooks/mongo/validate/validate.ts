@@ -10,9 +10,9 @@ import { findMember, toMemberName, type MemberName } from '../../../mongo/member
 import type { MongoReading } from '../../../mongo/mongo-access.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { check, choice, field, wordsIn } from '../../parts.ts';
+import { check, choiceField, field, wordsIn } from '../../parts.ts';
 import type { Namespace } from '../indexes.ts';
-import { longCommand } from '../long-command.ts';
+import { runLongMemberCommand } from '../long-command.ts';
 import { parseNamespace, requireCollection } from '../reindex/plan.ts';
 
 interface ValidateData {
@@ -25,7 +25,7 @@ interface ValidateData {
 
 const DONE = 'validated';
 
-export const mongoValidate = defineRunbook({
+export const mongoValidateRunbook = defineRunbook({
   id: 'mongo.validate',
   area: 'mongo',
   effect: 'write',
@@ -33,7 +33,7 @@ export const mongoValidate = defineRunbook({
   fields: [
     { ...field('collections', 'mongo-collections'), required: true },
     field('member', 'mongo-member'),
-    choice('depth', 'usual', ['usual', 'full']),
+    choiceField('depth', 'usual', ['usual', 'full']),
   ],
   parameters: z.strictObject({
     collections: z.string().min(1).max(10_000),
@@ -91,7 +91,7 @@ export const mongoValidate = defineRunbook({
           // Somebody may have made it the primary meanwhile, whose clients would wait.
           if (isSet && (await mongoOf(context).read()).summary.primary === member.key)
             throw appError('blocked', 'mongo.became-primary', { label: member.label });
-          const reported = await longCommand(context, member, { validate: collection, full }, database);
+          const reported = await runLongMemberCommand(context, member, { validate: collection, full }, database);
           if (reported['valid'] !== true) {
             const errors = (reported['errors'] ?? []) as readonly unknown[];
             await context.missing(

@@ -12,7 +12,7 @@ import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 
-export interface AclNode extends ServerName {
+export interface NodeAclState extends ServerName {
   readonly users: ReadonlyMap<string, AclUser>;
   /** Marsad is signed in there as this user. */
   readonly marsad: string;
@@ -25,10 +25,10 @@ export interface AclNode extends ServerName {
  * Replicas first: what goes wrong goes wrong there. Throws where a node refuses to tell, or Marsad may not change its users. `rights`: what else
  * it must be allowed, `config|set`.
  */
-export async function readAclNodes(
+export async function readNodeAclStates(
   context: RunbookContext,
   rights: readonly string[] = [],
-): Promise<readonly AclNode[]> {
+): Promise<readonly NodeAclState[]> {
   const { nodes } = await clusterReading(context);
   const live = Object.values(nodes)
     .filter(({ presence }) => presence === 'live')
@@ -40,7 +40,7 @@ async function readAclNode(
   context: RunbookContext,
   { id, label }: ServerName,
   rights: readonly string[],
-): Promise<AclNode> {
+): Promise<NodeAclState> {
   const redis = redisOf(context);
   const [list, marsad, aclFile, info, login] = await Promise.all([
     redis.command(id, ['ACL', 'LIST']),
@@ -77,7 +77,7 @@ function requireRights(label: string, self: AclUser | undefined, rights: readonl
 }
 
 /** Who is signed in as this user now, on any of these nodes: lines of CLIENT LIST. */
-export async function clientsOf(
+export async function clientsOfAclUser(
   context: RunbookContext,
   nodes: readonly ServerName[],
   user: string,
@@ -87,7 +87,7 @@ export async function clientsOf(
 }
 
 /** Names the nodes that should answer, and do not. */
-export async function silentNodes(context: RunbookContext): Promise<readonly string[]> {
+export async function unresponsiveNodes(context: RunbookContext): Promise<readonly string[]> {
   const { nodes } = await clusterReading(context);
   return presentIn(nodes)
     .filter(({ presence }) => presence !== 'live')

@@ -4,44 +4,47 @@
 import { text } from '../../../../shared/text.ts';
 import { splitAclRules } from '../../../redis/acl/acl-rules.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { choice, field, journalledAct, wordsIn } from '../../parts.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
-import { changeEverywhere, isChanged, putBack, saveEverywhere } from './change-user.ts';
-import { aclChecks, canStillSignIn } from './checks.ts';
-import { Parameters, planAclUser, type AclUserData } from './plan.ts';
-import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
+import { choiceField, field, journalledAct, wordsIn } from '../../parts.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
+import { changeAclUserOnAllNodes, observeAclUserChange, rollBackAclUser, saveAclOnAllNodes } from './change-user.ts';
+import { aclChecks, checkMarsadCanSignIn } from './checks.ts';
+import { AclUserParameters, planAclUser, type AclUserPlanData } from './plan.ts';
+import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 
-export const redisAclUser = defineRunbook({
+export const redisAclUserRunbook = defineRunbook({
   id: 'redis.acl-user',
   area: 'redis',
   effect: 'write',
-  intends: ({ change, rules, impact }: AclUserData) => [
-    ...acceptedIn({ impact }),
+  intends: ({ change, rules, impact }: AclUserPlanData) => [
+    ...acceptedSideEffects({ impact }),
     change === 'delete' || /(^| )off( |$)/i.test(rules ?? '') ? 'refuses-clients' : 'changes-settings',
   ],
   texts: wordsIn(import.meta.dirname, '../parity'),
   fields: [
     { ...field('user', 'text', false), required: true },
-    choice('change', 'set', ['set', 'copy', 'retire', 'delete'], { hasHelp: false }),
+    choiceField('change', 'set', ['set', 'copy', 'retire', 'delete'], { hasHelp: false }),
     { ...field('rules', 'text'), when: { name: 'change', in: ['set'] } },
     { ...field('password', 'password-hash'), when: { name: 'change', in: ['set'] } },
     { ...field('from', 'redis-node', false), when: { name: 'change', in: ['copy'] } },
-    IMPACT_FIELD,
+    CLIENT_IMPACT_FIELD,
   ],
-  parameters: Parameters,
+  parameters: AclUserParameters,
   plan: planAclUser,
-  steps: (data: AclUserData): readonly Step[] => [
+  steps: (data: AclUserPlanData): readonly Step[] => [
     ...aclChecks(data),
     {
       kind: 'act',
       id: 'change',
       title: text('act.change', { user: data.user }),
-      commands: data.nodes.map(({ label }) => ({ where: label, command: redisCli(label, ...typed(data)) })),
+      commands: data.nodes.map(({ label }) => ({
+        where: label,
+        command: formatRedisCliCommand(label, ...typed(data)),
+      })),
       cancellable: true,
-      observe: (context) => isChanged(context, data),
-      act: (context) => changeEverywhere(context, data),
+      observe: (context) => observeAclUserChange(context, data),
+      act: (context) => changeAclUserOnAllNodes(context, data),
       cleanUpTitle: text('cleanUp.change', { user: data.user }),
-      cleanUp: (context) => putBack(context, data),
+      cleanUp: (context) => rollBackAclUser(context, data),
     },
     {
       kind: 'verify',
@@ -50,19 +53,19 @@ export const redisAclUser = defineRunbook({
       timeoutMs: 10_000,
       pollMs: 500,
       // Before anything is saved: what fails here is undone.
-      read: (context) => canStillSignIn(context, data),
+      read: (context) => checkMarsadCanSignIn(context, data),
     },
     journalledAct('saved', {
       id: 'save',
       title: text('act.save'),
       cancellable: false,
-      act: (context) => saveEverywhere(context, data),
+      act: (context) => saveAclOnAllNodes(context, data),
     }),
   ],
 });
 
 /** What it comes to, without what is secret. */
-function typed({ user, change, rules, password }: AclUserData): readonly string[] {
+function typed({ user, change, rules, password }: AclUserPlanData): readonly string[] {
   if (change === 'delete') return ['ACL', 'DELUSER', user];
   return [
     'ACL',

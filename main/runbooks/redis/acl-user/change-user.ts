@@ -7,9 +7,9 @@ import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { aclSetUserCommand, parseAclList, type AclUser } from '../../../redis/acl/acl-user.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import { readAclNodes } from './acl-nodes.ts';
-import { changeOf, described, type AclUserData, type ChangedNode } from './plan.ts';
-import { targetOf } from './target.ts';
+import { readNodeAclStates } from './acl-nodes.ts';
+import { toAclUserChange, describeAclUser, type AclUserPlanData, type AclChangeNode } from './plan.ts';
+import { desiredAclUser } from './target.ts';
 
 /** The journal knows these moments by these names. */
 const SAVING = 'saving';
@@ -22,16 +22,16 @@ const keptName = ({ runId }: StepContext): string => `marsad-before-${runId}`;
 /** The user on which a node tries the new rules. */
 const trialName = (context: StepContext): string => `${keptName(context)}-trial`;
 
-async function usersOn(context: StepContext, { id }: ChangedNode): Promise<ReadonlyMap<string, AclUser>> {
+async function usersOn(context: StepContext, { id }: AclChangeNode): Promise<ReadonlyMap<string, AclUser>> {
   return parseAclList(await redisOf(context).command(id, ['ACL', 'LIST']));
 }
 
-async function send(context: StepContext, { id }: ChangedNode, command: readonly string[]): Promise<void> {
+async function send(context: StepContext, { id }: AclChangeNode, command: readonly string[]): Promise<void> {
   await redisOf(context).command(id, command);
 }
 
 /** Rejects only when all have ended: whoever puts the users back must be the last to write. */
-async function onAll(nodes: readonly ChangedNode[], work: (node: ChangedNode, index: number) => Promise<void>) {
+async function onAll(nodes: readonly AclChangeNode[], work: (node: AclChangeNode, index: number) => Promise<void>) {
   const failure = (await Promise.allSettled(nodes.map(work))).find(({ status }) => status === 'rejected');
   if (failure?.status === 'rejected') throw failure.reason;
 }
@@ -39,8 +39,8 @@ async function onAll(nodes: readonly ChangedNode[], work: (node: ChangedNode, in
 /** As it was on this node when the run began. An interrupted run may have made it since. */
 function userBefore(
   context: StepContext,
-  { user }: AclUserData,
-  { wasOn }: ChangedNode,
+  { user }: AclUserPlanData,
+  { wasOn }: AclChangeNode,
   users: ReadonlyMap<string, AclUser>,
 ): AclUser | undefined {
   if (wasOn === null) return undefined;
@@ -48,16 +48,16 @@ function userBefore(
   return kept === undefined ? users.get(user) : { ...kept, name: user, isOn: wasOn };
 }
 
-export async function changeEverywhere(context: StepContext, data: AclUserData) {
+export async function changeAclUserOnAllNodes(context: StepContext, data: AclUserPlanData) {
   const { user, nodes } = data;
   const all = await Promise.all(nodes.map((node) => usersOn(context, node)));
   const before = all.map((users, index) => userBefore(context, data, nodes[index]!, users));
-  const states = (await readAclNodes(context)).map((state) => {
+  const states = (await readNodeAclStates(context)).map((state) => {
     const index = nodes.findIndex(({ id }) => id === state.id);
     return { ...state, users: new Map([...state.users, ...(before[index] ? [[user, before[index]] as const] : [])]) };
   });
-  const change = changeOf(data, states);
-  const targets = before.map((each) => targetOf(user, each, change));
+  const change = toAclUserChange(data, states);
+  const targets = before.map((each) => desiredAclUser(user, each, change));
   // Every node has said that it takes the rules, and knows the way back, before the first one changes.
   await onAll(nodes, async (node, index) => {
     const [was, target] = [before[index], targets[index]];
@@ -78,18 +78,18 @@ export async function changeEverywhere(context: StepContext, data: AclUserData) 
   return text('change.done', { nodes: nodes.length });
 }
 
-async function describedEverywhere(context: StepContext, { user, nodes }: AclUserData): Promise<string> {
+async function describedEverywhere(context: StepContext, { user, nodes }: AclUserPlanData): Promise<string> {
   const all = await Promise.all(nodes.map((node) => usersOn(context, node)));
-  return JSON.stringify(all.map((users) => described(users.get(user))));
+  return JSON.stringify(all.map((users) => describeAclUser(users.get(user))));
 }
 
-export async function isChanged(context: StepContext, data: AclUserData): Promise<'done' | 'not-done'> {
+export async function observeAclUserChange(context: StepContext, data: AclUserPlanData): Promise<'done' | 'not-done'> {
   const known = context.recorded(AS_READ);
   return known !== undefined && known === (await describedEverywhere(context, data)) ? 'done' : 'not-done';
 }
 
 /** Throws where a node does not answer, for then all others go back; one that cannot write its file is only named. */
-async function save(context: StepContext, { id, label, keeps }: ChangedNode): Promise<void> {
+async function save(context: StepContext, { id, label, keeps }: AclChangeNode): Promise<void> {
   if (keeps === 'nowhere') return;
   try {
     await redisOf(context).command(id, keeps === 'aclfile' ? ['ACL', 'SAVE'] : ['CONFIG', 'REWRITE'], {
@@ -101,7 +101,7 @@ async function save(context: StepContext, { id, label, keeps }: ChangedNode): Pr
   }
 }
 
-export async function saveEverywhere(context: StepContext, { nodes }: AclUserData) {
+export async function saveAclOnAllNodes(context: StepContext, { nodes }: AclUserPlanData) {
   if (context.recorded(COMPLETE) !== true) {
     await context.record(SAVING, true);
     await onAll(nodes, (node) => save(context, node));
@@ -116,16 +116,16 @@ export async function saveEverywhere(context: StepContext, { nodes }: AclUserDat
   return text('save.done', { nodes: nodes.filter(({ keeps }) => keeps !== 'nowhere').length });
 }
 
-async function forget(context: StepContext, node: ChangedNode): Promise<void> {
+async function forget(context: StepContext, node: AclChangeNode): Promise<void> {
   await send(context, node, ['ACL', 'DELUSER', keptName(context)]);
   await save(context, node);
 }
 
 /** Each node gets its own user back. One that is down keeps no other from it, and is named. */
-export async function putBack(context: StepContext, data: AclUserData): Promise<void> {
+export async function rollBackAclUser(context: StepContext, data: AclUserPlanData): Promise<void> {
   const { user, nodes } = data;
   if (context.recorded(COMPLETE) === true) {
-    await saveEverywhere(context, data);
+    await saveAclOnAllNodes(context, data);
     throw appError('conflict', 'redis.user-changed-already', { user });
   }
   const results = await Promise.allSettled(

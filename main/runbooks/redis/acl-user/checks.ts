@@ -7,31 +7,31 @@ import { isReplicationLoginValid } from '../../../redis/acl/node-logins.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { check } from '../../parts.ts';
-import { signInAnew } from '../nodes/passwords.ts';
-import { clientsOf, readAclNodes, silentNodes, type AclNode } from './acl-nodes.ts';
-import { targetsOf, userImpact, type AclUserData } from './plan.ts';
+import { testFreshNodeLogins } from '../nodes/passwords.ts';
+import { clientsOfAclUser, readNodeAclStates, unresponsiveNodes, type NodeAclState } from './acl-nodes.ts';
+import { desiredAclUserByNode, aclChangeClientImpact, type AclUserPlanData } from './plan.ts';
 
-export function aclChecks(data: AclUserData): readonly CheckStep[] {
+export function aclChecks(data: AclUserPlanData): readonly CheckStep[] {
   return [
     check('all', async (context) => {
-      const silent = await silentNodes(context);
+      const silent = await unresponsiveNodes(context);
       return silent.length === 0
         ? { ok: true, text: text('all.ok', { nodes: data.nodes.length }) }
         : { ok: false, text: text('all.silent', { nodes: someOf(silent) }) };
     }),
-    check('replication', async (context) => staysLinked(data, await readAclNodes(context))),
-    check('marsad', async (context) => staysSignedIn(context, data, await readAclNodes(context))),
+    check('replication', async (context) => staysLinked(data, await readNodeAclStates(context))),
+    check('marsad', async (context) => staysSignedIn(context, data, await readNodeAclStates(context))),
     ...(data.change === 'retire'
-      ? [check('clients', async (context) => hasOtherPassword(context, data, await readAclNodes(context)))]
+      ? [check('clients', async (context) => hasOtherPassword(context, data, await readNodeAclStates(context)))]
       : []),
-    userImpact.check(data),
+    aclChangeClientImpact.check(data),
   ];
 }
 
 /** After a failover any node may have to copy from any other: whoever could sign in before must be able to afterwards. */
-function staysLinked(data: AclUserData, nodes: readonly AclNode[]): Reading {
+function staysLinked(data: AclUserPlanData, nodes: readonly NodeAclState[]): Reading {
   if (nodes.length === 1) return { ok: true, text: text('replication.alone') };
-  const target = targetsOf(data, nodes);
+  const target = desiredAclUserByNode(data, nodes);
   const lost = nodes.filter(({ login }) =>
     nodes.some(({ label, users }) => {
       const after = new Map(users);
@@ -48,8 +48,12 @@ function staysLinked(data: AclUserData, nodes: readonly AclNode[]): Reading {
   };
 }
 
-async function staysSignedIn(context: RunbookContext, data: AclUserData, nodes: readonly AclNode[]): Promise<Reading> {
-  const target = targetsOf(data, nodes);
+async function staysSignedIn(
+  context: RunbookContext,
+  data: AclUserPlanData,
+  nodes: readonly NodeAclState[],
+): Promise<Reading> {
+  const target = desiredAclUserByNode(data, nodes);
   const own = nodes.filter(({ marsad }) => marsad === data.user);
   if (own.length === 0) return { ok: true, text: text('marsad.other') };
   let isSure = true;
@@ -81,20 +85,20 @@ function isPasswordKept(context: RunbookContext, nodeId: string, before: AclUser
 /** If the newest password is the one that the nodes gave themselves, no application knows it. */
 async function hasOtherPassword(
   context: RunbookContext,
-  { user }: AclUserData,
-  nodes: readonly AclNode[],
+  { user }: AclUserPlanData,
+  nodes: readonly NodeAclState[],
 ): Promise<Reading> {
   const isOwnOfNodes = nodes.some(({ users, login }) => login.password === users.get(user)?.passwords.at(-1));
   if (!isOwnOfNodes) return { ok: true, text: text('clients.ok') };
-  const others = (await clientsOf(context, nodes, user)).filter((line) => !/ flags=[A-Za-z]*[SM]/.test(line));
+  const others = (await clientsOfAclUser(context, nodes, user)).filter((line) => !/ flags=[A-Za-z]*[SM]/.test(line));
   if (others.length === 0) return { ok: true, text: text('clients.none') };
   return { ok: false, text: text('clients.left', { user, clients: others.length }) };
 }
 
 /** Tries a new connection to each node where Marsad is this user. */
-export async function canStillSignIn(context: StepContext, { user, nodes }: AclUserData): Promise<Reading> {
+export async function checkMarsadCanSignIn(context: StepContext, { user, nodes }: AclUserPlanData): Promise<Reading> {
   const names = await Promise.all(nodes.map(({ id }) => redisOf(context).command(id, ['ACL', 'WHOAMI'])));
-  await signInAnew(
+  await testFreshNodeLogins(
     context,
     nodes.filter((_, index) => names[index] === user).map(({ id }) => id),
   );

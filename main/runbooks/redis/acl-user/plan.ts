@@ -10,15 +10,15 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { findNode } from '../failover/plan.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { clientsOf, readAclNodes, type AclNode } from './acl-nodes.ts';
-import { isForbiddenRule, targetOf, type AclUserChange } from './target.ts';
-import { harmful, Impact, notable, type WithImpact } from '../parity/findings.ts';
-import { refusedUsers } from '../parity/compare-access.ts';
-import { traitsOf } from '../parity/node-traits.ts';
-import { clientImpact } from '../parity/parity.ts';
+import { clientsOfAclUser, readNodeAclStates, type NodeAclState } from './acl-nodes.ts';
+import { isForbiddenAclRule, desiredAclUser, type AclUserChange } from './target.ts';
+import { harmfulFinding, ClientImpactPolicy, warningFinding, type WithClientImpactPolicy } from '../parity/findings.ts';
+import { aclUsersLosingAccess } from '../parity/compare-access.ts';
+import { readNodeConfigSnapshot } from '../parity/node-traits.ts';
+import { defineClientImpactCheck } from '../parity/parity.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 
-export const Parameters = z.strictObject({
+export const AclUserParameters = z.strictObject({
   user: z
     .string()
     .trim()
@@ -33,37 +33,37 @@ export const Parameters = z.strictObject({
     .regex(/^[0-9a-f]{64}$/, 'SHA-256')
     .optional(),
   from: z.string().optional(),
-  impact: Impact,
+  impact: ClientImpactPolicy,
 });
 
-export interface ChangedNode extends ServerName {
-  readonly keeps: AclNode['keeps'];
+export interface AclChangeNode extends ServerName {
+  readonly keeps: NodeAclState['keeps'];
   /** Null: it had no such user when the run began. */
   readonly wasOn: boolean | null;
 }
 
-export interface AclUserData extends WithImpact {
+export interface AclUserPlanData extends WithClientImpactPolicy {
   readonly user: string;
   readonly change: AclUserChange['kind'];
   readonly rules: string | null;
   /** This is the SHA-256 of the new password. */
   readonly password: string | null;
   readonly from: ServerName | null;
-  readonly nodes: readonly ChangedNode[];
+  readonly nodes: readonly AclChangeNode[];
 }
 
 export async function planAclUser(
   context: RunbookContext,
-  parameters: z.output<typeof Parameters>,
-): Promise<PlanDraft<AclUserData>> {
+  parameters: z.output<typeof AclUserParameters>,
+): Promise<PlanDraft<AclUserPlanData>> {
   const { user, change, password = null } = parameters;
   const rules = parameters.rules || null; // an empty field leaves the rules as they are
   if (change === 'set' && rules === null && password === null)
     throw appError('bad_request', 'redis.user-nothing-to-set');
-  if (splitAclRules(rules ?? '').some(isForbiddenRule)) throw appError('bad_request', 'redis.user-rule-forbidden');
-  const nodes = await readAclNodes(context);
+  if (splitAclRules(rules ?? '').some(isForbiddenAclRule)) throw appError('bad_request', 'redis.user-rule-forbidden');
+  const nodes = await readNodeAclStates(context);
   const from = change === 'copy' ? await sourceOf(context, parameters) : null;
-  const data: AclUserData = {
+  const data: AclUserPlanData = {
     user,
     change,
     from,
@@ -72,10 +72,10 @@ export async function planAclUser(
     password: change === 'set' ? password : null,
     nodes: nodes.map(({ id, label, keeps, users }) => ({ id, label, keeps, wasOn: users.get(user)?.isOn ?? null })),
   };
-  const future = targetsOf(data, nodes);
+  const future = desiredAclUserByNode(data, nodes);
   requireSense(data, nodes);
   // Sentinels give their connections such names.
-  const isOfSentinels = (await clientsOf(context, nodes, user)).some((line) => line.includes(' name=sentinel-'));
+  const isOfSentinels = (await clientsOfAclUser(context, nodes, user)).some((line) => line.includes(' name=sentinel-'));
   if (isOfSentinels && nodes.some(({ label }) => future(label)?.isOn !== true))
     throw appError('blocked', 'redis.user-of-sentinels', { user });
   const isOpen = nodes.some(({ users }) => users.get(user)?.isOpen);
@@ -85,11 +85,11 @@ export async function planAclUser(
     title: text(`plan.${change}`, { user }),
     changes: nodes.map(({ label, users }) => ({
       where: label,
-      now: described(users.get(user)),
-      after: described(future(label)),
+      now: describeAclUser(users.get(user)),
+      after: describeAclUser(future(label)),
     })),
     warnings: [
-      ...(await userImpact.warnings(context, data)),
+      ...(await aclChangeClientImpact.warnings(context, data)),
       ...(password !== null && isOpen ? [text('warning.open', { user })] : []),
       ...(password !== null && isOpen && isOwn ? [text('warning.own', { user })] : []),
       ...(password !== null && isOpen && user === 'default' ? [text('warning.protected')] : []),
@@ -107,48 +107,55 @@ export async function planAclUser(
  * Finds applications that are signed in as the user and would be refused. Other checks protect Marsad, replicas and Sentinels. No server
  * tells which password a client used, so retiring old ones only warns.
  */
-export const userImpact = clientImpact(async (context, data: AclUserData) => {
+export const aclChangeClientImpact = defineClientImpactCheck(async (context, data: AclUserPlanData) => {
   const { user } = data;
-  const nodes = await readAclNodes(context);
-  const target = targetsOf(data, nodes);
+  const nodes = await readNodeAclStates(context);
+  const target = desiredAclUserByNode(data, nodes);
   const only = (version: AclUser | undefined) => new Map(version === undefined ? [] : [[user, version]]);
   const affected = await Promise.all(
     nodes.map(async (node) => {
       if (node.marsad === user) return [];
-      const refused = await refusedUsers(
+      const refused = await aclUsersLosingAccess(
         redisOf(context),
-        [await traitsOf(context, node)],
+        [await readNodeConfigSnapshot(context, node)],
         only(node.users.get(user)),
         only(target(node.label)),
       );
       const isHarmless = refused.every(({ kind }) => kind === 'unusedRules');
-      const clients = isHarmless ? [] : await clientsOf(context, [node], user);
+      const clients = isHarmless ? [] : await clientsOfAclUser(context, [node], user);
       return clients.some((line) => !/ flags=[A-Za-z]*[SM]| name=sentinel-/.test(line)) ? [node.label] : [];
     }),
   );
   const labels = affected.flat();
   if (labels.length === 0) return [];
   return [
-    data.change === 'retire' ? notable('oldPassword', { user }) : harmful('lockedOut', { user, nodes: someOf(labels) }),
+    data.change === 'retire'
+      ? warningFinding('oldPassword', { user })
+      : harmfulFinding('lockedOut', { user, nodes: someOf(labels) }),
   ];
 });
 
-async function sourceOf(context: RunbookContext, { from }: z.output<typeof Parameters>): Promise<ServerName> {
+async function sourceOf(context: RunbookContext, { from }: z.output<typeof AclUserParameters>): Promise<ServerName> {
   if (from === undefined) throw appError('bad_request', 'redis.user-copy-from');
   const node = findNode(await clusterReading(context), from);
   return { id: node.id, label: formatAddress(node) };
 }
 
 /** What the user will be on each node, by its label. Throws where the node to copy from has no such user. */
-export function targetsOf(data: AclUserData, nodes: readonly AclNode[]): (label: string) => AclUser | undefined {
-  const change = changeOf(data, nodes);
-  const targets = new Map(nodes.map(({ label, users }) => [label, targetOf(data.user, users.get(data.user), change)]));
+export function desiredAclUserByNode(
+  data: AclUserPlanData,
+  nodes: readonly NodeAclState[],
+): (label: string) => AclUser | undefined {
+  const change = toAclUserChange(data, nodes);
+  const targets = new Map(
+    nodes.map(({ label, users }) => [label, desiredAclUser(data.user, users.get(data.user), change)]),
+  );
   return (label) => targets.get(label);
 }
 
-export function changeOf(
-  { user, change, rules, password, from }: AclUserData,
-  nodes: readonly AclNode[],
+export function toAclUserChange(
+  { user, change, rules, password, from }: AclUserPlanData,
+  nodes: readonly NodeAclState[],
 ): AclUserChange {
   if (change === 'set') return { kind: change, rules, password };
   if (change === 'delete') return { kind: change };
@@ -164,7 +171,7 @@ export function changeOf(
 }
 
 /** Throws where there is nothing to do, or where nobody can say which password is the newest. */
-function requireSense({ user, change }: AclUserData, nodes: readonly AclNode[]): void {
+function requireSense({ user, change }: AclUserPlanData, nodes: readonly NodeAclState[]): void {
   // What stands for bytes that are no text would be written back instead of them.
   if (nodes.some(({ users }) => users.get(user)?.words.some((word) => word.includes('\uFFFD'))))
     throw appError('unsupported', 'redis.user-not-text', { user });
@@ -177,7 +184,7 @@ function requireSense({ user, change }: AclUserData, nodes: readonly AclNode[]):
   if (all[0]!.passwords.length < 2) throw appError('bad_request', 'redis.user-one-password', { user });
 }
 
-export function described(user: AclUser | undefined): Text {
+export function describeAclUser(user: AclUser | undefined): Text {
   if (user === undefined) return text('user.none');
   const rules = user.rules === '' ? '-@all' : user.rules;
   const words = user.isOn ? rules : `off ${rules}`;

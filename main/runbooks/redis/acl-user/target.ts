@@ -13,7 +13,7 @@ export type AclUserChange =
   | { readonly kind: 'delete' };
 
 /** `before`: undefined where the node has no such user. Undefined: it is to have none. */
-export function targetOf(name: string, before: AclUser | undefined, change: AclUserChange): AclUser | undefined {
+export function desiredAclUser(name: string, before: AclUser | undefined, change: AclUserChange): AclUser | undefined {
   switch (change.kind) {
     case 'delete':
       return undefined;
@@ -46,7 +46,7 @@ export function targetOf(name: string, before: AclUser | undefined, change: AclU
 const isSwitch = (word: string): boolean => /^(on|off)$/i.test(word);
 
 /** They would stand in plans and journals, or undo what this runbook does with care. Never repeats the word. */
-export function isForbiddenRule(word: string): boolean {
-  if (word.startsWith('(')) return splitAclRules(word.slice(1, -1)).some(isForbiddenRule);
+export function isForbiddenAclRule(word: string): boolean {
+  if (word.startsWith('(')) return splitAclRules(word.slice(1, -1)).some(isForbiddenAclRule);
   return /^[><#!]/.test(word) || ['nopass', 'resetpass', 'reset'].includes(word.toLowerCase());
 }

@@ -6,38 +6,40 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import { defineRunbook, type ActStep, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, choice, field, wordsIn, verdictOf } from '../../parts.ts';
+import { check, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import { slotOwners } from '../failover/plan.ts';
-import { copiesStep, followAct, listedStep } from '../nodes/following.ts';
-import { meetNodes, liveMembers, nodeIdOf, strangersAmong, type ServerName } from '../nodes/meeting.ts';
-import { isOlder, readiness, readOutsider } from '../nodes/outsider.ts';
-import { canSignIn } from '../nodes/passwords.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
-import { Parameters, planAddNode, ROLES } from './plan.ts';
-import { isCalm } from '../nodes/meeting.ts';
-import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
-import { joinImpact, usersAct, type AddData } from './users.ts';
+import { verifyReplicasSyncedStep, clusterReplicateStep, verifyNodeListedStep } from '../nodes/following.ts';
+import { meetNodes, liveClusterNodes, nodeIdOf, findUnmetNodePairs, type ServerName } from '../nodes/meeting.ts';
+import { isOlderRedisVersion, checkNodeCanJoin, readUnjoinedNode } from '../nodes/outsider.ts';
+import { checkReplicationAuth } from '../nodes/passwords.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
+import { AddNodeParameters, planAddNode, NEW_NODE_ROLES } from './plan.ts';
+import { checkMembershipStable } from '../nodes/meeting.ts';
+import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { addNodeClientImpact, copyAclUsersStep, type AddNodePlanData } from './users.ts';
 
-export const redisAddNode = defineRunbook({
+export const redisAddNodeRunbook = defineRunbook({
   id: 'redis.add-node',
   area: 'redis',
   effect: 'write',
-  intends: (data: AddData) => ['reduces-redundancy', ...acceptedIn(data)],
+  intends: (data: AddNodePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [
     { ...field('server', 'redis-server'), required: true },
-    choice('role', 'replica', ROLES),
+    choiceField('role', 'replica', NEW_NODE_ROLES),
     { ...field('primary', 'redis-primary'), when: { name: 'role', in: ['replica'] } },
-    IMPACT_FIELD,
+    CLIENT_IMPACT_FIELD,
   ],
-  parameters: Parameters,
+  parameters: AddNodeParameters,
   plan: planAddNode,
-  steps: (data: AddData): readonly Step[] => [
-    check('server', async (context) => readiness(context, data.server.label, await clusterNow(context))),
-    check('password', async (context) => canSignIn(context, [...(await liveMembers(context)), data.server])),
-    check('calm', isCalm),
-    joinImpact.check(data),
-    usersAct(data),
+  steps: (data: AddNodePlanData): readonly Step[] => [
+    check('server', async (context) => checkNodeCanJoin(context, data.server.label, await clusterNow(context))),
+    check('password', async (context) =>
+      checkReplicationAuth(context, [...(await liveClusterNodes(context)), data.server]),
+    ),
+    check('calm', checkMembershipStable),
+    addNodeClientImpact.check(data),
+    copyAclUsersStep(data),
     ...(data.primary === null ? [functionsAct(data.server)] : []),
     {
       kind: 'act',
@@ -46,13 +48,13 @@ export const redisAddNode = defineRunbook({
       commands: [
         {
           where: data.server.label,
-          command: redisCli(data.server.label, 'CLUSTER', 'MEET', '<ip>', '<port>', '<bus port>'),
+          command: formatRedisCliCommand(data.server.label, 'CLUSTER', 'MEET', '<ip>', '<port>', '<bus port>'),
         },
       ],
       cancellable: true,
       observe: (context) =>
-        verdictOf(async () => {
-          const strangers = await strangersAmong(context, await withMembers(context, data.server));
+        stepCompletionVerdict(async () => {
+          const strangers = await findUnmetNodePairs(context, await withMembers(context, data.server));
           return strangers.length === 0;
         }),
       async act(context) {
@@ -64,26 +66,26 @@ export const redisAddNode = defineRunbook({
     ...(data.primary === null
       ? []
       : [
-          followAct('follow', text('act.follow', { primary: data.primary.label }), [
+          clusterReplicateStep('follow', text('act.follow', { primary: data.primary.label }), [
             { replica: data.server, primary: data.primary },
           ]),
-          copiesStep('copies', text('verify.copies'), [data.server]),
+          verifyReplicasSyncedStep('copies', text('verify.copies'), [data.server]),
         ]),
-    listedStep({ server: data.server, primary: data.primary }),
+    verifyNodeListedStep({ server: data.server, primary: data.primary }),
   ],
 });
 
 /** Asks members first. The server itself may be among those that the console reads already. */
 async function withMembers(context: RunbookContext, server: ServerName): Promise<readonly ServerName[]> {
   const own = await nodeIdOf(context, server);
-  return [...(await liveMembers(context)).filter(({ id }) => id !== own), server];
+  return [...(await liveClusterNodes(context)).filter(({ id }) => id !== own), server];
 }
 
 /** Slots and copies may come from any of them, so the newest version counts. */
 async function clusterNow(context: RunbookContext) {
   const reading = await clusterReading(context);
   const versions = slotOwners(reading).flatMap(({ version }) => (version === '' ? [] : [version]));
-  const version = versions.reduce((newest, next) => (isOlder(newest, next) ? next : newest), '0');
+  const version = versions.reduce((newest, next) => (isOlderRedisVersion(newest, next) ? next : newest), '0');
   return { ids: Object.keys(reading.nodes), version };
 }
 
@@ -95,8 +97,11 @@ function functionsAct(server: ServerName): ActStep {
     title: text('act.functions'),
     cancellable: true,
     observe: (context) =>
-      verdictOf(async () => {
-        const [theirs, { functions }] = await Promise.all([librariesOf(context), readOutsider(context, server.label)]);
+      stepCompletionVerdict(async () => {
+        const [theirs, { functions }] = await Promise.all([
+          librariesOf(context),
+          readUnjoinedNode(context, server.label),
+        ]);
         return functions >= theirs.count;
       }),
     async act(context) {

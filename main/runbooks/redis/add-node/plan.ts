@@ -8,30 +8,30 @@ import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { unjoinedNodeId, type RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { hostsOf, neediestPrimary, replicasOf, requirePrimary } from '../nodes/following.ts';
+import { announcedHostsByNode, primaryWithFewestReplicas, replicasOf, requirePrimary } from '../nodes/following.ts';
 import { nodeIdOf } from '../nodes/meeting.ts';
-import { offer } from '../../parts.ts';
-import { serverAddress } from '../../server-address.ts';
-import { Impact } from '../parity/findings.ts';
-import { joinImpact, type AddData } from './users.ts';
+import { runbookOffer } from '../../parts.ts';
+import { serverAddressSchema } from '../../server-address.ts';
+import { ClientImpactPolicy } from '../parity/findings.ts';
+import { addNodeClientImpact, type AddNodePlanData } from './users.ts';
 
-export const ROLES = ['replica', 'primary'] as const;
+export const NEW_NODE_ROLES = ['replica', 'primary'] as const;
 
-export const Parameters = z.strictObject({
-  server: serverAddress(6379),
-  role: z.enum(ROLES).default('replica'),
+export const AddNodeParameters = z.strictObject({
+  server: serverAddressSchema(6379),
+  role: z.enum(NEW_NODE_ROLES).default('replica'),
   primary: z.string().optional(),
-  impact: Impact,
+  impact: ClientImpactPolicy,
 });
 
 export async function planAddNode(
   context: RunbookContext,
-  { server: address, role, primary: wanted, impact }: z.output<typeof Parameters>,
-): Promise<PlanDraft<AddData>> {
+  { server: address, role, primary: wanted, impact }: z.output<typeof AddNodeParameters>,
+): Promise<PlanDraft<AddNodePlanData>> {
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
   const { host } = parseAddress(address);
-  const hosts = await hostsOf(context, reading);
+  const hosts = await announcedHostsByNode(context, reading);
   const primary = role === 'primary' ? null : choosePrimary(reading, hosts, host, wanted);
   const label = primary === null ? '' : formatAddress(primary);
   const isChosen = primary !== null && !wanted;
@@ -40,13 +40,13 @@ export async function planAddNode(
     ? text('after.chosen', { primary: label, replicas: replicasOf(reading, primary.id).length })
     : text(`after.${role}`, { primary: label });
   const silent = Object.values(reading.nodes).filter(({ presence }) => presence !== 'live');
-  const data: AddData = {
+  const data: AddNodePlanData = {
     server: { id: unjoinedNodeId(address), label: address },
     primary: primary === null ? null : { id: primary.id, label },
     impact,
   };
   const warnings: Text[] = [
-    ...(await joinImpact.warnings(context, data)),
+    ...(await addNodeClientImpact.warnings(context, data)),
     ...(primary !== null && hosts.get(primary.id) === host ? [text('warning.sameHost', { host })] : []),
     ...(silent.length > 0 ? [text('warning.silent', { nodes: someOf(silent.map(formatAddress)) })] : []),
     ...(primary === null ? [text('warning.noSlots')] : []),
@@ -64,11 +64,11 @@ export async function planAddNode(
 
 /** A new primary serves nothing until it has slots. It had better get its replica before them. */
 async function nextFor(context: RunbookContext, address: string, primary: RedisNode | null) {
-  const slots = offer('slots', 'redis.rebalance', {}, { primary: primary ? formatAddress(primary) : address });
+  const slots = runbookOffer('slots', 'redis.rebalance', {}, { primary: primary ? formatAddress(primary) : address });
   if (primary !== null) return isWithoutSlots(primary) ? [slots] : [];
   // The cluster may know it by another address than the one that was typed. Where it does not answer, a check says so.
   const id = await nodeIdOf(context, { id: unjoinedNodeId(address), label: address }).catch(() => address);
-  return [offer('replica', 'redis.add-node', { server: '', role: 'replica', primary: id }), slots];
+  return [runbookOffer('replica', 'redis.add-node', { server: '', role: 'replica', primary: id }), slots];
 }
 
 const isWithoutSlots = ({ role, ranges, presence }: RedisNode): boolean =>
@@ -81,7 +81,7 @@ function choosePrimary(
   wanted: string | undefined,
 ): RedisNode {
   if (wanted === undefined || wanted === '') {
-    const primary = neediestPrimary(reading, hosts, { host });
+    const primary = primaryWithFewestReplicas(reading, hosts, { host });
     if (primary) return primary;
     throw appError('blocked', 'redis.no-shard-for-replica');
   }

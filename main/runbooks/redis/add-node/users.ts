@@ -11,11 +11,16 @@ import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runb
 import { journalledAct } from '../../parts.ts';
 import { slotOwners } from '../failover/plan.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { notable, type WithImpact } from '../parity/findings.ts';
-import { traitsOf } from '../parity/node-traits.ts';
-import { clientImpact, compareNodes, unlessSilent, type NodePair } from '../parity/parity.ts';
+import { warningFinding, type WithClientImpactPolicy } from '../parity/findings.ts';
+import { readNodeConfigSnapshot } from '../parity/node-traits.ts';
+import {
+  defineClientImpactCheck,
+  compareNodeConfigs,
+  findingsUnlessUnreachable,
+  type NodeComparisonPair,
+} from '../parity/parity.ts';
 
-export interface AddData extends WithImpact {
+export interface AddNodePlanData extends WithClientImpactPolicy {
   readonly server: ServerName;
   /** The primary that it will follow; null: it becomes a primary itself. */
   readonly primary: ServerName | null;
@@ -24,7 +29,10 @@ export interface AddData extends WithImpact {
 const SAVE_TIMEOUT_MS = 20_000;
 
 /** Its own primary if that one serves clients, else any primary that does. */
-async function pairOf(context: RunbookContext, { server, primary }: AddData): Promise<NodePair | undefined> {
+async function pairOf(
+  context: RunbookContext,
+  { server, primary }: AddNodePlanData,
+): Promise<NodeComparisonPair | undefined> {
   const owners = slotOwners(await clusterReading(context))
     .filter(({ presence }) => presence === 'live')
     .toSorted((a, b) => (a.id < b.id ? -1 : 1));
@@ -35,8 +43,11 @@ async function pairOf(context: RunbookContext, { server, primary }: AddData): Pr
 }
 
 /** The users that the server lacks, if Marsad may create them there. Users that it has are never overwritten. */
-async function usersToCopy(context: RunbookContext, pair: NodePair): Promise<readonly AclUser[]> {
-  const [{ users }, node] = await Promise.all([traitsOf(context, pair.serving), traitsOf(context, pair.node)]);
+async function usersToCopy(context: RunbookContext, pair: NodeComparisonPair): Promise<readonly AclUser[]> {
+  const [{ users }, node] = await Promise.all([
+    readNodeConfigSnapshot(context, pair.serving),
+    readNodeConfigSnapshot(context, pair.node),
+  ]);
   if (users === null || node.users === null) return [];
   if (!aclAllowsCommand(node.users.get(node.marsad ?? '')?.rules ?? '', 'acl|setuser')) return [];
   return aclUserDifferences(users, node.users).flatMap(({ user, kind }) =>
@@ -44,21 +55,21 @@ async function usersToCopy(context: RunbookContext, pair: NodePair): Promise<rea
   );
 }
 
-export const joinImpact = clientImpact(async (context, data: AddData) => {
+export const addNodeClientImpact = defineClientImpactCheck(async (context, data: AddNodePlanData) => {
   const pair = await pairOf(context, data);
   if (pair === undefined) return [];
-  return unlessSilent(data.server, async () => {
+  return findingsUnlessUnreachable(data.server, async () => {
     const copied = (await usersToCopy(context, pair)).map(({ name }) => name);
-    const left = (await compareNodes(context, [pair]))
+    const left = (await compareNodeConfigs(context, [pair]))
       .filter((finding) => !copied.includes(String(finding.text.values?.['user'])))
       // The offered runbooks reach only members. A primary without slots serves nobody, and a slot move compares it again.
       .map((finding) => ({ text: finding.text, isHarmful: finding.isHarmful && pair.role === 'replica' }));
     const values = { node: data.server.label, serving: pair.serving.label, users: someOf(copied) };
-    return copied.length === 0 ? left : [notable('usersCopied', values), ...left];
+    return copied.length === 0 ? left : [warningFinding('usersCopied', values), ...left];
   });
 });
 
-export function usersAct(data: AddData): ActStep {
+export function copyAclUsersStep(data: AddNodePlanData): ActStep {
   return journalledAct(`users ${data.server.label}`, {
     id: 'users',
     title: text('act.users'),
@@ -75,7 +86,7 @@ export function usersAct(data: AddData): ActStep {
 }
 
 async function saveUsers(context: StepContext, server: ServerName): Promise<boolean> {
-  const { settings, info } = await traitsOf(context, server);
+  const { settings, info } = await readNodeConfigSnapshot(context, server);
   const hasAclFile = Boolean(settings?.get('aclfile'));
   if (!hasAclFile && !info.get('config_file')) return false;
   const save = hasAclFile ? ['ACL', 'SAVE'] : ['CONFIG', 'REWRITE'];

@@ -12,11 +12,11 @@ import { sentinelGroup } from '../sentinels/group.ts';
 const GOSSIP_MS = 60_000;
 
 /** A node tells of its new role only with its pings, which take up to half the node timeout to reach all others. */
-export const nodesAgree = (): VerifyStep =>
+export const verifyNodesAgreeStep = (): VerifyStep =>
   agreementStep(text('verify.agreement'), async (context) => amongNodes(await clusterReading(context)));
 
 /** The leader names the new primary before its failover is over. Then it connects to all replicas anew, and promotes none until it has. */
-export const sentinelsAgree = (): VerifyStep =>
+export const verifySentinelsAgreeStep = (): VerifyStep =>
   agreementStep(text('verify.agreementSentinels'), async (context) => amongSentinels(await sentinelGroup(context)));
 
 /** The change itself has worked by now, so nodes that are late do not fail the run: it ends as incomplete, and names them. */

@@ -15,12 +15,12 @@ import { routeCommandToNode, parseRedisCommandLine } from '../../../redis/typed/
 import { formatRedisReply, redactRedisReply } from '../../../redis/typed/reply-text.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { busyServers } from '../kill-script/busy-servers.ts';
-import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
+import { serversBlockedByScript } from '../kill-script/busy-servers.ts';
+import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { scopeOf } from './scope.ts';
+import { commandDatabaseScope } from './scope.ts';
 
-interface CommandData extends InDatabase {
+interface CommandData extends WithRedisDatabase {
   readonly node: ServerName;
   /** The command exactly as the operator typed it. */
   readonly command: string;
@@ -34,18 +34,18 @@ const HEALING = [...KILLING, 'CLUSTER MEET', 'CLIENT UNPAUSE'];
 const SHOWN_CHARACTERS = 500;
 const ANSWER_TIMEOUT_MS = 60_000;
 
-export const redisCommand = defineRunbook({
+export const redisCommandRunbook = defineRunbook({
   id: 'redis.command',
   area: 'redis',
   effect: 'destroy',
   database: ({ database = 0, isServerWide }: CommandData) => (isServerWide ? undefined : database),
   intends: () => ['removes-keys', 'changes-settings'],
   texts: wordsIn(import.meta.dirname),
-  fields: [{ ...field('command', 'text'), required: true }, field('node', 'text'), databaseField],
+  fields: [{ ...field('command', 'text'), required: true }, field('node', 'text'), redisDatabaseField],
   parameters: z.strictObject({
     command: z.string().min(1).max(10_000),
     node: z.string().max(300).default(''),
-    database: Database,
+    database: RedisDatabaseParameter,
   }),
   healsRedis: ({ command }: CommandData) => HEALING.includes(redisCommandName(parseRedisCommandLine(command))),
   async plan(context, { node: wanted, command, database: chosen }) {
@@ -59,7 +59,11 @@ export const redisCommand = defineRunbook({
       );
     const node = await receiverOf(context, wanted, words);
     const { label } = node;
-    const { database, title, isServerWide = false } = scopeOf(words, label, databaseOf(context.profile, chosen));
+    const {
+      database,
+      title,
+      isServerWide = false,
+    } = commandDatabaseScope(words, label, databaseOf(context.profile, chosen));
     await requireDatabase(redisOf(context), node.id, database);
     return {
       title,
@@ -94,7 +98,7 @@ export const redisCommand = defineRunbook({
 });
 
 async function receiverOf(context: RunbookContext, wanted: string, command: RedisCommand): Promise<ServerName> {
-  const busy = KILLING.includes(redisCommandName(command)) ? await busyServers(context, wanted) : [];
+  const busy = KILLING.includes(redisCommandName(command)) ? await serversBlockedByScript(context, wanted) : [];
   if (busy.length === 1) return busy[0]!;
   const nodes = presentIn((await redisReading(context)).nodes);
   const node = await routeCommandToNode(redisOf(context), nodes, { wanted, command, needsKey: true });

@@ -13,7 +13,7 @@ const SERVER_COMMANDS: ReadonlySet<string> = new Set(
 /** In Valkey 9 these two subcommands of CLUSTER answer for the selected database. */
 const KEYS_IN_SLOT = /^(COUNT|GET)KEYSINSLOT$/;
 
-export interface CommandScope {
+export interface CommandDatabaseScope {
   /** The database that the connection selects. */
   readonly database: number;
   readonly isServerWide?: true;
@@ -21,7 +21,7 @@ export interface CommandScope {
 }
 
 /** Throws `bad_request` for SELECT: the run's connection ends with the command, so it would change nothing. */
-export function scopeOf(command: RedisCommand, node: string, database: number): CommandScope {
+export function commandDatabaseScope(command: RedisCommand, node: string, database: number): CommandDatabaseScope {
   const [name = '', ...rest] = command.map((word) => String(word).toUpperCase());
   const values = { name, node };
   if (name === 'SELECT') throw appError('bad_request', 'redis.select-as-command');

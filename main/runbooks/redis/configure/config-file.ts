@@ -6,14 +6,14 @@ import { readRegularFile } from '../../../kit/files/plain-file.ts';
 import { processCommandLine } from '../../../kit/platform/process-table.ts';
 import type { RedisInfo } from '../../../redis/reading/parse-info.ts';
 import { parseRedisCommandLine } from '../../../redis/typed/typed-command.ts';
-import { settingName } from './settings.ts';
+import { canonicalSettingName } from './settings.ts';
 import usual from './usual-settings.json' with { type: 'json' };
 
-/** By the names of {@link settingName}. */
-export type FileSettings = ReadonlyMap<string, string>;
+/** By the names of {@link canonicalSettingName}. */
+export type RedisConfSettings = ReadonlyMap<string, string>;
 
 /** `info`: what the node says of itself in INFO. */
-export async function settingsInFile(info: RedisInfo): Promise<FileSettings | UnknownFile['why']> {
+export async function readRedisConfSettings(info: RedisInfo): Promise<RedisConfSettings | UnknownFile['why']> {
   const path = info.get('config_file') ?? '';
   if (path === '') return 'none';
   // The same path on another machine, or outside of its container, is another file.
@@ -22,14 +22,14 @@ export async function settingsInFile(info: RedisInfo): Promise<FileSettings | Un
     /redis|valkey/.test(process) && [path, `:${info.get('tcp_port')} `].some((sign) => `${process} `.includes(sign));
   if (!isHere) return 'elsewhere';
   try {
-    return parseConfigFile(await linesOf(path));
+    return parseRedisConf(await linesOf(path));
   } catch {
     return 'unreadable';
   }
 }
 
 /** The names of the users in the ACL file, or else in the configuration file, of a node on this machine. Null if the file cannot be read. */
-export async function usersInFiles(info: RedisInfo, aclFile: string): Promise<ReadonlySet<string> | null> {
+export async function readPersistedAclUsers(info: RedisInfo, aclFile: string): Promise<ReadonlySet<string> | null> {
   const lines = await linesOf(aclFile || (info.get('config_file') ?? '')).catch(() => null);
   return lines && new Set(lines.flatMap((line) => /^\s*user\s+"?([^\s"]+)/i.exec(line)?.[1] ?? []));
 }
@@ -50,14 +50,14 @@ async function linesOf(path: string, depth = 0): Promise<readonly string[]> {
 }
 
 /** Pure. What the file does not say is as in every Redis, where all versions agree on it; else it is left out. */
-export function parseConfigFile(lines: readonly string[]): FileSettings {
+export function parseRedisConf(lines: readonly string[]): RedisConfSettings {
   const settings = new Map<string, string>(Object.entries(usual));
   const buffers = new Map(classesOf(usual['client-output-buffer-limit']));
   let saves: string | undefined;
   for (const line of lines.map((each) => each.trim())) {
     if (line === '' || line.startsWith('#')) continue;
     const [first, ...rest] = parseRedisCommandLine(line).map(String);
-    const name = settingName(first!);
+    const name = canonicalSettingName(first!);
     const value = rest.join(' ');
     // Each line of these two adds to those before it.
     if (name === 'save') settings.set(name, (saves = value === '' ? '' : `${saves ?? ''} ${value}`.trim()));

@@ -5,50 +5,57 @@ import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
-import { signInAnew } from '../nodes/passwords.ts';
-import { Parameters, planConfigure, settingOn, shown, type ConfiguredNode, type ConfigureData } from './plan.ts';
-import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
-import { settingImpact } from './impact.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
+import { testFreshNodeLogins } from '../nodes/passwords.ts';
+import {
+  RedisConfigureParameters,
+  planRedisConfigure,
+  readNodeSetting,
+  formatSettingValue,
+  type ConfigSetTargetNode,
+  type RedisConfigurePlanData,
+} from './plan.ts';
+import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { configSetClientImpact } from './impact.ts';
 
 /** The journal's name for what the nodes made of the value: `64mb` reads back as a number of bytes. */
 const AS_READ = 'as-read';
 /** From here on, files may have the new value. */
 const REWRITING = 'rewriting';
 
-export const redisConfigure = defineRunbook({
+export const redisConfigureRunbook = defineRunbook({
   id: 'redis.configure',
   area: 'redis',
   effect: 'write',
-  intends: (data: ConfigureData) => ['changes-settings', ...acceptedIn(data)],
+  intends: (data: RedisConfigurePlanData) => ['changes-settings', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
   fields: [
     { ...field('setting', 'text'), required: true },
     { ...field('value', 'text'), required: true },
-    IMPACT_FIELD,
+    CLIENT_IMPACT_FIELD,
   ],
-  parameters: Parameters,
-  plan: planConfigure,
-  steps: (data: ConfigureData): readonly Step[] => [
+  parameters: RedisConfigureParameters,
+  plan: planRedisConfigure,
+  steps: (data: RedisConfigurePlanData): readonly Step[] => [
     check('same', async (context) => {
-      const now = await Promise.all(data.nodes.map((node) => settingOn(context, node.id, data.setting)));
+      const now = await Promise.all(data.nodes.map((node) => readNodeSetting(context, node.id, data.setting)));
       const isSame = now.every((value, index) => value === data.nodes[index]!.before);
       return { ok: isSame, text: text(isSame ? 'same.ok' : 'same.changed') };
     }),
-    settingImpact.check(data),
+    configSetClientImpact.check(data),
     {
       kind: 'act',
       id: 'set',
       title: text('act.set', { setting: data.setting }),
       commands: data.nodes.map(({ label }) => ({
         where: label,
-        command: redisCli(label, 'CONFIG', 'SET', data.setting, data.value),
+        command: formatRedisCliCommand(label, 'CONFIG', 'SET', data.setting, data.value),
       })),
       cancellable: true,
       async observe(context) {
         const known = context.recorded(AS_READ) as readonly string[] | undefined;
         if (known === undefined) return 'not-done';
-        const now = await Promise.all(data.nodes.map((node) => settingOn(context, node.id, data.setting)));
+        const now = await Promise.all(data.nodes.map((node) => readNodeSetting(context, node.id, data.setting)));
         return now.every((value, index) => value === known[index]) ? 'done' : 'not-done';
       },
       act: (context) => setEverywhere(context, data),
@@ -63,7 +70,7 @@ export const redisConfigure = defineRunbook({
       pollMs: 500,
       // `maxclients`, `protected-mode` and TLS can shut everybody out who is not connected yet. What fails here is undone.
       async read(context) {
-        await signInAnew(
+        await testFreshNodeLogins(
           context,
           data.nodes.map(({ id }) => id),
         );
@@ -88,19 +95,19 @@ export const redisConfigure = defineRunbook({
 });
 
 /** One after the other: a value that a node refuses, or cannot bear, has reached no other. */
-async function setEverywhere(context: StepContext, { setting, value, nodes }: ConfigureData) {
+async function setEverywhere(context: StepContext, { setting, value, nodes }: RedisConfigurePlanData) {
   const asRead: (string | null)[] = [];
   for (const node of nodes) {
     context.signal.throwIfAborted();
     await redisOf(context).command(node.id, ['CONFIG', 'SET', setting, value]);
-    asRead.push(await settingOn(context, node.id, setting));
+    asRead.push(await readNodeSetting(context, node.id, setting));
   }
   await context.record(AS_READ, asRead);
-  return text('setting.is', { setting, value: shown(asRead[0] ?? '') });
+  return text('setting.is', { setting, value: formatSettingValue(asRead[0] ?? '') });
 }
 
 /** A node whose file cannot be written has the value until its next restart. */
-async function rewrite(context: StepContext, nodes: readonly ConfiguredNode[]) {
+async function rewrite(context: StepContext, nodes: readonly ConfigSetTargetNode[]) {
   const withFile = nodes.filter(({ hasFile }) => hasFile);
   const results = await Promise.allSettled(
     withFile.map(({ id }) => redisOf(context).command(id, ['CONFIG', 'REWRITE'])),
@@ -116,10 +123,10 @@ async function rewrite(context: StepContext, nodes: readonly ConfiguredNode[]) {
 }
 
 /** One node that is down keeps no other from its old value. Throws with the names of those that could not be asked. */
-async function putBack(context: StepContext, { setting, nodes }: ConfigureData): Promise<void> {
+async function putBack(context: StepContext, { setting, nodes }: RedisConfigurePlanData): Promise<void> {
   const results = await Promise.allSettled(
     nodes.map(async (node) => {
-      if ((await settingOn(context, node.id, setting)) === node.before) return;
+      if ((await readNodeSetting(context, node.id, setting)) === node.before) return;
       await redisOf(context).command(node.id, ['CONFIG', 'SET', setting, node.before]);
     }),
   );

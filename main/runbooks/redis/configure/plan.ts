@@ -11,39 +11,40 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { driftOf, kindOf, numberIn } from './settings.ts';
-import { Impact, type WithImpact } from '../parity/findings.ts';
-import { settingImpact } from './impact.ts';
+import { findConfigDrift, classifyRedisSetting, parseRedisConfigNumber } from './settings.ts';
+import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
+import { configSetClientImpact } from './impact.ts';
 
-export const Parameters = z.strictObject({
+export const RedisConfigureParameters = z.strictObject({
   setting: z
     .string()
     .trim()
     .toLowerCase()
     .regex(/^[a-z][a-z0-9_-]*$/, 'maxmemory-policy'),
   value: z.string().transform((value) => (value === '""' ? '' : value)),
-  impact: Impact,
+  impact: ClientImpactPolicy,
 });
 
-export interface ConfiguredNode extends ServerName {
+export interface ConfigSetTargetNode extends ServerName {
   readonly before: string;
   /** Started with a file: CONFIG REWRITE can keep the value there. */
   readonly hasFile: boolean;
 }
 
-export interface ConfigureData extends WithImpact {
+export interface RedisConfigurePlanData extends WithClientImpactPolicy {
   readonly setting: string;
   readonly value: string;
   /** Replicas first: what goes wrong goes wrong there. */
-  readonly nodes: readonly ConfiguredNode[];
+  readonly nodes: readonly ConfigSetTargetNode[];
 }
 
-export async function planConfigure(
+export async function planRedisConfigure(
   context: RunbookContext,
-  { setting, value, impact }: z.output<typeof Parameters>,
-): Promise<PlanDraft<ConfigureData>> {
-  const kind = kindOf(setting);
-  if (kind !== 'common') throw appError('bad_request', `redis.setting-${kind}`, { setting, value: shown(value) });
+  { setting, value, impact }: z.output<typeof RedisConfigureParameters>,
+): Promise<PlanDraft<RedisConfigurePlanData>> {
+  const kind = classifyRedisSetting(setting);
+  if (kind !== 'common')
+    throw appError('bad_request', `redis.setting-${kind}`, { setting, value: formatSettingValue(value) });
   const { nodes: all, figures } = await clusterReading(context);
   const live = Object.values(all).filter(({ presence }) => presence === 'live');
   const ordered = live.toSorted(
@@ -65,39 +66,39 @@ export async function planConfigure(
   );
   const silent = presentIn(all).filter(({ presence }) => presence !== 'live');
   const fileless = nodes.filter((node) => !node.hasFile).map(({ label }) => label);
-  const limit = setting === 'maxmemory' ? numberIn(value) : undefined;
+  const limit = setting === 'maxmemory' ? parseRedisConfigNumber(value) : undefined;
   const fuller = nodes.filter(({ id }) => limit && (redisFigure(figures[id], 'usedMemoryBytes') ?? 0) > limit);
-  const drift = driftOf(settings).filter((name) => name !== setting);
+  const drift = findConfigDrift(settings).filter((name) => name !== setting);
   const old = [...new Set(nodes.map(({ before }) => before))];
-  const data: ConfigureData = { setting, value, nodes, impact };
+  const data: RedisConfigurePlanData = { setting, value, nodes, impact };
   return {
-    title: text('plan.title', { setting, value: shown(value) }),
+    title: text('plan.title', { setting, value: formatSettingValue(value) }),
     changes: nodes.map(({ label, before }) => ({
       where: label,
-      now: text('setting.is', { setting, value: shown(before) }),
-      after: text('setting.is', { setting, value: shown(value) }),
+      now: text('setting.is', { setting, value: formatSettingValue(before) }),
+      after: text('setting.is', { setting, value: formatSettingValue(value) }),
     })),
     warnings: [
       ...(fuller.length > 0 ? [text('warning.evicts', { nodes: someOf(fuller.map(({ label }) => label)) })] : []),
-      ...(await settingImpact.warnings(context, data)),
-      ...(old.length > 1 ? [text('warning.differs', { setting, values: someOf(old.map(shown), 5) })] : []),
+      ...(await configSetClientImpact.warnings(context, data)),
+      ...(old.length > 1 ? [text('warning.differs', { setting, values: someOf(old.map(formatSettingValue), 5) })] : []),
       ...(fileless.length > 0 ? [text('warning.noFile', { nodes: someOf(fileless) })] : []),
       ...(silent.length > 0 ? [text('warning.silent', { nodes: someOf(silent.map(formatAddress)) })] : []),
       ...(drift.length > 0 ? [text('warning.drift', { settings: someOf(drift) })] : []),
     ],
-    wayBack: text('wayBack', { setting, values: someOf(old.map(shown), 5) }),
+    wayBack: text('wayBack', { setting, values: someOf(old.map(formatSettingValue), 5) }),
     data,
   };
 }
 
 /** Null where the node does not know the setting. */
-export async function settingOn(context: RunbookContext, id: string, setting: string): Promise<string | null> {
+export async function readNodeSetting(context: RunbookContext, id: string, setting: string): Promise<string | null> {
   const reply = await redisOf(context).command(id, ['CONFIG', 'GET', setting]);
   return Array.isArray(reply) && reply.length > 1 ? String(reply[1]) : null;
 }
 
 /** An empty value would not be seen. */
-export const shown = (value: string): string => (value === '' ? '""' : value);
+export const formatSettingValue = (value: string): string => (value === '' ? '""' : value);
 
 async function settingsOf(context: RunbookContext, id: string): Promise<ReadonlyMap<string, string>> {
   const reply = await redisOf(context).command(id, ['CONFIG', 'GET', '*']);

@@ -17,9 +17,9 @@ const OWN =
 /** Half of a sign-in: it changes together with a secret. */
 const SIGN_IN = /^(master|primary)user$/;
 
-export type SettingKind = 'fixed' | 'own' | 'secret' | 'common';
+export type RedisSettingKind = 'fixed' | 'own' | 'secret' | 'common';
 
-export function kindOf(setting: string): SettingKind {
+export function classifyRedisSetting(setting: string): RedisSettingKind {
   // Secrets would stand in plans, journals and the audit log.
   if (isSecretSetting(setting) || SIGN_IN.test(setting)) return 'secret';
   if (OWN.test(setting)) return 'own';
@@ -37,16 +37,16 @@ const UNITS: Readonly<Record<string, number>> = {
 };
 
 /** `64mb`; undefined where it is no number. */
-export function numberIn(word: string): number | undefined {
+export function parseRedisConfigNumber(word: string): number | undefined {
   const [, digits, unit = ''] = /^(\d+)([kmg]?b?)$/i.exec(word) ?? [];
   return digits === undefined ? undefined : Number(digits) * (UNITS[unit.toLowerCase()] ?? 1);
 }
 
 /** The settings in which these nodes differ, but for those that are each node's own. */
-export function driftOf(nodes: readonly ReadonlyMap<string, string>[]): readonly string[] {
+export function findConfigDrift(nodes: readonly ReadonlyMap<string, string>[]): readonly string[] {
   const names = new Set(nodes.flatMap((settings) => [...settings.keys()]));
   return [...names]
-    .filter((name) => kindOf(name) === 'common' || kindOf(name) === 'fixed')
+    .filter((name) => classifyRedisSetting(name) === 'common' || classifyRedisSetting(name) === 'fixed')
     .filter((name) => !/slave/.test(name)) // older names of the same settings
     .filter((name) => new Set(nodes.flatMap((settings) => settings.get(name) ?? [])).size > 1)
     .toSorted();
@@ -66,15 +66,15 @@ const OTHER_NAMES: readonly (readonly [RegExp, string])[] = [
   [/^min-replica-/, 'min-replicas-'],
 ];
 
-export function settingName(name: string): string {
+export function canonicalSettingName(name: string): string {
   return OTHER_NAMES.reduce((known, [other, usual]) => known.replace(other, usual), name.toLowerCase());
 }
 
 /** `A` in `notify-keyspace-events` stands for all of these. */
 const ALL_EVENTS = [...'g$lshzxetd'];
 
-/** For comparing only. `name`: as {@link settingName} gives it. */
-export function comparable(name: string, value: string): string {
+/** For comparing only. `name`: as {@link canonicalSettingName} gives it. */
+export function normaliseSettingValue(name: string, value: string): string {
   if (name === 'notify-keyspace-events') {
     const isAll = value.includes('A') || ALL_EVENTS.every((event) => value.includes(event));
     const others = [...value].filter((event) => event !== 'A' && !(isAll && ALL_EVENTS.includes(event)));
@@ -82,7 +82,7 @@ export function comparable(name: string, value: string): string {
   }
   return value
     .split(/\s+/)
-    .map((word) => String(numberIn(word) ?? word.toLowerCase().replace('slave', 'replica')))
+    .map((word) => String(parseRedisConfigNumber(word) ?? word.toLowerCase().replace('slave', 'replica')))
     .join(' ')
     .trim();
 }

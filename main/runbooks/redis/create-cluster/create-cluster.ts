@@ -13,51 +13,62 @@ import {
   type Step,
   type StepContext,
 } from '../../../runbook/runbook.ts';
-import { check, checkStep, choice, field, wordsIn, verdictOf } from '../../parts.ts';
-import { copiesStep, followAct, type Following } from '../nodes/following.ts';
-import { meetNodes, strangersAmong, viewFrom, type ServerName } from '../nodes/meeting.ts';
-import { isOlder, readiness, readOutsider } from '../nodes/outsider.ts';
-import { canSignIn } from '../nodes/passwords.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
-import { nameOf, Parameters, planCreateCluster, REPLICAS, type CreateData } from './plan.ts';
+import { check, checkStep, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { verifyReplicasSyncedStep, clusterReplicateStep, type ReplicaAssignment } from '../nodes/following.ts';
+import { meetNodes, findUnmetNodePairs, readClusterNodesFrom, type ServerName } from '../nodes/meeting.ts';
+import { isOlderRedisVersion, checkNodeCanJoin, readUnjoinedNode } from '../nodes/outsider.ts';
+import { checkReplicationAuth } from '../nodes/passwords.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
+import {
+  unjoinedServerName,
+  CreateClusterParameters,
+  planCreateCluster,
+  REPLICA_COUNT_CHOICES,
+  type CreateClusterPlanData,
+} from './plan.ts';
 
-export const redisCreateCluster = defineRunbook({
+export const redisCreateClusterRunbook = defineRunbook({
   id: 'redis.create-cluster',
   area: 'redis',
   effect: 'write',
   intends: () => ['reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
-  fields: [{ ...field('servers', 'redis-servers'), required: true }, choice('replicas', '1', REPLICAS)],
-  parameters: Parameters,
+  fields: [
+    { ...field('servers', 'redis-servers'), required: true },
+    choiceField('replicas', '1', REPLICA_COUNT_CHOICES),
+  ],
+  parameters: CreateClusterParameters,
   plan: planCreateCluster,
-  newServers: ({ places }: CreateData) => places.map(({ server }) => nameOf(server).id),
-  steps: (data: CreateData): readonly Step[] => {
+  newServers: ({ places }: CreateClusterPlanData) => places.map(({ server }) => unjoinedServerName(server).id),
+  steps: (data: CreateClusterPlanData): readonly Step[] => {
     const { places } = data;
-    const servers = places.map(({ server }) => nameOf(server));
-    const owners = places.flatMap(({ server, slots }) => (slots === null ? [] : [{ server: nameOf(server), slots }]));
-    const pairs: readonly Following[] = places.flatMap(({ server, follows }) =>
-      follows === null ? [] : [{ replica: nameOf(server), primary: nameOf(follows) }],
+    const servers = places.map(({ server }) => unjoinedServerName(server));
+    const owners = places.flatMap(({ server, slots }) =>
+      slots === null ? [] : [{ server: unjoinedServerName(server), slots }],
+    );
+    const pairs: readonly ReplicaAssignment[] = places.flatMap(({ server, follows }) =>
+      follows === null ? [] : [{ replica: unjoinedServerName(server), primary: unjoinedServerName(follows) }],
     );
     return [
       ...places.map(({ server }, index) =>
         checkStep(`server-${index + 1}`, text('check.server', { server }), (context) =>
-          readiness(context, server, null),
+          checkNodeCanJoin(context, server, null),
         ),
       ),
       check('connection', (context) => isAmong(context, servers)),
       check('versions', (context) => sameVersions(context, servers)),
-      check('password', (context) => canSignIn(context, servers)),
+      check('password', (context) => checkReplicationAuth(context, servers)),
       {
         kind: 'act',
         id: 'slots',
         title: text('act.slots'),
         commands: owners.map(({ server: { label }, slots }) => ({
           where: label,
-          command: redisCli(label, 'CLUSTER', 'ADDSLOTSRANGE', String(slots.from), String(slots.to)),
+          command: formatRedisCliCommand(label, 'CLUSTER', 'ADDSLOTSRANGE', String(slots.from), String(slots.to)),
         })),
         cancellable: true,
         observe: (context) =>
-          verdictOf(async () => {
+          stepCompletionVerdict(async () => {
             const missing = await Promise.all(owners.map(({ server, slots }) => missingSlots(context, server, slots)));
             return missing.flat().length === 0;
           }),
@@ -77,11 +88,12 @@ export const redisCreateCluster = defineRunbook({
           const { host, port } = parseAddress(label);
           return {
             where: servers[0]!.label,
-            command: redisCli(servers[0]!.label, 'CLUSTER', 'MEET', host, String(port)),
+            command: formatRedisCliCommand(servers[0]!.label, 'CLUSTER', 'MEET', host, String(port)),
           };
         }),
         cancellable: true,
-        observe: (context) => verdictOf(async () => (await strangersAmong(context, servers)).length === 0),
+        observe: (context) =>
+          stepCompletionVerdict(async () => (await findUnmetNodePairs(context, servers)).length === 0),
         async act(context) {
           await meetNodes(context, servers);
           return undefined;
@@ -90,8 +102,8 @@ export const redisCreateCluster = defineRunbook({
       ...(pairs.length === 0
         ? []
         : [
-            followAct('follow', text('act.follow'), pairs),
-            copiesStep(
+            clusterReplicateStep('follow', text('act.follow'), pairs),
+            verifyReplicasSyncedStep(
               'copies',
               text('verify.copies'),
               pairs.map(({ replica }) => replica),
@@ -111,15 +123,17 @@ export const redisCreateCluster = defineRunbook({
 
 async function isAmong(context: RunbookContext, servers: readonly ServerName[]): Promise<Reading> {
   const { nodes } = await redisReading(context);
-  const ids = await Promise.all(servers.map(async ({ label }) => (await readOutsider(context, label)).id));
+  const ids = await Promise.all(servers.map(async ({ label }) => (await readUnjoinedNode(context, label)).id));
   const isThere = ids.some((id) => Object.hasOwn(nodes, id));
   return { ok: isThere, text: text(isThere ? 'connection.ok' : 'connection.elsewhere') };
 }
 
 async function sameVersions(context: RunbookContext, servers: readonly ServerName[]): Promise<Reading> {
-  const versions = await Promise.all(servers.map(async ({ label }) => (await readOutsider(context, label)).version));
+  const versions = await Promise.all(
+    servers.map(async ({ label }) => (await readUnjoinedNode(context, label)).version),
+  );
   const all = [...new Set(versions)].toSorted();
-  const isMixed = all.some((version) => all.some((other) => isOlder(version, other)));
+  const isMixed = all.some((version) => all.some((other) => isOlderRedisVersion(version, other)));
   return { ok: !isMixed, text: text(isMixed ? 'versions.mixed' : 'versions.ok', { versions: all.join(', ') }) };
 }
 
@@ -131,7 +145,7 @@ async function setEpoch(context: StepContext, { id }: ServerName, epoch: number)
 }
 
 async function missingSlots(context: RunbookContext, server: ServerName, slots: SlotRange): Promise<readonly string[]> {
-  const owned = (await viewFrom(context, server)).find(({ isMyself }) => isMyself)?.ranges ?? [];
+  const owned = (await readClusterNodesFrom(context, server)).find(({ isMyself }) => isMyself)?.ranges ?? [];
   return slotsIn([slots])
     .filter((slot) => !hasSlot(owned, slot))
     .map(String);
@@ -144,13 +158,13 @@ async function giveSlots(context: StepContext, server: ServerName, slots: SlotRa
 }
 
 /** Every node has to say so, and to know who is a replica: whoever does not would refuse it his vote. */
-async function isWhole(context: RunbookContext, { places }: CreateData): Promise<Reading> {
+async function isWhole(context: RunbookContext, { places }: CreateClusterPlanData): Promise<Reading> {
   const replicas = places.filter(({ follows }) => follows !== null).length;
   const says = await Promise.all(
     places.map(async ({ server }) => {
-      const node = nameOf(server);
+      const node = unjoinedServerName(server);
       const info = parseInfo(String(await redisOf(context).command(node.id, ['CLUSTER', 'INFO'])));
-      const view = await viewFrom(context, node);
+      const view = await readClusterNodesFrom(context, node);
       return (
         info.get('cluster_state') === 'ok' &&
         numericInfoField(info, 'cluster_slots_ok') === SLOT_COUNT &&
@@ -170,11 +184,11 @@ const RESET_PAUSE_MS = 200;
  * Gives back empty servers, so that one can begin again. A cluster that is whole stays, and so does whatever holds a key. Those that still
  * know each other may bring one another back in that moment: so it is looked at again.
  */
-async function resetUnfinished(context: StepContext, data: CreateData): Promise<void> {
-  const servers = data.places.map(({ server }) => nameOf(server));
+async function resetUnfinished(context: StepContext, data: CreateClusterPlanData): Promise<void> {
+  const servers = data.places.map(({ server }) => unjoinedServerName(server));
   if ((await isWhole(context, data)).ok) return;
   for (let attempt = 1; ; attempt += 1) {
-    const found = await Promise.all(servers.map(({ label }) => readOutsider(context, label)));
+    const found = await Promise.all(servers.map(({ label }) => readUnjoinedNode(context, label)));
     const used = servers.filter((_, index) => found[index]!.keys > 0).map(({ label }) => label);
     if (used.length > 0) throw appError('blocked', 'redis.not-reset-holds-keys', { servers: used.join(', ') });
     const joined = servers.filter((_, index) => found[index]!.others.length > 0 || found[index]!.slots > 0);

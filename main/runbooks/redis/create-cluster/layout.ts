@@ -3,7 +3,7 @@
 import { parseAddress } from '../../../../shared/address.ts';
 import { SLOT_COUNT, type SlotRange } from '../../../../shared/slots.ts';
 
-export interface NodeLocation {
+export interface ClusterNodeAssignment {
   /** `host:port` */
   readonly server: string;
   /** Of a primary; null for a replica. */
@@ -13,10 +13,10 @@ export interface NodeLocation {
 }
 
 /** Fewer cannot outvote a failed one. */
-export const MIN_PRIMARIES = 3;
+export const MIN_CLUSTER_PRIMARIES = 3;
 
 /** `replicas`: of each primary. Servers that are left over become further replicas of the first ones. */
-export function layOut(servers: readonly string[], replicas: number): readonly NodeLocation[] {
+export function planClusterLayout(servers: readonly string[], replicas: number): readonly ClusterNodeAssignment[] {
   const mixed = hostByHost(servers);
   const primaries = mixed.slice(0, Math.floor(servers.length / (replicas + 1)));
   const others = mixed.slice(primaries.length);

@@ -10,34 +10,34 @@ import { redisReading } from '../../../readings/shared-reading.ts';
 import { unjoinedNodeId } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { serverAddresses } from '../../server-address.ts';
-import { layOut, MIN_PRIMARIES, type NodeLocation } from './layout.ts';
-import { warningsIn } from '../parity/findings.ts';
-import { compareNodes, type NodePair } from '../parity/parity.ts';
+import { serverAddressListSchema } from '../../server-address.ts';
+import { planClusterLayout, MIN_CLUSTER_PRIMARIES, type ClusterNodeAssignment } from './layout.ts';
+import { clientImpactWarnings } from '../parity/findings.ts';
+import { compareNodeConfigs, type NodeComparisonPair } from '../parity/parity.ts';
 
-export const REPLICAS = ['0', '1', '2'] as const;
+export const REPLICA_COUNT_CHOICES = ['0', '1', '2'] as const;
 
-export const Parameters = z.strictObject({
-  servers: serverAddresses('7001-7006'),
-  replicas: z.enum(REPLICAS).default('1'),
+export const CreateClusterParameters = z.strictObject({
+  servers: serverAddressListSchema('7001-7006'),
+  replicas: z.enum(REPLICA_COUNT_CHOICES).default('1'),
 });
 
-export interface CreateData {
+export interface CreateClusterPlanData {
   /** Primaries first. */
-  readonly places: readonly NodeLocation[];
+  readonly places: readonly ClusterNodeAssignment[];
 }
 
-export function nameOf(server: string): ServerName {
+export function unjoinedServerName(server: string): ServerName {
   return { id: unjoinedNodeId(server), label: server };
 }
 
 export async function planCreateCluster(
   context: RunbookContext,
-  { servers, replicas }: z.output<typeof Parameters>,
-): Promise<PlanDraft<CreateData>> {
+  { servers, replicas }: z.output<typeof CreateClusterParameters>,
+): Promise<PlanDraft<CreateClusterPlanData>> {
   const reading = await redisReading(context);
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
-  const needed = MIN_PRIMARIES * (Number(replicas) + 1);
+  const needed = MIN_CLUSTER_PRIMARIES * (Number(replicas) + 1);
   if (servers.length < needed) {
     throw appError('bad_request', 'redis.too-few-servers', { given: servers.length, needed, replicas });
   }
@@ -45,7 +45,7 @@ export async function planCreateCluster(
   if (local.length > 0 && local.length < servers.length) {
     throw appError('bad_request', 'redis.local-among-others', { servers: local.join(', ') });
   }
-  const places = layOut(servers, Number(replicas));
+  const places = planClusterLayout(servers, Number(replicas));
   const primaries = places.filter(({ slots }) => slots !== null).length;
   return {
     title: text('plan.title', { servers: servers.length, primaries }),
@@ -65,19 +65,19 @@ export async function planCreateCluster(
 
 /** No client depends on these servers yet, so differences only warn. Any of them may hold a user that the others lack. */
 async function differencesAmong(context: RunbookContext, servers: readonly string[]): Promise<readonly Text[]> {
-  const [first, ...others] = servers.map(nameOf);
-  const pairs = others.map((node): NodePair => ({ serving: first!, node, role: 'peer' }));
+  const [first, ...others] = servers.map(unjoinedServerName);
+  const pairs = others.map((node): NodeComparisonPair => ({ serving: first!, node, role: 'peer' }));
   const [forth, back] = await Promise.all([
-    compareNodes(context, pairs),
-    compareNodes(
+    compareNodeConfigs(context, pairs),
+    compareNodeConfigs(
       context,
       pairs.map(({ serving, node, role }) => ({ serving: node, node: serving, role })),
     ),
   ]);
-  return warningsIn([...forth, ...back.filter(({ isHarmful }) => isHarmful)], { impact: 'accept' });
+  return clientImpactWarnings([...forth, ...back.filter(({ isHarmful }) => isHarmful)], { impact: 'accept' });
 }
 
-function warningsOf(places: readonly NodeLocation[]): readonly Text[] {
+function warningsOf(places: readonly ClusterNodeAssignment[]): readonly Text[] {
   const hostOf = (server: string): string => parseAddress(server).host;
   if (places.every(({ follows }) => follows === null)) return [text('warning.noReplicas')];
   const beside = places.filter(({ server, follows }) => follows !== null && hostOf(server) === hostOf(follows));

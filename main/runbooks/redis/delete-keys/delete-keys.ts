@@ -5,29 +5,35 @@ import { databaseOf } from '../../../../shared/model/profile.ts';
 import { text } from '../../../../shared/text.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { journalledAct, wordsIn } from '../../parts.ts';
-import { changeMatching } from '../matching-keys/change-matching.ts';
-import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
-import { commandsFor, matchCheck, ownersCheck, Pattern, patternField } from '../matching-keys/parts.ts';
-import { previewOf, shardText } from '../matching-keys/preview.ts';
+import { changeMatchingKeys } from '../matching-keys/change-matching.ts';
+import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
+import {
+  plannedBulkKeyCommands,
+  matchingKeysCheck,
+  keyOwnersReachableCheck,
+  KeyPatternParameter,
+  keyPatternField,
+} from '../matching-keys/parts.ts';
+import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
 
-interface DeleteData extends InDatabase {
+interface DeleteData extends WithRedisDatabase {
   readonly pattern: string;
   readonly expected: number;
   readonly nodes: readonly string[];
 }
 
-export const redisDeleteKeys = defineRunbook({
+export const redisDeleteKeysRunbook = defineRunbook({
   id: 'redis.delete-keys',
   area: 'redis',
   effect: 'destroy',
-  database: ({ database = 0 }: InDatabase) => database,
+  database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [patternField, databaseField],
-  parameters: z.strictObject({ pattern: Pattern, database: Database }),
+  fields: [keyPatternField, redisDatabaseField],
+  parameters: z.strictObject({ pattern: KeyPatternParameter, database: RedisDatabaseParameter }),
   async plan(context, { pattern, database: wanted }) {
     const database = databaseOf(context.profile, wanted);
-    const { keys, shards } = await previewOf(context, { database, pattern });
+    const { keys, shards } = await previewMatchingKeys(context, { database, pattern });
     const data: DeleteData = { database, pattern, expected: keys.value, nodes: shards.map(({ label }) => label) };
     return {
       title: text('plan.inDatabase', { pattern, database }),
@@ -35,7 +41,7 @@ export const redisDeleteKeys = defineRunbook({
         where: shard.label,
         now: text('change.now', { pattern }),
         after: text('change.after'),
-        seen: shardText(shard.keys, shard.isWhole),
+        seen: describeShardKeyCount(shard.keys, shard.isWhole),
       })),
       warnings: [text('warning.gone'), text('warning.pattern')],
       wayBack: text('wayBack'),
@@ -44,15 +50,15 @@ export const redisDeleteKeys = defineRunbook({
   },
   about: ({ pattern, database = 0 }: DeleteData) => ({ pattern, database }),
   steps: ({ database = 0, pattern, expected, nodes }: DeleteData): readonly Step[] => [
-    ownersCheck(),
-    matchCheck({ database, pattern }, ({ keys }) => keys),
+    keyOwnersReachableCheck(),
+    matchingKeysCheck({ database, pattern }, ({ keys }) => keys),
     journalledAct('deleted', {
       id: 'delete',
       title: text('act.delete', { pattern }),
-      commands: commandsFor({ database, pattern }, nodes, 'UNLINK <key>'),
+      commands: plannedBulkKeyCommands({ database, pattern }, nodes, 'UNLINK <key>'),
       cancellable: true,
       async act(context) {
-        const count = await changeMatching(context, {
+        const count = await changeMatchingKeys(context, {
           database,
           pattern,
           expected,

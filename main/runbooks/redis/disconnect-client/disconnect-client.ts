@@ -19,7 +19,7 @@ interface DisconnectData {
 
 const GONE_MS = 10_000;
 
-export const redisDisconnectClient = defineRunbook({
+export const redisDisconnectClientRunbook = defineRunbook({
   id: 'redis.disconnect-client',
   area: 'redis',
   effect: 'write',

@@ -33,7 +33,7 @@ for _, command in ipairs(commands) do redis.call(unpack(command)) end
 return 1`;
 
 /** The reply is 1 if it has written, and 0 if a version differs. */
-export function compareAndWrite(
+export function compareAndSetCommand(
   key: Buffer,
   observed: readonly RedisValueVersion[],
   writes: readonly RedisCommand[],

@@ -11,19 +11,26 @@ import { unescapeKeyName, keyName, printableBytes } from '../../../redis/keys/ke
 import type { RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
 import { replyVersionHash, insertKeyArgument, type SendKeyCommand } from '../../../redis/values/versions.ts';
 import { defineRunbook, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { changedSinceShown, expectedField, unrepeatableAct } from '../../data-edits/parts.ts';
-import { choice, field, wordsIn } from '../../parts.ts';
-import { databaseField } from '../matching-keys/database.ts';
-import { keyOwners } from '../matching-keys/preview.ts';
-import { askNode, isElsewhere, nodesOfKey } from '../matching-keys/where-keys-are.ts';
-import { compareAndWrite } from './compare-and-write.ts';
-import { ACTIONS, APPLIES_TO, COMPRESSIONS, EditParameters, FORMATS, planEdit } from './plan.ts';
+import { versionConflictError, expectedVersionField, nonIdempotentStep } from '../../data-edits/parts.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
+import { redisDatabaseField } from '../matching-keys/database.ts';
+import { keyOwningPrimaries } from '../matching-keys/preview.ts';
+import { createKeyCommandSender, isRetryableClusterError, nodesOfKey } from '../matching-keys/where-keys-are.ts';
+import { compareAndSetCommand } from './compare-and-write.ts';
+import {
+  KEY_EDIT_ACTIONS,
+  KEY_EDIT_ACTIONS_BY_FIELD,
+  VALUE_COMPRESSION_CHOICES,
+  EditKeyParameters,
+  KEY_VALUE_FORMAT_CHOICES,
+  planKeyEdit,
+} from './plan.ts';
 
 /** Commands are without their key, and their words are in base64. */
 interface EditData {
   readonly database: number;
   readonly key: string;
-  readonly action: (typeof ACTIONS)[number];
+  readonly action: (typeof KEY_EDIT_ACTIONS)[number];
   readonly server: string;
   readonly observed: readonly { readonly command: readonly string[]; readonly version: string }[];
   readonly writes: readonly (readonly string[])[];
@@ -33,7 +40,7 @@ const forActions = (actions: readonly string[]): Pick<ParameterField, 'when'> =>
   when: { name: 'action', in: actions },
 });
 
-export const redisEditKey = defineRunbook({
+export const redisEditKeyRunbook = defineRunbook({
   id: 'redis.edit-key',
   area: 'redis',
   effect: 'destroy',
@@ -43,17 +50,17 @@ export const redisEditKey = defineRunbook({
   texts: wordsIn(import.meta.dirname, '../matching-keys', '../../data-edits'),
   fields: [
     { ...field('key', 'text'), required: true },
-    choice('action', 'set', ACTIONS, { hasHelp: false }),
-    { ...choice('type', 'string', KEY_TYPES, { hasHelp: false }), ...forActions(['create']) },
-    { ...field('element', 'text'), ...forActions(APPLIES_TO.element) },
-    { ...field('value', 'text'), ...forActions(APPLIES_TO.value) },
-    { ...field('ttl', 'text'), ...forActions(APPLIES_TO.ttl) },
-    { ...choice('format', 'auto', FORMATS, { hasHelp: false }), rare: true },
-    { ...choice('compression', 'auto', COMPRESSIONS, { hasHelp: false }), rare: true },
-    expectedField,
-    databaseField,
+    choiceField('action', 'set', KEY_EDIT_ACTIONS, { hasHelp: false }),
+    { ...choiceField('type', 'string', KEY_TYPES, { hasHelp: false }), ...forActions(['create']) },
+    { ...field('element', 'text'), ...forActions(KEY_EDIT_ACTIONS_BY_FIELD.element) },
+    { ...field('value', 'text'), ...forActions(KEY_EDIT_ACTIONS_BY_FIELD.value) },
+    { ...field('ttl', 'text'), ...forActions(KEY_EDIT_ACTIONS_BY_FIELD.ttl) },
+    { ...choiceField('format', 'auto', KEY_VALUE_FORMAT_CHOICES, { hasHelp: false }), rare: true },
+    { ...choiceField('compression', 'auto', VALUE_COMPRESSION_CHOICES, { hasHelp: false }), rare: true },
+    expectedVersionField,
+    redisDatabaseField,
   ],
-  parameters: EditParameters,
+  parameters: EditKeyParameters,
   // The audit log has the difference. It need not hold the rest of the value.
   about: ({ database }: EditData) => ({ database, value: null }),
   async plan(context, edit) {
@@ -63,7 +70,7 @@ export const redisEditKey = defineRunbook({
     const { send, server } = await connectionFor(context, database, key);
     const ask: SendKeyCommand = (command) => send(insertKeyArgument(key, command));
     const type = await ask(['TYPE']);
-    const { observed, writes, changes } = await planEdit(ask, String(type), edit);
+    const { observed, writes, changes } = await planKeyEdit(ask, String(type), edit);
     return {
       title: text(action === 'create' || action === 'delete' ? `plan.${action}` : 'plan.edit', {
         key: keyName(key).text,
@@ -94,14 +101,14 @@ export const redisEditKey = defineRunbook({
       ...writes.map((command) => commandText(key, command)),
     ];
     return [
-      unrepeatableAct({
+      nonIdempotentStep({
         id: 'write',
         title: text('act.write'),
         commands: lines.map((command) => ({ where: data.server, command })),
         cancellable: false,
         async act(context) {
           const { send } = await connectionFor(context, data.database, key);
-          if ((await send(compareAndWrite(key, observed, writes))) !== 1) throw changedSinceShown();
+          if ((await send(compareAndSetCommand(key, observed, writes))) !== 1) throw versionConflictError();
           return undefined;
         },
       }),
@@ -126,14 +133,14 @@ async function connectionFor(
   database: number,
   key: Buffer,
 ): Promise<{ readonly server: string; readonly send: (command: RedisCommand) => Promise<RedisBufferReply> }> {
-  const [owner, importing] = nodesOfKey(await keyOwners(context), key);
+  const [owner, importing] = nodesOfKey(await keyOwningPrimaries(context), key);
   const redis = redisOf(context).inDatabase(database);
   return {
     server: formatAddress(owner!),
     async send(command) {
-      let [reply] = await askNode(redis, owner!, {})([command]);
-      if (importing && reply instanceof Error && isElsewhere(reply, ['ASK']))
-        [reply] = await askNode(redis, importing, {})([command]);
+      let [reply] = await createKeyCommandSender(redis, owner!, {})([command]);
+      if (importing && reply instanceof Error && isRetryableClusterError(reply, ['ASK']))
+        [reply] = await createKeyCommandSender(redis, importing, {})([command]);
       if (reply instanceof Error) throw reply;
       return reply!;
     },

@@ -14,7 +14,7 @@ import {
   type RedisValueVersion,
 } from '../../../redis/values/versions.ts';
 
-export interface ValueEdit {
+export interface RedisValueEdit {
   /** The first one is the value that the user saw. */
   readonly observed: readonly RedisValueVersion[];
   readonly writes: readonly RedisCommand[];
@@ -23,7 +23,7 @@ export interface ValueEdit {
   readonly after: Buffer | null;
 }
 
-export interface KeyTarget {
+export interface KeyEditTarget {
   readonly ask: SendKeyCommand;
   readonly type: string;
   /** As typed. Empty if there is none. */
@@ -32,13 +32,16 @@ export interface KeyTarget {
   requireSeen(observed: RedisValueVersion): void;
 }
 
-export async function setValue(target: KeyTarget, valueFor: (before: Buffer) => Buffer): Promise<ValueEdit> {
+export async function planSetKeyValue(
+  target: KeyEditTarget,
+  valueFor: (before: Buffer) => Buffer,
+): Promise<RedisValueEdit> {
   const { type } = target;
   if (type === 'stream') throw notForType('set', type);
   const { name, present, before } = await presentValue(target);
   const after = valueFor(before);
   if (after.equals(before)) throw appError('bad_request', 'data.unchanged');
-  if (type === 'set') return renameElement(target, after);
+  if (type === 'set') return planRenameKeyElement(target, after);
   const expiry = await fieldExpiry(target, name, name);
   return {
     observed: [present, ...expiry.observed],
@@ -48,7 +51,7 @@ export async function setValue(target: KeyTarget, valueFor: (before: Buffer) => 
   };
 }
 
-export async function addValue(target: KeyTarget, after: Buffer): Promise<ValueEdit> {
+export async function planAddKeyElement(target: KeyEditTarget, after: Buffer): Promise<RedisValueEdit> {
   const { type, element } = target;
   if (['list', 'stream', 'set'].includes(type) && element !== '') throw notForType('element', type);
   if (type === 'list') return { observed: [], writes: [['RPUSH', after]], before: null, after };
@@ -62,7 +65,7 @@ export async function addValue(target: KeyTarget, after: Buffer): Promise<ValueE
 }
 
 /** The new name is written first: a key that loses its last element also loses its TTL. */
-export async function renameElement(target: KeyTarget, newName: Buffer): Promise<ValueEdit> {
+export async function planRenameKeyElement(target: KeyEditTarget, newName: Buffer): Promise<RedisValueEdit> {
   const { type } = target;
   if (!['hash', 'set', 'zset'].includes(type)) throw notForType('rename', type);
   const { name, present, before } = await presentValue(target);
@@ -84,7 +87,7 @@ const REMOVE: Readonly<Record<string, string>> = {
   array: 'ARDEL',
 };
 
-export async function removeElement(target: KeyTarget): Promise<ValueEdit> {
+export async function planRemoveKeyElement(target: KeyEditTarget): Promise<RedisValueEdit> {
   if (isSingleValue(target.type)) throw notForType('remove', target.type);
   const { name, present, before } = await presentValue(target);
   // Redis cannot remove by index, and LREM of the value itself could take an equal element elsewhere.
@@ -111,14 +114,16 @@ function writeCommand(type: string, name: Buffer, value: Buffer): RedisCommand {
   return ['ZADD', score, name];
 }
 
-function elementOf({ type, element }: KeyTarget): Buffer {
+function elementOf({ type, element }: KeyEditTarget): Buffer {
   if (isSingleValue(type) && element !== '') throw notForType('element', type);
   if (!isSingleValue(type) && element === '')
     throw appError('bad_request', 'redis.needs-element', { type }, { details: { field: 'element' } });
   return unescapeKeyName(element);
 }
 
-async function presentValue(target: KeyTarget): Promise<{ name: Buffer; present: RedisValueVersion; before: Buffer }> {
+async function presentValue(
+  target: KeyEditTarget,
+): Promise<{ name: Buffer; present: RedisValueVersion; before: Buffer }> {
   const name = elementOf(target);
   const { bytes, ...present } = await readValueWithVersion(target.ask, target.type, name);
   target.requireSeen(present);
@@ -126,7 +131,7 @@ async function presentValue(target: KeyTarget): Promise<{ name: Buffer; present:
   return { name, present, before: bytes };
 }
 
-async function absent({ ask, type }: KeyTarget, name: Buffer): Promise<RedisValueVersion> {
+async function absent({ ask, type }: KeyEditTarget, name: Buffer): Promise<RedisValueVersion> {
   const { bytes, ...observed } = await readValueWithVersion(ask, type, name);
   if (bytes === null) return observed;
   const key = isSingleValue(type) ? 'redis.key-exists' : 'redis.element-exists';
@@ -135,10 +140,10 @@ async function absent({ ask, type }: KeyTarget, name: Buffer): Promise<RedisValu
 
 /** Since Redis 7.4 a field can have a TTL of its own, which HSET clears. */
 async function fieldExpiry(
-  { ask, type }: KeyTarget,
+  { ask, type }: KeyEditTarget,
   from: Buffer,
   to: Buffer,
-): Promise<Pick<ValueEdit, 'observed' | 'writes'>> {
+): Promise<Pick<RedisValueEdit, 'observed' | 'writes'>> {
   const command = ['HPEXPIRETIME', 'FIELDS', '1', from];
   const reply = type === 'hash' ? await ask(command).catch(unlessUnknown) : null;
   if (!Array.isArray(reply)) return { observed: [], writes: [] };

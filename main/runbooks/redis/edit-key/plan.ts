@@ -19,46 +19,53 @@ import {
   checkValueSizeLimit,
   type SendKeyCommand,
 } from '../../../redis/values/versions.ts';
-import { requireSeen, valueChange } from '../../data-edits/parts.ts';
-import { Duration } from '../../parts.ts';
-import { Database } from '../matching-keys/database.ts';
+import { requireExpectedVersion, plannedValueChange } from '../../data-edits/parts.ts';
+import { DurationParameter } from '../../parts.ts';
+import { RedisDatabaseParameter } from '../matching-keys/database.ts';
 import { changedLines } from './changed-lines.ts';
-import { addValue, removeElement, renameElement, setValue, type KeyTarget, type ValueEdit } from './key-edits.ts';
+import {
+  planAddKeyElement,
+  planRemoveKeyElement,
+  planRenameKeyElement,
+  planSetKeyValue,
+  type KeyEditTarget,
+  type RedisValueEdit,
+} from './key-edits.ts';
 
-export const ACTIONS = ['set', 'add', 'rename', 'remove', 'create', 'expire', 'persist', 'delete'] as const;
-export const FORMATS = ['auto', 'text', 'json', 'json-verbatim', 'msgpack', 'hex'] as const;
-export const COMPRESSIONS = ['auto', 'none', 'gzip', 'zstd'] as const;
+export const KEY_EDIT_ACTIONS = ['set', 'add', 'rename', 'remove', 'create', 'expire', 'persist', 'delete'] as const;
+export const KEY_VALUE_FORMAT_CHOICES = ['auto', 'text', 'json', 'json-verbatim', 'msgpack', 'hex'] as const;
+export const VALUE_COMPRESSION_CHOICES = ['auto', 'none', 'gzip', 'zstd'] as const;
 
-export const EditParameters = z.strictObject({
+export const EditKeyParameters = z.strictObject({
   key: z.string().min(1).max(20_000),
-  action: z.enum(ACTIONS).default('set'),
+  action: z.enum(KEY_EDIT_ACTIONS).default('set'),
   type: z.enum(KEY_TYPES).default('string'),
   element: z.string().max(20_000).default(''),
   value: z.string().max(MAX_VALUE_TEXT_LENGTH).default(''),
-  format: z.enum(FORMATS).default('auto'),
-  compression: z.enum(COMPRESSIONS).default('auto'),
-  ttl: Duration.optional(),
+  format: z.enum(KEY_VALUE_FORMAT_CHOICES).default('auto'),
+  compression: z.enum(VALUE_COMPRESSION_CHOICES).default('auto'),
+  ttl: DurationParameter.optional(),
   expected: z.string().max(100).optional(),
-  database: Database,
+  database: RedisDatabaseParameter,
 });
-type Edit = z.output<typeof EditParameters>;
+type Edit = z.output<typeof EditKeyParameters>;
 
-export interface PlannedEdit extends Pick<ValueEdit, 'observed' | 'writes'> {
+export interface PlannedKeyEdit extends Pick<RedisValueEdit, 'observed' | 'writes'> {
   readonly changes: readonly PlannedChange[];
 }
 
 /** `type`: what TYPE says now. */
-export async function planEdit(ask: SendKeyCommand, type: string, edit: Edit): Promise<PlannedEdit> {
+export async function planKeyEdit(ask: SendKeyCommand, type: string, edit: Edit): Promise<PlannedKeyEdit> {
   const { action, element, ttl, expected } = edit;
   requireApplicable(edit);
   if (action === 'create' && type !== 'none') throw appError('bad_request', 'redis.key-exists');
   if (action !== 'create' && type === 'none') throw appError('not_found', 'redis.no-such-key', { name: edit.key });
   if (action === 'expire' || action === 'persist') return planExpiry(ask, ttl);
-  const target: KeyTarget = {
+  const target: KeyEditTarget = {
     ask,
     type: action === 'create' ? edit.type : type,
     element,
-    requireSeen: ({ version }) => requireSeen(expected, version),
+    requireSeen: ({ version }) => requireExpectedVersion(expected, version),
   };
   if (action === 'delete') return planDeletion(target, edit.key);
   const { observed, writes, before, after } = await editValue(target, edit);
@@ -68,7 +75,7 @@ export async function planEdit(ask: SendKeyCommand, type: string, edit: Edit): P
   return { observed, writes: [...writes, ...expiry.writes], changes: [...changes, ...expiry.changes] };
 }
 
-export const APPLIES_TO = {
+export const KEY_EDIT_ACTIONS_BY_FIELD = {
   element: ['set', 'add', 'rename', 'remove', 'create'],
   value: ['set', 'add', 'rename', 'create'],
   ttl: ['create', 'expire'],
@@ -77,8 +84,8 @@ export const APPLIES_TO = {
 
 /** `action=delete element=name` must not delete the whole key. */
 function requireApplicable(edit: Edit): void {
-  for (const [name, actions] of Object.entries<readonly string[]>(APPLIES_TO))
-    if (edit[name as keyof typeof APPLIES_TO] && !actions.includes(edit.action))
+  for (const [name, actions] of Object.entries<readonly string[]>(KEY_EDIT_ACTIONS_BY_FIELD))
+    if (edit[name as keyof typeof KEY_EDIT_ACTIONS_BY_FIELD] && !actions.includes(edit.action))
       throw appError('bad_request', 'data.not-together', { one: name, other: `action=${edit.action}` });
   if (edit.action === 'expire' && edit.ttl === undefined)
     throw appError(
@@ -89,7 +96,7 @@ function requireApplicable(edit: Edit): void {
     );
 }
 
-function editValue(target: KeyTarget, { action, value, format, compression }: Edit): Promise<ValueEdit> {
+function editValue(target: KeyEditTarget, { action, value, format, compression }: Edit): Promise<RedisValueEdit> {
   /** A new value is stored like the one that it replaces, which is what the application expects. */
   const encode = (before: Buffer): Buffer => {
     const stored = decodeRedisValue(before);
@@ -102,9 +109,9 @@ function editValue(target: KeyTarget, { action, value, format, compression }: Ed
     checkValueSizeLimit(bytes.length);
     return bytes;
   };
-  if (action === 'set') return setValue(target, encode);
-  if (action === 'rename') return renameElement(target, unescapeKeyName(value));
-  return action === 'remove' ? removeElement(target) : addValue(target, encode(Buffer.alloc(0)));
+  if (action === 'set') return planSetKeyValue(target, encode);
+  if (action === 'rename') return planRenameKeyElement(target, unescapeKeyName(value));
+  return action === 'remove' ? planRemoveKeyElement(target) : planAddKeyElement(target, encode(Buffer.alloc(0)));
 }
 
 function differences(
@@ -116,18 +123,18 @@ function differences(
   const [old, fresh] = [before, after].map(
     (bytes) => bytes && (isHex ? decodeValueAsHex(bytes) : decodeRedisValue(bytes)),
   );
-  if (!old || !fresh) return [valueChange(where, old?.text, fresh?.text)];
+  if (!old || !fresh) return [plannedValueChange(where, old?.text, fresh?.text)];
   return [
     ...changedLines(old.text, fresh.text).map((each) =>
-      valueChange(each.line === null ? where : `${where} #${each.line}`, each.before, each.after),
+      plannedValueChange(each.line === null ? where : `${where} #${each.line}`, each.before, each.after),
     ),
     ...(['format', 'compression'] as const).flatMap((name) =>
-      old[name] === fresh[name] ? [] : valueChange(name, old[name], fresh[name]),
+      old[name] === fresh[name] ? [] : plannedValueChange(name, old[name], fresh[name]),
     ),
   ];
 }
 
-async function planExpiry(ask: SendKeyCommand, ttlMs: number | undefined): Promise<PlannedEdit> {
+async function planExpiry(ask: SendKeyCommand, ttlMs: number | undefined): Promise<PlannedKeyEdit> {
   const leftMs = Number(await ask(['PTTL']));
   if (leftMs < 0 && ttlMs === undefined) throw appError('bad_request', 'data.unchanged');
   const change = {
@@ -143,7 +150,7 @@ async function planExpiry(ask: SendKeyCommand, ttlMs: number | undefined): Promi
   };
 }
 
-async function planDeletion(target: KeyTarget, key: string): Promise<PlannedEdit> {
+async function planDeletion(target: KeyEditTarget, key: string): Promise<PlannedKeyEdit> {
   const { ask, type } = target;
   const observed = await readKeyVersion(ask, type);
   target.requireSeen(observed);
@@ -154,6 +161,6 @@ async function planDeletion(target: KeyTarget, key: string): Promise<PlannedEdit
   return {
     observed: [observed],
     writes: [['UNLINK']],
-    changes: [valueChange(key, bytes ? decodeRedisValue(bytes).text : summary, undefined)],
+    changes: [plannedValueChange(key, bytes ? decodeRedisValue(bytes).text : summary, undefined)],
   };
 }

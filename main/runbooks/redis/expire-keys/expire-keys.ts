@@ -7,25 +7,25 @@ import type { Estimate } from '../../../../shared/contract/redis/insight.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
-import { choice, field, journalledAct, wordsIn, Duration } from '../../parts.ts';
-import { changeMatching, type KeyLocation } from '../matching-keys/change-matching.ts';
-import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
+import { choiceField, field, journalledAct, wordsIn, DurationParameter } from '../../parts.ts';
+import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
+import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {
-  commandsFor,
-  knowsCondition,
-  matchCheck,
-  ownersCheck,
-  Pattern,
-  patternField,
-  shareOf,
+  plannedBulkKeyCommands,
+  supportsExpireOptions,
+  matchingKeysCheck,
+  keyOwnersReachableCheck,
+  KeyPatternParameter,
+  keyPatternField,
+  keyHashFraction,
 } from '../matching-keys/parts.ts';
-import { previewOf, shardText, type PreviewedShard } from '../matching-keys/preview.ts';
+import { previewMatchingKeys, describeShardKeyCount, type ShardKeysPreview } from '../matching-keys/preview.ts';
 
 /** `missing`: only keys without an expiry get one. `all`: a key that has one gets another. `remove`: keys stay for good. */
 const CHANGES = ['missing', 'all', 'remove'] as const;
 type Change = (typeof CHANGES)[number];
 
-interface ExpireData extends InDatabase {
+interface ExpireData extends WithRedisDatabase {
   readonly pattern: string;
   readonly change?: Change;
   readonly afterMs: number;
@@ -40,30 +40,30 @@ const SPREAD = 0.1;
 /** A clock and a way there differ by less. */
 const SAME_MS = 1000;
 
-export const redisExpireKeys = defineRunbook({
+export const redisExpireKeysRunbook = defineRunbook({
   id: 'redis.expire-keys',
   area: 'redis',
   effect: 'destroy',
-  database: ({ database = 0 }: InDatabase) => database,
+  database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
   fields: [
-    patternField,
-    choice('change', 'missing', CHANGES, { hasHelp: false }),
+    keyPatternField,
+    choiceField('change', 'missing', CHANGES, { hasHelp: false }),
     field('after', 'text'),
-    databaseField,
+    redisDatabaseField,
   ],
   parameters: z.strictObject({
-    pattern: Pattern,
+    pattern: KeyPatternParameter,
     change: z.enum(CHANGES).default('missing'),
-    after: Duration.optional(),
-    database: Database,
+    after: DurationParameter.optional(),
+    database: RedisDatabaseParameter,
   }),
   async plan(context, { pattern, change, after: wanted, database: chosen }) {
     if (wanted === undefined && change !== 'remove') throw appError('bad_request', 'redis.expiry-unsaid');
     const after = change === 'remove' ? 0 : wanted!;
     const database = databaseOf(context.profile, chosen);
-    const preview = await previewOf(context, { database, pattern });
+    const preview = await previewMatchingKeys(context, { database, pattern });
     const data: ExpireData = {
       database,
       pattern,
@@ -83,7 +83,7 @@ export const redisExpireKeys = defineRunbook({
         where: shard.label,
         now: nowText(change, pattern),
         after: isRemoved ? text('change.stay') : text('change.after', { after, latest }),
-        seen: shardText(concerned(shard, change), shard.isWhole),
+        seen: describeShardKeyCount(concerned(shard, change), shard.isWhole),
       })),
       warnings: [isRemoved ? text('warning.stay') : text('warning.gone', { after }), text('warning.pattern')],
       wayBack: text(change === 'missing' ? 'wayBack' : 'wayBack.forgotten'),
@@ -97,15 +97,15 @@ export const redisExpireKeys = defineRunbook({
     const command = { missing: `${expire} NX`, all: expire, remove: 'PERSIST <key>' }[change];
     const isRemoved = change === 'remove';
     return [
-      ownersCheck(),
-      matchCheck({ database, pattern }, (preview) => concerned(preview, change)),
+      keyOwnersReachableCheck(),
+      matchingKeysCheck({ database, pattern }, (preview) => concerned(preview, change)),
       journalledAct('expiring', {
         id: 'expire',
         title: text(isRemoved ? 'act.remove' : 'act.expire', { pattern }),
-        commands: commandsFor({ database, pattern }, nodes, command),
+        commands: plannedBulkKeyCommands({ database, pattern }, nodes, command),
         cancellable: true,
         async act(context) {
-          const count = await changeMatching(context, {
+          const count = await changeMatchingKeys(context, {
             database,
             pattern,
             expected,
@@ -119,7 +119,10 @@ export const redisExpireKeys = defineRunbook({
 });
 
 /** The keys that there is something to do to. */
-function concerned({ keys, withoutExpiry }: Pick<PreviewedShard, 'keys' | 'withoutExpiry'>, change: Change): Estimate {
+function concerned(
+  { keys, withoutExpiry }: Pick<ShardKeysPreview, 'keys' | 'withoutExpiry'>,
+  change: Change,
+): Estimate {
   if (change === 'missing') return withoutExpiry;
   if (change === 'all') return keys;
   const margins = [keys.margin, withoutExpiry.margin];
@@ -134,7 +137,7 @@ function nowText(change: Change, pattern: string): Text {
   return text(change === 'all' ? 'change.nowAll' : 'change.nowExpiring', { pattern });
 }
 
-type PageChange = (page: readonly Buffer[], place: KeyLocation) => Promise<number>;
+type PageChange = (page: readonly Buffer[], place: KeyBatchContext) => Promise<number>;
 
 /**
  * Keys may be looked at more than once, after a failover or while a slot moves. Within a round all keys of one name get the same moment, so a
@@ -146,11 +149,11 @@ function pageChange({ clock }: StepContext, { change = 'missing', afterMs, sprea
   const roundMs = spreadMs / 2;
   return async (page, { ask, node, send }) => {
     const left = await ask(page.map((key) => ['PTTL', key]));
-    const condition = change === 'missing' && knowsCondition(node) ? ['NX'] : [];
+    const condition = change === 'missing' && supportsExpireOptions(node) ? ['NX'] : [];
     const leftOfRoundMs = roundMs - ((clock.now() - beganMs) % roundMs);
     const commands = page.flatMap((key, index): readonly RedisCommand[] => {
       const own = left[index];
-      const ms = Math.ceil(afterMs + leftOfRoundMs + shareOf(key) * (spreadMs - roundMs));
+      const ms = Math.ceil(afterMs + leftOfRoundMs + keyHashFraction(key) * (spreadMs - roundMs));
       // An error is about the slot: the same one answers the change, and is dealt with there.
       const isDone = typeof own === 'number' && own !== -1 && (change === 'missing' || Math.abs(own - ms) < SAME_MS);
       return isDone ? [] : [['PEXPIRE', key, String(ms), ...condition]];

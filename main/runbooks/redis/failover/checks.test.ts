@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { nodeId, redisReading } from '../../../../test/fixtures/fleet-rows.ts';
 import type { RedisNodeView, RedisReading } from '../../../redis/redis-access.ts';
-import { voters } from './checks.ts';
-import type { FailoverData } from './plan.ts';
+import { checkFailoverVoters } from './checks.ts';
+import type { RedisFailoverPlanData } from './plan.ts';
 
 const PRIMARY = nodeId(0);
 const REPLICA = nodeId(3);
 
-const failover = (mode: FailoverData['mode']): FailoverData => ({
+const failover = (mode: RedisFailoverPlanData['mode']): RedisFailoverPlanData => ({
   mode,
   replica: { id: REPLICA, label: 'replica' },
   primary: { id: PRIMARY, label: 'primary' },
@@ -33,11 +33,11 @@ function justAfter(behind: readonly string[]): RedisReading {
 }
 
 test('a failover waits until most primaries know the replica as one', () => {
-  assert.equal(voters(justAfter([nodeId(1)]), failover('plain')).ok, true);
-  assert.equal(voters(justAfter([nodeId(1), nodeId(2)]), failover('plain')).ok, false);
+  assert.equal(checkFailoverVoters(justAfter([nodeId(1)]), failover('plain')).ok, true);
+  assert.equal(checkFailoverVoters(justAfter([nodeId(1), nodeId(2)]), failover('plain')).ok, false);
 });
 
 test('a plain failover also waits for the replica’s own primary; a forced one does not ask it', () => {
-  assert.equal(voters(justAfter([PRIMARY]), failover('plain')).ok, false);
-  assert.equal(voters(justAfter([PRIMARY]), failover('force')).ok, true);
+  assert.equal(checkFailoverVoters(justAfter([PRIMARY]), failover('plain')).ok, false);
+  assert.equal(checkFailoverVoters(justAfter([PRIMARY]), failover('force')).ok, true);
 });

@@ -8,23 +8,33 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
-import { checksNamed, majorityOf } from '../../parts.ts';
-import { failoverImpact, findNode, isLost, slotOwners, type FailoverData } from './plan.ts';
+import { checkStepsByName, majorityOf } from '../../parts.ts';
+import { failoverClientImpact, findNode, isNodeConfirmedDown, slotOwners, type RedisFailoverPlanData } from './plan.ts';
 
-type Look = (reading: RedisReading, data: FailoverData, context: RunbookContext) => Reading | Promise<Reading>;
+type Look = (reading: RedisReading, data: RedisFailoverPlanData, context: RunbookContext) => Reading | Promise<Reading>;
 
-export function failoverChecks(data: FailoverData): readonly CheckStep[] {
-  const looks: Readonly<Record<string, Look>> = { replica, primary, link, lag, quorum, voters, calm, epoch, wanted };
-  const checks = checksNamed(looks, async (look, context) => look(await clusterReading(context), data, context));
+export function failoverChecks(data: RedisFailoverPlanData): readonly CheckStep[] {
+  const looks: Readonly<Record<string, Look>> = {
+    replica,
+    primary,
+    link,
+    lag,
+    quorum,
+    voters: checkFailoverVoters,
+    calm,
+    epoch,
+    wanted,
+  };
+  const checks = checkStepsByName(looks, async (look, context) => look(await clusterReading(context), data, context));
   // Without the primary these two prove less, and their titles must not promise more.
   const provesLess = ({ id }: CheckStep): boolean => data.mode !== 'plain' && (id === 'link' || id === 'lag');
   return [
     ...checks.map((step) => (provesLess(step) ? { ...step, title: text(`check.${step.id}Forced`) } : step)),
-    failoverImpact.check(data),
+    failoverClientImpact.check(data),
   ];
 }
 
-function replica(reading: RedisReading, data: FailoverData): Reading {
+function replica(reading: RedisReading, data: RedisFailoverPlanData): Reading {
   const node = findNode(reading, data.replica.id);
   const values = { node: data.replica.label, primary: data.primary.label };
   if (node.presence !== 'live') return { ok: false, text: text('replica.silent', values) };
@@ -33,31 +43,31 @@ function replica(reading: RedisReading, data: FailoverData): Reading {
 }
 
 /** Which mode is right depends on who is lost: each is refused where a gentler one works. */
-function primary(reading: RedisReading, data: FailoverData): Reading {
+function primary(reading: RedisReading, data: RedisFailoverPlanData): Reading {
   const node = findNode(reading, data.primary.id);
   const owners = slotOwners(reading);
-  const up = owners.filter((owner) => !isLost(owner)).length;
+  const up = owners.filter((owner) => !isNodeConfirmedDown(owner)).length;
   const values = { node: data.primary.label, up, owners: owners.length, needed: majorityOf(owners.length) };
   const hasQuorum = up >= values.needed;
   if (data.mode === 'takeover') {
     return {
-      ok: !hasQuorum && isLost(node),
+      ok: !hasQuorum && isNodeConfirmedDown(node),
       text: text(hasQuorum ? 'primary.takeoverNeedless' : 'primary.takeover', values),
     };
   }
   if (data.mode === 'force') {
-    if (isLost(node)) return { ok: true, text: text('primary.lost', values) };
+    if (isNodeConfirmedDown(node)) return { ok: true, text: text('primary.lost', values) };
     return {
       ok: false,
       text: text(node.presence === 'live' ? 'primary.forceNeedless' : 'primary.seenByCluster', values),
     };
   }
   if (node.presence === 'live') return { ok: true, text: text('primary.ok', values) };
-  if (!isLost(node)) return { ok: false, text: text('primary.seenByCluster', values) };
+  if (!isNodeConfirmedDown(node)) return { ok: false, text: text('primary.seenByCluster', values) };
   return { ok: false, text: text(hasQuorum ? 'primary.offerForce' : 'primary.offerTakeover', values) };
 }
 
-async function link(reading: RedisReading, data: FailoverData, context: RunbookContext): Promise<Reading> {
+async function link(reading: RedisReading, data: RedisFailoverPlanData, context: RunbookContext): Promise<Reading> {
   const node = findNode(reading, data.replica.id);
   if (data.mode === 'plain' || node.replicationLink === 'up') {
     return { ok: node.replicationLink === 'up', text: text('link.is', { state: node.replicationLink ?? 'unknown' }) };
@@ -67,7 +77,7 @@ async function link(reading: RedisReading, data: FailoverData, context: RunbookC
   return { ok: true, text: text('link.downFor', { downMs }) };
 }
 
-async function lag(reading: RedisReading, data: FailoverData, context: RunbookContext): Promise<Reading> {
+async function lag(reading: RedisReading, data: RedisFailoverPlanData, context: RunbookContext): Promise<Reading> {
   if (data.mode !== 'plain') return mostAdvanced(reading, data, context);
   const row = reading.figures[data.replica.id];
   const lagBytes = redisFigure(row, 'lagBytes');
@@ -79,7 +89,11 @@ async function lag(reading: RedisReading, data: FailoverData, context: RunbookCo
 }
 
 /** Without the primary nobody can say what is missing; but no other replica may have more. */
-async function mostAdvanced(reading: RedisReading, data: FailoverData, context: RunbookContext): Promise<Reading> {
+async function mostAdvanced(
+  reading: RedisReading,
+  data: RedisFailoverPlanData,
+  context: RunbookContext,
+): Promise<Reading> {
   const siblings = Object.values(reading.nodes).filter(
     (node) => node.role === 'replica' && node.primary === data.primary.id && node.presence === 'live',
   );
@@ -98,7 +112,7 @@ async function offsetOf(node: RedisNode, context: RunbookContext): Promise<numbe
   return numericInfoField(info, 'slave_repl_offset') ?? 0;
 }
 
-function quorum(reading: RedisReading, data: FailoverData): Reading {
+function quorum(reading: RedisReading, data: RedisFailoverPlanData): Reading {
   const owners = slotOwners(reading);
   const up = owners.filter((owner) => owner.presence === 'live').length;
   const values = { up, owners: owners.length, needed: majorityOf(owners.length) };
@@ -111,7 +125,7 @@ function quorum(reading: RedisReading, data: FailoverData): Reading {
  * of the change of roles, and a failover back would wait for votes that never come. A plain failover also needs the replica's own
  * primary, which drops the request of a node that it does not know as its replica.
  */
-export function voters(reading: RedisReading, data: FailoverData): Reading {
+export function checkFailoverVoters(reading: RedisReading, data: RedisFailoverPlanData): Reading {
   if (data.mode === 'takeover') return { ok: true, text: text('voters.skipped') };
   const owners = slotOwners(reading);
   const seeing = owners.filter(({ id }) =>
@@ -131,9 +145,9 @@ export function voters(reading: RedisReading, data: FailoverData): Reading {
 }
 
 /** A failover, a join or a loss that is going on elsewhere would vote on, or move, the same things. */
-function calm(reading: RedisReading, data: FailoverData): Reading {
+function calm(reading: RedisReading, data: RedisFailoverPlanData): Reading {
   const restless = Object.values(reading.nodes).filter((node) => {
-    if (data.mode !== 'plain' && isLost(node)) return false;
+    if (data.mode !== 'plain' && isNodeConfirmedDown(node)) return false;
     return node.flags.some((flag) => flag === 'handshake' || flag === 'fail?');
   });
   const names = restless.map((node) => formatAddress(node)).join(', ');
@@ -153,7 +167,7 @@ function epoch(reading: RedisReading): Reading {
 }
 
 /** `cluster-replica-no-failover yes` says that the operator does not want it as primary; in an emergency that yields. */
-function wanted(reading: RedisReading, data: FailoverData): Reading {
+function wanted(reading: RedisReading, data: RedisFailoverPlanData): Reading {
   const isUnwanted = findNode(reading, data.replica.id).flags.includes('nofailover');
   const values = { node: data.replica.label };
   if (!isUnwanted) return { ok: true, text: text('wanted.ok', values) };

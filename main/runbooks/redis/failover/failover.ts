@@ -5,46 +5,48 @@ import { AppError } from '../../../../shared/errors.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
-import { choice, field, wordsIn } from '../../parts.ts';
-import { measureMs } from '../../write-probe.ts';
-import { nodesAgree } from '../agreement/agreement.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
+import { recordStepDurationMs } from '../../write-probe.ts';
+import { verifyNodesAgreeStep } from '../agreement/agreement.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 import { failoverChecks } from './checks.ts';
 import {
   FAILOVER_MODES,
-  neededAgreement,
-  Parameters,
-  planFailover,
-  saysPromoted,
-  type FailoverData,
+  failoverAgreementQuorum,
+  RedisFailoverParameters,
+  planRedisFailover,
+  viewShowsReplicaPromoted,
+  type RedisFailoverPlanData,
   type NodeName,
 } from './plan.ts';
-import { startRedisProbe } from './probe.ts';
+import { startRedisWriteProbe } from './probe.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
+import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 
 const VIEW_TIMEOUT_MS = 1000;
 
-export const redisFailover = defineRunbook({
+export const redisFailoverRunbook = defineRunbook({
   id: 'redis.failover',
   area: 'redis',
   effect: 'write',
-  intends: (data: FailoverData) => ['reduces-redundancy', ...acceptedIn(data)],
+  intends: (data: RedisFailoverPlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../agreement', '../parity'),
   fields: [
     { ...field('replica', 'redis-replica'), required: true },
-    choice('mode', 'plain', FAILOVER_MODES, { words: 'mode' }),
-    IMPACT_FIELD,
+    choiceField('mode', 'plain', FAILOVER_MODES, { words: 'mode' }),
+    CLIENT_IMPACT_FIELD,
   ],
-  parameters: Parameters,
-  plan: planFailover,
-  steps: (data: FailoverData): readonly Step[] => [
+  parameters: RedisFailoverParameters,
+  plan: planRedisFailover,
+  steps: (data: RedisFailoverPlanData): readonly Step[] => [
     ...failoverChecks(data),
     {
       kind: 'act',
       id: 'failover',
       title: text('act.failover', { node: data.replica.label }),
-      commands: [{ where: data.replica.label, command: redisCli(data.replica.label, ...failoverCommand(data)) }],
+      commands: [
+        { where: data.replica.label, command: formatRedisCliCommand(data.replica.label, ...failoverCommand(data)) },
+      ],
       cancellable: false,
       async observe(context) {
         try {
@@ -64,7 +66,7 @@ export const redisFailover = defineRunbook({
       async read(context) {
         const views = await Promise.allSettled(data.nodes.map((node) => isPromoted(context, data, node)));
         const agreed = views.filter((view) => view.status === 'fulfilled' && view.value).length;
-        const needed = neededAgreement(data);
+        const needed = failoverAgreementQuorum(data);
         return { ok: agreed >= needed, text: text('majority.is', { agreed, nodes: data.nodes.length, needed }) };
       },
     },
@@ -88,16 +90,16 @@ export const redisFailover = defineRunbook({
         }
       },
     },
-    nodesAgree(),
+    verifyNodesAgreeStep(),
   ],
 });
 
 /** To the replica that takes over. It answers OK when the failover is only scheduled: what counts is what the nodes say afterwards. */
-async function sendFailover(context: StepContext, data: FailoverData): Promise<void> {
+async function sendFailover(context: StepContext, data: RedisFailoverPlanData): Promise<void> {
   await redisOf(context).command(data.replica.id, failoverCommand(data));
 }
 
-function failoverCommand({ mode }: FailoverData): readonly string[] {
+function failoverCommand({ mode }: RedisFailoverPlanData): readonly string[] {
   return mode === 'plain' ? ['CLUSTER', 'FAILOVER'] : ['CLUSTER', 'FAILOVER', mode.toUpperCase()];
 }
 
@@ -115,8 +117,8 @@ const PROMOTION_TIMEOUT_MS = { plain: 6_000, force: 40_000, takeover: 5_000 } as
 const AGREEMENT_TIMEOUT_MS = 10_000;
 
 /** Under a stopwatch: a probe sees what a client sees, and every node is asked until a majority agrees. */
-async function failOver(context: StepContext, data: FailoverData): Promise<Text> {
-  const probe = startRedisProbe(context, data);
+async function failOver(context: StepContext, data: RedisFailoverPlanData): Promise<Text> {
+  const probe = startRedisWriteProbe(context, data);
   const connected = connect(context, data);
   let sentAtMs = performance.now();
   try {
@@ -124,7 +126,7 @@ async function failOver(context: StepContext, data: FailoverData): Promise<Text>
     await Promise.all([connected, probe.calm()]);
     sentAtMs = performance.now();
     await sendFailover(context, data);
-    measureMs(context, 'accepted', performance.now() - sentAtMs);
+    recordStepDurationMs(context, 'accepted', performance.now() - sentAtMs);
     await watch(context, data, sentAtMs);
     await probe.acknowledgedBy('replica', RESUME_MS);
     await probe.calm();
@@ -138,7 +140,7 @@ async function failOver(context: StepContext, data: FailoverData): Promise<Text>
 }
 
 /** Opens the run's own connections before the stopwatch starts. Resolves with that to the replica: the primary may be silent. */
-async function connect(context: StepContext, { replica, primary }: FailoverData): Promise<void> {
+async function connect(context: StepContext, { replica, primary }: RedisFailoverPlanData): Promise<void> {
   const [toReplica] = [replica, primary].map(
     ({ id }) =>
       redisOf(context)
@@ -149,9 +151,9 @@ async function connect(context: StepContext, { replica, primary }: FailoverData)
 }
 
 /** Every node is asked on its own, so that a slow one delays nobody. Ends when the replica is primary and enough agree. */
-async function watch(context: StepContext, data: FailoverData, sentAtMs: number): Promise<void> {
+async function watch(context: StepContext, data: RedisFailoverPlanData, sentAtMs: number): Promise<void> {
   const seen = { agreed: 0, isPromoted: false };
-  const needed = neededAgreement(data);
+  const needed = failoverAgreementQuorum(data);
   const over = new AbortController();
   const isOver = (): boolean => over.signal.aborted;
   const isReached = (): boolean => seen.isPromoted && seen.agreed >= needed;
@@ -167,11 +169,11 @@ async function watch(context: StepContext, data: FailoverData, sentAtMs: number)
       if (isOver()) return;
       if (saysSo) {
         seen.agreed += 1;
-        if (seen.agreed === needed) measureMs(context, 'agreement', performance.now() - sentAtMs);
+        if (seen.agreed === needed) recordStepDurationMs(context, 'agreement', performance.now() - sentAtMs);
         context.note(text('act.agreed', { agreed: seen.agreed, nodes: data.nodes.length }));
         if (node.id === data.replica.id) {
           seen.isPromoted = true;
-          measureMs(context, 'promotion', performance.now() - sentAtMs);
+          recordStepDurationMs(context, 'promotion', performance.now() - sentAtMs);
           // No node can agree earlier, and asking them all would only take processor time from the election.
           for (const other of data.nodes) if (other.id !== node.id) void watchNode(other);
         }
@@ -205,12 +207,12 @@ async function watch(context: StepContext, data: FailoverData, sentAtMs: number)
   if (!seen.isPromoted) throw notPromoted(data);
 }
 
-async function isPromoted(context: StepContext, data: FailoverData, node: NodeName): Promise<boolean> {
+async function isPromoted(context: StepContext, data: RedisFailoverPlanData, node: NodeName): Promise<boolean> {
   const { signal } = context;
-  return saysPromoted(await redisOf(context).viewOf(node.id, { timeoutMs: VIEW_TIMEOUT_MS, signal }), data);
+  return viewShowsReplicaPromoted(await redisOf(context).viewOf(node.id, { timeoutMs: VIEW_TIMEOUT_MS, signal }), data);
 }
 
-function notPromoted({ mode, replica }: FailoverData): AppError {
+function notPromoted({ mode, replica }: RedisFailoverPlanData): AppError {
   return appError(
     'timeout',
     'redis.accepted-failover-did-not-become',

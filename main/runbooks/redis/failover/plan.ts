@@ -11,8 +11,8 @@ import type { RedisNodeView, RedisReading } from '../../../redis/redis-access.ts
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { majorityOf } from '../../parts.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { Impact, type WithImpact } from '../parity/findings.ts';
-import { clientImpact, compareNodes } from '../parity/parity.ts';
+import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
+import { defineClientImpactCheck, compareNodeConfigs } from '../parity/parity.ts';
 
 export const FAILOVER_MODES = ['plain', 'force', 'takeover'] as const;
 
@@ -22,7 +22,7 @@ export interface NodeName {
   readonly label: string;
 }
 
-export interface FailoverData extends WithImpact {
+export interface RedisFailoverPlanData extends WithClientImpactPolicy {
   readonly mode: (typeof FAILOVER_MODES)[number];
   readonly replica: NodeName;
   readonly primary: NodeName;
@@ -50,45 +50,47 @@ export function slotOwners(reading: RedisReading): readonly RedisNode[] {
 }
 
 /** A majority of all nodes. With TAKEOVER too many are lost for that, so of those that answered. */
-export function neededAgreement({ mode, nodes, liveNodes }: FailoverData): number {
+export function failoverAgreementQuorum({ mode, nodes, liveNodes }: RedisFailoverPlanData): number {
   return majorityOf(mode === 'takeover' ? liveNodes : nodes.length);
 }
 
 /** Gone for us and for the cluster: only both together justify going on without it. */
-export function isLost(node: RedisNode): boolean {
+export function isNodeConfirmedDown(node: RedisNode): boolean {
   return node.presence !== 'live' && node.flags.some((flag) => flag === 'fail' || flag === 'fail?');
 }
 
 /** True if a node's view of the cluster says that the failover happened. */
-export function saysPromoted(view: readonly RedisNodeView[], data: FailoverData): boolean {
+export function viewShowsReplicaPromoted(view: readonly RedisNodeView[], data: RedisFailoverPlanData): boolean {
   const line = view.find((node) => node.id === data.replica.id);
   return line?.role === 'primary' && line.configEpoch > data.epochBefore && line.ranges.length > 0;
 }
 
-export const Parameters = z.strictObject({
+export const RedisFailoverParameters = z.strictObject({
   replica: z.string().min(1),
   mode: z.enum(FAILOVER_MODES).default('plain'),
-  impact: Impact,
+  impact: ClientImpactPolicy,
 });
 
 /** If the primary is lost, another one stands in for it, and nothing blocks: a successor that serves some clients is better than none. */
-export const failoverImpact = clientImpact(async (context, { mode, primary, replica }: FailoverData) => {
-  const reading = await clusterReading(context);
-  if (mode === 'plain' && reading.nodes[primary.id]?.presence === 'live')
-    return compareNodes(context, [{ serving: primary, node: replica, role: 'successor' }]);
-  const [other] = slotOwners(reading)
-    .filter(({ presence }) => presence === 'live')
-    .toSorted((a, b) => (a.id < b.id ? -1 : 1));
-  if (other === undefined || reading.nodes[replica.id]?.presence !== 'live') return [];
-  const serving = { id: other.id, label: formatAddress(other) };
-  const findings = await compareNodes(context, [{ serving, node: replica, role: 'peer' }]);
-  return findings.map((finding) => ({ ...finding, isHarmful: false }));
-});
+export const failoverClientImpact = defineClientImpactCheck(
+  async (context, { mode, primary, replica }: RedisFailoverPlanData) => {
+    const reading = await clusterReading(context);
+    if (mode === 'plain' && reading.nodes[primary.id]?.presence === 'live')
+      return compareNodeConfigs(context, [{ serving: primary, node: replica, role: 'successor' }]);
+    const [other] = slotOwners(reading)
+      .filter(({ presence }) => presence === 'live')
+      .toSorted((a, b) => (a.id < b.id ? -1 : 1));
+    if (other === undefined || reading.nodes[replica.id]?.presence !== 'live') return [];
+    const serving = { id: other.id, label: formatAddress(other) };
+    const findings = await compareNodeConfigs(context, [{ serving, node: replica, role: 'peer' }]);
+    return findings.map((finding) => ({ ...finding, isHarmful: false }));
+  },
+);
 
-export async function planFailover(
+export async function planRedisFailover(
   context: RunbookContext,
-  parameters: z.output<typeof Parameters>,
-): Promise<PlanDraft<FailoverData>> {
+  parameters: z.output<typeof RedisFailoverParameters>,
+): Promise<PlanDraft<RedisFailoverPlanData>> {
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') {
     throw appError('unsupported', 'redis.server-not-part-redis-cluster');
@@ -97,10 +99,10 @@ export async function planFailover(
   const primary = primaryOf(reading, replica);
   const slots = formatRanges(primary.ranges);
   const names = { replica: formatAddress(replica), primary: formatAddress(primary), slots };
-  const isPrimaryLost = isLost(primary);
+  const isPrimaryLost = isNodeConfirmedDown(primary);
   const { lacksBytes } = replica;
   const members = Object.values(reading.nodes);
-  const data: FailoverData = {
+  const data: RedisFailoverPlanData = {
     mode: parameters.mode,
     replica: { id: replica.id, label: names.replica },
     primary: { id: primary.id, label: names.primary },
@@ -138,7 +140,7 @@ export async function planFailover(
     warnings: [
       ...(lacksBytes === undefined ? [] : [text('warning.lacks', { ...names, lacksBytes })]),
       ...(parameters.mode === 'plain' ? [] : [text(`warning.${parameters.mode}`)]),
-      ...(await failoverImpact.warnings(context, data)),
+      ...(await failoverClientImpact.warnings(context, data)),
     ],
     wayBack: text(isPrimaryLost ? 'wayBack.lost' : 'wayBack', names),
     data,

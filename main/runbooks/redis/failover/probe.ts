@@ -9,14 +9,14 @@ import { redisTunnelOptions } from '../../../redis/wire/open-socket.ts';
 import { OWN_TRAFFIC_MARKER_COMMAND } from '../../../redis/wire/work-mark.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 import { startWriteProbe, type WriteProbe } from '../../write-probe.ts';
-import type { FailoverData } from './plan.ts';
+import type { RedisFailoverPlanData } from './plan.ts';
 
 const WRITE_TIMEOUT_MS = 1000;
 const KEY_TTL_MS = 60_000;
 
 type Server = 'primary' | 'replica';
 
-export function startRedisProbe(context: StepContext, data: FailoverData): WriteProbe<Server> {
+export function startRedisWriteProbe(context: StepContext, data: RedisFailoverPlanData): WriteProbe<Server> {
   const access = redisOf(context);
   const key = probeKey(data.ranges, context.runId);
   const sockets = { primary: access.socketOptions(data.primary.id), replica: access.socketOptions(data.replica.id) };
@@ -27,7 +27,7 @@ export function startRedisProbe(context: StepContext, data: FailoverData): Write
     servers,
     async write(server, counter) {
       access.assertMayWrite();
-      return writeCounter(clients[server], key, counter);
+      return writeProbeCounter(clients[server], key, counter);
     },
     /** Where MOVED points. */
     nextAfter(error) {
@@ -42,7 +42,7 @@ export function startRedisProbe(context: StepContext, data: FailoverData): Write
 }
 
 /** Returns the counter that it replaced. Redis counts that as a lookup, so a mark follows which keeps it out of the hit rate. */
-export async function writeCounter(client: Redis, key: string, counter: number): Promise<number> {
+export async function writeProbeCounter(client: Redis, key: string, counter: number): Promise<number> {
   const replaced = await client.set(key, counter, 'PX', KEY_TTL_MS, 'GET');
   client.call(OWN_TRAFFIC_MARKER_COMMAND).catch(() => undefined);
   return Number(replaced ?? 0);

@@ -16,46 +16,68 @@ import {
   type Step,
 } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
-import { findNode, isLost } from '../failover/plan.ts';
-import { isCalm } from '../nodes/meeting.ts';
-import { copiesStep, followAct, hostsOf, listedStep, neediestPrimary, requirePrimary } from '../nodes/following.ts';
+import { findNode, isNodeConfirmedDown } from '../failover/plan.ts';
+import { checkMembershipStable } from '../nodes/meeting.ts';
+import {
+  verifyReplicasSyncedStep,
+  clusterReplicateStep,
+  announcedHostsByNode,
+  verifyNodeListedStep,
+  primaryWithFewestReplicas,
+  requirePrimary,
+} from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { isOlder, readOutsider } from '../nodes/outsider.ts';
-import { acceptedIn, Impact, IMPACT_FIELD, type WithImpact } from '../parity/findings.ts';
-import { clientImpact, compareNodes, leavingShard } from '../parity/parity.ts';
+import { isOlderRedisVersion, readUnjoinedNode } from '../nodes/outsider.ts';
+import {
+  acceptedSideEffects,
+  ClientImpactPolicy,
+  CLIENT_IMPACT_FIELD,
+  type WithClientImpactPolicy,
+} from '../parity/findings.ts';
+import { defineClientImpactCheck, compareNodeConfigs, shardDepartureFindings } from '../parity/parity.ts';
 
-interface FollowData extends WithImpact {
+interface FollowData extends WithClientImpactPolicy {
   readonly replica: ServerName;
   readonly primary: ServerName;
 }
 
-const Parameters = z.strictObject({ replica: z.string().min(1), primary: z.string().optional(), impact: Impact });
+const Parameters = z.strictObject({
+  replica: z.string().min(1),
+  primary: z.string().optional(),
+  impact: ClientImpactPolicy,
+});
 
-const followImpact = clientImpact(async (context, { replica, primary }: FollowData) => {
+const followImpact = defineClientImpactCheck(async (context, { replica, primary }: FollowData) => {
   const findings = await Promise.all([
-    compareNodes(context, [{ serving: primary, node: replica, role: 'replica' }]),
-    leavingShard(context, replica),
+    compareNodeConfigs(context, [{ serving: primary, node: replica, role: 'replica' }]),
+    shardDepartureFindings(context, replica),
   ]);
   return findings.flat();
 });
 
-export const redisFollow = defineRunbook({
+export const reassignReplicaRunbook = defineRunbook({
   id: 'redis.follow',
   area: 'redis',
   effect: 'write',
-  intends: (data: FollowData) => ['removes-keys', 'reduces-redundancy', ...acceptedIn(data)],
+  intends: (data: FollowData) => ['removes-keys', 'reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../nodes', '../parity'),
-  fields: [{ ...field('replica', 'redis-node'), required: true }, field('primary', 'redis-primary'), IMPACT_FIELD],
+  fields: [
+    { ...field('replica', 'redis-node'), required: true },
+    field('primary', 'redis-primary'),
+    CLIENT_IMPACT_FIELD,
+  ],
   parameters: Parameters,
   plan,
   steps: (data: FollowData): readonly Step[] => [
     check('replica', (context) => holdsOnlyCopies(context, data)),
     check('primary', (context) => canBeFollowed(context, data)),
-    check('calm', isCalm),
+    check('calm', checkMembershipStable),
     followImpact.check(data),
-    followAct('follow', text('act.follow', { replica: data.replica.label, primary: data.primary.label }), [data]),
-    copiesStep('copies', text('verify.copies'), [data.replica]),
-    listedStep({ server: data.replica, primary: data.primary }),
+    clusterReplicateStep('follow', text('act.follow', { replica: data.replica.label, primary: data.primary.label }), [
+      data,
+    ]),
+    verifyReplicasSyncedStep('copies', text('verify.copies'), [data.replica]),
+    verifyNodeListedStep({ server: data.replica, primary: data.primary }),
   ],
 });
 
@@ -63,11 +85,11 @@ async function plan(context: RunbookContext, wanted: z.output<typeof Parameters>
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
   const replica = findNode(reading, wanted.replica);
-  const hosts = await hostsOf(context, reading);
+  const hosts = await announcedHostsByNode(context, reading);
   const host = hosts.get(replica.id) ?? '';
   const primary =
     wanted.primary === undefined
-      ? neediestPrimary(reading, hosts, { host, not: [replica.id, replica.primary ?? ''] })
+      ? primaryWithFewestReplicas(reading, hosts, { host, not: [replica.id, replica.primary ?? ''] })
       : requirePrimary(reading, wanted.primary);
   if (primary === undefined) throw appError('blocked', 'redis.no-shard-for-replica');
   const names = { replica: formatAddress(replica), primary: formatAddress(primary) };
@@ -102,7 +124,7 @@ async function plan(context: RunbookContext, wanted: z.output<typeof Parameters>
 function leftAlone(reading: RedisReading, replica: RedisNode, before: RedisNode | undefined): readonly Text[] {
   if (before === undefined || before.ranges.length === 0) return [];
   const isTwin = (node: RedisNode): boolean =>
-    node.role === 'replica' && node.primary === before.id && node.id !== replica.id && !isLost(node);
+    node.role === 'replica' && node.primary === before.id && node.id !== replica.id && !isNodeConfirmedDown(node);
   if (Object.values(reading.nodes).some(isTwin)) return [];
   return [text('warning.leftAlone', { primary: formatAddress(before) })];
 }
@@ -113,7 +135,7 @@ async function holdsOnlyCopies(context: RunbookContext, { replica }: FollowData)
   if (node.presence !== 'live') return { ok: false, text: text('replica.silent') };
   if (node.role === 'replica') return { ok: true, text: text('replica.ok') };
   if (node.ranges.length > 0) return { ok: false, text: text('replica.owner') };
-  const { keys } = await readOutsider(context, replica.label);
+  const { keys } = await readUnjoinedNode(context, replica.label);
   return { ok: keys === 0, text: text(keys === 0 ? 'replica.empty' : 'replica.keys', { keys }) };
 }
 
@@ -123,7 +145,7 @@ async function canBeFollowed(context: RunbookContext, { replica, primary }: Foll
   if (node.presence !== 'live') return { ok: false, text: text('primary.silent') };
   if (node.role !== 'primary') return { ok: false, text: text('primary.not') };
   const { version } = findNode(reading, replica.id);
-  const isTooOld = version !== '' && isOlder(version, node.version);
+  const isTooOld = version !== '' && isOlderRedisVersion(version, node.version);
   const values = { version, needed: node.version };
   return { ok: !isTooOld, text: text(isTooOld ? 'server.tooOld' : 'primary.ok', values) };
 }

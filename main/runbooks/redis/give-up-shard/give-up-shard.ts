@@ -18,17 +18,17 @@ import {
   type StepContext,
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
-import { check, field, offer, verdictOf, wordsIn } from '../../parts.ts';
-import { nodesAgree } from '../agreement/agreement.ts';
-import { isLost } from '../failover/plan.ts';
-import { movedNodes } from '../meet-nodes/whereabouts.ts';
-import { forgetAct, goneVerify } from '../nodes/forgetting.ts';
-import { clusterWords, ownerOf, ownerSeenBy, type ClusterWords } from '../slots/cluster-views.ts';
-import { giveSlots, type SlotAssignment } from '../slots/give-slots.ts';
-import { countKeys } from '../slots/slot-keys.ts';
-import { Parameters, plan, replicasIn, type GiveUpData } from './plan.ts';
+import { check, field, runbookOffer, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { verifyNodesAgreeStep } from '../agreement/agreement.ts';
+import { isNodeConfirmedDown } from '../failover/plan.ts';
+import { nodesAtNewAddresses } from '../meet-nodes/whereabouts.ts';
+import { clusterForgetStep, verifyNodesForgottenStep } from '../nodes/forgetting.ts';
+import { readClusterSlotViews, findSlotOwner, slotOwnerSeenBy, type ClusterSlotViews } from '../slots/cluster-views.ts';
+import { assignUnservedSlots, type SlotAssignment } from '../slots/give-slots.ts';
+import { countKeysInSlots } from '../slots/slot-keys.ts';
+import { GiveUpShardParameters, planGiveUpShard, replicasOfLostPrimary, type GiveUpShardPlanData } from './plan.ts';
 
-export const redisGiveUpShard = defineRunbook({
+export const redisGiveUpShardRunbook = defineRunbook({
   id: 'redis.give-up-shard',
   area: 'redis',
   effect: 'destroy',
@@ -38,9 +38,9 @@ export const redisGiveUpShard = defineRunbook({
     { ...field('node', 'redis-node'), required: true },
     { ...field('consent', 'text'), required: true },
   ],
-  parameters: Parameters,
-  plan,
-  steps(data: GiveUpData): readonly Step[] {
+  parameters: GiveUpShardParameters,
+  plan: planGiveUpShard,
+  steps(data: GiveUpShardPlanData): readonly Step[] {
     const leaving = { nodes: data.lost, silent: data.silent };
     return [
       check('lost', (context) => isGone(context, data)),
@@ -50,25 +50,27 @@ export const redisGiveUpShard = defineRunbook({
       })),
       giveAct(data),
       servedVerify(data),
-      forgetAct(leaving, async (context) => {
-        const words = await clusterWords(redisOf(context), context.signal);
+      clusterForgetStep(leaving, async (context) => {
+        const words = await readClusterSlotViews(redisOf(context), context.signal);
         const isOwner = ({ id, ranges }: RedisNodeView): boolean =>
           ranges.length > 0 && data.lost.some((node) => node.id === id);
         // A replica that came back may serve the keys by now.
         if (unownedOf(words, data).length > 0 || words.primaries.some(({ sees }) => sees.some(isOwner)))
           throw appError('blocked', 'redis.node-owns-slots', { node: data.primary.label });
       }),
-      goneVerify(leaving),
-      nodesAgree(),
+      verifyNodesForgottenStep(leaving),
+      verifyNodesAgreeStep(),
     ];
   },
 });
 
 /** A server of the shard that may still live has the keys: then nothing is given up. */
-async function isGone(context: RunbookContext, { primary, lost }: GiveUpData): Promise<Reading> {
+async function isGone(context: RunbookContext, { primary, lost }: GiveUpShardPlanData): Promise<Reading> {
   const reading = await clusterReading(context);
   const known = lost.flatMap(({ id }) => reading.nodes[id] ?? []);
-  const found = (await movedNodes(context, reading)).filter(({ nodeId }) => lost.some(({ id }) => id === nodeId));
+  const found = (await nodesAtNewAddresses(context, reading)).filter(({ nodeId }) =>
+    lost.some(({ id }) => id === nodeId),
+  );
   // One that the reading found counts although it was too slow to answer a second time.
   const moved = new Set([
     ...found.map(({ label }) => label),
@@ -76,12 +78,15 @@ async function isGone(context: RunbookContext, { primary, lost }: GiveUpData): P
   ]);
   if (moved.size > 0) {
     const nodes = someOf([...moved]);
-    return { ok: false, text: text('lost.moved', { nodes }), offers: [offer('meet', 'redis.meet-nodes')] };
+    return { ok: false, text: text('lost.moved', { nodes }), offers: [runbookOffer('meet', 'redis.meet-nodes')] };
   }
   const node = reading.nodes[primary.id];
-  if (node !== undefined && !isLost(node)) return { ok: false, text: text('lost.not', { node: primary.label }) };
+  if (node !== undefined && !isNodeConfirmedDown(node))
+    return { ok: false, text: text('lost.not', { node: primary.label }) };
   // One that was promised to be dead may have returned, and be a primary by now.
-  const living = [...new Set([...known, ...replicasIn(reading, primary)])].filter((each) => !isLost(each));
+  const living = [...new Set([...known, ...replicasOfLostPrimary(reading, primary)])].filter(
+    (each) => !isNodeConfirmedDown(each),
+  );
   if (living.length > 0) return { ok: false, text: text('lost.replica', { nodes: someOf(living.map(formatAddress)) }) };
   // The cluster also misses a node that is busy with a script, or one that refuses Marsad while it is cut off.
   const running = known.find((each) => refusesEverybody(each) || each.troubleCode === 'denied');
@@ -90,14 +95,16 @@ async function isGone(context: RunbookContext, { primary, lost }: GiveUpData): P
 }
 
 /** An owner that is only silent now keeps its slots: the others still name it. */
-function unownedOf(words: ClusterWords, { ranges, lost }: GiveUpData): readonly number[] {
+function unownedOf(words: ClusterSlotViews, { ranges, lost }: GiveUpShardPlanData): readonly number[] {
   const isNobody = (owner: string | undefined): boolean => owner === undefined || lost.some(({ id }) => id === owner);
   return slotsIn(ranges).filter(
-    (slot) => ownerOf(words, slot) === undefined && words.primaries.every((node) => isNobody(ownerSeenBy(node, slot))),
+    (slot) =>
+      findSlotOwner(words, slot) === undefined &&
+      words.primaries.every((node) => isNobody(slotOwnerSeenBy(node, slot))),
   );
 }
 
-const giveAct = (data: GiveUpData): ActStep => ({
+const giveAct = (data: GiveUpShardPlanData): ActStep => ({
   kind: 'act',
   id: 'give',
   title: text('act.give'),
@@ -108,22 +115,23 @@ const giveAct = (data: GiveUpData): ActStep => ({
   cancellable: false,
   goesOn: true,
   observe: (context) =>
-    verdictOf(async () => {
-      const words = await clusterWords(redisOf(context), context.signal);
+    stepCompletionVerdict(async () => {
+      const words = await readClusterSlotViews(redisOf(context), context.signal);
       return words.primaries.length > 0 && unownedOf(words, data).length === 0;
     }),
   act: (context) => give(context, data),
 });
 
-async function give(context: StepContext, data: GiveUpData): Promise<undefined> {
+async function give(context: StepContext, data: GiveUpShardPlanData): Promise<undefined> {
   const redis = redisOf(context);
   const again = await isGone(context, data); // it may have come back since the check
   if (!again.ok) throw appError('blocked', 'redis.shard-answers', { node: data.primary.label });
-  const words = await clusterWords(redis, context.signal);
+  const words = await readClusterSlotViews(redis, context.signal);
   const primaries = words.primaries.map(({ id }) => id);
   const receivers = words.primaries.filter(({ self }) => self.ranges.length > 0).map(({ id }) => id);
   if (receivers.length === 0) throw appError('blocked', 'redis.no-primary-left');
-  for (const gift of await giftsOf(redis, unownedOf(words, data), receivers)) await giveSlots(redis, gift, primaries);
+  for (const gift of await giftsOf(redis, unownedOf(words, data), receivers))
+    await assignUnservedSlots(redis, gift, primaries);
   return undefined;
 }
 
@@ -135,7 +143,7 @@ async function giftsOf(
 ): Promise<readonly SlotAssignment[]> {
   const holders = new Map<number, { readonly by: string; readonly keys: number }>();
   for (const by of receivers)
-    for (const [slot, keys] of await countKeys(redis, by, slots))
+    for (const [slot, keys] of await countKeysInSlots(redis, by, slots))
       if (keys > (holders.get(slot)?.keys ?? 0)) holders.set(slot, { by, keys });
   const empty = slots.filter((slot) => !holders.has(slot));
   const share = Math.ceil(empty.length / receivers.length);
@@ -150,17 +158,17 @@ async function giftsOf(
     .filter((gift) => gift.slots.length > 0);
 }
 
-const servedVerify = (data: GiveUpData): VerifyStep => ({
+const servedVerify = (data: GiveUpShardPlanData): VerifyStep => ({
   kind: 'verify',
   id: 'served',
   title: text('verify.served'),
   timeoutMs: 60_000,
   pollMs: 200,
   async read(context) {
-    const words = await clusterWords(redisOf(context), context.signal);
+    const words = await readClusterSlotViews(redisOf(context), context.signal);
     const left = slotsIn(data.ranges).filter((slot) => {
-      const owner = ownerOf(words, slot)?.id;
-      return owner === undefined || words.primaries.some((node) => ownerSeenBy(node, slot) !== owner);
+      const owner = findSlotOwner(words, slot)?.id;
+      return owner === undefined || words.primaries.some((node) => slotOwnerSeenBy(node, slot) !== owner);
     }).length;
     if (left > 0) return { ok: false, text: text('served.left', { left }) };
     const { summary } = await clusterReading(context);

@@ -12,9 +12,9 @@ import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import { findNode } from '../failover/plan.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 
-export const Parameters = z.strictObject({ node: z.string().min(1), consent: z.string().default('') });
+export const GiveUpShardParameters = z.strictObject({ node: z.string().min(1), consent: z.string().default('') });
 
-export interface GiveUpData {
+export interface GiveUpShardPlanData {
   readonly primary: ServerName;
   /** All servers of the shard, its primary last. */
   readonly lost: readonly ServerName[];
@@ -26,16 +26,16 @@ export interface GiveUpData {
   readonly set: string | null;
 }
 
-export async function plan(
+export async function planGiveUpShard(
   context: RunbookContext,
-  { node: wanted, consent }: z.output<typeof Parameters>,
-): Promise<PlanDraft<GiveUpData>> {
+  { node: wanted, consent }: z.output<typeof GiveUpShardParameters>,
+): Promise<PlanDraft<GiveUpShardPlanData>> {
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
   const primary = primaryOf(reading, findNode(reading, wanted));
   if (primary.ranges.length === 0)
     throw appError('bad_request', 'redis.owns-no-slots', { node: formatAddress(primary) });
-  const shard = [...replicasIn(reading, primary), primary];
+  const shard = [...replicasOfLostPrimary(reading, primary), primary];
   const others = Object.values(reading.nodes).filter((node) => !shard.includes(node));
   const label = formatAddress(primary);
   const slots = countSlots(primary.ranges);
@@ -75,7 +75,7 @@ function primaryOf({ nodes }: RedisReading, node: RedisNode): RedisNode {
   return node.role === 'primary' ? node : (nodes[node.primary ?? ''] ?? node);
 }
 
-export function replicasIn({ nodes }: RedisReading, { id }: Pick<RedisNode, 'id'>): readonly RedisNode[] {
+export function replicasOfLostPrimary({ nodes }: RedisReading, { id }: Pick<RedisNode, 'id'>): readonly RedisNode[] {
   return Object.values(nodes).filter(({ role, primary }) => role === 'replica' && primary === id);
 }
 

@@ -6,39 +6,43 @@ import { databaseOf } from '../../../../shared/model/profile.ts';
 import { text } from '../../../../shared/text.ts';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { check, field, journalledAct, wordsIn, Duration } from '../../parts.ts';
-import { changeMatching, type KeyLocation } from '../matching-keys/change-matching.ts';
-import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
+import { check, field, journalledAct, wordsIn, DurationParameter } from '../../parts.ts';
+import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
+import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
 import {
-  commandsFor,
-  knowsCondition,
-  matchCheck,
-  ownersCheck,
-  Pattern,
-  patternField,
-  shareOf,
+  plannedBulkKeyCommands,
+  supportsExpireOptions,
+  matchingKeysCheck,
+  keyOwnersReachableCheck,
+  KeyPatternParameter,
+  keyPatternField,
+  keyHashFraction,
 } from '../matching-keys/parts.ts';
-import { previewOf, shardText } from '../matching-keys/preview.ts';
+import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
 
-interface InvalidateData extends InDatabase {
+interface InvalidateData extends WithRedisDatabase {
   readonly pattern: string;
   readonly withinMs: number;
   readonly expected: number;
   readonly nodes: readonly string[];
 }
 
-export const redisInvalidateKeys = defineRunbook({
+export const redisInvalidateKeysRunbook = defineRunbook({
   id: 'redis.invalidate-keys',
   area: 'redis',
   effect: 'destroy',
-  database: ({ database = 0 }: InDatabase) => database,
+  database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [patternField, { ...field('within', 'text'), required: true }, databaseField],
-  parameters: z.strictObject({ pattern: Pattern, within: Duration, database: Database }),
+  fields: [keyPatternField, { ...field('within', 'text'), required: true }, redisDatabaseField],
+  parameters: z.strictObject({
+    pattern: KeyPatternParameter,
+    within: DurationParameter,
+    database: RedisDatabaseParameter,
+  }),
   async plan(context, { pattern, within, database: wanted }) {
     const database = databaseOf(context.profile, wanted);
-    const { keys, shards } = await previewOf(context, { database, pattern });
+    const { keys, shards } = await previewMatchingKeys(context, { database, pattern });
     const nodes = shards.map(({ label }) => label);
     const data: InvalidateData = { database, pattern, withinMs: within, expected: keys.value, nodes };
     return {
@@ -47,7 +51,7 @@ export const redisInvalidateKeys = defineRunbook({
         where: shard.label,
         now: text('change.now', { pattern }),
         after: text('change.after', { within }),
-        seen: shardText(shard.keys, shard.isWhole),
+        seen: describeShardKeyCount(shard.keys, shard.isWhole),
       })),
       warnings: [text('warning.pattern')],
       wayBack: text('wayBack'),
@@ -56,20 +60,20 @@ export const redisInvalidateKeys = defineRunbook({
   },
   about: ({ pattern, database = 0 }: InvalidateData) => ({ pattern, database }),
   steps: ({ database = 0, pattern, withinMs, expected, nodes }: InvalidateData): readonly Step[] => [
-    ownersCheck(),
-    matchCheck({ database, pattern }, ({ keys }) => keys),
+    keyOwnersReachableCheck(),
+    matchingKeysCheck({ database, pattern }, ({ keys }) => keys),
     check('pace', async (context) => {
-      const { keys, isWhole } = await previewOf(context, { database, pattern });
+      const { keys, isWhole } = await previewMatchingKeys(context, { database, pattern });
       if (keys.value === 0 && !isWhole) return { ok: true, text: text('match.unseen') };
       return { ok: true, text: text('pace.is', { perSecond: (keys.value * 1000) / withinMs }) };
     }),
     journalledAct('invalidated', {
       id: 'invalidate',
       title: text('act.invalidate', { pattern, within: withinMs }),
-      commands: commandsFor({ database, pattern }, nodes, `PEXPIRE <key> 1…${withinMs} LT`),
+      commands: plannedBulkKeyCommands({ database, pattern }, nodes, `PEXPIRE <key> 1…${withinMs} LT`),
       cancellable: true,
       async act(context) {
-        const count = await changeMatching(context, {
+        const count = await changeMatchingKeys(context, {
           database,
           pattern,
           expected,
@@ -87,11 +91,11 @@ export const redisInvalidateKeys = defineRunbook({
  */
 async function earlierExpiries(
   page: readonly Buffer[],
-  { ask, node }: KeyLocation,
+  { ask, node }: KeyBatchContext,
   withinMs: number,
 ): Promise<readonly RedisCommand[]> {
-  const expiries = page.map((key) => ({ key, ms: 1 + Math.floor(shareOf(key) * withinMs) }));
-  if (knowsCondition(node)) return expiries.map(({ key, ms }) => ['PEXPIRE', key, String(ms), 'LT']);
+  const expiries = page.map((key) => ({ key, ms: 1 + Math.floor(keyHashFraction(key) * withinMs) }));
+  if (supportsExpireOptions(node)) return expiries.map(({ key, ms }) => ['PEXPIRE', key, String(ms), 'LT']);
   const left = await ask(page.map((key) => ['PTTL', key]));
   return expiries
     .filter((_, index) => {

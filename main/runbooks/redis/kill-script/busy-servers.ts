@@ -17,20 +17,20 @@ export function isBusyError(error: unknown): boolean {
 }
 
 /** Throws where the server does not answer at all. */
-export async function isBusy(context: RunbookContext, { id }: ServerName): Promise<boolean> {
+export async function isBlockedByScript(context: RunbookContext, { id }: ServerName): Promise<boolean> {
   const [reply] = await redisOf(context).pipeline(id, [['PING']], { timeoutMs: PING_TIMEOUT_MS });
   return isBusyError(reply);
 }
 
 /** `wanted`: a node id or `host:port`; empty for all. Throws `not_found` for a name that no server of the connection has. */
-export async function busyServers(context: RunbookContext, wanted: string): Promise<readonly ServerName[]> {
+export async function serversBlockedByScript(context: RunbookContext, wanted: string): Promise<readonly ServerName[]> {
   const nodes = await nodesUnlessBusy(context);
   const known =
     nodes?.map((node) => ({ id: node.id, label: formatAddress(node) })) ??
     (context.profile.redis?.seeds ?? []).map((seed) => ({ id: unjoinedNodeId(seed), label: seed }));
   const named = known.filter(({ id, label }) => wanted === '' || wanted === id || wanted === label);
   if (named.length === 0) throw appError('not_found', 'redis.cluster-no-node', { wanted });
-  const answers = await Promise.allSettled(named.map((server) => isBusy(context, server)));
+  const answers = await Promise.allSettled(named.map((server) => isBlockedByScript(context, server)));
   const [first] = answers;
   if (wanted !== '' && first?.status === 'rejected') throw first.reason;
   const busy = named.filter((_, index) => answers[index]?.status === 'fulfilled' && answers[index].value);

@@ -6,15 +6,15 @@ import { someOf, text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type Step, type VerifyStep } from '../../../runbook/runbook.ts';
-import { field, verdictOf, wordsIn } from '../../parts.ts';
+import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { busyServers, isBusy, isBusyError } from './busy-servers.ts';
+import { serversBlockedByScript, isBlockedByScript, isBusyError } from './busy-servers.ts';
 
 interface KillData {
   readonly servers: readonly ServerName[];
 }
 
-export const redisKillScript = defineRunbook({
+export const redisKillScriptRunbook = defineRunbook({
   id: 'redis.kill-script',
   area: 'redis',
   effect: 'write',
@@ -23,7 +23,7 @@ export const redisKillScript = defineRunbook({
   parameters: z.strictObject({ node: z.string().max(300).default('') }),
   healsRedis: () => true,
   async plan(context, { node }) {
-    const servers = await busyServers(context, node);
+    const servers = await serversBlockedByScript(context, node);
     if (servers.length === 0) throw appError('not_found', 'redis.no-busy-script');
     return {
       title: text('plan.title', { nodes: someOf(servers.map(({ label }) => label)) }),
@@ -45,7 +45,7 @@ const killAct = (server: ServerName, index: number): ActStep => ({
   title: text('act.kill', { node: server.label }),
   commands: ['SCRIPT KILL', 'FUNCTION KILL'].map((command) => ({ where: server.label, command })),
   cancellable: false,
-  observe: (context) => verdictOf(async () => !(await isBusy(context, server))),
+  observe: (context) => stepCompletionVerdict(async () => !(await isBlockedByScript(context, server))),
   async act(context) {
     const kill = async (kind: string) => (await redisOf(context).pipeline(server.id, [[kind, 'KILL']]))[0];
     const first = await kill('SCRIPT');
@@ -54,7 +54,8 @@ const killAct = (server: ServerName, index: number): ActStep => ({
     if (!(reply instanceof AppError) || reply.details?.['reply'] === 'NOTBUSY') {
       // OK only means that the script is marked. It ends a moment later.
       const untilMs = context.clock.now() + END_TIMEOUT_MS;
-      while ((await isBusy(context, server)) && context.clock.now() < untilMs) await context.clock.sleep(END_POLL_MS);
+      while ((await isBlockedByScript(context, server)) && context.clock.now() < untilMs)
+        await context.clock.sleep(END_POLL_MS);
       return undefined;
     }
     if (reply.details?.['reply'] !== 'UNKILLABLE') throw reply;
@@ -69,7 +70,7 @@ const servedVerify = (servers: readonly ServerName[]): VerifyStep => ({
   timeoutMs: 10_000,
   pollMs: 100,
   async read(context) {
-    const answers = await Promise.all(servers.map((server) => isBusy(context, server)));
+    const answers = await Promise.all(servers.map((server) => isBlockedByScript(context, server)));
     const busy = servers.filter((_, index) => answers[index]).map(({ label }) => label);
     return busy.length === 0
       ? { ok: true, text: text('served.ok') }

@@ -18,7 +18,7 @@ const PAUSE_MS = 1000;
 type Context = RunbookContext & Pick<StepContext, 'record' | 'recorded' | 'missing'>;
 
 /** `bytes`: of the largest key that travels meanwhile. */
-export async function withPatience(context: Context, bytes: number, work: () => Promise<void>): Promise<void> {
+export async function withRaisedNodeTimeout(context: Context, bytes: number, work: () => Promise<void>): Promise<void> {
   const redis = redisOf(context);
   const wantedMs = Math.min(MAX_MS, MIN_MS + Math.round(bytes / BYTES_PER_MS));
   const ids = await redis.leases.nodeIds();
@@ -31,20 +31,20 @@ export async function withPatience(context: Context, bytes: number, work: () => 
     await Promise.allSettled(raised.map(([id]) => redis.command(id, ['CONFIG', 'SET', SETTING, String(wantedMs)])));
     await work();
   } finally {
-    await restoreTimeouts(context);
+    await resetNodeTimeouts(context);
   }
 }
 
-/** For a step that uses `withPatience`: whoever goes on with it, or undoes it, first puts back what a console that was cut off has left. */
-export const puttingTimeoutsBack = (step: ActStep): ActStep => ({
+/** For a step that uses `withRaisedNodeTimeout`: whoever goes on with it, or undoes it, first puts back what a console that was cut off has left. */
+export const withNodeTimeoutCleanup = (step: ActStep): ActStep => ({
   ...step,
-  observe: async (context) => (areTimeoutsRaised(context) ? 'not-done' : step.observe(context)),
+  observe: async (context) => (areNodeTimeoutsRaised(context) ? 'not-done' : step.observe(context)),
   async act(context) {
-    await restoreTimeouts(context);
+    await resetNodeTimeouts(context);
     return step.act(context);
   },
   cleanUpTitle: text('cleanUp.timeouts'),
-  cleanUp: restoreTimeouts,
+  cleanUp: resetNodeTimeouts,
 });
 
 async function timeoutOf(context: Context, id: string): Promise<number | null> {
@@ -56,12 +56,12 @@ async function timeoutOf(context: Context, id: string): Promise<number | null> {
 }
 
 /** True if a console was cut off before it put them back. */
-export function areTimeoutsRaised({ recorded }: Pick<StepContext, 'recorded'>): boolean {
+export function areNodeTimeoutsRaised({ recorded }: Pick<StepContext, 'recorded'>): boolean {
   return Object.keys(recorded(BEFORE) ?? {}).length > 0;
 }
 
 /** Names nodes that do not take it back. One that starts again reads its file, which was never changed. */
-export async function restoreTimeouts(context: Context): Promise<void> {
+export async function resetNodeTimeouts(context: Context): Promise<void> {
   let left = Object.entries((context.recorded(BEFORE) ?? {}) as Readonly<Record<string, number>>);
   if (left.length === 0) return;
   for (let turn = 1; left.length > 0 && turn <= TRIES; turn += 1) {

@@ -14,18 +14,23 @@ import { compileKeyPattern, literalKeyOfPattern, keyPatternToBytes } from '../..
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
 import { createMultiPartProgress } from '../../../runbook/progress.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import { keyOwners, type KeySelection } from './preview.ts';
-import { askNode, isElsewhere, nodesOfKey, type AskNode } from './where-keys-are.ts';
+import { keyOwningPrimaries, type KeySelection } from './preview.ts';
+import {
+  createKeyCommandSender,
+  isRetryableClusterError,
+  nodesOfKey,
+  type KeyCommandSender,
+} from './where-keys-are.ts';
 
-export interface MatchingChange extends KeySelection {
+export interface BulkKeyChange extends KeySelection {
   /** As the plan saw it, for the progress. */
   readonly expected: number;
   /** Does it to the keys of one page, and says to how many. */
-  change(page: readonly Buffer[], place: KeyLocation): Promise<number>;
+  change(page: readonly Buffer[], place: KeyBatchContext): Promise<number>;
 }
 
 /** Where the keys of a page are. */
-export interface KeyLocation {
+export interface KeyBatchContext {
   /** Bound to the database of the keys. */
   readonly redis: RedisAccess;
   readonly node: RedisNode;
@@ -33,7 +38,7 @@ export interface KeyLocation {
   readonly owners: readonly RedisNode[];
   /** Replicas that would take over from such a node now. */
   replicasOf(owner: RedisNode): number;
-  readonly ask: AskNode;
+  readonly ask: KeyCommandSender;
   /** Sends one command for each key. How many did something: replies of 1. */
   send(commands: readonly RedisCommand[]): Promise<number>;
   /** The slot of this key is on the move: it is tried again later. Throws where the error says something else. */
@@ -49,7 +54,7 @@ const MAX_LONG_PASSES = 5;
 const PAUSE_MS = 500;
 
 /** How many keys were changed: replies of 1. What cannot be changed, however often it is tried, is named as missing. */
-export async function changeMatching(context: StepContext, change: MatchingChange): Promise<number> {
+export async function changeMatchingKeys(context: StepContext, change: BulkKeyChange): Promise<number> {
   const { clock, signal } = context;
   const only = literalKeyOfPattern(change.pattern);
   const progress = createMultiPartProgress({ report: context.progress, unit: 'keys', total: change.expected });
@@ -59,7 +64,7 @@ export async function changeMatching(context: StepContext, change: MatchingChang
   // A context of its own: each pass must see who owns what now.
   const look = async (): Promise<Look> => {
     const now = { ...context };
-    const owners = withoutFormer(await keyOwners(now));
+    const owners = withoutFormer(await keyOwningPrimaries(now));
     const { nodes } = await clusterReading(now);
     return { owners, all: Object.values(nodes), nodes: only === null ? owners : nodesOfKey(owners, only) };
   };
@@ -144,7 +149,7 @@ interface Pass {
   readonly node: RedisNode;
   /** The only key there can be; null: all must be looked at. */
   readonly only: Buffer | null;
-  readonly change: MatchingChange;
+  readonly change: BulkKeyChange;
   readonly context: StepContext;
   /** Takes keys that were there and could not be changed, because their slot is on the move. */
   readonly left: Buffer[];
@@ -159,14 +164,14 @@ async function passOver(
   onChanged: (count: number) => void,
 ): Promise<void> {
   const redis = redisOf(context).inDatabase(change.database);
-  const ask = askNode(redis, node, { signal: context.signal, timeoutMs: ANSWER_TIMEOUT_MS });
+  const ask = createKeyCommandSender(redis, node, { signal: context.signal, timeoutMs: ANSWER_TIMEOUT_MS });
   const putOff = (key: Buffer, error: Error): void => {
-    if (!isElsewhere(error)) throw error;
+    if (!isRetryableClusterError(error)) throw error;
     // The single key is not here, and the node that takes its slot comes next.
-    if (only !== null && isElsewhere(error, ['ASK'])) return;
+    if (only !== null && isRetryableClusterError(error, ['ASK'])) return;
     if (left.length < MAX_LEFT) left.push(Buffer.from(key));
   };
-  const place: KeyLocation = {
+  const place: KeyBatchContext = {
     redis,
     node,
     owners,
@@ -191,7 +196,7 @@ async function passOver(
 
 async function* matchingKeys(
   context: StepContext,
-  { redis, node }: KeyLocation,
+  { redis, node }: KeyBatchContext,
   pattern: string,
 ): AsyncGenerator<readonly Buffer[]> {
   const { signal } = context;

@@ -5,10 +5,10 @@ import { RedisDatabase } from '../../../../shared/model/profile.ts';
 import { field } from '../../parts.ts';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 
-export const databaseField = field('database', 'number');
+export const redisDatabaseField = field('database', 'number');
 
 /** An empty value is refused, not read as database 0. */
-export const Database = z.coerce
+export const RedisDatabaseParameter = z.coerce
   .string()
   .transform((typed) => parseWhole(typed))
   .pipe(z.number('schema.redis-database'))
@@ -19,6 +19,6 @@ export const Database = z.coerce
  * Plan data of a runbook that works in one database. Runs that older versions journalled have none, which means 0. Their plans still
  * use the titles without a database, so those stay in the catalogues.
  */
-export interface InDatabase {
+export interface WithRedisDatabase {
   readonly database?: number;
 }

@@ -16,42 +16,48 @@ import {
 } from '../../../redis/keys/key-pattern.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { check, field } from '../../parts.ts';
-import { keyOwners, previewOf, previewText, type KeySelection, type KeysPreview } from './preview.ts';
+import {
+  keyOwningPrimaries,
+  previewMatchingKeys,
+  describeMatchingKeys,
+  type KeySelection,
+  type MatchingKeysPreview,
+} from './preview.ts';
 
-export const patternField = { ...field('pattern', 'text'), required: true };
+export const keyPatternField = { ...field('pattern', 'text'), required: true };
 
 /** The longest name that can be opened, with each byte written as `\xff`. */
 const LONGEST = 4 * MAX_KEY_NAME_BYTES;
 
 /** Everything is emptied by FLUSHALL, which nobody types by mistake into a field for a pattern. */
-export const Pattern = z
+export const KeyPatternParameter = z
   .string()
   .min(1)
   .max(LONGEST)
   .refine((pattern) => !isWildcardOnlyPattern(pattern), 'schema.pattern');
 
 /** Since Redis 7 the server itself compares with the expiry that a key has in that moment: `NX`, `LT`. */
-export function knowsCondition({ version }: Pick<RedisNode, 'version'>): boolean {
+export function supportsExpireOptions({ version }: Pick<RedisNode, 'version'>): boolean {
   return Number.parseInt(version, 10) >= 7;
 }
 
-export function ownersCheck(): CheckStep {
+export function keyOwnersReachableCheck(): CheckStep {
   return check('owners', async (context) => ({
     ok: true,
-    text: text('owners.ok', { shards: (await keyOwners(context)).length }),
+    text: text('owners.ok', { shards: (await keyOwningPrimaries(context)).length }),
   }));
 }
 
 /** `countOf`: the keys that there is something to do to. */
-export function matchCheck(
+export function matchingKeysCheck(
   selection: KeySelection,
-  countOf: (preview: KeysPreview) => KeysPreview['keys'],
+  countOf: (preview: MatchingKeysPreview) => MatchingKeysPreview['keys'],
   wanted?: KeyPattern,
 ): CheckStep {
   return check('match', async (context) => {
-    const preview = await previewOf(context, selection, wanted);
+    const preview = await previewMatchingKeys(context, selection, wanted);
     const count = countOf(preview);
-    if (count.value > 0) return { ok: true, text: previewText(preview, count) };
+    if (count.value > 0) return { ok: true, text: describeMatchingKeys(preview, count) };
     const { database } = selection;
     const others = await otherDatabases(context, database);
     // Keys may exist although a sample saw none.
@@ -62,12 +68,12 @@ export function matchCheck(
 }
 
 async function otherDatabases(context: RunbookContext, chosen: number): Promise<readonly number[]> {
-  const inUse = await databasesInUse(redisOf(context), await keyOwners(context), { signal: context.signal });
+  const inUse = await databasesInUse(redisOf(context), await keyOwningPrimaries(context), { signal: context.signal });
   return inUse.map(({ database }) => database).filter((database) => database !== chosen);
 }
 
 /** What a run sends: `change` to every key that it finds, or to the only one there can be. */
-export function commandsFor(
+export function plannedBulkKeyCommands(
   { database, pattern }: KeySelection,
   nodes: readonly string[],
   change: string,
@@ -82,6 +88,6 @@ export function commandsFor(
 const quoted = (bytes: Buffer): string => `"${printableBytes(bytes).replaceAll('"', '\\"')}"`;
 
 /** From 0 up to 1, spread evenly over all names, and for one name always the same. */
-export function shareOf(key: Buffer): number {
+export function keyHashFraction(key: Buffer): number {
   return hash('sha1', key, 'buffer').readUInt32BE() / 2 ** 32;
 }

@@ -14,7 +14,7 @@ import { hasPerSlotHashTables, scanNodeKeys } from '../../../redis/keys/scan-nod
 import { estimateFromKeySamples, largestKeyFamilies } from '../../../redis/keys/summarise.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import { askNode, isElsewhere, nodesOfKey } from './where-keys-are.ts';
+import { createKeyCommandSender, isRetryableClusterError, nodesOfKey } from './where-keys-are.ts';
 import { PackedKeyNames } from '../../../redis/keys/key-names.ts';
 
 /** The keys that a runbook is about. */
@@ -23,7 +23,7 @@ export interface KeySelection {
   readonly pattern: string;
 }
 
-export interface KeysPreview {
+export interface MatchingKeysPreview {
   readonly keys: Estimate;
   readonly bytes: Estimate;
   readonly withoutExpiry: Estimate;
@@ -31,12 +31,12 @@ export interface KeysPreview {
   readonly examples: readonly string[];
   /** How many there are in all, where that is known. */
   readonly families: readonly string[];
-  readonly shards: readonly PreviewedShard[];
+  readonly shards: readonly ShardKeysPreview[];
   /** All keys were seen, so no match means that there is none. */
   readonly isWhole: boolean;
 }
 
-export interface PreviewedShard {
+export interface ShardKeysPreview {
   readonly label: string;
   readonly keys: Estimate;
   readonly withoutExpiry: Estimate;
@@ -48,15 +48,15 @@ const LONGEST_MS = 6_000;
 const EXAMPLES = 5;
 const FAMILIES = 8;
 
-const previews = new WeakMap<RunbookContext, Map<string, Promise<KeysPreview>>>();
+const previews = new WeakMap<RunbookContext, Map<string, Promise<MatchingKeysPreview>>>();
 
 /** Read once per context: the plan and its check tell of the same moment. `wanted`: only these of the keys that match. */
-export function previewOf(
+export function previewMatchingKeys(
   context: RunbookContext,
   selection: KeySelection,
   wanted: KeyPattern = compileKeyPattern(selection.pattern),
-): Promise<KeysPreview> {
-  const known = previews.get(context) ?? new Map<string, Promise<KeysPreview>>();
+): Promise<MatchingKeysPreview> {
+  const known = previews.get(context) ?? new Map<string, Promise<MatchingKeysPreview>>();
   previews.set(context, known);
   const name = `${selection.database} ${selection.pattern}`;
   const preview = known.get(name) ?? readPreview(context, selection, wanted);
@@ -65,7 +65,7 @@ export function previewOf(
 }
 
 /** The nodes that own keys. Throws where one of them cannot be asked: its keys would be left out without a word. */
-export async function keyOwners(context: RunbookContext): Promise<readonly RedisNode[]> {
+export async function keyOwningPrimaries(context: RunbookContext): Promise<readonly RedisNode[]> {
   const { nodes } = await clusterReading(context);
   // A node that takes its first slot has keys of it before it owns any.
   const owners = Object.values(nodes).filter(
@@ -81,8 +81,8 @@ async function readPreview(
   context: RunbookContext,
   { database, pattern }: KeySelection,
   wanted: KeyPattern,
-): Promise<KeysPreview> {
-  const owners = await keyOwners(context);
+): Promise<MatchingKeysPreview> {
+  const owners = await keyOwningPrimaries(context);
   const key = literalKeyOfPattern(pattern);
   const redis = redisOf(context).inDatabase(database);
   const shards = await (key === null ? scanned(context, redis, owners, wanted) : lookedUp(context, redis, owners, key));
@@ -160,7 +160,7 @@ async function lookedUp(
 ): Promise<readonly SeenShard[]> {
   return Promise.all(
     nodesOfKey(owners, key).map(async (node) => {
-      const ask = askNode(redis, node, { signal: context.signal });
+      const ask = createKeyCommandSender(redis, node, { signal: context.signal });
       const replies = await ask([
         ['TYPE', key],
         ['PTTL', key],
@@ -168,7 +168,7 @@ async function lookedUp(
       ]);
       const tally = new KeyTally(0);
       const errors = replies.filter((reply) => reply instanceof Error);
-      for (const error of errors) if (!isElsewhere(error)) throw error;
+      for (const error of errors) if (!isRetryableClusterError(error)) throw error;
       const [type, ttl, bytes] = replies;
       if (errors.length === 0 && typeof bytes === 'number') {
         const ttlMs = typeof ttl === 'number' && ttl >= 0 ? ttl : null;
@@ -177,14 +177,14 @@ async function lookedUp(
       tally.endGroup();
       tally.complete();
       // ASK: it is not here, and the node that takes the slot is asked, too.
-      const isWhole = errors.every((error) => isElsewhere(error, ['ASK']));
+      const isWhole = errors.every((error) => isRetryableClusterError(error, ['ASK']));
       return { label: formatAddress(node), tallies: [tally], isWhole };
     }),
   );
 }
 
 /** Puts “about” before a figure that is an estimate. */
-export function previewText(preview: KeysPreview, count: Estimate): Text {
+export function describeMatchingKeys(preview: MatchingKeysPreview, count: Estimate): Text {
   const values = {
     count: count.value,
     bytes: preview.bytes.value,
@@ -197,7 +197,7 @@ export function previewText(preview: KeysPreview, count: Estimate): Text {
     : text('match.about', { ...values, margin: count.margin ?? count.value });
 }
 
-export function shardText({ value }: Estimate, isWhole: boolean): Text {
+export function describeShardKeyCount({ value }: Estimate, isWhole: boolean): Text {
   if (isWhole) return text('seen.counted', { count: value });
   return value === 0 ? text('seen.unseen') : text('seen.about', { count: value });
 }

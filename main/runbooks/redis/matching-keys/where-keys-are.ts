@@ -7,7 +7,7 @@ import { hasSlot, slotOfKey } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisCommandOptions, RedisAccess, RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
 
-export type AskNode = (commands: readonly RedisCommand[]) => Promise<readonly (RedisBufferReply | Error)[]>;
+export type KeyCommandSender = (commands: readonly RedisCommand[]) => Promise<readonly (RedisBufferReply | Error)[]>;
 
 /** The owner of its slot first, then the node that is taking the slot: a key that left the one is found on the other. */
 export function nodesOfKey(owners: readonly RedisNode[], key: Buffer): readonly RedisNode[] {
@@ -19,7 +19,11 @@ export function nodesOfKey(owners: readonly RedisNode[], key: Buffer): readonly 
 }
 
 /** Every command is about one key, given as bytes. */
-export function askNode(redis: RedisAccess, node: RedisNode, options: RedisCommandOptions): AskNode {
+export function createKeyCommandSender(
+  redis: RedisAccess,
+  node: RedisNode,
+  options: RedisCommandOptions,
+): KeyCommandSender {
   return async (commands) => {
     const asked = commands.map((command) => {
       const key = node.open.length === 0 ? undefined : command.find((part) => Buffer.isBuffer(part));
@@ -34,7 +38,7 @@ export function askNode(redis: RedisAccess, node: RedisNode, options: RedisComma
 /** The first word of an answer that says: the slot is on its way, or the node has another role by now. */
 const ELSEWHERE = ['MOVED', 'ASK', 'TRYAGAIN', 'CLUSTERDOWN', 'READONLY', 'LOADING', 'MASTERDOWN'];
 
-export function isElsewhere(error: Error, words: readonly string[] = ELSEWHERE): boolean {
+export function isRetryableClusterError(error: Error, words: readonly string[] = ELSEWHERE): boolean {
   return error instanceof AppError && words.includes(String(error.details?.['reply']));
 }
 

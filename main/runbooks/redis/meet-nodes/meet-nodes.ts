@@ -19,21 +19,26 @@ import {
   type Step,
   type VerifyStep,
 } from '../../../runbook/runbook.ts';
-import { field, verdictOf, wordsIn } from '../../parts.ts';
-import { viewFrom } from '../nodes/meeting.ts';
-import { movedNodes, nodeAt, unmovedNodes, type FoundNode } from './whereabouts.ts';
+import { field, stepCompletionVerdict, wordsIn } from '../../parts.ts';
+import { readClusterNodesFrom } from '../nodes/meeting.ts';
+import {
+  nodesAtNewAddresses,
+  identifyNodeAtAddress,
+  nodesAtKnownAddresses,
+  type LocatedClusterNode,
+} from './whereabouts.ts';
 
 interface MeetData {
   /** All nodes that answer. */
-  readonly nodes: readonly FoundNode[];
+  readonly nodes: readonly LocatedClusterNode[];
   readonly movedIds: readonly string[];
   /** False if some nodes were found nowhere. The cluster may then stay down. */
   readonly isComplete: boolean;
 }
 
 interface Pair {
-  readonly from: FoundNode;
-  readonly to: FoundNode;
+  readonly from: LocatedClusterNode;
+  readonly to: LocatedClusterNode;
 }
 
 /** Nodes that do not meet each other hear of a new address within a few node timeouts. */
@@ -45,7 +50,7 @@ const MAX_MEETINGS = 50;
 
 const Parameters = z.strictObject({ servers: z.string().max(100_000).default('') });
 
-export const redisMeetNodes = defineRunbook({
+export const redisMeetNodesRunbook = defineRunbook({
   id: 'redis.meet-nodes',
   area: 'redis',
   effect: 'write',
@@ -64,7 +69,7 @@ const meetAct = (data: MeetData): ActStep => ({
   title: text('act.meet'),
   commands: ringOf(data).map(({ from, to }) => ({ where: from.label, command: meetCommand(to).join(' ') })),
   cancellable: true,
-  observe: (context) => verdictOf(async () => (await unconnectedPairs(context, data)).length === 0),
+  observe: (context) => stepCompletionVerdict(async () => (await unconnectedPairs(context, data)).length === 0),
   async act(context) {
     const deadlineMs = performance.now() + GOSSIP_TIMEOUT_MS;
     for (let pairs = ringOf(data); pairs.length > 0; pairs = await unconnectedPairs(context, data)) {
@@ -87,7 +92,7 @@ const followAct = (data: MeetData): ActStep => ({
   title: text('act.follow'),
   commands: [{ where: 'replicas', command: 'CLUSTER REPLICATE …' }],
   cancellable: false,
-  observe: (context) => verdictOf(async () => (await misdirectedReplicas(context, data)).length === 0),
+  observe: (context) => stepCompletionVerdict(async () => (await misdirectedReplicas(context, data)).length === 0),
   async act(context) {
     for (const { replica, primaryId } of await misdirectedReplicas(context, data))
       await redisOf(context).command(replica.id, ['CLUSTER', 'REPLICATE', primaryId]);
@@ -117,12 +122,12 @@ async function plan(context: RunbookContext, { servers }: z.output<typeof Parame
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
   const addresses = servers.split(/[\s,]+/).flatMap((word) => (word === '' ? [] : [formatAddress(parseAddress(word))]));
-  const named = await Promise.all(addresses.map((address) => nodeAt(context, address)));
+  const named = await Promise.all(addresses.map((address) => identifyNodeAtAddress(context, address)));
   const foreign = named.find(({ nodeId }) => reading.nodes[nodeId] === undefined);
   if (foreign) throw appError('bad_request', 'redis.not-of-this-cluster', { server: foreign.label });
-  const moved = [...(await movedNodes(context, reading)), ...named];
+  const moved = [...(await nodesAtNewAddresses(context, reading)), ...named];
   if (moved.length === 0) throw appError('not_found', 'redis.no-moved-node');
-  const byId = new Map([...unmovedNodes(reading), ...moved].map((node) => [node.nodeId, node]));
+  const byId = new Map([...nodesAtKnownAddresses(reading), ...moved].map((node) => [node.nodeId, node]));
   const nodes = [...byId.values()].toSorted((a, b) => (a.nodeId < b.nodeId ? -1 : 1));
   const movedIds = [...new Set(moved.map(({ nodeId }) => nodeId))].toSorted();
   const lost = presentIn(reading.nodes).filter((node) => !byId.has(node.id) && !isBeingMet(node));
@@ -143,7 +148,7 @@ async function plan(context: RunbookContext, { servers }: z.output<typeof Parame
   };
 }
 
-function meetCommand({ place }: FoundNode): string[] {
+function meetCommand({ place }: LocatedClusterNode): string[] {
   return ['CLUSTER', 'MEET', place.host, String(place.port), String(place.busPort)];
 }
 
@@ -154,13 +159,13 @@ function ringOf({ nodes, movedIds }: MeetData): Pair[] {
 
 async function unconnectedPairs(context: RunbookContext, { nodes, movedIds }: MeetData): Promise<Pair[]> {
   const moved = nodes.filter(({ nodeId }) => movedIds.includes(nodeId));
-  const views = await Promise.all(nodes.map((node) => viewFrom(context, node)));
+  const views = await Promise.all(nodes.map((node) => readClusterNodesFrom(context, node)));
   return nodes.flatMap((from, index) =>
     moved.filter((to) => !isConnected(views[index]!, to)).map((to) => ({ from, to })),
   );
 }
 
-function isConnected(view: readonly RedisNodeView[], { nodeId, place }: FoundNode): boolean {
+function isConnected(view: readonly RedisNodeView[], { nodeId, place }: LocatedClusterNode): boolean {
   const line = view.find(({ id }) => id === nodeId);
   return line?.linkState === 'connected' && formatAddress(line) === formatAddress(place);
 }
@@ -168,7 +173,7 @@ function isConnected(view: readonly RedisNodeView[], { nodeId, place }: FoundNod
 async function misdirectedReplicas(context: RunbookContext, { nodes }: MeetData) {
   const found = await Promise.all(
     nodes.map(async (replica) => {
-      const own = (await viewFrom(context, replica)).find(({ isMyself }) => isMyself);
+      const own = (await readClusterNodesFrom(context, replica)).find(({ isMyself }) => isMyself);
       const primary = nodes.find(({ nodeId }) => nodeId === own?.primary);
       if (primary === undefined) return [];
       const info = parseInfo(String(await redisOf(context).command(replica.id, ['INFO', 'replication'])));

@@ -6,18 +6,18 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { unjoinedNodeId, type RedisNodeView, type RedisReading } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { ipOf, type MeetAddress } from '../nodes/outsider.ts';
+import { clusterMeetIp, type ClusterMeetAddress } from '../nodes/outsider.ts';
 
 /** `id` is the name by which Marsad reaches it. */
-export interface FoundNode extends ServerName {
+export interface LocatedClusterNode extends ServerName {
   readonly nodeId: string;
-  readonly place: MeetAddress;
+  readonly place: ClusterMeetAddress;
 }
 
 const TIMEOUT = { timeoutMs: 2000 } as const;
 
 /** Throws where the server does not answer, or is no cluster node. */
-export async function nodeAt(context: RunbookContext, address: string): Promise<FoundNode> {
+export async function identifyNodeAtAddress(context: RunbookContext, address: string): Promise<LocatedClusterNode> {
   const [redis, id] = [redisOf(context), unjoinedNodeId(address)];
   const own = (await redis.viewOf(id, TIMEOUT)).find(({ isMyself }) => isMyself)!;
   const questions = [
@@ -26,18 +26,18 @@ export async function nodeAt(context: RunbookContext, address: string): Promise<
   ];
   const [announced, client] = await redis.pipeline(id, questions, TIMEOUT);
   // Its own line is no help here: it keeps the IP address that the node had before the restart.
-  const host = (Array.isArray(announced) && String(announced[1] ?? '')) || ipOf(address, String(client));
+  const host = (Array.isArray(announced) && String(announced[1] ?? '')) || clusterMeetIp(address, String(client));
   return { id, label: address, nodeId: own.id, place: { host, port: own.port, busPort: own.busPort } };
 }
 
 /** The nodes of this cluster that answer, at a seed or elsewhere, although the cluster has a wrong address of them. */
-export async function movedNodes(
+export async function nodesAtNewAddresses(
   context: RunbookContext,
   { nodes, views }: RedisReading,
-): Promise<readonly FoundNode[]> {
+): Promise<readonly LocatedClusterNode[]> {
   const known = presentIn(nodes).filter(({ hasMoved }) => hasMoved);
   const addresses = new Set([...(context.profile.redis?.seeds ?? []), ...known.map(formatAddress)]);
-  const answers = await Promise.allSettled([...addresses].map((address) => nodeAt(context, address)));
+  const answers = await Promise.allSettled([...addresses].map((address) => identifyNodeAtAddress(context, address)));
   const lines = Object.values(views).flat();
   return answers
     .flatMap((answer) => (answer.status === 'fulfilled' ? [answer.value] : []))
@@ -54,14 +54,14 @@ export async function movedNodes(
  * Another host alone may be a second way to the same node, so the peer must also have lost its link. It suspects the node only a node
  * timeout later.
  */
-function leadsElsewhere({ host, port, flags, linkState }: RedisNodeView, place: MeetAddress): boolean {
+function leadsElsewhere({ host, port, flags, linkState }: RedisNodeView, place: ClusterMeetAddress): boolean {
   const isUnheard = linkState === 'disconnected' || flags.includes('fail?') || flags.includes('fail');
   if (isUnheard) return formatAddress({ host, port }) !== formatAddress(place);
   return port !== place.port;
 }
 
 /** The nodes that answer where the cluster knows them. */
-export function unmovedNodes({ nodes, views }: RedisReading): readonly FoundNode[] {
+export function nodesAtKnownAddresses({ nodes, views }: RedisReading): readonly LocatedClusterNode[] {
   return presentIn(nodes).flatMap((node) => {
     const own = views[node.id]?.find(({ isMyself }) => isMyself);
     if (own?.id !== node.id || node.hasMoved) return [];

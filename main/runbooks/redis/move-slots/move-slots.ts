@@ -9,33 +9,33 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import { defineRunbook, type RunbookContext } from '../../../runbook/runbook.ts';
-import { choice, field, wordsIn } from '../../parts.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
 import { findNode } from '../failover/plan.ts';
-import { ownersOf, slotsNode, type MoveData, type PlannedMove } from '../slots/plan.ts';
-import { countKeys } from '../slots/slot-keys.ts';
-import { moveSteps, planMoves } from '../slots/steps.ts';
-import { acceptedIn, Impact, IMPACT_FIELD } from '../parity/findings.ts';
+import { sortedClusterPrimaries, toSlotMoveNode, type SlotMovePlanData, type PlannedSlotMove } from '../slots/plan.ts';
+import { countKeysInSlots } from '../slots/slot-keys.ts';
+import { slotMoveSteps, planSlotMoves } from '../slots/steps.ts';
+import { acceptedSideEffects, ClientImpactPolicy, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 import { plainTyped } from '../../../../shared/input/typed-text.ts';
 
-export const LARGE = ['stay', 'move'] as const;
+export const LARGE_KEY_POLICIES = ['stay', 'move'] as const;
 
-export const redisMoveSlots = defineRunbook({
+export const redisMoveSlotsRunbook = defineRunbook({
   id: 'redis.move-slots',
   area: 'redis',
   effect: 'write',
-  intends: (data: MoveData) => ['reduces-redundancy', ...acceptedIn(data)],
+  intends: (data: SlotMovePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [
     { ...field('slots', 'text'), required: true },
     { ...field('to', 'redis-primary'), required: true },
-    { ...choice('large', 'stay', LARGE), rare: true },
-    IMPACT_FIELD,
+    { ...choiceField('large', 'stay', LARGE_KEY_POLICIES), rare: true },
+    CLIENT_IMPACT_FIELD,
   ],
   parameters: z.strictObject({
     slots: z.string().min(1),
     to: z.string().min(1),
-    large: z.enum(LARGE).default('stay'),
-    impact: Impact,
+    large: z.enum(LARGE_KEY_POLICIES).default('stay'),
+    impact: ClientImpactPolicy,
   }),
   async plan(context, { slots, to, large, impact }) {
     const reading = await clusterReading(context);
@@ -44,13 +44,13 @@ export const redisMoveSlots = defineRunbook({
     const moves = await movesTo(context, reading, receiver, chosen);
     if (moves.length === 0)
       throw appError('bad_request', 'redis.slots-there-already', { node: formatAddress(receiver) });
-    return planMoves(context, { moves, movesLarge: large === 'move', impact });
+    return planSlotMoves(context, { moves, movesLarge: large === 'move', impact });
   },
-  steps: (data: MoveData) => moveSteps(data),
+  steps: (data: SlotMovePlanData) => slotMoveSteps(data),
 });
 
 function receiverOf(reading: RedisReading, wanted: string): RedisNode {
-  ownersOf(reading); // throws where this is no cluster
+  sortedClusterPrimaries(reading); // throws where this is no cluster
   const node = findNode(reading, wanted);
   if (node.role === 'primary') return node;
   throw appError('bad_request', 'redis.receiver-is-replica', { node: formatAddress(node) });
@@ -76,17 +76,17 @@ async function movesTo(
   reading: RedisReading,
   receiver: RedisNode,
   chosen: readonly SlotRange[],
-): Promise<readonly PlannedMove[]> {
+): Promise<readonly PlannedSlotMove[]> {
   const wanted = new Set(slotsIn(chosen));
   const moves = await Promise.all(
-    ownersOf(reading)
+    sortedClusterPrimaries(reading)
       .filter(({ id }) => id !== receiver.id)
-      .map(async (owner): Promise<PlannedMove | null> => {
+      .map(async (owner): Promise<PlannedSlotMove | null> => {
         const ranges = toRanges(slotsIn(owner.ranges).filter((slot) => wanted.has(slot)));
         if (ranges.length === 0) return null;
-        const counts = await countKeys(redisOf(context), owner.id, slotsIn(ranges));
+        const counts = await countKeysInSlots(redisOf(context), owner.id, slotsIn(ranges));
         const keys = [...counts.values()].reduce((sum, count) => sum + count, 0);
-        return { from: slotsNode(reading, owner), to: slotsNode(reading, receiver), ranges, keys };
+        return { from: toSlotMoveNode(reading, owner), to: toSlotMoveNode(reading, receiver), ranges, keys };
       }),
   );
   return moves.filter((move) => move !== null);

@@ -16,14 +16,14 @@ import {
   type StepContext,
 } from '../../../runbook/runbook.ts';
 import { check, wordsIn } from '../../parts.ts';
-import { readAclNodes, silentNodes, type AclNode } from '../acl-user/acl-nodes.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
+import { readNodeAclStates, unresponsiveNodes, type NodeAclState } from '../acl-user/acl-nodes.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
 
 interface NodePasswordData {
   readonly user: string;
   /** All signed in with one password: then what one node still has is what the others had. */
   readonly wereSame: boolean;
-  readonly nodes: readonly Pick<AclNode, 'id' | 'label' | 'keeps'>[];
+  readonly nodes: readonly Pick<NodeAclState, 'id' | 'label' | 'keeps'>[];
 }
 type Node = NodePasswordData['nodes'][number];
 
@@ -32,7 +32,7 @@ const SAVE_TIMEOUT_MS = 20_000;
 /** The journal's name for the SHA-256 of the new password. It is random, so that its hash tells nothing. */
 const HASH = 'hash';
 
-export const redisNodePassword = defineRunbook({
+export const redisNodePasswordRunbook = defineRunbook({
   id: 'redis.node-password',
   area: 'redis',
   effect: 'write',
@@ -41,7 +41,7 @@ export const redisNodePassword = defineRunbook({
   fields: [],
   parameters: z.strictObject({}),
   async plan(context) {
-    const nodes = await readAclNodes(context, ['config|set']);
+    const nodes = await readNodeAclStates(context, ['config|set']);
     const users = [...new Set(nodes.map(({ login }) => login.user))];
     if (users.length > 1) throw appError('unsupported', 'redis.node-users-differ', { users: someOf(users) });
     const [user = 'default'] = users;
@@ -65,7 +65,7 @@ export const redisNodePassword = defineRunbook({
   },
   steps: (data: NodePasswordData): readonly Step[] => [
     check('all', async (context) => {
-      const silent = await silentNodes(context);
+      const silent = await unresponsiveNodes(context);
       return {
         ok: silent.length === 0,
         text: silent.length === 0 ? text('all.ok') : text('all.silent', { nodes: someOf(silent) }),
@@ -77,7 +77,7 @@ export const redisNodePassword = defineRunbook({
       title: text('act.renew', { user: data.user }),
       commands: data.nodes.map(({ label }) => ({
         where: label,
-        command: redisCli(label, 'CONFIG', 'SET', 'masterauth', '…'),
+        command: formatRedisCliCommand(label, 'CONFIG', 'SET', 'masterauth', '…'),
       })),
       cancellable: false,
       async observe(context) {
@@ -164,7 +164,7 @@ async function withdraw(context: StepContext, data: NodePasswordData): Promise<v
 }
 
 async function areLetIn(context: RunbookContext): Promise<Reading> {
-  const nodes = await readAclNodes(context);
+  const nodes = await readNodeAclStates(context);
   const refused = nodes.filter(({ login }) => nodes.some(({ users }) => !isReplicationLoginValid(login, users)));
   if (refused.length === 0) return { ok: true, text: text('letIn.ok') };
   return { ok: false, text: text('letIn.not', { nodes: someOf(refused.map(({ label }) => label)) }) };

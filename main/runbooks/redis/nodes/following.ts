@@ -10,29 +10,34 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { ActStep, Reading, RunbookContext, StepContext, VerifyStep } from '../../../runbook/runbook.ts';
-import { findNode, isLost, slotOwners } from '../failover/plan.ts';
-import { verdictOf } from '../../parts.ts';
-import { liveMembers, nodeIdOf, viewFrom, type ServerName } from './meeting.ts';
-import { redisCli } from './redis-cli.ts';
+import { findNode, isNodeConfirmedDown, slotOwners } from '../failover/plan.ts';
+import { stepCompletionVerdict } from '../../parts.ts';
+import { liveClusterNodes, nodeIdOf, readClusterNodesFrom, type ServerName } from './meeting.ts';
+import { formatRedisCliCommand } from './redis-cli.ts';
 
-export interface Following {
+export interface ReplicaAssignment {
   readonly replica: ServerName;
   readonly primary: ServerName;
 }
 
 /** By node id: the host at which the other nodes know it, whatever way leads there from here. */
-export async function hostsOf(context: RunbookContext, reading: RedisReading): Promise<ReadonlyMap<string, string>> {
+export async function announcedHostsByNode(
+  context: RunbookContext,
+  reading: RedisReading,
+): Promise<ReadonlyMap<string, string>> {
   const live = Object.values(reading.nodes).find(({ presence }) => presence === 'live');
   const view = live === undefined ? [] : await redisOf(context).viewOf(live.id);
   return new Map(view.map(({ id, host }) => [id, host]));
 }
 
 export function replicasOf({ nodes }: Pick<RedisReading, 'nodes'>, primary: string): readonly RedisNode[] {
-  return Object.values(nodes).filter((node) => node.role === 'replica' && node.primary === primary && !isLost(node));
+  return Object.values(nodes).filter(
+    (node) => node.role === 'replica' && node.primary === primary && !isNodeConfirmedDown(node),
+  );
 }
 
 /** The shard that needs a replica most: with the fewest, then one whose primary is on another host, then the largest. */
-export function neediestPrimary(
+export function primaryWithFewestReplicas(
   reading: Pick<RedisReading, 'nodes'>,
   hosts: ReadonlyMap<string, string>,
   { host, not = [] }: { readonly host: string; readonly not?: readonly string[] },
@@ -62,23 +67,25 @@ export function requirePrimary(reading: RedisReading, wanted: string): RedisNode
 }
 
 /** What each replica says of itself decides. */
-async function follows(context: RunbookContext, { replica, primary }: Following): Promise<boolean> {
-  const [view, id] = await Promise.all([viewFrom(context, replica), nodeIdOf(context, primary)]);
+async function follows(context: RunbookContext, { replica, primary }: ReplicaAssignment): Promise<boolean> {
+  const [view, id] = await Promise.all([readClusterNodesFrom(context, replica), nodeIdOf(context, primary)]);
   return view.some((node) => node.isMyself && node.role === 'replica' && node.primary === id);
 }
 
-export function followAct(id: string, title: Text, pairs: readonly Following[]): ActStep {
+export function clusterReplicateStep(id: string, title: Text, pairs: readonly ReplicaAssignment[]): ActStep {
   return {
     kind: 'act',
     id,
     title,
     commands: pairs.map(({ replica, primary }) => ({
       where: replica.label,
-      command: redisCli(replica.label, 'CLUSTER', 'REPLICATE', primaryWords(primary)),
+      command: formatRedisCliCommand(replica.label, 'CLUSTER', 'REPLICATE', primaryWords(primary)),
     })),
     cancellable: false,
     observe: (context) =>
-      verdictOf(async () => (await Promise.all(pairs.map((pair) => follows(context, pair)))).every(Boolean)),
+      stepCompletionVerdict(async () =>
+        (await Promise.all(pairs.map((pair) => follows(context, pair)))).every(Boolean),
+      ),
     act: (context) => makeFollow(context, pairs),
   };
 }
@@ -88,7 +95,7 @@ function primaryWords({ id, label }: ServerName): string {
   return id.startsWith('@') ? `<id of ${label}>` : id;
 }
 
-async function makeFollow(context: StepContext, pairs: readonly Following[]): Promise<undefined> {
+async function makeFollow(context: StepContext, pairs: readonly ReplicaAssignment[]): Promise<undefined> {
   await Promise.all(
     pairs.map(async (pair) => {
       if (await follows(context, pair)) return;
@@ -101,7 +108,7 @@ async function makeFollow(context: StepContext, pairs: readonly Following[]): Pr
 /** A first copy takes as long as the shard is large. */
 const COPY_MS = 3_600_000;
 
-export function copiesStep(id: string, title: Text, replicas: readonly ServerName[]): VerifyStep {
+export function verifyReplicasSyncedStep(id: string, title: Text, replicas: readonly ServerName[]): VerifyStep {
   return {
     kind: 'verify',
     id,
@@ -109,14 +116,14 @@ export function copiesStep(id: string, title: Text, replicas: readonly ServerNam
     timeoutMs: COPY_MS,
     pollMs: 100,
     async read(context) {
-      const links = await Promise.all(replicas.map((replica) => linkOf(context, replica)));
+      const links = await Promise.all(replicas.map((replica) => checkReplicationLink(context, replica)));
       return links.find(({ ok }) => !ok) ?? links[0] ?? { ok: true, text: text('link.up') };
     },
   };
 }
 
 /** A replica whose link is up has all that its primary had, and gets the rest as it comes. */
-export async function linkOf(context: RunbookContext, { id, label }: ServerName): Promise<Reading> {
+export async function checkReplicationLink(context: RunbookContext, { id, label }: ServerName): Promise<Reading> {
   try {
     const info = parseInfo(String(await redisOf(context).command(id, ['INFO', 'replication'])));
     const left = numericInfoField(info, 'master_sync_left_bytes');
@@ -132,7 +139,7 @@ export async function linkOf(context: RunbookContext, { id, label }: ServerName)
 }
 
 /** `primary`: whom it follows; null for a primary. */
-export function listedStep({
+export function verifyNodeListedStep({
   server,
   primary,
 }: {
@@ -146,9 +153,9 @@ export function listedStep({
     timeoutMs: 60_000,
     pollMs: 100,
     async read(context) {
-      const [id, members] = await Promise.all([nodeIdOf(context, server), liveMembers(context)]);
+      const [id, members] = await Promise.all([nodeIdOf(context, server), liveClusterNodes(context)]);
       const followed = primary === null ? null : await nodeIdOf(context, primary);
-      const views = await Promise.all(members.map((member) => viewFrom(context, member)));
+      const views = await Promise.all(members.map((member) => readClusterNodesFrom(context, member)));
       const seeing = views.filter((view) =>
         view.some((node) => node.id === id && !node.flags.includes('handshake') && node.primary === followed),
       ).length;

@@ -7,10 +7,10 @@ import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { ActStep, RunbookContext, StepContext, VerifyStep } from '../../../runbook/runbook.ts';
-import { verdictOf } from '../../parts.ts';
-import { viewFrom, type ServerName } from './meeting.ts';
+import { stepCompletionVerdict } from '../../parts.ts';
+import { readClusterNodesFrom, type ServerName } from './meeting.ts';
 
-export interface LeavingNode {
+export interface NodesToForget {
   readonly nodes: readonly ServerName[];
   /** Nodes that did not answer: they still know them when they return. */
   readonly silent: readonly string[];
@@ -29,14 +29,14 @@ interface Knowing {
 /** Who lists them, or cannot be asked now: only those that were silent from the start are given up. */
 async function knowingOf(
   context: RunbookContext,
-  { nodes: leaving, silent }: LeavingNode,
+  { nodes: leaving, silent }: NodesToForget,
 ): Promise<readonly Knowing[]> {
   const { nodes } = await clusterReading(context);
   const gone = new Set(leaving.flatMap(({ id, label }) => [id, label]));
   const others = Object.values(nodes)
     .map((other) => ({ id: other.id, label: formatAddress(other) }))
     .filter(({ id, label }) => !gone.has(id) && !gone.has(label) && !silent.includes(label));
-  const views = await Promise.all(others.map((other) => viewFrom(context, other).catch(() => null)));
+  const views = await Promise.all(others.map((other) => readClusterNodesFrom(context, other).catch(() => null)));
   return others
     .map((node, index) => ({
       node,
@@ -46,7 +46,10 @@ async function knowingOf(
 }
 
 /** `assertFree` throws while one of them still owns slots. */
-export function forgetAct(leaving: LeavingNode, assertFree: (context: StepContext) => Promise<void>): ActStep {
+export function clusterForgetStep(
+  leaving: NodesToForget,
+  assertFree: (context: StepContext) => Promise<void>,
+): ActStep {
   const names = labelsOf(leaving.nodes);
   return {
     kind: 'act',
@@ -57,7 +60,7 @@ export function forgetAct(leaving: LeavingNode, assertFree: (context: StepContex
       command: `redis-cli --cluster call <node> CLUSTER FORGET ${id}`,
     })),
     cancellable: false,
-    observe: (context) => verdictOf(async () => (await knowingOf(context, leaving)).length === 0),
+    observe: (context) => stepCompletionVerdict(async () => (await knowingOf(context, leaving)).length === 0),
     async act(context) {
       const deadlineMs = performance.now() + FORGET_MS;
       await assertFree(context);
@@ -85,7 +88,7 @@ async function forget(context: StepContext, knowing: readonly Knowing[]): Promis
     context.note(text('forget.refused', { reason: String((refusal.reason as Error).message) }));
 }
 
-export function goneVerify(leaving: LeavingNode): VerifyStep {
+export function verifyNodesForgottenStep(leaving: NodesToForget): VerifyStep {
   return {
     kind: 'verify',
     id: 'gone',

@@ -8,7 +8,7 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { unjoinedNodeAddress, type RedisNodeView } from '../../../redis/redis-access.ts';
 import type { Reading, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import { readOutsider, type MeetAddress } from './outsider.ts';
+import { readUnjoinedNode, type ClusterMeetAddress } from './outsider.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 
 /** A node id, or the name that `serverAt` gives; and `host:port`. */
@@ -26,21 +26,21 @@ const AGAIN_MS = 2000;
 const MAX_MEETINGS = 50;
 
 /** The nodes that answer now. */
-export async function liveMembers(context: RunbookContext): Promise<readonly ServerName[]> {
+export async function liveClusterNodes(context: RunbookContext): Promise<readonly ServerName[]> {
   const { nodes } = await clusterReading(context);
   return Object.values(nodes)
     .filter(({ presence, flags }) => presence === 'live' && !flags.includes('handshake'))
     .map((node) => ({ id: node.id, label: formatAddress(node) }));
 }
 
-export function viewFrom(context: RunbookContext, { id }: ServerName): Promise<readonly RedisNodeView[]> {
+export function readClusterNodesFrom(context: RunbookContext, { id }: ServerName): Promise<readonly RedisNodeView[]> {
   return redisOf(context).viewOf(id, { timeoutMs: VIEW_TIMEOUT_MS });
 }
 
 /** The id by which the others know it. */
 export async function nodeIdOf(context: RunbookContext, server: ServerName): Promise<string> {
   if (unjoinedNodeAddress(server.id) === undefined) return server.id;
-  return (await viewFrom(context, server)).find(({ isMyself }) => isMyself)?.id ?? '';
+  return (await readClusterNodesFrom(context, server)).find(({ isMyself }) => isMyself)?.id ?? '';
 }
 
 interface Pair {
@@ -49,11 +49,11 @@ interface Pair {
 }
 
 /** Finds nodes that do not list each other yet. Throws where one of them does not answer. */
-export async function strangersAmong(
+export async function findUnmetNodePairs(
   context: RunbookContext,
   servers: readonly ServerName[],
 ): Promise<readonly Pair[]> {
-  const views = await Promise.all(servers.map((server) => viewFrom(context, server)));
+  const views = await Promise.all(servers.map((server) => readClusterNodesFrom(context, server)));
   const ids = views.map((view) => view.find(({ isMyself }) => isMyself)?.id);
   return servers.flatMap((from, index) => {
     const known = new Set(views[index]!.filter(({ flags }) => !flags.includes('handshake')).map(({ id }) => id));
@@ -70,14 +70,14 @@ function introductions(strangers: readonly Pair[], servers: readonly ServerName[
 
 /** Resolves when each of them lists all others. Members come first and newcomers last: those call, because a member's address is certain. */
 export async function meetNodes(context: StepContext, servers: readonly ServerName[]): Promise<void> {
-  const places = new Map<ServerName, MeetAddress>();
+  const places = new Map<ServerName, ClusterMeetAddress>();
   const deadlineMs = performance.now() + MEETING_MS;
   const [host] = servers;
   let meetAtMs = 0;
   let isFirst = true;
   let last: unknown;
   for (;;) {
-    const strangers = await strangersAmong(context, servers).catch((error: unknown) => {
+    const strangers = await findUnmetNodePairs(context, servers).catch((error: unknown) => {
       last = error;
       return null; // one of them is busy: asked again
     });
@@ -94,7 +94,11 @@ export async function meetNodes(context: StepContext, servers: readonly ServerNa
   }
 }
 
-async function meet(context: StepContext, { from, to }: Pair, places: Map<ServerName, MeetAddress>): Promise<void> {
+async function meet(
+  context: StepContext,
+  { from, to }: Pair,
+  places: Map<ServerName, ClusterMeetAddress>,
+): Promise<void> {
   const place = places.get(to) ?? (await placeOf(context, to));
   places.set(to, place);
   await redisOf(context).command(from.id, [
@@ -103,12 +107,12 @@ async function meet(context: StepContext, { from, to }: Pair, places: Map<Server
   ]);
 }
 
-async function placeOf(context: RunbookContext, server: ServerName): Promise<MeetAddress> {
+async function placeOf(context: RunbookContext, server: ServerName): Promise<ClusterMeetAddress> {
   const address = unjoinedNodeAddress(server.id);
-  if (address !== undefined) return (await readOutsider(context, address)).place;
-  const own = (await viewFrom(context, server)).find(({ isMyself }) => isMyself);
+  if (address !== undefined) return (await readUnjoinedNode(context, address)).place;
+  const own = (await readClusterNodesFrom(context, server)).find(({ isMyself }) => isMyself);
   if (own !== undefined && own.host !== '') return own;
-  return (await readOutsider(context, server.label)).place;
+  return (await readUnjoinedNode(context, server.label)).place;
 }
 
 function notMet(strangers: readonly Pair[] | null, last: unknown): AppError {
@@ -121,7 +125,7 @@ function notMet(strangers: readonly Pair[] | null, last: unknown): AppError {
 }
 
 /** A dead node holds nobody up; one that is suspected or joining might. */
-export async function isCalm(context: RunbookContext): Promise<Reading> {
+export async function checkMembershipStable(context: RunbookContext): Promise<Reading> {
   const { nodes } = await clusterReading(context);
   const restless = Object.values(nodes).filter(({ flags }) =>
     flags.some((flag) => flag === 'handshake' || flag === 'fail?'),

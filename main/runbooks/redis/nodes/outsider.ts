@@ -13,7 +13,7 @@ import { unjoinedNodeId } from '../../../redis/redis-access.ts';
 import type { Reading, RunbookContext } from '../../../runbook/runbook.ts';
 
 /** Where other nodes meet it. */
-export interface MeetAddress {
+export interface ClusterMeetAddress {
   readonly host: string;
   readonly port: number;
   readonly busPort: number;
@@ -28,11 +28,11 @@ export interface UnjoinedNode {
   readonly slots: number;
   /** The nodes it knows beside itself. */
   readonly others: readonly string[];
-  readonly place: MeetAddress;
+  readonly place: ClusterMeetAddress;
 }
 
 /** Throws an AppError where it cannot be reached, or refuses the profile's password. */
-export async function readOutsider(context: RunbookContext, address: string): Promise<UnjoinedNode> {
+export async function readUnjoinedNode(context: RunbookContext, address: string): Promise<UnjoinedNode> {
   const [info, nodes, client] = await redisOf(context).pipeline(unjoinedNodeId(address), [
     ['INFO'],
     ['CLUSTER', 'NODES'],
@@ -54,7 +54,7 @@ export async function readOutsider(context: RunbookContext, address: string): Pr
     slots: countSlots(own?.ranges ?? []),
     others: lines.filter(({ isMyself }) => !isMyself).map(({ id }) => id),
     place: {
-      host: own?.host || ipOf(address, client instanceof AppError ? '' : String(client)),
+      host: own?.host || clusterMeetIp(address, client instanceof AppError ? '' : String(client)),
       port: own?.port || port,
       busPort: own?.busPort || port + 10_000,
     },
@@ -67,7 +67,7 @@ function versionIn(info: RedisInfo): string {
 }
 
 /** CLUSTER MEET takes no name. The server itself tells at which of its addresses it was reached. */
-export function ipOf(address: string, client: string): string {
+export function clusterMeetIp(address: string, client: string): string {
   const { host } = parseAddress(address);
   if (isIP(host) !== 0) return host;
   const reached = /(?:^| )laddr=(\S+)/.exec(client)?.[1];
@@ -75,12 +75,12 @@ export function ipOf(address: string, client: string): string {
 }
 
 /** `cluster`: the one it is to join, with the newest version there, whose data it must be able to read. Null where it meets only its like. */
-export async function readiness(
+export async function checkNodeCanJoin(
   context: RunbookContext,
   address: string,
   cluster: { readonly ids: readonly string[]; readonly version: string } | null,
 ): Promise<Reading> {
-  const server = await readOutsider(context, address);
+  const server = await readUnjoinedNode(context, address);
   const { version, keys, functions, others, slots } = server;
   const refuse = (key: string, values = {}): Reading => ({ ok: false, text: text(key, values) });
   if (!server.isCluster) return refuse('server.noCluster');
@@ -89,13 +89,13 @@ export async function readiness(
   if (slots > 0) return refuse('server.ownsSlots', { slots });
   if (keys > 0) return refuse('server.holdsKeys', { keys });
   if (functions > 0) return refuse('server.holdsFunctions', { functions });
-  if (cluster !== null && isOlder(version, cluster.version))
+  if (cluster !== null && isOlderRedisVersion(version, cluster.version))
     return refuse('server.tooOld', { version, needed: cluster.version });
   return { ok: true, text: text('server.ready', { version }) };
 }
 
 /** A server reads data of its own and of older releases: `7.0` cannot take over what `7.2` wrote. */
-export function isOlder(version: string, than: string): boolean {
+export function isOlderRedisVersion(version: string, than: string): boolean {
   const [major = 0, minor = 0] = version.split('.').map(Number);
   const [thanMajor = 0, thanMinor = 0] = than.split('.').map(Number);
   return major === thanMajor ? minor < thanMinor : major < thanMajor;

@@ -9,7 +9,7 @@ import { Lifetime } from '../../../../shared/lifetime.ts';
 import { readOnlySessionError } from '../../../connect/server-error.ts';
 
 /** `servers`: all that may follow one another. Where one asks for a password, each must have one to give (`masterauth`). */
-export async function canSignIn(context: RunbookContext, servers: readonly ServerName[]): Promise<Reading> {
+export async function checkReplicationAuth(context: RunbookContext, servers: readonly ServerName[]): Promise<Reading> {
   try {
     return await readPasswords(context, servers);
   } catch (error) {
@@ -38,7 +38,7 @@ async function readPasswords(context: RunbookContext, servers: readonly ServerNa
 }
 
 /** Signs in on new connections: open ones say nothing about the next. Rejects with what the first node says that lets nobody in. */
-export async function signInAnew(context: StepContext, nodeIds: readonly string[]): Promise<void> {
+export async function testFreshNodeLogins(context: StepContext, nodeIds: readonly string[]): Promise<void> {
   const lifetime = new Lifetime('sign in again');
   const redis = redisOf(context).forRun({
     lifetime,

@@ -2,7 +2,7 @@ import { parseAddress } from '../../../../shared/address.ts';
 import { quoteShellCommand } from '../../../kit/process/shell-words.ts';
 
 /** The command as an operator would type it into a shell. Display only. */
-export function redisCli(label: string, ...words: readonly string[]): string {
+export function formatRedisCliCommand(label: string, ...words: readonly string[]): string {
   const { host, port } = parseAddress(label);
   return quoteShellCommand(['redis-cli', '-h', host, '-p', String(port), ...words]);
 }

@@ -6,39 +6,39 @@ import { splitAclRules } from '../../../redis/acl/acl-rules.ts';
 import { effectiveAclRules, commandsOnAllServers, type AclCategories } from '../../../redis/acl/effective-rules.ts';
 import { aclUserDifferences, type AclUserDifference, type AclUsers } from '../../../redis/acl/user-differences.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { offer } from '../../parts.ts';
-import { harmful, notable, type ParityFinding } from './findings.ts';
-import type { NodeTraits } from './node-traits.ts';
+import { runbookOffer } from '../../parts.ts';
+import { harmfulFinding, warningFinding, type ClientImpactFinding } from './findings.ts';
+import type { NodeConfigSnapshot } from './node-traits.ts';
 
-export async function userFindings(
+export async function aclMismatchFindings(
   redis: RedisAccess,
-  serving: NodeTraits,
-  node: NodeTraits,
-): Promise<readonly ParityFinding[]> {
-  if (serving.users === null || node.users === null) return [notable('usersUnread', {})];
-  const refused = await refusedUsers(redis, [serving, node], serving.users, node.users);
+  serving: NodeConfigSnapshot,
+  node: NodeConfigSnapshot,
+): Promise<readonly ClientImpactFinding[]> {
+  if (serving.users === null || node.users === null) return [warningFinding('usersUnread', {})];
+  const refused = await aclUsersLosingAccess(redis, [serving, node], serving.users, node.users);
   return refused.map(({ user, kind }) =>
-    (kind === 'unusedRules' ? notable : harmful)(
+    (kind === 'unusedRules' ? warningFinding : harmfulFinding)(
       `user.${kind}`,
       { user, node: node.label, serving: serving.label },
-      offer('copyUser', 'redis.acl-user', { user, change: 'copy', from: serving.label }),
+      runbookOffer('copyUser', 'redis.acl-user', { user, change: 'copy', from: serving.label }),
     ),
   );
 }
 
-export interface RefusedUser {
+export interface AclUserLosingAccess {
   readonly user: string;
   /** `unusedRules`: it loses only commands that the serving node has never executed. */
   readonly kind: AclUserDifference['kind'] | 'unusedRules';
 }
 
 /** Like {@link aclUserDifferences}, but other rules count only if they take a right away. `nodes`: who interprets the rules before and after. */
-export async function refusedUsers(
+export async function aclUsersLosingAccess(
   redis: RedisAccess,
-  nodes: readonly [NodeTraits, ...NodeTraits[]],
+  nodes: readonly [NodeConfigSnapshot, ...NodeConfigSnapshot[]],
   before: AclUsers,
   after: AclUsers,
-): Promise<readonly RefusedUser[]> {
+): Promise<readonly AclUserLosingAccess[]> {
   const differences = aclUserDifferences(before, after);
   if (differences.every(({ kind }) => kind !== 'rules')) return differences;
   const tables = await Promise.all(nodes.map(({ id }) => categoriesOf(redis, id))).catch((error: unknown) => {
@@ -49,7 +49,7 @@ export async function refusedUsers(
   const known = commandsOnAllServers(tables);
   const isUnused = (right: string): boolean =>
     known.has(right) && (OF_TOOLS.test(right) || !nodes[0].info.has(`cmdstat_${right}`));
-  return differences.flatMap(({ user, kind }): readonly RefusedUser[] => {
+  return differences.flatMap(({ user, kind }): readonly AclUserLosingAccess[] => {
     if (kind !== 'rules') return [{ user, kind }];
     const granted = splitAclRules(effectiveAclRules(after.get(user)!.rules, tables.at(-1)!, known));
     const needed = splitAclRules(effectiveAclRules(before.get(user)!.rules, tables[0]!, known));
@@ -93,23 +93,25 @@ const ADMIN_COMMANDS =
   /^(acl|bg\w+|cluster|command|config|debug|flush\w+|keys|latency|migrate|module|monitor|p?sync|repl\w+|restore-asking|save|slaveof|slowlog)$/;
 
 /** Commands that `serving` has executed and `node` does not know: it has renamed them, lacks their module, or is older. */
-export async function commandFindings(
+export async function missingCommandFindings(
   redis: RedisAccess,
-  serving: NodeTraits,
-  node: NodeTraits,
-): Promise<readonly ParityFinding[]> {
+  serving: NodeConfigSnapshot,
+  node: NodeConfigSnapshot,
+): Promise<readonly ClientImpactFinding[]> {
   const counted = [...serving.info].flatMap(([field]) => /^cmdstat_([^|]+)/.exec(field)?.[1] ?? []);
   const used = [...new Set(counted)].filter((name) => !ADMIN_COMMANDS.test(name));
   // INFO counts a renamed command under its original name, which `serving` does not know either.
-  const lacking = await unknownAt(redis, node.id, used);
-  const unknownToBoth = await unknownAt(redis, serving.id, lacking);
+  const lacking = await commandsUnknownToNode(redis, node.id, used);
+  const unknownToBoth = await commandsUnknownToNode(redis, serving.id, lacking);
   const lost = lacking.filter((name) => !unknownToBoth.includes(name)).toSorted();
   if (lost.length === 0) return [];
-  return [harmful('commands', { node: node.label, serving: serving.label, commands: someOf(lost).toUpperCase() })];
+  return [
+    harmfulFinding('commands', { node: node.label, serving: serving.label, commands: someOf(lost).toUpperCase() }),
+  ];
 }
 
 /** The commands that the node does not know. Empty if it does not say. */
-export async function unknownAt(
+export async function commandsUnknownToNode(
   redis: RedisAccess,
   nodeId: string,
   commands: readonly string[],

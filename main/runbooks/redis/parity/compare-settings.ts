@@ -3,21 +3,21 @@
 import { someOf } from '../../../../shared/text.ts';
 import { isReplicationLoginValid, toReplicationLogin } from '../../../redis/acl/node-logins.ts';
 import { attachedReplicas, keyspaceCountsByDatabase, numericInfoField } from '../../../redis/reading/parse-info.ts';
-import { offer } from '../../parts.ts';
-import { comparable, kindOf } from '../configure/settings.ts';
-import { isOlder } from '../nodes/outsider.ts';
-import { harmful, notable, type ParityFinding } from './findings.ts';
-import { canEvict, isEvictingCache, isFull, memoryIn } from './memory.ts';
-import { numericSetting, requiredReplicas, type NodeTraits } from './node-traits.ts';
+import { runbookOffer } from '../../parts.ts';
+import { normaliseSettingValue, classifyRedisSetting } from '../configure/settings.ts';
+import { isOlderRedisVersion } from '../nodes/outsider.ts';
+import { harmfulFinding, warningFinding, type ClientImpactFinding } from './findings.ts';
+import { canEvict, isEvictingCache, isNearMaxmemory, parseNodeMemoryUsage } from './memory.ts';
+import { numericSetting, minReplicasToWrite, type NodeConfigSnapshot } from './node-traits.ts';
 
 /**
  * What the node is about to become. A `successor` replaces the serving primary now, a `replica` copies it and may replace it at any time,
  * a `receiver` gets some of its slots, and a `peer` is a primary that gets no data yet.
  */
-export type NewRole = 'successor' | 'replica' | 'receiver' | 'peer';
+export type PlannedNodeRole = 'successor' | 'replica' | 'receiver' | 'peer';
 
 /** Settings that change what clients see, or whether their writes survive a restart. */
-export const CLIENT_SETTINGS = [
+export const CLIENT_AFFECTING_SETTINGS = [
   'appendfsync',
   'appendonly',
   'busy-reply-threshold',
@@ -43,31 +43,38 @@ export const CLIENT_SETTINGS = [
 /** Servers list these as modules, but they are part of the server. */
 const BUILT_IN_MODULES = ['lua', 'vectorset'];
 
-type Comparison = (serving: NodeTraits, node: NodeTraits, role: NewRole) => readonly ParityFinding[];
+type Comparison = (
+  serving: NodeConfigSnapshot,
+  node: NodeConfigSnapshot,
+  role: PlannedNodeRole,
+) => readonly ClientImpactFinding[];
 
-export const settingFindings: Comparison = (...pair) =>
+export const configMismatchFindings: Comparison = (...pair) =>
   [memory, capacity, writes, extensions, replication, otherSettings].flatMap((compare) => compare(...pair));
 
-const namesOf = (serving: NodeTraits, node: NodeTraits) => ({ serving: serving.label, node: node.label });
-const takesShard = (role: NewRole): boolean => role === 'successor' || role === 'replica';
+const namesOf = (serving: NodeConfigSnapshot, node: NodeConfigSnapshot) => ({
+  serving: serving.label,
+  node: node.label,
+});
+const takesShard = (role: PlannedNodeRole): boolean => role === 'successor' || role === 'replica';
 
-function setLike({ settings }: NodeTraits, setting: string) {
+function setLike({ settings }: NodeConfigSnapshot, setting: string) {
   const value = settings?.get(setting);
-  if (value === undefined || kindOf(setting) !== 'common') return undefined;
-  return offer('configure', 'redis.configure', { setting, value: value === '' ? '""' : value });
+  if (value === undefined || classifyRedisSetting(setting) !== 'common') return undefined;
+  return runbookOffer('configure', 'redis.configure', { setting, value: value === '' ? '""' : value });
 }
 
 /** A replica ignores its maxmemory until it is promoted, and then evicts or refuses at once. Slot moves size their own keys. */
 const memory: Comparison = (serving, node, role) => {
-  const [now, next] = [memoryIn(serving.info), memoryIn(node.info)];
+  const [now, next] = [parseNodeMemoryUsage(serving.info), parseNodeMemoryUsage(node.info)];
   if (!takesShard(role) || next.limit === 0) return [];
   const values = { ...namesOf(serving, node), limit: next.limit, policy: next.policy };
   const isSmaller = now.limit === 0 || next.limit < now.limit;
   if (isSmaller && Math.max(now.used, role === 'successor' ? next.used : 0) > next.limit)
-    return [harmful('tooSmall', values, setLike(serving, 'maxmemory'))];
+    return [harmfulFinding('tooSmall', values, setLike(serving, 'maxmemory'))];
   const after = { ...now, limit: next.limit, policy: next.policy };
-  if (isEvictingCache(now) && isFull(after) && !canEvict(after))
-    return [harmful('cannotEvict', values, setLike(serving, 'maxmemory-policy'))];
+  if (isEvictingCache(now) && isNearMaxmemory(after) && !canEvict(after))
+    return [harmfulFinding('cannotEvict', values, setLike(serving, 'maxmemory-policy'))];
   return [];
 };
 
@@ -79,26 +86,28 @@ const capacity: Comparison = (serving, node, role) => {
   const databases = numericSetting(node, isCluster ? 'cluster-databases' : 'databases') ?? 1;
   const highest = Math.max(0, ...keyspaceCountsByDatabase(serving.info).map(({ database }) => database));
   return [
-    ...(isCrowded ? [harmful('maxclients', { ...names, maxClients }, setLike(serving, 'maxclients'))] : []),
-    ...(node.settings !== null && highest >= databases ? [harmful('databases', { ...names, database: highest })] : []),
+    ...(isCrowded ? [harmfulFinding('maxclients', { ...names, maxClients }, setLike(serving, 'maxclients'))] : []),
+    ...(node.settings !== null && highest >= databases
+      ? [harmfulFinding('databases', { ...names, database: highest })]
+      : []),
   ];
 };
 
 /** Why the node would answer writes with NOREPLICAS or MISCONF. */
 const writes: Comparison = (serving, node, role) => {
   if (role === 'peer') return [];
-  const needed = requiredReplicas(node);
+  const needed = minReplicasToWrite(node);
   const replicas = attachedReplicas((takesShard(role) ? serving : node).info).length + (role === 'replica' ? 1 : 0);
   // If the serving node has the same rule and the same replicas, the change makes nothing worse.
-  const lacksReplicas = needed > replicas && !(takesShard(role) && needed <= requiredReplicas(serving));
+  const lacksReplicas = needed > replicas && !(takesShard(role) && needed <= minReplicasToWrite(serving));
   const stopsWrites = node.settings?.get('stop-writes-on-bgsave-error') === 'yes' && node.settings.get('save') !== '';
   const cannotSave =
     (stopsWrites && node.info.get('rdb_last_bgsave_status') === 'err') ||
     (node.info.get('aof_enabled') === '1' && node.info.get('aof_last_write_status') === 'err');
-  const repair = requiredReplicas(serving) < needed ? setLike(serving, 'min-replicas-to-write') : undefined;
+  const repair = minReplicasToWrite(serving) < needed ? setLike(serving, 'min-replicas-to-write') : undefined;
   return [
-    ...(lacksReplicas ? [harmful('minReplicas', { node: node.label, needed, replicas }, repair)] : []),
-    ...(cannotSave ? [harmful('cannotSave', { node: node.label })] : []),
+    ...(lacksReplicas ? [harmfulFinding('minReplicas', { node: node.label, needed, replicas }, repair)] : []),
+    ...(cannotSave ? [harmfulFinding('cannotSave', { node: node.label })] : []),
   ];
 };
 
@@ -106,19 +115,20 @@ const writes: Comparison = (serving, node, role) => {
 const extensions: Comparison = (serving, node, role) => {
   const names = namesOf(serving, node);
   const modules = modulesOf(serving).filter((name) => ![...BUILT_IN_MODULES, ...modulesOf(node)].includes(name));
-  const functionsOf = ({ info }: NodeTraits): number => numericInfoField(info, 'number_of_functions') ?? 0;
-  const versionOf = ({ info }: NodeTraits): string => info.get('valkey_version') ?? info.get('redis_version') ?? '';
+  const functionsOf = ({ info }: NodeConfigSnapshot): number => numericInfoField(info, 'number_of_functions') ?? 0;
+  const versionOf = ({ info }: NodeConfigSnapshot): string =>
+    info.get('valkey_version') ?? info.get('redis_version') ?? '';
   const isReceiver = role === 'receiver';
   return [
-    ...(modules.length > 0 ? [harmful('modules', { ...names, modules: someOf(modules.toSorted()) })] : []),
-    ...(isReceiver && functionsOf(node) < functionsOf(serving) ? [harmful('functions', names)] : []),
-    ...(isReceiver && isOlder(versionOf(node), versionOf(serving))
-      ? [notable('older', { ...names, version: versionOf(node) })]
+    ...(modules.length > 0 ? [harmfulFinding('modules', { ...names, modules: someOf(modules.toSorted()) })] : []),
+    ...(isReceiver && functionsOf(node) < functionsOf(serving) ? [harmfulFinding('functions', names)] : []),
+    ...(isReceiver && isOlderRedisVersion(versionOf(node), versionOf(serving))
+      ? [warningFinding('older', { ...names, version: versionOf(node) })]
       : []),
   ];
 };
 
-function modulesOf({ info }: NodeTraits): readonly string[] {
+function modulesOf({ info }: NodeConfigSnapshot): readonly string[] {
   return [...info].flatMap(([field, value]) => (field === 'module' ? (/^name=([^,]+)/.exec(value)?.[1] ?? []) : []));
 }
 
@@ -127,13 +137,15 @@ const replication: Comparison = (serving, node, role) => {
   if (role !== 'successor' || serving.settings === null || node.users === null) return [];
   const login = toReplicationLogin(serving.settings.get('masteruser') ?? '', serving.settings.get('masterauth') ?? '');
   if (isReplicationLoginValid(login, node.users)) return [];
-  return [(requiredReplicas(node) > 0 ? harmful : notable)('cannotFollow', namesOf(serving, node))];
+  return [(minReplicasToWrite(node) > 0 ? harmfulFinding : warningFinding)('cannotFollow', namesOf(serving, node))];
 };
 
 const otherSettings: Comparison = (serving, node) => {
-  if (serving.settings === null || node.settings === null) return [notable('settingsUnread', {})];
+  if (serving.settings === null || node.settings === null) return [warningFinding('settingsUnread', {})];
   const settings = changedSettings(serving.settings, node.settings);
-  return settings.length === 0 ? [] : [notable('settings', { ...namesOf(serving, node), settings: someOf(settings) })];
+  return settings.length === 0
+    ? []
+    : [warningFinding('settings', { ...namesOf(serving, node), settings: someOf(settings) })];
 };
 
 /** As `maxmemory 0 → 1048576`. Settings that only one side has are left out. */
@@ -141,9 +153,10 @@ export function changedSettings(
   before: ReadonlyMap<string, string>,
   after: ReadonlyMap<string, string>,
 ): readonly string[] {
-  return CLIENT_SETTINGS.flatMap((name) => {
+  return CLIENT_AFFECTING_SETTINGS.flatMap((name) => {
     const [old, now] = [before.get(name), after.get(name)];
-    if (old === undefined || now === undefined || comparable(name, old) === comparable(name, now)) return [];
+    if (old === undefined || now === undefined || normaliseSettingValue(name, old) === normaliseSettingValue(name, now))
+      return [];
     return [`${name} ${old || '""'} → ${now || '""'}`];
   });
 }

@@ -5,10 +5,10 @@ import { z } from 'zod';
 import type { ParameterField, RunbookOffer } from '../../../../shared/model/run.ts';
 import { inBoth, say, text, type Text } from '../../../../shared/text.ts';
 import type { Reading } from '../../../runbook/runbook.ts';
-import { choice, wordsIn } from '../../parts.ts';
+import { choiceField, wordsIn } from '../../parts.ts';
 import type { DeclaredSideEffect } from '../../../runbook/harm/intents.ts';
 
-export interface ParityFinding {
+export interface ClientImpactFinding {
   /** Warnings are part of the plan's hash, so this holds no figure that changes by itself. */
   readonly text: Text;
   readonly isHarmful: boolean;
@@ -16,36 +16,45 @@ export interface ParityFinding {
 }
 
 const IMPACTS = ['block', 'accept'] as const;
-export const Impact = z.enum(IMPACTS).optional();
-export const IMPACT_FIELD: ParameterField = { ...choice('impact', 'block', IMPACTS), rare: true };
+export const ClientImpactPolicy = z.enum(IMPACTS).optional();
+export const CLIENT_IMPACT_FIELD: ParameterField = { ...choiceField('impact', 'block', IMPACTS), rare: true };
 
 /** Part of a plan's data. Journals of older versions lack it. */
-export interface WithImpact {
-  readonly impact?: z.output<typeof Impact>;
+export interface WithClientImpactPolicy {
+  readonly impact?: z.output<typeof ClientImpactPolicy>;
 }
 
 /** The harm check must not stop a run for what its operator has accepted. */
-export function acceptedIn({ impact }: WithImpact): readonly DeclaredSideEffect[] {
+export function acceptedSideEffects({ impact }: WithClientImpactPolicy): readonly DeclaredSideEffect[] {
   return impact === 'accept' ? ['evicts-keys', 'refuses-clients'] : [];
 }
 
 const WORDS = wordsIn(import.meta.dirname);
 const MAX_LISTED = 8;
 
-export const harmful = (key: string, values: Text['values'], offer?: RunbookOffer): ParityFinding => ({
+export const harmfulFinding = (key: string, values: Text['values'], offer?: RunbookOffer): ClientImpactFinding => ({
   text: text(`finding.${key}`, values),
   isHarmful: true,
   ...(offer && { offer }),
 });
 
-export const notable: typeof harmful = (...finding) => ({ ...harmful(...finding), isHarmful: false });
+export const warningFinding: typeof harmfulFinding = (...finding) => ({
+  ...harmfulFinding(...finding),
+  isHarmful: false,
+});
 
 /** The findings that do not block. */
-export function warningsIn(findings: readonly ParityFinding[], { impact }: WithImpact): readonly Text[] {
+export function clientImpactWarnings(
+  findings: readonly ClientImpactFinding[],
+  { impact }: WithClientImpactPolicy,
+): readonly Text[] {
   return distinct(findings.filter(({ isHarmful }) => !isHarmful || impact === 'accept').map((each) => each.text));
 }
 
-export function readingOf(findings: readonly ParityFinding[], { impact }: WithImpact): Reading {
+export function clientImpactCheckResult(
+  findings: readonly ClientImpactFinding[],
+  { impact }: WithClientImpactPolicy,
+): Reading {
   const blocking = impact === 'accept' ? [] : findings.filter(({ isHarmful }) => isHarmful);
   if (blocking.length === 0) return { ok: true, text: text(findings.length === 0 ? 'impact.none' : 'impact.warned') };
   return {
@@ -55,7 +64,7 @@ export function readingOf(findings: readonly ParityFinding[], { impact }: WithIm
   };
 }
 
-function listed(findings: readonly ParityFinding[]) {
+function listed(findings: readonly ClientImpactFinding[]) {
   const sentences = distinct(findings.map((each) => each.text)).slice(0, MAX_LISTED);
   return inBoth((language) => sentences.map((each) => say(WORDS[language], each, language)).join(' '));
 }

@@ -3,11 +3,11 @@
 import { totalKeyspaceCounts, numericInfoField, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 
 /** The share of maxmemory from which a node counts as full. Plans fill no node beyond it. */
-export const FULL_SHARE = 0.9;
+export const MAXMEMORY_FULL_RATIO = 0.9;
 /** With a smaller share of expiring keys, a volatile policy is about to run out of keys to evict. */
 const MIN_VOLATILE_SHARE = 0.02;
 
-export interface Memory {
+export interface NodeMemoryUsage {
   /** What counts against maxmemory: replication and AOF buffers do not. */
   readonly used: number;
   /** 0 means no limit. */
@@ -18,7 +18,7 @@ export interface Memory {
   readonly keysWithTtl: number;
 }
 
-export function memoryIn(info: RedisInfo): Memory {
+export function parseNodeMemoryUsage(info: RedisInfo): NodeMemoryUsage {
   return {
     used: (numericInfoField(info, 'used_memory') ?? 0) - (numericInfoField(info, 'mem_not_counted_for_evict') ?? 0),
     limit: numericInfoField(info, 'maxmemory') ?? 0,
@@ -28,14 +28,15 @@ export function memoryIn(info: RedisInfo): Memory {
   };
 }
 
-export const isFull = ({ used, limit }: Memory): boolean => limit > 0 && used >= limit * FULL_SHARE;
+export const isNearMaxmemory = ({ used, limit }: NodeMemoryUsage): boolean =>
+  limit > 0 && used >= limit * MAXMEMORY_FULL_RATIO;
 
 /** False if the node would answer writes with OOM once it is full. */
-export function canEvict({ policy, keys, keysWithTtl }: Memory): boolean {
+export function canEvict({ policy, keys, keysWithTtl }: NodeMemoryUsage): boolean {
   return policy.startsWith('volatile') ? keysWithTtl > keys * MIN_VOLATILE_SHARE : policy !== 'noeviction';
 }
 
 /** A cache that is full and has been evicting: making room for new keys is its normal work. */
-export function isEvictingCache(memory: Memory): boolean {
-  return isFull(memory) && memory.evicted > 0 && canEvict(memory);
+export function isEvictingCache(memory: NodeMemoryUsage): boolean {
+  return isNearMaxmemory(memory) && memory.evicted > 0 && canEvict(memory);
 }

@@ -5,31 +5,31 @@ import { parseAclList } from '../../../redis/acl/acl-user.ts';
 import type { AclUsers } from '../../../redis/acl/user-differences.ts';
 import { LazyRedisInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
-import { settingName } from '../configure/settings.ts';
+import { canonicalSettingName } from '../configure/settings.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 
-export interface NodeTraits extends ServerName {
+export interface NodeConfigSnapshot extends ServerName {
   readonly info: RedisInfo;
   /** Null if Marsad's user may not run ACL LIST. */
   readonly users: AclUsers | null;
   /** The user that Marsad is signed in as, if it may ask. */
   readonly marsad: string | null;
-  /** Keyed by {@link settingName}. Null if CONFIG GET is denied or disabled. */
+  /** Keyed by {@link canonicalSettingName}. Null if CONFIG GET is denied or disabled. */
   readonly settings: ReadonlyMap<string, string> | null;
 }
 
 const TIMEOUT_MS = 2500;
-const known = new WeakMap<RunbookContext, Map<string, Promise<NodeTraits>>>();
+const known = new WeakMap<RunbookContext, Map<string, Promise<NodeConfigSnapshot>>>();
 
 /** Reads a node once per context, so a plan's warnings and its checks share one reading. Rejects if the node does not answer. */
-export function traitsOf(context: RunbookContext, server: ServerName): Promise<NodeTraits> {
-  const nodes = known.get(context) ?? new Map<string, Promise<NodeTraits>>();
+export function readNodeConfigSnapshot(context: RunbookContext, server: ServerName): Promise<NodeConfigSnapshot> {
+  const nodes = known.get(context) ?? new Map<string, Promise<NodeConfigSnapshot>>();
   const traits = nodes.get(server.id) ?? readTraits(context, server);
   known.set(context, nodes.set(server.id, traits));
   return traits;
 }
 
-async function readTraits(context: RunbookContext, { id, label }: ServerName): Promise<NodeTraits> {
+async function readTraits(context: RunbookContext, { id, label }: ServerName): Promise<NodeConfigSnapshot> {
   const commands = [
     ['INFO', 'everything'],
     ['ACL', 'LIST'],
@@ -50,17 +50,17 @@ async function readTraits(context: RunbookContext, { id, label }: ServerName): P
 
 function settingsIn(words: readonly string[]): ReadonlyMap<string, string> {
   const settings = new Map<string, string>();
-  for (let at = 0; at < words.length; at += 2) settings.set(settingName(words[at]!), words[at + 1] ?? '');
+  for (let at = 0; at < words.length; at += 2) settings.set(canonicalSettingName(words[at]!), words[at + 1] ?? '');
   return settings;
 }
 
 /** Null if the setting could not be read, or this version lacks it. */
-export function numericSetting({ settings }: NodeTraits, name: string): number | null {
+export function numericSetting({ settings }: NodeConfigSnapshot, name: string): number | null {
   const value = settings?.get(name);
   return value === undefined ? null : Number(value);
 }
 
 /** How many replicas the node needs before it accepts writes as a primary. A maximum lag of 0 turns the rule off. */
-export function requiredReplicas(node: NodeTraits): number {
+export function minReplicasToWrite(node: NodeConfigSnapshot): number {
   return numericSetting(node, 'min-replicas-max-lag') === 0 ? 0 : (numericSetting(node, 'min-replicas-to-write') ?? 0);
 }

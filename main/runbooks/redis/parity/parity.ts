@@ -6,84 +6,109 @@ import type { Text } from '../../../../shared/text.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { attachedReplicas } from '../../../redis/reading/parse-info.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
-import { check, offer } from '../../parts.ts';
+import { check, runbookOffer } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { commandFindings, userFindings } from './compare-access.ts';
-import { settingFindings, type NewRole } from './compare-settings.ts';
-import { harmful, notable, readingOf, warningsIn, type ParityFinding, type WithImpact } from './findings.ts';
-import { requiredReplicas, traitsOf } from './node-traits.ts';
+import { missingCommandFindings, aclMismatchFindings } from './compare-access.ts';
+import { configMismatchFindings, type PlannedNodeRole } from './compare-settings.ts';
+import {
+  harmfulFinding,
+  warningFinding,
+  clientImpactCheckResult,
+  clientImpactWarnings,
+  type ClientImpactFinding,
+  type WithClientImpactPolicy,
+} from './findings.ts';
+import { minReplicasToWrite, readNodeConfigSnapshot } from './node-traits.ts';
 import { formatAddress } from '../../../../shared/address.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 
-export interface NodePair {
+export interface NodeComparisonPair {
   readonly serving: ServerName;
   readonly node: ServerName;
-  readonly role: NewRole;
+  readonly role: PlannedNodeRole;
 }
 
-export async function compareNodes(
+export async function compareNodeConfigs(
   context: RunbookContext,
-  pairs: readonly NodePair[],
-): Promise<readonly ParityFinding[]> {
+  pairs: readonly NodeComparisonPair[],
+): Promise<readonly ClientImpactFinding[]> {
   const redis = redisOf(context);
   const each = pairs.map((pair) =>
-    unlessSilent(pair.node, async () => {
-      const [serving, node] = await Promise.all([traitsOf(context, pair.serving), traitsOf(context, pair.node)]);
-      const access = await Promise.all([userFindings(redis, serving, node), commandFindings(redis, serving, node)]);
-      return [...access.flat(), ...settingFindings(serving, node, pair.role)];
+    findingsUnlessUnreachable(pair.node, async () => {
+      const [serving, node] = await Promise.all([
+        readNodeConfigSnapshot(context, pair.serving),
+        readNodeConfigSnapshot(context, pair.node),
+      ]);
+      const access = await Promise.all([
+        aclMismatchFindings(redis, serving, node),
+        missingCommandFindings(redis, serving, node),
+      ]);
+      return [...access.flat(), ...configMismatchFindings(serving, node, pair.role)];
     }),
   );
   return (await Promise.all(each)).flat();
 }
 
 /** For a node that leaves its shard. Only a connected replica of a primary with slots is missed there. */
-export async function leavingShard(context: RunbookContext, { id }: ServerName): Promise<readonly ParityFinding[]> {
+export async function shardDepartureFindings(
+  context: RunbookContext,
+  { id }: ServerName,
+): Promise<readonly ClientImpactFinding[]> {
   const { nodes } = await clusterReading(context);
   const primary = nodes[nodes[id]?.primary ?? ''];
   if (nodes[id]?.replicationLink !== 'up' || nodes[id].presence !== 'live' || !primary?.ranges.length) return [];
-  return losingReplica(context, { id: primary.id, label: formatAddress(primary) });
+  return replicaLossFindings(context, { id: primary.id, label: formatAddress(primary) });
 }
 
 /** For a primary that is about to lose one of its connected replicas. */
-export function losingReplica(context: RunbookContext, primary: ServerName): Promise<readonly ParityFinding[]> {
-  return unlessSilent(primary, async () => {
-    const node = await traitsOf(context, primary);
-    const needed = requiredReplicas(node);
+export function replicaLossFindings(
+  context: RunbookContext,
+  primary: ServerName,
+): Promise<readonly ClientImpactFinding[]> {
+  return findingsUnlessUnreachable(primary, async () => {
+    const node = await readNodeConfigSnapshot(context, primary);
+    const needed = minReplicasToWrite(node);
     const replicas = attachedReplicas(node.info).filter(({ state }) => state === 'online').length - 1;
     if (replicas < 0 || replicas >= needed) return [];
-    const lower = offer('configure', 'redis.configure', { setting: 'min-replicas-to-write', value: String(replicas) });
-    return [harmful('minReplicas', { node: primary.label, needed, replicas }, lower)];
+    const lower = runbookOffer('configure', 'redis.configure', {
+      setting: 'min-replicas-to-write',
+      value: String(replicas),
+    });
+    return [harmfulFinding('minReplicas', { node: primary.label, needed, replicas }, lower)];
   });
 }
 
 /** Other checks decide whether a runbook can do without a node. Here its silence is only reported. */
-export async function unlessSilent(
+export async function findingsUnlessUnreachable(
   { label }: ServerName,
-  find: () => Promise<readonly ParityFinding[]>,
-): Promise<readonly ParityFinding[]> {
+  find: () => Promise<readonly ClientImpactFinding[]>,
+): Promise<readonly ClientImpactFinding[]> {
   try {
     return await find();
   } catch (error) {
     if (!(error instanceof AppError) || ['internal', 'cancelled'].includes(error.code)) throw error;
-    return [notable('unread', { node: label })];
+    return [warningFinding('unread', { node: label })];
   }
 }
 
 /** A runbook's findings, as the warnings of its plan and as its check. Both come from one reading. */
-export function clientImpact<Data extends WithImpact>(
-  find: (context: RunbookContext, data: Data) => Promise<readonly ParityFinding[]>,
+export function defineClientImpactCheck<Data extends WithClientImpactPolicy>(
+  find: (context: RunbookContext, data: Data) => Promise<readonly ClientImpactFinding[]>,
 ) {
-  const planned = new WeakMap<RunbookContext, { readonly data: Data; readonly findings: readonly ParityFinding[] }>();
+  const planned = new WeakMap<
+    RunbookContext,
+    { readonly data: Data; readonly findings: readonly ClientImpactFinding[] }
+  >();
   return {
     async warnings(context: RunbookContext, data: Data): Promise<readonly Text[]> {
       const findings = await find(context, data);
       planned.set(context, { data, findings });
-      return warningsIn(findings, data);
+      return clientImpactWarnings(findings, data);
     },
     check: (data: Data): CheckStep =>
       check('impact', async (context) => {
         const known = planned.get(context);
-        return readingOf(known?.data === data ? known.findings : await find(context, data), data);
+        return clientImpactCheckResult(known?.data === data ? known.findings : await find(context, data), data);
       }),
   };
 }

@@ -10,13 +10,19 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import type { SlotSizes } from '../../../redis/keys/slot-sizes.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import { defineRunbook } from '../../../runbook/runbook.ts';
-import { choice, field, wordsIn } from '../../parts.ts';
-import { LARGE } from '../move-slots/move-slots.ts';
-import { ownersOf, slotsNode, type MoveData } from '../slots/plan.ts';
-import { countKeys } from '../slots/slot-keys.ts';
-import { moveSteps, planMoves } from '../slots/steps.ts';
-import { balanceSlots, isAsGood, loadOfSlot, type SlotHolder, type SlotTransfer } from './shares.ts';
-import { acceptedIn, Impact, IMPACT_FIELD } from '../parity/findings.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
+import { LARGE_KEY_POLICIES } from '../move-slots/move-slots.ts';
+import { sortedClusterPrimaries, toSlotMoveNode, type SlotMovePlanData } from '../slots/plan.ts';
+import { countKeysInSlots } from '../slots/slot-keys.ts';
+import { slotMoveSteps, planSlotMoves } from '../slots/steps.ts';
+import {
+  balanceSlots,
+  isRebalancePlanStillGood,
+  slotRebalanceWeight,
+  type WeightedSlotOwner,
+  type SlotTransfer,
+} from './shares.ts';
+import { acceptedSideEffects, ClientImpactPolicy, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 import { plainTyped } from '../../../../shared/input/typed-text.ts';
 
 const BY = ['keys', 'memory', 'slots'] as const;
@@ -24,31 +30,33 @@ const BY = ['keys', 'memory', 'slots'] as const;
 /** Differences below it are not worth a move. */
 const THRESHOLD = 0.02;
 
-export const redisRebalance = defineRunbook({
+export const redisRebalanceRunbook = defineRunbook({
   id: 'redis.rebalance',
   area: 'redis',
   effect: 'write',
-  intends: (data: MoveData) => ['reduces-redundancy', ...acceptedIn(data)],
+  intends: (data: SlotMovePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [
-    choice('by', 'keys', BY),
+    choiceField('by', 'keys', BY),
     field('weights', 'list'),
-    { ...choice('large', 'stay', LARGE), rare: true },
-    IMPACT_FIELD,
+    { ...choiceField('large', 'stay', LARGE_KEY_POLICIES), rare: true },
+    CLIENT_IMPACT_FIELD,
   ],
   parameters: z.strictObject({
     by: z.enum(BY).default('keys'),
     weights: z.string().default(''),
-    large: z.enum(LARGE).default('stay'),
-    impact: Impact,
+    large: z.enum(LARGE_KEY_POLICIES).default('stay'),
+    impact: ClientImpactPolicy,
   }),
   async plan(context, { by, weights, large, impact }) {
     const reading = await clusterReading(context);
-    const owners = ownersOf(reading);
+    const owners = sortedClusterPrimaries(reading);
     const given = weightsOf(owners, weights);
     const keys = new Map(
       await Promise.all(
-        owners.map(async ({ id, ranges }) => [id, await countKeys(redisOf(context), id, slotsIn(ranges))] as const),
+        owners.map(
+          async ({ id, ranges }) => [id, await countKeysInSlots(redisOf(context), id, slotsIn(ranges))] as const,
+        ),
       ),
     );
     const all = [...keys.values()].flatMap((counts) => [...counts.values()]).reduce((sum, count) => sum + count, 0);
@@ -66,14 +74,14 @@ export const redisRebalance = defineRunbook({
     const question = JSON.stringify([by, weights, owners.map(({ id, ranges }) => [id, ranges])]);
     const transfers = steady(context.profile.id, { question, transfers: best }, holders);
     const moves = transfers.map(({ from, to, slots }) => ({
-      from: slotsNode(reading, reading.nodes[from]!),
-      to: slotsNode(reading, reading.nodes[to]!),
+      from: toSlotMoveNode(reading, reading.nodes[from]!),
+      to: toSlotMoveNode(reading, reading.nodes[to]!),
       ranges: toRanges(slots),
       keys: slots.reduce((sum, slot) => sum + (keys.get(from)!.get(slot) ?? 0), 0),
     }));
-    return planMoves(context, { moves, movesLarge: large === 'move', impact });
+    return planSlotMoves(context, { moves, movesLarge: large === 'move', impact });
   },
-  steps: (data: MoveData) => moveSteps(data),
+  steps: (data: SlotMovePlanData) => slotMoveSteps(data),
 });
 
 interface Proposal {
@@ -86,9 +94,9 @@ interface Proposal {
 const proposals = new Map<string, Proposal>();
 
 /** Keys and memory change all the time, and a run starts only with the plan that was confirmed. So the last proposal stands while it is as good. */
-function steady(profileId: string, best: Proposal, holders: readonly SlotHolder[]): readonly SlotTransfer[] {
+function steady(profileId: string, best: Proposal, holders: readonly WeightedSlotOwner[]): readonly SlotTransfer[] {
   const last = proposals.get(profileId);
-  if (last?.question === best.question && isAsGood(holders, last.transfers, best.transfers, THRESHOLD))
+  if (last?.question === best.question && isRebalancePlanStillGood(holders, last.transfers, best.transfers, THRESHOLD))
     return last.transfers;
   proposals.set(profileId, best);
   return best.transfers;
@@ -124,7 +132,7 @@ function holderOf(
   { figures }: RedisReading,
   { id, ranges }: RedisNode,
   { by, weights, keys, perSlot, sizes }: Sharing,
-): SlotHolder {
+): WeightedSlotOwner {
   const all = Math.max(
     1,
     [...keys.values()].reduce((sum, count) => sum + count, 0),
@@ -137,7 +145,7 @@ function holderOf(
   const loadOf = (slot: number): number => {
     if (by === 'slots') return 1;
     const seenBytesPerKey = isByMemory ? (sizes?.meanOf(slot) ?? null) : null;
-    return loadOfSlot({ keys: keys.get(slot) ?? 0, average: perSlot, bytesPerKey, seenBytesPerKey });
+    return slotRebalanceWeight({ keys: keys.get(slot) ?? 0, average: perSlot, bytesPerKey, seenBytesPerKey });
   };
   return {
     id,

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { formatRanges, toRanges } from '../../../../shared/slots.ts';
-import { balanceSlots, isAsGood, loadOfSlot, type SlotHolder } from './shares.ts';
+import { balanceSlots, isRebalancePlanStillGood, slotRebalanceWeight, type WeightedSlotOwner } from './shares.ts';
 
-const holder = (id: string, from: number, count: number, load = 1, weight = 1): SlotHolder => ({
+const holder = (id: string, from: number, count: number, load = 1, weight = 1): WeightedSlotOwner => ({
   id,
   weight,
   slots: Array.from({ length: count }, (_, index) => [from + index, load] as const),
 });
 
 /** Says what each node has afterwards. */
-function after(holders: readonly SlotHolder[], threshold = 0.02): Record<string, number> {
+function after(holders: readonly WeightedSlotOwner[], threshold = 0.02): Record<string, number> {
   const loads = new Map(holders.flatMap(({ slots }) => slots));
   const has = new Map(holders.map(({ id, slots }) => [id, new Set(slots.map(([slot]) => slot))]));
   for (const { from, to, slots } of balanceSlots(holders, threshold))
@@ -37,7 +37,7 @@ test('a weight of 0 empties a node, one of 2 gives it twice as much', () => {
 });
 
 /** Returns the holders as they are once the transfers are made. */
-function balanced(holders: readonly SlotHolder[]): SlotHolder[] {
+function balanced(holders: readonly WeightedSlotOwner[]): WeightedSlotOwner[] {
   const owners = new Map(balanceSlots(holders, 0.02).flatMap(({ to, slots }) => slots.map((slot) => [slot, to])));
   const all = holders.flatMap(({ id, slots }) => slots.map((slot) => ({ slot, owner: owners.get(slot[0]) ?? id })));
   const inOrder = all.toSorted((a, b) => a.slot[0] - b.slot[0]);
@@ -47,14 +47,14 @@ function balanced(holders: readonly SlotHolder[]): SlotHolder[] {
   }));
 }
 
-const rangesOf = (holders: readonly SlotHolder[]): string[] =>
+const rangesOf = (holders: readonly WeightedSlotOwner[]): string[] =>
   holders.filter(({ weight }) => weight > 0).map(({ slots }) => formatRanges(toRanges(slots.map(([slot]) => slot))));
 
 for (const newcomers of [['new'], ['new', 'newer']])
   test(`a cluster that grew by ${newcomers.length} and shrinks again has its ranges back, though clients wrote`, () => {
     const first = [holder('c', 4000, 2000), holder('a', 0, 2000), holder('b', 2000, 2000)];
     const grown = balanced([...first, ...newcomers.map((id) => holder(id, 0, 0))]);
-    const later = grown.map((each): SlotHolder => ({
+    const later = grown.map((each): WeightedSlotOwner => ({
       id: each.id,
       weight: newcomers.includes(each.id) ? 0 : 1,
       slots: each.slots.map(([slot]) => [slot, slot % 700 === 0 && slot < 3000 ? 4 : 1]),
@@ -72,7 +72,7 @@ test('whatever the map is like, all end near their shares, and an emptied node k
     const [count, run] = [3 + (round % 7), 1 + ((round * 37) % 900)];
     const ownerOf = (slot: number): number => (Math.floor(slot / run) ** 2 % 11) % count;
     const slots = Array.from({ length: 6000 }, (_, slot) => [slot, 1 + ((slot * round) % 5) / 7] as const);
-    const holders = Array.from({ length: count }, (_, index): SlotHolder => ({
+    const holders = Array.from({ length: count }, (_, index): WeightedSlotOwner => ({
       id: String(index),
       weight: index === round % count ? 0 : 1,
       slots: slots.filter(([slot]) => ownerOf(slot) === index),
@@ -84,7 +84,7 @@ test('whatever the map is like, all end near their shares, and an emptied node k
 });
 
 test('a node is emptied also where a heavy slot of another one has filled all who lacked some', () => {
-  const heavy: SlotHolder = { id: 'a', weight: 1, slots: [...holder('a', 0, 40).slots, [40, 100]] };
+  const heavy: WeightedSlotOwner = { id: 'a', weight: 1, slots: [...holder('a', 0, 40).slots, [40, 100]] };
   assert.equal(after([heavy, holder('b', 41, 1), holder('leaving', 100, 9, 1, 0)])['leaving'], 0);
 });
 
@@ -102,12 +102,12 @@ test('earlier transfers are as good after a small change of the loads, and not a
   const holders = (load: number) => [holder('a', 0, 4000, load), holder('b', 4000, 1000)];
   const earlier = balanceSlots(holders(1), 0.02);
   assert.notDeepEqual(balanceSlots(holders(1.01), 0.02), earlier);
-  assert.ok(isAsGood(holders(1.01), earlier, balanceSlots(holders(1.01), 0.02), 0.02));
-  assert.ok(!isAsGood(holders(2), earlier, balanceSlots(holders(2), 0.02), 0.02));
+  assert.ok(isRebalancePlanStillGood(holders(1.01), earlier, balanceSlots(holders(1.01), 0.02), 0.02));
+  assert.ok(!isRebalancePlanStillGood(holders(2), earlier, balanceSlots(holders(2), 0.02), 0.02));
 });
 
 test('loads count, not slots; a slot that weighs more than the surplus stays', () => {
-  const heavy: SlotHolder = {
+  const heavy: WeightedSlotOwner = {
     id: 'a',
     weight: 1,
     slots: [
@@ -121,6 +121,6 @@ test('loads count, not slots; a slot that weighs more than the surplus stays', (
 
 test('a slot with large keys weighs more than one with as many small ones, once they were looked at', () => {
   const slot = { keys: 10, average: 0, bytesPerKey: 500 };
-  assert.equal(loadOfSlot({ ...slot, seenBytesPerKey: null }), 5000);
-  assert.equal(loadOfSlot({ ...slot, seenBytesPerKey: 9000 }), 90_000);
+  assert.equal(slotRebalanceWeight({ ...slot, seenBytesPerKey: null }), 5000);
+  assert.equal(slotRebalanceWeight({ ...slot, seenBytesPerKey: 9000 }), 90_000);
 });

@@ -1,7 +1,7 @@
 // Which slots go where so that every primary has its share. Pure. It moves as little as it can. Slots go to the node that they border on, or
 // else a node gives its last ones, so that ranges stay whole.
 
-export interface SlotHolder {
+export interface WeightedSlotOwner {
   readonly id: string;
   /** 1 is a usual share, 0 none: the node is emptied. */
   readonly weight: number;
@@ -16,7 +16,7 @@ export interface SlotTransfer {
 }
 
 /** How many keys a slot has, how many one has on average, and what a key takes: on its node, and in that very slot where somebody has looked. */
-export interface SlotKeys {
+export interface SlotKeyStats {
   readonly keys: number;
   readonly average: number;
   readonly bytesPerKey: number;
@@ -27,18 +27,18 @@ export interface SlotKeys {
  * Every slot weighs as much as an average one, beside its own keys. So where a few slots hold nearly all keys, the others are shared out as well, for
  * new keys will come to them.
  */
-export function loadOfSlot({ keys, average, bytesPerKey, seenBytesPerKey }: SlotKeys): number {
+export function slotRebalanceWeight({ keys, average, bytesPerKey, seenBytesPerKey }: SlotKeyStats): number {
   return keys * (seenBytesPerKey ?? bytesPerKey) + average * bytesPerKey;
 }
 
 /** Empty where no holder differs from its share by more than `threshold`, a part of the share, and none is still to be emptied. */
-export function balanceSlots(holders: readonly SlotHolder[], threshold: number): readonly SlotTransfer[] {
+export function balanceSlots(holders: readonly WeightedSlotOwner[], threshold: number): readonly SlotTransfer[] {
   const weights = holders.reduce((sum, { weight }) => sum + weight, 0);
-  const loadOf = ({ slots }: SlotHolder): number => slots.reduce((sum, [, load]) => sum + load, 0);
+  const loadOf = ({ slots }: WeightedSlotOwner): number => slots.reduce((sum, [, load]) => sum + load, 0);
   const total = holders.reduce((sum, holder) => sum + loadOf(holder), 0);
   if (weights === 0 || total === 0) return [];
-  const shareOf = ({ weight }: SlotHolder): number => (total * weight) / weights;
-  const isFar = (holder: SlotHolder): boolean =>
+  const shareOf = ({ weight }: WeightedSlotOwner): number => (total * weight) / weights;
+  const isFar = (holder: WeightedSlotOwner): boolean =>
     holder.weight === 0
       ? holder.slots.length > 0
       : Math.abs(loadOf(holder) - shareOf(holder)) > threshold * Math.max(shareOf(holder), total / weights);
@@ -50,12 +50,12 @@ export function balanceSlots(holders: readonly SlotHolder[], threshold: number):
   return sharing.transfers();
 }
 
-interface Account extends SlotHolder {
+interface Account extends WeightedSlotOwner {
   /** It is below 0 where the node lacks load. */
   surplus: number;
 }
 
-type Slot = SlotHolder['slots'][number];
+type Slot = WeightedSlotOwner['slots'][number];
 
 /** Hands slots from those who have too much to those who lack some. No slot moves twice. */
 class Sharing {
@@ -135,8 +135,8 @@ function rangesOf(slots: readonly Slot[]): Slot[][] {
 }
 
 /** True if `earlier` leaves each holder with what `best` would, but for `threshold`, a part of the average share. */
-export function isAsGood(
-  holders: readonly SlotHolder[],
+export function isRebalancePlanStillGood(
+  holders: readonly WeightedSlotOwner[],
   earlier: readonly SlotTransfer[],
   best: readonly SlotTransfer[],
   threshold: number,

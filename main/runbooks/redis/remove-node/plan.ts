@@ -8,39 +8,41 @@ import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { unjoinedNodeId, type RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { findNode, isLost } from '../failover/plan.ts';
-import { hostsOf, neediestPrimary, type Following } from '../nodes/following.ts';
+import { findNode, isNodeConfirmedDown } from '../failover/plan.ts';
+import { announcedHostsByNode, primaryWithFewestReplicas, type ReplicaAssignment } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { Impact, type WithImpact } from '../parity/findings.ts';
-import { clientImpact, compareNodes, leavingShard } from '../parity/parity.ts';
+import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
+import { defineClientImpactCheck, compareNodeConfigs, shardDepartureFindings } from '../parity/parity.ts';
 
-export const Parameters = z.strictObject({ node: z.string().min(1), impact: Impact });
+export const RemoveNodeParameters = z.strictObject({ node: z.string().min(1), impact: ClientImpactPolicy });
 
-export interface RemoveData extends WithImpact {
+export interface RemoveNodePlanData extends WithClientImpactPolicy {
   readonly node: ServerName;
   /** The same server by its address: a reset gives it another id. Null where the cluster has lost that. */
   readonly server: ServerName | null;
   /** The replicas that follow it, and whom they follow from then on. */
-  readonly replicas: readonly Following[];
+  readonly replicas: readonly ReplicaAssignment[];
   /** Nodes that did not answer: they still know it when they return. */
   readonly silent: readonly string[];
 }
 
-export const removalImpact = clientImpact(async (context, { node, replicas }: RemoveData) => {
-  const findings = await Promise.all([
-    leavingShard(context, node),
-    compareNodes(
-      context,
-      replicas.map(({ replica, primary }) => ({ serving: primary, node: replica, role: 'replica' })),
-    ),
-  ]);
-  return findings.flat();
-});
+export const removeNodeClientImpact = defineClientImpactCheck(
+  async (context, { node, replicas }: RemoveNodePlanData) => {
+    const findings = await Promise.all([
+      shardDepartureFindings(context, node),
+      compareNodeConfigs(
+        context,
+        replicas.map(({ replica, primary }) => ({ serving: primary, node: replica, role: 'replica' })),
+      ),
+    ]);
+    return findings.flat();
+  },
+);
 
 export async function planRemoveNode(
   context: RunbookContext,
-  { node: wanted, impact }: z.output<typeof Parameters>,
-): Promise<PlanDraft<RemoveData>> {
+  { node: wanted, impact }: z.output<typeof RemoveNodeParameters>,
+): Promise<PlanDraft<RemoveNodePlanData>> {
   const reading = await clusterReading(context);
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
   const node = findNode(reading, wanted);
@@ -51,7 +53,7 @@ export async function planRemoveNode(
   const others = Object.values(reading.nodes).filter(({ id }) => id !== node.id);
   const silent = others.filter(({ presence }) => presence !== 'live').map(formatAddress);
   const server = node.port === 0 ? null : { id: unjoinedNodeId(label), label };
-  const data: RemoveData = { node: { id: node.id, label }, server, replicas, silent, impact };
+  const data: RemoveNodePlanData = { node: { id: node.id, label }, server, replicas, silent, impact };
   return {
     title: text('plan.title', { node: label }),
     changes: [
@@ -67,21 +69,22 @@ export async function planRemoveNode(
         after: text('now.replica', { primary: primary.label }),
       })),
     ],
-    warnings: [...warningsOf(reading, node, silent), ...(await removalImpact.warnings(context, data))],
+    warnings: [...warningsOf(reading, node, silent), ...(await removeNodeClientImpact.warnings(context, data))],
     wayBack: text(isLive ? 'wayBack' : 'wayBack.silent', { node: label }),
     data,
   };
 }
 
 function roleOf(reading: RedisReading, node: RedisNode): Text {
-  if (node.role === 'primary') return text(isLost(node) ? 'now.lost' : 'now.primary');
+  if (node.role === 'primary') return text(isNodeConfirmedDown(node) ? 'now.lost' : 'now.primary');
   const primary = reading.nodes[node.primary ?? ''];
   return text('now.replica', { primary: primary === undefined ? '?' : formatAddress(primary) });
 }
 
 function warningsOf(reading: RedisReading, node: RedisNode, silent: readonly string[]): readonly Text[] {
   const twins = Object.values(reading.nodes).filter(
-    (other) => other.role === 'replica' && other.primary === node.primary && other.id !== node.id && !isLost(other),
+    (other) =>
+      other.role === 'replica' && other.primary === node.primary && other.id !== node.id && !isNodeConfirmedDown(other),
   );
   const primary = reading.nodes[node.primary ?? ''];
   const isLast = node.role === 'replica' && twins.length === 0 && primary !== undefined && primary.ranges.length > 0;
@@ -97,16 +100,16 @@ async function newPrimaries(
   context: RunbookContext,
   reading: RedisReading,
   node: RedisNode,
-): Promise<readonly Following[]> {
+): Promise<readonly ReplicaAssignment[]> {
   const own = Object.values(reading.nodes).filter(
     ({ role, primary, presence }) => role === 'replica' && primary === node.id && presence === 'live',
   );
   if (own.length === 0) return [];
-  const hosts = await hostsOf(context, reading);
+  const hosts = await announcedHostsByNode(context, reading);
   const given: string[] = [];
   return own.map((replica) => {
     const place = { host: hosts.get(replica.id) ?? '', not: [node.id] };
-    const primary = neediestPrimary(reading, hosts, place, given);
+    const primary = primaryWithFewestReplicas(reading, hosts, place, given);
     if (primary === undefined) throw appError('blocked', 'redis.no-shard-for-replica');
     given.push(primary.id);
     return {

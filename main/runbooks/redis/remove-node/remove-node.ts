@@ -11,63 +11,63 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import { defineRunbook, type ActStep, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { check, field, majorityOf, offer, wordsIn, verdictOf } from '../../parts.ts';
-import { nodesAgree } from '../agreement/agreement.ts';
-import { isLost } from '../failover/plan.ts';
-import { copiesStep, followAct } from '../nodes/following.ts';
-import { forgetAct, goneVerify, type LeavingNode } from '../nodes/forgetting.ts';
-import { liveMembers, viewFrom, type ServerName } from '../nodes/meeting.ts';
-import { readOutsider } from '../nodes/outsider.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
-import { Parameters, planRemoveNode, removalImpact, type RemoveData } from './plan.ts';
-import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
+import { check, field, majorityOf, runbookOffer, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { verifyNodesAgreeStep } from '../agreement/agreement.ts';
+import { isNodeConfirmedDown } from '../failover/plan.ts';
+import { verifyReplicasSyncedStep, clusterReplicateStep } from '../nodes/following.ts';
+import { clusterForgetStep, verifyNodesForgottenStep, type NodesToForget } from '../nodes/forgetting.ts';
+import { liveClusterNodes, readClusterNodesFrom, type ServerName } from '../nodes/meeting.ts';
+import { readUnjoinedNode } from '../nodes/outsider.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
+import { RemoveNodeParameters, planRemoveNode, removeNodeClientImpact, type RemoveNodePlanData } from './plan.ts';
+import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 
-export const redisRemoveNode = defineRunbook({
+export const redisRemoveNodeRunbook = defineRunbook({
   id: 'redis.remove-node',
   area: 'redis',
   effect: 'write',
-  intends: (data: RemoveData) => ['reduces-redundancy', ...acceptedIn(data)],
+  intends: (data: RemoveNodePlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../agreement', '../nodes', '../parity'),
-  fields: [{ ...field('node', 'redis-node'), required: true }, IMPACT_FIELD],
-  parameters: Parameters,
+  fields: [{ ...field('node', 'redis-node'), required: true }, CLIENT_IMPACT_FIELD],
+  parameters: RemoveNodeParameters,
   plan: planRemoveNode,
-  steps: (data: RemoveData): readonly Step[] => [
+  steps: (data: RemoveNodePlanData): readonly Step[] => [
     check('slots', (context) => ownsNothing(context, data.node)),
     check('keys', (context) => holdsNothing(context, data)),
-    removalImpact.check(data),
+    removeNodeClientImpact.check(data),
     ...(data.replicas.length === 0
       ? []
       : [
-          followAct('replicas', text('act.replicas'), data.replicas),
-          copiesStep(
+          clusterReplicateStep('replicas', text('act.replicas'), data.replicas),
+          verifyReplicasSyncedStep(
             'copies',
             text('verify.copies'),
             data.replicas.map(({ replica }) => replica),
           ),
         ]),
-    forgetAct(leavingOf(data), async (context) => {
+    clusterForgetStep(leavingOf(data), async (context) => {
       const owned = await ownsNothing(context, data.node); // a failover may have given it slots since the check
       if (!owned.ok) throw appError('blocked', 'redis.node-owns-slots', { node: data.node.label });
     }),
     ...(data.server === null ? [] : [resetAct(data.server)]),
-    goneVerify(leavingOf(data)),
-    ...(data.replicas.length === 0 ? [] : [nodesAgree()]),
+    verifyNodesForgottenStep(leavingOf(data)),
+    ...(data.replicas.length === 0 ? [] : [verifyNodesAgreeStep()]),
   ],
 });
 
-const leavingOf = ({ node, silent }: RemoveData): LeavingNode => ({ nodes: [node], silent });
+const leavingOf = ({ node, silent }: RemoveNodePlanData): NodesToForget => ({ nodes: [node], silent });
 
 /** Asks the node and all others: if they forgot an owner, nobody would have its slots. */
 async function ownsNothing(context: RunbookContext, { id, label }: ServerName): Promise<Reading> {
-  const members = await liveMembers(context);
-  const views = await Promise.all(members.map((member) => viewFrom(context, member)));
+  const members = await liveClusterNodes(context);
+  const views = await Promise.all(members.map((member) => readClusterNodesFrom(context, member)));
   const lines = views.flatMap((view) => view.filter((node) => node.id === id));
   const slots = Math.max(0, ...lines.map(({ ranges }) => countSlots(ranges)));
   const isOpen = views
     .flat()
     .some((node) => (node.id === id && node.open.length > 0) || node.open.some(({ peer }) => peer === id));
   if (slots > 0) return ownerReading(await clusterReading(context), { id, label }, slots);
-  if (isOpen) return { ok: false, text: text('slots.open'), offers: [offer('repair', 'redis.repair-slots')] };
+  if (isOpen) return { ok: false, text: text('slots.open'), offers: [runbookOffer('repair', 'redis.repair-slots')] };
   return { ok: true, text: text('slots.none') };
 }
 
@@ -84,37 +84,37 @@ function ownerReading({ nodes, figures, summary }: RedisReading, { id, label }: 
   const [node, all] = [nodes[id], Object.values(nodes)];
   if (node?.presence === 'live') {
     const hasTaker = all.some((other) => other.role === 'primary' && other.presence === 'live' && other.id !== id);
-    return blocks('owned', hasTaker && offer('empty', 'redis.rebalance', { weights: `${label}=0` }));
+    return blocks('owned', hasTaker && runbookOffer('empty', 'redis.rebalance', { weights: `${label}=0` }));
   }
-  if (node === undefined || !isLost(node)) return blocks('silent');
+  if (node === undefined || !isNodeConfirmedDown(node)) return blocks('silent');
   const replicas = all.filter(({ primary }) => primary === id);
-  if (replicas.every(isLost))
-    return blocks('alone', offer('giveUp', 'redis.give-up-shard', { node: label, consent: '' }));
+  if (replicas.every(isNodeConfirmedDown))
+    return blocks('alone', runbookOffer('giveUp', 'redis.give-up-shard', { node: label, consent: '' }));
   const heir = successorOf(replicas, figures);
   const canElect = node.flags.includes('fail') && summary.votersUp >= majorityOf(summary.voters);
   if (!canElect || heir?.presence !== 'live') return blocks('lost');
-  return blocks('lost', offer('failover', 'redis.failover', { replica: formatAddress(heir), mode: 'force' }));
+  return blocks('lost', runbookOffer('failover', 'redis.failover', { replica: formatAddress(heir), mode: 'force' }));
 }
 
 /** Keys on a primary without slots may be the only copies: a move that was cut leaves such. Those of a replica are its primary's. */
-async function holdsNothing(context: RunbookContext, { node, server }: RemoveData): Promise<Reading> {
+async function holdsNothing(context: RunbookContext, { node, server }: RemoveNodePlanData): Promise<Reading> {
   const { nodes } = await clusterReading(context);
   if (nodes[node.id]?.presence !== 'live' || server === null) return { ok: true, text: text('keys.silent') };
   if (nodes[node.id]?.role === 'replica') return { ok: true, text: text('keys.copies') };
   if (nodes[node.id]!.ranges.length > 0) return { ok: true, text: text('keys.own') };
-  const { keys } = await readOutsider(context, server.label);
+  const { keys } = await readUnjoinedNode(context, server.label);
   return { ok: keys === 0, text: text(keys === 0 ? 'keys.none' : 'keys.left', { keys }) };
 }
 
 /** Else it would go on believing that it is part of the cluster, and send clients there. */
 function resetAct(server: ServerName): ActStep {
   const isAlone = async (context: RunbookContext): Promise<boolean> =>
-    (await readOutsider(context, server.label)).others.length === 0;
+    (await readUnjoinedNode(context, server.label)).others.length === 0;
   return {
     kind: 'act',
     id: 'reset',
     title: text('act.reset', { node: server.label }),
-    commands: [{ where: server.label, command: redisCli(server.label, 'CLUSTER', 'RESET', 'HARD') }],
+    commands: [{ where: server.label, command: formatRedisCliCommand(server.label, 'CLUSTER', 'RESET', 'HARD') }],
     cancellable: false,
     when: (context) =>
       isAlone(context).then(
@@ -124,7 +124,7 @@ function resetAct(server: ServerName): ActStep {
           throw error;
         },
       ),
-    observe: (context) => verdictOf(() => isAlone(context)),
+    observe: (context) => stepCompletionVerdict(() => isAlone(context)),
     async act(context) {
       await redisOf(context).command(server.id, ['CLUSTER', 'RESET', 'HARD'], { timeoutMs: 60_000 });
       return undefined;

@@ -8,26 +8,37 @@ import type { RedisNode } from '../../../../shared/model/redis.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisBufferReply, RedisCommand } from '../../../redis/redis-access.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import type { KeyLocation } from '../matching-keys/change-matching.ts';
-import { askNode, isElsewhere, nodesOfKey, type AskNode } from '../matching-keys/where-keys-are.ts';
-import { LARGE_BYTES } from '../slots/lane.ts';
-import { deleteUnchanged, LATE_MS, requireDeletion, valuesOf, type ReadValue } from './delete-unchanged.ts';
-import type { OwnCopies } from './own-copies.ts';
-import { traceOf } from './trace-key.ts';
+import type { KeyBatchContext } from '../matching-keys/change-matching.ts';
+import {
+  createKeyCommandSender,
+  isRetryableClusterError,
+  nodesOfKey,
+  type KeyCommandSender,
+} from '../matching-keys/where-keys-are.ts';
+import { LARGE_KEY_THRESHOLD_BYTES } from '../slots/lane.ts';
+import {
+  deleteKeysIfUnchanged,
+  KEY_DELETE_DEADLINE_MS,
+  requireDeletePermission,
+  dumpKeysWithExpiry,
+  type KeyDumpWithExpiry,
+} from './delete-unchanged.ts';
+import type { KeyCopyJournal } from './own-copies.ts';
+import { tombstoneKeyFor } from './trace-key.ts';
 
-export interface Renaming {
+export interface KeyRename {
   readonly key: Buffer;
   readonly name: Buffer;
 }
 
 /** Why a key keeps its old name. */
-export type Kept = 'taken' | 'large' | 'busy' | 'again';
+export type RenameSkipReason = 'taken' | 'large' | 'busy' | 'again';
 
-export interface CopyWork {
+export interface CrossSlotRenameContext {
   readonly context: StepContext;
-  readonly place: KeyLocation;
-  readonly copies: OwnCopies;
-  onKept(key: Buffer, why: Kept): void;
+  readonly place: KeyBatchContext;
+  readonly copies: KeyCopyJournal;
+  onKept(key: Buffer, why: RenameSkipReason): void;
 }
 
 const MAX_KEYS = 500;
@@ -37,16 +48,19 @@ const REPLICA_TIMEOUT_MS = 5_000;
 /** A key that is written to in each of so many moments is left to somebody who can stop the writers. */
 const TRIES = 50;
 
-interface Original extends Renaming, ReadValue {}
+interface Original extends KeyRename, KeyDumpWithExpiry {}
 
 /** How many of them have their new name now. */
-export async function copyOver(renamings: readonly Renaming[], work: CopyWork): Promise<number> {
+export async function renameKeysAcrossSlots(
+  renamings: readonly KeyRename[],
+  work: CrossSlotRenameContext,
+): Promise<number> {
   const { context, place, onKept } = work;
-  await requireDeletion(askFor(work, place.node), traceOf(renamings[0]!.key, context.runId));
-  const untouched = await withFreeNames(await settleInterrupted(renamings, work), work);
+  await requireDeletePermission(askFor(work, place.node), tombstoneKeyFor(renamings[0]!.key, context.runId));
+  const untouched = await withFreeNames(await recoverInterruptedRenames(renamings, work), work);
   const sizes = await place.ask(untouched.map(({ key }) => ['MEMORY', 'USAGE', key]));
   let renamed = 0;
-  let batch: Renaming[] = [];
+  let batch: KeyRename[] = [];
   let bytes = 0;
   const flush = async (): Promise<void> => {
     for (let attempt = 0; batch.length > 0 && attempt < TRIES; attempt += 1) {
@@ -63,7 +77,7 @@ export async function copyOver(renamings: readonly Renaming[], work: CopyWork): 
     const size = sizes[index];
     if (size instanceof Error) place.putOff(each.key, size);
     if (typeof size !== 'number') continue; // such a key is gone, or waits for a later try
-    if (size >= LARGE_BYTES) {
+    if (size >= LARGE_KEY_THRESHOLD_BYTES) {
       onKept(each.key, 'large');
       continue;
     }
@@ -76,7 +90,10 @@ export async function copyOver(renamings: readonly Renaming[], work: CopyWork): 
 }
 
 /** A key that has such a name already never gets into the journal: after an interruption it would pass for a copy. */
-async function withFreeNames(renamings: readonly Renaming[], work: CopyWork): Promise<readonly Renaming[]> {
+async function withFreeNames(
+  renamings: readonly KeyRename[],
+  work: CrossSlotRenameContext,
+): Promise<readonly KeyRename[]> {
   const targets = Map.groupBy(renamings, (each) => targetOf(each, work));
   const free = [...targets].map(async ([target, own]) => {
     const replies = await askFor(work, target)(own.map(({ name }) => ['EXISTS', name]));
@@ -93,21 +110,24 @@ async function withFreeNames(renamings: readonly Renaming[], work: CopyWork): Pr
  * Of keys whose copying was cut off, finds out whether the original was deleted. If it was, what has its name now is a new key. If not, the copy is
  * removed, so that it can be made anew. Returns the keys of which nothing is open any more.
  */
-export async function settleInterrupted(renamings: readonly Renaming[], work: CopyWork): Promise<readonly Renaming[]> {
+export async function recoverInterruptedRenames(
+  renamings: readonly KeyRename[],
+  work: CrossSlotRenameContext,
+): Promise<readonly KeyRename[]> {
   const { context, place, copies } = work;
   const open = renamings.filter(({ key }) => copies.begunMs(key) !== null);
   if (open.length === 0) return renamings;
   // Commands that were on their way have arrived by then, or do nothing any more.
-  const landedMs = Math.max(...open.map(({ key }) => copies.begunMs(key)!)) + 2 * LATE_MS;
+  const landedMs = Math.max(...open.map(({ key }) => copies.begunMs(key)!)) + 2 * KEY_DELETE_DEADLINE_MS;
   if (landedMs > context.clock.now()) await context.clock.sleep(landedMs - context.clock.now());
   const ask = askFor(work, place.node);
   const answers = await ask(
     open.flatMap(({ key }) => [
-      ['EXISTS', traceOf(key, context.runId)],
+      ['EXISTS', tombstoneKeyFor(key, context.runId)],
       ['EXISTS', key],
     ]),
   );
-  const putOff = new Set<Renaming>();
+  const putOff = new Set<KeyRename>();
   for (const [index, each] of open.entries()) {
     const [trace, original] = answers.slice(2 * index, 2 * index + 2);
     const error = [trace, original].find((answer) => answer instanceof Error);
@@ -121,25 +141,25 @@ export async function settleInterrupted(renamings: readonly Renaming[], work: Co
     copies.settle(each.key);
   }
   await copies.save();
-  await ask(open.filter((each) => !putOff.has(each)).map(({ key }) => ['UNLINK', traceOf(key, context.runId)]));
+  await ask(open.filter((each) => !putOff.has(each)).map(({ key }) => ['UNLINK', tombstoneKeyFor(key, context.runId)]));
   return renamings.filter((each) => !putOff.has(each));
 }
 
 interface Outcome {
   readonly done: number;
   /** Somebody has written to these keys meanwhile. */
-  readonly again: readonly Renaming[];
+  readonly again: readonly KeyRename[];
 }
 
 /** Is not given up in the middle: two copies of a key would stay. */
-async function copyBatch(batch: readonly Renaming[], work: CopyWork): Promise<Outcome> {
+async function copyBatch(batch: readonly KeyRename[], work: CrossSlotRenameContext): Promise<Outcome> {
   const { context, place, copies, onKept } = work;
   const ask = askFor(work, place.node);
-  const values = await valuesOf(
+  const values = await dumpKeysWithExpiry(
     ask,
     batch.map(({ key }) => key),
   );
-  const putOff: (readonly [Renaming, Error])[] = [];
+  const putOff: (readonly [KeyRename, Error])[] = [];
   const originals: Original[] = [];
   for (const [index, value] of values.entries()) {
     const each = batch[index]!;
@@ -164,11 +184,11 @@ async function copyBatch(batch: readonly Renaming[], work: CopyWork): Promise<Ou
   // All of them to their end: nothing may arrive after a failure was dealt with.
   for (const result of await Promise.allSettled([...targets].map(([target, own]) => copyTo(target, own))))
     if (result.status === 'rejected') throw result.reason;
-  const again: Renaming[] = [];
+  const again: KeyRename[] = [];
   const done: Original[] = [];
-  const answers = await deleteUnchanged(
+  const answers = await deleteKeysIfUnchanged(
     ask,
-    copied.map((original) => ({ ...original, trace: traceOf(original.key, context.runId) })),
+    copied.map((original) => ({ ...original, trace: tombstoneKeyFor(original.key, context.runId) })),
   );
   for (const [index, answer] of answers.entries()) {
     const original = copied[index]!;
@@ -185,12 +205,12 @@ async function copyBatch(batch: readonly Renaming[], work: CopyWork): Promise<Ou
   // First the journal forgets them, then the servers.
   for (const { key } of done) copies.settle(key);
   await copies.save();
-  await ask(done.map(({ key }) => ['UNLINK', traceOf(key, context.runId)]));
+  await ask(done.map(({ key }) => ['UNLINK', tombstoneKeyFor(key, context.runId)]));
   for (const [{ key }, error] of putOff) place.putOff(key, error);
   return { done: done.length, again };
 }
 
-function targetOf({ name }: Renaming, { place }: CopyWork): RedisNode {
+function targetOf({ name }: KeyRename, { place }: CrossSlotRenameContext): RedisNode {
   return nodesOfKey(place.owners, name)[0]!;
 }
 
@@ -198,7 +218,7 @@ function targetOf({ name }: Renaming, { place }: CopyWork): RedisNode {
 async function restore(
   originals: readonly Original[],
   target: RedisNode,
-  work: CopyWork,
+  work: CrossSlotRenameContext,
 ): Promise<readonly (RedisBufferReply | Error)[]> {
   const commands = originals.map(({ name, dump, leftMs }): RedisCommand => [
     'RESTORE',
@@ -219,24 +239,26 @@ async function restore(
 }
 
 /** Removes the copy of a key whose original is there. False: somebody has written to it, or another key has that name. */
-async function withdraw(renaming: Renaming, work: CopyWork): Promise<boolean> {
+async function withdraw(renaming: KeyRename, work: CrossSlotRenameContext): Promise<boolean> {
   const ask = askFor(work, targetOf(renaming, work));
   const { key, name } = renaming;
-  const [found = null] = await valuesOf(ask, [name]);
+  const [found = null] = await dumpKeysWithExpiry(ask, [name]);
   if (found instanceof Error) throw onTheMove(found);
   if (found === null) return true;
   if (!work.copies.isCopyOf(key, found)) return false;
-  const [answer] = await deleteUnchanged(ask, [{ key: name, ...found }]);
+  const [answer] = await deleteKeysIfUnchanged(ask, [{ key: name, ...found }]);
   if (answer instanceof Error) throw onTheMove(answer);
   return answer !== 'changed';
 }
 
 /** The node that has the copy is another by now: all is looked at again, and the journal knows what is open. */
 function onTheMove(error: Error): Error {
-  return isElsewhere(error) ? appError('conflict', 'redis.slots-keep-moving', {}, { retryable: true }) : error;
+  return isRetryableClusterError(error)
+    ? appError('conflict', 'redis.slots-keep-moving', {}, { retryable: true })
+    : error;
 }
 
 /** Without the run's signal: it is stopped between two batches. */
-function askFor({ place }: CopyWork, node: RedisNode): AskNode {
-  return askNode(place.redis, node, { timeoutMs: ANSWER_TIMEOUT_MS });
+function askFor({ place }: CrossSlotRenameContext, node: RedisNode): KeyCommandSender {
+  return createKeyCommandSender(place.redis, node, { timeoutMs: ANSWER_TIMEOUT_MS });
 }

@@ -3,16 +3,16 @@
 
 import { createHash } from 'node:crypto';
 import type { RedisCommand } from '../../../redis/redis-access.ts';
-import { isElsewhere, type AskNode } from '../matching-keys/where-keys-are.ts';
-import type { Value } from './own-copies.ts';
+import { isRetryableClusterError, type KeyCommandSender } from '../matching-keys/where-keys-are.ts';
+import type { KeyDump } from './own-copies.ts';
 
-export interface ReadValue extends Value {
+export interface KeyDumpWithExpiry extends KeyDump {
   /** By that server's clock. */
   readonly expiresAtMs: number | null;
 }
 
 /** A deletion that reaches the server later than that does nothing: nobody waits for it any more, and the key may be another by then. */
-export const LATE_MS = 5000;
+export const KEY_DELETE_DEADLINE_MS = 5000;
 /** Applications that refresh an expiry do so all the time: a second of it is no loss. */
 const SAME_EXPIRY_MS = 1000;
 /** Until then an interrupted run can be resumed. */
@@ -34,18 +34,18 @@ if left >= 0 and math.abs(now + left - expected) > ${SAME_EXPIRY_MS} then return
 if KEYS[2] then redis.call('SET', KEYS[2], '', 'PX', ${TRACE_MS}) end
 return redis.call('UNLINK', KEYS[1])`;
 
-export interface KeyToDelete extends ReadValue {
+export interface KeyToDelete extends KeyDumpWithExpiry {
   readonly key: Buffer;
   /** A key of the same slot. */
   readonly trace?: Buffer;
 }
 
-export async function deleteUnchanged(
-  ask: AskNode,
+export async function deleteKeysIfUnchanged(
+  ask: KeyCommandSender,
   keys: readonly KeyToDelete[],
 ): Promise<readonly ('deleted' | 'changed' | 'gone' | Error)[]> {
   if (keys.length === 0) return [];
-  const latest = String((await timeOf(ask)) + LATE_MS);
+  const latest = String((await timeOf(ask)) + KEY_DELETE_DEADLINE_MS);
   const replies = await ask(
     keys.map(({ key, trace, dump, expiresAtMs }): RedisCommand => {
       const hash = createHash('sha1').update(dump).digest('hex');
@@ -60,14 +60,17 @@ export async function deleteUnchanged(
 }
 
 /** Throws where this user may not delete: copies made before that is known would stay. `absent`: a key that is not there. */
-export async function requireDeletion(ask: AskNode, absent: Buffer): Promise<void> {
+export async function requireDeletePermission(ask: KeyCommandSender, absent: Buffer): Promise<void> {
   const nothing = { dump: Buffer.alloc(0), leftMs: null, expiresAtMs: null };
-  const [answer] = await deleteUnchanged(ask, [{ key: absent, ...nothing }]);
-  if (answer instanceof Error && !isElsewhere(answer)) throw answer;
+  const [answer] = await deleteKeysIfUnchanged(ask, [{ key: absent, ...nothing }]);
+  if (answer instanceof Error && !isRetryableClusterError(answer)) throw answer;
 }
 
 /** Null: there is no such key. */
-export async function valuesOf(ask: AskNode, keys: readonly Buffer[]): Promise<readonly (ReadValue | Error | null)[]> {
+export async function dumpKeysWithExpiry(
+  ask: KeyCommandSender,
+  keys: readonly Buffer[],
+): Promise<readonly (KeyDumpWithExpiry | Error | null)[]> {
   if (keys.length === 0) return [];
   const nowMs = await timeOf(ask);
   const replies = await ask(
@@ -87,7 +90,7 @@ export async function valuesOf(ask: AskNode, keys: readonly Buffer[]): Promise<r
   });
 }
 
-async function timeOf(ask: AskNode): Promise<number> {
+async function timeOf(ask: KeyCommandSender): Promise<number> {
   const [time] = await ask([['TIME']]);
   if (time instanceof Error) throw time;
   const [seconds = 0, micros = 0] = Array.isArray(time) ? time.map(Number) : [];

@@ -1,9 +1,9 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { newNames } from './new-names.ts';
+import { compileKeyRenameRule } from './new-names.ts';
 
 function renamed(from: string, to: string, ...keys: readonly string[]): readonly (string | null | undefined)[] {
-  const names = newNames(from, to)!;
+  const names = compileKeyRenameRule(from, to)!;
   return keys.map((key) => {
     const bytes = Buffer.from(key);
     return names.isOld(bytes) ? (names.nameFor(bytes)?.toString() ?? null) : undefined;
@@ -38,5 +38,5 @@ test('what says no new name for each key is refused', () => {
     ['cart:?', 'basket:?'],
     ['cart:[ab]*', 'basket:*'],
   ] as const)
-    assert.equal(newNames(from, to), null, `${from} → ${to}`);
+    assert.equal(compileKeyRenameRule(from, to), null, `${from} → ${to}`);
 });

@@ -9,7 +9,7 @@ interface Shape {
   readonly tail: Buffer | null;
 }
 
-export interface NewNames {
+export interface KeyRenameRule {
   /** It has an old name. False for all that this rename has named, or seems to have. */
   isOld(key: Buffer): boolean;
   /** Null: that name would be an old one again, so that the key would be renamed for ever. */
@@ -17,7 +17,7 @@ export interface NewNames {
 }
 
 /** Null: the two do not have the same form, or are the same, or hold a `?` or `[`. */
-export function newNames(from: string, to: string): NewNames | null {
+export function compileKeyRenameRule(from: string, to: string): KeyRenameRule | null {
   const [old, next] = [shapeOf(from), shapeOf(to)];
   if (old === null || next === null || (old.tail === null) !== (next.tail === null)) return null;
   if (isWithin(old, next) && isWithin(next, old)) return null;

@@ -5,7 +5,7 @@ import { createHash } from 'node:crypto';
 import { digestOfDump } from '../../../backup/redis/restore/dump-digest.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
 
-export interface Value {
+export interface KeyDump {
   /** As DUMP gives it. */
   readonly dump: Buffer;
   /** Null: it never expires. */
@@ -22,10 +22,10 @@ type Journal = Pick<StepContext, 'record' | 'recorded' | 'clock'>;
 /** Nodes are gone through side by side, and each writes its own record. */
 const MAX_LANES = 1000;
 /** A line for each batch stays in the journal, which a console reads as a whole when it starts: about 20 bytes a key. */
-export const MAX_COPIES = 5_000_000;
+export const MAX_CROSS_SLOT_RENAMES = 5_000_000;
 const MARK_LENGTH = 8;
 
-export class OwnCopies {
+export class KeyCopyJournal {
   readonly #journal: Journal;
   readonly #lanes = new Map<number, Map<string, Begun>>();
   /** What the journal has of each lane, as soon as it is written. */
@@ -51,7 +51,7 @@ export class OwnCopies {
 
   /** Another run has to copy the rest. */
   get isFull(): boolean {
-    return this.#begun >= MAX_COPIES;
+    return this.#begun >= MAX_CROSS_SLOT_RENAMES;
   }
 
   /** When it was begun; null for a key of which nothing is open. */
@@ -60,12 +60,12 @@ export class OwnCopies {
   }
 
   /** True if `value` is what the copy of this key was. */
-  isCopyOf(key: Buffer, value: Value): boolean {
+  isCopyOf(key: Buffer, value: KeyDump): boolean {
     return this.#find(key)?.content === contentMark(value);
   }
 
   /** Resolves when it is on disk. */
-  async begin(lane: number, originals: readonly ({ readonly key: Buffer } & Value)[]): Promise<void> {
+  async begin(lane: number, originals: readonly ({ readonly key: Buffer } & KeyDump)[]): Promise<void> {
     const begun = this.#lanes.get(lane) ?? new Map<string, Begun>();
     this.#lanes.set(lane, begun);
     const atMs = this.#journal.clock.now();
@@ -114,7 +114,7 @@ function markOf(bytes: Buffer): string {
   return createHash('sha256').update(bytes).digest('base64').slice(0, MARK_LENGTH);
 }
 
-function contentMark({ dump, leftMs }: Value): string {
+function contentMark({ dump, leftMs }: KeyDump): string {
   return `${markOf(contentOf(dump))}${leftMs === null ? '' : '~'}`;
 }
 

@@ -9,16 +9,26 @@ import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { keyName } from '../../../redis/keys/key-name.ts';
 import { defineRunbook, type Step, type StepContext } from '../../../runbook/runbook.ts';
 import { check, field, journalledAct, wordsIn } from '../../parts.ts';
-import { changeMatching, type KeyLocation } from '../matching-keys/change-matching.ts';
-import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
-import { commandsFor, matchCheck, ownersCheck, Pattern } from '../matching-keys/parts.ts';
-import { previewOf, shardText } from '../matching-keys/preview.ts';
-import { copyOver, settleInterrupted, type Kept, type Renaming } from './copy-over.ts';
-import { newNames, type NewNames } from './new-names.ts';
-import { MAX_COPIES, OwnCopies } from './own-copies.ts';
-import { isTrace, tracePattern } from './trace-key.ts';
+import { changeMatchingKeys, type KeyBatchContext } from '../matching-keys/change-matching.ts';
+import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
+import {
+  plannedBulkKeyCommands,
+  matchingKeysCheck,
+  keyOwnersReachableCheck,
+  KeyPatternParameter,
+} from '../matching-keys/parts.ts';
+import { previewMatchingKeys, describeShardKeyCount } from '../matching-keys/preview.ts';
+import {
+  renameKeysAcrossSlots,
+  recoverInterruptedRenames,
+  type RenameSkipReason,
+  type KeyRename,
+} from './copy-over.ts';
+import { compileKeyRenameRule, type KeyRenameRule } from './new-names.ts';
+import { MAX_CROSS_SLOT_RENAMES, KeyCopyJournal } from './own-copies.ts';
+import { isTombstoneKey, tombstoneKeyPattern } from './trace-key.ts';
 
-interface RenameData extends InDatabase {
+interface RenameData extends WithRedisDatabase {
   readonly from: string;
   readonly to: string;
   readonly isCluster: boolean;
@@ -28,20 +38,24 @@ interface RenameData extends InDatabase {
 
 const MAX_NAMED = 100;
 
-export const redisRenameKeys = defineRunbook({
+export const redisRenameKeysRunbook = defineRunbook({
   id: 'redis.rename-keys',
   area: 'redis',
   effect: 'write',
-  database: ({ database = 0 }: InDatabase) => database,
+  database: ({ database = 0 }: WithRedisDatabase) => database,
   intends: () => ['removes-keys'],
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [{ ...field('from', 'text'), required: true }, { ...field('to', 'text'), required: true }, databaseField],
-  parameters: z.strictObject({ from: Pattern, to: Pattern, database: Database }),
+  fields: [
+    { ...field('from', 'text'), required: true },
+    { ...field('to', 'text'), required: true },
+    redisDatabaseField,
+  ],
+  parameters: z.strictObject({ from: KeyPatternParameter, to: KeyPatternParameter, database: RedisDatabaseParameter }),
   async plan(context, { from, to, database: wanted }) {
     const database = databaseOf(context.profile, wanted);
     const names = namesOf({ from, to });
     const { summary } = await clusterReading(context);
-    const { keys, shards } = await previewOf(context, { database, pattern: from }, names.isOld);
+    const { keys, shards } = await previewMatchingKeys(context, { database, pattern: from }, names.isOld);
     const isCluster = summary.mode === 'cluster';
     const data: RenameData = {
       database,
@@ -57,7 +71,7 @@ export const redisRenameKeys = defineRunbook({
         where: shard.label,
         now: text('change.now', { from }),
         after: text('change.after', { to }),
-        seen: shardText(shard.keys, shard.isWhole),
+        seen: describeShardKeyCount(shard.keys, shard.isWhole),
       })),
       warnings: [text('warning.applications'), ...(isCluster ? [text('warning.slots')] : [])],
       wayBack: text('wayBack', { from, to }),
@@ -70,10 +84,10 @@ export const redisRenameKeys = defineRunbook({
     const old = { database, pattern: from };
     const names = namesOf(data);
     return [
-      ownersCheck(),
-      matchCheck(old, ({ keys }) => keys, names.isOld),
+      keyOwnersReachableCheck(),
+      matchingKeysCheck(old, ({ keys }) => keys, names.isOld),
       check('names', async (context) => {
-        const { keys, isWhole } = await previewOf(context, { database, pattern: to });
+        const { keys, isWhole } = await previewMatchingKeys(context, { database, pattern: to });
         if (keys.value > 0)
           return { ok: true, text: text(isWhole ? 'names.some' : 'names.about', { count: keys.value, to }) };
         return { ok: true, text: text(isWhole ? 'names.free' : 'names.unseen') };
@@ -81,7 +95,7 @@ export const redisRenameKeys = defineRunbook({
       journalledAct('renamed', {
         id: 'rename',
         title: text('act.rename', { from, to }),
-        commands: commandsFor(
+        commands: plannedBulkKeyCommands(
           old,
           nodes,
           isCluster ? 'RENAMENX … | DUMP, RESTORE, EVAL (UNLINK)' : 'RENAMENX <key> <name>',
@@ -90,23 +104,23 @@ export const redisRenameKeys = defineRunbook({
         cleanUpTitle: text('cleanUp.rename'),
         async act(context) {
           const kept = new KeptKeys();
-          const copies = new OwnCopies(context);
-          const count = await changeMatching(context, {
+          const copies = new KeyCopyJournal(context);
+          const count = await changeMatchingKeys(context, {
             ...old,
             expected,
             change: (page, place) => renamePage(page, { context, place, names, copies, kept }),
           });
           await forget(context, database, copies);
           await kept.tell(context);
-          const left = await previewOf({ ...context }, old, names.isOld);
-          if (copies.isFull) await context.missing('more', text('missing.more', { most: MAX_COPIES }));
+          const left = await previewMatchingKeys({ ...context }, old, names.isOld);
+          if (copies.isFull) await context.missing('more', text('missing.more', { most: MAX_CROSS_SLOT_RENAMES }));
           else if (kept.isEmpty && left.keys.value > 0) await context.missing('written', text('missing.written'));
           return text('act.done', { count });
         },
         async cleanUp(context) {
-          const copies = new OwnCopies(context);
+          const copies = new KeyCopyJournal(context);
           if (copies.isEmpty) return;
-          await changeMatching(context, {
+          await changeMatchingKeys(context, {
             ...old,
             expected: 0,
             change: (page, place) => withdrawPage(page, { context, place, names, copies, kept: new KeptKeys() }),
@@ -118,17 +132,17 @@ export const redisRenameKeys = defineRunbook({
   },
 });
 
-function namesOf({ from, to }: Pick<RenameData, 'from' | 'to'>): NewNames {
-  const names = newNames(from, to);
+function namesOf({ from, to }: Pick<RenameData, 'from' | 'to'>): KeyRenameRule {
+  const names = compileKeyRenameRule(from, to);
   if (names === null) throw appError('bad_request', 'redis.new-names-unclear', { from, to });
-  return { ...names, isOld: (key) => !isTrace(key) && names.isOld(key) };
+  return { ...names, isOld: (key) => !isTombstoneKey(key) && names.isOld(key) };
 }
 
 interface PageWork {
   readonly context: StepContext;
-  readonly place: KeyLocation;
-  readonly names: NewNames;
-  readonly copies: OwnCopies;
+  readonly place: KeyBatchContext;
+  readonly names: KeyRenameRule;
+  readonly copies: KeyCopyJournal;
   readonly kept: KeptKeys;
 }
 
@@ -147,17 +161,19 @@ async function renamePage(page: readonly Buffer[], work: PageWork): Promise<numb
   }
   const far = renamings.filter((each) => isFar(each, place));
   if (far.length === 0 || copies.isFull) return renamed;
-  return renamed + (await copyOver(far, { context, place, copies, onKept: (key, why) => kept.add(key, why) }));
+  return (
+    renamed + (await renameKeysAcrossSlots(far, { context, place, copies, onKept: (key, why) => kept.add(key, why) }))
+  );
 }
 
 /** After an interruption traces are left of originals that nobody has written anew. */
-async function forget(context: StepContext, database: number, copies: OwnCopies): Promise<void> {
+async function forget(context: StepContext, database: number, copies: KeyCopyJournal): Promise<void> {
   if (copies.isEmpty) return;
   copies.settleAll();
   await copies.save();
-  await changeMatching(context, {
+  await changeMatchingKeys(context, {
     database,
-    pattern: tracePattern(context.runId),
+    pattern: tombstoneKeyPattern(context.runId),
     expected: 0,
     change: (page, { send }) => send(page.map((key) => ['UNLINK', key])),
   });
@@ -167,11 +183,11 @@ async function forget(context: StepContext, database: number, copies: OwnCopies)
 async function withdrawPage(page: readonly Buffer[], work: PageWork): Promise<number> {
   const { context, place, copies } = work;
   const far = renamingsOf(page, work).filter((each) => isFar(each, place));
-  await settleInterrupted(far, { context, place, copies, onKept: () => undefined });
+  await recoverInterruptedRenames(far, { context, place, copies, onKept: () => undefined });
   return 0;
 }
 
-function renamingsOf(page: readonly Buffer[], { names, kept }: PageWork): readonly Renaming[] {
+function renamingsOf(page: readonly Buffer[], { names, kept }: PageWork): readonly KeyRename[] {
   return page.filter(names.isOld).flatMap((key) => {
     const name = names.nameFor(key);
     if (name === null) kept.add(key, 'again');
@@ -180,13 +196,13 @@ function renamingsOf(page: readonly Buffer[], { names, kept }: PageWork): readon
 }
 
 /** The new name belongs to another slot, where RENAME cannot reach. */
-function isFar({ key, name }: Renaming, { node }: KeyLocation): boolean {
+function isFar({ key, name }: KeyRename, { node }: KeyBatchContext): boolean {
   return node.ranges.length + node.open.length > 0 && slotOfKey(key) !== slotOfKey(name);
 }
 
 /** Keys that keep their old names, and why. */
 class KeptKeys {
-  readonly #names: Readonly<Record<Kept, Set<string>>> = {
+  readonly #names: Readonly<Record<RenameSkipReason, Set<string>>> = {
     taken: new Set(),
     large: new Set(),
     busy: new Set(),
@@ -197,12 +213,12 @@ class KeptKeys {
     return Object.values(this.#names).every(({ size }) => size === 0);
   }
 
-  add(key: Buffer, why: Kept): void {
+  add(key: Buffer, why: RenameSkipReason): void {
     if (this.#names[why].size < MAX_NAMED) this.#names[why].add(keyName(key).text);
   }
 
   async tell(context: StepContext): Promise<void> {
-    const words: Readonly<Record<Kept, (values: { readonly keys: string }) => Text>> = {
+    const words: Readonly<Record<RenameSkipReason, (values: { readonly keys: string }) => Text>> = {
       taken: (values) => text('missing.taken', values),
       large: (values) => text('missing.large', values),
       busy: (values) => text('missing.busy', values),

@@ -12,16 +12,16 @@ let words: readonly string[] | undefined;
 const PREFIX = 'marsad:renamed:';
 
 /** All that a run has left. */
-export function tracePattern(runId: string): string {
+export function tombstoneKeyPattern(runId: string): string {
   return `${PREFIX}${runId}:*`;
 }
 
 /** A pattern such as `m*` finds traces, too. */
-export function isTrace(key: Buffer): boolean {
+export function isTombstoneKey(key: Buffer): boolean {
   return key.subarray(0, PREFIX.length).equals(Buffer.from(PREFIX));
 }
 
-export function traceOf(key: Buffer, runId: string): Buffer {
+export function tombstoneKeyFor(key: Buffer, runId: string): Buffer {
   words ??= wordsOfSlots();
   const hash = createHash('sha256').update(key).digest('hex').slice(0, 32);
   return Buffer.from(`${PREFIX}${runId}:{${words[slotOfKey(key)]}}:${hash}`);

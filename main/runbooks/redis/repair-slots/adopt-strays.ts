@@ -3,13 +3,13 @@
 
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { isSame, loginFor } from '../slots/migrate-keys.ts';
-import { guardRoom } from '../slots/safety/room-guard.ts';
-import { databasesOf, keysInSlot, loadOfKeys } from '../slots/slot-keys.ts';
+import { isKeyEqualOnBothNodes, migrateAuthArgs } from '../slots/migrate-keys.ts';
+import { createMigrationMemoryGuard } from '../slots/safety/room-guard.ts';
+import { usedDatabaseNumbers, keysInSlot, memoryFootprintOfKeys } from '../slots/slot-keys.ts';
 import type { SlotRepair } from './diagnosis.ts';
 
 /** `removed`: gets the keys whose copy there had another value than the owner's, and is gone now. */
-export async function adoptStrays(
+export async function moveStrayKeysToOwner(
   redis: RedisAccess,
   { slot, at, owner }: Extract<SlotRepair, { kind: 'strays' }>,
   evicting: readonly string[],
@@ -17,23 +17,28 @@ export async function adoptStrays(
 ): Promise<void> {
   const address = (await redis.viewOf(at)).find(({ id }) => id === owner);
   if (address === undefined) throw appError('conflict', 'redis.slots-changed-hands', { node: at });
-  const login = loginFor(redis, at);
-  const room = await guardRoom(redis, { from: at, to: owner, replicas: [], mayEvict: evicting.includes(owner) });
+  const login = migrateAuthArgs(redis, at);
+  const room = await createMigrationMemoryGuard(redis, {
+    from: at,
+    to: owner,
+    replicas: [],
+    mayEvict: evicting.includes(owner),
+  });
   // Only a node that is importing a slot may touch keys of it.
   await redis.command(at, ['CLUSTER', 'SETSLOT', String(slot), 'IMPORTING', owner]);
   try {
-    for (const database of await databasesOf(redis, at)) {
+    for (const database of await usedDatabaseNumbers(redis, at)) {
       const access = redis.inDatabase(database);
       for (const key of await keysInSlot(access, at, slot)) {
         if (room.isTight) {
           const [, bytes] = await access.pipeline(at, [['ASKING'], ['MEMORY', 'USAGE', key, 'SAMPLES', '0']]);
-          await room.require(loadOfKeys([{ key, bytes: typeof bytes === 'number' ? bytes : 0 }]));
+          await room.require(memoryFootprintOfKeys([{ key, bytes: typeof bytes === 'number' ? bytes : 0 }]));
         }
         const place = [address.host, String(address.port), key, String(database), '30000'];
         const [reply] = await access.pipeline(at, [['MIGRATE', ...place, ...login]], { timeoutMs: 60_000 });
         if (!(reply instanceof Error)) continue;
         if (!/BUSYKEY/.test(reply.message)) throw reply;
-        if (!(await isSame({ redis: access, from: owner, to: at }, key))) removed.push(key);
+        if (!(await isKeyEqualOnBothNodes({ redis: access, from: owner, to: at }, key))) removed.push(key);
         await access.pipeline(at, [['ASKING'], ['UNLINK', key]]);
       }
     }

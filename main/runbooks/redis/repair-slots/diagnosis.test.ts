@@ -2,10 +2,10 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { repairOf, type SlotFacts } from './diagnosis.ts';
-import { situationOf, stageOf } from './situation.ts';
+import { chooseSlotRepair, type SlotOwnershipState } from './diagnosis.ts';
+import { classifySlotProblem, slotMigrationStage } from './situation.ts';
 
-const facts = (change: Partial<SlotFacts>): SlotFacts => ({
+const facts = (change: Partial<SlotOwnershipState>): SlotOwnershipState => ({
   slot: 7,
   owner: 's',
   rivals: [],
@@ -17,7 +17,7 @@ const facts = (change: Partial<SlotFacts>): SlotFacts => ({
 const migrating = { node: 's', kind: 'migrating', named: 't', peer: 't' } as const;
 const importing = { node: 't', kind: 'importing', named: 's', peer: 's' } as const;
 
-const cases: Readonly<Record<string, readonly [Partial<SlotFacts>, ReturnType<typeof repairOf>]>> = {
+const cases: Readonly<Record<string, readonly [Partial<SlotOwnershipState>, ReturnType<typeof chooseSlotRepair>]>> = {
   'the mover died in the middle': [
     {
       marks: [migrating, importing],
@@ -130,7 +130,7 @@ const cases: Readonly<Record<string, readonly [Partial<SlotFacts>, ReturnType<ty
 };
 
 for (const [name, [change, expected]] of Object.entries(cases))
-  test(name, () => assert.deepEqual(repairOf(facts(change), 'least'), expected));
+  test(name, () => assert.deepEqual(chooseSlotRepair(facts(change), 'least'), expected));
 
 test('a person decides between several', () => {
   const open = facts({
@@ -140,15 +140,15 @@ test('a person decides between several', () => {
       ['t', 1],
     ]),
   });
-  assert.deepEqual(repairOf(open, 'least', 't'), { kind: 'own', slot: 7, by: 't' });
+  assert.deepEqual(chooseSlotRepair(open, 'least', 't'), { kind: 'own', slot: 7, by: 't' });
   const split = { ...open, owner: 's', rivals: ['t'] };
-  assert.deepEqual(repairOf(split, 'least', 't'), { kind: 'settle', slot: 7, by: 't', rivals: ['s'] });
+  assert.deepEqual(chooseSlotRepair(split, 'least', 't'), { kind: 'settle', slot: 7, by: 't', rivals: ['s'] });
 });
 
 test('each row tells what clients meet, in its own words', () => {
-  const says = (change: Partial<SlotFacts>): string => {
+  const says = (change: Partial<SlotOwnershipState>): string => {
     const each = facts(change);
-    return situationOf(each, repairOf(each, 'least')!);
+    return classifySlotProblem(each, chooseSlotRepair(each, 'least')!);
   };
   const both = new Map([
     ['s', 1],
@@ -168,6 +168,6 @@ test('each row tells what clients meet, in its own words', () => {
 
 test('of a move whose ends are both open, the keys tell how far it has come', () => {
   const stage = (...holders: readonly string[]): string =>
-    stageOf(new Map(holders.map((node) => [node, 1])), { kind: 'finish', slot: 7, from: 's', to: 't' });
+    slotMigrationStage(new Map(holders.map((node) => [node, 1])), { kind: 'finish', slot: 7, from: 's', to: 't' });
   assert.deepEqual([stage('s'), stage('s', 't'), stage('t')], ['begun', 'half', 'arrived']);
 });

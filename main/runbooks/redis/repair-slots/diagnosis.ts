@@ -1,6 +1,6 @@
 // What is wrong with a slot, and the repair that loses nothing. Pure: from what the primaries say of themselves and how many keys each holds.
 
-export interface SlotFacts {
+export interface SlotOwnershipState {
   readonly slot: number;
   /** The node that says it owns the slot, of several the one with the newest claim; null: none does. */
   readonly owner: string | null;
@@ -47,8 +47,8 @@ export type SlotRepair =
  * `emptiest`: who takes a slot of which no keys are anywhere. `chosen`: what a person said for slots that several could own. `outdated`: nodes
  * that seem to have started from an old snapshot.
  */
-export function repairOf(
-  facts: SlotFacts,
+export function chooseSlotRepair(
+  facts: SlotOwnershipState,
   emptiest: string,
   chosen: string | null = null,
   outdated: readonly string[] = [],
@@ -69,7 +69,7 @@ export function repairOf(
     return { kind: 'settle', slot, by, rivals: all.filter((node) => node !== by) };
   }
   const others = holders.filter((node) => node !== owner);
-  const old = unaskedHolders(facts).filter((node) => outdated.includes(node));
+  const old = orphanedImportingNodes(facts).filter((node) => outdated.includes(node));
   if (old.length > 0) return { kind: 'close', slot, at: old, isOld: true };
   if (marks.length > 0) {
     const receiver = receiverOf(facts, owner);
@@ -87,21 +87,21 @@ export function repairOf(
 }
 
 /** Finds the nodes that hold keys of the slot and wait for more, while its owner sends them none. */
-export function unaskedHolders({ owner, marks, keys }: SlotFacts): readonly string[] {
+export function orphanedImportingNodes({ owner, marks, keys }: SlotOwnershipState): readonly string[] {
   const sentTo = marks.find(({ node, kind }) => node === owner && kind === 'migrating')?.peer;
   return marks
     .filter(({ node, kind }) => kind === 'importing' && node !== owner && node !== sentTo && keys.has(node))
     .map(({ node }) => node);
 }
 
-function isOpenAtBoth({ marks }: SlotFacts, owner: string, receiver: string): boolean {
+function isOpenAtBoth({ marks }: SlotOwnershipState, owner: string, receiver: string): boolean {
   const has = (node: string, kind: 'migrating' | 'importing'): boolean =>
     marks.some((mark) => mark.node === node && mark.kind === kind);
   return has(owner, 'migrating') && has(receiver, 'importing');
 }
 
 /** Finds out where the keys were to go: the owner's mark says it, or the mark of the node that waits for them. */
-function receiverOf({ marks }: SlotFacts, owner: string): string | null {
+function receiverOf({ marks }: SlotOwnershipState, owner: string): string | null {
   const sent = marks.find(({ node, kind }) => node === owner && kind === 'migrating')?.peer;
   const waiting = marks.find(({ node, kind }) => node !== owner && kind === 'importing')?.node;
   return [waiting, sent].find((node) => node !== undefined && node !== null && node !== owner) ?? null;

@@ -7,14 +7,14 @@ import { databasesInUse } from '../../../redis/keys/databases.ts';
 import { unjoinedNodeId, type RedisAccess, type RedisNodeView } from '../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import {
-  claimantsOf,
-  clusterWords,
-  presentPrimary,
-  type ClusterWords,
+  nodesClaimingSlot,
+  readClusterSlotViews,
+  currentShardPrimary,
+  type ClusterSlotViews,
   type NodeSlotView,
 } from '../slots/cluster-views.ts';
-import { countKeys, sumOf } from '../slots/slot-keys.ts';
-import type { SlotFacts } from './diagnosis.ts';
+import { countKeysInSlots, sumOf } from '../slots/slot-keys.ts';
+import type { SlotOwnershipState } from './diagnosis.ts';
 
 const ALL = [{ from: 0, to: SLOT_COUNT - 1 }] as const;
 const NEWS_MS = 1500;
@@ -23,17 +23,17 @@ const NEWS_MS = 1500;
  * Only slots about which there is something to say; `asked`: of these alone. Throws while a primary is silent or forgotten by the others: what it
  * holds is not known, and never nothing.
  */
-export async function examineSlots(
+export async function findInconsistentSlots(
   redis: RedisAccess,
   { clock, signal, profile }: Pick<RunbookContext, 'clock' | 'signal' | 'profile'>,
   asked?: readonly number[],
-): Promise<readonly SlotFacts[]> {
+): Promise<readonly SlotOwnershipState[]> {
   const all = asked ?? slotsIn(ALL);
-  let words = await clusterWords(redis, signal);
+  let words = await readClusterSlotViews(redis, signal);
   let misled = misledIn(words);
-  if (all.some((slot) => misled.has(slot) || claimantsOf(words, slot).length > 1)) {
+  if (all.some((slot) => misled.has(slot) || nodesClaimingSlot(words, slot).length > 1)) {
     await clock.sleep(NEWS_MS, signal); // the end of a move may just be going round
-    words = await clusterWords(redis, signal);
+    words = await readClusterSlotViews(redis, signal);
     misled = misledIn(words);
   }
   const missing = silentPrimaries(words);
@@ -43,15 +43,16 @@ export async function examineSlots(
     throw appError('blocked', 'redis.primary-forgotten', { nodes: forgotten.map(formatAddress).join(', ') });
   const counts = await Promise.all(
     words.primaries.map(
-      async (node) => [node.id, await (asked ? countKeys(redis, node.id, asked) : countAll(redis, node))] as const,
+      async (node) =>
+        [node.id, await (asked ? countKeysInSlots(redis, node.id, asked) : countAll(redis, node))] as const,
     ),
   );
   const found = all
-    .map((slot): SlotFacts => {
+    .map((slot): SlotOwnershipState => {
       const keys = counts.flatMap(([id, count]) =>
         (count.get(slot) ?? 0) > 0 ? [[id, count.get(slot)!] as const] : [],
       );
-      const [owner = null, ...rivals] = claimantsOf(words, slot).map(({ id }) => id);
+      const [owner = null, ...rivals] = nodesClaimingSlot(words, slot).map(({ id }) => id);
       const marks = marksOf(words, slot);
       return { slot, owner, rivals, marks, keys: new Map(keys), misled: misled.get(slot) ?? [] };
     })
@@ -69,7 +70,10 @@ export async function examineSlots(
  * Nodes that do not answer and that the slot was on its way to, or from, while nobody else has keys of it: those may all be there. A node that the
  * cluster has forgotten is not waited for.
  */
-function silentEnds({ primaries, silent }: ClusterWords, { slot, owner, marks, keys }: SlotFacts): readonly string[] {
+function silentEnds(
+  { primaries, silent }: ClusterSlotViews,
+  { slot, owner, marks, keys }: SlotOwnershipState,
+): readonly string[] {
   if ([...keys.keys()].some((id) => id !== owner) || marks.every(({ peer }) => peer !== null)) return [];
   return primaries.flatMap(({ self, sees }) =>
     self.open
@@ -79,7 +83,7 @@ function silentEnds({ primaries, silent }: ClusterWords, { slot, owner, marks, k
 }
 
 /** Nodes that do not answer, and that nobody who does calls a replica. */
-function silentPrimaries({ silent, primaries }: ClusterWords): readonly string[] {
+function silentPrimaries({ silent, primaries }: ClusterSlotViews): readonly string[] {
   return silent.filter((id) =>
     primaries.some(({ sees }) =>
       sees.some((line) => line.id === id && line.role === 'primary' && line.ranges.length > 0),
@@ -88,7 +92,7 @@ function silentPrimaries({ silent, primaries }: ClusterWords): readonly string[]
 }
 
 /** By slot, the primaries that send its clients to somebody else than its owner, though they know that one. */
-function misledIn({ primaries }: ClusterWords): ReadonlyMap<number, readonly string[]> {
+function misledIn({ primaries }: ClusterSlotViews): ReadonlyMap<number, readonly string[]> {
   const owners = new Map(primaries.flatMap(({ id, self }) => slotsIn(self.ranges).map((slot) => [slot, id] as const)));
   const misled = new Map<number, string[]>();
   for (const { id: node, sees } of primaries) {
@@ -103,7 +107,7 @@ function misledIn({ primaries }: ClusterWords): ReadonlyMap<number, readonly str
   return misled;
 }
 
-function marksOf(words: ClusterWords, slot: number): SlotFacts['marks'] {
+function marksOf(words: ClusterSlotViews, slot: number): SlotOwnershipState['marks'] {
   return words.primaries.flatMap(({ id: node, self }) =>
     self.open
       .filter((open) => open.slot === slot)
@@ -111,22 +115,22 @@ function marksOf(words: ClusterWords, slot: number): SlotFacts['marks'] {
         node,
         kind,
         named: peer,
-        peer: presentPrimary(words, peer, successorsOf(words, peer))?.id ?? null,
+        peer: currentShardPrimary(words, peer, successorsOf(words, peer))?.id ?? null,
       })),
   );
 }
 
 /** Who has the slots of a primary that is gone: the replica that took over stands beside it in the map of the others. */
-function successorsOf({ followed }: ClusterWords, former: string): readonly string[] {
+function successorsOf({ followed }: ClusterSlotViews, former: string): readonly string[] {
   const successor = followed.get(former);
   return successor ? [successor] : [];
 }
 
 /** Most nodes hold no key beside those of their own slots, and their number of keys tells so. */
 async function countAll(redis: RedisAccess, { id, self }: NodeSlotView): Promise<ReadonlyMap<number, number>> {
-  const own = await countKeys(redis, id, slotsIn(self.ranges));
+  const own = await countKeysInSlots(redis, id, slotsIn(self.ranges));
   const size = sumOf((await databasesInUse(redis, [{ id }])).map(({ keys }) => keys));
-  return size === sumOf(own.values()) ? own : countKeys(redis, id, slotsIn(ALL));
+  return size === sumOf(own.values()) ? own : countKeysInSlots(redis, id, slotsIn(ALL));
 }
 
 // Finds primaries that have slots while most of the cluster has forgotten them. To the others it looks as if nobody had these slots. Given away,
@@ -137,7 +141,7 @@ const VIEW_TIMEOUT_MS = 2000;
 /** `seeds`: what the connection names. Of a node without replicas nobody else may tell. */
 async function forgottenPrimaries(
   redis: RedisAccess,
-  { maps, silent }: ClusterWords,
+  { maps, silent }: ClusterSlotViews,
   seeds: readonly string[],
   signal?: AbortSignal,
 ): Promise<readonly RedisNodeView[]> {

@@ -2,8 +2,8 @@
 // importing. But to finish a move that never was would bring back every key that clients have deleted since.
 
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { OPEN_AT_ONCE } from '../slots/slot-keys.ts';
-import { unaskedHolders, type SlotFacts } from './diagnosis.ts';
+import { MAX_MIGRATING_SLOTS } from '../slots/slot-keys.ts';
+import { orphanedImportingNodes, type SlotOwnershipState } from './diagnosis.ts';
 
 const KEYS_A_SLOT = 100;
 
@@ -11,21 +11,28 @@ const KEYS_A_SLOT = 100;
  * Finds the nodes that look so. Their marks are removed and their keys stay, until a person says that the owner shall get them. It cannot be known for
  * certain: a small snapshot of which most keys are deleted by now looks like a move, and the plan warns of that.
  */
-export async function outdatedNodes(redis: RedisAccess, all: readonly SlotFacts[]): Promise<readonly string[]> {
+export async function nodesFromStaleSnapshots(
+  redis: RedisAccess,
+  all: readonly SlotOwnershipState[],
+): Promise<readonly string[]> {
   const held = all
     .filter(({ owner }) => owner !== null)
-    .flatMap((facts) => unaskedHolders(facts).map((node) => ({ node, facts })));
+    .flatMap((facts) => orphanedImportingNodes(facts).map((node) => ({ node, facts })));
   const found: string[] = [];
   for (const [node, rows] of Map.groupBy(held, (row) => row.node)) {
     const slots = rows.map(({ facts }) => facts);
     // No move leaves more slots open than ours: redis-cli opens one at a time.
-    if (slots.length > OPEN_AT_ONCE || (await areMostlyCopies(redis, node, slots))) found.push(node);
+    if (slots.length > MAX_MIGRATING_SLOTS || (await areMostlyCopies(redis, node, slots))) found.push(node);
   }
   return found.toSorted();
 }
 
 /** A key that was moved has left its owner. Where the owner took over in mid-move, it may not have heard of that: there copies prove nothing. */
-async function areMostlyCopies(redis: RedisAccess, node: string, slots: readonly SlotFacts[]): Promise<boolean> {
+async function areMostlyCopies(
+  redis: RedisAccess,
+  node: string,
+  slots: readonly SlotOwnershipState[],
+): Promise<boolean> {
   if (slots.some(({ marks, owner }) => marks.some((mark) => mark.node === node && mark.named !== owner))) return false;
   let [seen, copies] = [0, 0];
   for (const { slot, owner } of slots) {

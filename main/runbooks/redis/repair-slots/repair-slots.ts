@@ -11,21 +11,26 @@ import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type ActStep, type StepContext, type VerifyStep } from '../../../runbook/runbook.ts';
-import { choice, field, wordsIn } from '../../parts.ts';
-import { isFinal, LOOK_AGAIN_MS, moveSlots, PATIENCE_MS } from '../slots/move.ts';
-import { LARGE } from '../move-slots/move-slots.ts';
-import { repairOf, type SlotRepair, type SlotFacts } from './diagnosis.ts';
-import { situationOf, stageOf, type SlotSituation } from './situation.ts';
-import { examineSlots } from './examine.ts';
-import { outdatedNodes } from './old-copies.ts';
-import { backClaim } from '../slots/epochs.ts';
-import { giveSlots } from '../slots/give-slots.ts';
-import { ownersOf, slotsNode, type SlotsNode } from '../slots/plan.ts';
-import { withPatience, puttingTimeoutsBack } from '../large-keys/node-timeout.ts';
-import { nameReplaced, nameStaying, STAYING } from '../slots/steps.ts';
-import { evictingAmong } from '../slots/safety/evicting.ts';
-import { receiverImpact } from '../slots/safety/checks.ts';
-import { adoptStrays } from './adopt-strays.ts';
+import { choiceField, field, wordsIn } from '../../parts.ts';
+import {
+  isNonRetryableError,
+  SLOT_MOVE_POLL_INTERVAL_MS,
+  moveSlots,
+  SLOT_MOVE_STALL_TIMEOUT_MS,
+} from '../slots/move.ts';
+import { LARGE_KEY_POLICIES } from '../move-slots/move-slots.ts';
+import { chooseSlotRepair, type SlotRepair, type SlotOwnershipState } from './diagnosis.ts';
+import { classifySlotProblem, slotMigrationStage, type SlotProblemKind } from './situation.ts';
+import { findInconsistentSlots } from './examine.ts';
+import { nodesFromStaleSnapshots } from './old-copies.ts';
+import { bumpEpochForSlots } from '../slots/epochs.ts';
+import { assignUnservedSlots } from '../slots/give-slots.ts';
+import { sortedClusterPrimaries, toSlotMoveNode, type SlotMoveNode } from '../slots/plan.ts';
+import { withRaisedNodeTimeout, withNodeTimeoutCleanup } from '../large-keys/node-timeout.ts';
+import { reportOverwrittenKeys, reportSkippedSlots, SKIPPED_SLOTS_JOURNAL_KEY } from '../slots/steps.ts';
+import { receiversAllowedToEvict } from '../slots/safety/evicting.ts';
+import { slotReceiverClientImpact } from '../slots/safety/checks.ts';
+import { moveStrayKeysToOwner } from './adopt-strays.ts';
 
 const STRAYS = ['leave', 'adopt'] as const;
 /** What is mended may show what lay below it: a slot without an owner gets one, and another node has keys of it. */
@@ -34,7 +39,7 @@ const MAX_TURNS = 4;
 interface RepairData {
   readonly repairs: readonly SlotRepair[];
   /** Every primary, by its id. */
-  readonly nodes: Readonly<Record<string, SlotsNode>>;
+  readonly nodes: Readonly<Record<string, SlotMoveNode>>;
   readonly emptiest: string;
   readonly chosen: string | null;
   /** The plan decides this once: a half-repaired node looks otherwise. Journals of older versions lack it. */
@@ -45,45 +50,45 @@ interface RepairData {
   readonly movesLarge: boolean;
 }
 
-export const redisRepairSlots = defineRunbook({
+export const redisRepairSlotsRunbook = defineRunbook({
   id: 'redis.repair-slots',
   area: 'redis',
   effect: 'write',
   intends: () => ['removes-keys', 'reduces-redundancy'],
   texts: wordsIn(import.meta.dirname, '../slots', '../parity'),
   fields: [
-    choice('strays', 'leave', STRAYS),
+    choiceField('strays', 'leave', STRAYS),
     { ...field('owner', 'redis-primary'), rare: true },
-    { ...choice('large', 'stay', LARGE), rare: true },
+    { ...choiceField('large', 'stay', LARGE_KEY_POLICIES), rare: true },
   ],
   parameters: z.strictObject({
     strays: z.enum(STRAYS).default('leave'),
     owner: z.string().default(''),
-    large: z.enum(LARGE).default('stay'),
+    large: z.enum(LARGE_KEY_POLICIES).default('stay'),
   }),
   async plan(context, { strays, owner, large }) {
     const reading = await clusterReading(context);
-    const primaries = ownersOf(reading);
-    const nodes = Object.fromEntries(primaries.map((node) => [node.id, slotsNode(reading, node)]));
+    const primaries = sortedClusterPrimaries(reading);
+    const nodes = Object.fromEntries(primaries.map((node) => [node.id, toSlotMoveNode(reading, node)]));
     const chosen = primaries.find((node) => node.id === owner || formatAddress(node) === owner)?.id ?? null;
     const emptiest = emptiestOf(primaries);
-    const facts = await examineSlots(redisOf(context), context);
+    const facts = await findInconsistentSlots(redisOf(context), context);
     if (primaries.every(({ ranges }) => ranges.length === 0) && facts.every(({ keys }) => keys.size === 0))
       throw appError('bad_request', 'redis.no-cluster-yet', {}, { advice: 'redis.no-cluster-yet.hint' });
-    const outdated = await outdatedNodes(redisOf(context), facts);
+    const outdated = await nodesFromStaleSnapshots(redisOf(context), facts);
     const cases = facts.flatMap((each): readonly Case[] => {
-      const repair = repairOf(each, emptiest, chosen, outdated);
-      return repair === null ? [] : [{ facts: each, repair, situation: situationOf(each, repair) }];
+      const repair = chooseSlotRepair(each, emptiest, chosen, outdated);
+      return repair === null ? [] : [{ facts: each, repair, situation: classifySlotProblem(each, repair) }];
     });
     const repairs = cases.map(({ repair }) => repair);
     if (repairs.length === 0) throw appError('bad_request', 'redis.no-slot-to-repair');
     const moves = movesIn(repairs, nodes, strays === 'adopt');
-    const { evicting, warnings } = await evictingAmong(
+    const { evicting, warnings } = await receiversAllowedToEvict(
       context,
       moves.map(({ to }) => to),
     );
     // Clients are sent to the receiver of an open slot already, so its differences are no reason to leave the slot open.
-    const differences = await receiverImpact.warnings(context, { moves, impact: 'accept' });
+    const differences = await slotReceiverClientImpact.warnings(context, { moves, impact: 'accept' });
     const data: RepairData = {
       evicting,
       repairs,
@@ -130,9 +135,9 @@ function kindsOf(repairs: readonly SlotRepair[]): readonly (readonly SlotRepair[
 
 /** A slot that is not as it should be. */
 interface Case {
-  readonly facts: SlotFacts;
+  readonly facts: SlotOwnershipState;
   readonly repair: SlotRepair;
-  readonly situation: SlotSituation;
+  readonly situation: SlotProblemKind;
 }
 
 function alikeIn(cases: readonly Case[]): readonly (readonly Case[])[] {
@@ -168,7 +173,7 @@ function seenOf(alike: readonly Case[], { nodes }: RepairData): Text {
   const values = { counts: counts || '0', marks: someOf([...marks], 6) };
   const [{ repair, situation }] = alike as readonly [Case, ...Case[]];
   const isOpen = repair.kind === 'finish' && situation === 'finish.open';
-  return text(isOpen ? `seen.${stageOf(sums, repair)}` : 'seen.marked', values);
+  return text(isOpen ? `seen.${slotMigrationStage(sums, repair)}` : 'seen.marked', values);
 }
 
 /** Nobody but a person knows. */
@@ -240,7 +245,7 @@ function commandsOf({ repairs, nodes, adopts }: RepairData): readonly PlannedCom
 
 /** Looks at the slots again before it touches them: minutes may lie between the plan and the run. */
 const repairAct = (data: RepairData): ActStep =>
-  puttingTimeoutsBack({
+  withNodeTimeoutCleanup({
     kind: 'act',
     id: 'repair',
     title: text('act.repair'),
@@ -265,15 +270,15 @@ const repairAct = (data: RepairData): ActStep =>
             movesLarge: data.movesLarge,
             evicting: data.evicting,
             leavesHalf: true,
-            aroundLarge: (bytes, work) => withPatience(context, bytes, work),
+            aroundLarge: (bytes, work) => withRaisedNodeTimeout(context, bytes, work),
             untilContinued: () => context.untilContinued(),
             onMoved: () => undefined,
             onReplaced: (key) => void replaced.push(key),
           },
         );
-        await nameStaying(context, staying);
+        await reportSkippedSlots(context, staying);
       } finally {
-        await nameReplaced(context, replaced);
+        await reportOverwrittenKeys(context, replaced);
       }
       return undefined;
     },
@@ -282,7 +287,7 @@ const repairAct = (data: RepairData): ActStep =>
 /** Servers that have just found each other again refuse keys for some seconds. */
 async function mendAll(context: StepContext, data: RepairData, removed: Buffer[]): Promise<void> {
   const { clock, signal } = context;
-  const untilMs = clock.now() + PATIENCE_MS;
+  const untilMs = clock.now() + SLOT_MOVE_STALL_TIMEOUT_MS;
   for (let turn = 0; turn < MAX_TURNS;) {
     try {
       const repairs = (await openRepairs(context, data)).filter(({ kind }) => kind !== 'finish');
@@ -290,8 +295,8 @@ async function mendAll(context: StepContext, data: RepairData, removed: Buffer[]
       for (const alike of kindsOf(repairs)) await mend(context, alike, data, removed);
       turn += 1;
     } catch (error) {
-      if (isFinal(error) || signal.aborted || clock.now() > untilMs) throw error;
-      await clock.sleep(LOOK_AGAIN_MS, signal);
+      if (isNonRetryableError(error) || signal.aborted || clock.now() > untilMs) throw error;
+      await clock.sleep(SLOT_MOVE_POLL_INTERVAL_MS, signal);
     }
   }
 }
@@ -313,28 +318,28 @@ async function mend(
   };
   context.signal.throwIfAborted();
   if (repair.kind === 'close') await mark(repair.at, 'STABLE');
-  if (repair.kind === 'own') await giveSlots(redis, { slots, by: repair.by }, Object.keys(nodes));
+  if (repair.kind === 'own') await assignUnservedSlots(redis, { slots, by: repair.by }, Object.keys(nodes));
   if (repair.kind === 'strays')
     for (const slot of slots) {
       context.signal.throwIfAborted();
-      await adoptStrays(redis, { ...repair, slot }, evicting, removed);
+      await moveStrayKeysToOwner(redis, { ...repair, slot }, evicting, removed);
     }
   if (repair.kind === 'tell') {
-    await backClaim(redis, repair.owner, slots);
+    await bumpEpochForSlots(redis, repair.owner, slots);
     await mark(repair.at, 'NODE', repair.owner);
   }
   if (repair.kind !== 'settle') return;
   for (const node of repair.rivals) await redis.command(node, ['CLUSTER', 'DELSLOTS', ...slots.map(String)]);
-  await backClaim(redis, repair.by, slots);
+  await bumpEpochForSlots(redis, repair.by, slots);
 }
 
 /** Finds what is still to be done about the plan's slots. Slots that need a decision are left. */
 async function openRepairs(context: StepContext, data: RepairData): Promise<readonly SlotRepair[]> {
-  const staying = (context.recorded(STAYING) ?? []) as readonly number[];
+  const staying = (context.recorded(SKIPPED_SLOTS_JOURNAL_KEY) ?? []) as readonly number[];
   const slots = data.repairs.map(({ slot }) => slot).filter((slot) => !staying.includes(slot));
-  const facts = await examineSlots(redisOf(context), context, slots);
+  const facts = await findInconsistentSlots(redisOf(context), context, slots);
   return facts
-    .map((each) => repairOf(each, data.emptiest, data.chosen, data.outdated))
+    .map((each) => chooseSlotRepair(each, data.emptiest, data.chosen, data.outdated))
     .filter((repair) => repair !== null)
     .filter((repair) => !isUndecided(repair) && (repair.kind !== 'strays' || data.adopts));
 }

@@ -1,9 +1,9 @@
 // Tells what clients meet at a slot, and how it came to that: each row of the table in docs/redis.md has its own sentence. Pure.
 
-import type { SlotRepair, SlotFacts } from './diagnosis.ts';
+import type { SlotRepair, SlotOwnershipState } from './diagnosis.ts';
 
-export type SlotSituation =
-  /** Open at both ends. How many keys have travelled can change while somebody reads the plan: `stageOf` says it. */
+export type SlotProblemKind =
+  /** Open at both ends. How many keys have travelled can change while somebody reads the plan: `slotMigrationStage` says it. */
   | 'finish.open'
   /** The receiver waits for keys of a node that lost the slot since: it refuses all its slots until the mark is gone. */
   | 'finish.orphaned'
@@ -19,7 +19,7 @@ export type SlotSituation =
   | 'close.snapshot'
   | Exclude<SlotRepair['kind'], 'finish' | 'close'>;
 
-export function situationOf({ owner, marks }: SlotFacts, repair: SlotRepair): SlotSituation {
+export function classifySlotProblem({ owner, marks }: SlotOwnershipState, repair: SlotRepair): SlotProblemKind {
   if (repair.kind !== 'finish' && repair.kind !== 'close') return repair.kind;
   const sends = marks.some(({ node, kind }) => node === owner && kind === 'migrating');
   const waiting = marks.filter(({ node, kind }) => node !== owner && kind === 'importing');
@@ -35,7 +35,7 @@ export function situationOf({ owner, marks }: SlotFacts, repair: SlotRepair): Sl
 }
 
 /** How far a move has come whose ends are both open. */
-export function stageOf(
+export function slotMigrationStage(
   keys: ReadonlyMap<string, number>,
   { from, to }: Extract<SlotRepair, { kind: 'finish' }>,
 ): 'begun' | 'half' | 'arrived' {

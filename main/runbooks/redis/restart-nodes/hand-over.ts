@@ -4,12 +4,12 @@ import { text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import type { CheckStep, Step, StepContext } from '../../../runbook/runbook.ts';
 import { failoverChecks } from '../failover/checks.ts';
-import { redisFailover } from '../failover/failover.ts';
-import { linkOf } from '../nodes/following.ts';
+import { redisFailoverRunbook } from '../failover/failover.ts';
+import { checkReplicationLink } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { failoverChecks as sentinelChecks } from '../sentinel-failover/checks.ts';
-import { redisSentinelFailover } from '../sentinel-failover/sentinel-failover.ts';
-import type { Restart } from './restart-data.ts';
+import { sentinelFailoverChecks as sentinelChecks } from '../sentinel-failover/checks.ts';
+import { redisSentinelFailoverRunbook } from '../sentinel-failover/sentinel-failover.ts';
+import type { PlannedNodeRestart } from './restart-data.ts';
 
 interface HandOver {
   readonly primary: ServerName;
@@ -19,13 +19,16 @@ interface HandOver {
   readonly title: ReturnType<typeof text>;
 }
 
-export function handOverSteps({ failover, sentinelFailover }: Restart, number: number): readonly Step[] {
+export function preRestartFailoverSteps(
+  { failover, sentinelFailover }: PlannedNodeRestart,
+  number: number,
+): readonly Step[] {
   if (failover)
     return waitAndHandOver(
       {
         primary: failover.primary,
         checks: failoverChecks(failover),
-        steps: redisFailover.steps(failover),
+        steps: redisFailoverRunbook.steps(failover),
         title: text('verify.ready', { replica: failover.replica.label }),
       },
       number,
@@ -35,7 +38,7 @@ export function handOverSteps({ failover, sentinelFailover }: Restart, number: n
       {
         primary: sentinelFailover.primary,
         checks: sentinelChecks(sentinelFailover),
-        steps: redisSentinelFailover.steps(sentinelFailover),
+        steps: redisSentinelFailoverRunbook.steps(sentinelFailover),
         title: text('verify.readySentinels'),
       },
       number,
@@ -69,7 +72,7 @@ function waitAndHandOver({ primary, checks, steps, title }: HandOver, number: nu
       title: text('verify.spared', { node: primary.label }),
       timeoutMs: 60_000,
       pollMs: 100,
-      read: (context) => linkOf(context, primary),
+      read: (context) => checkReplicationLink(context, primary),
     },
   ];
 }

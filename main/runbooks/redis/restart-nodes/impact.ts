@@ -6,15 +6,27 @@ import { someOf, text } from '../../../../shared/text.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import type { CheckStep, RunbookContext } from '../../../runbook/runbook.ts';
 import { checkStep } from '../../parts.ts';
-import { settingsInFile, usersInFiles } from '../configure/config-file.ts';
+import { readRedisConfSettings, readPersistedAclUsers } from '../configure/config-file.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { changedSettings, CLIENT_SETTINGS } from '../parity/compare-settings.ts';
-import { harmful, notable, readingOf, type ParityFinding, type WithImpact } from '../parity/findings.ts';
-import { traitsOf } from '../parity/node-traits.ts';
-import { clientImpact, compareNodes, losingReplica, unlessSilent, type NodePair } from '../parity/parity.ts';
-import type { Restart, RestartData } from './restart-data.ts';
+import { changedSettings, CLIENT_AFFECTING_SETTINGS } from '../parity/compare-settings.ts';
+import {
+  harmfulFinding,
+  warningFinding,
+  clientImpactCheckResult,
+  type ClientImpactFinding,
+  type WithClientImpactPolicy,
+} from '../parity/findings.ts';
+import { readNodeConfigSnapshot } from '../parity/node-traits.ts';
+import {
+  defineClientImpactCheck,
+  compareNodeConfigs,
+  replicaLossFindings,
+  findingsUnlessUnreachable,
+  type NodeComparisonPair,
+} from '../parity/parity.ts';
+import type { PlannedNodeRestart, RollingRestartPlanData } from './restart-data.ts';
 
-export const restartImpact = clientImpact(async (context, { restarts }: RestartData) => {
+export const restartClientImpact = defineClientImpactCheck(async (context, { restarts }: RollingRestartPlanData) => {
   const { nodes } = await clusterReading(context);
   const restarting = new Set(restarts.map(({ node }) => node.id));
   const primaries = new Set(restarts.map(({ node }) => nodes[node.id]?.primary ?? node.id));
@@ -22,7 +34,7 @@ export const restartImpact = clientImpact(async (context, { restarts }: RestartD
   // A successor that restarts first is compared after its restart, which may be what repairs it.
   const pairs = restarts
     .flatMap(({ node, failover, sentinelFailover }) =>
-      (failover ? [failover.replica] : (sentinelFailover?.successors ?? [])).map((successor): NodePair => ({
+      (failover ? [failover.replica] : (sentinelFailover?.successors ?? [])).map((successor): NodeComparisonPair => ({
         serving: node,
         node: successor,
         role: 'successor',
@@ -30,63 +42,77 @@ export const restartImpact = clientImpact(async (context, { restarts }: RestartD
     )
     .filter(({ node }) => !restarting.has(node.id));
   const findings = await Promise.all([
-    compareNodes(context, pairs),
+    compareNodeConfigs(context, pairs),
     forgotten(context, restarts),
-    ...serving.map((primary) => losingReplica(context, { id: primary.id, label: formatAddress(primary) })),
+    ...serving.map((primary) => replicaLossFindings(context, { id: primary.id, label: formatAddress(primary) })),
   ]);
   return findings.flat();
 });
 
 /** Only files on this machine can be read. Of other nodes it is known afterwards, one node at a time. */
-async function forgotten(context: RunbookContext, restarts: readonly Restart[]): Promise<readonly ParityFinding[]> {
+async function forgotten(
+  context: RunbookContext,
+  restarts: readonly PlannedNodeRestart[],
+): Promise<readonly ClientImpactFinding[]> {
   const unknown: string[] = [];
   const each = restarts.map(({ node }) =>
-    unlessSilent(node, async () => {
-      const { info, settings, users } = await traitsOf(context, node);
-      const file = await settingsInFile(info);
+    findingsUnlessUnreachable(node, async () => {
+      const { info, settings, users } = await readNodeConfigSnapshot(context, node);
+      const file = await readRedisConfSettings(info);
       if (typeof file === 'string' || settings === null) {
         unknown.push(node.label);
         return [];
       }
-      const saved = await usersInFiles(info, settings.get('aclfile') ?? '');
+      const saved = await readPersistedAclUsers(info, settings.get('aclfile') ?? '');
       const lost = [...(users?.values() ?? [])]
         .filter(({ name, isOn }) => isOn && name !== 'default' && saved?.has(name) === false)
         .map(({ name }) => name);
       const reverting = changedSettings(settings, file);
       return [
-        ...(lost.length > 0 ? [harmful('unsavedUsers', { node: node.label, users: someOf(lost) })] : []),
+        ...(lost.length > 0 ? [harmfulFinding('unsavedUsers', { node: node.label, users: someOf(lost) })] : []),
         ...(reverting.length > 0
-          ? [notable('unsavedSettings', { node: node.label, settings: someOf(reverting) })]
+          ? [warningFinding('unsavedSettings', { node: node.label, settings: someOf(reverting) })]
           : []),
       ];
     }),
   );
   const findings = (await Promise.all(each)).flat();
-  return unknown.length === 0 ? findings : [...findings, notable('filesUnread', { nodes: someOf(unknown.toSorted()) })];
+  return unknown.length === 0
+    ? findings
+    : [...findings, warningFinding('filesUnread', { nodes: someOf(unknown.toSorted()) })];
 }
 
 /** The node's client-visible settings, to compare with after its restart. None of them is a secret. */
-export async function settingsBefore(context: RunbookContext, node: ServerName): Promise<Record<string, string>> {
-  const traits = await traitsOf(context, node).catch(() => null); // a check refuses a node that is down
+export async function readPreRestartSettings(
+  context: RunbookContext,
+  node: ServerName,
+): Promise<Record<string, string>> {
+  const traits = await readNodeConfigSnapshot(context, node).catch(() => null); // a check refuses a node that is down
   const settings = [...(traits?.settings ?? [])];
-  return Object.fromEntries(settings.filter(([name]) => (CLIENT_SETTINGS as readonly string[]).includes(name)));
+  return Object.fromEntries(
+    settings.filter(([name]) => (CLIENT_AFFECTING_SETTINGS as readonly string[]).includes(name)),
+  );
 }
 
 /** Stops the run at the first node that came back without what its primary has, while the others still have it. */
-export function keptCheck({ node, settings = {} }: Restart, number: number, data: WithImpact): CheckStep {
+export function configSurvivedRestartCheck(
+  { node, settings = {} }: PlannedNodeRestart,
+  number: number,
+  data: WithClientImpactPolicy,
+): CheckStep {
   const step = checkStep(`kept-${number}`, text('check.kept', { node: node.label }), async (context) => {
     const { nodes } = await clusterReading(context);
     const primary = nodes[nodes[node.id]?.primary ?? ''];
-    const pairs = (primary ? [primary] : []).map((each): NodePair => ({
+    const pairs = (primary ? [primary] : []).map((each): NodeComparisonPair => ({
       serving: { id: each.id, label: formatAddress(each) },
       node,
       role: 'successor',
     }));
-    const reading = readingOf(await compareNodes(context, pairs), data);
+    const reading = clientImpactCheckResult(await compareNodeConfigs(context, pairs), data);
     if (!reading.ok) return reading;
     const changed = changedSettings(
       new Map(Object.entries(settings)),
-      (await traitsOf(context, node)).settings ?? new Map(),
+      (await readNodeConfigSnapshot(context, node)).settings ?? new Map(),
     );
     if (changed.length === 0) return { ok: true, text: text('kept.same') };
     return { ok: true, text: text('kept.changed', { settings: someOf(changed) }) };

@@ -11,19 +11,19 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
-import { By, planOwnRestarts } from '../../restarts/own-restart.ts';
-import { redisFacts, unlessRefused } from '../../restarts/server-facts.ts';
-import { settingOn, shown } from '../configure/plan.ts';
-import { comparable, settingName, kindOf } from '../configure/settings.ts';
-import { findNode, planFailover } from '../failover/plan.ts';
+import { RestartMethod, planAutomatedRestarts } from '../../restarts/own-restart.ts';
+import { readRedisProcessInfo, nullOnServerError } from '../../restarts/server-facts.ts';
+import { readNodeSetting, formatSettingValue } from '../configure/plan.ts';
+import { normaliseSettingValue, canonicalSettingName, classifyRedisSetting } from '../configure/settings.ts';
+import { findNode, planRedisFailover } from '../failover/plan.ts';
 import { planSentinelFailover } from '../sentinel-failover/plan.ts';
-import { Impact, type WithImpact } from '../parity/findings.ts';
-import { restartImpact, settingsBefore } from './impact.ts';
-import type { Restart, RestartData, WantedSetting } from './restart-data.ts';
+import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
+import { restartClientImpact, readPreRestartSettings } from './impact.ts';
+import type { PlannedNodeRestart, RollingRestartPlanData, ExpectedNodeSetting } from './restart-data.ts';
 
 const SETTING = /^([a-z][a-z0-9_-]*)(?:\s*=\s*|\s+)(\S.*)$/i;
 
-export const Parameters = z.strictObject({
+export const RestartNodesParameters = z.strictObject({
   nodes: z.string().optional(),
   setting: z.string().trim().regex(SETTING, 'tcp-backlog 1024').optional(),
   version: z
@@ -31,14 +31,14 @@ export const Parameters = z.strictObject({
     .overwrite(plainTyped)
     .regex(/^\d+(\.\d+){1,2}$/)
     .optional(),
-  by: By,
-  impact: Impact,
+  by: RestartMethod,
+  impact: ClientImpactPolicy,
 });
 
 export async function planRestartNodes(
   context: RunbookContext,
-  parameters: z.output<typeof Parameters>,
-): Promise<PlanDraft<RestartData>> {
+  parameters: z.output<typeof RestartNodesParameters>,
+): Promise<PlanDraft<RollingRestartPlanData>> {
   const reading = await clusterReading(context);
   const { mode, sentinel } = reading.summary;
   if (mode !== 'cluster' && !sentinel) throw appError('unsupported', 'redis.only-for-clusters');
@@ -46,15 +46,15 @@ export async function planRestartNodes(
   const named = choose(reading, parameters.nodes);
   const chosen = setting === null ? named : await withoutSetting(context, named, setting);
   const { version } = parameters;
-  const { own, warnings } = await planOwnRestarts(context, {
+  const { own, warnings } = await planAutomatedRestarts(context, {
     by: setting === null ? parameters.by : 'hand', // Marsad edits no file, and each must be edited in its turn
     labels: chosen.map(formatAddress),
-    readFacts: redisFacts,
+    readFacts: readRedisProcessInfo,
     async jobOf({ label }) {
       const { id } = chosen.find((node) => formatAddress(node) === label)!;
       return {
         kind: version === undefined ? 'restart' : 'upgrade',
-        folder: await settingOn(context, id, 'dir').catch(unlessRefused),
+        folder: await readNodeSetting(context, id, 'dir').catch(nullOnServerError),
         mayMove: mode === 'cluster', // Sentinels know a node by its address
       };
     },
@@ -65,7 +65,7 @@ export async function planRestartNodes(
       own: own.get(formatAddress(node)),
     })),
   );
-  const data: RestartData = { restarts, setting, version, impact: parameters.impact };
+  const data: RollingRestartPlanData = { restarts, setting, version, impact: parameters.impact };
   const hasFailover = restarts.some(({ failover, sentinelFailover }) => failover ?? sentinelFailover);
   return {
     title: text('plan.title', { nodes: restarts.length }),
@@ -81,17 +81,17 @@ export async function planRestartNodes(
       ...warnings,
       ...(hasFailover ? [text('warning.roles')] : []),
       ...(chosen.length < named.length ? [text('warning.haveSetting', { nodes: named.length - chosen.length })] : []),
-      ...(await restartImpact.warnings(context, data)),
+      ...(await restartClientImpact.warnings(context, data)),
     ],
     wayBack: text('wayBack'),
     data,
   };
 }
 
-function settingIn(line: string): WantedSetting {
+function settingIn(line: string): ExpectedNodeSetting {
   const [, written = '', value = ''] = SETTING.exec(line) ?? [];
   const name = written.toLowerCase();
-  const kind = kindOf(name);
+  const kind = classifyRedisSetting(name);
   if (kind === 'own' || kind === 'secret') throw appError('bad_request', `redis.setting-${kind}`, { setting: name });
   if (name === 'client-output-buffer-limit') throw appError('bad_request', 'redis.setting-by-kind', { setting: name });
   return { name, value: value.replace(/^(["'])(.*)\1$/, '$2') };
@@ -101,20 +101,23 @@ function settingIn(line: string): WantedSetting {
 async function withoutSetting(
   context: RunbookContext,
   nodes: readonly RedisNode[],
-  setting: WantedSetting,
+  setting: ExpectedNodeSetting,
 ): Promise<readonly RedisNode[]> {
   // One that is down is refused by a check.
-  const values = await Promise.all(nodes.map(({ id }) => settingOn(context, id, setting.name).catch(() => '')));
+  const values = await Promise.all(nodes.map(({ id }) => readNodeSetting(context, id, setting.name).catch(() => '')));
   if (values.every((value) => value === null))
     throw appError('bad_request', 'redis.setting-unknown', { setting: setting.name });
-  const left = nodes.filter((_, index) => !isSame(setting, values[index]!));
+  const left = nodes.filter((_, index) => !matchesExpectedSetting(setting, values[index]!));
   if (left.length > 0) return left;
-  throw appError('bad_request', 'redis.setting-everywhere', { setting: setting.name, value: shown(setting.value) });
+  throw appError('bad_request', 'redis.setting-everywhere', {
+    setting: setting.name,
+    value: formatSettingValue(setting.value),
+  });
 }
 
-export function isSame({ name, value }: WantedSetting, now: string | null): boolean {
-  const known = settingName(name);
-  return now !== null && comparable(known, now) === comparable(known, value);
+export function matchesExpectedSetting({ name, value }: ExpectedNodeSetting, now: string | null): boolean {
+  const known = canonicalSettingName(name);
+  return now !== null && normaliseSettingValue(known, now) === normaliseSettingValue(known, value);
 }
 
 /** Replicas first: they are up to date again before anybody has to take over. */
@@ -132,11 +135,11 @@ async function restartOf(
   context: RunbookContext,
   reading: RedisReading,
   node: RedisNode,
-  { impact }: WithImpact,
-): Promise<Restart> {
+  { impact }: WithClientImpactPolicy,
+): Promise<PlannedNodeRestart> {
   const name = { id: node.id, label: formatAddress(node) };
   const runId = await runIdOf(context, node.id).catch(() => ''); // one that is down is refused by a check
-  const restart = { node: name, runId, settings: await settingsBefore(context, name) };
+  const restart = { node: name, runId, settings: await readPreRestartSettings(context, name) };
   if (node.role === 'replica') return restart;
   if (reading.summary.mode !== 'cluster') {
     const { data } = await planSentinelFailover(context, { mode: 'plain', impact });
@@ -145,7 +148,7 @@ async function restartOf(
   if (node.ranges.length === 0) return restart;
   const successor = successorOf(reading, node);
   if (successor === undefined) return { ...restart, failover: null };
-  const { data } = await planFailover(context, { replica: successor.id, mode: 'plain', impact });
+  const { data } = await planRedisFailover(context, { replica: successor.id, mode: 'plain', impact });
   return { ...restart, failover: data };
 }
 

@@ -9,28 +9,28 @@ import { redisOf } from '../../../readings/shared-reading.ts';
 import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, field, wordsIn } from '../../parts.ts';
-import { BY_FIELD, ownRestartStep, whilePodStarts } from '../../restarts/own-restart.ts';
-import { redisFacts } from '../../restarts/server-facts.ts';
-import { nodesAgree, sentinelsAgree } from '../agreement/agreement.ts';
-import { settingOn, shown } from '../configure/plan.ts';
-import { isCalm } from '../nodes/meeting.ts';
-import { linkOf } from '../nodes/following.ts';
+import { RESTART_METHOD_FIELD, automatedRestartStep, toleratePodStartupErrors } from '../../restarts/own-restart.ts';
+import { readRedisProcessInfo } from '../../restarts/server-facts.ts';
+import { verifyNodesAgreeStep, verifySentinelsAgreeStep } from '../agreement/agreement.ts';
+import { readNodeSetting, formatSettingValue } from '../configure/plan.ts';
+import { checkMembershipStable } from '../nodes/meeting.ts';
+import { checkReplicationLink } from '../nodes/following.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { handOverSteps } from './hand-over.ts';
-import { isSame, Parameters, planRestartNodes } from './plan.ts';
-import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
-import { keptCheck, restartImpact } from './impact.ts';
-import type { Restart, RestartData, WantedSetting } from './restart-data.ts';
+import { preRestartFailoverSteps } from './hand-over.ts';
+import { matchesExpectedSetting, RestartNodesParameters, planRestartNodes } from './plan.ts';
+import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
+import { configSurvivedRestartCheck, restartClientImpact } from './impact.ts';
+import type { PlannedNodeRestart, RollingRestartPlanData, ExpectedNodeSetting } from './restart-data.ts';
 
 /** Loading and copying a large shard takes its time. */
 const BACK_MS = 3_600_000;
 const SETTLED_SECONDS = 4;
 
-export const redisRestartNodes = defineRunbook({
+export const redisRestartNodesRunbook = defineRunbook({
   id: 'redis.restart-nodes',
   area: 'redis',
   effect: 'write',
-  intends: acceptedIn,
+  intends: acceptedSideEffects,
   guided: true,
   texts: wordsIn(
     import.meta.dirname,
@@ -42,21 +42,27 @@ export const redisRestartNodes = defineRunbook({
     '../parity',
     '../../restarts',
   ),
-  fields: [field('nodes', 'redis-nodes'), field('setting', 'text'), field('version', 'text'), BY_FIELD, IMPACT_FIELD],
-  parameters: Parameters,
+  fields: [
+    field('nodes', 'redis-nodes'),
+    field('setting', 'text'),
+    field('version', 'text'),
+    RESTART_METHOD_FIELD,
+    CLIENT_IMPACT_FIELD,
+  ],
+  parameters: RestartNodesParameters,
   plan: planRestartNodes,
-  steps: (data: RestartData): readonly Step[] => [
+  steps: (data: RollingRestartPlanData): readonly Step[] => [
     check('up', (context) => areAllUp(context)),
     check('successors', async () => haveSuccessors(data.restarts)),
-    check('calm', isCalm),
-    restartImpact.check(data),
+    check('calm', checkMembershipStable),
+    restartClientImpact.check(data),
     ...data.restarts.flatMap((restart, index) => stepsOf(restart, index + 1, data)),
-    ...(data.restarts.some(({ failover }) => failover) ? [nodesAgree()] : []),
-    ...(data.restarts.some(({ sentinelFailover }) => sentinelFailover) ? [sentinelsAgree()] : []),
+    ...(data.restarts.some(({ failover }) => failover) ? [verifyNodesAgreeStep()] : []),
+    ...(data.restarts.some(({ sentinelFailover }) => sentinelFailover) ? [verifySentinelsAgreeStep()] : []),
   ],
 });
 
-function stepsOf(restart: Restart, number: number, data: RestartData): readonly Step[] {
+function stepsOf(restart: PlannedNodeRestart, number: number, data: RollingRestartPlanData): readonly Step[] {
   const { node, own } = restart;
   const { setting = null, version } = data;
   const title = text('manual.restart', { node: node.label });
@@ -68,9 +74,9 @@ function stepsOf(restart: Restart, number: number, data: RestartData): readonly 
   const how =
     setting === null
       ? text('manual.how')
-      : text('manual.howSetting', { line: `${setting.name} ${shown(setting.value)}` });
+      : text('manual.howSetting', { line: `${setting.name} ${formatSettingValue(setting.value)}` });
   const steps: readonly Step[] = [
-    ...handOverSteps(restart, number),
+    ...preRestartFailoverSteps(restart, number),
     {
       kind: 'verify',
       id: `idle-${number}`,
@@ -80,7 +86,7 @@ function stepsOf(restart: Restart, number: number, data: RestartData): readonly 
       read: canSpare,
     },
     own
-      ? ownRestartStep(own, { id: `restart-${number}`, title, readFacts: redisFacts, canSpare })
+      ? automatedRestartStep(own, { id: `restart-${number}`, title, readFacts: readRedisProcessInfo, canSpare })
       : {
           kind: 'manual',
           id: `restart-${number}`,
@@ -104,13 +110,13 @@ function stepsOf(restart: Restart, number: number, data: RestartData): readonly 
       timeoutMs: BACK_MS,
       pollMs: 250,
       when: async (context) => context.answerOf(`restart-${number}`) !== 'skip',
-      read: whilePodStarts(async (context) => {
+      read: toleratePodStartupErrors(async (context) => {
         const back = await isBack(context, restart);
         return back.ok && setting !== null ? hasSetting(context, node, setting) : back;
       }),
     },
     ...(version === undefined ? [] : [versionStep(node, version, number)]),
-    keptCheck(restart, number, data),
+    configSurvivedRestartCheck(restart, number, data),
   ];
   return steps.map((step) => ({ ...step, phase }));
 }
@@ -151,14 +157,14 @@ async function areAllUp(context: RunbookContext, but?: ServerName): Promise<Read
   return { ok: summary.state === 'ok', text: text(summary.state === 'ok' ? 'up.ok' : 'up.state') };
 }
 
-function haveSuccessors(restarts: readonly Restart[]): Reading {
+function haveSuccessors(restarts: readonly PlannedNodeRestart[]): Reading {
   const alone = restarts.filter(({ failover }) => failover === null).map(({ node }) => node.label);
   if (alone.length === 0) return { ok: true, text: text('successors.ok') };
   return { ok: false, text: text('successors.none', { nodes: someOf(alone) }) };
 }
 
 /** The node is another process now, has loaded its data, and is in sync with its primary. */
-async function isBack(context: RunbookContext, { node, runId }: Restart): Promise<Reading> {
+async function isBack(context: RunbookContext, { node, runId }: PlannedNodeRestart): Promise<Reading> {
   const said = parseInfo(String(await redisOf(context).command(node.id, ['INFO'])));
   if (said.get('run_id') === runId) return { ok: false, text: text('back.same') };
   if (said.get('loading') === '1') return { ok: false, text: text('back.loading') };
@@ -171,13 +177,17 @@ async function isBack(context: RunbookContext, { node, runId }: Restart): Promis
     return { ok: false, text: text('back.settling') };
   // Under Sentinel a primary is never restarted: one that says so now has forgotten whom it follows, and is told again.
   const isReplica = said.get('role') === 'slave' || !isClustered;
-  return isReplica ? linkOf(context, node) : { ok: true, text: text('back.ok') };
+  return isReplica ? checkReplicationLink(context, node) : { ok: true, text: text('back.ok') };
 }
 
-async function hasSetting(context: RunbookContext, { id }: ServerName, setting: WantedSetting): Promise<Reading> {
-  const now = await settingOn(context, id, setting.name);
-  const values = { setting: setting.name, value: shown(now ?? ''), wanted: shown(setting.value) };
+async function hasSetting(context: RunbookContext, { id }: ServerName, setting: ExpectedNodeSetting): Promise<Reading> {
+  const now = await readNodeSetting(context, id, setting.name);
+  const values = {
+    setting: setting.name,
+    value: formatSettingValue(now ?? ''),
+    wanted: formatSettingValue(setting.value),
+  };
   if (now === null) return { ok: false, text: text('setting.unknown', values) };
-  const isSet = isSame(setting, now);
+  const isSet = matchesExpectedSetting(setting, now);
   return { ok: isSet, text: text(isSet ? 'setting.ok' : 'setting.not', values) };
 }

@@ -6,19 +6,25 @@ import { opinionsIn, successorsIn } from '../../../../shared/sentinel.ts';
 import { someOf, text } from '../../../../shared/text.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
 import type { CheckStep, Reading, RunbookContext } from '../../../runbook/runbook.ts';
-import { checksNamed } from '../../parts.ts';
-import { mostAgree, noFailoverNow, sentinelGroup } from '../sentinels/group.ts';
-import { successorImpact, type SentinelFailoverData } from './plan.ts';
+import { checkStepsByName } from '../../parts.ts';
+import { checkSentinelMajorityAgrees, checkNoFailoverInProgress, sentinelGroup } from '../sentinels/group.ts';
+import { newPrimaryClientImpact, type SentinelFailoverPlanData } from './plan.ts';
 
-type Look = (context: RunbookContext, data: SentinelFailoverData) => Promise<Reading>;
+type Look = (context: RunbookContext, data: SentinelFailoverPlanData) => Promise<Reading>;
 
-export function failoverChecks(data: SentinelFailoverData): readonly CheckStep[] {
-  const looks: Readonly<Record<string, Look>> = { agree: mostAgree, rest: noFailoverNow, primary, successor, lag };
-  return [...checksNamed(looks, (look, context) => look(context, data)), successorImpact.check(data)];
+export function sentinelFailoverChecks(data: SentinelFailoverPlanData): readonly CheckStep[] {
+  const looks: Readonly<Record<string, Look>> = {
+    agree: checkSentinelMajorityAgrees,
+    rest: checkNoFailoverInProgress,
+    primary,
+    successor,
+    lag,
+  };
+  return [...checkStepsByName(looks, (look, context) => look(context, data)), newPrimaryClientImpact.check(data)];
 }
 
 /** One that only this console does not reach may be taking writes: without it they would be lost. */
-async function primary(context: RunbookContext, data: SentinelFailoverData): Promise<Reading> {
+async function primary(context: RunbookContext, data: SentinelFailoverPlanData): Promise<Reading> {
   const { nodes } = await redisReading(context);
   const node = nodes[data.primary.id];
   const values = { node: data.primary.label };
@@ -42,7 +48,7 @@ async function successor(context: RunbookContext): Promise<Reading> {
 }
 
 /** Whoever is chosen, all who may be must be near the primary. */
-async function lag(context: RunbookContext, data: SentinelFailoverData): Promise<Reading> {
+async function lag(context: RunbookContext, data: SentinelFailoverPlanData): Promise<Reading> {
   if (data.mode === 'force') return { ok: true, text: text('lag.skipped') };
   const { nodes, figures } = await redisReading(context);
   const replicas = Object.values(nodes).filter(({ role, presence }) => role === 'replica' && presence === 'live');

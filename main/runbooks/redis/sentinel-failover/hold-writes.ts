@@ -9,28 +9,31 @@ import { appError } from '../../../kit/app-error.ts';
 import { redisOf } from '../../../readings/shared-reading.ts';
 import { attachedReplicas, numericInfoField, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import type { SentinelFailoverData } from './plan.ts';
+import type { SentinelFailoverPlanData } from './plan.ts';
 
 /** If the console dies now, Sentinel makes a replica of the old primary some ten seconds later: until then nobody may write to it. */
-export const PAUSE_MS = 30_000;
+export const FAILOVER_WRITE_PAUSE_MS = 30_000;
 const RENEW_MS = 2_000;
 const CATCH_UP_MS = 5_000;
 const POLL_MS = 5;
 const MAX_TRIES = 10;
 
-export interface HeldWrites {
+export interface PrimaryWritePause {
   /** The old primary follows the new one from here on, and nobody writes to it any more. */
   demote(newPrimary: string): Promise<void>;
   /** Writes go on; safe to repeat. */
   release(): Promise<void>;
 }
 
-export async function holdWrites(context: StepContext, data: SentinelFailoverData): Promise<HeldWrites> {
+export async function pausePrimaryWrites(
+  context: StepContext,
+  data: SentinelFailoverPlanData,
+): Promise<PrimaryWritePause> {
   const { primary } = data;
   const redis = redisOf(context);
   const send = (...command: readonly string[]) => redis.command(primary.id, command);
   await requireRight(() => send('REPLICAOF', '127.0.0.1', 'x'));
-  const pause = (): Promise<unknown> => send('CLIENT', 'PAUSE', String(PAUSE_MS), 'WRITE');
+  const pause = (): Promise<unknown> => send('CLIENT', 'PAUSE', String(FAILOVER_WRITE_PAUSE_MS), 'WRITE');
   await pause();
   const renewing = setInterval(() => void pause().catch(() => undefined), RENEW_MS); // one that fails leaves the last one
   let isLeftToEnd = false;
@@ -89,7 +92,7 @@ async function requireRight(probe: () => Promise<unknown>): Promise<void> {
 }
 
 /** What replicas say of themselves is exact; the primary hears it from them only once a second. */
-async function haveCaughtUp(context: StepContext, { primary, replicas }: SentinelFailoverData): Promise<void> {
+async function haveCaughtUp(context: StepContext, { primary, replicas }: SentinelFailoverPlanData): Promise<void> {
   const deadlineMs = performance.now() + CATCH_UP_MS;
   for (;;) {
     const info = await replicationOf(context, primary.id);

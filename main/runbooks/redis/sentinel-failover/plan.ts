@@ -8,23 +8,23 @@ import { appError } from '../../../kit/app-error.ts';
 import { redisOf, redisReading } from '../../../readings/shared-reading.ts';
 import type { PlanDraft, RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { isOlder } from '../nodes/outsider.ts';
-import { nameOf, requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';
-import { Impact, type WithImpact } from '../parity/findings.ts';
-import { clientImpact, compareNodes } from '../parity/parity.ts';
+import { isOlderRedisVersion } from '../nodes/outsider.ts';
+import { sentinelServerName, requireAgreedPrimary, sentinelGroup } from '../sentinels/group.ts';
+import { ClientImpactPolicy, type WithClientImpactPolicy } from '../parity/findings.ts';
+import { defineClientImpactCheck, compareNodeConfigs } from '../parity/parity.ts';
 
-export const FAILOVER_MODES = ['plain', 'force'] as const;
+export const SENTINEL_FAILOVER_MODES = ['plain', 'force'] as const;
 
 /**
  * How no acknowledged write is lost. `coordinated`: the Sentinel has the primary hand over (Valkey 9). `paused`: Marsad holds the writes until
  * the primary is a replica. `bare`: the server can do neither, or does not answer.
  */
-export type Keeping = 'coordinated' | 'paused' | 'bare';
+export type FailoverWriteSafety = 'coordinated' | 'paused' | 'bare';
 
-export interface SentinelFailoverData extends WithImpact {
+export interface SentinelFailoverPlanData extends WithClientImpactPolicy {
   readonly master: string;
-  readonly mode: (typeof FAILOVER_MODES)[number];
-  readonly keeping: Keeping;
+  readonly mode: (typeof SENTINEL_FAILOVER_MODES)[number];
+  readonly keeping: FailoverWriteSafety;
   /** Who is told to fail over. */
   readonly leader: ServerName;
   readonly sentinels: readonly ServerName[];
@@ -37,22 +37,26 @@ export interface SentinelFailoverData extends WithImpact {
   readonly successors?: readonly ServerName[];
 }
 
-export const Parameters = z.strictObject({ mode: z.enum(FAILOVER_MODES).default('plain'), impact: Impact });
+export const SentinelFailoverParameters = z.strictObject({
+  mode: z.enum(SENTINEL_FAILOVER_MODES).default('plain'),
+  impact: ClientImpactPolicy,
+});
 
 /** A primary that is lost cannot be compared with. */
-export const successorImpact = clientImpact((context, { mode, primary, successors = [] }: SentinelFailoverData) =>
-  compareNodes(
-    context,
-    mode === 'force' ? [] : successors.map((node) => ({ serving: primary, node, role: 'successor' })),
-  ),
+export const newPrimaryClientImpact = defineClientImpactCheck(
+  (context, { mode, primary, successors = [] }: SentinelFailoverPlanData) =>
+    compareNodeConfigs(
+      context,
+      mode === 'force' ? [] : successors.map((node) => ({ serving: primary, node, role: 'successor' })),
+    ),
 );
 
 export async function planSentinelFailover(
   context: RunbookContext,
-  { mode, impact }: z.output<typeof Parameters>,
-): Promise<PlanDraft<SentinelFailoverData>> {
+  { mode, impact }: z.output<typeof SentinelFailoverParameters>,
+): Promise<PlanDraft<SentinelFailoverPlanData>> {
   const group = await sentinelGroup(context);
-  const primaryAddress = requirePrimaryOf(group);
+  const primaryAddress = requireAgreedPrimary(group);
   const { nodes, summary } = await redisReading(context);
   const primary = nodes[summary.askedNode];
   if (primary === undefined) throw appError('not_found', 'redis.no-redis-node-known-here', { nodeId: primaryAddress });
@@ -68,15 +72,15 @@ export async function planSentinelFailover(
     primaryAddress,
     replicas: replicas.map((node) => ({ id: node.id, label: formatAddress(node) })),
   };
-  const data: SentinelFailoverData = {
+  const data: SentinelFailoverPlanData = {
     ...servers,
     master: group.master,
     mode,
     impact,
     keeping,
-    leader: nameOf(leader),
-    sentinels: group.sentinels.map(nameOf),
-    successors: successors.flatMap((address) => serverNamed(servers, address) ?? []),
+    leader: sentinelServerName(leader),
+    sentinels: group.sentinels.map(sentinelServerName),
+    successors: successors.flatMap((address) => serverByAnnouncedAddress(servers, address) ?? []),
   };
   return {
     title: text('plan.title', names),
@@ -91,7 +95,7 @@ export async function planSentinelFailover(
     warnings: [
       ...(keeping === 'bare' ? [text(mode === 'force' ? 'warning.force' : 'warning.bare')] : []),
       ...(successors.length > 1 ? [text('warning.several', names)] : []),
-      ...(await successorImpact.warnings(context, data)),
+      ...(await newPrimaryClientImpact.warnings(context, data)),
     ],
     wayBack: text('wayBack', names),
     data,
@@ -113,7 +117,7 @@ async function keepingOf(
   context: RunbookContext,
   leader: SentinelView,
   primary: { readonly id: string; readonly version: string },
-): Promise<Keeping> {
+): Promise<FailoverWriteSafety> {
   const help = await redisOf(context)
     .command(leader.id, ['SENTINEL', 'HELP'])
     .catch(() => null); // an old one has no help
@@ -123,12 +127,12 @@ async function keepingOf(
   // Both have to know it: the Sentinel asks the primary to hand over.
   if (JSON.stringify(help).includes('COORDINATED') && String(info).includes('master_failover_state'))
     return 'coordinated';
-  return isOlder(primary.version, '6.2') ? 'bare' : 'paused';
+  return isOlderRedisVersion(primary.version, '6.2') ? 'bare' : 'paused';
 }
 
 /** The server of the group that a Sentinel calls by this address; it may be reached at another from here. */
-export function serverNamed(
-  { primary, primaryAddress, replicas }: Pick<SentinelFailoverData, 'primary' | 'primaryAddress' | 'replicas'>,
+export function serverByAnnouncedAddress(
+  { primary, primaryAddress, replicas }: Pick<SentinelFailoverPlanData, 'primary' | 'primaryAddress' | 'replicas'>,
   address: string,
 ): ServerName | undefined {
   if (address === primaryAddress) return primary;
@@ -140,6 +144,6 @@ export function serverNamed(
   );
 }
 
-export function leadsIn(group: SentinelGroup): readonly string[] {
+export function sentinelReportedPrimaries(group: SentinelGroup): readonly string[] {
   return opinionsIn(group).map(({ primary }) => primary);
 }

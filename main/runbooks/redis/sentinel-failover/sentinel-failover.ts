@@ -15,35 +15,35 @@ import {
   type Step,
   type StepContext,
 } from '../../../runbook/runbook.ts';
-import { choice, majorityOf, wordsIn, verdictOf } from '../../parts.ts';
-import { measureMs, startWriteProbe, type WriteProbe } from '../../write-probe.ts';
-import { sentinelsAgree } from '../agreement/agreement.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
-import { requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';
-import { failoverChecks } from './checks.ts';
-import { holdWrites, PAUSE_MS, type HeldWrites } from './hold-writes.ts';
+import { choiceField, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
+import { recordStepDurationMs, startWriteProbe, type WriteProbe } from '../../write-probe.ts';
+import { verifySentinelsAgreeStep } from '../agreement/agreement.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
+import { requireAgreedPrimary, sentinelGroup } from '../sentinels/group.ts';
+import { sentinelFailoverChecks } from './checks.ts';
+import { pausePrimaryWrites, FAILOVER_WRITE_PAUSE_MS, type PrimaryWritePause } from './hold-writes.ts';
 import {
-  leadsIn,
-  FAILOVER_MODES,
-  Parameters,
+  sentinelReportedPrimaries,
+  SENTINEL_FAILOVER_MODES,
+  SentinelFailoverParameters,
   planSentinelFailover,
-  serverNamed,
-  type SentinelFailoverData,
+  serverByAnnouncedAddress,
+  type SentinelFailoverPlanData,
 } from './plan.ts';
-import { openProbeClient, writeCounter } from '../failover/probe.ts';
-import { acceptedIn, IMPACT_FIELD } from '../parity/findings.ts';
+import { openProbeClient, writeProbeCounter } from '../failover/probe.ts';
+import { acceptedSideEffects, CLIENT_IMPACT_FIELD } from '../parity/findings.ts';
 
-export const redisSentinelFailover = defineRunbook({
+export const redisSentinelFailoverRunbook = defineRunbook({
   id: 'redis.sentinel-failover',
   area: 'redis',
   effect: 'write',
-  intends: (data: SentinelFailoverData) => ['reduces-redundancy', ...acceptedIn(data)],
+  intends: (data: SentinelFailoverPlanData) => ['reduces-redundancy', ...acceptedSideEffects(data)],
   texts: wordsIn(import.meta.dirname, '../agreement', '../sentinels', '../failover', '../parity'),
-  fields: [choice('mode', 'plain', FAILOVER_MODES, { words: 'sentinelMode' }), IMPACT_FIELD],
-  parameters: Parameters,
+  fields: [choiceField('mode', 'plain', SENTINEL_FAILOVER_MODES, { words: 'sentinelMode' }), CLIENT_IMPACT_FIELD],
+  parameters: SentinelFailoverParameters,
   plan: planSentinelFailover,
-  steps: (data: SentinelFailoverData): readonly Step[] => [
-    ...failoverChecks(data),
+  steps: (data: SentinelFailoverPlanData): readonly Step[] => [
+    ...sentinelFailoverChecks(data),
     {
       kind: 'act',
       id: 'failover',
@@ -51,7 +51,7 @@ export const redisSentinelFailover = defineRunbook({
       commands: commandsOf(data),
       cancellable: false,
       observe: (context) =>
-        verdictOf(async () => requirePrimaryOf(await sentinelGroup(context)) !== data.primaryAddress),
+        stepCompletionVerdict(async () => requireAgreedPrimary(await sentinelGroup(context)) !== data.primaryAddress),
       act: (context) => failOver(context, data),
     },
     {
@@ -70,20 +70,20 @@ export const redisSentinelFailover = defineRunbook({
       pollMs: 200,
       read: (context) => doAllFollow(context, data),
     },
-    sentinelsAgree(),
+    verifySentinelsAgreeStep(),
   ],
 });
 
-function commandsOf({ keeping, leader, primary, master }: SentinelFailoverData) {
-  const failover = redisCli(leader.label, 'SENTINEL', 'FAILOVER', master);
+function commandsOf({ keeping, leader, primary, master }: SentinelFailoverPlanData) {
+  const failover = formatRedisCliCommand(leader.label, 'SENTINEL', 'FAILOVER', master);
   const toLeader = { where: leader.label, command: keeping === 'coordinated' ? `${failover} COORDINATED` : failover };
   if (keeping !== 'paused') return [toLeader];
   const toPrimary = (...words: readonly string[]) => ({
     where: primary.label,
-    command: redisCli(primary.label, ...words),
+    command: formatRedisCliCommand(primary.label, ...words),
   });
   return [
-    toPrimary('CLIENT', 'PAUSE', String(PAUSE_MS), 'WRITE'),
+    toPrimary('CLIENT', 'PAUSE', String(FAILOVER_WRITE_PAUSE_MS), 'WRITE'),
     toLeader,
     toPrimary('REPLICAOF', '<new primary>'),
     toPrimary('CLIENT', 'KILL', 'TYPE', 'normal'),
@@ -97,24 +97,24 @@ const RESUME_MS = 3000;
 const POLL_MS = 10;
 const SWITCH_MS = 20_000;
 
-async function failOver(context: StepContext, data: SentinelFailoverData): Promise<Text> {
+async function failOver(context: StepContext, data: SentinelFailoverPlanData): Promise<Text> {
   const redis = redisOf(context);
   let leadsTo = data.primary.id;
   const probe = startSentinelProbe(context, data, () => leadsTo);
-  let held: HeldWrites | null = null;
+  let held: PrimaryWritePause | null = null;
   let sentAtMs = performance.now();
   try {
     await probe.warm(data.mode === 'plain' ? WARM_MS : 1);
     await probe.calm();
     sentAtMs = performance.now();
-    if (data.keeping === 'paused') held = await holdWrites(context, data);
+    if (data.keeping === 'paused') held = await pausePrimaryWrites(context, data);
     const how = data.keeping === 'coordinated' ? ['COORDINATED'] : [];
     await redis.command(data.leader.id, ['SENTINEL', 'FAILOVER', data.master, ...how]).catch(unlessUnheard);
-    measureMs(context, 'accepted', performance.now() - sentAtMs);
+    recordStepDurationMs(context, 'accepted', performance.now() - sentAtMs);
     const newPrimary = await newPrimaryOf(context, data);
-    measureMs(context, 'promotion', performance.now() - sentAtMs);
+    recordStepDurationMs(context, 'promotion', performance.now() - sentAtMs);
     await held?.demote(newPrimary);
-    const server = serverNamed(data, newPrimary);
+    const server = serverByAnnouncedAddress(data, newPrimary);
     if (server !== undefined) {
       leadsTo = server.id;
       await probe.acknowledgedBy(server.id, RESUME_MS);
@@ -133,7 +133,7 @@ function unlessUnheard(error: unknown): void {
 }
 
 /** Whoever leads the failover tells it first. Should that one be gone, the others know. */
-async function newPrimaryOf(context: StepContext, data: SentinelFailoverData): Promise<string> {
+async function newPrimaryOf(context: StepContext, data: SentinelFailoverPlanData): Promise<string> {
   const others = data.sentinels.filter(({ id }) => id !== data.leader.id);
   const deadlineMs = performance.now() + SWITCH_MS;
   while (performance.now() < deadlineMs) {
@@ -152,20 +152,22 @@ async function newPrimaryOf(context: StepContext, data: SentinelFailoverData): P
   throw appError('timeout', 'redis.sentinels-did-not-switch', { master: data.master });
 }
 
-function agreement(group: SentinelGroup, { primaryAddress }: SentinelFailoverData): Reading {
-  const now = requirePrimaryOf(group);
-  const agreed = leadsIn(group).filter((primary) => primary === now && primary !== primaryAddress).length;
+function agreement(group: SentinelGroup, { primaryAddress }: SentinelFailoverPlanData): Reading {
+  const now = requireAgreedPrimary(group);
+  const agreed = sentinelReportedPrimaries(group).filter(
+    (primary) => primary === now && primary !== primaryAddress,
+  ).length;
   const known = knownSentinels(group);
   const values = { agreed, known, needed: majorityOf(known), primary: now };
   return {
-    ok: agreed >= values.needed && leadsIn(group).every((primary) => primary === now),
+    ok: agreed >= values.needed && sentinelReportedPrimaries(group).every((primary) => primary === now),
     text: text('majority.sentinels', values),
   };
 }
 
 /** The old primary has to follow, too, unless it is lost: Sentinel makes it follow when it returns. */
-async function doAllFollow(context: RunbookContext, data: SentinelFailoverData): Promise<Reading> {
-  const now = serverNamed(data, requirePrimaryOf(await redisOf(context).sentinels()));
+async function doAllFollow(context: RunbookContext, data: SentinelFailoverPlanData): Promise<Reading> {
+  const now = serverByAnnouncedAddress(data, requireAgreedPrimary(await redisOf(context).sentinels()));
   const others = [data.primary, ...data.replicas].filter(({ id }) => id !== now?.id);
   const states = await Promise.all(
     others.map(async ({ id, label }) => {
@@ -194,7 +196,7 @@ const WRITE_TIMEOUT_MS = 15_000;
 /** `leadsTo`: the id of the server that the Sentinels name now. */
 function startSentinelProbe(
   context: StepContext,
-  { primary, replicas }: SentinelFailoverData,
+  { primary, replicas }: SentinelFailoverPlanData,
   leadsTo: () => string,
 ): WriteProbe<string> {
   const access = redisOf(context);
@@ -206,7 +208,7 @@ function startSentinelProbe(
     servers,
     async write(server, counter) {
       access.assertMayWrite();
-      return writeCounter(clients.get(server)!, key, counter);
+      return writeProbeCounter(clients.get(server)!, key, counter);
     },
     nextAfter: leadsTo,
     async cleanUp(server) {

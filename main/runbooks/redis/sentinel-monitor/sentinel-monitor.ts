@@ -15,17 +15,22 @@ import {
   type Step,
   type StepContext,
 } from '../../../runbook/runbook.ts';
-import { check, choice, field, majorityOf, wordsIn, verdictOf } from '../../parts.ts';
+import { check, choiceField, field, majorityOf, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
-import { serverAddress } from '../../server-address.ts';
-import { allAnswer, nameOf, sentinelGroup } from '../sentinels/group.ts';
-import { monitorOn, removeOn, watchedOn, type Monitoring } from './watched.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
+import { serverAddressSchema } from '../../server-address.ts';
+import { checkAllSentinelsUp, sentinelServerName, sentinelGroup } from '../sentinels/group.ts';
+import {
+  sendSentinelMonitor,
+  sendSentinelRemove,
+  readSentinelMonitorState,
+  type SentinelMonitorConfig,
+} from './watched.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 
 const ACTIONS = ['start', 'stop'] as const;
 
-interface MonitorData extends Monitoring {
+interface MonitorData extends SentinelMonitorConfig {
   readonly action: (typeof ACTIONS)[number];
   /** These Sentinels are told. With `stop`, it is those that watch the primary. */
   readonly sentinels: readonly ServerName[];
@@ -39,18 +44,18 @@ const Parameters = z.strictObject({
     .string()
     .regex(/^[\w.-]{1,200}$/, 'mymaster')
     .optional(),
-  address: serverAddress(6379).optional(),
-  quorum: typedNumber(z.number().int().min(1)).optional(),
+  address: serverAddressSchema(6379).optional(),
+  quorum: numberParameterSchema(z.number().int().min(1)).optional(),
 });
 
-export const redisSentinelMonitor = defineRunbook({
+export const redisSentinelMonitorRunbook = defineRunbook({
   id: 'redis.sentinel-monitor',
   area: 'redis',
   effect: 'write',
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../sentinels'),
   fields: [
-    choice('action', 'start', ACTIONS, { hasHelp: false }),
+    choiceField('action', 'start', ACTIONS, { hasHelp: false }),
     field('address', 'text'),
     field('master', 'text'),
     field('quorum', 'text'),
@@ -59,7 +64,7 @@ export const redisSentinelMonitor = defineRunbook({
   plan,
   steps: (data: MonitorData): readonly Step[] => [
     ...(data.action === 'start'
-      ? [check('all', allAnswer), check('server', (context) => canBeWatched(context, data))]
+      ? [check('all', checkAllSentinelsUp), check('server', (context) => canBeWatched(context, data))]
       : []),
     {
       kind: 'act',
@@ -67,7 +72,8 @@ export const redisSentinelMonitor = defineRunbook({
       title: text(`act.${data.action}`, { master: data.master, address: data.address }),
       commands: data.sentinels.flatMap(({ label }) => commandsFor(label, data)),
       cancellable: true,
-      observe: (context) => verdictOf(async () => (await watchers(context, data)).length === wantedOf(data)),
+      observe: (context) =>
+        stepCompletionVerdict(async () => (await watchers(context, data)).length === wantedOf(data)),
       act: (context) => tellAll(context, data),
       cleanUpTitle: text(`cleanUp.${data.action}`, { master: data.master }),
       cleanUp: (context) => takeBack(context, data),
@@ -79,7 +85,9 @@ export const redisSentinelMonitor = defineRunbook({
       timeoutMs: 30_000,
       pollMs: 250,
       async read(context) {
-        const known = await Promise.all(data.sentinels.map((each) => watchedOn(context, each, data.master)));
+        const known = await Promise.all(
+          data.sentinels.map((each) => readSentinelMonitorState(context, each, data.master)),
+        );
         const fit = known.filter((watched) => watched?.isHeard && watched.peers >= data.sentinels.length - 1).length;
         const count = data.action === 'start' ? fit : known.filter((watched) => watched !== null).length;
         return { ok: count === wantedOf(data), text: text('watched.is', { count, all: data.sentinels.length }) };
@@ -92,8 +100,8 @@ async function plan(context: RunbookContext, wanted: z.output<typeof Parameters>
   const { action, quorum } = wanted;
   const group = await sentinelGroup(context);
   const { master = group.master } = wanted;
-  const live = group.sentinels.filter(({ presence }) => presence === 'live').map(nameOf);
-  const known = await Promise.all(live.map((sentinel) => watchedOn(context, sentinel, master)));
+  const live = group.sentinels.filter(({ presence }) => presence === 'live').map(sentinelServerName);
+  const known = await Promise.all(live.map((sentinel) => readSentinelMonitorState(context, sentinel, master)));
   const watching = live.filter((_, index) => known[index] !== null);
   const first = known.find((watched) => watched !== null);
   if (action === 'start' && first)
@@ -131,7 +139,10 @@ async function plan(context: RunbookContext, wanted: z.output<typeof Parameters>
 
 /** Passwords stand in no plan. */
 function commandsFor(label: string, { action, master, address, quorum, username, hasPassword }: MonitorData) {
-  const tell = (...words: readonly string[]) => ({ where: label, command: redisCli(label, 'SENTINEL', ...words) });
+  const tell = (...words: readonly string[]) => ({
+    where: label,
+    command: formatRedisCliCommand(label, 'SENTINEL', ...words),
+  });
   if (action === 'stop') return [tell('REMOVE', master)];
   const { host, port } = parseAddress(address);
   return [
@@ -152,7 +163,7 @@ async function canBeWatched(context: RunbookContext, { address }: MonitorData): 
 const wantedOf = ({ action, sentinels }: MonitorData): number => (action === 'start' ? sentinels.length : 0);
 
 async function watchers(context: RunbookContext, { master, sentinels }: MonitorData): Promise<readonly ServerName[]> {
-  const known = await Promise.all(sentinels.map((sentinel) => watchedOn(context, sentinel, master)));
+  const known = await Promise.all(sentinels.map((sentinel) => readSentinelMonitorState(context, sentinel, master)));
   return sentinels.filter((_, index) => known[index] !== null);
 }
 
@@ -161,8 +172,8 @@ async function tellAll(context: StepContext, data: MonitorData): Promise<undefin
   for (const sentinel of data.sentinels) {
     context.signal.throwIfAborted();
     const isWatching = watching.includes(sentinel);
-    if (data.action === 'start' && !isWatching) await monitorOn(context, sentinel, data);
-    if (data.action === 'stop' && isWatching) await removeOn(context, sentinel, data.master);
+    if (data.action === 'start' && !isWatching) await sendSentinelMonitor(context, sentinel, data);
+    if (data.action === 'stop' && isWatching) await sendSentinelRemove(context, sentinel, data.master);
   }
 }
 
@@ -170,9 +181,9 @@ async function tellAll(context: StepContext, data: MonitorData): Promise<undefin
 async function takeBack(context: StepContext, data: MonitorData): Promise<void> {
   const results = await Promise.allSettled(
     data.sentinels.map(async (sentinel) => {
-      const isWatching = (await watchedOn(context, sentinel, data.master)) !== null;
-      if (data.action === 'start' && isWatching) await removeOn(context, sentinel, data.master);
-      if (data.action === 'stop' && !isWatching) await monitorOn(context, sentinel, data);
+      const isWatching = (await readSentinelMonitorState(context, sentinel, data.master)) !== null;
+      if (data.action === 'start' && isWatching) await sendSentinelRemove(context, sentinel, data.master);
+      if (data.action === 'stop' && !isWatching) await sendSentinelMonitor(context, sentinel, data);
     }),
   );
   const left = data.sentinels.filter((_, index) => results[index]!.status === 'rejected').map(({ label }) => label);

@@ -9,7 +9,7 @@ import { unjoinedNodeId, type RedisCommand } from '../../../redis/redis-access.t
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import type { ServerName } from '../nodes/meeting.ts';
 
-export interface Watched {
+export interface SentinelMonitorState {
   /** `host:port`, as the Sentinel calls it. */
   readonly address: string;
   readonly quorum: number;
@@ -21,7 +21,11 @@ export interface Watched {
 }
 
 /** Null: it watches no primary of that name. */
-export async function watchedOn(context: RunbookContext, { id }: ServerName, master: string): Promise<Watched | null> {
+export async function readSentinelMonitorState(
+  context: RunbookContext,
+  { id }: ServerName,
+  master: string,
+): Promise<SentinelMonitorState | null> {
   try {
     const reply = await redisOf(context).command(id, ['SENTINEL', 'MASTER', master]);
     const words = Array.isArray(reply) ? reply.map(String) : [];
@@ -40,7 +44,7 @@ export async function watchedOn(context: RunbookContext, { id }: ServerName, mas
   }
 }
 
-export interface Monitoring extends Pick<Watched, 'address' | 'quorum'> {
+export interface SentinelMonitorConfig extends Pick<SentinelMonitorState, 'address' | 'quorum'> {
   readonly master: string;
   readonly options: Readonly<Record<string, string>>;
 }
@@ -49,7 +53,11 @@ export interface Monitoring extends Pick<Watched, 'address' | 'quorum'> {
 const BREAKS_ITS_FILE = /[\s"']/;
 
 /** With the sign-in of the connection: without it a Sentinel takes a server that asks for a password for down. */
-export async function monitorOn(context: RunbookContext, sentinel: ServerName, wanted: Monitoring): Promise<void> {
+export async function sendSentinelMonitor(
+  context: RunbookContext,
+  sentinel: ServerName,
+  wanted: SentinelMonitorConfig,
+): Promise<void> {
   const { master, address, quorum, options } = wanted;
   const redis = redisOf(context);
   const { host, port } = parseAddress(address);
@@ -66,6 +74,6 @@ export async function monitorOn(context: RunbookContext, sentinel: ServerName, w
   for (const reply of await redis.pipeline(sentinel.id, commands)) if (reply instanceof Error) throw reply;
 }
 
-export async function removeOn(context: RunbookContext, sentinel: ServerName, master: string): Promise<void> {
+export async function sendSentinelRemove(context: RunbookContext, sentinel: ServerName, master: string): Promise<void> {
   await redisOf(context).command(sentinel.id, ['SENTINEL', 'REMOVE', master]);
 }

@@ -22,8 +22,15 @@ import {
 } from '../../../runbook/runbook.ts';
 import { check, journalledAct, majorityOf, wordsIn } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
-import { answering, nameOf, noneDiffers, noFailoverNow, requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
+import {
+  reachableSentinels,
+  sentinelServerName,
+  checkSentinelsUnanimous,
+  checkNoFailoverInProgress,
+  requireAgreedPrimary,
+  sentinelGroup,
+} from '../sentinels/group.ts';
 
 interface ResetData {
   readonly master: string;
@@ -36,7 +43,7 @@ const Parameters = z.strictObject({});
 /** Replicas are found by the INFO of the primary, every ten seconds; Sentinels by their greetings, every two. */
 const FOUND_MS = 60_000;
 
-export const redisSentinelReset = defineRunbook({
+export const redisSentinelResetRunbook = defineRunbook({
   id: 'redis.sentinel-reset',
   area: 'redis',
   effect: 'write',
@@ -45,8 +52,8 @@ export const redisSentinelReset = defineRunbook({
   parameters: Parameters,
   plan,
   steps: (data: ResetData): readonly Step[] => [
-    check('agree', noneDiffers), // where most are gone for good, nothing else brings a majority back
-    check('rest', noFailoverNow),
+    check('agree', checkSentinelsUnanimous), // where most are gone for good, nothing else brings a majority back
+    check('rest', checkNoFailoverInProgress),
     check('primary', isPrimaryUp),
     ...data.sentinels.flatMap((sentinel, index): readonly Step[] => {
       const number = index + 1;
@@ -54,7 +61,9 @@ export const redisSentinelReset = defineRunbook({
         journalledAct(`reset-${number}`, {
           id: `reset-${number}`,
           title: text('act.reset', { sentinel: sentinel.label }),
-          commands: [{ where: sentinel.label, command: redisCli(sentinel.label, 'SENTINEL', 'RESET', data.master) }],
+          commands: [
+            { where: sentinel.label, command: formatRedisCliCommand(sentinel.label, 'SENTINEL', 'RESET', data.master) },
+          ],
           cancellable: false,
           async act(context) {
             await redisOf(context).command(sentinel.id, ['SENTINEL', 'RESET', data.master]);
@@ -76,8 +85,8 @@ export const redisSentinelReset = defineRunbook({
 
 async function plan(context: RunbookContext): Promise<PlanDraft<ResetData>> {
   const group = await sentinelGroup(context);
-  requirePrimaryOf(group);
-  const live = answering(group).filter(({ opinion }) => opinion !== null);
+  requireAgreedPrimary(group);
+  const live = reachableSentinels(group).filter(({ opinion }) => opinion !== null);
   const gone = [...new Set(live.flatMap(forgottenBy))];
   if (gone.length === 0) throw appError('bad_request', 'redis.sentinels-nothing-to-forget');
   const replicas = Math.max(...live.map(({ opinion }) => heardReplicas(opinion!)));
@@ -94,7 +103,7 @@ async function plan(context: RunbookContext): Promise<PlanDraft<ResetData>> {
       ...(live.length < majorityOf(known) ? [text('warning.few', { live: live.length, known })] : []),
     ],
     wayBack: text('wayBack'),
-    data: { master: group.master, sentinels: live.map(nameOf), replicas },
+    data: { master: group.master, sentinels: live.map(sentinelServerName), replicas },
   };
 }
 

@@ -13,11 +13,17 @@ import {
   type Step,
   type StepContext,
 } from '../../../runbook/runbook.ts';
-import { check, choice, field, wordsIn, verdictOf } from '../../parts.ts';
+import { check, choiceField, field, wordsIn, stepCompletionVerdict } from '../../parts.ts';
 import type { ServerName } from '../nodes/meeting.ts';
-import { redisCli } from '../nodes/redis-cli.ts';
-import { allAnswer, nameOf, noFailoverNow, requirePrimaryOf, sentinelGroup } from '../sentinels/group.ts';
-import { typedNumber } from '../../typed-number.ts';
+import { formatRedisCliCommand } from '../nodes/redis-cli.ts';
+import {
+  checkAllSentinelsUp,
+  sentinelServerName,
+  checkNoFailoverInProgress,
+  requireAgreedPrimary,
+  sentinelGroup,
+} from '../sentinels/group.ts';
+import { numberParameterSchema } from '../../typed-number.ts';
 
 const OPTIONS = Object.values(SENTINEL_OPTIONS);
 
@@ -34,23 +40,23 @@ interface SetData {
 
 const Parameters = z.strictObject({
   option: z.enum(OPTIONS),
-  value: typedNumber(z.number().int().min(1).max(2_000_000_000)),
+  value: numberParameterSchema(z.number().int().min(1).max(2_000_000_000)),
 });
 
-export const redisSentinelSet = defineRunbook({
+export const redisSentinelSetRunbook = defineRunbook({
   id: 'redis.sentinel-set',
   area: 'redis',
   effect: 'write',
   texts: wordsIn(import.meta.dirname, '../sentinels'),
   fields: [
-    { ...choice('option', 'down-after-milliseconds', OPTIONS), required: true },
+    { ...choiceField('option', 'down-after-milliseconds', OPTIONS), required: true },
     { ...field('value', 'text'), required: true },
   ],
   parameters: Parameters,
   plan,
   steps: (data: SetData): readonly Step[] => [
-    check('all', allAnswer),
-    check('rest', noFailoverNow),
+    check('all', checkAllSentinelsUp),
+    check('rest', checkNoFailoverInProgress),
     check('same', async (context) => {
       const now = await valuesOf(context, data.option);
       const isSame = data.sentinels.every(({ id, before }) => now.get(id) === before);
@@ -62,10 +68,10 @@ export const redisSentinelSet = defineRunbook({
       title: text('act.set', { option: data.option, value: data.value }),
       commands: data.sentinels.map(({ label }) => ({
         where: label,
-        command: redisCli(label, 'SENTINEL', 'SET', data.master, data.option, String(data.value)),
+        command: formatRedisCliCommand(label, 'SENTINEL', 'SET', data.master, data.option, String(data.value)),
       })),
       cancellable: true,
-      observe: (context) => verdictOf(() => haveAll(context, data)),
+      observe: (context) => stepCompletionVerdict(() => haveAll(context, data)),
       act: (context) => setEverywhere(context, data),
       cleanUpTitle: text('cleanUp.set', { option: data.option }),
       cleanUp: (context) => putBack(context, data),
@@ -89,10 +95,10 @@ async function plan(
   { option, value }: z.output<typeof Parameters>,
 ): Promise<PlanDraft<SetData>> {
   const group = await sentinelGroup(context);
-  requirePrimaryOf(group);
+  requireAgreedPrimary(group);
   const setting = settingOf(option);
   const sentinels = group.sentinels.flatMap((view) =>
-    view.opinion === null ? [] : { ...nameOf(view), before: view.opinion[setting] },
+    view.opinion === null ? [] : { ...sentinelServerName(view), before: view.opinion[setting] },
   );
   const old = [...new Set(sentinels.map(({ before }) => before))];
   if (old.length === 1 && old[0] === value)

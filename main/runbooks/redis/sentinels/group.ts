@@ -26,16 +26,16 @@ export function sentinelGroup(context: RunbookContext): Promise<SentinelGroup> {
   return group;
 }
 
-export function nameOf(view: SentinelView): ServerName {
+export function sentinelServerName(view: SentinelView): ServerName {
   return { id: view.id, label: formatAddress(view) };
 }
 
-export function answering({ sentinels }: SentinelGroup): readonly SentinelView[] {
+export function reachableSentinels({ sentinels }: SentinelGroup): readonly SentinelView[] {
   return sentinels.filter(({ presence, troubleCode }) => presence === 'live' && troubleCode !== 'denied');
 }
 
 /** Throws `unreachable` where none of them leads anywhere. */
-export function requirePrimaryOf(group: SentinelGroup): string {
+export function requireAgreedPrimary(group: SentinelGroup): string {
   const primary = agreedPrimary(group);
   if (primary !== null) return primary;
   const why = joinedWords(group.sentinels.flatMap(({ trouble }) => trouble ?? []).slice(0, 20));
@@ -43,20 +43,20 @@ export function requirePrimaryOf(group: SentinelGroup): string {
 }
 
 /** All Sentinels have to answer: one that misses a change never learns of it, or undoes it. */
-export async function allAnswer(context: RunbookContext): Promise<Reading> {
+export async function checkAllSentinelsUp(context: RunbookContext): Promise<Reading> {
   const group = await sentinelGroup(context);
-  const silent = group.sentinels.filter((view) => !answering(group).includes(view)).map(formatAddress);
+  const silent = group.sentinels.filter((view) => !reachableSentinels(group).includes(view)).map(formatAddress);
   const known = knownSentinels(group);
-  const values = { answering: answering(group).length, known, silent: someOf(silent) };
+  const values = { answering: reachableSentinels(group).length, known, silent: someOf(silent) };
   if (silent.length > 0) return { ok: false, text: text('all.silent', values) };
   return { ok: values.answering >= known, text: text(values.answering >= known ? 'all.ok' : 'all.unmet', values) };
 }
 
 /** Holds if a majority leads clients to one primary. */
-export const mostAgree = (context: RunbookContext): Promise<Reading> => agreement(context, true);
+export const checkSentinelMajorityAgrees = (context: RunbookContext): Promise<Reading> => agreement(context, true);
 
 /** Holds if all that answer lead clients to one primary, however few they are. */
-export const noneDiffers = (context: RunbookContext): Promise<Reading> => agreement(context, false);
+export const checkSentinelsUnanimous = (context: RunbookContext): Promise<Reading> => agreement(context, false);
 
 async function agreement(context: RunbookContext, needsMajority: boolean): Promise<Reading> {
   const group = await sentinelGroup(context);
@@ -70,7 +70,7 @@ async function agreement(context: RunbookContext, needsMajority: boolean): Promi
   return { ok: isEnough, text: text(isEnough ? 'agree.ok' : 'agree.few', values) };
 }
 
-export async function noFailoverNow(context: RunbookContext): Promise<Reading> {
+export async function checkNoFailoverInProgress(context: RunbookContext): Promise<Reading> {
   const group = await sentinelGroup(context);
   const busy = group.sentinels.filter(({ opinion }) => opinion?.flags.includes('failover_in_progress'));
   const tilted = group.sentinels.filter(({ isTilted }) => isTilted);

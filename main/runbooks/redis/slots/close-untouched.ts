@@ -1,14 +1,14 @@
 // A move that gives up closes the slots that it opened and that no key has left. Others stay open: only the repair may decide about them.
 
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { clusterWords, openAt, presentPrimary, type NodeSlotView } from './cluster-views.ts';
-import { countKeys } from './slot-keys.ts';
+import { readClusterSlotViews, openSlotOnNode, currentShardPrimary, type NodeSlotView } from './cluster-views.ts';
+import { countKeysInSlots } from './slot-keys.ts';
 
-export async function closeUntouched(redis: RedisAccess, slots: readonly number[]): Promise<void> {
-  const words = await clusterWords(redis);
+export async function closeUnmigratedSlots(redis: RedisAccess, slots: readonly number[]): Promise<void> {
+  const words = await readClusterSlotViews(redis);
   for (const owner of words.primaries) {
-    const open = slots.filter((slot) => openAt(owner, slot)?.kind === 'migrating');
-    const byReceiver = Map.groupBy(open, (slot) => presentPrimary(words, openAt(owner, slot)!.peer));
+    const open = slots.filter((slot) => openSlotOnNode(owner, slot)?.kind === 'migrating');
+    const byReceiver = Map.groupBy(open, (slot) => currentShardPrimary(words, openSlotOnNode(owner, slot)!.peer));
     for (const [receiver, some] of byReceiver) if (receiver) await closeBetween(redis, owner, receiver, some);
   }
 }
@@ -30,7 +30,7 @@ async function closeBetween(
 }
 
 async function emptyAt(redis: RedisAccess, { id }: NodeSlotView, slots: readonly number[]): Promise<readonly number[]> {
-  const counts = await countKeys(redis, id, slots);
+  const counts = await countKeysInSlots(redis, id, slots);
   return slots.filter((slot) => counts.get(slot) === 0);
 }
 

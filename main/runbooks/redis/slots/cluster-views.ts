@@ -14,7 +14,7 @@ export interface NodeSlotView {
   readonly sees: readonly RedisNodeView[];
 }
 
-export interface ClusterWords {
+export interface ClusterSlotViews {
   readonly primaries: readonly NodeSlotView[];
   /** Replicas with the primary they follow. */
   readonly followed: ReadonlyMap<string, string | null>;
@@ -24,7 +24,7 @@ export interface ClusterWords {
   readonly maps: ReadonlyMap<string, readonly RedisNodeView[]>;
 }
 
-export async function clusterWords(redis: RedisAccess, signal?: AbortSignal): Promise<ClusterWords> {
+export async function readClusterSlotViews(redis: RedisAccess, signal?: AbortSignal): Promise<ClusterSlotViews> {
   const ids = await redis.leases.nodeIds();
   const options = { timeoutMs: VIEW_TIMEOUT_MS, ...(signal && { signal }) };
   const silent: string[] = [];
@@ -47,19 +47,19 @@ export async function clusterWords(redis: RedisAccess, signal?: AbortSignal): Pr
 }
 
 /** Where two claim a slot, the higher epoch has it: the other one will learn of it. Undefined while nobody who answers owns it. */
-export function ownerOf(words: ClusterWords, slot: number): NodeSlotView | undefined {
-  return claimantsOf(words, slot)[0];
+export function findSlotOwner(words: ClusterSlotViews, slot: number): NodeSlotView | undefined {
+  return nodesClaimingSlot(words, slot)[0];
 }
 
 /** All who say that they own it, the newest claim first. */
-export function claimantsOf({ primaries }: ClusterWords, slot: number): readonly NodeSlotView[] {
+export function nodesClaimingSlot({ primaries }: ClusterSlotViews, slot: number): readonly NodeSlotView[] {
   const all = primaries.filter(({ self }) => hasSlot(self.ranges, slot));
   return all.length < 2 ? all : all.toSorted((a, b) => b.self.configEpoch - a.self.configEpoch);
 }
 
 /** The node itself, or the one that took its place: `stood` are its replicas of the time when it was chosen. */
-export function presentPrimary(
-  { primaries, followed }: ClusterWords,
+export function currentShardPrimary(
+  { primaries, followed }: ClusterSlotViews,
   id: string,
   stood: readonly string[] = [],
 ): NodeSlotView | undefined {
@@ -73,11 +73,11 @@ export function presentPrimary(
   return successor ?? byId(id) ?? byId(followed.get(id));
 }
 
-export function openAt({ self }: NodeSlotView, slot: number): OpenSlot | undefined {
+export function openSlotOnNode({ self }: NodeSlotView, slot: number): OpenSlot | undefined {
   return self.open.find((each) => each.slot === slot);
 }
 
 /** Whom a node sends clients to for that slot. */
-export function ownerSeenBy({ sees }: NodeSlotView, slot: number): string | undefined {
+export function slotOwnerSeenBy({ sees }: NodeSlotView, slot: number): string | undefined {
   return sees.find(({ ranges }) => hasSlot(ranges, slot))?.id;
 }

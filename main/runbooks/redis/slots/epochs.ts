@@ -8,16 +8,16 @@ import { hasSlot } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { clusterWords } from './cluster-views.ts';
-import type { MigrationRoute } from './migrate-keys.ts';
+import { readClusterSlotViews } from './cluster-views.ts';
+import type { SlotMigrationRoute } from './migrate-keys.ts';
 
 const LOOK_AGAIN_MS = 20;
 /** Then the move asks all nodes again: the roles may have changed. */
 const PATIENCE_MS = 5000;
 
 /** Resolves when the receiver would take a slot with a higher epoch than its owner has. Rejects with `conflict` where the news does not come. */
-export async function untilReceiverWins(
-  { redis, clock, from, to }: Pick<MigrationRoute, 'redis' | 'clock' | 'from' | 'to'>,
+export async function waitForReceiverEpoch(
+  { redis, clock, from, to }: Pick<SlotMigrationRoute, 'redis' | 'clock' | 'from' | 'to'>,
   signal: AbortSignal,
 ): Promise<void> {
   for (const untilMs = clock.now() + PATIENCE_MS; ; await clock.sleep(LOOK_AGAIN_MS, signal)) {
@@ -50,9 +50,9 @@ const raised = ({ own, heard }: Epochs): number => (own > 0 && own === heard ? o
  * Raises the epoch of a node that is to have these slots without a move. It cannot wait for news, because the network may be split. So no node may go
  * on naming another owner. The caller tells the primaries. Replicas take no SETSLOT: they forget the owner here, and believe the next claim.
  */
-export async function backClaim(redis: RedisAccess, by: string, slots: readonly number[]): Promise<void> {
+export async function bumpEpochForSlots(redis: RedisAccess, by: string, slots: readonly number[]): Promise<void> {
   await redis.command(by, ['CLUSTER', 'BUMPEPOCH']);
-  const { followed, maps } = await clusterWords(redis);
+  const { followed, maps } = await readClusterSlotViews(redis);
   await Promise.all(
     [...followed.keys()].map(async (replica) => {
       const ofOthers = maps.get(replica)!.flatMap(({ id, ranges }) => (id === by ? [] : ranges));

@@ -2,12 +2,12 @@
 
 import { slotsIn, toRanges } from '../../../../shared/slots.ts';
 import type { RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { clusterWords, ownerOf, presentPrimary } from './cluster-views.ts';
-import type { WantedMove } from './pairs.ts';
-import { countKeys } from './slot-keys.ts';
+import { readClusterSlotViews, findSlotOwner, currentShardPrimary } from './cluster-views.ts';
+import type { SlotMoveRequest } from './pairs.ts';
+import { countKeysInSlots } from './slot-keys.ts';
 import { PackedKeyNames } from '../../../redis/keys/key-names.ts';
 
-export interface ExpectedLoad {
+export interface MigrationSizeEstimate {
   readonly keys: number;
   /** Of those that were looked at; null where there were none. */
   readonly bytesPerKey: number | null;
@@ -18,20 +18,22 @@ const SAMPLED_SLOTS = 20;
 const SAMPLED_KEYS = 10;
 
 /** Slots that have arrived count no more. */
-export async function expectedLoad(
+export async function estimateMigrationSize(
   redis: RedisAccess,
-  wanted: readonly WantedMove[],
+  wanted: readonly SlotMoveRequest[],
   signal: AbortSignal,
-): Promise<ExpectedLoad> {
-  const words = await clusterWords(redis, signal);
+): Promise<MigrationSizeEstimate> {
+  const words = await readClusterSlotViews(redis, signal);
   const left = Map.groupBy(
-    wanted.filter(({ slot, to }) => ownerOf(words, slot)?.id !== presentPrimary(words, to.id, to.replicas)?.id),
-    ({ slot }) => ownerOf(words, slot)?.id,
+    wanted.filter(
+      ({ slot, to }) => findSlotOwner(words, slot)?.id !== currentShardPrimary(words, to.id, to.replicas)?.id,
+    ),
+    ({ slot }) => findSlotOwner(words, slot)?.id,
   );
   const loads = await Promise.all(
     [...left].map(async ([owner, moves]) => {
       if (owner === undefined) return { keys: 0, bytes: 0 };
-      const counts = await countKeys(redis, owner, slotsIn(toRanges(moves.map(({ slot }) => slot))));
+      const counts = await countKeysInSlots(redis, owner, slotsIn(toRanges(moves.map(({ slot }) => slot))));
       const keys = [...counts.values()].reduce((sum, count) => sum + count, 0);
       return { keys, bytes: keys * (await meanBytes(redis, owner, evenly(counts, keys))) };
     }),

@@ -8,18 +8,18 @@ import { toRedisError } from '../../../redis/errors.ts';
 import { parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisCommandPipe } from '../../../redis/redis-access.ts';
 import { encodeRespCommand, encodeRespCommands, RespErrorReply, type FlatRespReply } from '../../../redis/wire/resp.ts';
-import { isOlder } from '../nodes/outsider.ts';
-import type { MigrationRoute } from './migrate-keys.ts';
+import { isOlderRedisVersion } from '../nodes/outsider.ts';
+import type { SlotMigrationRoute } from './migrate-keys.ts';
 
 /** From this version on, Redis moves slots by itself, and may delete keys of slots that it neither owns nor imports. */
 const FIRST_UNTRIED = '8.4';
 
 export class SlotHandover {
-  readonly #route: MigrationRoute;
+  readonly #route: SlotMigrationRoute;
   readonly #pipe: RedisCommandPipe;
   #takesGroups: boolean | undefined;
 
-  constructor(route: MigrationRoute, pipe: RedisCommandPipe) {
+  constructor(route: SlotMigrationRoute, pipe: RedisCommandPipe) {
     this.#route = route;
     this.#pipe = pipe;
   }
@@ -29,9 +29,9 @@ export class SlotHandover {
     const { redis, to } = this.#route;
     const errorOf = (refusal: Error): Error => toRedisError(refusal, redis.endpoint(to));
     if (slots.length > 1 && (await this.#giveAsGroup(slots, errorOf))) return;
-    await sendAll(
+    await sendAllExpectingOk(
       this.#pipe,
-      slots.map((slot) => setSlot(slot, 'NODE', to)),
+      slots.map((slot) => clusterSetslotCommand(slot, 'NODE', to)),
       errorOf,
     );
   }
@@ -42,14 +42,14 @@ export class SlotHandover {
     const ask = async (...words: string[]) => (await this.#pipe.exchange(encodeRespCommand(words), 1))[0];
     if (this.#takesGroups === undefined) {
       const info = await ask('INFO', 'server');
-      this.#takesGroups = !(info instanceof RespErrorReply) && takesGroups(parseInfo(String(info)));
+      this.#takesGroups = !(info instanceof RespErrorReply) && supportsSetslotInMulti(parseInfo(String(info)));
     }
     // MULTI goes by itself. Cut off outside a transaction, the receiver would own slots with its old epoch, lose them again and delete their keys.
     this.#takesGroups &&= !((await ask('MULTI')) instanceof RespErrorReply);
     if (!this.#takesGroups) return false;
     const commands = slots.flatMap((slot, index) => [
-      index < slots.length - 1 ? setSlot(slot, 'STABLE') : setSlot(slot, 'IMPORTING', from),
-      setSlot(slot, 'NODE', to),
+      index < slots.length - 1 ? clusterSetslotCommand(slot, 'STABLE') : clusterSetslotCommand(slot, 'IMPORTING', from),
+      clusterSetslotCommand(slot, 'NODE', to),
     ]);
     const done = (await this.#pipe.exchange(encodeRespCommands([...commands, ['EXEC']]), commands.length + 1)).at(-1);
     this.#takesGroups = Array.isArray(done);
@@ -60,17 +60,17 @@ export class SlotHandover {
 }
 
 /** Valkey has its replicas confirm each CLUSTER SETSLOT, which cannot wait inside a transaction. */
-export function takesGroups(info: RedisInfo): boolean {
+export function supportsSetslotInMulti(info: RedisInfo): boolean {
   const version = info.get('redis_version');
-  return version !== undefined && !info.has('valkey_version') && isOlder(version, FIRST_UNTRIED);
+  return version !== undefined && !info.has('valkey_version') && isOlderRedisVersion(version, FIRST_UNTRIED);
 }
 
-export function setSlot(slot: number, ...words: readonly string[]): readonly string[] {
+export function clusterSetslotCommand(slot: number, ...words: readonly string[]): readonly string[] {
   return ['CLUSTER', 'SETSLOT', String(slot), ...words];
 }
 
 /** Sends commands that answer OK. Throws what `errorOf` makes of the first other answer. */
-export async function sendAll(
+export async function sendAllExpectingOk(
   pipe: RedisCommandPipe,
   commands: readonly (readonly string[])[],
   errorOf: (refusal: Error) => Error,

@@ -8,18 +8,24 @@ import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
 import { parseDatabaseKeyCounts } from '../../../redis/keys/databases.ts';
 import type { RedisCommandPipe, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { openAt, ownerSeenBy, type NodeSlotView } from './cluster-views.ts';
-import { untilReceiverWins } from './epochs.ts';
-import { SlotHandover, sendAll, setSlot } from './handover.ts';
-import { migrateKeys, type OpenRoute, type MigrationRoute } from './migrate-keys.ts';
-import { moveNatively } from './native/move.ts';
-import type { MigrationPair } from './pairs.ts';
-import { copyWatch } from './receiver-copy.ts';
-import { guardRoom } from './safety/room-guard.ts';
-import { countKeys, groupsOf, loadOf, SlotReader, type SlotKeys } from './slot-keys.ts';
+import { openSlotOnNode, slotOwnerSeenBy, type NodeSlotView } from './cluster-views.ts';
+import { waitForReceiverEpoch } from './epochs.ts';
+import { SlotHandover, sendAllExpectingOk, clusterSetslotCommand } from './handover.ts';
+import { migrateKeys, type ConnectedMigrationRoute, type SlotMigrationRoute } from './migrate-keys.ts';
+import { migrateSlotsAtomically } from './native/move.ts';
+import type { MigrationNodePair } from './pairs.ts';
+import { createReplicaSyncWaiter } from './receiver-copy.ts';
+import { createMigrationMemoryGuard } from './safety/room-guard.ts';
+import {
+  countKeysInSlots,
+  batchSlotsByKeyCount,
+  memoryFootprintOfSlots,
+  SlotKeyReader,
+  type SlotKeys,
+} from './slot-keys.ts';
 
 /** A key of this size stops both servers for so long that the cluster may take them for dead. */
-export const LARGE_BYTES = 50_000_000;
+export const LARGE_KEY_THRESHOLD_BYTES = 50_000_000;
 /** Between two groups the servers answer only short commands, one node at a time. About this share of that time is their clients'. */
 const FREE_SHARE = 0.5;
 /** Longer than the owner itself waits for the receiver. */
@@ -35,7 +41,7 @@ export interface LargeKey {
   readonly isHalf: boolean;
 }
 
-export interface LaneOptions {
+export interface PairMigrationOptions {
   readonly redis: RedisAccess;
   readonly clock: Clock;
   readonly signal: AbortSignal;
@@ -55,42 +61,45 @@ export interface LaneOptions {
   onGroup(): void;
 }
 
-interface Lane extends MigrationRoute {
+interface Lane extends SlotMigrationRoute {
   readonly source: RedisCommandPipe;
   readonly target: RedisCommandPipe;
-  readonly reader: SlotReader;
+  readonly reader: SlotKeyReader;
   readonly handover: SlotHandover;
   readonly signal: AbortSignal;
   /** When the last keys had arrived. */
   sentAtMs: number;
   /** MIGRATE sends keys of the database that its connection has selected. */
-  routeIn(database: number): Promise<OpenRoute>;
+  routeIn(database: number): Promise<ConnectedMigrationRoute>;
 }
 
-export async function moveAlong({ from, to, slots }: MigrationPair, options: LaneOptions): Promise<void> {
+export async function migrateSlotsForPair(
+  { from, to, slots }: MigrationNodePair,
+  options: PairMigrationOptions,
+): Promise<void> {
   const address = from.sees.find(({ id }) => id === to.id);
-  if (address === undefined) throw newsUnderWay(to.id);
+  if (address === undefined) throw slotOwnerChangedError(to.id);
   const { redis, clock, signal, onMoved, onReplaced } = options;
   const ends = { redis, clock, from: from.id, to: to.id };
-  const isOpen = slots.some((slot) => openAt(from, slot) ?? openAt(to, slot));
-  const untilCopied = copyWatch(ends, to, signal);
+  const isOpen = slots.some((slot) => openSlotOnNode(from, slot) ?? openSlotOnNode(to, slot));
+  const untilCopied = createReplicaSyncWaiter(ends, to, signal);
   if (!isOpen) await options.untilContinued().then(untilCopied);
-  await untilReceiverWins(ends, signal);
+  await waitForReceiverEpoch(ends, signal);
   const replicas = to.sees.filter(({ primary, flags }) => primary === to.id && !flags.includes('fail'));
   const mayEvict = options.evicting?.includes(to.id) ?? false;
-  const room = await guardRoom(redis, { ...ends, replicas: replicas.map(({ id }) => id), mayEvict });
-  const route: MigrationRoute = { ...ends, address, room, onMoved, onReplaced };
-  if (!isOpen && (await moveNatively(route, slots, options))) return options.onGroup();
+  const room = await createMigrationMemoryGuard(redis, { ...ends, replicas: replicas.map(({ id }) => id), mayEvict });
+  const route: SlotMigrationRoute = { ...ends, address, room, onMoved, onReplaced };
+  if (!isOpen && (await migrateSlotsAtomically(route, slots, options))) return options.onGroup();
   const silenceMs = options.staying === null ? SILENCE_OF_LARGE_MS : SILENCE_MS;
-  const counts = await countKeys(redis, from.id, slots);
+  const counts = await countKeysInSlots(redis, from.id, slots);
   const connections: { close(): void }[] = [];
   const opened = async <Connection extends { close(): void }>(opening: Promise<Connection>): Promise<Connection> => {
     const connection = await opening;
     connections.push(connection);
     return connection;
   };
-  const routes = new Map<number, OpenRoute>();
-  async function routeIn(database: number): Promise<OpenRoute> {
+  const routes = new Map<number, ConnectedMigrationRoute>();
+  async function routeIn(database: number): Promise<ConnectedMigrationRoute> {
     const access = redis.inDatabase(database);
     const source = routes.get(database)?.source ?? (await opened(access.openPipe(from.id, { silenceMs })));
     return routes.set(database, { ...route, redis: access, database, source }).get(database)!;
@@ -98,18 +107,18 @@ export async function moveAlong({ from, to, slots }: MigrationPair, options: Lan
   try {
     const { source } = await routeIn(0);
     const target = await opened(redis.openPipe(to.id, { silenceMs }));
-    const reader = await opened(SlotReader.open(redis, from.id, { silenceMs, isExact: room.isTight }));
+    const reader = await opened(SlotKeyReader.open(redis, from.id, { silenceMs, isExact: room.isTight }));
     const handover = new SlotHandover(route, target);
     const lane: Lane = { ...route, source, target, reader, signal, routeIn, handover, sentAtMs: performance.now() };
-    for (const group of groupsOf(slots, counts)) {
+    for (const group of batchSlotsByKeyCount(slots, counts)) {
       signal.throwIfAborted();
       await options.untilContinued();
       // An open slot does not wait: clients feel it.
-      if (!group.some((slot) => openAt(from, slot) ?? openAt(to, slot))) await untilCopied();
+      if (!group.some((slot) => openSlotOnNode(from, slot) ?? openSlotOnNode(to, slot))) await untilCopied();
       const found = await reader.keysIn(group);
       if (options.staying !== null) keepLarge([from, to], found, options.staying);
       const going = found.filter(({ slot }) => !options.staying?.has(slot));
-      await room.require(loadOf(going, counts));
+      await room.require(memoryFootprintOfSlots(going, counts));
       await moveGroup(lane, { from, to, slots: group.filter((slot) => !options.staying?.has(slot)) }, going);
       options.onGroup();
       if (options.isEnough()) break;
@@ -120,7 +129,11 @@ export async function moveAlong({ from, to, slots }: MigrationPair, options: Lan
 }
 
 /** No slot of it is open afterwards. */
-async function moveGroup(lane: Lane, { from, to, slots }: MigrationPair, first: readonly SlotKeys[]): Promise<void> {
+async function moveGroup(
+  lane: Lane,
+  { from, to, slots }: MigrationNodePair,
+  first: readonly SlotKeys[],
+): Promise<void> {
   await openSlots(lane, { from, to, slots });
   lane.reader.pace.rested((performance.now() - lane.sentAtMs) * FREE_SHARE);
   for (let found = first; found.length > 0;) {
@@ -132,7 +145,7 @@ async function moveGroup(lane: Lane, { from, to, slots }: MigrationPair, first: 
       );
     lane.sentAtMs = performance.now();
     // It waits before the count: the handover must follow that at once.
-    await untilReceiverWins(lane, lane.signal);
+    await waitForReceiverEpoch(lane, lane.signal);
     found = await lane.reader.keysIn(await slotsWithKeys(lane, [...new Set(found.map(({ slot }) => slot))]));
   }
   // From here on it is the new owner's. It must hear of it first: only an importing node raises its epoch, by which the others believe it.
@@ -143,8 +156,10 @@ async function moveGroup(lane: Lane, { from, to, slots }: MigrationPair, first: 
 
 function keepLarge(ends: readonly NodeSlotView[], found: readonly SlotKeys[], staying: Map<number, LargeKey>): void {
   for (const { slot, keys } of found) {
-    const [large] = keys.filter(({ bytes }) => bytes >= LARGE_BYTES).toSorted((a, b) => b.bytes - a.bytes);
-    const isHalf = ends.some((end) => openAt(end, slot) !== undefined);
+    const [large] = keys
+      .filter(({ bytes }) => bytes >= LARGE_KEY_THRESHOLD_BYTES)
+      .toSorted((a, b) => b.bytes - a.bytes);
+    const isHalf = ends.some((end) => openSlotOnNode(end, slot) !== undefined);
     if (large !== undefined && large.bytes > (staying.get(slot)?.bytes ?? 0))
       staying.set(slot, { slot, isHalf, ...large });
   }
@@ -154,16 +169,17 @@ function keepLarge(ends: readonly NodeSlotView[], found: readonly SlotKeys[], st
  * The receiver first, so that it takes clients before anybody is sent to it. A mark that names a node which has lost the slot since is taken away;
  * the receiver must then hear who owns it now, which it does not believe while the mark is there.
  */
-async function openSlots(lane: Lane, { from, to, slots }: MigrationPair): Promise<void> {
+async function openSlots(lane: Lane, { from, to, slots }: MigrationNodePair): Promise<void> {
   const stale = slots.filter((slot) => {
-    const open = openAt(to, slot);
+    const open = openSlotOnNode(to, slot);
     return open !== undefined && (open.kind !== 'importing' || open.peer !== from.id);
   });
   if (stale.length > 0) {
     await tell(lane, 'to', stale, 'STABLE');
-    throw newsUnderWay(to.id);
+    throw slotOwnerChangedError(to.id);
   }
-  if (slots.some((slot) => !openAt(to, slot) && ownerSeenBy(to, slot) !== from.id)) throw newsUnderWay(to.id);
+  if (slots.some((slot) => !openSlotOnNode(to, slot) && slotOwnerSeenBy(to, slot) !== from.id))
+    throw slotOwnerChangedError(to.id);
   await tell(lane, 'to', slots, 'IMPORTING', from.id);
   await tell(lane, 'from', slots, 'MIGRATING', to.id);
 }
@@ -177,19 +193,19 @@ async function slotsWithKeys({ redis, from, reader }: Lane, slots: readonly numb
   ]);
   const isPrimary = Array.isArray(role) && String(role[0]) === 'master';
   if (!isPrimary || keyspace instanceof Error || counts.some((count) => typeof count !== 'number'))
-    throw newsUnderWay(from);
+    throw slotOwnerChangedError(from);
   // A client may have begun to use another database since the move started. Keys left there would be deleted at the handover.
   const databases = parseDatabaseKeyCounts([String(keyspace)]).map(({ database }) => database);
   await reader.include(databases);
-  const inAll = databases.some((database) => database !== 0) ? await countKeys(redis, from, slots) : undefined;
+  const inAll = databases.some((database) => database !== 0) ? await countKeysInSlots(redis, from, slots) : undefined;
   return slots.filter((slot, index) => (inAll?.get(slot) ?? counts[index]) !== 0);
 }
 
 /** `CLUSTER SETSLOT` for each of them. Throws the first refusal. */
 function tell(lane: Lane, end: 'from' | 'to', slots: readonly number[], ...words: string[]): Promise<void> {
-  const commands = slots.map((slot) => setSlot(slot, ...words));
+  const commands = slots.map((slot) => clusterSetslotCommand(slot, ...words));
   const pipe = end === 'from' ? lane.source : lane.target;
-  return sendAll(pipe, commands, (refusal) => toRedisError(refusal, lane.redis.endpoint(lane[end])));
+  return sendAllExpectingOk(pipe, commands, (refusal) => toRedisError(refusal, lane.redis.endpoint(lane[end])));
 }
 
-export const newsUnderWay = (node: string) => appError('conflict', 'redis.slots-changed-hands', { node });
+export const slotOwnerChangedError = (node: string) => appError('conflict', 'redis.slots-changed-hands', { node });

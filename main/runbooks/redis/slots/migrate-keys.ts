@@ -7,9 +7,9 @@ import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { toRedisError } from '../../../redis/errors.ts';
 import type { RedisCommandPipe, RedisAccess, RedisEndpoint } from '../../../redis/redis-access.ts';
-import type { MigrationPace, KeyBatch } from './pace.ts';
-import type { RoomGuard } from './safety/room-guard.ts';
-import { loadOfKeys } from './slot-keys.ts';
+import type { KeyMigrationThrottle, KeyBatch } from './pace.ts';
+import type { MigrationMemoryGuard } from './safety/room-guard.ts';
+import { memoryFootprintOfKeys } from './slot-keys.ts';
 
 /** The owner waits so long for a word of the other server, and answers nobody meanwhile. It must not be taken for dead. */
 const SILENCE_MS = 1000;
@@ -19,14 +19,14 @@ const MIN_BYTES_PER_MS = 5000;
 const REST_AFTER_SILENCE = 4;
 const LONGEST_REST_MS = 10_000;
 
-export interface MigrationRoute {
+export interface SlotMigrationRoute {
   readonly redis: RedisAccess;
   readonly clock: Clock;
   readonly from: string;
   readonly to: string;
   /** Where `from` reaches `to`: it makes the connection, not the console. */
   readonly address: RedisEndpoint;
-  readonly room: RoomGuard;
+  readonly room: MigrationMemoryGuard;
   /** Says how many more keys have arrived, and what they take; null: nobody has looked. */
   onMoved(keys: number, bytes: number | null): void;
   /** The key was on both nodes with different values. The owner's value stays, because clients wrote only there meanwhile. */
@@ -34,7 +34,7 @@ export interface MigrationRoute {
 }
 
 /** With a connection to the owner on which nothing else waits. It and `redis` have selected `database`. */
-export interface OpenRoute extends MigrationRoute {
+export interface ConnectedMigrationRoute extends SlotMigrationRoute {
   readonly source: RedisCommandPipe;
   readonly database: number;
 }
@@ -43,10 +43,14 @@ export interface OpenRoute extends MigrationRoute {
  * Sends these keys once. Keys that clients made on the owner meanwhile are for the next call. One command after the other: the owner answers all that
  * have arrived before it looks at anybody else.
  */
-export async function migrateKeys(route: OpenRoute, slots: Iterable<KeyBatch>, pace: MigrationPace): Promise<void> {
+export async function migrateKeys(
+  route: ConnectedMigrationRoute,
+  slots: Iterable<KeyBatch>,
+  pace: KeyMigrationThrottle,
+): Promise<void> {
   for (const load of pace.loadsOf(slots)) {
     const keys = load.flat();
-    await route.room.recheck(loadOfKeys(keys));
+    await route.room.recheck(memoryFootprintOfKeys(keys));
     const beganMs = performance.now();
     const faults = await send(route, load);
     const tookMs = performance.now() - beganMs;
@@ -63,21 +67,21 @@ export async function migrateKeys(route: OpenRoute, slots: Iterable<KeyBatch>, p
 }
 
 /** Keys that are on both sides. Those of the parcel that have travelled before its error are none any more. */
-async function sendOneByOne(route: OpenRoute, keys: KeyBatch, first: string): Promise<void> {
+async function sendOneByOne(route: ConnectedMigrationRoute, keys: KeyBatch, first: string): Promise<void> {
   if (!/BUSYKEY/.test(first)) throw refused(route, first);
   for (const each of keys) {
     const [fault = null] = await send(route, [[each]]);
     if (fault === null) continue;
     if (!/BUSYKEY/.test(fault)) throw refused(route, fault);
-    if (!(await isSame(route, each.key))) route.onReplaced(each.key);
+    if (!(await isKeyEqualOnBothNodes(route, each.key))) route.onReplaced(each.key);
     const [second = null] = await send(route, [[each]], ['REPLACE']);
     if (second !== null) throw refused(route, second);
   }
 }
 
 /** `from` owns the slot; `to` is importing it. */
-export async function isSame(
-  { redis, from, to }: Pick<MigrationRoute, 'redis' | 'from' | 'to'>,
+export async function isKeyEqualOnBothNodes(
+  { redis, from, to }: Pick<SlotMigrationRoute, 'redis' | 'from' | 'to'>,
   key: Buffer,
 ): Promise<boolean> {
   const [[own = null], [, other = null]] = await Promise.all([
@@ -88,7 +92,7 @@ export async function isSame(
 }
 
 /** The words of MIGRATE by which the other server lets `from` in. */
-export function loginFor(redis: RedisAccess, from: string): readonly string[] {
+export function migrateAuthArgs(redis: RedisAccess, from: string): readonly string[] {
   const { username, password } = redis.socketOptions(from);
   if (password === null) return [];
   return username === null ? ['AUTH', password] : ['AUTH2', username, password];
@@ -96,11 +100,11 @@ export function loginFor(redis: RedisAccess, from: string): readonly string[] {
 
 /** What the server says of each parcel; null: done, also where all of its keys have expired meanwhile. */
 async function send(
-  { redis, from, address, source, database }: OpenRoute,
+  { redis, from, address, source, database }: ConnectedMigrationRoute,
   load: readonly KeyBatch[],
   options: readonly string[] = [],
 ): Promise<readonly (string | null)[]> {
-  const login = loginFor(redis, from);
+  const login = migrateAuthArgs(redis, from);
   const commands = load.map((keys) => {
     const silenceMs = SILENCE_MS + keys.reduce((sum, { bytes }) => sum + bytes, 0) / MIN_BYTES_PER_MS;
     const place = [address.host, String(address.port), '', String(database), String(Math.ceil(silenceMs))];
@@ -111,7 +115,7 @@ async function send(
 }
 
 /** After a lost answer (IOERR) the key is on its old place or on both, never nowhere. */
-function refused({ redis, from, to }: MigrationRoute, fault: string): AppError {
+function refused({ redis, from, to }: SlotMigrationRoute, fault: string): AppError {
   if (/OOM|maxmemory/.test(fault))
     return appError('limited', 'redis.no-room-for-keys', { to: formatAddress(redis.endpoint(to)) });
   const [, ofReceiver] = /replied with error: (.*)/.exec(fault) ?? [];

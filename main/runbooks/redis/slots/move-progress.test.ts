@@ -2,13 +2,13 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Clock } from '../../../../shared/clock.ts';
 import type { ReportedProgress } from '../../../runbook/progress.ts';
-import { createMoveProgress } from './move-progress.ts';
+import { createSlotMoveProgress } from './move-progress.ts';
 
-function progressOf(expected: Parameters<typeof createMoveProgress>[0]) {
+function progressOf(expected: Parameters<typeof createSlotMoveProgress>[0]) {
   let nowMs = 0;
   const told: ReportedProgress[] = [];
   const clock: Clock = { now: () => nowMs, sleep: async () => undefined };
-  const moved = createMoveProgress(expected, { clock, progress: (progress) => void told.push(progress) });
+  const moved = createSlotMoveProgress(expected, { clock, progress: (progress) => void told.push(progress) });
   const after = (ms: number, keys: number, bytes: number | null): void => {
     nowMs += ms;
     moved.moved(keys, bytes);

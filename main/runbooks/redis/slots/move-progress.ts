@@ -3,12 +3,12 @@
 import type { Clock } from '../../../../shared/clock.ts';
 import { text, type Text } from '../../../../shared/text.ts';
 import type { ReportedProgress } from '../../../runbook/progress.ts';
-import type { ExpectedLoad } from './expected-load.ts';
+import type { MigrationSizeEstimate } from './expected-load.ts';
 
 /** Keys travel a few at a time. Nobody reads faster than this. */
 const TELL_EVERY_MS = 100;
 
-export interface MoveProgress {
+export interface SlotMoveProgress {
   readonly keys: number;
   /** `bytes`: null where only the servers know which keys have gone. */
   moved(keys: number, bytes: number | null): void;
@@ -16,10 +16,10 @@ export interface MoveProgress {
   summary(): Text;
 }
 
-export function createMoveProgress(
-  { keys: expected, bytesPerKey }: ExpectedLoad,
+export function createSlotMoveProgress(
+  { keys: expected, bytesPerKey }: MigrationSizeEstimate,
   { progress, clock }: { readonly progress: (progress: ReportedProgress) => void; readonly clock: Clock },
-): MoveProgress {
+): SlotMoveProgress {
   let keys = 0;
   let bytes = 0;
   let isEstimate = false;

@@ -3,18 +3,25 @@
 
 import { hasSlot } from '../../../../shared/slots.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { clusterWords, openAt, ownerOf, ownerSeenBy, presentPrimary, type ClusterWords } from './cluster-views.ts';
-import { closeUntouched } from './close-untouched.ts';
-import { moveAlong, type LaneOptions, type LargeKey } from './lane.ts';
-import { apart, pairsOf, type WantedMove } from './pairs.ts';
-import { removeCopies, rewriteLogs } from './remove-copies.ts';
+import {
+  readClusterSlotViews,
+  openSlotOnNode,
+  findSlotOwner,
+  slotOwnerSeenBy,
+  currentShardPrimary,
+  type ClusterSlotViews,
+} from './cluster-views.ts';
+import { closeUnmigratedSlots } from './close-untouched.ts';
+import { migrateSlotsForPair, type PairMigrationOptions, type LargeKey } from './lane.ts';
+import { disjointNodePairs, groupMovesByNodePair, type SlotMoveRequest } from './pairs.ts';
+import { removeStrayKeyCopies, rewriteAofAfterSlotMove } from './remove-copies.ts';
 import { AppError } from '../../../../shared/errors.ts';
 
-export const LOOK_AGAIN_MS = 200;
+export const SLOT_MOVE_POLL_INTERVAL_MS = 200;
 /** An election, or news that has to reach all nodes, takes at most this long. */
-export const PATIENCE_MS = 60_000;
+export const SLOT_MOVE_STALL_TIMEOUT_MS = 60_000;
 
-export interface MoveOptions extends Omit<LaneOptions, 'staying' | 'isEnough' | 'onGroup'> {
+export interface MoveSlotsOptions extends Omit<PairMigrationOptions, 'staying' | 'isEnough' | 'onGroup'> {
   /** Their slots come last. Else a slot that holds one stays where it is, unless it is half moved. */
   readonly movesLarge: boolean;
   /** Without it, a half-moved slot with a large key is moved to its end. */
@@ -27,7 +34,10 @@ export interface MoveOptions extends Omit<LaneOptions, 'staying' | 'isEnough' | 
  * Rejects when the cluster gives it nothing to do for a minute, or refuses. What is moved stays moved; a slot of which some keys have moved stays
  * open, and the next run goes on with it.
  */
-export async function moveSlots(wanted: readonly WantedMove[], options: MoveOptions): Promise<readonly LargeKey[]> {
+export async function moveSlots(
+  wanted: readonly SlotMoveRequest[],
+  options: MoveSlotsOptions,
+): Promise<readonly LargeKey[]> {
   try {
     const staying = new Map<number, LargeKey>();
     await moveAll(wanted, staying, options);
@@ -42,15 +52,15 @@ export async function moveSlots(wanted: readonly WantedMove[], options: MoveOpti
     return [...staying.values()].filter((large) => !going.includes(large));
   } catch (error) {
     const slots = wanted.map(({ slot }) => slot);
-    await closeUntouched(options.redis, slots).catch(() => undefined); // what went wrong first says more
+    await closeUnmigratedSlots(options.redis, slots).catch(() => undefined); // what went wrong first says more
     throw error;
   }
 }
 
 async function moveAll(
-  wanted: readonly WantedMove[],
+  wanted: readonly SlotMoveRequest[],
   staying: Map<number, LargeKey> | null,
-  options: MoveOptions,
+  options: MoveSlotsOptions,
 ): Promise<void> {
   const { redis, clock, signal } = options;
   let movedAtMs = clock.now();
@@ -62,23 +72,23 @@ async function moveAll(
   };
   for (let left = wanted; ;) {
     const beganMs = clock.now();
-    const words = await clusterWords(redis, signal);
+    const words = await readClusterSlotViews(redis, signal);
     left = left.filter((move) => !staying?.has(move.slot) && !isDone(words, move));
     if (left.length === 0) break;
-    const all = pairsOf(words, left);
-    const pairs = apart(all);
+    const all = groupMovesByNodePair(words, left);
+    const pairs = disjointNodePairs(all);
     let isOver = false;
     const isEnough = (): boolean => isOver && pairs.length < all.length;
     const lane = { ...options, staying, onGroup, onMoved, isEnough };
     const results = await Promise.allSettled(
-      pairs.map((pair) => moveAlong(pair, lane).finally(() => void (isOver = true))),
+      pairs.map((pair) => migrateSlotsForPair(pair, lane).finally(() => void (isOver = true))),
     );
     const failure = results.find((result) => result.status === 'rejected');
     const why: unknown = failure?.reason;
-    if (isFinal(why)) throw why;
+    if (isNonRetryableError(why)) throw why;
     // Counted from when it began: servers may move a slot for long, and what breaks then is tried again.
-    if (beganMs - movedAtMs > PATIENCE_MS) throw why ?? noWay(left[0]!.slot);
-    if (failure !== undefined || pairs.length === 0) await clock.sleep(LOOK_AGAIN_MS, signal);
+    if (beganMs - movedAtMs > SLOT_MOVE_STALL_TIMEOUT_MS) throw why ?? noWay(left[0]!.slot);
+    if (failure !== undefined || pairs.length === 0) await clock.sleep(SLOT_MOVE_POLL_INTERVAL_MS, signal);
   }
   // The marks of a slot that stays half moved lead clients to its keys.
   await clearUp(
@@ -88,20 +98,20 @@ async function moveAll(
 }
 
 /** True if the wanted node owns it. */
-function isDone(words: ClusterWords, { slot, to }: WantedMove): boolean {
-  const receiver = presentPrimary(words, to.id, to.replicas);
-  return receiver !== undefined && ownerOf(words, slot)?.id === receiver.id;
+function isDone(words: ClusterSlotViews, { slot, to }: SlotMoveRequest): boolean {
+  const receiver = currentShardPrimary(words, to.id, to.replicas);
+  return receiver !== undefined && findSlotOwner(words, slot)?.id === receiver.id;
 }
 
 /** Each node is asked once more for what is left: marks of a mover that died or of a node that was away, and copies. */
-async function clearUp(wanted: readonly WantedMove[], options: MoveOptions): Promise<void> {
+async function clearUp(wanted: readonly SlotMoveRequest[], options: MoveSlotsOptions): Promise<void> {
   const { redis, signal } = options;
-  const words = await clusterWords(redis, signal);
-  await removeCopies(redis, words, wanted);
+  const words = await readClusterSlotViews(redis, signal);
+  await removeStrayKeyCopies(redis, words, wanted);
   const slots = new Set(wanted.map(({ slot }) => slot));
   for (const node of words.primaries)
     for (const { slot, kind } of node.self.open) {
-      const owner = ownerOf(words, slot);
+      const owner = findSlotOwner(words, slot);
       if (!slots.has(slot) || owner === undefined) continue;
       // A node that hears who owns the slot forgets that it was sending it, but not that it was waiting for it.
       const isDone = owner.id === node.id || kind === 'importing';
@@ -109,29 +119,29 @@ async function clearUp(wanted: readonly WantedMove[], options: MoveOptions): Pro
         ['CLUSTER', 'SETSLOT', String(slot), ...(isDone ? ['STABLE'] : ['NODE', owner.id])],
       ]);
     }
-  await rewriteLogs(options, words, wanted);
+  await rewriteAofAfterSlotMove(options, words, wanted);
 }
 
 const noWay = (slot: number) => appError('unreachable', 'redis.slot-has-no-owner', { slot: String(slot) });
 
 /** A refusal that no waiting mends. */
-export function isFinal(error: unknown): boolean {
+export function isNonRetryableError(error: unknown): boolean {
   return (
     error instanceof AppError && ['cancelled', 'denied', 'limited', 'unsupported', 'internal'].includes(error.code)
   );
 }
 
-export function isMoved(words: ClusterWords, { slot, to }: WantedMove): boolean {
-  const receiver = presentPrimary(words, to.id, to.replicas);
+export function isSlotMoved(words: ClusterSlotViews, { slot, to }: SlotMoveRequest): boolean {
+  const receiver = currentShardPrimary(words, to.id, to.replicas);
   return (
     receiver !== undefined &&
     hasSlot(receiver.self.ranges, slot) &&
-    words.primaries.every((node) => !openAt(node, slot))
+    words.primaries.every((node) => !openSlotOnNode(node, slot))
   );
 }
 
 /** True if every primary sends clients to the new owner. News of it takes seconds. */
-export function isAgreed(words: ClusterWords, { slot, to }: WantedMove): boolean {
-  const receiver = presentPrimary(words, to.id, to.replicas);
-  return words.primaries.every((node) => ownerSeenBy(node, slot) === receiver?.id);
+export function isSlotOwnerAgreed(words: ClusterSlotViews, { slot, to }: SlotMoveRequest): boolean {
+  const receiver = currentShardPrimary(words, to.id, to.replicas);
+  return words.primaries.every((node) => slotOwnerSeenBy(node, slot) === receiver?.id);
 }

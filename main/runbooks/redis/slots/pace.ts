@@ -35,7 +35,7 @@ export interface SizedKey {
 /** Keys of one slot, which is all that one command takes. */
 export type KeyBatch = readonly SizedKey[];
 
-export class MigrationPace {
+export class KeyMigrationThrottle {
   readonly #wayMs: number;
   readonly #standstillMs: number;
   #bytesPerMs = FIRST_BYTES_PER_MS;
@@ -104,14 +104,14 @@ export class MigrationPace {
 }
 
 /** Measures the way to that server first. */
-export async function paceAt(pipe: KeyScanPipe): Promise<MigrationPace> {
+export async function createKeyMigrationThrottle(pipe: KeyScanPipe): Promise<KeyMigrationThrottle> {
   const took: number[] = [];
   for (let turn = 0; turn < 3; turn += 1) {
     const beganMs = performance.now();
     await pipe.countsOf([0]);
     took.push(performance.now() - beganMs);
   }
-  return new MigrationPace(Math.min(...took));
+  return new KeyMigrationThrottle(Math.min(...took));
 }
 
 const weightOf = (keys: KeyBatch): number => keys.reduce((sum, { bytes }) => sum + bytes + KEY_BYTES, 0);

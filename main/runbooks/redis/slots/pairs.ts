@@ -1,8 +1,8 @@
 // Which node sends which slots to which, and who may do so at the same time.
 
-import { ownerOf, presentPrimary, type ClusterWords, type NodeSlotView } from './cluster-views.ts';
+import { findSlotOwner, currentShardPrimary, type ClusterSlotViews, type NodeSlotView } from './cluster-views.ts';
 
-export interface WantedMove {
+export interface SlotMoveRequest {
   readonly slot: number;
   readonly to: MigrationReceiver;
 }
@@ -13,18 +13,21 @@ export interface MigrationReceiver {
   readonly replicas: readonly string[];
 }
 
-export interface MigrationPair {
+export interface MigrationNodePair {
   readonly from: NodeSlotView;
   readonly to: NodeSlotView;
   readonly slots: readonly number[];
 }
 
 /** Slots without an owner or a receiver wait. */
-export function pairsOf(words: ClusterWords, left: readonly WantedMove[]): readonly MigrationPair[] {
+export function groupMovesByNodePair(
+  words: ClusterSlotViews,
+  left: readonly SlotMoveRequest[],
+): readonly MigrationNodePair[] {
   const pairs = new Map<string, { from: NodeSlotView; to: NodeSlotView; slots: number[] }>();
   for (const { slot, to } of left) {
-    const from = ownerOf(words, slot);
-    const receiver = presentPrimary(words, to.id, to.replicas);
+    const from = findSlotOwner(words, slot);
+    const receiver = currentShardPrimary(words, to.id, to.replicas);
     if (from === undefined || receiver === undefined || from.id === receiver.id) continue;
     const name = `${from.id} ${receiver.id}`;
     const pair = pairs.get(name) ?? { from, to: receiver, slots: [] };
@@ -35,7 +38,7 @@ export function pairsOf(words: ClusterWords, left: readonly WantedMove[]): reado
 }
 
 /** As many as have no node in common, the longest first: no server does two things at a time. */
-export function apart(pairs: readonly MigrationPair[]): readonly MigrationPair[] {
+export function disjointNodePairs(pairs: readonly MigrationNodePair[]): readonly MigrationNodePair[] {
   const busy = new Set<string>();
   return pairs
     .toSorted((a, b) => b.slots.length - a.slots.length)

@@ -7,50 +7,50 @@ import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { RedisReading } from '../../../redis/redis-access.ts';
 import type { PlanDraft } from '../../../runbook/runbook.ts';
-import { offer } from '../../parts.ts';
-import type { WantedMove } from './pairs.ts';
-import type { WithImpact } from '../parity/findings.ts';
+import { runbookOffer } from '../../parts.ts';
+import type { SlotMoveRequest } from './pairs.ts';
+import type { WithClientImpactPolicy } from '../parity/findings.ts';
 
-export interface SlotsNode {
+export interface SlotMoveNode {
   readonly id: string;
   /** `host:port` */
   readonly label: string;
   readonly replicas: readonly string[];
 }
 
-export interface PlannedMove {
-  readonly from: SlotsNode;
-  readonly to: SlotsNode;
+export interface PlannedSlotMove {
+  readonly from: SlotMoveNode;
+  readonly to: SlotMoveNode;
   readonly ranges: readonly SlotRange[];
   readonly keys: number;
 }
 
-export interface MoveData extends WithImpact {
-  readonly moves: readonly PlannedMove[];
+export interface SlotMovePlanData extends WithClientImpactPolicy {
+  readonly moves: readonly PlannedSlotMove[];
   readonly movesLarge: boolean;
   /** The receivers that evict already, with their replicas. Journals of older versions lack it. */
   readonly evicting?: readonly string[];
 }
 
 /** Always in the same order: a plan is made again before it runs, and must be the same. */
-export function ownersOf(reading: RedisReading): readonly RedisNode[] {
+export function sortedClusterPrimaries(reading: RedisReading): readonly RedisNode[] {
   if (reading.summary.mode !== 'cluster') throw appError('unsupported', 'redis.server-not-part-redis-cluster');
   return Object.values(reading.nodes)
     .filter(({ role, presence }) => role === 'primary' && presence === 'live')
     .toSorted((a, b) => (a.id < b.id ? -1 : 1));
 }
 
-export function slotsNode(reading: RedisReading, node: RedisNode): SlotsNode {
+export function toSlotMoveNode(reading: RedisReading, node: RedisNode): SlotMoveNode {
   const replicas = Object.values(reading.nodes).filter(({ primary }) => primary === node.id);
   return { id: node.id, label: formatAddress(node), replicas: replicas.map(({ id }) => id) };
 }
 
-export function wantedOf({ moves }: MoveData): readonly WantedMove[] {
+export function toSlotMoveRequests({ moves }: SlotMovePlanData): readonly SlotMoveRequest[] {
   return moves.flatMap(({ to, ranges }) => slotsIn(ranges).map((slot) => ({ slot, to })));
 }
 
 /** Every node that gives or takes, with its slots before and after. */
-export function draftOf(reading: RedisReading, data: MoveData): PlanDraft<MoveData> {
+export function slotMovePlanDraft(reading: RedisReading, data: SlotMovePlanData): PlanDraft<SlotMovePlanData> {
   const ids = new Set(data.moves.flatMap(({ from, to }) => [from.id, to.id]));
   const total = data.moves.reduce((sum, { ranges }) => sum + countSlots(ranges), 0);
   const changes = [...ids].map((id) => {
@@ -88,7 +88,7 @@ export function draftOf(reading: RedisReading, data: MoveData): PlanDraft<MoveDa
       ...emptied.map((node) => text('warning.emptied', { node: formatAddress(node) })),
     ],
     wayBack: text('wayBack'),
-    next: emptied.map((node) => offer('remove', 'redis.remove-node', { node: formatAddress(node) })),
+    next: emptied.map((node) => runbookOffer('remove', 'redis.remove-node', { node: formatAddress(node) })),
     data,
   };
 }

@@ -7,7 +7,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { numericInfoField, parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { NodeSlotView } from './cluster-views.ts';
-import type { MigrationRoute } from './migrate-keys.ts';
+import type { SlotMigrationRoute } from './migrate-keys.ts';
 
 const ANSWER_MS = 2000;
 const LOOK_AGAIN_MS = 5;
@@ -18,8 +18,8 @@ const PATIENCE_MS = 5000;
  * The function resolves when a replica has all that the receiver has now, or when it has none that could take over. A replica that does not answer
  * is not asked again. It rejects with `conflict` where all stay behind.
  */
-export function copyWatch(
-  { redis, clock }: Pick<MigrationRoute, 'redis' | 'clock'>,
+export function createReplicaSyncWaiter(
+  { redis, clock }: Pick<SlotMigrationRoute, 'redis' | 'clock'>,
   receiver: NodeSlotView,
   signal: AbortSignal,
 ): () => Promise<void> {

@@ -6,24 +6,24 @@ import type { Clock } from '../../../../shared/clock.ts';
 import { slotsIn } from '../../../../shared/slots.ts';
 import { parseInfo } from '../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../redis/redis-access.ts';
-import { isOlder } from '../nodes/outsider.ts';
-import { clusterWords, ownerOf, type ClusterWords } from './cluster-views.ts';
-import type { WantedMove } from './pairs.ts';
-import { countKeys, databasesOf, keysInSlot } from './slot-keys.ts';
+import { isOlderRedisVersion } from '../nodes/outsider.ts';
+import { readClusterSlotViews, findSlotOwner, type ClusterSlotViews } from './cluster-views.ts';
+import type { SlotMoveRequest } from './pairs.ts';
+import { countKeysInSlots, usedDatabaseNumbers, keysInSlot } from './slot-keys.ts';
 
-export async function removeCopies(
+export async function removeStrayKeyCopies(
   redis: RedisAccess,
-  words: ClusterWords,
-  wanted: readonly WantedMove[],
+  words: ClusterSlotViews,
+  wanted: readonly SlotMoveRequest[],
 ): Promise<void> {
   for (const { id } of words.primaries) {
     const slots = wanted.flatMap(({ slot, to }) => {
       const family = [to.id, ...to.replicas];
-      const owner = ownerOf(words, slot)?.id;
+      const owner = findSlotOwner(words, slot)?.id;
       return owner !== undefined && owner !== id && family.includes(id) && family.includes(owner) ? [slot] : [];
     });
-    const copied = [...(await countKeys(redis, id, slots))].filter(([, keys]) => keys > 0).map(([slot]) => slot);
-    for (const slot of copied) await removeAll(redis, { node: id, slot, owner: ownerOf(words, slot)!.id });
+    const copied = [...(await countKeysInSlots(redis, id, slots))].filter(([, keys]) => keys > 0).map(([slot]) => slot);
+    for (const slot of copied) await removeAll(redis, { node: id, slot, owner: findSlotOwner(words, slot)!.id });
   }
 }
 
@@ -34,7 +34,7 @@ async function removeAll(
   // Only a node that is importing a slot may touch keys of it.
   await redis.command(node, ['CLUSTER', 'SETSLOT', String(slot), 'IMPORTING', owner]);
   try {
-    for (const database of await databasesOf(redis, node)) {
+    for (const database of await usedDatabaseNumbers(redis, node)) {
       const access = redis.inDatabase(database);
       const keys = await keysInSlot(access, node, slot);
       if (keys.length === 0) continue;
@@ -61,12 +61,17 @@ interface Reach {
  * Where a receiver and its former replica are both primaries now, each writes its AOF anew. Else the one that lost slots would load their keys
  * again at its next start, with their old values. A node that refuses is left to the repair of slots, which knows such copies.
  */
-export async function rewriteLogs(reach: Reach, words: ClusterWords, wanted: readonly WantedMove[]): Promise<void> {
+export async function rewriteAofAfterSlotMove(
+  reach: Reach,
+  words: ClusterSlotViews,
+  wanted: readonly SlotMoveRequest[],
+): Promise<void> {
   const owners = new Set(words.primaries.filter(({ self }) => self.ranges.length > 0).map(({ id }) => id));
   const families = new Map(wanted.map(({ to }) => [to.id, [to.id, ...to.replicas].filter((id) => owners.has(id))]));
   for (const id of [...families.values()].filter(({ length }) => length > 1).flat()) {
     const info = parseInfo(String(await reach.redis.command(id, ['INFO']).catch(() => '')));
-    if (info.get('aof_enabled') !== '1' || !isOlder(info.get('redis_version') ?? '', LOGS_DELETIONS)) continue;
+    if (info.get('aof_enabled') !== '1' || !isOlderRedisVersion(info.get('redis_version') ?? '', LOGS_DELETIONS))
+      continue;
     await tryAWhile(reach, () => hasDropped(reach, id));
     await tryAWhile(reach, () => askToRewrite(reach, id));
   }
@@ -79,9 +84,9 @@ async function tryAWhile({ clock, signal }: Reach, isOver: () => Promise<boolean
 
 /** A node deletes the keys when it hears that their slots are another node's. */
 async function hasDropped({ redis, signal }: Reach, id: string): Promise<boolean> {
-  const words = await clusterWords(redis, signal);
+  const words = await readClusterSlotViews(redis, signal);
   const claimed = slotsIn(words.primaries.find((node) => node.id === id)?.self.ranges ?? []);
-  return claimed.every((slot) => ownerOf(words, slot)?.id === id);
+  return claimed.every((slot) => findSlotOwner(words, slot)?.id === id);
 }
 
 /** Returns false while another rewrite is under way: that one may have begun before the keys went. */

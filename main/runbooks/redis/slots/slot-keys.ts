@@ -3,10 +3,10 @@
 import { databasesInUse } from '../../../redis/keys/databases.ts';
 import type { PackedKeyNames } from '../../../redis/keys/key-names.ts';
 import type { KeyScanPipe, RedisPipeOptions, RedisAccess, RedisCommand } from '../../../redis/redis-access.ts';
-import { paceAt, type MigrationPace, type KeyBatch } from './pace.ts';
+import { createKeyMigrationThrottle, type KeyMigrationThrottle, type KeyBatch } from './pace.ts';
 
 /** At most so many slots are open between two nodes at a time. Commands on several keys of an open slot may get TRYAGAIN. */
-export const OPEN_AT_ONCE = 32;
+export const MAX_MIGRATING_SLOTS = 32;
 /** Of a group that has more, the keys are read and held bit by bit. */
 const KEYS_AT_ONCE = 5000;
 const KEYS_A_SLOT = 100_000;
@@ -21,20 +21,20 @@ export function sumOf(numbers: Iterable<number>): number {
 }
 
 /** Database 0, and the others that hold keys. */
-export async function databasesOf(redis: RedisAccess, node: string): Promise<readonly number[]> {
+export async function usedDatabaseNumbers(redis: RedisAccess, node: string): Promise<readonly number[]> {
   const used = await databasesInUse(redis, [{ id: node }]);
   return [...new Set([0, ...used.map(({ database }) => database)])];
 }
 
 /** Keys in each of these slots, in all databases, by the node's own count. */
-export async function countKeys(
+export async function countKeysInSlots(
   redis: RedisAccess,
   node: string,
   slots: readonly number[],
 ): Promise<ReadonlyMap<number, number>> {
   const totals = new Map(slots.map((slot) => [slot, 0]));
   if (slots.length === 0) return totals;
-  for (const database of await databasesOf(redis, node)) {
+  for (const database of await usedDatabaseNumbers(redis, node)) {
     const pipe = await redis.inDatabase(database).openKeyPipe(node, 'primary');
     const counts = await pipe.countsOf(slots).finally(() => pipe.close());
     for (const [index, slot] of slots.entries()) totals.set(slot, totals.get(slot)! + counts[index]!);
@@ -49,7 +49,7 @@ export async function keysInSlot(redis: RedisAccess, node: string, slot: number)
   return Array.isArray(reply) ? reply.filter((key) => Buffer.isBuffer(key)) : [];
 }
 
-export function groupsOf(
+export function batchSlotsByKeyCount(
   slots: readonly number[],
   counts: ReadonlyMap<number, number>,
 ): readonly (readonly number[])[] {
@@ -58,7 +58,7 @@ export function groupsOf(
   for (const slot of slots) {
     const count = counts.get(slot) ?? 0;
     const group = groups.at(-1);
-    if (group === undefined || group.length === OPEN_AT_ONCE || keys + count > KEYS_AT_ONCE) {
+    if (group === undefined || group.length === MAX_MIGRATING_SLOTS || keys + count > KEYS_AT_ONCE) {
       groups.push([slot]);
       keys = count;
     } else {
@@ -77,12 +77,12 @@ export interface SlotKeys {
 }
 
 /** What keys will take at their receiver. */
-export interface Load {
+export interface KeyMemoryFootprint {
   readonly bytes: number;
   readonly largest: number;
 }
 
-export function loadOfKeys(keys: KeyBatch): Load {
+export function memoryFootprintOfKeys(keys: KeyBatch): KeyMemoryFootprint {
   let [bytes, largest] = [0, 0];
   for (const key of keys) {
     bytes += key.bytes + KEY_OVERHEAD_BYTES;
@@ -91,7 +91,7 @@ export function loadOfKeys(keys: KeyBatch): Load {
   return { bytes, largest };
 }
 
-export function totalOf(loads: readonly Load[]): Load {
+export function sumMemoryFootprints(loads: readonly KeyMemoryFootprint[]): KeyMemoryFootprint {
   return {
     bytes: sumOf(loads.map(({ bytes }) => bytes)),
     largest: Math.max(0, ...loads.map(({ largest }) => largest)),
@@ -99,32 +99,35 @@ export function totalOf(loads: readonly Load[]): Load {
 }
 
 /** A slot with more keys than one listing holds is scaled up to its count. */
-export function loadOf(found: readonly SlotKeys[], counts: ReadonlyMap<number, number>): Load {
-  return totalOf(
+export function memoryFootprintOfSlots(
+  found: readonly SlotKeys[],
+  counts: ReadonlyMap<number, number>,
+): KeyMemoryFootprint {
+  return sumMemoryFootprints(
     found.map(({ slot, keys }) => {
-      const { bytes, largest } = loadOfKeys(keys);
+      const { bytes, largest } = memoryFootprintOfKeys(keys);
       const scale = keys.length < KEYS_A_SLOT ? 1 : Math.max(1, (counts.get(slot) ?? 0) / keys.length);
       return { bytes: bytes * scale, largest };
     }),
   );
 }
 
-export interface ReaderOptions extends RedisPipeOptions {
+export interface SlotKeyReaderOptions extends RedisPipeOptions {
   /** True: collections are sized by thousands of their elements instead of five, which takes the server longer. */
   readonly isExact: boolean;
 }
 
 /** Lists and sizes the keys of slots, in portions small enough that the node's clients do not feel it. */
-export class SlotReader {
+export class SlotKeyReader {
   readonly #pipes = new Map<number, KeyScanPipe>();
   readonly #open: (database: number) => Promise<KeyScanPipe>;
   readonly #isExact: boolean;
-  readonly pace: MigrationPace;
+  readonly pace: KeyMigrationThrottle;
 
   private constructor(
     open: (database: number) => Promise<KeyScanPipe>,
     first: KeyScanPipe,
-    pace: MigrationPace,
+    pace: KeyMigrationThrottle,
     isExact: boolean,
   ) {
     this.#open = open;
@@ -133,12 +136,12 @@ export class SlotReader {
     this.#isExact = isExact;
   }
 
-  static async open(redis: RedisAccess, node: string, options: ReaderOptions): Promise<SlotReader> {
+  static async open(redis: RedisAccess, node: string, options: SlotKeyReaderOptions): Promise<SlotKeyReader> {
     const open = (database: number) => redis.inDatabase(database).openKeyPipe(node, 'primary', options);
     const first = await open(0);
     try {
-      const reader = new SlotReader(open, first, await paceAt(first), options.isExact);
-      await reader.include(await databasesOf(redis, node));
+      const reader = new SlotKeyReader(open, first, await createKeyMigrationThrottle(first), options.isExact);
+      await reader.include(await usedDatabaseNumbers(redis, node));
       return reader;
     } catch (error) {
       first.close();
@@ -182,16 +185,21 @@ export class SlotReader {
 }
 
 /** What these slots of a node take. It reads every key. */
-export async function sizeSlots(redis: RedisAccess, node: string, counts: ReadonlyMap<number, number>): Promise<Load> {
-  const reader = await SlotReader.open(redis, node, { isExact: true });
-  const loads: Load[] = [];
+export async function measureSlotMemory(
+  redis: RedisAccess,
+  node: string,
+  counts: ReadonlyMap<number, number>,
+): Promise<KeyMemoryFootprint> {
+  const reader = await SlotKeyReader.open(redis, node, { isExact: true });
+  const loads: KeyMemoryFootprint[] = [];
   try {
     const filled = [...counts.keys()].filter((slot) => counts.get(slot) !== 0);
-    for (const group of groupsOf(filled, counts)) loads.push(loadOf(await reader.keysIn(group), counts));
+    for (const group of batchSlotsByKeyCount(filled, counts))
+      loads.push(memoryFootprintOfSlots(await reader.keysIn(group), counts));
   } finally {
     reader.close();
   }
-  return totalOf(loads);
+  return sumMemoryFootprints(loads);
 }
 
 /** The same names in the same order, `most` of them in each portion but the last. */

@@ -15,49 +15,65 @@ import type {
   StepContext,
   VerifyStep,
 } from '../../../runbook/runbook.ts';
-import { check, offer } from '../../parts.ts';
-import { clusterWords, presentPrimary } from './cluster-views.ts';
-import { expectedLoad } from './expected-load.ts';
+import { check, runbookOffer } from '../../parts.ts';
+import { readClusterSlotViews, currentShardPrimary } from './cluster-views.ts';
+import { estimateMigrationSize } from './expected-load.ts';
 import type { LargeKey } from './lane.ts';
-import { createMoveProgress } from './move-progress.ts';
-import { isAgreed, isMoved, moveSlots } from './move.ts';
-import { isStreamSaved, movesByItself } from './native/move.ts';
-import { withPatience, puttingTimeoutsBack } from '../large-keys/node-timeout.ts';
-import type { WantedMove } from './pairs.ts';
-import { draftOf, wantedOf, type MoveData } from './plan.ts';
-import { evictingAmong } from './safety/evicting.ts';
-import { migrateCheck, receiverImpact, roomCheck, surveyFor } from './safety/checks.ts';
-import { countKeys, sumOf } from './slot-keys.ts';
+import { createSlotMoveProgress } from './move-progress.ts';
+import { isSlotOwnerAgreed, isSlotMoved, moveSlots } from './move.ts';
+import { isContinuousBackupActive, canMigrateAtomically } from './native/move.ts';
+import { withRaisedNodeTimeout, withNodeTimeoutCleanup } from '../large-keys/node-timeout.ts';
+import type { SlotMoveRequest } from './pairs.ts';
+import { slotMovePlanDraft, toSlotMoveRequests, type SlotMovePlanData } from './plan.ts';
+import { receiversAllowedToEvict } from './safety/evicting.ts';
+import {
+  migratePermissionCheck,
+  slotReceiverClientImpact,
+  receiverMemoryCheck,
+  surveySlotsForPlan,
+} from './safety/checks.ts';
+import { countKeysInSlots, sumOf } from './slot-keys.ts';
 import { printableBytes } from '../../../redis/keys/key-name.ts';
 
 /** Kept in the journal and shown; the rest is only counted. */
 const NAMED_KEYS = 20;
 const SHOWN_BYTES = 120;
 /** In the journal: slots that stay where they are, for a large key. */
-export const STAYING = 'staying';
+export const SKIPPED_SLOTS_JOURNAL_KEY = 'staying';
 
 /** The plan of a move, with what its receivers would do differently. */
-export async function planMoves(
+export async function planSlotMoves(
   context: RunbookContext,
-  wanted: Omit<MoveData, 'evicting'>,
-): Promise<PlanDraft<MoveData>> {
-  const { evicting, warnings } = await evictingAmong(
+  wanted: Omit<SlotMovePlanData, 'evicting'>,
+): Promise<PlanDraft<SlotMovePlanData>> {
+  const { evicting, warnings } = await receiversAllowedToEvict(
     context,
     wanted.moves.map(({ to }) => to),
     wanted,
   );
   const data = { ...wanted, evicting };
-  const draft = draftOf(await clusterReading(context), data);
-  return { ...draft, warnings: [...draft.warnings, ...warnings, ...(await receiverImpact.warnings(context, data))] };
+  const draft = slotMovePlanDraft(await clusterReading(context), data);
+  return {
+    ...draft,
+    warnings: [...draft.warnings, ...warnings, ...(await slotReceiverClientImpact.warnings(context, data))],
+  };
 }
 
-export function moveSteps(data: MoveData): readonly Step[] {
-  const checks = [wellCheck, closedCheck, cleanCheck, receiverImpact.check, migrateCheck, roomCheck, largeCheck];
+export function slotMoveSteps(data: SlotMovePlanData): readonly Step[] {
+  const checks = [
+    wellCheck,
+    closedCheck,
+    cleanCheck,
+    slotReceiverClientImpact.check,
+    migratePermissionCheck,
+    receiverMemoryCheck,
+    largeCheck,
+  ];
   return [...checks.map((step) => step(data)), moveAct(data), agreedVerify(data), countedVerify(data)];
 }
 
 /** A move tells all primaries that own slots, and its receivers. It can do without the others, and names them. */
-function wellCheck({ moves }: MoveData): CheckStep {
+function wellCheck({ moves }: SlotMovePlanData): CheckStep {
   const receivers = new Set(moves.map(({ to }) => to.id));
   return check('well', async (context) => {
     const { summary, nodes } = await clusterReading(context);
@@ -73,7 +89,7 @@ function wellCheck({ moves }: MoveData): CheckStep {
 }
 
 /** Slots that somebody else has left open are for the repair: it looks at their keys first. */
-function closedCheck(data: MoveData): CheckStep {
+function closedCheck(data: SlotMovePlanData): CheckStep {
   return check('closed', async (context) => {
     const ends = endsOf(data);
     const nodes = Object.values((await clusterReading(context)).nodes);
@@ -85,13 +101,13 @@ function closedCheck(data: MoveData): CheckStep {
       ),
     );
     if (open.size === 0) return { ok: true, text: text('closed.ok') };
-    const offers = [offer('repair', 'redis.repair-slots')];
+    const offers = [runbookOffer('repair', 'redis.repair-slots')];
     return { ok: false, text: text('closed.not', { slots: [...open].slice(0, 10).join(', ') }), offers };
   });
 }
 
 /** Names, for each slot, the nodes between which this very move may have left it open. */
-function endsOf({ moves }: MoveData): ReadonlyMap<number, ReadonlySet<string>> {
+function endsOf({ moves }: SlotMovePlanData): ReadonlyMap<number, ReadonlySet<string>> {
   return new Map(
     moves.flatMap(({ from, to, ranges }) => {
       const ends = new Set([from, to].flatMap(({ id, replicas }) => [id, ...replicas]));
@@ -101,13 +117,13 @@ function endsOf({ moves }: MoveData): ReadonlyMap<number, ReadonlySet<string>> {
 }
 
 /** What a receiver still has of a slot from earlier days would be read again, though clients deleted it long ago. */
-function cleanCheck({ moves }: MoveData): CheckStep {
+function cleanCheck({ moves }: SlotMovePlanData): CheckStep {
   return check('clean', async (context) => {
     const { nodes } = await clusterReading(context);
     const open = new Set(Object.values(nodes).flatMap((node) => node.open.map(({ slot }) => slot)));
     for (const { to, ranges } of moves) {
       if (nodes[to.id]?.role !== 'primary') continue; // it has a successor, which the run finds
-      const counts = await countKeys(
+      const counts = await countKeysInSlots(
         redisOf(context),
         to.id,
         slotsIn(ranges).filter((slot) => !open.has(slot)),
@@ -124,11 +140,11 @@ function cleanCheck({ moves }: MoveData): CheckStep {
 }
 
 /** Names large keys before somebody agrees that they travel. It never blocks. */
-function largeCheck(data: MoveData): CheckStep {
+function largeCheck(data: SlotMovePlanData): CheckStep {
   const { moves, movesLarge } = data;
   return check('large', async (context) => {
-    if (await movesByItself(context, moves)) return { ok: true, text: text('large.native') };
-    const { large: found, seen, keys } = await surveyFor(context, data);
+    if (await canMigrateAtomically(context, moves)) return { ok: true, text: text('large.native') };
+    const { large: found, seen, keys } = await surveySlotsForPlan(context, data);
     if (found.length === 0)
       return { ok: true, text: text(seen < keys ? 'large.noneSeen' : 'large.none', { seen, keys }) };
     const names = someOf(found.map(largeName), NAMED_KEYS);
@@ -139,8 +155,8 @@ function largeCheck(data: MoveData): CheckStep {
 const largeName = ({ key, bytes }: LargeKey): string =>
   `${printableBytes(key, SHOWN_BYTES)} (${Math.round(bytes / 1_000_000)} MB)`;
 
-const moveAct = (data: MoveData): ActStep =>
-  puttingTimeoutsBack({
+const moveAct = (data: SlotMovePlanData): ActStep =>
+  withNodeTimeoutCleanup({
     kind: 'act',
     id: 'move',
     title: text('act.move'),
@@ -152,20 +168,20 @@ const moveAct = (data: MoveData): ActStep =>
     cancellable: true,
     goesOn: true,
     async observe(context) {
-      const words = await clusterWords(redisOf(context), context.signal).catch(() => null);
+      const words = await readClusterSlotViews(redisOf(context), context.signal).catch(() => null);
       if (words === null || words.primaries.length === 0) return 'unknown';
-      return leftOf(context, data).every((move) => isMoved(words, move)) ? 'done' : 'not-done';
+      return leftOf(context, data).every((move) => isSlotMoved(words, move)) ? 'done' : 'not-done';
     },
     act: (context) => move(context, data),
   });
 
-async function move(context: StepContext, data: MoveData) {
+async function move(context: StepContext, data: SlotMovePlanData) {
   const redis = redisOf(context);
-  const wanted = wantedOf(data);
+  const wanted = toSlotMoveRequests(data);
   const planned = { keys: data.moves.reduce((sum, { keys }) => sum + keys, 0), bytesPerKey: null };
   // While an owner is silent, what was planned must do. The move itself waits for it.
-  const expected = await expectedLoad(redis, wanted, context.signal).catch(() => planned);
-  const progress = createMoveProgress(expected, context);
+  const expected = await estimateMigrationSize(redis, wanted, context.signal).catch(() => planned);
+  const progress = createSlotMoveProgress(expected, context);
   const replaced: Buffer[] = [];
   const staying = await moveSlots(wanted, {
     redis,
@@ -173,33 +189,33 @@ async function move(context: StepContext, data: MoveData) {
     signal: context.signal,
     movesLarge: data.movesLarge,
     evicting: data.evicting,
-    isKeyByKey: await isStreamSaved(context),
+    isKeyByKey: await isContinuousBackupActive(context),
     untilContinued: () => context.untilContinued(),
     onMoved: (keys, bytes) => progress.moved(keys, bytes),
     onReplaced: (key) => void replaced.push(key),
-    aroundLarge: (bytes, work) => withPatience(context, bytes, work),
+    aroundLarge: (bytes, work) => withRaisedNodeTimeout(context, bytes, work),
   })
     .catch(async (error: unknown) => {
       if (error instanceof AppError && error.code === 'limited') await nameStopped(context, wanted);
       throw error;
     })
-    .finally(() => nameReplaced(context, replaced));
-  await nameStaying(context, staying);
+    .finally(() => reportOverwrittenKeys(context, replaced));
+  await reportSkippedSlots(context, staying);
   return progress.summary();
 }
 
 /** Says where a move stands that a full receiver has stopped. */
-async function nameStopped(context: StepContext, wanted: readonly WantedMove[]): Promise<void> {
-  const words = await clusterWords(redisOf(context), context.signal);
-  const moved = wanted.filter((each) => isMoved(words, each)).length;
+async function nameStopped(context: StepContext, wanted: readonly SlotMoveRequest[]): Promise<void> {
+  const words = await readClusterSlotViews(redisOf(context), context.signal);
+  const moved = wanted.filter((each) => isSlotMoved(words, each)).length;
   const open = toRanges([...new Set(words.primaries.flatMap(({ self }) => self.open.map(({ slot }) => slot)))]);
   const values = { moved, all: wanted.length, open: formatRanges(open) };
   await context.missing('stopped', text(open.length === 0 ? 'missing.stopped' : 'missing.stoppedOpen', values));
 }
 
-export async function nameStaying(context: StepContext, staying: readonly LargeKey[]): Promise<void> {
+export async function reportSkippedSlots(context: StepContext, staying: readonly LargeKey[]): Promise<void> {
   await context.record(
-    STAYING,
+    SKIPPED_SLOTS_JOURNAL_KEY,
     staying.map(({ slot }) => slot),
   );
   for (const { slot, key, bytes } of staying)
@@ -210,34 +226,34 @@ export async function nameStaying(context: StepContext, staying: readonly LargeK
 }
 
 /** Of keys that were on both sides with different values, one copy is gone: the run does not end as if nothing had been. */
-export async function nameReplaced(context: StepContext, keys: readonly Buffer[]): Promise<void> {
+export async function reportOverwrittenKeys(context: StepContext, keys: readonly Buffer[]): Promise<void> {
   if (keys.length === 0) return;
   const names = keys.slice(0, NAMED_KEYS).map((key) => printableBytes(key, SHOWN_BYTES));
   await context.missing('replaced', text('missing.replaced', { keys: keys.length, names: names.join(', ') }));
 }
 
 /** Leaves out the slots that stay because of a large key. */
-function leftOf(context: StepContext, data: MoveData): readonly WantedMove[] {
-  const staying = new Set((context.recorded(STAYING) ?? []) as readonly number[]);
-  return wantedOf(data).filter(({ slot }) => !staying.has(slot));
+function leftOf(context: StepContext, data: SlotMovePlanData): readonly SlotMoveRequest[] {
+  const staying = new Set((context.recorded(SKIPPED_SLOTS_JOURNAL_KEY) ?? []) as readonly number[]);
+  return toSlotMoveRequests(data).filter(({ slot }) => !staying.has(slot));
 }
 
-const agreedVerify = (data: MoveData): VerifyStep => ({
+const agreedVerify = (data: SlotMovePlanData): VerifyStep => ({
   kind: 'verify',
   id: 'agreed',
   title: text('verify.agreed'),
   timeoutMs: 30_000,
   pollMs: 100,
   async read(context) {
-    const words = await clusterWords(redisOf(context), context.signal);
+    const words = await readClusterSlotViews(redisOf(context), context.signal);
     const wanted = leftOf(context, data);
-    const left = wanted.filter((move) => !isMoved(words, move) || !isAgreed(words, move)).length;
+    const left = wanted.filter((move) => !isSlotMoved(words, move) || !isSlotOwnerAgreed(words, move)).length;
     return { ok: left === 0, text: text('agreed.is', { done: wanted.length - left, all: wanted.length }) };
   },
 });
 
 /** Counts the keys of the moved slots at both ends. Clients write and keys expire meanwhile, so only the former owners' count is exact. */
-const countedVerify = (data: MoveData): VerifyStep => ({
+const countedVerify = (data: SlotMovePlanData): VerifyStep => ({
   kind: 'verify',
   id: 'counted',
   title: text('verify.counted'),
@@ -245,14 +261,14 @@ const countedVerify = (data: MoveData): VerifyStep => ({
   pollMs: 200,
   async read(context) {
     const redis = redisOf(context);
-    const words = await clusterWords(redis, context.signal);
+    const words = await readClusterSlotViews(redis, context.signal);
     const moved = new Set(leftOf(context, data).map(({ slot }) => slot));
     const counts = await Promise.all(
       data.moves.map(({ from, to, ranges }) => {
         const slots = slotsIn(ranges).filter((slot) => moved.has(slot));
-        const receiver = presentPrimary(words, to.id, to.replicas)?.id ?? to.id;
-        const former = presentPrimary(words, from.id, from.replicas)?.id;
-        const keysAt = async (node: string) => sumOf((await countKeys(redis, node, slots)).values());
+        const receiver = currentShardPrimary(words, to.id, to.replicas)?.id ?? to.id;
+        const former = currentShardPrimary(words, from.id, from.replicas)?.id;
+        const keysAt = async (node: string) => sumOf((await countKeysInSlots(redis, node, slots)).values());
         // An owner that gave away its last slot follows the receiver now.
         return Promise.all([keysAt(receiver), former === undefined || former === receiver ? 0 : keysAt(former)]);
       }),

@@ -1,16 +1,16 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { withEvents, FamilyCounts } from './watch-misses.ts';
+import { addKeyspaceEventFlags, KeyFamilyCounts } from './watch-misses.ts';
 
 test('what was told before is told on', () => {
-  assert.equal(withEvents(''), 'Emex');
-  assert.equal(withEvents('AKE'), 'AKEm');
-  assert.equal(withEvents('Kx'), 'KxEme');
-  assert.equal(withEvents('Emex'), 'Emex');
+  assert.equal(addKeyspaceEventFlags(''), 'Emex');
+  assert.equal(addKeyspaceEventFlags('AKE'), 'AKEm');
+  assert.equal(addKeyspaceEventFlags('Kx'), 'KxEme');
+  assert.equal(addKeyspaceEventFlags('Emex'), 'Emex');
 });
 
 test('families are named with their share, the largest first', () => {
-  const counts = new FamilyCounts();
+  const counts = new KeyFamilyCounts();
   assert.equal(counts.largest(), '–');
   for (let index = 0; index < 199; index += 1) counts.add('session:*');
   counts.add('cart:*');

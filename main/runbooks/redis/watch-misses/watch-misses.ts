@@ -14,9 +14,9 @@ import { hitsAndMissesBetween } from '../../../redis/traffic/own-traffic.ts';
 import { parseInfo, type RedisInfo } from '../../../redis/reading/parse-info.ts';
 import type { KeyspaceEvent, KeyspaceSubscription, OnKeyspaceEvent } from '../../../redis/redis-access.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
-import { field, journalledAct, wordsIn, Duration } from '../../parts.ts';
-import { Database, databaseField, type InDatabase } from '../matching-keys/database.ts';
-import { ownersCheck } from '../matching-keys/parts.ts';
+import { field, journalledAct, wordsIn, DurationParameter } from '../../parts.ts';
+import { RedisDatabaseParameter, redisDatabaseField, type WithRedisDatabase } from '../matching-keys/database.ts';
+import { keyOwnersReachableCheck } from '../matching-keys/parts.ts';
 
 const SETTING = 'notify-keyspace-events';
 const LONGEST_MS = 600_000;
@@ -30,20 +30,20 @@ interface WatchedNode {
   readonly before: string;
 }
 
-interface WatchData extends InDatabase {
+interface WatchData extends WithRedisDatabase {
   readonly forMs: number;
   readonly nodes: readonly WatchedNode[];
 }
 
-export const redisWatchMisses = defineRunbook({
+export const redisWatchMissesRunbook = defineRunbook({
   id: 'redis.watch-misses',
   area: 'redis',
   effect: 'write',
   texts: wordsIn(import.meta.dirname, '../matching-keys'),
-  fields: [{ ...field('for', 'text'), initial: '30 s' }, databaseField],
+  fields: [{ ...field('for', 'text'), initial: '30 s' }, redisDatabaseField],
   parameters: z.strictObject({
-    for: Duration.refine((ms) => ms <= LONGEST_MS, 'schema.ten-minutes').default(30_000),
-    database: Database,
+    for: DurationParameter.refine((ms) => ms <= LONGEST_MS, 'schema.ten-minutes').default(30_000),
+    database: RedisDatabaseParameter,
   }),
   async plan(context, { for: forMs, database: wanted }) {
     const database = databaseOf(context.profile, wanted);
@@ -65,7 +65,7 @@ export const redisWatchMisses = defineRunbook({
       changes: watched.map(({ label, before }) => ({
         where: label,
         now: text('setting.is', { value: shown(before) }),
-        after: text('setting.for', { value: withEvents(before), forMs, before: shown(before) }),
+        after: text('setting.for', { value: addKeyspaceEventFlags(before), forMs, before: shown(before) }),
       })),
       warnings: [text('warning.load')],
       wayBack: text('wayBack'),
@@ -73,13 +73,13 @@ export const redisWatchMisses = defineRunbook({
     };
   },
   steps: ({ database = 0, forMs, nodes }: WatchData): readonly Step[] => [
-    ownersCheck(),
+    keyOwnersReachableCheck(),
     journalledAct('watched', {
       id: 'watch',
       title: text('act.watch', { forMs }),
       commands: nodes.map(({ label, before }) => ({
         where: label,
-        command: `CONFIG SET ${SETTING} ${withEvents(before)}`,
+        command: `CONFIG SET ${SETTING} ${addKeyspaceEventFlags(before)}`,
       })),
       cancellable: true,
       act: (context) => watch(context, { database, forMs, nodes }),
@@ -103,10 +103,10 @@ async function eventsOn(context: RunbookContext, id: string): Promise<string> {
 async function watch(context: StepContext, { database, forMs, nodes }: Required<WatchData>) {
   const { clock, signal } = context;
   const redis = redisOf(context);
-  const counts: Readonly<Record<KeyspaceEvent, FamilyCounts>> = {
-    missed: new FamilyCounts(),
-    evicted: new FamilyCounts(),
-    expired: new FamilyCounts(),
+  const counts: Readonly<Record<KeyspaceEvent, KeyFamilyCounts>> = {
+    missed: new KeyFamilyCounts(),
+    evicted: new KeyFamilyCounts(),
+    expired: new KeyFamilyCounts(),
   };
   const elsewhere = { events: 0, databases: new Set<number>() };
   const onEvent: OnKeyspaceEvent = (event, key, source) => {
@@ -119,7 +119,8 @@ async function watch(context: StepContext, { database, forMs, nodes }: Required<
   try {
     for (const { id, label } of nodes) listeners.set(label, await redis.openKeyEvents(id, onEvent));
     const before = await infosOf(context, nodes);
-    for (const node of nodes) await redis.command(node.id, ['CONFIG', 'SET', SETTING, withEvents(node.before)]);
+    for (const node of nodes)
+      await redis.command(node.id, ['CONFIG', 'SET', SETTING, addKeyspaceEventFlags(node.before)]);
     const beganMs = clock.now();
     while (clock.now() - beganMs < forMs && heard() < MAX_EVENTS) {
       await clock.sleep(Math.min(LOOK_MS, forMs), signal);
@@ -178,7 +179,7 @@ async function putBack(
 }
 
 /** The value of `notify-keyspace-events` with which a server also tells of misses, evictions and expiries. Whoever listens already goes on hearing. */
-export function withEvents(before: string): string {
+export function addKeyspaceEventFlags(before: string): string {
   const known = new Set(before);
   // `A` stands for most kinds of events, but not for misses.
   const wanted = known.has('A') ? ['E', 'm'] : ['E', 'm', 'e', 'x'];
@@ -190,7 +191,7 @@ export function withEvents(before: string): string {
 const MAX_FAMILIES = 5_000;
 const NAMED = 6;
 
-export class FamilyCounts {
+export class KeyFamilyCounts {
   total = 0;
   readonly #counts = new Map<string, number>();
 

@@ -12,39 +12,45 @@ import {
 } from '../../../fleet/areas/apps/upstream-file.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { changeUpstreams, nginxCommands, nginxLocks, tierOf, upstreamOf } from '../../apps/nginx.ts';
-import type { Tier, Upstream } from '../../apps/nginx.ts';
-import { nginxCheck, trafficVerified } from '../../apps/traffic.ts';
+import {
+  editNginxUpstreams,
+  nginxDrainCommands,
+  nginxLocks,
+  requireNginxAppTier,
+  findUpstreamServer,
+} from '../../apps/nginx.ts';
+import type { NginxAppTier, NginxUpstreamServer } from '../../apps/nginx.ts';
+import { nginxCheck, verifyDrainStateStep } from '../../apps/traffic.ts';
 import { checkStep, field, journalledAct, wordsIn } from '../../parts.ts';
-import { serverAddresses } from '../../server-address.ts';
-import { followAct, forServer, labIn } from '../road-parts.ts';
+import { serverAddressListSchema } from '../../server-address.ts';
+import { updateConnectionStep, scopeStepsToServer, requireLabControl } from '../road-parts.ts';
 
 interface AddData {
-  readonly tier: Tier;
-  readonly like: Upstream;
-  readonly apps: readonly Upstream[];
+  readonly tier: NginxAppTier;
+  readonly like: NginxUpstreamServer;
+  readonly apps: readonly NginxUpstreamServer[];
   /** The class lab starts them. */
   readonly inLab: boolean;
 }
 
 const MAX_APPS = 64;
 
-export const roadAddApps = defineRunbook({
+export const addAppServersRunbook = defineRunbook({
   id: 'road.add-apps',
   area: 'operations',
   effect: 'write',
   needsApps: true,
   texts: wordsIn(import.meta.dirname, '../../apps', '..'),
   fields: [{ ...field('servers', 'list'), required: true }],
-  parameters: z.strictObject({ servers: serverAddresses('3002-3003') }),
+  parameters: z.strictObject({ servers: serverAddressListSchema('3002-3003') }),
   async plan(context, { servers }) {
-    const tier = tierOf(context);
-    const like = upstreamOf(tier, tier.instances[0]!.name);
+    const tier = requireNginxAppTier(context);
+    const like = findUpstreamServer(tier, tier.instances[0]!.name);
     const fresh = servers.filter((server) => !tier.instances.some(({ upstream }) => upstream === server));
     if (fresh.length === 0 || tier.instances.length + fresh.length > MAX_APPS)
       throw appError('bad_request', 'road.app-count', { most: MAX_APPS }, { details: { field: 'servers' } });
     const names = await namesFor(context, tier, fresh);
-    const apps = fresh.map((upstream, index): Upstream => {
+    const apps = fresh.map((upstream, index): NginxUpstreamServer => {
       const { protocol, pathname, search } = new URL(like.health);
       return { name: names[index]!, upstream, health: `${protocol}//${upstream}${pathname}${search}` };
     });
@@ -66,8 +72,8 @@ export const roadAddApps = defineRunbook({
     ...(data.inLab ? [] : data.apps).map((app) =>
       checkStep(`up-${app.name}`, text('check.up', { server: app.upstream }), (context) => isHealthy(context, app)),
     ),
-    ...data.apps.flatMap((app, index) => forServer(stepsOf(data, app), index + 1, app.upstream)),
-    followAct(async () => (profile) => {
+    ...data.apps.flatMap((app, index) => scopeStepsToServer(stepsOf(data, app), index + 1, app.upstream)),
+    updateConnectionStep(async () => (profile) => {
       const known = profile.apps!.instances;
       const added = data.apps.filter((app) => !known.some(({ upstream }) => upstream === app.upstream));
       return { ...profile, apps: { ...profile.apps, instances: [...known, ...added] } };
@@ -75,7 +81,11 @@ export const roadAddApps = defineRunbook({
   ],
 });
 
-async function namesFor({ lab }: RunbookContext, tier: Tier, servers: readonly string[]): Promise<readonly string[]> {
+async function namesFor(
+  { lab }: RunbookContext,
+  tier: NginxAppTier,
+  servers: readonly string[],
+): Promise<readonly string[]> {
   if (lab === undefined)
     return Array.from({ length: 2 * MAX_APPS }, (_, index) => `app-${tier.instances.length + index + 1}`).filter(
       (free) => !tier.instances.some(({ name }) => name === free),
@@ -88,13 +98,13 @@ async function namesFor({ lab }: RunbookContext, tier: Tier, servers: readonly s
   });
 }
 
-async function isHealthy({ signal }: RunbookContext, app: Upstream): Promise<Reading> {
+async function isHealthy({ signal }: RunbookContext, app: NginxUpstreamServer): Promise<Reading> {
   const { why } = await readAppServerHealth(app, signal);
   const url = app.health;
   return why === null ? { ok: true, text: text('up.ok', { url }) } : { ok: false, text: text('up.not', { url, why }) };
 }
 
-function stepsOf({ tier, like, inLab }: AddData, app: Upstream): readonly Step[] {
+function stepsOf({ tier, like, inLab }: AddData, app: NginxUpstreamServer): readonly Step[] {
   const { name, upstream } = app;
   const start = journalledAct(`start-${name}`, {
     id: 'start',
@@ -103,14 +113,14 @@ function stepsOf({ tier, like, inLab }: AddData, app: Upstream): readonly Step[]
     cancellable: false,
     async act(context) {
       context.assertMayChange();
-      await labIn(context).startApp(name);
+      await requireLabControl(context).startApp(name);
       return undefined;
     },
   });
   const enter = journalledAct(`enter-${name}`, {
     id: 'enter',
     title: text('act.enter', { name }),
-    commands: nginxCommands(tier, app, false),
+    commands: nginxDrainCommands(tier, app, false),
     outside: true,
     cancellable: false,
     async act(context) {
@@ -121,15 +131,15 @@ function stepsOf({ tier, like, inLab }: AddData, app: Upstream): readonly Step[]
           isDrainedInUpstreamFile(await readNginxUpstreamFile(tier.nginx.upstreamFile), upstream) !== null;
         await context.record(`was-there-${name}`, wasThere);
       }
-      await changeUpstreams(context, tier, (content) => withUpstreamServer(content, upstream, like.upstream));
+      await editNginxUpstreams(context, tier, (content) => withUpstreamServer(content, upstream, like.upstream));
       return undefined;
     },
     cleanUpTitle: text('cleanUp.leave'),
     async cleanUp(context) {
       // A line that somebody else wrote stays, and so does one that the connection names by now.
       if (context.recorded(`was-there-${name}`) !== false || context.recorded('follow') === true) return;
-      await changeUpstreams(context, tier, (content) => withoutUpstreamServer(content, upstream));
+      await editNginxUpstreams(context, tier, (content) => withoutUpstreamServer(content, upstream));
     },
   });
-  return [...(inLab ? [start] : []), enter, trafficVerified(tier, app, 'serving')];
+  return [...(inLab ? [start] : []), enter, verifyDrainStateStep(tier, app, 'serving')];
 }

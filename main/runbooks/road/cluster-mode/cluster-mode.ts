@@ -9,21 +9,26 @@ import { parseClusterNodes } from '../../../redis/reading/parse-cluster-nodes.ts
 import { attachedReplicas } from '../../../redis/reading/parse-info.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
 import { check, journalledAct, wordsIn } from '../../parts.ts';
-import { redisCli } from '../../redis/nodes/redis-cli.ts';
+import { formatRedisCliCommand } from '../../redis/nodes/redis-cli.ts';
 import {
-  heldChecks,
-  heldData,
-  heldLocks,
-  heldWarnings,
-  HOLD_FIELD,
-  HoldLimit,
-  restartSteps,
-  type HeldData,
+  requestHoldChecks,
+  planRequestHold,
+  requestHoldLocks,
+  requestHoldWarnings,
+  REQUEST_HOLD_TIMEOUT_FIELD,
+  RequestHoldTimeout,
+  modeChangeRestartSteps,
+  type RequestHoldPlanData,
 } from '../restart/held-restart.ts';
-import { ask, infoOf, keepsWritesCheck, redisRestart } from '../restart/redis-restart.ts';
-import { backupCheck, followAct, YES_OR_STOP } from '../road-parts.ts';
+import {
+  sendRedisCommandTo,
+  readRedisInfoAt,
+  aofEnabledCheck,
+  redisModeChangeRestart,
+} from '../restart/redis-restart.ts';
+import { recentBackupCheck, updateConnectionStep, YES_OR_STOP_ANSWERS } from '../road-parts.ts';
 
-export const roadClusterMode = defineRunbook({
+export const enableClusterModeRunbook = defineRunbook({
   id: 'road.cluster-mode',
   area: 'redis',
   effect: 'write',
@@ -32,40 +37,40 @@ export const roadClusterMode = defineRunbook({
   restartsRedis: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../apps', '..', '../restart'),
-  fields: [HOLD_FIELD],
-  parameters: z.strictObject({ hold: HoldLimit }),
+  fields: [REQUEST_HOLD_TIMEOUT_FIELD],
+  parameters: z.strictObject({ hold: RequestHoldTimeout }),
   async plan(context, { hold }) {
     const { summary } = await redisReading(context);
     if (summary.mode === 'cluster') throw appError('bad_request', 'road.is-cluster');
     if (summary.sentinel !== undefined) throw appError('unsupported', 'road.has-sentinels');
-    const data = heldData(context, context.profile.redis!.seeds[0]!, hold);
+    const data = planRequestHold(context, context.profile.redis!.seeds[0]!, hold);
     return {
       title: text('plan.title', { server: data.server }),
       changes: [{ where: data.server, now: text('now'), after: text('after') }],
-      warnings: [text('warning.application'), ...heldWarnings(data), text('warning.load')],
+      warnings: [text('warning.application'), ...requestHoldWarnings(data), text('warning.load')],
       wayBack: text('wayBack'),
       data,
     };
   },
-  locks: (data: HeldData) => heldLocks(data),
-  steps: (data: HeldData): readonly Step[] => [
-    backupCheck('redis'),
-    ...heldChecks(data),
-    keepsWritesCheck(data),
+  locks: (data: RequestHoldPlanData) => requestHoldLocks(data),
+  steps: (data: RequestHoldPlanData): readonly Step[] => [
+    recentBackupCheck('redis'),
+    ...requestHoldChecks(data),
+    aofEnabledCheck(data),
     check('alone', (context) => isAlone(context, data)),
     check('databases', (context) => usesFirstDatabase(context, data)),
     check('rights', (context) => mayTakeSlots(context, data)),
     check('commands', (context) => commandsAtRisk(context, data)),
     ...(data.inLab ? [] : [ABLE]),
     rewriteAct(data),
-    ...restartSteps(data, redisRestart(data, 'joined')),
-    followAct(async () => (profile) => profile), // the address stays, and the next session finds a cluster there
+    ...modeChangeRestartSteps(data, redisModeChangeRestart(data, 'joined')),
+    updateConnectionStep(async () => (profile) => profile), // the address stays, and the next session finds a cluster there
     journalledAct('address', {
       id: 'address',
       title: text('act.address'),
       cancellable: true,
       async act(context) {
-        const [own] = parseClusterNodes(String(await ask(context, data.server, 'CLUSTER', 'NODES')));
+        const [own] = parseClusterNodes(String(await sendRedisCommandTo(context, data.server, 'CLUSTER', 'NODES')));
         if (own?.host) return text('address.ok', { host: own.host });
         await context.missing('address', text('address.none'));
         return undefined;
@@ -79,33 +84,34 @@ const ABLE: Step = {
   id: 'able',
   title: text('manual.able'),
   guide: { why: text('warning.application'), how: text('able.how'), otherwise: text('able.otherwise') },
-  answers: YES_OR_STOP,
+  answers: YES_OR_STOP_ANSWERS,
 };
 
-async function isAlone(context: RunbookContext, { server }: HeldData): Promise<Reading> {
-  const info = await infoOf(context, server);
+async function isAlone(context: RunbookContext, { server }: RequestHoldPlanData): Promise<Reading> {
+  const info = await readRedisInfoAt(context, server);
   const ok = info.get('role') === 'master' && attachedReplicas(info).length === 0;
   return { ok, text: text(ok ? 'alone.ok' : 'alone.not') };
 }
 
 /** With a key in another database, the server does not start in cluster mode. */
-async function usesFirstDatabase(context: RunbookContext, { server }: HeldData): Promise<Reading> {
-  const withKeys = [...(await infoOf(context, server))]
+async function usesFirstDatabase(context: RunbookContext, { server }: RequestHoldPlanData): Promise<Reading> {
+  const withKeys = [...(await readRedisInfoAt(context, server))]
     .map(([name]) => name)
     .filter((name) => /^db[1-9]\d*$/.test(name));
-  const selected = String(await ask(context, server, 'CLIENT', 'LIST')).match(/(?<= db=)[1-9]\d*/g) ?? [];
+  const selected =
+    String(await sendRedisCommandTo(context, server, 'CLIENT', 'LIST')).match(/(?<= db=)[1-9]\d*/g) ?? [];
   const names = [...new Set([...withKeys, ...selected.map((number) => `db${number}`)])];
   const ok = names.length === 0;
   return { ok, text: ok ? text('databases.ok') : text('databases.not', { names: someOf(names) }) };
 }
 
 /** Found out after the restart, a command that is renamed or forbidden would be an outage. */
-async function mayTakeSlots(context: RunbookContext, { server }: HeldData): Promise<Reading> {
+async function mayTakeSlots(context: RunbookContext, { server }: RequestHoldPlanData): Promise<Reading> {
   try {
-    const known = await ask(context, server, 'COMMAND', 'INFO', 'cluster');
+    const known = await sendRedisCommandTo(context, server, 'COMMAND', 'INFO', 'cluster');
     if (Array.isArray(known) && known[0] === null) return { ok: false, text: text('rights.not') };
-    const user = String(await ask(context, server, 'ACL', 'WHOAMI'));
-    const ok = (await ask(context, server, 'ACL', 'DRYRUN', user, 'CLUSTER', 'ADDSLOTS', '0')) === 'OK';
+    const user = String(await sendRedisCommandTo(context, server, 'ACL', 'WHOAMI'));
+    const ok = (await sendRedisCommandTo(context, server, 'ACL', 'DRYRUN', user, 'CLUSTER', 'ADDSLOTS', '0')) === 'OK';
     return { ok, text: text(ok ? 'rights.ok' : 'rights.not') };
   } catch (error) {
     if (!(error instanceof AppError) || ['unreachable', 'timeout'].includes(error.code)) throw error;
@@ -120,8 +126,10 @@ const AT_RISK = new Set(
   xread,xreadgroup,exec,eval,evalsha,fcall,keys,scan`.split(/,\s*/),
 );
 
-async function commandsAtRisk(context: RunbookContext, { server }: HeldData): Promise<Reading> {
-  const used = [...(await infoOf(context, server, 'commandstats'))].map(([name]) => name.replace('cmdstat_', ''));
+async function commandsAtRisk(context: RunbookContext, { server }: RequestHoldPlanData): Promise<Reading> {
+  const used = [...(await readRedisInfoAt(context, server, 'commandstats'))].map(([name]) =>
+    name.replace('cmdstat_', ''),
+  );
   const names = used.filter((name) => AT_RISK.has(name)).map((name) => name.toUpperCase());
   const said =
     names.length === 0 ? text('commands.none') : text('commands.some', { names: names.toSorted().join(', ') });
@@ -131,22 +139,22 @@ async function commandsAtRisk(context: RunbookContext, { server }: HeldData): Pr
 const REWRITE_MS = 3_600_000;
 
 /** An old file may hold a SELECT. In cluster mode that fails while loading, and the writes behind it would land in database 0. */
-const rewriteAct = ({ server }: HeldData): Step =>
+const rewriteAct = ({ server }: RequestHoldPlanData): Step =>
   journalledAct('rewrite', {
     id: 'rewrite',
     title: text('act.rewrite'),
-    commands: [{ where: server, command: redisCli(server, 'BGREWRITEAOF') }],
+    commands: [{ where: server, command: formatRedisCliCommand(server, 'BGREWRITEAOF') }],
     cancellable: true,
     limitMs: REWRITE_MS,
     async act(context) {
       const untilCalm = async () => {
         for (; ; await context.clock.sleep(100, context.signal)) {
-          const info = await infoOf(context, server, 'persistence');
+          const info = await readRedisInfoAt(context, server, 'persistence');
           if (info.get('aof_rewrite_in_progress') === '0' && info.get('aof_rewrite_scheduled') === '0') return info;
         }
       };
       await untilCalm();
-      await ask(context, server, 'BGREWRITEAOF');
+      await sendRedisCommandTo(context, server, 'BGREWRITEAOF');
       if ((await untilCalm()).get('aof_last_bgrewrite_status') === 'ok') return undefined;
       throw appError('blocked', 'road.rewrite-failed', { server });
     },

@@ -8,22 +8,22 @@ import { appError } from '../../../kit/app-error.ts';
 import { clusterReading } from '../../../readings/cluster-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { redisAddNode } from '../../redis/add-node/add-node.ts';
-import type { AddData } from '../../redis/add-node/users.ts';
-import { layOut, MIN_PRIMARIES } from '../../redis/create-cluster/layout.ts';
-import { nameOf } from '../../redis/create-cluster/plan.ts';
-import { serverAddresses } from '../../server-address.ts';
-import { followAct, forServer } from '../road-parts.ts';
+import { redisAddNodeRunbook } from '../../redis/add-node/add-node.ts';
+import type { AddNodePlanData } from '../../redis/add-node/users.ts';
+import { planClusterLayout, MIN_CLUSTER_PRIMARIES } from '../../redis/create-cluster/layout.ts';
+import { unjoinedServerName } from '../../redis/create-cluster/plan.ts';
+import { serverAddressListSchema } from '../../server-address.ts';
+import { updateConnectionStep, scopeStepsToServer } from '../road-parts.ts';
 
 interface GrowData {
   /** Primaries first. */
-  readonly nodes: readonly AddData[];
+  readonly nodes: readonly AddNodePlanData[];
 }
 
-const MIN_NEW = 2 * MIN_PRIMARIES - 1;
+const MIN_NEW = 2 * MIN_CLUSTER_PRIMARIES - 1;
 const hostOf = (server: string): string => parseAddress(server).host;
 
-export const roadGrowCluster = defineRunbook({
+export const growClusterRunbook = defineRunbook({
   id: 'road.grow-cluster',
   area: 'redis',
   effect: 'write',
@@ -31,7 +31,7 @@ export const roadGrowCluster = defineRunbook({
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../../redis/nodes', '../../redis/parity', '../../redis/add-node', '..'),
   fields: [{ ...field('servers', 'list'), required: true }],
-  parameters: z.strictObject({ servers: serverAddresses('7001-7005') }),
+  parameters: z.strictObject({ servers: serverAddressListSchema('7001-7005') }),
   async plan(context, { servers }) {
     const { summary, nodes: present } = await clusterReading(context);
     if (summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
@@ -41,7 +41,7 @@ export const roadGrowCluster = defineRunbook({
     if (fresh.length < MIN_NEW)
       throw appError('bad_request', 'road.node-count', { least: MIN_NEW }, { details: { field: 'servers' } });
     // The first server of the list is always the first primary.
-    const places = layOut([only, ...fresh], 1).slice(1);
+    const places = planClusterLayout([only, ...fresh], 1).slice(1);
     const shared = places.filter(({ server, follows }) => follows !== null && hostOf(server) === hostOf(follows));
     return {
       title: text('plan.title', { count: places.length }),
@@ -57,15 +57,15 @@ export const roadGrowCluster = defineRunbook({
       wayBack: text('wayBack'),
       data: {
         nodes: places.map(({ server, follows }) => ({
-          server: nameOf(server),
-          primary: follows === null ? null : nameOf(follows),
+          server: unjoinedServerName(server),
+          primary: follows === null ? null : unjoinedServerName(follows),
         })),
       },
     };
   },
   steps({ nodes }: GrowData): readonly Step[] {
     const each = nodes.flatMap((node, index) =>
-      forServer(redisAddNode.steps(node), index + 1, node.server.label).map((step) =>
+      scopeStepsToServer(redisAddNodeRunbook.steps(node), index + 1, node.server.label).map((step) =>
         step.id.startsWith('check-server') ? withStart(step, node.server.label) : step,
       ),
     );
@@ -73,7 +73,7 @@ export const roadGrowCluster = defineRunbook({
     return [
       ...each.filter(({ kind }) => kind === 'check'),
       ...each.filter(({ kind }) => kind !== 'check'),
-      followAct(async () => (profile) => {
+      updateConnectionStep(async () => (profile) => {
         const { redis } = profile;
         const seeds = [...new Set([...redis!.seeds, ...added.map((one) => redis!.addressMap?.[one] ?? one)])];
         return { ...profile, redis: { ...redis, seeds } };

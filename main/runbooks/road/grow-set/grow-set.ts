@@ -6,11 +6,11 @@ import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
-import { mongoAddMember } from '../../mongo/add-member/add-member.ts';
-import { onPrimary } from '../../mongo/primary.ts';
+import { mongoAddMemberRunbook } from '../../mongo/add-member/add-member.ts';
+import { withPrimaryClient } from '../../mongo/primary.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { serverAddresses } from '../../server-address.ts';
-import { followAct, forServer } from '../road-parts.ts';
+import { serverAddressListSchema } from '../../server-address.ts';
+import { updateConnectionStep, scopeStepsToServer } from '../road-parts.ts';
 
 interface GrowData {
   readonly name: string;
@@ -20,7 +20,7 @@ interface GrowData {
 
 const MAX_VOTERS = 7;
 
-export const roadGrowSet = defineRunbook({
+export const growReplicaSetRunbook = defineRunbook({
   id: 'road.grow-set',
   area: 'mongo',
   effect: 'write',
@@ -28,7 +28,7 @@ export const roadGrowSet = defineRunbook({
   namesNewServers: true,
   texts: wordsIn(import.meta.dirname, '../../mongo', '../../mongo/members', '../../mongo/add-member', '..'),
   fields: [{ ...field('servers', 'list'), required: true }],
-  parameters: z.strictObject({ servers: serverAddresses('27017-27019') }),
+  parameters: z.strictObject({ servers: serverAddressListSchema('27017-27019') }),
   async plan(context, { servers }) {
     const { summary, members: present } = await mongoReading(context);
     if (summary.mode !== 'replica-set') throw appError('blocked', 'road.no-set');
@@ -37,8 +37,8 @@ export const roadGrowSet = defineRunbook({
       throw appError('bad_request', 'road.member-count', { most: MAX_VOTERS }, { details: { field: 'servers' } });
     const members = await Promise.all(
       servers.map(async (address) => {
-        const wish = mongoAddMember.parameters.parse({ address });
-        return { address, adding: (await mongoAddMember.plan(context, wish)).data };
+        const wish = mongoAddMemberRunbook.parameters.parse({ address });
+        return { address, adding: (await mongoAddMemberRunbook.plan(context, wish)).data };
       }),
     );
     return {
@@ -55,15 +55,15 @@ export const roadGrowSet = defineRunbook({
   },
   steps({ name, members }: GrowData): readonly Step[] {
     const each = members.flatMap(({ address, adding }, index) =>
-      forServer(mongoAddMember.steps(adding), index + 1, address).map((step, at, own) => ({
+      scopeStepsToServer(mongoAddMemberRunbook.steps(adding), index + 1, address).map((step, at, own) => ({
         step: step.id.startsWith('check-newcomer') ? withStart(step, name, address) : step,
         turn: step.kind === 'check' ? 0 : at < own.findIndex(({ id }) => id.startsWith('vote-')) ? 1 : 2,
       })),
     );
     return [
       ...each.toSorted((a, b) => a.turn - b.turn).map(({ step }) => step),
-      followAct(
-        onPrimary(async (_context, client) => {
+      updateConnectionStep(
+        withPrimaryClient(async (_context, client) => {
           const { setName: replicaSet } = await client.db('admin').command({ hello: 1 });
           const added = members.map(({ address }) => address);
           return (profile) => {

@@ -6,21 +6,21 @@ import { appError } from '../../../kit/app-error.ts';
 import { redisReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { check, wordsIn } from '../../parts.ts';
-import { readOutsider } from '../../redis/nodes/outsider.ts';
+import { readUnjoinedNode } from '../../redis/nodes/outsider.ts';
 import {
-  heldChecks,
-  heldData,
-  heldLocks,
-  heldWarnings,
-  HOLD_FIELD,
-  HoldLimit,
-  restartSteps,
-  type HeldData,
+  requestHoldChecks,
+  planRequestHold,
+  requestHoldLocks,
+  requestHoldWarnings,
+  REQUEST_HOLD_TIMEOUT_FIELD,
+  RequestHoldTimeout,
+  modeChangeRestartSteps,
+  type RequestHoldPlanData,
 } from '../restart/held-restart.ts';
-import { keepsWritesCheck, redisRestart } from '../restart/redis-restart.ts';
-import { backupCheck, followAct, redisClientsOf } from '../road-parts.ts';
+import { aofEnabledCheck, redisModeChangeRestart } from '../restart/redis-restart.ts';
+import { recentBackupCheck, updateConnectionStep, appsByRedisClientMode } from '../road-parts.ts';
 
-export const roadPlainRedis = defineRunbook({
+export const disableClusterModeRunbook = defineRunbook({
   id: 'road.plain-redis',
   area: 'redis',
   effect: 'write',
@@ -29,37 +29,37 @@ export const roadPlainRedis = defineRunbook({
   restartsRedis: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../apps', '..', '../restart'),
-  fields: [HOLD_FIELD],
-  parameters: z.strictObject({ hold: HoldLimit }),
+  fields: [REQUEST_HOLD_TIMEOUT_FIELD],
+  parameters: z.strictObject({ hold: RequestHoldTimeout }),
   async plan(context, { hold }) {
     const { summary } = await redisReading(context);
     if (summary.mode !== 'cluster') throw appError('unsupported', 'redis.only-for-clusters');
-    const data = heldData(context, context.profile.redis!.seeds[0]!, hold);
+    const data = planRequestHold(context, context.profile.redis!.seeds[0]!, hold);
     return {
       title: text('plan.title', { server: data.server }),
       changes: [{ where: data.server, now: text('now'), after: text('after') }],
-      warnings: heldWarnings(data),
+      warnings: requestHoldWarnings(data),
       wayBack: text('wayBack'),
       data,
     };
   },
-  locks: (data: HeldData) => heldLocks(data),
-  steps: (data: HeldData): readonly Step[] => [
-    backupCheck('redis'),
-    ...heldChecks(data),
-    keepsWritesCheck(data),
+  locks: (data: RequestHoldPlanData) => requestHoldLocks(data),
+  steps: (data: RequestHoldPlanData): readonly Step[] => [
+    recentBackupCheck('redis'),
+    ...requestHoldChecks(data),
+    aofEnabledCheck(data),
     check('only', async (context) => {
-      const { others, slots } = await readOutsider(context, data.server);
+      const { others, slots } = await readUnjoinedNode(context, data.server);
       const ok = others.length === 0 && slots > 0;
       return { ok, text: text(ok ? 'only.ok' : 'only.not') };
     }),
     check('clients', async (context) => {
-      const { cluster, untold } = await redisClientsOf(context);
+      const { cluster, untold } = await appsByRedisClientMode(context);
       if (cluster.length > 0) return { ok: false, text: text('clients.cluster', { names: someOf(cluster) }) };
       if (untold.length > 0) return { ok: true, text: text('clients.untold', { names: someOf(untold) }) };
       return { ok: true, text: text('clients.ok') };
     }),
-    ...restartSteps(data, redisRestart(data, 'alone')),
-    followAct(async () => (profile) => profile), // the address stays, and the next session finds a plain server there
+    ...modeChangeRestartSteps(data, redisModeChangeRestart(data, 'alone')),
+    updateConnectionStep(async () => (profile) => profile), // the address stays, and the next session finds a plain server there
   ],
 });

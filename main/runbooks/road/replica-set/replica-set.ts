@@ -10,22 +10,22 @@ import { DEFAULT_MONGO_PORT, newServerKey, SYSTEM_DATABASES } from '../../../mon
 import { STANDALONE_MEMBER_KEY } from '../../../mongo/reading/compose-set.ts';
 import { mongoOf, mongoReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type RunbookContext, type Step, type StepContext } from '../../../runbook/runbook.ts';
-import { onPrimary, primaryCheck, withMongoErrors } from '../../mongo/primary.ts';
+import { withPrimaryClient, checkStepOnPrimary, withMongoErrors } from '../../mongo/primary.ts';
 import { field, wordsIn } from '../../parts.ts';
-import { serverAddress } from '../../server-address.ts';
+import { serverAddressSchema } from '../../server-address.ts';
 import {
-  heldChecks,
-  heldData,
-  heldLocks,
-  heldWarnings,
-  HOLD_FIELD,
-  HoldLimit,
-  restartSteps,
+  requestHoldChecks,
+  planRequestHold,
+  requestHoldLocks,
+  requestHoldWarnings,
+  REQUEST_HOLD_TIMEOUT_FIELD,
+  RequestHoldTimeout,
+  modeChangeRestartSteps,
 } from '../restart/held-restart.ts';
-import type { HeldData, Restart } from '../restart/held-restart.ts';
-import { backupCheck, followAct } from '../road-parts.ts';
+import type { RequestHoldPlanData, ModeChangeRestart } from '../restart/held-restart.ts';
+import { recentBackupCheck, updateConnectionStep } from '../road-parts.ts';
 
-interface SetData extends HeldData {
+interface SetData extends RequestHoldPlanData {
   readonly name: string;
   /** As members and applications will reach it. */
   readonly address: string;
@@ -34,7 +34,7 @@ interface SetData extends HeldData {
   readonly isOpen: boolean;
 }
 
-export const roadReplicaSet = defineRunbook({
+export const convertToReplicaSetRunbook = defineRunbook({
   id: 'road.replica-set',
   area: 'mongo',
   effect: 'write',
@@ -43,15 +43,15 @@ export const roadReplicaSet = defineRunbook({
   bringsPrimary: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../apps', '..', '../restart'),
-  fields: [field('name', 'text'), field('address', 'text'), HOLD_FIELD],
+  fields: [field('name', 'text'), field('address', 'text'), REQUEST_HOLD_TIMEOUT_FIELD],
   parameters: z.strictObject({
     name: z
       .string()
       .trim()
       .regex(/^[\w.-]{1,100}$/)
       .optional(),
-    address: serverAddress(DEFAULT_MONGO_PORT, 'address').optional(),
-    hold: HoldLimit,
+    address: serverAddressSchema(DEFAULT_MONGO_PORT, 'address').optional(),
+    hold: RequestHoldTimeout,
   }),
   async plan(context, { name = context.lab?.replicaSetName ?? 'rs0', address: given, hold }) {
     const { summary } = await mongoReading(context);
@@ -59,12 +59,12 @@ export const roadReplicaSet = defineRunbook({
     const server = context.profile.mongo!.seeds[0]!;
     const address = given ?? server;
     const [databases, isOpen] = await Promise.all([databasesOf(context), acceptsUnauthenticated(context)]);
-    const data: SetData = { ...heldData(context, server, hold), name, address, databases, isOpen };
+    const data: SetData = { ...planRequestHold(context, server, hold), name, address, databases, isOpen };
     return {
       title: text('plan.title', { server, name }),
       changes: [{ where: server, now: text('now'), after: text('after', { name, address }) }],
       warnings: [
-        ...heldWarnings(data),
+        ...requestHoldWarnings(data),
         text('warning.drivers', { address }),
         text('warning.oplog'),
         ...(!data.inLab && /^(localhost|127\.)/.test(address) ? [text('warning.loopback')] : []),
@@ -73,13 +73,13 @@ export const roadReplicaSet = defineRunbook({
       data,
     };
   },
-  locks: (data: SetData) => heldLocks(data),
+  locks: (data: SetData) => requestHoldLocks(data),
   steps: (data: SetData): readonly Step[] => [
-    backupCheck('mongo'),
-    ...heldChecks(data),
+    recentBackupCheck('mongo'),
+    ...requestHoldChecks(data),
     mayInitiate,
-    ...restartSteps(data, restartOf(data)),
-    followAct(async (context) => {
+    ...modeChangeRestartSteps(data, restartOf(data)),
+    updateConnectionStep(async (context) => {
       const replicaSet = String((await helloOf(context, data))['setName']);
       return (profile) => ({ ...profile, mongo: { ...profile.mongo!, replicaSet } });
     }),
@@ -99,14 +99,14 @@ export const roadReplicaSet = defineRunbook({
   ],
 });
 
-const databasesOf = onPrimary(async (_context, client) => {
+const databasesOf = withPrimaryClient(async (_context, client) => {
   const { databases } = await client.db('admin').admin().listDatabases({ nameOnly: true });
   return databases.map(({ name }) => name).filter((name) => !SYSTEM_DATABASES.has(name));
 });
 
 const UNAUTHORIZED = 13;
 
-const acceptsUnauthenticated = onPrimary(async (_context, client) => {
+const acceptsUnauthenticated = withPrimaryClient(async (_context, client) => {
   try {
     const { parsed } = await client.db('admin').command({ getCmdLineOpts: 1 });
     return parsed?.security?.authorization !== 'enabled' && parsed?.security?.keyFile === undefined;
@@ -117,7 +117,7 @@ const acceptsUnauthenticated = onPrimary(async (_context, client) => {
 });
 
 /** Found out after the restart, a missing right would be an outage. */
-const mayInitiate = primaryCheck('rights', async (_context, client) => {
+const mayInitiate = checkStepOnPrimary('rights', async (_context, client) => {
   const status = await client.db('admin').command({ connectionStatus: 1, showPrivileges: true });
   const { authenticatedUsers = [], authenticatedUserPrivileges = [] } = status['authInfo'] as Document;
   if (authenticatedUsers.length === 0) return { ok: true, text: text('rights.open') };
@@ -136,7 +136,7 @@ const helloOf = (context: RunbookContext, { server }: SetData): Promise<Document
 
 const configurationOf = ({ name, address }: SetData) => ({ _id: name, members: [{ _id: 0, host: address }] });
 
-function restartOf(data: SetData): Restart {
+function restartOf(data: SetData): ModeChangeRestart {
   const { server, name } = data;
   const keyFile = '/etc/mongodb.key';
   const setName = { where: 'mongod.conf', command: `replication: { replSetName: ${name} }` };

@@ -12,18 +12,24 @@ import { readAppServers } from '../../../fleet/areas/apps/read-apps.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { quoteShellArg } from '../../../kit/process/shell-words.ts';
 import type { ActStep, RunbookContext, Step, StepContext } from '../../../runbook/runbook.ts';
-import { nginxLocks, tierOf, writeNginxFile } from '../../apps/nginx.ts';
-import { nginxCheck, UpToFiveMinutes } from '../../apps/traffic.ts';
-import { field, journalledAct, verdictOf } from '../../parts.ts';
-import { labIn, YES_OR_STOP } from '../road-parts.ts';
-import { holdFileOf, includeLine, installGate, removeHoldFile, type FrontedTier } from './hold-requests.ts';
+import { nginxLocks, requireNginxAppTier, writeNginxFile } from '../../apps/nginx.ts';
+import { nginxCheck, DurationUpToFiveMinutes } from '../../apps/traffic.ts';
+import { field, journalledAct, stepCompletionVerdict } from '../../parts.ts';
+import { requireLabControl, YES_OR_STOP_ANSWERS } from '../road-parts.ts';
+import {
+  nginxHoldFilePath,
+  nginxHoldIncludeLine,
+  installNginxRequestGate,
+  removeNginxHoldFile,
+  type LoadBalancedAppTier,
+} from './hold-requests.ts';
 
-export const HOLD_FIELD = { ...field('hold', 'text'), initial: '30 s' };
-export const HoldLimit = UpToFiveMinutes.default(30_000);
+export const REQUEST_HOLD_TIMEOUT_FIELD = { ...field('hold', 'text'), initial: '30 s' };
+export const RequestHoldTimeout = DurationUpToFiveMinutes.default(30_000);
 
-export interface HeldData {
+export interface RequestHoldPlanData {
   /** Null: the connection names no nginx, so nothing holds the requests. */
-  readonly tier: FrontedTier | null;
+  readonly tier: LoadBalancedAppTier | null;
   /** `host:port`, as this console reaches it. */
   readonly server: string;
   readonly holdMs: number;
@@ -31,27 +37,29 @@ export interface HeldData {
   readonly inLab: boolean;
 }
 
-type FrontedData = HeldData & { readonly tier: FrontedTier };
+type FrontedData = RequestHoldPlanData & { readonly tier: LoadBalancedAppTier };
 
-export function heldData(context: RunbookContext, server: string, holdMs: number): HeldData {
+export function planRequestHold(context: RunbookContext, server: string, holdMs: number): RequestHoldPlanData {
   const inLab = context.lab !== undefined;
   if (!inLab && context.profile.apps?.nginx === undefined) return { tier: null, server, holdMs, inLab };
-  const tier = tierOf(context);
+  const tier = requireNginxAppTier(context);
   const { balancer } = tier;
   if (balancer === undefined) throw appError('bad_request', 'road.no-balancer');
   return { tier: { ...tier, balancer }, server, holdMs, inLab };
 }
 
-export const heldWarnings = ({ tier, holdMs }: HeldData): readonly Text[] =>
+export const requestHoldWarnings = ({ tier, holdMs }: RequestHoldPlanData): readonly Text[] =>
   tier === null
     ? [text('warning.outage')]
     : [text('warning.pause', { holdMs }), text('warning.others'), text('warning.crash')];
 
-export const heldLocks = ({ tier }: HeldData): readonly string[] => (tier === null ? [] : nginxLocks({ tier }));
-export const heldChecks = ({ tier }: HeldData): readonly Step[] => (tier === null ? [] : [nginxCheck(tier, [])]);
+export const requestHoldLocks = ({ tier }: RequestHoldPlanData): readonly string[] =>
+  tier === null ? [] : nginxLocks({ tier });
+export const requestHoldChecks = ({ tier }: RequestHoldPlanData): readonly Step[] =>
+  tier === null ? [] : [nginxCheck(tier, [])];
 
 /** What differs between the servers. */
-export interface Restart {
+export interface ModeChangeRestart {
   readonly kind: 'redis' | 'mongod';
   readonly as: 'joined' | 'alone';
   /** What a person changes beforehand. */
@@ -81,15 +89,15 @@ const SERVES_MS = 60_000;
 /** How long a person has to begin the restart. */
 const BY_HAND_MS = 300_000;
 
-const goFileOf = ({ tier }: FrontedData, { kind }: Restart): string =>
+const goFileOf = ({ tier }: FrontedData, { kind }: ModeChangeRestart): string =>
   join(dirname(tier.nginx.upstreamFile), `marsad-restart-${kind}.now`);
 
-export function restartSteps(data: HeldData, restart: Restart): readonly Step[] {
+export function modeChangeRestartSteps(data: RequestHoldPlanData, restart: ModeChangeRestart): readonly Step[] {
   const { tier } = data;
   return tier === null ? outageSteps(data, restart) : frontedSteps({ ...data, tier }, restart);
 }
 
-function restartAct(data: HeldData, restart: Restart, title: Text, act: ActStep['act']): ActStep {
+function restartAct(data: RequestHoldPlanData, restart: ModeChangeRestart, title: Text, act: ActStep['act']): ActStep {
   return {
     kind: 'act',
     id: 'restart',
@@ -98,7 +106,7 @@ function restartAct(data: HeldData, restart: Restart, title: Text, act: ActStep[
     commands: restart.commands,
     outside: true,
     cancellable: false,
-    observe: (context) => verdictOf(() => restart.serves(context)),
+    observe: (context) => stepCompletionVerdict(() => restart.serves(context)),
     cleanUpTitle: text('cleanUp.serve'),
     // Half way it serves nobody. The shortest way out of that leads forward.
     async cleanUp(context) {
@@ -107,7 +115,7 @@ function restartAct(data: HeldData, restart: Restart, title: Text, act: ActStep[
   };
 }
 
-function outageSteps(data: HeldData, restart: Restart): readonly Step[] {
+function outageSteps(data: RequestHoldPlanData, restart: ModeChangeRestart): readonly Step[] {
   const { server } = data;
   const values = { server, limitMs: BY_HAND_MS };
   const act = async (context: StepContext): Promise<Text> => {
@@ -133,19 +141,19 @@ function outageSteps(data: HeldData, restart: Restart): readonly Step[] {
       title: text('manual.prepare', { server }),
       guide: { why: text('warning.outage'), how: text('outage.how', values) },
       commands: restart.preparation,
-      answers: YES_OR_STOP,
+      answers: YES_OR_STOP_ANSWERS,
     },
     restartAct(data, restart, text('act.outage', { server }), act),
   ];
 }
 
-function frontedSteps(data: FrontedData, restart: Restart): readonly Step[] {
+function frontedSteps(data: FrontedData, restart: ModeChangeRestart): readonly Step[] {
   const { tier, server, holdMs, inLab } = data;
   const goFile = goFileOf(data, restart);
   const unit = restart.kind === 'redis' ? 'redis-server' : 'mongod';
   const tidy = async (context: StepContext): Promise<void> => {
     await rm(goFile, { force: true });
-    await removeHoldFile(context, tier);
+    await removeNginxHoldFile(context, tier);
   };
   const byHand: Step = {
     kind: 'manual',
@@ -159,19 +167,19 @@ function frontedSteps(data: FrontedData, restart: Restart): readonly Step[] {
         command: `until [ -e ${quoteShellArg(goFile)} ]; do sleep 0.1; done; sudo systemctl restart ${unit}`,
       },
     ],
-    answers: YES_OR_STOP,
+    answers: YES_OR_STOP_ANSWERS,
   };
   return [
     journalledAct('try-hold', {
       id: 'try-hold',
       title: text('act.try-hold'),
-      guide: { how: text('try-hold.how', { line: includeLine(tier) }) },
-      commands: [{ where: 'nginx', command: includeLine(tier) }],
+      guide: { how: text('try-hold.how', { line: nginxHoldIncludeLine(tier) }) },
+      commands: [{ where: 'nginx', command: nginxHoldIncludeLine(tier) }],
       outside: true,
       cancellable: false,
       async act(context) {
         await tidy(context); // a file that an earlier run left would start the restart too early
-        await (await installGate(context, tier, holdMs)).remove();
+        await (await installNginxRequestGate(context, tier, holdMs)).remove();
         return text('try-hold.ok');
       },
       cleanUpTitle: text('cleanUp.hold'),
@@ -185,7 +193,7 @@ function frontedSteps(data: FrontedData, restart: Restart): readonly Step[] {
       title: text('act.tidy'),
       outside: true,
       cancellable: false,
-      observe: async () => ([goFile, holdFileOf(tier)].some(existsSync) ? 'not-done' : 'done'),
+      observe: async () => ([goFile, nginxHoldFilePath(tier)].some(existsSync) ? 'not-done' : 'done'),
       act: (context) => tidy(context).then(() => undefined),
     },
   ];
@@ -195,10 +203,14 @@ const unlessAway = (error: unknown): null => {
   if (error instanceof AppError && error.code !== 'internal') return null;
   throw error;
 };
-const lookAt = (context: StepContext, restart: Restart) => restart.look(context).catch(unlessAway);
+const lookAt = (context: StepContext, restart: ModeChangeRestart) => restart.look(context).catch(unlessAway);
 
 /** A server that is still restarting would come back half changed, after a run that says it has cleaned up. */
-async function hasChanged(context: StepContext, { server }: HeldData, restart: Restart): Promise<boolean> {
+async function hasChanged(
+  context: StepContext,
+  { server }: RequestHoldPlanData,
+  restart: ModeChangeRestart,
+): Promise<boolean> {
   const { clock } = context;
   if (context.recorded('restarting') !== true) return (await lookAt(context, restart))?.isChanged === true;
   for (const untilMs = clock.now() + SERVES_MS; clock.now() < untilMs; await clock.sleep(LOOK_MS)) {
@@ -208,12 +220,16 @@ async function hasChanged(context: StepContext, { server }: HeldData, restart: R
   throw appError('timeout', 'road.not-back', { server });
 }
 
-async function restartHeld(context: StepContext, data: FrontedData, restart: Restart): Promise<Text | undefined> {
+async function restartHeld(
+  context: StepContext,
+  data: FrontedData,
+  restart: ModeChangeRestart,
+): Promise<Text | undefined> {
   const old = await restart.look(context);
   // Only after a crash: the restart has happened, and holding would take longer than finishing.
   if (old?.isChanged) return makeServe(context, data, restart).then(() => undefined);
   if (old === null) throw appError('unreachable', 'road.not-back', { server: data.server });
-  const gate = await installGate(context, data.tier, data.holdMs);
+  const gate = await installNginxRequestGate(context, data.tier, data.holdMs);
   try {
     gate.close();
     await untilIdle(context, data);
@@ -221,7 +237,7 @@ async function restartHeld(context: StepContext, data: FrontedData, restart: Res
     await context.record('restarting', true);
     if (!gate.isClosed()) throw appError('timeout', 'road.never-idle'); // the limit has let requests in again
     context.note(text('restart.now'));
-    if (data.inLab) await labIn(context).restart(restart.kind, restart.as);
+    if (data.inLab) await requireLabControl(context).restart(restart.kind, restart.as);
     else await writeNginxFile(goFileOf(data, restart), '');
     await untilRestarted(context, data, restart, {
       process: old.process,
@@ -261,8 +277,8 @@ async function untilIdle({ clock, signal }: StepContext, { tier, holdMs }: Front
 
 async function untilRestarted(
   context: StepContext,
-  { server }: HeldData,
-  restart: Restart,
+  { server }: RequestHoldPlanData,
+  restart: ModeChangeRestart,
   old: { readonly process: string; tooLate(): AppError | null },
 ): Promise<void> {
   const { clock } = context;
@@ -280,7 +296,11 @@ async function untilRestarted(
   throw appError('timeout', 'road.not-back', { server });
 }
 
-async function makeServe(context: StepContext, { server }: HeldData, restart: Restart): Promise<void> {
+async function makeServe(
+  context: StepContext,
+  { server }: RequestHoldPlanData,
+  restart: ModeChangeRestart,
+): Promise<void> {
   const { clock } = context;
   for (const untilMs = clock.now() + SERVES_MS; ; await clock.sleep(LOOK_MS)) {
     try {

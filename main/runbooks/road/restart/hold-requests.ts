@@ -14,42 +14,48 @@ import { runLocalCommand } from '../../../runbook/local-command.ts';
 import type { RunbookContext } from '../../../runbook/runbook.ts';
 import { nginxInclude } from '../../../kit/writers/config-text.ts';
 import { NEVER_ABORTED_SIGNAL } from '../../../runbook/step-context.ts';
-import { reloadNginx, requireCommands, writeNginxFile, type Tier } from '../../apps/nginx.ts';
+import { reloadNginx, requireLocalCommandsAllowed, writeNginxFile, type NginxAppTier } from '../../apps/nginx.ts';
 
-export type FrontedTier = Tier & { readonly balancer: string };
+export type LoadBalancedAppTier = NginxAppTier & { readonly balancer: string };
 
 /** Not `.conf`: many installations include all of those in the `http` block. */
-export const holdFileOf = ({ nginx }: Tier): string => join(dirname(nginx.upstreamFile), 'marsad-hold.inc');
+export const nginxHoldFilePath = ({ nginx }: NginxAppTier): string =>
+  join(dirname(nginx.upstreamFile), 'marsad-hold.inc');
 /** With the star nginx takes it that the file is missing, which it is at all other times. */
-export const includeLine = ({ nginx }: Tier): string => nginxInclude(dirname(nginx.upstreamFile), 'marsad-hold*.inc');
+export const nginxHoldIncludeLine = ({ nginx }: NginxAppTier): string =>
+  nginxInclude(dirname(nginx.upstreamFile), 'marsad-hold*.inc');
 
 const ASKED_WITHIN_MS = 10_000;
 /** nginx returns from a reload before its old workers have stopped taking requests. */
 const OLD_WORKERS_MS = 1000;
 
-export interface HeldRequests {
+export interface RequestHoldStats {
   readonly requests: number;
   readonly pauseMs: number;
   /** The limit ended the pause. */
   readonly wasTooLong: boolean;
 }
 
-export interface RequestGate {
+export interface NginxRequestGate {
   /** Requests wait from now on, at most for the limit. */
   close(): void;
   isClosed(): boolean;
   /** Lets all pass, and takes itself out of nginx. */
-  remove(): Promise<HeldRequests>;
+  remove(): Promise<RequestHoldStats>;
 }
 
 /** Resolves when nginx asks the gate, which is still open. Throws `blocked` where it does not. */
-export async function installGate(context: RunbookContext, tier: FrontedTier, limitMs: number): Promise<RequestGate> {
+export async function installNginxRequestGate(
+  context: RunbookContext,
+  tier: LoadBalancedAppTier,
+  limitMs: number,
+): Promise<NginxRequestGate> {
   const { clock } = context;
-  requireCommands(context);
+  requireLocalCommandsAllowed(context);
   context.assertMayChange();
   await requireNoSatisfyAny(tier);
   let waiting: ServerResponse[] | null = null;
-  let held: HeldRequests = { requests: 0, pauseMs: 0, wasTooLong: false };
+  let held: RequestHoldStats = { requests: 0, pauseMs: 0, wasTooLong: false };
   let closedMs = 0;
   let wasAsked = false;
   let timer: NodeJS.Timeout | undefined;
@@ -68,7 +74,7 @@ export async function installGate(context: RunbookContext, tier: FrontedTier, li
     waiting = null;
   }
 
-  const gate: RequestGate = {
+  const gate: NginxRequestGate = {
     close() {
       [waiting, closedMs] = [[], performance.now()];
       timer = setTimeout(open, limitMs, true);
@@ -77,7 +83,7 @@ export async function installGate(context: RunbookContext, tier: FrontedTier, li
     async remove() {
       open(false);
       try {
-        await removeHoldFile(context, tier);
+        await removeNginxHoldFile(context, tier);
         await clock.sleep(OLD_WORKERS_MS);
       } finally {
         server.close().closeAllConnections();
@@ -87,12 +93,12 @@ export async function installGate(context: RunbookContext, tier: FrontedTier, li
   };
 
   try {
-    await writeNginxFile(holdFileOf(tier), holdRules((server.address() as AddressInfo).port, limitMs));
+    await writeNginxFile(nginxHoldFilePath(tier), holdRules((server.address() as AddressInfo).port, limitMs));
     await reloadNginx(tier.nginx);
     const probe = { url: tier.balancer, method: 'HEAD', timeoutMs: 2000, direct: true } as const;
     const isAsked = (): boolean => wasAsked;
     for (const untilMs = clock.now() + ASKED_WITHIN_MS; !isAsked(); await clock.sleep(100)) {
-      if (clock.now() > untilMs) throw appError('blocked', 'road.gate-not-asked', { line: includeLine(tier) });
+      if (clock.now() > untilMs) throw appError('blocked', 'road.gate-not-asked', { line: nginxHoldIncludeLine(tier) });
       await sendHttp(probe).catch(() => undefined); // only the gate tells
     }
     await clock.sleep(OLD_WORKERS_MS);
@@ -104,15 +110,15 @@ export async function installGate(context: RunbookContext, tier: FrontedTier, li
 }
 
 /** Also of a console that died. Safe to repeat. */
-export async function removeHoldFile(context: RunbookContext, tier: Tier): Promise<void> {
-  if (!existsSync(holdFileOf(tier))) return;
+export async function removeNginxHoldFile(context: RunbookContext, tier: NginxAppTier): Promise<void> {
+  if (!existsSync(nginxHoldFilePath(tier))) return;
   context.assertMayChange();
-  await rm(holdFileOf(tier), { force: true });
+  await rm(nginxHoldFilePath(tier), { force: true });
   await reloadNginx(tier.nginx);
 }
 
 /** Under `satisfy any` the gate's yes would stand for a password, and let everybody in. */
-async function requireNoSatisfyAny({ nginx }: Tier): Promise<void> {
+async function requireNoSatisfyAny({ nginx }: NginxAppTier): Promise<void> {
   const command = { argv: [...nginx.command, '-T'], exit: 0, contains: null, timeoutMs: 30_000, cwd: null };
   let isFound = false;
   let rest = '';

@@ -12,19 +12,25 @@ import { totalKeyspaceCounts, parseInfo, type RedisInfo } from '../../../redis/r
 import { unjoinedNodeId, type RedisReply } from '../../../redis/redis-access.ts';
 import type { CheckStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { check } from '../../parts.ts';
-import { redisCli } from '../../redis/nodes/redis-cli.ts';
-import type { HeldData, Restart } from './held-restart.ts';
+import { formatRedisCliCommand } from '../../redis/nodes/redis-cli.ts';
+import type { RequestHoldPlanData, ModeChangeRestart } from './held-restart.ts';
 
-export const ask = (context: RunbookContext, server: string, ...command: string[]): Promise<RedisReply> =>
-  redisOf(context).command(unjoinedNodeId(server), command);
+export const sendRedisCommandTo = (
+  context: RunbookContext,
+  server: string,
+  ...command: string[]
+): Promise<RedisReply> => redisOf(context).command(unjoinedNodeId(server), command);
 
-export const infoOf = async (context: RunbookContext, server: string, ...section: string[]): Promise<RedisInfo> =>
-  parseInfo(String(await ask(context, server, 'INFO', ...section)));
+export const readRedisInfoAt = async (
+  context: RunbookContext,
+  server: string,
+  ...section: string[]
+): Promise<RedisInfo> => parseInfo(String(await sendRedisCommandTo(context, server, 'INFO', ...section)));
 
 /** A snapshot at shutdown is not enough: a supervisor kills a server that takes long to write it. */
-export const keepsWritesCheck = ({ server }: HeldData): CheckStep =>
+export const aofEnabledCheck = ({ server }: RequestHoldPlanData): CheckStep =>
   check('aof', async (context) => {
-    const info = await infoOf(context, server);
+    const info = await readRedisInfoAt(context, server);
     if (info.get('aof_enabled') !== '1') return { ok: false, text: text('aof.off') };
     const ok = info.get('aof_last_write_status') === 'ok';
     return { ok, text: text(ok ? 'aof.ok' : 'aof.failing') };
@@ -34,11 +40,14 @@ export const keepsWritesCheck = ({ server }: HeldData): CheckStep =>
 const WITNESS_SECONDS = 7 * 86_400;
 const witnessOf = ({ runId }: StepContext): string => `marsad:road:${runId}`;
 
-export function redisRestart({ server }: HeldData, as: Restart['as']): Restart {
+export function redisModeChangeRestart(
+  { server }: RequestHoldPlanData,
+  as: ModeChangeRestart['as'],
+): ModeChangeRestart {
   const isJoined = as === 'joined';
   const isChanged = (info: RedisInfo): boolean => (info.get('cluster_enabled') === '1') === isJoined;
   const isUp = async (context: StepContext): Promise<boolean> =>
-    !isJoined || String(await ask(context, server, 'CLUSTER', 'INFO')).includes('cluster_state:ok');
+    !isJoined || String(await sendRedisCommandTo(context, server, 'CLUSTER', 'INFO')).includes('cluster_state:ok');
   const { host } = parseAddress(server);
   const lines = isJoined
     ? ['cluster-enabled yes', `cluster-announce-ip ${isIP(host) === 0 ? '<ip>' : host}`, 'masterauth <password>']
@@ -51,10 +60,10 @@ export function redisRestart({ server }: HeldData, as: Restart['as']): Restart {
     const witness = witnessOf(context);
     // A cluster that lacks slots refuses every command that names a key.
     const found = isJoined
-      ? await ask(context, server, 'CLUSTER', 'GETKEYSINSLOT', String(slotOfKey(witness)), '1000000')
-      : (await ask(context, server, 'EXISTS', witness)) === 1 && [witness];
+      ? await sendRedisCommandTo(context, server, 'CLUSTER', 'GETKEYSINSLOT', String(slotOfKey(witness)), '1000000')
+      : (await sendRedisCommandTo(context, server, 'EXISTS', witness)) === 1 && [witness];
     if (!Array.isArray(found) || !found.includes(witness)) {
-      const { keys } = totalKeyspaceCounts(await infoOf(context, server));
+      const { keys } = totalKeyspaceCounts(await readRedisInfoAt(context, server));
       if (keys <= before / 2) throw appError('blocked', 'road.keys-gone', { server, keys, before });
       await context.missing('keys', text('keys.older', { keys, before }));
     }
@@ -65,33 +74,34 @@ export function redisRestart({ server }: HeldData, as: Restart['as']): Restart {
     kind: 'redis',
     as,
     preparation: lines.map((command) => ({ where: 'redis.conf', command })),
-    commands: isJoined ? [{ where: server, command: redisCli(server, 'CLUSTER', 'ADDSLOTS', '…') }] : [],
+    commands: isJoined ? [{ where: server, command: formatRedisCliCommand(server, 'CLUSTER', 'ADDSLOTS', '…') }] : [],
     async look(context) {
-      const info = await infoOf(context, server);
+      const info = await readRedisInfoAt(context, server);
       return info.get('loading') === '1' ? null : { process: info.get('run_id') ?? '', isChanged: isChanged(info) };
     },
     async before(context) {
-      await ask(context, server, 'SET', witnessOf(context), '1', 'EX', String(WITNESS_SECONDS));
-      await context.record('keys', totalKeyspaceCounts(await infoOf(context, server)).keys);
+      await sendRedisCommandTo(context, server, 'SET', witnessOf(context), '1', 'EX', String(WITNESS_SECONDS));
+      await context.record('keys', totalKeyspaceCounts(await readRedisInfoAt(context, server)).keys);
     },
     async finish(context) {
       await requireKeys(context);
       if (isJoined) {
         // At its start it has taken the slots in which it has keys.
-        const owned = parseClusterNodes(String(await ask(context, server, 'CLUSTER', 'NODES'))).flatMap(
+        const owned = parseClusterNodes(String(await sendRedisCommandTo(context, server, 'CLUSTER', 'NODES'))).flatMap(
           ({ ranges }) => ranges,
         );
         const missing = slotsIn([{ from: 0, to: SLOT_COUNT - 1 }]).filter((slot) => !hasSlot(owned, slot));
-        if (missing.length > 0) await ask(context, server, 'CLUSTER', 'ADDSLOTS', ...missing.map(String));
+        if (missing.length > 0)
+          await sendRedisCommandTo(context, server, 'CLUSTER', 'ADDSLOTS', ...missing.map(String));
       }
-      if (await isUp(context)) await ask(context, server, 'DEL', witnessOf(context));
+      if (await isUp(context)) await sendRedisCommandTo(context, server, 'DEL', witnessOf(context));
     },
     async serves(context) {
-      const info = await infoOf(context, server);
+      const info = await readRedisInfoAt(context, server);
       if (!isChanged(info) || info.get('loading') === '1' || !(await isUp(context))) return false;
       // A server that has lost its data has no witness either.
       if (context.recorded('keys') !== undefined && context.recorded('keys-seen') !== true) return false;
-      return (await ask(context, server, 'EXISTS', witnessOf(context))) === 0;
+      return (await sendRedisCommandTo(context, server, 'EXISTS', witnessOf(context))) === 0;
     },
   };
 }

@@ -5,8 +5,8 @@ import { z } from 'zod';
 import { someOf, text } from '../../../../shared/text.ts';
 import { defineRunbook, type Step } from '../../../runbook/runbook.ts';
 import { check, wordsIn } from '../../parts.ts';
-import { redisRebalance } from '../../redis/rebalance/rebalance.ts';
-import { backupCheck, redisClientsOf, YES_OR_STOP } from '../road-parts.ts';
+import { redisRebalanceRunbook } from '../../redis/rebalance/rebalance.ts';
+import { recentBackupCheck, appsByRedisClientMode, YES_OR_STOP_ANSWERS } from '../road-parts.ts';
 
 interface SpreadData {
   /** The data of the other runbook. */
@@ -15,7 +15,7 @@ interface SpreadData {
   readonly inLab: boolean;
 }
 
-export const roadSpreadSlots = defineRunbook({
+export const spreadSlotsRunbook = defineRunbook({
   id: 'road.spread-slots',
   area: 'redis',
   effect: 'write',
@@ -25,7 +25,7 @@ export const roadSpreadSlots = defineRunbook({
   fields: [],
   parameters: z.strictObject({}),
   async plan(context) {
-    const draft = await redisRebalance.plan(context, redisRebalance.parameters.parse({ by: 'slots' }));
+    const draft = await redisRebalanceRunbook.plan(context, redisRebalanceRunbook.parameters.parse({ by: 'slots' }));
     return {
       ...draft,
       warnings: [text('warning.no-way-back'), ...draft.warnings],
@@ -38,18 +38,18 @@ export const roadSpreadSlots = defineRunbook({
       id: 'other-clients',
       title: text('manual.others'),
       guide: { why: text('warning.no-way-back'), how: text('others.how') },
-      answers: YES_OR_STOP,
+      answers: YES_OR_STOP_ANSWERS,
     };
     return [
-      backupCheck('redis'),
+      recentBackupCheck('redis'),
       check('cluster-clients', async (context) => {
-        const { standalone, untold, cluster } = await redisClientsOf(context);
+        const { standalone, untold, cluster } = await appsByRedisClientMode(context);
         if (standalone.length > 0) return { ok: false, text: text('clients.plain', { names: someOf(standalone) }) };
         if (untold.length > 0 || cluster.length === 0) return { ok: true, text: text('clients.untold') };
         return { ok: true, text: text('clients.ok', { names: someOf(cluster) }) };
       }),
       ...(inLab ? [] : [others]),
-      ...redisRebalance.steps(moving),
+      ...redisRebalanceRunbook.steps(moving),
     ];
   },
 });

@@ -9,16 +9,29 @@ import { readAppServers, readAppServerHealth } from '../../../fleet/areas/apps/r
 import { appError } from '../../../kit/app-error.ts';
 import { mongoReading, redisReading } from '../../../readings/shared-reading.ts';
 import { defineRunbook, type Reading, type RunbookContext, type Step } from '../../../runbook/runbook.ts';
-import { nginxLocks, tierOf, upstreamOf, type Tier, type Upstream } from '../../apps/nginx.ts';
-import { nginxCheck, othersCheck, quietAct, trafficAct, UpToFiveMinutes, WAIT_FIELD } from '../../apps/traffic.ts';
+import {
+  nginxLocks,
+  requireNginxAppTier,
+  findUpstreamServer,
+  type NginxAppTier,
+  type NginxUpstreamServer,
+} from '../../apps/nginx.ts';
+import {
+  nginxCheck,
+  otherAppsServingCheck,
+  waitForAppIdleStep,
+  drainOrUndrainStep,
+  DurationUpToFiveMinutes,
+  DRAIN_TIMEOUT_FIELD,
+} from '../../apps/traffic.ts';
 import { journalledAct, wordsIn } from '../../parts.ts';
-import { labIn, usesOf, YES_OR_STOP, type Uses } from '../road-parts.ts';
+import { requireLabControl, readAppDriverModes, YES_OR_STOP_ANSWERS, type AppDriverModes } from '../road-parts.ts';
 
 type Wanted = { readonly mongo?: 'replica-set'; readonly redis?: 'cluster' };
 
 interface SwitchData {
-  readonly tier: Tier;
-  readonly turns: readonly Upstream[];
+  readonly tier: NginxAppTier;
+  readonly turns: readonly NginxUpstreamServer[];
   readonly wanted: Wanted;
   /** What a person enters. */
   readonly settings: readonly PlannedCommand[];
@@ -28,10 +41,10 @@ interface SwitchData {
 }
 
 const KINDS = ['mongo', 'redis'] as const;
-const hasAll = (uses: Uses, wanted: Wanted): boolean =>
+const hasAll = (uses: AppDriverModes, wanted: Wanted): boolean =>
   KINDS.every((kind) => wanted[kind] === undefined || uses[kind] === wanted[kind]);
 
-export const roadSwitchApps = defineRunbook({
+export const repointAppServersRunbook = defineRunbook({
   id: 'road.switch-apps',
   area: 'operations',
   effect: 'write',
@@ -39,17 +52,17 @@ export const roadSwitchApps = defineRunbook({
   needsApps: true,
   guided: true,
   texts: wordsIn(import.meta.dirname, '../../apps', '..'),
-  fields: [WAIT_FIELD],
-  parameters: z.strictObject({ wait: UpToFiveMinutes.default(30_000) }),
+  fields: [DRAIN_TIMEOUT_FIELD],
+  parameters: z.strictObject({ wait: DurationUpToFiveMinutes.default(30_000) }),
   async plan(context, { wait: waitMs }) {
-    const tier = tierOf(context);
+    const tier = requireNginxAppTier(context);
     const { wanted, settings } = await addressesOf(context);
     if (settings.length === 0) throw appError('blocked', 'road.nothing-to-switch');
     const servers = await readAppServers(tier, context.signal);
-    const uses = await Promise.all(tier.instances.map((app) => usesOf(context, app)));
+    const uses = await Promise.all(tier.instances.map((app) => readAppDriverModes(context, app)));
     const old = servers.filter((_, index) => !hasAll(uses[index]!, wanted));
     const drained = old.filter(({ traffic }) => traffic === 'drained').map(({ name }) => name);
-    const turns = old.filter(({ name }) => !drained.includes(name)).map(({ name }) => upstreamOf(tier, name));
+    const turns = old.filter(({ name }) => !drained.includes(name)).map(({ name }) => findUpstreamServer(tier, name));
     if (turns.length === 0) throw appError('bad_request', 'road.all-switched');
     const after = text(wanted.redis === undefined ? 'after.set' : wanted.mongo ? 'after.both' : 'after.cluster');
     return {
@@ -66,7 +79,7 @@ export const roadSwitchApps = defineRunbook({
   locks: (data: SwitchData) => nginxLocks(data),
   steps: (data: SwitchData): readonly Step[] => [
     nginxCheck(data.tier, data.turns),
-    othersCheck(data.tier, data.turns[0]!),
+    otherAppsServingCheck(data.tier, data.turns[0]!),
     ...data.turns.flatMap((turn) =>
       stepsOf(data, turn).map((step) => ({ ...step, phase: text('phase.server', { server: turn.name }) })),
     ),
@@ -93,12 +106,12 @@ async function addressesOf(context: RunbookContext): Promise<Pick<SwitchData, 'w
   };
 }
 
-function stepsOf({ tier, wanted, settings, waitMs, inLab }: SwitchData, turn: Upstream): readonly Step[] {
+function stepsOf({ tier, wanted, settings, waitMs, inLab }: SwitchData, turn: NginxUpstreamServer): readonly Step[] {
   const { name } = turn;
   const common = { id: `switch-${name}`, title: text('act.switch', { name }), commands: settings };
   return [
-    trafficAct(tier, turn, 'drain', true),
-    quietAct(turn, waitMs),
+    drainOrUndrainStep(tier, turn, 'drain', true),
+    waitForAppIdleStep(turn, waitMs),
     inLab
       ? journalledAct(common.id, {
           ...common,
@@ -106,11 +119,11 @@ function stepsOf({ tier, wanted, settings, waitMs, inLab }: SwitchData, turn: Up
           cancellable: false,
           async act(context) {
             context.assertMayChange();
-            await labIn(context).switchApp(name, wanted);
+            await requireLabControl(context).switchApp(name, wanted);
             return undefined;
           },
         })
-      : { ...common, kind: 'manual', guide: { how: text('switch.how', { name }) }, answers: YES_OR_STOP },
+      : { ...common, kind: 'manual', guide: { how: text('switch.how', { name }) }, answers: YES_OR_STOP_ANSWERS },
     {
       kind: 'verify',
       id: `new-${name}`,
@@ -120,14 +133,14 @@ function stepsOf({ tier, wanted, settings, waitMs, inLab }: SwitchData, turn: Up
       pollMs: 200,
       read: (context) => isSwitched(context, turn, wanted),
     },
-    trafficAct(tier, turn, 'undrain', false),
+    drainOrUndrainStep(tier, turn, 'undrain', false),
   ];
 }
 
-async function isSwitched(context: RunbookContext, app: Upstream, wanted: Wanted): Promise<Reading> {
+async function isSwitched(context: RunbookContext, app: NginxUpstreamServer, wanted: Wanted): Promise<Reading> {
   const { why } = await readAppServerHealth(app, context.signal);
   if (why !== null) return { ok: false, text: text('is.unhealthy', { why }) };
-  const uses = await usesOf(context, app);
+  const uses = await readAppDriverModes(context, app);
   if (hasAll(uses, wanted)) return { ok: true, text: text('new.ok') };
   const isOld = KINDS.some((kind) => wanted[kind] !== undefined && uses[kind] === 'standalone');
   return { ok: !isOld, text: text(isOld ? 'new.old' : 'new.untold') };

@@ -2,7 +2,7 @@
 
 import type { Redis } from 'ioredis';
 import { createRunbookLibrary } from '../../../../main/runbook/runbook.ts';
-import { library } from '../../../../main/runbooks/index.ts';
+import { builtInRunbooks } from '../../../../main/runbooks/index.ts';
 import { STANDALONE_ID } from '../../../../shared/model/redis.ts';
 import type { Figures } from '../../../../shared/readings/recorded-figures.ts';
 import { runRunbook } from '../../../fixtures/console.ts';
@@ -168,7 +168,7 @@ export const trials: readonly Trial[] = [
         redisSeeds,
         face: 'browser',
         profile: { apps },
-        library: createRunbookLibrary(() => library.map((runbook) => ({ ...runbook, asksApproval: false }))),
+        library: createRunbookLibrary(() => builtInRunbooks.map((runbook) => ({ ...runbook, asksApproval: false }))),
       });
       // The application asks Redis fifty times for each request, and has customers of its own.
       let served = 0;

@@ -21,13 +21,13 @@ import { readPitrHistory, replaySizeBetween } from '../../../../backup/recovery/
 import { backupContentsOf } from '../../../../backup/set/manifest-figures.ts';
 import type { Manifest } from '../../../../backup/set/manifest.ts';
 import type { RunbookContext, Step, StepContext } from '../../../../runbook/runbook.ts';
-import { collectionsOf, type RestoreData } from '../choice.ts';
-import { isSomethingMissing } from '../journalled.ts';
+import { collectionsToRestore, type RestorePlanData } from '../choice.ts';
+import { isRestoreIncomplete } from '../journalled.ts';
 
 /** Records of a run: that it is a preview, which writes to no store; and the sizes that its replays have led to. */
-export const UNTIMED = 'untimed';
-export const REPLAYED_DOCUMENTS = 'replayed-documents';
-export const REPLAYED_KEYS = 'replayed-keys';
+export const SKIP_TIMING_JOURNAL_KEY = 'untimed';
+export const REPLAYED_DOCS_JOURNAL_KEY = 'replayed-documents';
+export const REPLAYED_KEYS_JOURNAL_KEY = 'replayed-keys';
 
 /** A longer wait for `untilContinued` was a pause. */
 const PAUSE_MS = 1000;
@@ -36,7 +36,7 @@ type Stores = Pick<RunbookContext, 'backups' | 'clock'>;
 type Recorded = StepContext['recorded'];
 
 /** Null if it is unknown. A replay or Redis counts whole even if only a part of it is chosen. */
-export function estimateRestore(context: RunbookContext, data: RestoreData): Promise<number | null> {
+export function estimateRestoreDuration(context: RunbookContext, data: RestorePlanData): Promise<number | null> {
   const estimate = async (): Promise<number | null> => {
     const manifest = await manifestOf(context, data);
     const timings = await readRestoreTimings(context.backups, manifest.profileId);
@@ -49,7 +49,7 @@ export function estimateRestore(context: RunbookContext, data: RestoreData): Pro
   return nullOnErrorOrTimeout(estimate(), context.clock);
 }
 
-export function timed(step: Step, data: RestoreData): Step {
+export function withRestoreStepTiming(step: Step, data: RestorePlanData): Step {
   const id = TIMED_STEPS.find((each) => each === step.id);
   // Drills and proofs replay Redis outside that step, so the replay times itself.
   if (step.kind !== 'act' || id === undefined || id === 'redis-replay' || data.bytesPerSecond) return step;
@@ -57,7 +57,7 @@ export function timed(step: Step, data: RestoreData): Step {
     ...step,
     async act(context) {
       const { clock, recorded } = context;
-      let isTypical = !recorded(UNTIMED) && !(id === 'mongo-replay' && recorded('replay-begun'));
+      let isTypical = !recorded(SKIP_TIMING_JOURNAL_KEY) && !(id === 'mongo-replay' && recorded('replay-begun'));
       const untilContinued = async (): Promise<void> => {
         const askedMs = performance.now();
         await context.untilContinued();
@@ -65,14 +65,14 @@ export function timed(step: Step, data: RestoreData): Step {
       };
       const startedMs = performance.now();
       const reading = await step.act({ ...context, untilContinued });
-      if (isTypical && !isSomethingMissing(context))
+      if (isTypical && !isRestoreIncomplete(context))
         await nullOnErrorOrTimeout(noteStep(context, data, id, performance.now() - startedMs), clock);
       return reading;
     },
   };
 }
 
-async function noteStep(context: StepContext, data: RestoreData, step: TimedStep, tookMs: number): Promise<void> {
+async function noteStep(context: StepContext, data: RestorePlanData, step: TimedStep, tookMs: number): Promise<void> {
   const manifest = await manifestOf(context, data);
   if (passesOverSome(data, manifest, step)) return;
   const { work } = await workOf(context, data, manifest, context.recorded);
@@ -82,15 +82,20 @@ async function noteStep(context: StepContext, data: RestoreData, step: TimedStep
 }
 
 /** How much of its work such a step did is not known. */
-function passesOverSome({ mongo, redis }: RestoreData, manifest: Manifest, step: TimedStep): boolean {
+function passesOverSome({ mongo, redis }: RestorePlanData, manifest: Manifest, step: TimedStep): boolean {
   if (step.startsWith('redis-')) return (redis!.keys ?? redis!.database) !== undefined;
   if (step === 'mongo-compare') return mongo!.hasOplog === true;
   if (step !== 'mongo-replay') return false;
   const all = manifest.mongo!.collections.filter((each) => !isInAdminDatabase(each));
-  return mongo!.replay!.isOfDump === true || collectionsOf(manifest, mongo!).length < all.length;
+  return mongo!.replay!.isOfDump === true || collectionsToRestore(manifest, mongo!).length < all.length;
 }
 
-export async function noteRedisReplay(context: Stores, base: Manifest, toMs: number, tookMs: number): Promise<void> {
+export async function recordRedisReplayTiming(
+  context: Stores,
+  base: Manifest,
+  toMs: number,
+  tookMs: number,
+): Promise<void> {
   const step = 'redis-replay';
   const noting = redisWorkAt(context, base, toMs).then((work) =>
     note(context, base, { step, work: work[step]!, tookMs }),
@@ -102,18 +107,23 @@ function note({ backups, clock }: Stores, { profileId }: Manifest, timing: Omit<
   return addRestoreTiming(backups, profileId, { ...timing, atMs: clock.now() });
 }
 
-function manifestOf({ backups }: Stores, { set, fetchFrom }: RestoreData): Promise<Manifest> {
+function manifestOf({ backups }: Stores, { set, fetchFrom }: RestorePlanData): Promise<Manifest> {
   return backups.manifestOf(set, fetchFrom ?? undefined);
 }
 
-async function workOf(context: RunbookContext, { mongo, redis }: RestoreData, manifest: Manifest, recorded: Recorded) {
+async function workOf(
+  context: RunbookContext,
+  { mongo, redis }: RestorePlanData,
+  manifest: Manifest,
+  recorded: Recorded,
+) {
   const { backups, profile, signal } = context;
   const work: RestoreWork = {};
   let bytes = 0;
   if (mongo) {
-    const chosen = collectionsOf(manifest, mongo);
+    const chosen = collectionsToRestore(manifest, mongo);
     const all = (figure: 'sizeBytes' | 'documents' | 'indexes'): number => sum(chosen.map((each) => each[figure]));
-    const documents = Number(recorded(REPLAYED_DOCUMENTS) ?? all('documents'));
+    const documents = Number(recorded(REPLAYED_DOCS_JOURNAL_KEY) ?? all('documents'));
     const history = mongo.replay && (await readPitrHistory(backups, manifest.profileId, 'mongo'));
     const replay = history ? replaySizeBetween(history, manifest.startedMs, endOf(mongo.replay!.upTo)) : null;
     bytes = all('sizeBytes');
@@ -122,12 +132,12 @@ async function workOf(context: RunbookContext, { mongo, redis }: RestoreData, ma
   }
   if (redis?.time) {
     const base = (await planRedisPitr(backups, profile.id, redis.time, signal)).histories[0]!.set.manifest;
-    const replayed = recorded(REPLAYED_KEYS) as RedisSize | undefined;
-    bytes += redisSizeOf(base).bytes;
+    const replayed = recorded(REPLAYED_KEYS_JOURNAL_KEY) as RedisSize | undefined;
+    bytes += redisBackupSize(base).bytes;
     Object.assign(work, replayed ? redisWork(replayed, null) : await redisWorkAt(context, base, redis.time.atMs));
   } else if (redis) {
-    bytes += redisSizeOf(manifest).bytes;
-    Object.assign(work, verifyWork(bytes), redisWork(redisSizeOf(manifest), null));
+    bytes += redisBackupSize(manifest).bytes;
+    Object.assign(work, verifyWork(bytes), redisWork(redisBackupSize(manifest), null));
   }
   return { work, bytes };
 }
@@ -137,10 +147,10 @@ const endOf = (moment: string): number => msOfMoment(moment) + (moment.endsWith(
 
 async function redisWorkAt({ backups }: Stores, base: Manifest, toMs: number): Promise<RestoreWork> {
   const history = await readPitrHistory(backups, base.profileId, 'redis');
-  return redisWork(redisSizeOf(base), replaySizeBetween(history, base.startedMs, toMs));
+  return redisWork(redisBackupSize(base), replaySizeBetween(history, base.startedMs, toMs));
 }
 
-export function redisSizeOf(manifest: Manifest): RedisSize {
+export function redisBackupSize(manifest: Manifest): RedisSize {
   const { redis, sizes } = backupContentsOf(manifest);
   return { keys: redis!.keys, bytes: sizes!.bytes.redis };
 }

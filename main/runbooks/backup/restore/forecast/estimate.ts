@@ -22,21 +22,30 @@ import { mapConcurrently } from '../../../../kit/at-once.ts';
 import { readInternalNamespaces } from '../../../../mongo/own-names.ts';
 import type { ChangeEstimate, StepContext } from '../../../../runbook/runbook.ts';
 import { withMongoErrors } from '../../../mongo/primary.ts';
-import { openChosen } from '../../stored-set.ts';
-import { collectionsOf, targetDatabases, targetOf, type RedisRestore, type RestoreData } from '../choice.ts';
+import { openPlannedBackup } from '../../stored-set.ts';
+import {
+  collectionsToRestore,
+  restoreTargetDatabases,
+  restoreTargetNamespace,
+  type RedisRestoreOptions,
+  type RestorePlanData,
+} from '../choice.ts';
 import { errorPart } from '../../../../kit/app-error.ts';
 
 /** More than a screen is read of; the rest is one row. */
 const MAX_ROWS = 500;
 const READ_AT_ONCE = 8;
 
-export async function estimateMongo(context: StepContext, data: RestoreData): Promise<ChangeEstimate> {
+export async function estimateMongoRestoreChanges(
+  context: StepContext,
+  data: RestorePlanData,
+): Promise<ChangeEstimate> {
   const mongo = data.mongo!;
-  const set = await openChosen(context, data);
+  const set = await openPlannedBackup(context, data);
   const client = context.mongo!.client();
   return withMongoErrors(errorPart('server.primary'), async () => {
-    const wanted = collectionsOf(set.manifest, mongo);
-    const targets = wanted.map((collection) => ({ collection, ...targetOf(mongo, collection) }));
+    const wanted = collectionsToRestore(set.manifest, mongo);
+    const targets = wanted.map((collection) => ({ collection, ...restoreTargetNamespace(mongo, collection) }));
     const shapes = await readCollectionDefinitions(client, targets);
     const rows = new Map<string, PlannedChange>();
     await mapConcurrently(targets.slice(0, MAX_ROWS), READ_AT_ONCE, async ({ collection, database, name }) => {
@@ -51,7 +60,7 @@ export async function estimateMongo(context: StepContext, data: RestoreData): Pr
         after: afterOf(mongo, collection, live, { indexes: metadata.indexes.length, differences }),
       });
     });
-    const younger = (mongo.younger ?? []).map((namespace) => targetOf(mongo, parseNamespace(namespace)));
+    const younger = (mongo.younger ?? []).map((namespace) => restoreTargetNamespace(mongo, parseNamespace(namespace)));
     const liveYounger = await readCollectionDefinitions(client, younger);
     const youngerRows = await mapConcurrently(younger.slice(0, MAX_ROWS), READ_AT_ONCE, async (place) => ({
       where: namespaceOf(place),
@@ -92,7 +101,7 @@ async function nowOf(
 }
 
 function afterOf(
-  { mode, keepOld }: NonNullable<RestoreData['mongo']>,
+  { mode, keepOld }: NonNullable<RestorePlanData['mongo']>,
   { type, documents }: CollectionManifest,
   live: ListedCollection | undefined,
   { indexes, differences }: { readonly indexes: number; readonly differences: readonly string[] },
@@ -108,7 +117,7 @@ function afterOf(
 /** What is in the same databases and not in the set. */
 async function untouched(
   client: MongoClient,
-  mongo: NonNullable<RestoreData['mongo']>,
+  mongo: NonNullable<RestorePlanData['mongo']>,
   targets: readonly { readonly database: string; readonly name: string }[],
 ): Promise<readonly string[]> {
   if (mongo.mode === 'beside') return [];
@@ -117,7 +126,7 @@ async function untouched(
   const isOfUser = ([name, { type }]: readonly [string, CollectionEntry]): boolean =>
     !name.startsWith('system.') && !own.hasCollection(name) && type !== 'view';
   const found = await Promise.all(
-    targetDatabases(mongo).map(async (database) =>
+    restoreTargetDatabases(mongo).map(async (database) =>
       [...(await readCollectionsByName(client, database))].filter(isOfUser).map(([name]) => `${database}.${name}`),
     ),
   );
@@ -131,7 +140,10 @@ const rest = (more: number): PlannedChange => ({
 });
 
 /** Every key is counted; whether it exists is asked of all, or of every n-th where there are very many. */
-export async function estimateRedis(options: KeyRestoreContext, data: RestoreData): Promise<ChangeEstimate> {
+export async function estimateRedisRestoreChanges(
+  options: KeyRestoreContext,
+  data: RestorePlanData,
+): Promise<ChangeEstimate> {
   const inSet = options.inSet.shards.reduce((sum, { keys }) => sum + keys, 0);
   const everyNth = Math.max(1, Math.ceil(inSet / KEY_SAMPLING_THRESHOLD));
   const families = await estimateKeyConflicts(options, everyNth);
@@ -158,7 +170,7 @@ function existingOf({ keys, over, asked, existing }: KeyConflictEstimate): numbe
 
 function estimatedFamily(
   family: KeyConflictEstimate,
-  conflict: RedisRestore['conflict'],
+  conflict: RedisRestoreOptions['conflict'],
   isEstimate: boolean,
 ): PlannedChange {
   const existing = existingOf(family);

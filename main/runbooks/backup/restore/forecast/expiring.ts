@@ -16,10 +16,10 @@ import { mapConcurrently } from '../../../../kit/at-once.ts';
 import { BSONType, documentEntries as fieldsIn } from '../../../../mongo/values/documents.ts';
 import { compileKeyPattern } from '../../../../redis/keys/key-pattern.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
-import { openChosen } from '../../stored-set.ts';
-import { collectionsOf, type RedisRestore, type RestoreData } from '../choice.ts';
-import { openPlanned } from '../replay.ts';
-import { OVERDUE_MS } from '../ttl.ts';
+import { openPlannedBackup } from '../../stored-set.ts';
+import { collectionsToRestore, type RedisRestoreOptions, type RestorePlanData } from '../choice.ts';
+import { openPlannedOplogSlice } from '../replay.ts';
+import { TTL_MONITOR_GRACE_MS } from '../ttl.ts';
 
 const MOST_READ_BYTES = 8 * 1024 * 1024;
 /** Each is a request to the store. */
@@ -28,7 +28,7 @@ const AT_ONCE = 16;
 /** A TTL that is older has done its deleting. */
 const NEW_TTL_MS = 3_600_000;
 
-export interface KeyCounts {
+export interface BackupKeyExpiryCounts {
   /** The chosen ones that have not expired. */
   readonly keys: number;
   readonly expired: number;
@@ -36,11 +36,11 @@ export interface KeyCounts {
 }
 
 /** An RDB holds its keys in no order, so the first ones stand for the rest. Null if they have none of the chosen keys, and so tell nothing. */
-export async function countKeys(
+export async function countExpiredBackupKeys(
   set: OpenedBackup,
-  { keys: pattern, database, shiftsTimes, time }: RedisRestore,
+  { keys: pattern, database, shiftsTimes, time }: RedisRestoreOptions,
   nowMs: number,
-): Promise<KeyCounts | null> {
+): Promise<BackupKeyExpiryCounts | null> {
   const { shards } = set.manifest.redis!;
   const all = shards.reduce((sum, { keys }) => sum + keys, 0);
   const mayExpire = !shiftsTimes && shards.some(({ keysWithTtl }) => keysWithTtl > 0);
@@ -67,7 +67,7 @@ export async function countKeys(
   return { keys: Math.round((keys * all) / seen), expired: Math.round((expired * all) / seen), isExact };
 }
 
-export interface TtlSurvey {
+export interface TtlExpiryForecast {
   /** The chosen collections that have a TTL in the backup. Null if there are too many to read. */
   readonly names: readonly string[] | null;
   /** Among the documents that were read, without time series and partial indexes. */
@@ -76,10 +76,10 @@ export interface TtlSurvey {
   readonly mayHaveCausedLoss: boolean;
 }
 
-export async function surveyTtl(context: RunbookContext, data: RestoreData): Promise<TtlSurvey> {
+export async function forecastTtlExpiry(context: RunbookContext, data: RestorePlanData): Promise<TtlExpiryForecast> {
   const { replay } = data.mongo!;
-  const set = await openChosen(context, data);
-  const stored = collectionsOf(set.manifest, data.mongo!).filter(({ type }) => type !== 'view');
+  const set = await openPlannedBackup(context, data);
+  const stored = collectionsToRestore(set.manifest, data.mongo!).filter(({ type }) => type !== 'view');
   const isNew = await hasNewTtl(context, data);
   if (stored.length > MOST_DEFINITIONS) return { names: null, expired: 0, mayHaveCausedLoss: isNew };
   const rules = await mapConcurrently(stored, AT_ONCE, async (collection) =>
@@ -97,7 +97,7 @@ export async function surveyTtl(context: RunbookContext, data: RestoreData): Pro
           const document = { type: BSONType.object, bytes: all.subarray(from, to) };
           const expiresMs = Math.min(...plain.map(({ field, ms }) => earliestMs(document, field.split('.')) + ms));
           if (expiresMs < limitMs) expired += 1;
-          if (expiresMs < set.manifest.startedMs - OVERDUE_MS) overdue += 1;
+          if (expiresMs < set.manifest.startedMs - TTL_MONITOR_GRACE_MS) overdue += 1;
         });
         if ((bytes += portion.length) >= MOST_READ_BYTES) break;
       }
@@ -117,14 +117,14 @@ function earliestMs({ type, bytes }: RawBsonField, path: readonly string[]): num
 }
 
 /** Reads the newest slices first. */
-async function hasNewTtl(context: RunbookContext, { mongo }: RestoreData): Promise<boolean> {
+async function hasNewTtl(context: RunbookContext, { mongo }: RestorePlanData): Promise<boolean> {
   const { replay, databases } = mongo!;
   if (replay === undefined) return false;
   let bytes = 0;
   for (const slice of replay.slices
     .filter(({ upTo = replay.upTo }) => msOfMoment(upTo) > msOfMoment(replay.upTo) - NEW_TTL_MS)
     .reverse()) {
-    for await (const entry of readOplogEntries([await openPlanned(context, replay, slice)], replay.upTo)) {
+    for await (const entry of readOplogEntries([await openPlannedOplogSlice(context, replay, slice)], replay.upTo)) {
       if (
         entry.op === 'c' &&
         databases.includes(parseNamespace(entry.namespace).database) &&

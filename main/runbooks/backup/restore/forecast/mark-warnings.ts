@@ -9,7 +9,7 @@ import { text, type Text } from '../../../../../shared/text.ts';
 import { backupInconsistencies, backupOmissions } from '../../../../backup/set-marks.ts';
 import type { Manifest } from '../../../../backup/set/manifest.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
-import { missingOf, type RestoreData } from '../choice.ts';
+import { missingFromBackup, type RestorePlanData } from '../choice.ts';
 
 /** What the operator asked for, whether the backup has it or not. */
 interface Wanted {
@@ -19,10 +19,10 @@ interface Wanted {
   readonly allOfMongo: boolean;
 }
 
-export async function markWarnings(
+export async function backupQualityWarnings(
   context: RunbookContext,
   manifest: Manifest,
-  data: RestoreData,
+  data: RestorePlanData,
   wanted: Wanted,
 ): Promise<readonly Text[]> {
   const listed = (await context.backups.list()).find(({ id }) => id === manifest.id);
@@ -36,7 +36,7 @@ export async function markWarnings(
   ];
 }
 
-function consistencyWarnings(manifest: Manifest, data: RestoreData): readonly Text[] {
+function consistencyWarnings(manifest: Manifest, data: RestorePlanData): readonly Text[] {
   return backupInconsistencies(manifest).flatMap((reason) => {
     // The replay of its own oplog is what makes a dump consistent.
     if (data[databaseKindOf(reason)] === null || (reason === 'dump-oplog' && data.mongo?.replay)) return [];
@@ -49,7 +49,7 @@ function consistencyWarnings(manifest: Manifest, data: RestoreData): readonly Te
 }
 
 /** True if this restore would have brought back what the backup leaves out. Users count in a full in-place restore too. */
-function isMissed({ kind }: Omission, { mongo }: RestoreData, wanted: Wanted): boolean {
+function isMissed({ kind }: Omission, { mongo }: RestorePlanData, wanted: Wanted): boolean {
   switch (kind) {
     case 'mongo':
     case 'redis':
@@ -71,7 +71,7 @@ function omissionWarnings(
   omission: Omission,
   context: RunbookContext,
   manifest: Manifest,
-  { mongo, redis }: RestoreData,
+  { mongo, redis }: RestorePlanData,
 ): readonly Text[] {
   const said = [text('warning.leftOut', { what: omissionWords(omission) })];
   if (omission.kind === 'mongo' || omission.kind === 'redis') return context[omission.kind] === null ? [] : said;
@@ -79,6 +79,6 @@ function omissionWarnings(
   if (mongo === null) return [];
   if (omission.kind === 'admin-accounts' && mongo.lacksAdminAccounts) return []; // said with the warning about users
   if (omission.kind !== 'unreadable') return said;
-  const names = missingOf(manifest, mongo).map(({ namespace }) => namespace);
+  const names = missingFromBackup(manifest, mongo).map(({ namespace }) => namespace);
   return names.length === 0 ? [] : [text('warning.missing', { names: names.join(', ') })];
 }

@@ -6,24 +6,24 @@ import type { PlanOutcome } from '../../../../../shared/model/run.ts';
 import { inBoth, say, someOf, text, type Text } from '../../../../../shared/text.ts';
 import { planRedisPitr } from '../../../../backup/recovery/planner.ts';
 import type { PlanDraft, RunbookContext } from '../../../../runbook/runbook.ts';
-import { openChosen } from '../../stored-set.ts';
-import { collectionsOf, type RestoreData } from '../choice.ts';
-import { estimateRestore } from './duration.ts';
-import { countKeys, surveyTtl, type TtlSurvey } from './expiring.ts';
-import { Parameters, type RestoreRequest } from '../parameters.ts';
+import { openPlannedBackup } from '../../stored-set.ts';
+import { collectionsToRestore, type RestorePlanData } from '../choice.ts';
+import { estimateRestoreDuration } from './duration.ts';
+import { countExpiredBackupKeys, forecastTtlExpiry, type TtlExpiryForecast } from './expiring.ts';
+import { RestoreParameters, type RestoreRequest } from '../parameters.ts';
 
 type Figures = PlanOutcome['figures'];
 
-export async function withOutcome(
+export async function withRestoreOutcomeSummary(
   context: RunbookContext,
   asked: RestoreRequest,
-  draft: PlanDraft<RestoreData>,
-): Promise<PlanDraft<RestoreData>> {
+  draft: PlanDraft<RestorePlanData>,
+): Promise<PlanDraft<RestorePlanData>> {
   const { data } = draft;
   const { mongo, redis } = data;
-  const ttl = mongo?.mode === 'in-place' ? await surveyTtl(context, data).catch(unlessUnreadable) : null;
+  const ttl = mongo?.mode === 'in-place' ? await forecastTtlExpiry(context, data).catch(unlessUnreadable) : null;
   const checksTtl = ttl?.mayHaveCausedLoss && mongo?.replay && mongo.ttl === undefined;
-  const durationMs = await estimateRestore(context, data);
+  const durationMs = await estimateRestoreDuration(context, data);
   const figures: Figures = [
     ...(mongo ? await mongoFigures(context, data, ttl) : []),
     ...((redis && (await redisFigures(context, data).catch(unlessUnreadable))) ?? []),
@@ -46,13 +46,13 @@ function unlessUnreadable(error: unknown): null {
 }
 
 function typedIn(asked: RestoreRequest): Readonly<Record<string, string>> {
-  const defaults: Readonly<Record<string, unknown>> = Parameters.parse({});
+  const defaults: Readonly<Record<string, unknown>> = RestoreParameters.parse({});
   return Object.fromEntries(
     Object.entries(asked).flatMap(([name, value]) => (value === defaults[name] ? [] : [[name, String(value)]])),
   );
 }
 
-function sentenceOf({ runbook }: RunbookContext, { mongo, redis }: RestoreData, isTimed: boolean): Text {
+function sentenceOf({ runbook }: RunbookContext, { mongo, redis }: RestorePlanData, isTimed: boolean): Text {
   const collections = mongo?.mode === 'beside' ? 'beside' : mongo?.keepOld ? 'kept' : 'dropped';
   const keys = (redis?.conflict === 'replace' ? 'replace' : 'missing') + (redis?.removesNewer ? '.removes' : '');
   const [ofMongo, ofRedis] = [mongo && text(`outcome.mongo.${collections}`), redis && text(`outcome.redis.${keys}`)];
@@ -74,10 +74,10 @@ const loss = (name: string, value = 0): Figures => (value > 0 ? [{ ...count(name
 
 async function mongoFigures(
   { backups }: RunbookContext,
-  { set, fetchFrom, mongo }: RestoreData,
-  ttl: TtlSurvey | null,
+  { set, fetchFrom, mongo }: RestorePlanData,
+  ttl: TtlExpiryForecast | null,
 ): Promise<Figures> {
-  const chosen = collectionsOf(await backups.manifestOf(set, fetchFrom ?? undefined), mongo!);
+  const chosen = collectionsToRestore(await backups.manifestOf(set, fetchFrom ?? undefined), mongo!);
   const documents = chosen.reduce((sum, each) => sum + each.documents, 0);
   const { replay, ttl: choice } = mongo!;
   return [
@@ -86,13 +86,13 @@ async function mongoFigures(
   ];
 }
 
-async function redisFigures(context: RunbookContext, data: RestoreData): Promise<Figures> {
+async function redisFigures(context: RunbookContext, data: RestorePlanData): Promise<Figures> {
   const { backups, profile, clock, signal } = context;
   const { time } = data.redis!;
   const set = time
     ? (await planRedisPitr(backups, profile.id, time, signal)).histories[0]!.set
-    : await openChosen(context, data);
-  const counts = await countKeys(set, data.redis!, clock.now());
+    : await openPlannedBackup(context, data);
+  const counts = await countExpiredBackupKeys(set, data.redis!, clock.now());
   if (counts === null) return [];
   const { keys, expired, isExact } = counts;
   const about = isExact ? '' : '.about';
@@ -100,7 +100,7 @@ async function redisFigures(context: RunbookContext, data: RestoreData): Promise
   return [...(time && restored.value === 0 ? [] : [restored]), ...loss(`expired${about}`, expired)];
 }
 
-function ttlWarnings({ mongo }: RestoreData, { names, mayHaveCausedLoss }: TtlSurvey): readonly Text[] {
+function ttlWarnings({ mongo }: RestorePlanData, { names, mayHaveCausedLoss }: TtlExpiryForecast): readonly Text[] {
   if (mayHaveCausedLoss && mongo!.replay && mongo!.ttl === 'suspend') return [text('warning.ttl.suspend')];
   if (names?.length) return [text('warning.ttl.named', { collections: names.length, names: someOf(names) })];
   return names === null || (mayHaveCausedLoss && mongo!.ttl === 'go-on') ? [text('warning.ttl')] : [];

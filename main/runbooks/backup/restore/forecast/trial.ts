@@ -9,7 +9,7 @@ import type { Reading, RunbookContext } from '../../../../runbook/runbook.ts';
 const LARGEST_TRIAL_BYTES = 64 * 1024 * 1024;
 
 /** `bytes`: about what would be loaded. */
-export async function readByTrial(
+export async function checkByTrialRestore(
   context: RunbookContext,
   bytes: number,
   trial: (context: RunbookContext) => Promise<Reading>,

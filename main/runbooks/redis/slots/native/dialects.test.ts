@@ -2,9 +2,9 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { DIALECTS, migrationsIn } from './dialects.ts';
+import { ATOMIC_MIGRATION_DIALECTS, parseAtomicMigrations } from './dialects.ts';
 
-const [valkey, redis] = DIALECTS;
+const [valkey, redis] = ATOMIC_MIGRATION_DIALECTS;
 
 /** One entry of CLUSTER MIGRATION STATUS ALL. */
 const importing = (state: string, fault: string, retries = 1) => [
@@ -17,7 +17,7 @@ const importing = (state: string, fault: string, retries = 1) => [
 test('Redis tries a failed import again by itself, and says why it failed', () => {
   const refused =
     'Main channel - Failed to sync with source node: Connection refused (state: connecting, rdb_channel_state: none)';
-  const all = migrationsIn(redis!, [
+  const all = parseAtomicMigrations(redis!, [
     importing('accumulate-buffer', ''),
     importing('completed', ''),
     importing('failed', refused),
@@ -32,7 +32,7 @@ test('Redis tries a failed import again by itself, and says why it failed', () =
 });
 
 test('an import from a Redis that never answers, or that breaks again and again, is failing', () => {
-  const all = migrationsIn(redis!, [
+  const all = parseAtomicMigrations(redis!, [
     importing('auth-reply', '', 0),
     importing('accumulate-buffer', 'Sync buffer drain timeout', 9),
     importing('accumulate-buffer', '', 0),
@@ -52,8 +52,10 @@ test('an import from a Redis that never answers, or that breaks again and again,
 test('Valkey stops at a failure', () => {
   const job = (state: string) => ['name', 'f2d1', 'operation', 'EXPORT', 'state', state, 'message', 'why'];
   assert.deepEqual(
-    migrationsIn(valkey!, ['replicating', 'success', 'failed', 'cancelled'].map(job)).map(({ state }) => state),
+    parseAtomicMigrations(valkey!, ['replicating', 'success', 'failed', 'cancelled'].map(job)).map(
+      ({ state }) => state,
+    ),
     ['under-way', 'done', 'failed', 'failed'],
   );
-  assert.deepEqual(migrationsIn(valkey!, []), []);
+  assert.deepEqual(parseAtomicMigrations(valkey!, []), []);
 });

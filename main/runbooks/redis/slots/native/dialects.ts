@@ -3,10 +3,10 @@
 
 import type { SlotRange } from '../../../../../shared/slots.ts';
 import type { RedisCommand, RedisReply } from '../../../../redis/redis-access.ts';
-import type { MigrationRoute } from '../migrate-keys.ts';
+import type { SlotMigrationRoute } from '../migrate-keys.ts';
 
 /** One move of slots, as a server tells it. */
-export interface Migration {
+export interface AtomicSlotMigration {
   readonly id: string;
   readonly ranges: readonly SlotRange[];
   /** `failing`: nothing flows, and the server will try again by itself, for ever. */
@@ -15,23 +15,23 @@ export interface Migration {
   readonly fault: string;
 }
 
-export interface MigrationDialect {
+export interface AtomicMigrationDialect {
   /** The node that keeps the list of moves and takes the commands. */
   readonly at: 'from' | 'to';
   readonly list: RedisCommand;
   readonly cancel: RedisCommand;
   /** `ranges`: first and last slot in turn. */
-  start(ranges: readonly string[], route: MigrationRoute): RedisCommand;
-  migrationOf(fields: ReadonlyMap<string, string>): Migration;
+  start(ranges: readonly string[], route: SlotMigrationRoute): RedisCommand;
+  migrationOf(fields: ReadonlyMap<string, string>): AtomicSlotMigration;
 }
 
-const VALKEY_STATES: Readonly<Record<string, Migration['state']>> = {
+const VALKEY_STATES: Readonly<Record<string, AtomicSlotMigration['state']>> = {
   success: 'done',
   failed: 'failed',
   cancelled: 'failed',
 };
 
-const valkey: MigrationDialect = {
+const valkey: AtomicMigrationDialect = {
   at: 'from',
   list: ['CLUSTER', 'GETSLOTMIGRATIONS'],
   cancel: ['CLUSTER', 'CANCELSLOTMIGRATIONS'],
@@ -56,7 +56,7 @@ const GREETING: ReadonlySet<string> = new Set([
 /** An import that has failed so often fails again, however far it gets each time. */
 const MANY_RETRIES = 5;
 
-function redisState(fields: ReadonlyMap<string, string>): Migration['state'] {
+function redisState(fields: ReadonlyMap<string, string>): AtomicSlotMigration['state'] {
   const state = fields.get('state') ?? '';
   if (state === 'completed') return 'done';
   if (state === 'canceled') return 'failed';
@@ -65,7 +65,7 @@ function redisState(fields: ReadonlyMap<string, string>): Migration['state'] {
   return GREETING.has(state) || Number(fields.get('retries')) >= MANY_RETRIES ? 'failing' : 'under-way';
 }
 
-const redis: MigrationDialect = {
+const redis: AtomicMigrationDialect = {
   at: 'to',
   list: ['CLUSTER', 'MIGRATION', 'STATUS', 'ALL'],
   cancel: ['CLUSTER', 'MIGRATION', 'CANCEL', 'ALL'],
@@ -78,7 +78,7 @@ const redis: MigrationDialect = {
   }),
 };
 
-export const DIALECTS: readonly MigrationDialect[] = [valkey, redis];
+export const ATOMIC_MIGRATION_DIALECTS: readonly AtomicMigrationDialect[] = [valkey, redis];
 
 /** `0-100 200-200` */
 function rangesIn(words = ''): readonly SlotRange[] {
@@ -86,7 +86,10 @@ function rangesIn(words = ''): readonly SlotRange[] {
 }
 
 /** Both answer with one list of names and values in turn for each move. */
-export function migrationsIn(dialect: MigrationDialect, reply: RedisReply): readonly Migration[] {
+export function parseAtomicMigrations(
+  dialect: AtomicMigrationDialect,
+  reply: RedisReply,
+): readonly AtomicSlotMigration[] {
   return (Array.isArray(reply) ? reply : []).map((each) => {
     const words = Array.isArray(each) ? each.map(String) : [];
     return dialect.migrationOf(new Map(words.flatMap((word, index) => (index % 2 ? [] : [[word, words[index + 1]!]]))));

@@ -9,9 +9,14 @@ import { withTimeout } from '../../../../kit/within-time.ts';
 import { totalKeyspaceCounts, parseInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
-import type { MigrationRoute } from '../migrate-keys.ts';
-import { DIALECTS, migrationsIn, type MigrationDialect, type Migration } from './dialects.ts';
-import { countKeys, sizeSlots } from '../slot-keys.ts';
+import type { SlotMigrationRoute } from '../migrate-keys.ts';
+import {
+  ATOMIC_MIGRATION_DIALECTS,
+  parseAtomicMigrations,
+  type AtomicMigrationDialect,
+  type AtomicSlotMigration,
+} from './dialects.ts';
+import { countKeysInSlots, measureSlotMemory } from '../slot-keys.ts';
 
 const LOOK_EVERY_MS = 100;
 const STORE_WITHIN_MS = 3000;
@@ -26,8 +31,8 @@ const ANY_MORE = { bytes: 1, largest: 0 };
  * Moves the first of these slots; the caller looks again at what is left. False where these servers have no such thing, or where old keys of these
  * slots lie at the receiver: it would delete them.
  */
-export async function moveNatively(
-  route: MigrationRoute,
+export async function migrateSlotsAtomically(
+  route: SlotMigrationRoute,
   slots: readonly number[],
   { signal, isKeyByKey }: { readonly signal: AbortSignal; readonly isKeyByKey?: boolean },
 ): Promise<boolean> {
@@ -44,11 +49,13 @@ export async function moveNatively(
     throw lookAgain;
   }
   if (isKeyByKey) return false;
-  const counts = await countKeys(redis, from, slots);
+  const counts = await countKeysInSlots(redis, from, slots);
   const { group, keys } = firstOf(slots, counts);
-  if ([...(await countKeys(redis, to, group)).values()].some((count) => count > 0)) return false;
+  if ([...(await countKeysInSlots(redis, to, group)).values()].some((count) => count > 0)) return false;
   if (route.room.isTight)
-    await route.room.require(await sizeSlots(redis, from, new Map(group.map((slot) => [slot, counts.get(slot)!]))));
+    await route.room.require(
+      await measureSlotMemory(redis, from, new Map(group.map((slot) => [slot, counts.get(slot)!]))),
+    );
   const ranges = toRanges(group).flatMap((range) => [String(range.from), String(range.to)]);
   const known = new Set(before.map(({ id }) => id));
   const arrivals = await watchArrivals(route, group, keys);
@@ -65,7 +72,7 @@ export async function moveNatively(
     if (now.some((each) => isOpen(each) || !known.has(each.id))) throw lookAgain;
     return false;
   }
-  const isOwn = ({ id, ranges: all }: Migration): boolean => !known.has(id) && hasSlot(all, group[0]!);
+  const isOwn = ({ id, ranges: all }: AtomicSlotMigration): boolean => !known.has(id) && hasSlot(all, group[0]!);
   const look = () => route.room.recheck(ANY_MORE).then(arrivals.look);
   const own = await untilEnded(route, dialect, [dialect.at], isOwn, signal, look).catch(async (error: unknown) => {
     const isFull = error instanceof AppError && error.code === 'limited';
@@ -89,7 +96,7 @@ const COUNT_EVERY_MS = 1000;
  * Clients change that as well, so it is no more than an estimate.
  */
 async function watchArrivals(
-  { redis, to, clock, onMoved }: MigrationRoute,
+  { redis, to, clock, onMoved }: SlotMigrationRoute,
   slots: readonly number[],
   expected: number,
 ): Promise<{ readonly told: number; look(): Promise<void> }> {
@@ -108,7 +115,7 @@ async function watchArrivals(
       if (before === null || clock.now() - countedMs < COUNT_EVERY_MS) return;
       const [all, inSlots] = await Promise.all([
         count(),
-        countKeys(redis, to, slots).catch(() => new Map<number, number>()),
+        countKeysInSlots(redis, to, slots).catch(() => new Map<number, number>()),
       ]);
       countedMs = clock.now();
       const come = [...inSlots.values()].reduce((sum, keys) => sum + keys, 0);
@@ -137,10 +144,10 @@ function firstOf(
 
 const ENDS = ['from', 'to'] as const;
 type Ends = readonly (typeof ENDS)[number][];
-type Servers = Pick<MigrationRoute, 'redis' | 'from' | 'to'>;
+type Servers = Pick<SlotMigrationRoute, 'redis' | 'from' | 'to'>;
 
 /** Continuous backup can replay MIGRATE, but not an atomic slot migration. A store that does not answer must not hold up a resharding. */
-export async function isStreamSaved({ backups, profile, clock }: RunbookContext): Promise<boolean> {
+export async function isContinuousBackupActive({ backups, profile, clock }: RunbookContext): Promise<boolean> {
   if (profile.stores.length === 0) return false;
   const heartbeat = await withTimeout(readBackupHeartbeat(backups, profile.id), {
     clock,
@@ -150,19 +157,21 @@ export async function isStreamSaved({ backups, profile, clock }: RunbookContext)
 }
 
 /** True if all of these servers move whole slots: then no key is too large for them. */
-export async function movesByItself(
+export async function canMigrateAtomically(
   context: RunbookContext,
   moves: readonly { readonly from: { readonly id: string }; readonly to: { readonly id: string } }[],
 ): Promise<boolean> {
-  if (await isStreamSaved(context)) return false;
+  if (await isContinuousBackupActive(context)) return false;
   const redis = redisOf(context);
   const found = await Promise.all(moves.map(({ from, to }) => dialectOf({ redis, from: from.id, to: to.id })));
   return found.every((dialect) => dialect !== undefined);
 }
 
 /** What both servers speak, with the moves that they know of. Undefined where there is none: then keys go one by one. */
-async function dialectOf(route: Servers): Promise<readonly [MigrationDialect, readonly Migration[]] | undefined> {
-  for (const dialect of DIALECTS) {
+async function dialectOf(
+  route: Servers,
+): Promise<readonly [AtomicMigrationDialect, readonly AtomicSlotMigration[]] | undefined> {
+  for (const dialect of ATOMIC_MIGRATION_DIALECTS) {
     try {
       return [dialect, await migrationsAt(route, dialect, ENDS)];
     } catch (error) {
@@ -173,17 +182,17 @@ async function dialectOf(route: Servers): Promise<readonly [MigrationDialect, re
   return undefined;
 }
 
-const isOpen = ({ state }: Migration): boolean => state === 'under-way' || state === 'failing';
+const isOpen = ({ state }: AtomicSlotMigration): boolean => state === 'under-way' || state === 'failing';
 
 /** What became of it; undefined where nothing is known of it. One that the server would try for ever is cancelled. */
 async function untilEnded(
-  route: MigrationRoute,
-  dialect: MigrationDialect,
+  route: SlotMigrationRoute,
+  dialect: AtomicMigrationDialect,
   ends: Ends,
-  isWanted: (migration: Migration) => boolean,
+  isWanted: (migration: AtomicSlotMigration) => boolean,
   signal: AbortSignal,
   onLook: () => Promise<void> = async () => undefined,
-): Promise<Migration | undefined> {
+): Promise<AtomicSlotMigration | undefined> {
   const { clock } = route;
   for (let failingSinceMs: number | undefined; ; await clock.sleep(LOOK_EVERY_MS, signal)) {
     const all = (await migrationsAt(route, dialect, ends)).filter(isWanted);
@@ -198,11 +207,15 @@ async function untilEnded(
   }
 }
 
-async function cancel(route: MigrationRoute, dialect: MigrationDialect, ends: Ends): Promise<void> {
+async function cancel(route: SlotMigrationRoute, dialect: AtomicMigrationDialect, ends: Ends): Promise<void> {
   for (const end of ends) await route.redis.command(route[end], dialect.cancel);
 }
 
-async function migrationsAt(route: Servers, dialect: MigrationDialect, ends: Ends): Promise<readonly Migration[]> {
+async function migrationsAt(
+  route: Servers,
+  dialect: AtomicMigrationDialect,
+  ends: Ends,
+): Promise<readonly AtomicSlotMigration[]> {
   const replies = await Promise.all(ends.map((end) => route.redis.command(route[end], dialect.list)));
-  return replies.flatMap((reply) => migrationsIn(dialect, reply));
+  return replies.flatMap((reply) => parseAtomicMigrations(dialect, reply));
 }

@@ -5,40 +5,49 @@ import { text, type Text } from '../../../../../shared/text.ts';
 import { clusterReading } from '../../../../readings/cluster-reading.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
 import type { CheckStep, RunbookContext } from '../../../../runbook/runbook.ts';
-import { check, offer } from '../../../parts.ts';
+import { check, runbookOffer } from '../../../parts.ts';
 import type { ServerName } from '../../nodes/meeting.ts';
-import { unknownAt } from '../../parity/compare-access.ts';
-import type { WithImpact } from '../../parity/findings.ts';
-import { FULL_SHARE, isEvictingCache, memoryIn, type Memory } from '../../parity/memory.ts';
-import { traitsOf } from '../../parity/node-traits.ts';
-import { clientImpact, compareNodes, type NodePair } from '../../parity/parity.ts';
-import { movesByItself } from '../native/move.ts';
-import type { MoveData, PlannedMove, SlotsNode } from '../plan.ts';
-import { sumOf, totalOf } from '../slot-keys.ts';
-import { fits, isTighter, mayOverflow } from './room-guard.ts';
-import { surveyOf, type SlotSurvey } from './survey.ts';
+import { commandsUnknownToNode } from '../../parity/compare-access.ts';
+import type { WithClientImpactPolicy } from '../../parity/findings.ts';
+import {
+  MAXMEMORY_FULL_RATIO,
+  isEvictingCache,
+  parseNodeMemoryUsage,
+  type NodeMemoryUsage,
+} from '../../parity/memory.ts';
+import { readNodeConfigSnapshot } from '../../parity/node-traits.ts';
+import { defineClientImpactCheck, compareNodeConfigs, type NodeComparisonPair } from '../../parity/parity.ts';
+import { canMigrateAtomically } from '../native/move.ts';
+import type { SlotMovePlanData, PlannedSlotMove, SlotMoveNode } from '../plan.ts';
+import { sumOf, sumMemoryFootprints } from '../slot-keys.ts';
+import { fitsInNodeMemory, hasLowerMaxmemory, mayExceedMaxmemory } from './room-guard.ts';
+import { surveySlotSizes, type SlotSizeSurvey } from './survey.ts';
 
 const MEGABYTE = 2 ** 20;
 
-interface Handovers extends WithImpact {
-  readonly moves: readonly Pick<PlannedMove, 'from' | 'to'>[];
+interface Handovers extends WithClientImpactPolicy {
+  readonly moves: readonly Pick<PlannedSlotMove, 'from' | 'to'>[];
 }
 
-const memoryOf = async (context: RunbookContext, node: ServerName): Promise<Memory> =>
-  memoryIn((await traitsOf(context, node)).info);
+const memoryOf = async (context: RunbookContext, node: ServerName): Promise<NodeMemoryUsage> =>
+  parseNodeMemoryUsage((await readNodeConfigSnapshot(context, node)).info);
 
-async function liveReplicas(context: RunbookContext, { replicas }: SlotsNode): Promise<readonly ServerName[]> {
+async function liveReplicas(context: RunbookContext, { replicas }: SlotMoveNode): Promise<readonly ServerName[]> {
   const { nodes } = await clusterReading(context);
   return replicas.flatMap((id) => (nodes[id]?.presence === 'live' ? [{ id, label: formatAddress(nodes[id]) }] : []));
 }
 
 /** A receiver's replicas serve these clients only after a failover, which compares them again. So their differences only warn. */
-export const receiverImpact = clientImpact(async (context, { moves }: Handovers) => {
+export const slotReceiverClientImpact = defineClientImpactCheck(async (context, { moves }: Handovers) => {
   const each = moves.map(async ({ from, to }) => {
-    const replicas = (await liveReplicas(context, to)).map((node): NodePair => ({ serving: from, node, role: 'peer' }));
+    const replicas = (await liveReplicas(context, to)).map((node): NodeComparisonPair => ({
+      serving: from,
+      node,
+      role: 'peer',
+    }));
     const [own, ofReplicas] = await Promise.all([
-      compareNodes(context, [{ serving: from, node: to, role: 'receiver' }]),
-      compareNodes(context, replicas),
+      compareNodeConfigs(context, [{ serving: from, node: to, role: 'receiver' }]),
+      compareNodeConfigs(context, replicas),
     ]);
     return [...own, ...ofReplicas.map((finding) => ({ ...finding, isHarmful: false }))];
   });
@@ -46,14 +55,14 @@ export const receiverImpact = clientImpact(async (context, { moves }: Handovers)
 });
 
 interface Limited extends ServerName {
-  readonly memory: Memory;
-  readonly moves: readonly PlannedMove[];
+  readonly memory: NodeMemoryUsage;
+  readonly moves: readonly PlannedSlotMove[];
 }
 
 /** The receivers, and replicas of theirs, for which it depends on the sizes of the keys whether they have room. */
 async function tightNodes(
   context: RunbookContext,
-  { moves: all, evicting = [] }: MoveData,
+  { moves: all, evicting = [] }: SlotMovePlanData,
 ): Promise<readonly Limited[]> {
   const byReceiver = Map.groupBy(all, ({ to }) => to.id);
   const each = [...byReceiver.values()].map(async (moves): Promise<readonly Limited[]> => {
@@ -64,34 +73,34 @@ async function tightNodes(
       nodes.map(async (node) => ({ ...node, moves, memory: await memoryOf(context, node) })),
     );
     const owners = await Promise.all(moves.map(({ from }) => memoryOf(context, from)));
-    return [own!, ...replicas.filter(({ memory }) => isTighter(memory, own!.memory))].filter(({ memory }) =>
-      mayOverflow(memory, sumOf(owners.map(({ used }) => used))),
+    return [own!, ...replicas.filter(({ memory }) => hasLowerMaxmemory(memory, own!.memory))].filter(({ memory }) =>
+      mayExceedMaxmemory(memory, sumOf(owners.map(({ used }) => used))),
     );
   });
   return (await Promise.all(each)).flat();
 }
 
-export async function surveyFor(context: RunbookContext, data: MoveData): Promise<SlotSurvey> {
-  return surveyOf(context, data.moves, (await tightNodes(context, data)).length > 0);
+export async function surveySlotsForPlan(context: RunbookContext, data: SlotMovePlanData): Promise<SlotSizeSurvey> {
+  return surveySlotSizes(context, data.moves, (await tightNodes(context, data)).length > 0);
 }
 
-export function roomCheck(data: MoveData): CheckStep {
+export function receiverMemoryCheck(data: SlotMovePlanData): CheckStep {
   return check('room', async (context) => {
     const tight = await tightNodes(context, data);
     if (tight.length === 0) return { ok: true, text: text(data.evicting?.length ? 'room.evicting' : 'room.ok') };
-    const { loads, seen, keys } = await surveyFor(context, data);
+    const { loads, seen, keys } = await surveySlotsForPlan(context, data);
     for (const { label, memory, moves } of tight) {
-      const { bytes: coming, largest } = totalOf(moves.map((move) => loads[data.moves.indexOf(move)]!));
-      if (fits(memory, { bytes: coming, largest })) continue;
+      const { bytes: coming, largest } = sumMemoryFootprints(moves.map((move) => loads[data.moves.indexOf(move)]!));
+      if (fitsInNodeMemory(memory, { bytes: coming, largest })) continue;
       const { used, limit } = memory;
-      const needed = Math.ceil((used + coming + 2 * largest) / FULL_SHARE / MEGABYTE);
+      const needed = Math.ceil((used + coming + 2 * largest) / MAXMEMORY_FULL_RATIO / MEGABYTE);
       const limits = Object.values((await clusterReading(context)).nodes).map(async (node) =>
         node.presence === 'live' ? (await memoryOf(context, { id: node.id, label: formatAddress(node) })).limit : limit,
       );
       // That runbook sets one value on all nodes, which must not lower the limit of any.
       const isRaise = (await Promise.all(limits)).every((each) => each > 0 && each <= needed * MEGABYTE);
       const offers = isRaise
-        ? [offer('configure', 'redis.configure', { setting: 'maxmemory', value: `${needed}mb` })]
+        ? [runbookOffer('configure', 'redis.configure', { setting: 'maxmemory', value: `${needed}mb` })]
         : [];
       return {
         ok: false,
@@ -99,7 +108,7 @@ export function roomCheck(data: MoveData): CheckStep {
         offers,
       };
     }
-    return { ok: true, text: text('room.sized', { coming: totalOf(loads).bytes, seen, keys }) };
+    return { ok: true, text: text('room.sized', { coming: sumMemoryFootprints(loads).bytes, seen, keys }) };
   });
 }
 
@@ -110,7 +119,7 @@ const AT_RECEIVER = [
   ['RESTORE-ASKING', 'key', '0', 'value'],
 ];
 
-export function migrateCheck({ moves }: MoveData): CheckStep {
+export function migratePermissionCheck({ moves }: SlotMovePlanData): CheckStep {
   return check('migrate', async (context) => {
     const each = moves
       .filter(({ keys }) => keys > 0)
@@ -119,7 +128,7 @@ export function migrateCheck({ moves }: MoveData): CheckStep {
           refusedAt(context, move.from, AT_OWNER),
           refusedAt(context, move.to, AT_RECEIVER),
         ]);
-        return refused.flat().length === 0 || (await movesByItself(context, [move])) ? [] : refused.flat();
+        return refused.flat().length === 0 || (await canMigrateAtomically(context, [move])) ? [] : refused.flat();
       });
     const [refusal] = (await Promise.all(each)).flat();
     return { ok: refusal === undefined, text: refusal ?? text('migrate.ok') };
@@ -134,8 +143,8 @@ async function refusedAt(
   const redis = redisOf(context);
   const names = commands.map(([name]) => name!);
   const [unknown, { marsad: user, info }] = await Promise.all([
-    unknownAt(redis, node.id, names),
-    traitsOf(context, node),
+    commandsUnknownToNode(redis, node.id, names),
+    readNodeConfigSnapshot(context, node),
   ]);
   if (unknown.length > 0) return [text('migrate.unknown', { node: node.label, command: unknown[0]! })];
   if (user === null || info.get('redis_version')?.startsWith('6.')) return []; // ACL DRYRUN came with Redis 7

@@ -3,11 +3,11 @@
 import { someOf, text, type Text } from '../../../../../shared/text.ts';
 import { redisOf } from '../../../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
-import type { WithImpact } from '../../parity/findings.ts';
-import { isEvictingCache, memoryIn, type Memory } from '../../parity/memory.ts';
-import { traitsOf } from '../../parity/node-traits.ts';
-import type { SlotsNode } from '../plan.ts';
-import { readMemory } from './room-guard.ts';
+import type { WithClientImpactPolicy } from '../../parity/findings.ts';
+import { isEvictingCache, parseNodeMemoryUsage, type NodeMemoryUsage } from '../../parity/memory.ts';
+import { readNodeConfigSnapshot } from '../../parity/node-traits.ts';
+import type { SlotMoveNode } from '../plan.ts';
+import { readNodeMemoryUsage } from './room-guard.ts';
 
 const MAX_WATCH_MS = 2500;
 const POLL_MS = 100;
@@ -18,14 +18,14 @@ const REMEMBER_MS = 300_000;
 const seenEvictingMs = new Map<string, number>();
 
 /** The receivers at which the move may evict, with their replicas. With `impact=accept` a full cache need not be evicting right now. */
-export async function evictingAmong(
+export async function receiversAllowedToEvict(
   context: RunbookContext,
-  receivers: readonly SlotsNode[],
-  { impact }: WithImpact = {},
+  receivers: readonly SlotMoveNode[],
+  { impact }: WithClientImpactPolicy = {},
 ): Promise<{ readonly evicting: readonly string[]; readonly warnings: readonly Text[] }> {
   const distinct = [...new Map(receivers.map((node) => [node.id, node])).values()];
-  const mayEvict = async (node: SlotsNode): Promise<boolean> => {
-    const memory = memoryIn((await traitsOf(context, node)).info);
+  const mayEvict = async (node: SlotMoveNode): Promise<boolean> => {
+    const memory = parseNodeMemoryUsage((await readNodeConfigSnapshot(context, node)).info);
     return isEvictingCache(memory) && (impact === 'accept' || evictsMore(context, node.id, memory));
   };
   // Another check refuses a receiver that does not answer.
@@ -39,12 +39,12 @@ export async function evictingAmong(
 }
 
 /** A full cache that gains keys counts too: it is only using up the slack that its last evictions left. */
-async function evictsMore(context: RunbookContext, id: string, before: Memory): Promise<boolean> {
+async function evictsMore(context: RunbookContext, id: string, before: NodeMemoryUsage): Promise<boolean> {
   const { clock, signal } = context;
   if (clock.now() - (seenEvictingMs.get(id) ?? -Infinity) < REMEMBER_MS) return true;
   for (const untilMs = clock.now() + MAX_WATCH_MS; clock.now() < untilMs;) {
     await clock.sleep(POLL_MS, signal);
-    const { evicted, keys } = await readMemory(redisOf(context), id);
+    const { evicted, keys } = await readNodeMemoryUsage(redisOf(context), id);
     if (evicted === before.evicted && keys <= before.keys) continue;
     seenEvictingMs.set(id, clock.now());
     return true;

@@ -5,8 +5,8 @@ import { formatAddress } from '../../../../../shared/address.ts';
 import { appError } from '../../../../kit/app-error.ts';
 import { LazyRedisInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../../redis/redis-access.ts';
-import { canEvict, FULL_SHARE, memoryIn, type Memory } from '../../parity/memory.ts';
-import type { Load } from '../slot-keys.ts';
+import { canEvict, MAXMEMORY_FULL_RATIO, parseNodeMemoryUsage, type NodeMemoryUsage } from '../../parity/memory.ts';
+import type { KeyMemoryFootprint } from '../slot-keys.ts';
 
 const RECHECK_MS = 20;
 /** A node without maxmemory is only watched for getting one. */
@@ -14,37 +14,43 @@ const RECHECK_UNLIMITED_MS = 200;
 const REPLICA_TIMEOUT_MS = 2000;
 
 /** While a key arrives, the receiver also holds its serialised form and the copy for its replicas. */
-export function fits({ used, limit }: Memory, { bytes, largest }: Load): boolean {
-  return limit === 0 || bytes === 0 || (used + bytes <= limit * FULL_SHARE && used + bytes + 2 * largest <= limit);
+export function fitsInNodeMemory({ used, limit }: NodeMemoryUsage, { bytes, largest }: KeyMemoryFootprint): boolean {
+  return (
+    limit === 0 || bytes === 0 || (used + bytes <= limit * MAXMEMORY_FULL_RATIO && used + bytes + 2 * largest <= limit)
+  );
 }
 
 /** A replica with less maxmemory than its primary would evict the new keys when it takes over. */
-export function isTighter(replica: Memory, primary: Memory): boolean {
+export function hasLowerMaxmemory(replica: NodeMemoryUsage, primary: NodeMemoryUsage): boolean {
   return replica.limit > 0 && (primary.limit === 0 || replica.limit < primary.limit);
 }
 
 /** True if the owner holds more than the node has room for. Only then do the sizes of the keys decide anything. */
-export function mayOverflow(node: Memory, ownerBytes: number): boolean {
-  return !fits(node, { bytes: ownerBytes, largest: ownerBytes });
+export function mayExceedMaxmemory(node: NodeMemoryUsage, ownerBytes: number): boolean {
+  return !fitsInNodeMemory(node, { bytes: ownerBytes, largest: ownerBytes });
 }
 
-export async function readMemory(redis: RedisAccess, node: string, timeoutMs?: number): Promise<Memory> {
+export async function readNodeMemoryUsage(
+  redis: RedisAccess,
+  node: string,
+  timeoutMs?: number,
+): Promise<NodeMemoryUsage> {
   const sections = ['memory', 'stats', 'keyspace'].map((section) => ['INFO', section]);
   const replies = await redis.pipeline(node, sections, timeoutMs === undefined ? {} : { timeoutMs });
   for (const reply of replies) if (reply instanceof Error) throw reply;
-  return memoryIn(new LazyRedisInfo(replies.map(String).join('')));
+  return parseNodeMemoryUsage(new LazyRedisInfo(replies.map(String).join('')));
 }
 
-export interface RoomGuard {
+export interface MigrationMemoryGuard {
   /** True if sampled sizes are not good enough. */
   readonly isTight: boolean;
   /** Rejects with `limited` unless this much more fits now. */
-  require(load: Load): Promise<void>;
+  require(load: KeyMemoryFootprint): Promise<void>;
   /** The same, for a part of what was required before. It does nothing while the last reading is fresh. */
-  recheck(load: Load): Promise<void>;
+  recheck(load: KeyMemoryFootprint): Promise<void>;
 }
 
-export interface GuardedMove {
+export interface MigrationMemoryGuardOptions {
   readonly from: string;
   readonly to: string;
   readonly replicas: readonly string[];
@@ -52,29 +58,35 @@ export interface GuardedMove {
   readonly mayEvict: boolean;
 }
 
-export async function guardRoom(redis: RedisAccess, { from, to, replicas, mayEvict }: GuardedMove): Promise<RoomGuard> {
+export async function createMigrationMemoryGuard(
+  redis: RedisAccess,
+  { from, to, replicas, mayEvict }: MigrationMemoryGuardOptions,
+): Promise<MigrationMemoryGuard> {
   // The move can do without a replica that does not answer.
   const readReplicas = async (ids: readonly string[]) => {
-    const read = (id: string) => readMemory(redis, id, REPLICA_TIMEOUT_MS).then((memory) => [{ id, memory }]);
+    const read = (id: string) => readNodeMemoryUsage(redis, id, REPLICA_TIMEOUT_MS).then((memory) => [{ id, memory }]);
     return (await Promise.all(ids.map((id) => read(id).catch(() => [])))).flat();
   };
   const [owner, first, all] = await Promise.all([
-    readMemory(redis, from),
-    readMemory(redis, to),
+    readNodeMemoryUsage(redis, from),
+    readNodeMemoryUsage(redis, to),
     readReplicas(mayEvict ? [] : replicas),
   ]);
-  let tighter = all.filter(({ memory }) => isTighter(memory, first));
+  let tighter = all.filter(({ memory }) => hasLowerMaxmemory(memory, first));
   let isLimited = first.limit > 0 || tighter.length > 0;
   let readAtMs = performance.now();
 
-  async function check(load: Load, freshMs: number): Promise<void> {
+  async function check(load: KeyMemoryFootprint, freshMs: number): Promise<void> {
     if (performance.now() - readAtMs < (isLimited ? freshMs : RECHECK_UNLIMITED_MS)) return;
-    const [own, copies] = await Promise.all([readMemory(redis, to), readReplicas(tighter.map(({ id }) => id))]);
+    const [own, copies] = await Promise.all([
+      readNodeMemoryUsage(redis, to),
+      readReplicas(tighter.map(({ id }) => id)),
+    ]);
     tighter = copies;
     isLimited = own.limit > 0 || tighter.length > 0;
     readAtMs = performance.now();
     if (mayEvict && canEvict(own)) return;
-    const full = [{ id: to, memory: own }, ...tighter].find(({ memory }) => !fits(memory, load));
+    const full = [{ id: to, memory: own }, ...tighter].find(({ memory }) => !fitsInNodeMemory(memory, load));
     if (full === undefined) return;
     const { used, limit } = full.memory;
     const node = formatAddress(redis.endpoint(full.id));
@@ -82,7 +94,8 @@ export async function guardRoom(redis: RedisAccess, { from, to, replicas, mayEvi
   }
 
   return {
-    isTight: !mayEvict && [first, ...tighter.map(({ memory }) => memory)].some((each) => mayOverflow(each, owner.used)),
+    isTight:
+      !mayEvict && [first, ...tighter.map(({ memory }) => memory)].some((each) => mayExceedMaxmemory(each, owner.used)),
     require: (load) => check(load, 0),
     recheck: (load) => check(load, RECHECK_MS),
   };

@@ -6,9 +6,16 @@ import { redisOf } from '../../../../readings/shared-reading.ts';
 import { numericInfoField, parseInfo } from '../../../../redis/reading/parse-info.ts';
 import type { RedisAccess } from '../../../../redis/redis-access.ts';
 import type { RunbookContext } from '../../../../runbook/runbook.ts';
-import { LARGE_BYTES, type LargeKey } from '../lane.ts';
-import type { PlannedMove } from '../plan.ts';
-import { countKeys, groupsOf, loadOf, SlotReader, sumOf, type Load } from '../slot-keys.ts';
+import { LARGE_KEY_THRESHOLD_BYTES, type LargeKey } from '../lane.ts';
+import type { PlannedSlotMove } from '../plan.ts';
+import {
+  countKeysInSlots,
+  batchSlotsByKeyCount,
+  memoryFootprintOfSlots,
+  SlotKeyReader,
+  sumOf,
+  type KeyMemoryFootprint,
+} from '../slot-keys.ts';
 
 const MAX_SURVEY_MS = 4000;
 const FRESH_MS = 30_000;
@@ -19,18 +26,18 @@ const MAX_CERTAIN_BYTES = 1000;
 /** At most this much of a key's size is overhead, which used_memory_dataset leaves out. */
 const MAX_OVERHEAD_BYTES = 80;
 
-export interface SlotSurvey {
+export interface SlotSizeSurvey {
   readonly large: readonly LargeKey[];
   /** How many of the keys were sized, or are known not to be large. */
   readonly seen: number;
   readonly keys: number;
   /** In the order of the moves. Only an exact survey has them all. */
-  readonly loads: readonly Load[];
+  readonly loads: readonly KeyMemoryFootprint[];
 }
 
 interface Known {
   readonly question: string;
-  readonly survey: Promise<SlotSurvey>;
+  readonly survey: Promise<SlotSizeSurvey>;
   readonly context: WeakRef<RunbookContext>;
   readonly startedMs: number;
 }
@@ -38,11 +45,11 @@ interface Known {
 let newest: Known | undefined;
 
 /** The checks of a plan share one survey, and the start of the confirmed plan reuses it while it is fresh. */
-export function surveyOf(
+export function surveySlotSizes(
   context: RunbookContext,
-  moves: readonly PlannedMove[],
+  moves: readonly PlannedSlotMove[],
   isExact: boolean,
-): Promise<SlotSurvey> {
+): Promise<SlotSizeSurvey> {
   const question = JSON.stringify([isExact, moves.map(({ from, ranges }) => [from.id, ranges])]);
   const mayReuse = context.isConfirmed === true || 'runId' in context || newest?.context.deref() === context;
   if (mayReuse && newest?.question === question && performance.now() - newest.startedMs < FRESH_MS)
@@ -53,8 +60,12 @@ export function surveyOf(
   return survey;
 }
 
-async function surveyAll(redis: RedisAccess, moves: readonly PlannedMove[], isExact: boolean): Promise<SlotSurvey> {
-  const parts = new Map<PlannedMove, SlotSurvey>();
+async function surveyAll(
+  redis: RedisAccess,
+  moves: readonly PlannedSlotMove[],
+  isExact: boolean,
+): Promise<SlotSizeSurvey> {
+  const parts = new Map<PlannedSlotMove, SlotSizeSurvey>();
   const byOwner = [...Map.groupBy(moves, ({ from }) => from.id).values()];
   await Promise.all(
     byOwner.map(async (own) => {
@@ -72,31 +83,33 @@ async function surveyAll(redis: RedisAccess, moves: readonly PlannedMove[], isEx
 
 async function surveyMove(
   redis: RedisAccess,
-  { from, ranges }: PlannedMove,
+  { from, ranges }: PlannedSlotMove,
   isExact: boolean,
   limitMs: number,
-): Promise<SlotSurvey> {
-  const counts = await countKeys(redis, from.id, slotsIn(ranges));
+): Promise<SlotSizeSurvey> {
+  const counts = await countKeysInSlots(redis, from.id, slotsIn(ranges));
   const filled = [...counts.keys()].filter((slot) => counts.get(slot) !== 0);
-  const groups = [...groupsOf(filled, counts).entries()].toSorted(([a], [b]) => (a % PASSES) - (b % PASSES));
+  const groups = [...batchSlotsByKeyCount(filled, counts).entries()].toSorted(
+    ([a], [b]) => (a % PASSES) - (b % PASSES),
+  );
   const large: LargeKey[] = [];
   const memory = parseInfo(String(await redis.command(from.id, ['INFO', 'memory'])));
   let unexplained = isExact ? Infinity : (numericInfoField(memory, 'used_memory_dataset') ?? Infinity);
   let [seen, covered, bytes, largest] = [0, 0, 0, 0];
-  const reader = await SlotReader.open(redis, from.id, { isExact });
+  const reader = await SlotKeyReader.open(redis, from.id, { isExact });
   const untilMs = performance.now() + limitMs;
   try {
     for (const [, group] of groups) {
-      if (performance.now() > untilMs || unexplained < LARGE_BYTES) break;
+      if (performance.now() > untilMs || unexplained < LARGE_KEY_THRESHOLD_BYTES) break;
       const found = await reader.keysIn(group);
-      const load = loadOf(found, counts);
+      const load = memoryFootprintOfSlots(found, counts);
       bytes += load.bytes;
       largest = Math.max(largest, load.largest);
       covered += sumOf(group.map((slot) => counts.get(slot)!));
       for (const { slot, keys } of found) {
         seen += keys.length;
         for (const key of keys) {
-          if (key.bytes >= LARGE_BYTES) large.push({ slot, isHalf: false, ...key });
+          if (key.bytes >= LARGE_KEY_THRESHOLD_BYTES) large.push({ slot, isHalf: false, ...key });
           if (key.bytes <= MAX_CERTAIN_BYTES) unexplained -= Math.max(0, key.bytes - MAX_OVERHEAD_BYTES);
         }
       }
@@ -106,5 +119,5 @@ async function surveyMove(
   }
   const keys = sumOf(counts.values());
   const loads = [{ bytes: Math.round((bytes * keys) / Math.max(1, covered)), largest }];
-  return { large, seen: unexplained < LARGE_BYTES ? keys : Math.min(seen, keys), keys, loads };
+  return { large, seen: unexplained < LARGE_KEY_THRESHOLD_BYTES ? keys : Math.min(seen, keys), keys, loads };
 }
