@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { createNodeHost } from '../main/kit/node-host.ts';
 import { formatYaml } from '../main/kit/writers/yaml-text.ts';
 import { openClassLab } from '../main/school/class-lab/class-lab.ts';
-import { readLesson, SESSIONS_FOLDER } from '../main/school/course/sessions.ts';
+import { readLesson, COURSE_SESSIONS_FOLDER } from '../main/school/course/sessions.ts';
 import { Lifetime } from '../shared/lifetime.ts';
 import { isSpoiled, lessonExamples, runOnItsLab } from './fixtures/school/lesson-examples.ts';
 
@@ -39,7 +39,7 @@ for (const example of examples.filter(({ shown }) => ids.length === 0 || ids.inc
 const comment = [
   `Written by \`npm run examples -- ${session}\`: what a class lab answered, with the ports of the course.`,
 ];
-await writeFile(join(SESSIONS_FOLDER, folder, 'answers.yaml'), formatYaml(answers, { comment }));
+await writeFile(join(COURSE_SESSIONS_FOLDER, folder, 'answers.yaml'), formatYaml(answers, { comment }));
 const left = await lab.look();
 if (left.status === 'ready') await (isSpoiled(left) ? lab.stop() : lab.keep());
 await lifetime.dispose();

@@ -8,4 +8,4 @@ export function classLabFolder(paths: Pick<HostPaths, 'cache'>): string {
   return resolve(process.env['MARSAD_CLASS_LAB_DIR'] || join(paths.cache, 'class-lab'));
 }
 
-export const runningFolder = (folder: string): string => join(folder, 'running');
+export const runningLabFolder = (folder: string): string => join(folder, 'running');

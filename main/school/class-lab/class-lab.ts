@@ -18,9 +18,9 @@ import {
   ensureSupervisor,
   type SupervisorConnection,
 } from '../../lab/supervisor/connection.ts';
-import { classLabFolder, runningFolder } from './class-folder.ts';
-import type { LabParts } from './parts.ts';
-import { listSnapshots, removeSnapshot, requireSnapshot } from './snapshots/snapshot-store.ts';
+import { classLabFolder, runningLabFolder } from './class-folder.ts';
+import type { ClassLabModules } from './parts.ts';
+import { listLabSnapshots, removeLabSnapshot, requireLabSnapshot } from './snapshots/snapshot-store.ts';
 
 const PROCESS = fileURLToPath(new URL('class-process.ts', import.meta.url));
 const LOOK_EVERY_MS = 1000;
@@ -31,7 +31,7 @@ interface Told {
   readonly secrets: Secrets;
 }
 
-export interface BuildOptions {
+export interface ClassLabBuildOptions {
   /** The lab goes on when its last console is gone, until `stop`. */
   readonly keep?: boolean | undefined;
   /** Leaves the ports of the course alone. It holds for later builds of this supervisor, too. */
@@ -40,7 +40,7 @@ export interface BuildOptions {
   readonly size?: SampleDataSize | undefined;
 }
 
-type MethodsOf<Name extends keyof LabParts> = LabParts[Name]['methods'];
+type MethodsOf<Name extends keyof ClassLabModules> = ClassLabModules[Name]['methods'];
 type InputOf<Method> = Method extends (...input: infer Input) => unknown ? Input : never;
 type ResultOf<Method> = Method extends (...input: never[]) => infer Result ? Awaited<Result> : never;
 
@@ -53,7 +53,7 @@ export interface ClassLab {
   /** The state of this moment, also where another console has just changed the lab. It does not hold the lab. */
   look(): Promise<ClassLabState>;
   /** Starts the supervisor where none runs, and makes the shape anew: this is also the reset. Resolves when it is ready. */
-  build(shape: ShapeName, options?: BuildOptions): Promise<ClassLabState>;
+  build(shape: ShapeName, options?: ClassLabBuildOptions): Promise<ClassLabState>;
   /** Lets the running lab go on when its last console is gone. */
   keep(): Promise<void>;
   /** Ends it for everybody; snapshots stay. False: none ran. */
@@ -61,12 +61,12 @@ export interface ClassLab {
   /** Undoes faults and stops load first. Throws `conflict` for a name that is taken, unless `replace`. */
   saveSnapshot(name: string, options?: { readonly replace?: boolean | undefined }): Promise<Snapshot>;
   /** Also while no lab runs. */
-  restoreSnapshot(name: string, options?: BuildOptions): Promise<ClassLabState>;
+  restoreSnapshot(name: string, options?: ClassLabBuildOptions): Promise<ClassLabState>;
   removeSnapshot(name: string): Promise<void>;
   /** Before class: can this machine run the full platform? It starts and fetches nothing. */
   check(): Promise<Readiness>;
   /** A method of a part. Throws `not_found` while no lab runs, and `blocked` while it is not ready. */
-  call<Name extends keyof LabParts, Method extends keyof MethodsOf<Name> & string>(
+  call<Name extends keyof ClassLabModules, Method extends keyof MethodsOf<Name> & string>(
     part: Name,
     method: Method,
     ...input: InputOf<MethodsOf<Name>[Method]>
@@ -100,9 +100,9 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
 
   async function find(): Promise<void> {
     if (connection?.isOpen || lifetime.ended) return;
-    connection = await connectToSupervisor(runningFolder(folder), tell);
+    connection = await connectToSupervisor(runningLabFolder(folder), tell);
     if (connection) return;
-    const snapshots = await listSnapshots(folder);
+    const snapshots = await listLabSnapshots(folder);
     state.update(() => ({ ...NO_CLASS_LAB, snapshots }));
   }
 
@@ -124,7 +124,7 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
     await pollUntil(
       async () => {
         if (lifetime.ended) throw appError('cancelled', 'kit.call-cancelled');
-        if (!connection?.isOpen) await ensureSupervisor(runningFolder(folder), [PROCESS, folder]);
+        if (!connection?.isOpen) await ensureSupervisor(runningLabFolder(folder), [PROCESS, folder]);
         await ask('lab', 'hold').catch(() => connection?.close());
         return connection?.isOpen === true;
       },
@@ -155,23 +155,23 @@ export async function openClassLab(options: ClassLabOptions): Promise<ClassLab> 
     build: (shape, buildOptions = {}) => start('build', shape, buildOptions),
     keep: () => ask('lab', 'keep'),
     async stop() {
-      const hasRun = await stopSupervisor(runningFolder(folder));
+      const hasRun = await stopSupervisor(runningLabFolder(folder));
       connection?.close();
       await look();
       return hasRun;
     },
     saveSnapshot: (name, { replace = false } = {}) => ask('lab', 'save', name, replace),
     async restoreSnapshot(name, buildOptions = {}) {
-      await requireSnapshot(folder, name);
+      await requireLabSnapshot(folder, name);
       return start('restore', name, buildOptions);
     },
     async removeSnapshot(name) {
       await look();
       if (connection?.isOpen) return ask('lab', 'remove', name);
-      await removeSnapshot(folder, name);
+      await removeLabSnapshot(folder, name);
       await look();
     },
-    check: async () => (await import('./readiness.ts')).checkReadiness(folder, await look()),
+    check: async () => (await import('./readiness.ts')).checkClassLabPrerequisites(folder, await look()),
     call: (part, method, ...input) => ask(part, method, ...input),
   };
 }

@@ -4,26 +4,26 @@
 
 import type { ShapeName } from '../../../shared/model/school/class-lab.ts';
 import { labFolderFromArgv, runLabSupervisor } from '../../lab/supervisor/supervise.ts';
-import { runningFolder } from './class-folder.ts';
-import type { BuildOptions } from './class-lab.ts';
+import { runningLabFolder } from './class-folder.ts';
+import type { ClassLabBuildOptions } from './class-lab.ts';
 import { LabController } from './lab-controller.ts';
 
 const folder = labFolderFromArgv();
 
-await runLabSupervisor(runningFolder(folder), (supervision) => {
+await runLabSupervisor(runningLabFolder(folder), (supervision) => {
   const controller = new LabController({ folder, ...supervision });
   let isKept = false;
 
   /** A lab that could not be built is not kept. */
-  async function keptIfAsked({ keep }: BuildOptions, work: Promise<void>): Promise<void> {
+  async function keptIfAsked({ keep }: ClassLabBuildOptions, work: Promise<void>): Promise<void> {
     await work;
     isKept ||= keep === true;
   }
 
   const methods = {
     keep: () => void (isKept = true),
-    build: (shape: ShapeName, options: BuildOptions) => keptIfAsked(options, controller.build(shape, options)),
-    restore: (name: string, options: BuildOptions) => keptIfAsked(options, controller.restore(name, options)),
+    build: (shape: ShapeName, options: ClassLabBuildOptions) => keptIfAsked(options, controller.build(shape, options)),
+    restore: (name: string, options: ClassLabBuildOptions) => keptIfAsked(options, controller.restore(name, options)),
     save: (name: string, replace: boolean) => controller.save(name, replace),
     remove: (name: string) => controller.remove(name),
   };

@@ -4,4 +4,4 @@ import { wordingsOf } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
-export const classWords = wordingsOf(en, ar);
+export const classLabWords = wordingsOf(en, ar);

@@ -14,18 +14,18 @@ import { withTimeout } from '../../kit/within-time.ts';
 import { findLabMongod, findMongodForData } from '../../lab/programs/lab-mongod.ts';
 import { findProgram } from '../../lab/programs/programs.ts';
 import type { SampleDataSize } from '../../lab/sample/sample-shape.ts';
-import { runningFolder } from './class-folder.ts';
-import type { BuildOptions } from './class-lab.ts';
-import { classWords } from './class-words.ts';
-import { createParts } from './parts.ts';
-import type { LabPart, LabPlatform } from './platform.ts';
-import { createServerPool, type ServerPool } from './servers/server-pool.ts';
-import { choosePorts, type Ports } from './servers/ports.ts';
-import { restoreRoles } from './servers/roles.ts';
-import { startPlatform, type PlatformStart, type StartedPlatform } from './servers/start-platform.ts';
-import { LAB_SHAPES, type LabShape } from './shapes.ts';
+import { runningLabFolder } from './class-folder.ts';
+import type { ClassLabBuildOptions } from './class-lab.ts';
+import { classLabWords } from './class-words.ts';
+import { createClassLabModules } from './parts.ts';
+import type { ClassLabModule, LabPlatform } from './platform.ts';
+import { createLabServerPool, type LabServerPool } from './servers/server-pool.ts';
+import { chooseClassLabPorts, type PortsByServerName } from './servers/ports.ts';
+import { restoreServerRoles } from './servers/roles.ts';
+import { startLabPlatform, type StartLabPlatformOptions, type StartedLabPlatform } from './servers/start-platform.ts';
+import { CLASS_LAB_TOPOLOGIES, type ClassLabTopology } from './shapes.ts';
 import * as store from './snapshots/snapshot-store.ts';
-import { takeSnapshot } from './snapshots/take-snapshot.ts';
+import { takeLabSnapshot } from './snapshots/take-snapshot.ts';
 
 /** The sample's dates lie before the day it was made, and TTL indexes remove what is too old. */
 const PRISTINE_FOR_MS = 7 * 86_400_000;
@@ -44,13 +44,13 @@ interface LabControllerOptions {
 interface Deployment {
   readonly lifetime: Lifetime;
   readonly ending: AbortController;
-  pool?: ServerPool;
+  pool?: LabServerPool;
   platform?: LabPlatform;
-  parts?: Readonly<Record<string, LabPart<object>>>;
+  parts?: Readonly<Record<string, ClassLabModule<object>>>;
 }
 
 /** `madeWith` is the JSON of the Redis version, the MongoDB version and the shape. */
-function mongoVersionOf({ madeWith }: store.StoredSnapshot): string | undefined {
+function mongoVersionOf({ madeWith }: store.StoredLabSnapshot): string | undefined {
   return /^\[[^,]*,"(\d+\.\d+[^"]*)"/.exec(madeWith)?.[1];
 }
 
@@ -60,7 +60,7 @@ export class LabController {
   #snapshots: readonly Snapshot[] = [];
   #deployment: Deployment | undefined;
   #turn: Promise<unknown>;
-  #ports: Ports = {};
+  #ports: PortsByServerName = {};
   #leavesCourse = false;
   #size: SampleDataSize | undefined;
   #madeWith = '';
@@ -69,7 +69,7 @@ export class LabController {
   constructor(options: LabControllerOptions) {
     this.#options = options;
     this.#turn = store
-      .sweepSnapshots(options.folder)
+      .removeUnfinishedSnapshots(options.folder)
       .then(() => this.#listSnapshots())
       .catch(options.report);
   }
@@ -92,7 +92,7 @@ export class LabController {
     return Object.hasOwn(parts, part) ? parts[part]!.methods : undefined;
   }
 
-  async build(name: ShapeName, buildOptions: BuildOptions): Promise<void> {
+  async build(name: ShapeName, buildOptions: ClassLabBuildOptions): Promise<void> {
     if (!SHAPE_NAMES.includes(name))
       throw appError('bad_request', 'class-lab.no-shape', { name: String(name), names: SHAPE_NAMES.join(', ') });
     await this.#change(name, buildOptions, async (shape) => {
@@ -108,13 +108,17 @@ export class LabController {
     });
   }
 
-  async restore(name: string, buildOptions: BuildOptions): Promise<void> {
+  async restore(name: string, buildOptions: ClassLabBuildOptions): Promise<void> {
     const { folder, report } = this.#options;
-    await this.#change((await store.requireSnapshot(folder, name)).shape, buildOptions, async (shape) => {
-      const saved = await store.requireSnapshot(folder, name);
+    await this.#change((await store.requireLabSnapshot(folder, name)).shape, buildOptions, async (shape) => {
+      const saved = await store.requireLabSnapshot(folder, name);
       const programs = await this.#findPrograms(shape, mongoVersionOf(saved));
-      const { platform } = await this.#raise({ ...LAB_SHAPES[saved.shape], size: saved.size }, programs, saved);
-      await restoreRoles(platform, saved.standing, REGAIN_MS).catch(report);
+      const { platform } = await this.#raise(
+        { ...CLASS_LAB_TOPOLOGIES[saved.shape], size: saved.size },
+        programs,
+        saved,
+      );
+      await restoreServerRoles(platform, saved.standing, REGAIN_MS).catch(report);
       return platform;
     });
   }
@@ -123,12 +127,14 @@ export class LabController {
     return this.#inTurn(async () => {
       const place = store.namedSnapshotFolder(this.#options.folder, name);
       const { platform, parts, pool } = this.#ready();
-      if (!replace && (await store.readSnapshot(place)))
+      if (!replace && (await store.readLabSnapshot(place)))
         throw appError('conflict', 'class-lab.snapshot-exists', { name }, { retryable: false });
-      this.#tell(classWords('doing.saving'));
+      this.#tell(classLabWords('doing.saving'));
       try {
         for (const part of Object.values(parts).toReversed()) await part.beforeSnapshot?.();
-        return store.rowOf(await takeSnapshot(platform, place, { name, ports: pool.ports, madeWith: this.#madeWith }));
+        return store.toLabSnapshotRow(
+          await takeLabSnapshot(platform, place, { name, ports: pool.ports, madeWith: this.#madeWith }),
+        );
       } finally {
         await this.#listSnapshots();
         this.#tell(null);
@@ -137,7 +143,7 @@ export class LabController {
   }
 
   remove(name: string): Promise<void> {
-    return this.#inTurn(() => store.removeSnapshot(this.#options.folder, name).then(() => this.#listSnapshots()));
+    return this.#inTurn(() => store.removeLabSnapshot(this.#options.folder, name).then(() => this.#listSnapshots()));
   }
 
   /** Waits for no turn: the supervisor ends next. */
@@ -149,7 +155,7 @@ export class LabController {
   /** With its own words where it has some; else it goes to the log, and the words say where that is. */
   toError(thrown: unknown): AppError {
     if (thrown instanceof AppError) return thrown;
-    const folder = runningFolder(this.#options.folder);
+    const folder = runningLabFolder(this.#options.folder);
     if (store.isDiskFull(thrown)) return appError('limited', 'class-lab.disk-full', { folder });
     this.#options.report(thrown);
     const reason = thrown instanceof Error ? thrown.message : String(thrown);
@@ -157,25 +163,25 @@ export class LabController {
   }
 
   get #backupsFolder(): string {
-    return join(runningFolder(this.#options.folder), 'backups');
+    return join(runningLabFolder(this.#options.folder), 'backups');
   }
 
   #change(
     name: ShapeName,
-    buildOptions: BuildOptions,
-    raise: (shape: LabShape) => Promise<LabPlatform>,
+    buildOptions: ClassLabBuildOptions,
+    raise: (shape: ClassLabTopology) => Promise<LabPlatform>,
   ): Promise<void> {
     return this.#inTurn(async () => {
       this.#leavesCourse = buildOptions.freePorts ?? this.#leavesCourse;
       this.#size = buildOptions.size ?? this.#size;
-      const shape = { ...LAB_SHAPES[name], ...(this.#size && { size: this.#size }) };
+      const shape = { ...CLASS_LAB_TOPOLOGIES[name], ...(this.#size && { size: this.#size }) };
       this.#head = { status: 'building', shape: name, doing: null };
       try {
-        this.#tell(classWords('doing.ending'));
+        this.#tell(classLabWords('doing.ending'));
         await this.#tearDown();
         const platform = await raise(shape);
-        if (shape.apps > 0) this.#tell(classWords('doing.apps'));
-        const parts: Deployment['parts'] = createParts(platform);
+        if (shape.apps > 0) this.#tell(classLabWords('doing.apps'));
+        const parts: Deployment['parts'] = createClassLabModules(platform);
         Object.assign(this.#deployment!, { platform, parts });
         for (const part of Object.values(parts)) await part.afterBuild?.();
         platform.signal.throwIfAborted();
@@ -191,8 +197,8 @@ export class LabController {
   }
 
   /** `dataVersion`: the MongoDB that wrote the files which are to be opened. */
-  async #findPrograms(shape: LabShape, dataVersion?: string): Promise<PlatformStart['programs']> {
-    this.#tell(classWords('doing.programs'));
+  async #findPrograms(shape: ClassLabTopology, dataVersion?: string): Promise<StartLabPlatformOptions['programs']> {
+    this.#tell(classLabWords('doing.programs'));
     const onProgress = (line: Wording): void => this.#tell(line);
     const [redis, mongod] = await Promise.all([
       shape.redis && findProgram('redis-server', { onProgress }),
@@ -203,12 +209,15 @@ export class LabController {
   }
 
   /** Undefined where there is none that fits and starts. */
-  async #fromPristine(shape: LabShape, programs: PlatformStart['programs']): Promise<StartedPlatform | undefined> {
-    const saved = await store.readSnapshot(store.pristineSnapshotFolder(this.#options.folder, shape.name));
+  async #fromPristine(
+    shape: ClassLabTopology,
+    programs: StartLabPlatformOptions['programs'],
+  ): Promise<StartedLabPlatform | undefined> {
+    const saved = await store.readLabSnapshot(store.pristineSnapshotFolder(this.#options.folder, shape.name));
     if (saved?.madeWith !== this.#madeWith || Date.now() - saved.takenMs > PRISTINE_FOR_MS) return undefined;
     try {
       const started = await this.#raise(shape, programs, saved);
-      await restoreRoles(started.platform, saved.standing, REGAIN_MS);
+      await restoreServerRoles(started.platform, saved.standing, REGAIN_MS);
       return started;
     } catch (error) {
       this.#options.report(error);
@@ -217,38 +226,47 @@ export class LabController {
     }
   }
 
-  async #fromNothing(shape: LabShape, programs: PlatformStart['programs']): Promise<StartedPlatform> {
+  async #fromNothing(
+    shape: ClassLabTopology,
+    programs: StartLabPlatformOptions['programs'],
+  ): Promise<StartedLabPlatform> {
     const { folder, report } = this.#options;
     const started = await this.#raise(shape, programs, null);
-    this.#tell(classWords('doing.saving'));
+    this.#tell(classLabWords('doing.saving'));
     const about = { name: shape.name, ports: this.#deployment!.pool!.ports, madeWith: this.#madeWith };
     // Without it the next build is only slower.
-    await takeSnapshot(started.platform, store.pristineSnapshotFolder(folder, shape.name), about).catch(report);
+    await takeLabSnapshot(started.platform, store.pristineSnapshotFolder(folder, shape.name), about).catch(report);
     return started;
   }
 
   async #raise(
-    shape: LabShape,
-    programs: PlatformStart['programs'],
-    saved: store.StoredSnapshot | null,
-  ): Promise<StartedPlatform> {
+    shape: ClassLabTopology,
+    programs: StartLabPlatformOptions['programs'],
+    saved: store.StoredLabSnapshot | null,
+  ): Promise<StartedLabPlatform> {
     const { onSpawn, report } = this.#options;
     if (this.#head.status === 'off') throw appError('cancelled', 'class-lab.ended');
     const deployment: Deployment = (this.#deployment = {
       lifetime: new Lifetime(shape.name),
       ending: new AbortController(),
     });
-    const folder = join(runningFolder(this.#options.folder), 'servers');
+    const folder = join(runningLabFolder(this.#options.folder), 'servers');
     await rm(folder, { recursive: true, force: true, maxRetries: 5 });
     if (saved) {
-      this.#tell(classWords('doing.copying'));
+      this.#tell(classLabWords('doing.copying'));
       await store.copyFiles(saved.folder, folder);
     }
-    this.#tell(classWords('doing.starting'));
-    const ports = await choosePorts(shape, this.#ports, this.#leavesCourse);
+    this.#tell(classLabWords('doing.starting'));
+    const ports = await chooseClassLabPorts(shape, this.#ports, this.#leavesCourse);
     this.#ports = { ...this.#ports, ...ports };
-    const pool = (deployment.pool = createServerPool({ shape, folder, ports, lifetime: deployment.lifetime, onSpawn }));
-    const started = await startPlatform({
+    const pool = (deployment.pool = createLabServerPool({
+      shape,
+      folder,
+      ports,
+      lifetime: deployment.lifetime,
+      onSpawn,
+    }));
+    const started = await startLabPlatform({
       pool,
       programs,
       saved,
@@ -258,7 +276,7 @@ export class LabController {
       lifetime: new Lifetime('parts'),
       tell: (doing) => this.#tell(doing),
     });
-    this.#tell(classWords('doing.joining'));
+    this.#tell(classLabWords('doing.joining'));
     return started;
   }
 
@@ -295,6 +313,6 @@ export class LabController {
   }
 
   async #listSnapshots(): Promise<void> {
-    this.#snapshots = await store.listSnapshots(this.#options.folder);
+    this.#snapshots = await store.listLabSnapshots(this.#options.folder);
   }
 }

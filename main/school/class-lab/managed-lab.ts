@@ -5,7 +5,7 @@ import { isSame } from '../../../shared/wire/same.ts';
 import type { ManagedLab } from '../../features/feature.ts';
 import type { LabControl } from '../../runbook/runbook.ts';
 import type { ClassLab } from './class-lab.ts';
-import { SET_NAME } from './shapes.ts';
+import { LAB_REPLICA_SET_NAME } from './shapes.ts';
 
 /** While a shape is built or restored the profile is gone, so that no session outlives the servers it knew. */
 export function asManagedLab(lab: ClassLab): ManagedLab {
@@ -33,7 +33,7 @@ export function asManagedLab(lab: ClassLab): ManagedLab {
 
 function labControl(lab: ClassLab): LabControl {
   return {
-    replicaSetName: SET_NAME,
+    replicaSetName: LAB_REPLICA_SET_NAME,
     places: () => lab.call('road', 'places'),
     restart: (kind, as) => lab.call('road', 'restart', kind, as),
     startApp: (name) => lab.call('tier', 'add', name),

@@ -7,11 +7,11 @@ import type { Profile, Secrets } from '../../../shared/model/profile.ts';
 import type { ClassLabState, ClassServer, ClassServerKind } from '../../../shared/model/school/class-lab.ts';
 import type { ServerTlsFiles } from '../../lab/servers/redis-process.ts';
 import type { ServerLaunchOptions } from '../../lab/servers/server-process.ts';
-import type { Network } from './network/impairment.ts';
-import type { LabShape } from './shapes.ts';
+import type { SimulatedNetwork } from './network/impairment.ts';
+import type { ClassLabTopology } from './shapes.ts';
 
 /** Where a server lives. All ports are on 127.0.0.1. */
-export interface ServerLocation {
+export interface LabServerLocation {
   readonly name: string;
   readonly kind: ClassServerKind;
   /** `127.0.0.1:port`: the relay before it. Everybody is told this one, and faults of the network hit it. */
@@ -23,7 +23,7 @@ export interface ServerLocation {
 }
 
 /** Its fields are always those of this moment. */
-export interface LabServer extends ServerLocation, ClassServer {
+export interface LabServer extends LabServerLocation, ClassServer {
   /** Resolves when the process is gone. Default SIGKILL: a crash. */
   kill(signal?: 'SIGKILL' | 'SIGTERM'): Promise<void>;
   pause(): void;
@@ -33,7 +33,7 @@ export interface LabServer extends ServerLocation, ClassServer {
 }
 
 /** A program of a part. It has to listen on the `directPort` of its place. */
-export type ServerLaunch = Pick<
+export type LabServerLaunchOptions = Pick<
   ServerLaunchOptions,
   'program' | 'args' | 'env' | 'answers' | 'readyTimeoutMs' | 'hasWorkers'
 >;
@@ -41,7 +41,7 @@ export type ServerLaunch = Pick<
 export type ServerRole = 'redis-primary' | 'redis-replica' | 'mongo-primary' | 'mongo-secondary';
 
 export interface LabPlatform {
-  readonly shape: LabShape;
+  readonly shape: ClassLabTopology;
   /** Emptied by every build. What a part writes here is in snapshots, and is there again after a restore. */
   readonly folder: string;
   /** Of the profile's backup store. A build empties it; a restore leaves it. */
@@ -55,15 +55,15 @@ export interface LabPlatform {
   readonly secrets: Secrets;
   /** Null unless the shape is `secure`. `ca.key` lies beside `caFile`. */
   readonly tls: ServerTlsFiles | null;
-  readonly network: Network;
+  readonly network: SimulatedNetwork;
   /** Those that were started, in the order of the shape. */
   servers(kind?: ClassServerKind): readonly LabServer[];
   /** Throws `not_found`. */
   server(name: string): LabServer;
   /** Also of `app-1` or `nginx` before they are launched. Throws `not_found`. */
-  place(name: string): ServerLocation;
+  place(name: string): LabServerLocation;
   /** Starts `app-N` or `nginx` in its place; one that runs there is killed first. Resolves when it answers. */
-  launch(name: string, launch: ServerLaunch): Promise<LabServer>;
+  launch(name: string, launch: LabServerLaunchOptions): Promise<LabServer>;
   /** Direct and signed in, to a Redis or a Sentinel. It does not retry, and a command ends after 10 s. The caller disconnects it. */
   redis(name: string): Redis;
   /** Direct and signed in, to this one member. The caller closes it. */
@@ -77,10 +77,10 @@ export interface LabPlatform {
 }
 
 /** JSON in, JSON out. An AppError reaches the console with its words. */
-export type PartMethods = Readonly<Record<string, (...input: never[]) => Promise<unknown>>>;
+export type LabModuleMethods = Readonly<Record<string, (...input: never[]) => Promise<unknown>>>;
 
 /** Something that lives in the supervisor beside the servers. Its line is in parts.ts. */
-export interface LabPart<Methods = PartMethods> {
+export interface ClassLabModule<Methods = LabModuleMethods> {
   /** What consoles may call: `classLab.call('faults', 'inject', order)`. */
   readonly methods: Methods;
   /** Its fields of the lab's state. Asked four times a second, and after every call. */

@@ -9,16 +9,16 @@ import { currentOs } from '../../kit/platform/system.ts';
 import { findProgramsOnPath } from '../../lab/programs/on-path.ts';
 import { findProgram } from '../../lab/programs/programs.ts';
 import { isPortFree } from '../../lab/servers/free-ports.ts';
-import { classWords } from './class-words.ts';
-import { coursePorts } from './servers/ports.ts';
-import { LAB_SHAPES } from './shapes.ts';
+import { classLabWords } from './class-words.ts';
+import { defaultClassLabPorts } from './servers/ports.ts';
+import { CLASS_LAB_TOPOLOGIES } from './shapes.ts';
 
 const GB = 1024 ** 3;
 /** Below `least` the full platform does not run; below `enough` it runs without room for load or snapshots. */
 const MEMORY = { least: 1.5 * GB, enough: 3 * GB };
 const DISK = { least: 1 * GB, enough: 4 * GB };
 
-export async function checkReadiness(folder: string, state: ClassLabState): Promise<Readiness> {
+export async function checkClassLabPrerequisites(folder: string, state: ClassLabState): Promise<Readiness> {
   const rows = await Promise.all([
     program('redis-server'),
     program('mongod'),
@@ -34,39 +34,43 @@ export async function checkReadiness(folder: string, state: ClassLabState): Prom
 async function program(id: 'redis-server' | 'mongod' | 'nginx'): Promise<ReadinessRow> {
   try {
     const { version, path } = await findProgram(id, { mayFetch: false });
-    return { id, verdict: 'ok', words: classWords('check.program', { name: id, version, path }) };
+    return { id, verdict: 'ok', words: classLabWords('check.program', { name: id, version, path }) };
   } catch (error) {
     if (!(error instanceof AppError)) throw error;
     const advice = errorWordingWithHint(error);
     const isFetched = error.code === 'not_found' && currentOs.isLinux;
-    return { id, verdict: 'failed', words: isFetched ? classWords('check.fetchFirst', { advice }) : advice };
+    return { id, verdict: 'failed', words: isFetched ? classLabWords('check.fetchFirst', { advice }) : advice };
   }
 }
 
 async function openssl(): Promise<ReadinessRow> {
   const [path] = await findProgramsOnPath(['openssl']);
-  if (path === undefined) return { id: 'openssl', verdict: 'warning', words: classWords('check.noOpenssl') };
-  return { id: 'openssl', verdict: 'ok', words: classWords('check.tool', { name: 'openssl', path }) };
+  if (path === undefined) return { id: 'openssl', verdict: 'warning', words: classLabWords('check.noOpenssl') };
+  return { id: 'openssl', verdict: 'ok', words: classLabWords('check.tool', { name: 'openssl', path }) };
 }
 
 /** Those that the running class lab holds are in good hands. */
 async function ports({ servers }: ClassLabState): Promise<ReadinessRow> {
-  const wanted = [LAB_SHAPES.platform, LAB_SHAPES.cluster, LAB_SHAPES.sentinel].flatMap((shape) =>
-    coursePorts(shape).flat(),
+  const wanted = [CLASS_LAB_TOPOLOGIES.platform, CLASS_LAB_TOPOLOGIES.cluster, CLASS_LAB_TOPOLOGIES.sentinel].flatMap(
+    (shape) => defaultClassLabPorts(shape).flat(),
   );
   const taken = new Set<number>();
   for (const { name, port, isBus } of wanted) {
     const isOwn = servers.some((one) => one.name === name && one.address.endsWith(`:${isBus ? port - 10_000 : port}`));
     if (!isOwn && !(await isPortFree(port))) taken.add(port);
   }
-  if (taken.size === 0) return { id: 'ports', verdict: 'ok', words: classWords('check.portsFree') };
-  return { id: 'ports', verdict: 'warning', words: classWords('check.portsTaken', { ports: [...taken].join(', ') }) };
+  if (taken.size === 0) return { id: 'ports', verdict: 'ok', words: classLabWords('check.portsFree') };
+  return {
+    id: 'ports',
+    verdict: 'warning',
+    words: classLabWords('check.portsTaken', { ports: [...taken].join(', ') }),
+  };
 }
 
 function room(id: 'memory' | 'disk', free: number | null, { least, enough }: typeof DISK): ReadinessRow {
-  if (free === null) return { id, verdict: 'unknown', words: classWords(`check.${id}.unknown`) };
+  if (free === null) return { id, verdict: 'unknown', words: classLabWords(`check.${id}.unknown`) };
   const verdict = free >= enough ? 'ok' : free >= least ? 'warning' : 'failed';
-  return { id, verdict, words: classWords(`check.${id}.${verdict === 'ok' ? 'ok' : 'short'}`, { free, enough }) };
+  return { id, verdict, words: classLabWords(`check.${id}.${verdict === 'ok' ? 'ok' : 'short'}`, { free, enough }) };
 }
 
 /** Of the nearest folder that exists already. */

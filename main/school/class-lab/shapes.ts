@@ -3,13 +3,13 @@
 import type { ClassServerKind, ShapeName } from '../../../shared/model/school/class-lab.ts';
 import type { SampleDataSize } from '../../lab/sample/sample-shape.ts';
 
-export const SET_NAME = 'almashooq-rs';
+export const LAB_REPLICA_SET_NAME = 'almashooq-rs';
 /** What the Sentinels call the primary. */
-export const SENTINEL_MASTER = 'almashooq';
+export const LAB_SENTINEL_MASTER_NAME = 'almashooq';
 /** As the course teaches it. Sentinels and members wait as long. */
 export const NODE_TIMEOUT_MS = 5000;
 
-export interface LabShape {
+export interface ClassLabTopology {
   readonly name: ShapeName;
   /**
    * `cluster`: `redis-1` to `redis-3` begin as primaries, `redis-4` to `redis-6` as their replicas; further nodes belong to nothing.
@@ -39,7 +39,7 @@ const SHOP_SIZE = { documents: 60_000, keys: 3000 } as const;
 const ONE_REDIS = { mode: 'standalone', nodes: 1 } as const;
 const SET = { mode: 'set', members: 3 } as const;
 
-export const LAB_SHAPES: Readonly<Record<ShapeName, LabShape>> = {
+export const CLASS_LAB_TOPOLOGIES: Readonly<Record<ShapeName, ClassLabTopology>> = {
   platform: { ...PLAIN, name: 'platform', redis: { mode: 'cluster', nodes: 6 }, mongo: SET, apps: 4, size: SHOP_SIZE },
   minimal: { ...PLAIN, name: 'minimal', redis: ONE_REDIS, mongo: { ...SET, members: 1 }, apps: 2, size: SHOP_SIZE },
   cluster: { ...PLAIN, name: 'cluster', redis: { mode: 'cluster', nodes: 7 } },
@@ -59,10 +59,10 @@ export const LAB_SHAPES: Readonly<Record<ShapeName, LabShape>> = {
 };
 
 /** Its servers ask for logins without TLS, only `app-1` runs at first, and its profile changes with the servers. */
-export const isSingle = ({ name }: LabShape): boolean => name === 'single';
+export const isSingleMachineLab = ({ name }: ClassLabTopology): boolean => name === 'single';
 
 /** The names of its servers of one kind, in order. */
-export function namesOf({ redis, mongo, apps }: LabShape, kind: ClassServerKind): string[] {
+export function labServerNames({ redis, mongo, apps }: ClassLabTopology, kind: ClassServerKind): string[] {
   if (kind === 'nginx') return apps > 0 ? ['nginx'] : [];
   const count = {
     redis: redis?.nodes ?? 0,
@@ -73,6 +73,6 @@ export function namesOf({ redis, mongo, apps }: LabShape, kind: ClassServerKind)
   return Array.from({ length: count }, (_, index) => `${kind === 'mongod' ? 'mongo' : kind}-${index + 1}`);
 }
 
-export function hasClusterBus({ redis }: LabShape): boolean {
+export function hasClusterBus({ redis }: ClassLabTopology): boolean {
   return redis?.mode === 'cluster' || redis?.mode === 'loose' || redis?.mode === 'single';
 }

@@ -4,34 +4,38 @@ import type { ClassBoard, ClassSummary, TraineeRow } from '../../../shared/model
 import { PRACTICAL } from '../../../shared/model/school/exercise.ts';
 import type { Attempt } from '../../../shared/model/school/progress.ts';
 import type { StoredClass, Trainee } from './class-store.ts';
-import { tokenText } from './token.ts';
+import { formatClassroomToken } from './token.ts';
 
 /** Trainees report every two seconds, and the listener writes that down every four. */
-export const SILENT_AFTER_MS = 20_000;
+export const TRAINEE_OFFLINE_AFTER_MS = 20_000;
 
-export const isOpen = ({ openUntilMs }: StoredClass, nowMs: number): boolean => (openUntilMs ?? 0) > nowMs;
+export const isClassOpen = ({ openUntilMs }: StoredClass, nowMs: number): boolean => (openUntilMs ?? 0) > nowMs;
 
 /** An exercise that the robot solved has no points, and is no result. The practical is told apart. */
-export const isEarned = ({ outcome, points, exerciseId }: Attempt): boolean =>
+export const isPassedExerciseAttempt = ({ outcome, points, exerciseId }: Attempt): boolean =>
   outcome === 'passed' && points > 0 && exerciseId !== PRACTICAL;
 
-export function summaryOf(stored: StoredClass, nowMs: number): ClassSummary {
+export function toClassSummary(stored: StoredClass, nowMs: number): ClassSummary {
   const { id, name, createdMs, servedMs } = stored;
-  const status = !isOpen(stored, nowMs) ? 'closed' : nowMs - servedMs < SILENT_AFTER_MS ? 'open' : 'unserved';
+  const status = !isClassOpen(stored, nowMs)
+    ? 'closed'
+    : nowMs - servedMs < TRAINEE_OFFLINE_AFTER_MS
+      ? 'open'
+      : 'unserved';
   return { id, name, createdMs, status };
 }
 
-export function boardOf(stored: StoredClass, nowMs: number): ClassBoard {
-  const summary = summaryOf(stored, nowMs);
+export function buildClassBoard(stored: StoredClass, nowMs: number): ClassBoard {
+  const summary = toClassSummary(stored, nowMs);
   const isServed = summary.status === 'open';
   const isStuck = ({ signal, presence }: TraineeRow): number => Number(signal === 'stuck' && presence === 'here');
   const trainees = stored.trainees
-    .map((trainee) => rowOf(trainee, isServed && nowMs - trainee.heardMs < SILENT_AFTER_MS))
+    .map((trainee) => rowOf(trainee, isServed && nowMs - trainee.heardMs < TRAINEE_OFFLINE_AFTER_MS))
     .toSorted((one, other) => isStuck(other) - isStuck(one) || one.name.localeCompare(other.name));
   return {
     ...summary,
     address: stored.token.address,
-    token: isServed ? tokenText(stored.token) : null,
+    token: isServed ? formatClassroomToken(stored.token) : null,
     openUntilMs: isServed ? stored.openUntilMs : null,
     isFrozen: stored.isFrozen,
     trainees,
@@ -42,7 +46,7 @@ export function boardOf(stored: StoredClass, nowMs: number): ClassBoard {
 function rowOf({ id, name, came, heardMs, behindMs, report, orders }: Trainee, isHeard: boolean): TraineeRow {
   const { signal, attempts, exams, refused } = report;
   const newest = attempts.at(-1);
-  const passed = attempts.filter(isEarned);
+  const passed = attempts.filter(isPassedExerciseAttempt);
   return {
     id,
     name,

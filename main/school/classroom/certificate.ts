@@ -21,7 +21,7 @@ const COMMON_NAME = element(0x06, Buffer.from('550403', 'hex'));
 const NAME = sequence(element(0x31, sequence(COMMON_NAME, element(0x0c, Buffer.from('marsad-class')))));
 const ALWAYS = sequence(element(0x17, Buffer.from('250101000000Z')), element(0x18, Buffer.from('99991231235959Z')));
 
-export function newIdentity(): TlsIdentity {
+export function createSelfSignedTlsIdentity(): TlsIdentity {
   const { publicKey, privateKey } = generateKeyPairSync('ed25519');
   const serial = element(0x02, Buffer.from([1]));
   const body = sequence(serial, ED25519, NAME, ALWAYS, NAME, publicKey.export({ type: 'spki', format: 'der' }));

@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { appError } from '../../kit/app-error.ts';
 import { storedFile, withLock, type StoredFile } from '../../settings/stored-file.ts';
-import { NumberedOrder, Report } from './messages.ts';
+import { NumberedTrainerOrder, TraineeReportSchema } from './messages.ts';
 
 const Trainee = z.object({
   id: z.string(),
@@ -16,8 +16,8 @@ const Trainee = z.object({
   sentMs: z.number(),
   /** How far the trainee's clock is behind the trainer's. */
   behindMs: z.number(),
-  report: Report,
-  orders: z.array(NumberedOrder),
+  report: TraineeReportSchema,
+  orders: z.array(NumberedTrainerOrder),
 });
 export type Trainee = z.infer<typeof Trainee>;
 

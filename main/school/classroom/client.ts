@@ -1,5 +1,5 @@
 // The trainee's side of a class. This console never listens: it reports to the trainer's, and fetches its orders. An order reaches
-// nothing but `TraineeWork`, which is the exercise and its class lab.
+// nothing but `TraineeConsoleControls`, which is the exercise and its class lab.
 
 import { existsSync } from 'node:fs';
 import { z } from 'zod';
@@ -14,28 +14,28 @@ import {
 import type { Wording } from '../../../shared/text.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
 import { storedFile } from '../../settings/stored-file.ts';
-import { SILENT_AFTER_MS } from './board.ts';
+import { TRAINEE_OFFLINE_AFTER_MS } from './board.ts';
 import { MAX_TRAINEES } from './server.ts';
-import { ask } from './transport.ts';
+import { sendToTrainer } from './transport.ts';
 import {
-  MAX_ATTEMPTS,
-  MAX_EXAMS,
-  MAX_WORDS,
+  MAX_REPORTED_ATTEMPTS,
+  MAX_REPORTED_EXAMS,
+  MAX_CLASSROOM_TEXT_LENGTH,
   newSigningKey,
   ClassroomReply,
-  signMessage,
+  signTraineeMessage,
   type TraineeMessage,
-  type NumberedOrder,
+  type NumberedTrainerOrder,
 } from './messages.ts';
-import { parseToken, type ClassroomToken } from './token.ts';
+import { parseClassroomToken, type ClassroomToken } from './token.ts';
 
 /** A trainer who is gone does not keep a trainee frozen. */
 const THAW_AFTER_MS = 120_000;
-export const REPORT_EVERY_MS = 2_000;
+export const TRAINEE_REPORT_INTERVAL_MS = 2_000;
 const WRITE_EVERY_MS = 8_000;
 const MAX_MESSAGES = 20;
 
-export interface TraineeWork {
+export interface TraineeConsoleControls {
   progress(): Promise<Pick<TraineeReport, 'attempts' | 'exams'>>;
   /** Does nothing where it is so already. */
   freeze(isFrozen: boolean): Promise<unknown>;
@@ -68,7 +68,7 @@ const NOBODY: Stored = { version: 1, key: '', name: '', member: null };
 export interface ClassroomClientOptions {
   readonly path: string;
   readonly clock: Clock;
-  readonly work: TraineeWork;
+  readonly work: TraineeConsoleControls;
   /** Aborted when the console ends. */
   readonly signal: AbortSignal;
   report(error: unknown): void;
@@ -95,7 +95,7 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
     const isRaised = member?.signalAttemptMs === (attempts.at(-1)?.startedMs ?? null);
     // Attempts that were passed are results, so the others give way first.
     const spare = attempts.slice(0, -1).toSorted((one, other) => one.points - other.points);
-    const dropped = new Set(spare.slice(0, Math.max(0, attempts.length - MAX_ATTEMPTS)));
+    const dropped = new Set(spare.slice(0, Math.max(0, attempts.length - MAX_REPORTED_ATTEMPTS)));
     return {
       signal: isRaised ? member.signal : null,
       attempts: attempts
@@ -112,7 +112,9 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
           step: step && { id: step.id, title: clipped(step.title), sinceMs: step.sinceMs },
           lastWrong: lastWrong && clipped(lastWrong),
         })),
-      exams: exams.slice(-MAX_EXAMS).map(({ endedMs, right, asked, answers }) => ({ endedMs, right, asked, answers })),
+      exams: exams
+        .slice(-MAX_REPORTED_EXAMS)
+        .map(({ endedMs, right, asked, answers }) => ({ endedMs, right, asked, answers })),
       refused: member?.refused ?? null,
     };
   }
@@ -124,11 +126,11 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
   ): Promise<object> {
     const about = { kind, mark: token?.mark ?? '', secret: (kind === 'join' && token?.secret) || '', name };
     const own = { lastOrder: member?.lastOrder ?? 0, report: await reportOf(member) };
-    return signMessage({ ...about, sentMs: clock.now(), ...own }, key);
+    return signTraineeMessage({ ...about, sentMs: clock.now(), ...own }, key);
   }
 
   async function send(kind: TraineeMessage['kind'], stored: Stored, token: ClassroomToken): Promise<ClassroomReply> {
-    const line = await ask(token, await composeMessage(kind, stored, token), signal);
+    const line = await sendToTrainer(token, await composeMessage(kind, stored, token), signal);
     try {
       return ClassroomReply.parse(JSON.parse(line));
     } catch {
@@ -136,7 +138,7 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
     }
   }
 
-  async function obey({ attemptMs, order }: NumberedOrder): Promise<void> {
+  async function obey({ attemptMs, order }: NumberedTrainerOrder): Promise<void> {
     if (order.kind === 'message' || signal.aborted) return;
     let refused: Wording | null = null;
     try {
@@ -156,7 +158,7 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
     const isSame = member.status === 'joined' && member.isFrozen === isFrozen && orders.length === 0;
     if (isSame && Math.abs(clock.now() - member.heardMs) < WRITE_EVERY_MS) return;
     // An order is noted before it is done, under the file's lock: of two consoles of this trainee, one does it.
-    let fresh: readonly NumberedOrder[] = [];
+    let fresh: readonly NumberedTrainerOrder[] = [];
     let texts: readonly string[] = [];
     await change(({ lastOrder, messages }) => {
       fresh = orders.filter(({ number }) => number > lastOrder);
@@ -189,7 +191,7 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
   }
 
   async function join(typed: string, name: string): Promise<void> {
-    const token = parseToken(typed);
+    const token = parseClassroomToken(typed);
     const stored = await withKey();
     const reply = await send('join', { ...stored, name, member: null }, token);
     if ('refusal' in reply) throw appError('denied', `class.${reply.refusal}`, { name, most: MAX_TRAINEES });
@@ -238,7 +240,7 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
 
     async state(): Promise<SeatState> {
       const { name, member } = await read();
-      const isLate = member?.status === 'joined' && clock.now() - member.heardMs > SILENT_AFTER_MS;
+      const isLate = member?.status === 'joined' && clock.now() - member.heardMs > TRAINEE_OFFLINE_AFTER_MS;
       return {
         status: isLate ? 'unreachable' : (member?.status ?? 'none'),
         name,
@@ -253,7 +255,10 @@ export function createClassroomClient({ path, clock, work, signal, report }: Cla
   };
 }
 
-const clipped = ({ en, ar }: Wording): Wording => ({ en: en.slice(0, MAX_WORDS), ar: ar.slice(0, MAX_WORDS) });
+const clipped = ({ en, ar }: Wording): Wording => ({
+  en: en.slice(0, MAX_CLASSROOM_TEXT_LENGTH),
+  ar: ar.slice(0, MAX_CLASSROOM_TEXT_LENGTH),
+});
 
 /** A trainer who cannot be reached is a state, and no error. */
 function unlessKnown(error: unknown): undefined {

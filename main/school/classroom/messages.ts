@@ -6,17 +6,20 @@ import { z } from 'zod';
 import { TrainerOrder, PersonName } from '../../../shared/contract/school/classroom.ts';
 import { SIGNALS } from '../../../shared/model/school/classroom.ts';
 
-export const MAX_ATTEMPTS = 100;
-export const MAX_EXAMS = 10;
-export const MAX_WORDS = 400;
+export const MAX_REPORTED_ATTEMPTS = 100;
+export const MAX_REPORTED_EXAMS = 10;
+export const MAX_CLASSROOM_TEXT_LENGTH = 400;
 export const MAX_TRAINER_ORDERS = 20;
 
-const Words = z.object({ en: z.string().max(MAX_WORDS), ar: z.string().max(MAX_WORDS) });
+const Words = z.object({
+  en: z.string().max(MAX_CLASSROOM_TEXT_LENGTH),
+  ar: z.string().max(MAX_CLASSROOM_TEXT_LENGTH),
+});
 const Id = z.string().max(60);
 /** Up to the year 2100: any of them can be written as a date. */
 const Moment = z.number().min(0).max(4_102_444_800_000);
 
-export const Report = z.object({
+export const TraineeReportSchema = z.object({
   signal: z.enum(SIGNALS).nullable(),
   attempts: z
     .array(
@@ -33,7 +36,7 @@ export const Report = z.object({
         points: z.number().min(0).max(100),
       }),
     )
-    .max(MAX_ATTEMPTS)
+    .max(MAX_REPORTED_ATTEMPTS)
     .readonly(),
   exams: z
     .array(
@@ -46,7 +49,7 @@ export const Report = z.object({
         })
         .refine(({ right, asked }) => right <= asked),
     )
-    .max(MAX_EXAMS)
+    .max(MAX_REPORTED_EXAMS)
     .readonly(),
   refused: Words.nullable(),
 });
@@ -61,16 +64,20 @@ const TraineeMessage = z.object({
   sentMs: Moment,
   /** The number of the last order that was fetched. */
   lastOrder: z.int().min(0),
-  report: Report,
+  report: TraineeReportSchema,
 });
 export type TraineeMessage = z.infer<typeof TraineeMessage>;
 
 /** `attemptMs`: the attempt that the trainer saw. An order that comes late must not reset another one. */
-export const NumberedOrder = z.object({ number: z.int(), attemptMs: Moment.nullable(), order: TrainerOrder });
-export type NumberedOrder = z.infer<typeof NumberedOrder>;
+export const NumberedTrainerOrder = z.object({ number: z.int(), attemptMs: Moment.nullable(), order: TrainerOrder });
+export type NumberedTrainerOrder = z.infer<typeof NumberedTrainerOrder>;
 
 export const ClassroomReply = z.union([
-  z.object({ className: PersonName, isFrozen: z.boolean(), orders: z.array(NumberedOrder).max(MAX_TRAINER_ORDERS) }),
+  z.object({
+    className: PersonName,
+    isFrozen: z.boolean(),
+    orders: z.array(NumberedTrainerOrder).max(MAX_TRAINER_ORDERS),
+  }),
   z.object({ refusal: z.enum(['wrong-token', 'too-many-tries', 'name-taken', 'full', 'removed', 'unreadable']) }),
 ]);
 export type ClassroomReply = z.infer<typeof ClassroomReply>;
@@ -88,7 +95,7 @@ export function newSigningKey(): string {
   return generateKeyPairSync('ed25519').privateKey.export({ type: 'pkcs8', format: 'pem' }).toString();
 }
 
-export function signMessage(message: TraineeMessage, signingKey: string): object {
+export function signTraineeMessage(message: TraineeMessage, signingKey: string): object {
   return {
     marsad: 'class-report',
     version: 1,
@@ -99,7 +106,7 @@ export function signMessage(message: TraineeMessage, signingKey: string): object
 }
 
 /** Undefined for anything but a whole message with its own signature. */
-export function verifyMessage(
+export function verifyTraineeMessage(
   text: string,
 ): { readonly traineeId: string; readonly message: TraineeMessage } | undefined {
   try {

@@ -7,10 +7,10 @@ import { wordingsOf, type KeyOf, type Language, type Text } from '../../../share
 import { csvFile } from '../../../shared/writers/csv.ts';
 import * as md from '../../../shared/writers/markdown.ts';
 import { pdfOfMarkdown } from '../../evidence/pdf-of-markdown.ts';
-import { candidateOf } from '../exam/candidate.ts';
-import { readQuestions } from '../exam/questions.ts';
+import { gradeExamCandidate } from '../exam/candidate.ts';
+import { readExamQuestions } from '../exam/questions.ts';
 import { questionStatistics } from '../exam/statistics.ts';
-import { isEarned } from './board.ts';
+import { isPassedExerciseAttempt } from './board.ts';
 import type { StoredClass, Trainee } from './class-store.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -19,14 +19,21 @@ const words = wordingsOf(en, ar);
 const HARDEST_ON_PAPER = 10;
 
 /** `marks`: what the trainer gave for the practical, by the id of the candidate. */
-export async function resultsOf(stored: StoredClass, marks: ReadonlyMap<string, ExamMarks>): Promise<ClassResults> {
+export async function computeClassResults(
+  stored: StoredClass,
+  marks: ReadonlyMap<string, ExamMarks>,
+): Promise<ClassResults> {
   const statistics = questionStatistics(stored.trainees.flatMap(({ report }) => report.exams));
-  const questions = statistics.length === 0 ? [] : await readQuestions();
+  const questions = statistics.length === 0 ? [] : await readExamQuestions();
   return {
     trainees: stored.trainees
       .map(({ id: traineeId, name, report }) => {
         const id = candidateId(stored.id, traineeId);
-        return { ...candidateOf({ id, name, ...report }, marks.get(id) ?? null), name, passed: bestPassed(report) };
+        return {
+          ...gradeExamCandidate({ id, name, ...report }, marks.get(id) ?? null),
+          name,
+          passed: bestPassed(report),
+        };
       })
       .toSorted((one, other) => one.name.localeCompare(other.name)),
     questions: statistics.map(({ id, asked, right, flag }) => ({
@@ -40,7 +47,7 @@ export async function resultsOf(stored: StoredClass, marks: ReadonlyMap<string, 
 }
 
 function bestPassed({ attempts }: Trainee['report']): ClassResults['trainees'][number]['passed'] {
-  const passed = attempts.filter(isEarned);
+  const passed = attempts.filter(isPassedExerciseAttempt);
   return [...Map.groupBy(passed, ({ exerciseId }) => exerciseId)].map(([exerciseId, own]) => ({
     exerciseId,
     title: own[0]!.title,
@@ -48,14 +55,17 @@ function bestPassed({ attempts }: Trainee['report']): ClassResults['trainees'][n
   }));
 }
 
-export interface Exporting {
+export interface ClassResultsExportOptions {
   readonly className: string;
   readonly format: 'csv' | 'pdf';
   readonly language: Language;
   readonly nowMs: number;
 }
 
-export async function documentOf(results: ClassResults, exporting: Exporting): Promise<ExportedDocument> {
+export async function exportClassResults(
+  results: ClassResults,
+  exporting: ClassResultsExportOptions,
+): Promise<ExportedDocument> {
   const { className, format, language, nowMs } = exporting;
   const fileName = `class-results-${new Date(nowMs).toISOString().slice(0, 10)}.${format}`;
   if (format === 'csv') return { fileName, mediaType: 'text/csv', encoding: 'utf8', content: csvOf(results) };
@@ -78,7 +88,10 @@ function csvOf({ trainees }: ClassResults): string {
   return csvFile([[...head, 'practical', 'standing', ...exercises], ...rows]);
 }
 
-function markdownOf({ trainees, questions }: ClassResults, { className, language, nowMs }: Exporting): string {
+function markdownOf(
+  { trainees, questions }: ClassResults,
+  { className, language, nowMs }: ClassResultsExportOptions,
+): string {
   const say = (key: KeyOf<typeof en>, values?: Text['values']): string => words(key, values)[language];
   const table = (head: readonly KeyOf<typeof en>[], rows: readonly (readonly (string | number | null)[])[]): md.Block =>
     md.table(

@@ -4,7 +4,7 @@ import { timingSafeEqual } from 'node:crypto';
 import { isDeepStrictEqual } from 'node:util';
 import type { Clock } from '../../../shared/clock.ts';
 import type { ClassStore, StoredClass, Trainee } from './class-store.ts';
-import { verifyMessage, type TraineeMessage, type ClassroomRefusal, type ClassroomReply } from './messages.ts';
+import { verifyTraineeMessage, type TraineeMessage, type ClassroomRefusal, type ClassroomReply } from './messages.ts';
 
 export const MAX_TRAINEES = 100;
 /** In a minute. At that pace the 40 bits of a secret last for thousands of years. */
@@ -33,21 +33,21 @@ export function createClassroomServer(store: ClassStore, classId: string, clock:
 
   return {
     async answer(line, from) {
-      const { traineeId = '', message } = verifyMessage(line) ?? {};
+      const { traineeId = '', message } = verifyTraineeMessage(line) ?? {};
       if (message === undefined || message.kind === 'file') return { refusal: 'unreadable' };
       let stored = await store.get(classId);
       if (message.mark !== stored.token.mark) return { refusal: 'wrong-token' };
       let refusal = message.kind === 'join' ? judgeSecret(message.secret, stored.token.secret, from) : undefined;
-      refusal ??= refusalOf(stored, traineeId, message);
-      if (refusal === undefined && isNews(traineeOf(stored, traineeId), message)) {
+      refusal ??= traineeRejectionReason(stored, traineeId, message);
+      if (refusal === undefined && isNews(findTrainee(stored, traineeId), message)) {
         stored = await store.change(classId, (newest) => {
-          refusal = refusalOf(newest, traineeId, message);
-          return refusal === undefined ? withMessage(newest, traineeId, message, clock.now()) : newest;
+          refusal = traineeRejectionReason(newest, traineeId, message);
+          return refusal === undefined ? applyTraineeMessage(newest, traineeId, message, clock.now()) : newest;
         });
       }
       if (refusal !== undefined) return { refusal };
       heard.set(traineeId, clock.now());
-      return { className: stored.name, isFrozen: stored.isFrozen, orders: traineeOf(stored, traineeId)!.orders };
+      return { className: stored.name, isFrozen: stored.isFrozen, orders: findTrainee(stored, traineeId)!.orders };
     },
     async writeDown() {
       await store.change(classId, (stored) => ({
@@ -62,32 +62,38 @@ export function createClassroomServer(store: ClassStore, classId: string, clock:
   };
 }
 
-export function traineeOf({ trainees }: StoredClass, id: string): Trainee | undefined {
+export function findTrainee({ trainees }: StoredClass, id: string): Trainee | undefined {
   return trainees.find((each) => each.id === id);
 }
 
 /** Names that look alike count as one. */
-export function nameKey(name: string): string {
+export function normaliseTraineeName(name: string): string {
   return name
     .normalize('NFKC')
     .replaceAll(/[\s\p{Cf}\p{Mn}\u0640]/gu, '')
     .toLowerCase();
 }
 
-export function refusalOf(
+export function traineeRejectionReason(
   stored: StoredClass,
   id: string,
   { kind, name }: TraineeMessage,
 ): ClassroomRefusal | undefined {
-  const isKnown = traineeOf(stored, id) !== undefined;
+  const isKnown = findTrainee(stored, id) !== undefined;
   if (kind === 'report' || kind === 'leave') return isKnown ? undefined : 'removed';
-  if (stored.trainees.some((each) => each.id !== id && nameKey(each.name) === nameKey(name))) return 'name-taken';
+  if (stored.trainees.some((each) => each.id !== id && normaliseTraineeName(each.name) === normaliseTraineeName(name)))
+    return 'name-taken';
   return isKnown || stored.trainees.length < MAX_TRAINEES ? undefined : 'full';
 }
 
-export function withMessage(stored: StoredClass, id: string, message: TraineeMessage, nowMs: number): StoredClass {
+export function applyTraineeMessage(
+  stored: StoredClass,
+  id: string,
+  message: TraineeMessage,
+  nowMs: number,
+): StoredClass {
   const { kind, report, sentMs, lastOrder } = message;
-  const before = traineeOf(stored, id);
+  const before = findTrainee(stored, id);
   const trainee: Trainee = {
     id,
     report,

@@ -23,17 +23,17 @@ const SECRET_LENGTH = 8;
 
 const lettersOf = (bytes: Uint8Array): string => [...bytes].map((byte) => LETTERS[byte % LETTERS.length]).join('');
 
-export const markOf = (certificate: Uint8Array): string =>
+export const trainerCertFingerprint = (certificate: Uint8Array): string =>
   lettersOf(hash('sha256', certificate, 'buffer').subarray(0, MARK_LENGTH));
 
-export const newSecret = (): string => lettersOf(randomBytes(SECRET_LENGTH));
+export const newClassroomSecret = (): string => lettersOf(randomBytes(SECRET_LENGTH));
 
-export function tokenText({ address, port, mark, secret }: ClassroomToken): string {
+export function formatClassroomToken({ address, port, mark, secret }: ClassroomToken): string {
   return `${address}:${port}/${`${mark}${secret}`.match(/.{4}/g)!.join('-')}`;
 }
 
 /** Forgives what happens to a token that is typed from a wall, or copied out of Arabic text. */
-export function parseToken(typed: string): ClassroomToken {
+export function parseClassroomToken(typed: string): ClassroomToken {
   const plain = plainTyped(typed).replaceAll(/[ -]/g, '').toUpperCase().replaceAll('O', '0').replaceAll(/[IL]/g, '1');
   const [, address = '', port = '', code = ''] = /^([\d.]+):(\d{1,5})\/([0-9A-TV-Z]{24})$/.exec(plain) ?? [];
   if (!isIPv4(address) || Number(port) < 1 || Number(port) > 65_535) throw appError('bad_request', 'class.no-token');

@@ -7,21 +7,21 @@ import type { Clock } from '../../../shared/clock.ts';
 import type { TrainerOrder } from '../../../shared/contract/school/classroom.ts';
 import type { BoardState } from '../../../shared/model/school/classroom.ts';
 import { appError } from '../../kit/app-error.ts';
-import { boardOf, isOpen, summaryOf } from './board.ts';
-import { newIdentity } from './certificate.ts';
+import { buildClassBoard, isClassOpen, toClassSummary } from './board.ts';
+import { createSelfSignedTlsIdentity } from './certificate.ts';
 import type { ClassStore, StoredClass, Trainee } from './class-store.ts';
 import {
   createClassroomServer,
   MAX_TRAINEES,
-  nameKey,
-  refusalOf,
-  traineeOf,
-  withMessage,
+  normaliseTraineeName,
+  traineeRejectionReason,
+  findTrainee,
+  applyTraineeMessage,
   type ClassroomServer,
 } from './server.ts';
-import { listen, type Listener } from './transport.ts';
-import { MAX_TRAINER_ORDERS, verifyMessage } from './messages.ts';
-import { markOf, newSecret, tokenText } from './token.ts';
+import { listenForTrainees, type ClassroomListener } from './transport.ts';
+import { MAX_TRAINER_ORDERS, verifyTraineeMessage } from './messages.ts';
+import { trainerCertFingerprint, newClassroomSecret, formatClassroomToken } from './token.ts';
 
 const OPEN_FOR_MS = 12 * 3_600_000;
 const WRITE_EVERY_MS = 4_000;
@@ -41,7 +41,9 @@ interface Opening {
 }
 
 export function createTrainer({ store, clock, staysOpen, report }: TrainerOptions) {
-  let serving: { readonly classId: string; readonly server: ClassroomServer; readonly listener: Listener } | undefined;
+  let serving:
+    | { readonly classId: string; readonly server: ClassroomServer; readonly listener: ClassroomListener }
+    | undefined;
   let hasEnded = false;
   let last: Promise<unknown> = Promise.resolve();
 
@@ -55,7 +57,7 @@ export function createTrainer({ store, clock, staysOpen, report }: TrainerOption
   async function serve({ id, identity }: StoredClass, address: string, port: number): Promise<number> {
     if (hasEnded) throw appError('cancelled', 'kit.call-cancelled');
     const server = createClassroomServer(store, id, clock);
-    const listener = await listen({ identity, address, port, answer: server.answer, report }).catch(
+    const listener = await listenForTrainees({ identity, address, port, answer: server.answer, report }).catch(
       (cause: NodeJS.ErrnoException) => {
         throw appError(
           'conflict',
@@ -76,15 +78,15 @@ export function createTrainer({ store, clock, staysOpen, report }: TrainerOption
 
   async function open({ name, address, port }: Opening): Promise<{ classId: string; token: string }> {
     const all = await store.all();
-    const known = all.find((each) => nameKey(each.name) === nameKey(name));
-    const served = all.find((each) => summaryOf(each, clock.now()).status === 'open');
+    const known = all.find((each) => normaliseTraineeName(each.name) === normaliseTraineeName(name));
+    const served = all.find((each) => toClassSummary(each, clock.now()).status === 'open');
     if (served) throw appError('conflict', 'class.already-open', { name: served.name });
     const addresses = ownAddresses();
     const chosen = address ?? addresses.find((each) => each === known?.token.address) ?? addresses[0]!;
     if (!addresses.includes(chosen))
       throw appError('bad_request', 'class.not-own-address', { address: chosen, addresses: addresses.join(', ') });
     await stopServing();
-    for (const { id } of all.filter((each) => isOpen(each, clock.now()))) await store.change(id, closed);
+    for (const { id } of all.filter((each) => isClassOpen(each, clock.now()))) await store.change(id, closed);
     const stored = known ?? newClass(name, clock.now());
     // The old port keeps the old token good. Where another program has it now, any other will do.
     const taken = await serve(stored, chosen, port ?? stored.token.port).catch((error: unknown) => {
@@ -100,12 +102,12 @@ export function createTrainer({ store, clock, staysOpen, report }: TrainerOption
       await stopServing();
       throw error;
     }
-    return { classId: stored.id, token: tokenText(token) };
+    return { classId: stored.id, token: formatClassroomToken(token) };
   }
 
   /** Follows the files, which another console of the trainer may have changed. */
   async function tend(): Promise<void> {
-    const wanted = (await store.all()).find((each) => isOpen(each, clock.now()));
+    const wanted = (await store.all()).find((each) => isClassOpen(each, clock.now()));
     if (serving && (serving.classId !== wanted?.id || serving.listener.port !== wanted.token.port)) await stopServing();
     if (wanted === undefined) return;
     // It fails while another console listens, or the network is gone. The board tells the second by `servedMs`.
@@ -129,10 +131,11 @@ export function createTrainer({ store, clock, staysOpen, report }: TrainerOption
 
     async state(classId?: string): Promise<BoardState> {
       const all = await store.all();
-      const shown = all.find(({ id }) => id === classId) ?? all.find((each) => isOpen(each, clock.now())) ?? all[0];
+      const shown =
+        all.find(({ id }) => id === classId) ?? all.find((each) => isClassOpen(each, clock.now())) ?? all[0];
       return {
-        classes: all.map((each) => summaryOf(each, clock.now())),
-        board: shown ? boardOf(shown, clock.now()) : null,
+        classes: all.map((each) => toClassSummary(each, clock.now())),
+        board: shown ? buildClassBoard(shown, clock.now()) : null,
         addresses: ownAddresses(),
       };
     },
@@ -164,16 +167,16 @@ export function createTrainer({ store, clock, staysOpen, report }: TrainerOption
     },
 
     async takeFile(classId: string, content: string): Promise<string> {
-      const { traineeId = '', message } = verifyMessage(content) ?? {};
+      const { traineeId = '', message } = verifyTraineeMessage(content) ?? {};
       if (message?.kind !== 'file') throw appError('bad_request', 'class.no-report');
       const { name } = message;
       await store.change(classId, (stored) => {
-        const refusal = refusalOf(stored, traineeId, message);
+        const refusal = traineeRejectionReason(stored, traineeId, message);
         if (refusal === 'full') throw appError('limited', 'class.full', { most: MAX_TRAINEES });
         if (refusal !== undefined) throw appError('conflict', 'class.name-taken', { name });
-        if (message.sentMs < (traineeOf(stored, traineeId)?.sentMs ?? 0))
+        if (message.sentMs < (findTrainee(stored, traineeId)?.sentMs ?? 0))
           throw appError('conflict', 'class.older-file', { name });
-        return withMessage(stored, traineeId, message, clock.now());
+        return applyTraineeMessage(stored, traineeId, message, clock.now());
       });
       return name;
     },
@@ -194,8 +197,13 @@ export function createTrainer({ store, clock, staysOpen, report }: TrainerOption
 const closed = (stored: StoredClass): StoredClass => ({ ...stored, openUntilMs: null, isFrozen: false });
 
 function newClass(name: string, createdMs: number): StoredClass {
-  const identity = newIdentity();
-  const token = { address: '', port: 0, mark: markOf(new X509Certificate(identity.cert).raw), secret: newSecret() };
+  const identity = createSelfSignedTlsIdentity();
+  const token = {
+    address: '',
+    port: 0,
+    mark: trainerCertFingerprint(new X509Certificate(identity.cert).raw),
+    secret: newClassroomSecret(),
+  };
   return {
     version: 1,
     id: randomBytes(4).toString('hex'),
@@ -212,12 +220,12 @@ function newClass(name: string, createdMs: number): StoredClass {
 }
 
 function whileOpen(stored: StoredClass, nowMs: number): StoredClass {
-  if (!isOpen(stored, nowMs)) throw appError('blocked', 'class.closed', { name: stored.name });
+  if (!isClassOpen(stored, nowMs)) throw appError('blocked', 'class.closed', { name: stored.name });
   return stored;
 }
 
 function requireTrainee(stored: StoredClass, id: string): Trainee {
-  const trainee = traineeOf(stored, id);
+  const trainee = findTrainee(stored, id);
   if (trainee === undefined) throw appError('not_found', 'class.no-trainee');
   return trainee;
 }

@@ -6,19 +6,19 @@ import type { AddressInfo, Socket } from 'node:net';
 import { connect, createServer, type TLSSocket } from 'node:tls';
 import { appError } from '../../kit/app-error.ts';
 import type { TlsIdentity } from './certificate.ts';
-import { markOf, type ClassroomToken } from './token.ts';
+import { trainerCertFingerprint, type ClassroomToken } from './token.ts';
 
 const MAX_LINE_BYTES = 512_000;
 const MAX_CONNECTIONS = 200;
 const MAX_FROM_ONE_ADDRESS = 50;
 const LIMIT_MS = 10_000;
 
-export interface Listener {
+export interface ClassroomListener {
   readonly port: number;
   close(): Promise<void>;
 }
 
-export interface ListenOptions {
+export interface ClassroomListenOptions {
   readonly identity: TlsIdentity;
   readonly address: string;
   /** 0: any. */
@@ -28,7 +28,13 @@ export interface ListenOptions {
 }
 
 /** Rejects with the system's error where it cannot listen. */
-export async function listen({ identity, address, port, answer, report }: ListenOptions): Promise<Listener> {
+export async function listenForTrainees({
+  identity,
+  address,
+  port,
+  answer,
+  report,
+}: ClassroomListenOptions): Promise<ClassroomListener> {
   const sockets = new Map<Socket, string | undefined>();
   const server = createServer({ ...identity, minVersion: 'TLSv1.3' }, (socket) => {
     const from = socket.remoteAddress ?? '';
@@ -65,7 +71,7 @@ export async function listen({ identity, address, port, answer, report }: Listen
 }
 
 /** Sends nothing before the other side has shown the certificate of the token. Throws `denied` or `unreachable`. */
-export async function ask(
+export async function sendToTrainer(
   { address, port, mark }: ClassroomToken,
   message: object,
   signal?: AbortSignal,
@@ -77,7 +83,7 @@ export async function ask(
   signal?.addEventListener('abort', giveUp);
   try {
     await once(socket, 'secureConnect');
-    if (markOf(socket.getPeerCertificate().raw) === mark) {
+    if (trainerCertFingerprint(socket.getPeerCertificate().raw) === mark) {
       socket.write(`${JSON.stringify(message)}\n`);
       return await readLine(socket);
     }

@@ -3,36 +3,45 @@
 import { isDeepStrictEqual } from 'node:util';
 import type { Wording } from '../../../shared/text.ts';
 import type { SeededRandom } from '../../lab/sample/random.ts';
-import { codingWords, type CodingKey } from './coding-words.ts';
+import { codingTestWords, type CodingTestTextKey } from './coding-words.ts';
 
-export interface Trial {
+export interface CodingTestCase {
   readonly input: unknown;
   /** What is wrong; null when nothing is. `seen` comes from the trainee's process, and may be anything. */
   judge(seen: unknown): Wording | null;
 }
 
-export interface CodeTest {
+export interface CodingTestSuite {
   /** The class that the code must declare. */
   readonly declares: string;
-  readonly cases: readonly { readonly id: string; readonly title: CodingKey; make(random: SeededRandom): Trial }[];
+  readonly cases: readonly {
+    readonly id: string;
+    readonly title: CodingTestTextKey;
+    make(random: SeededRandom): CodingTestCase;
+  }[];
 }
 
 /** One thing that the driver does. Without `wants`, its answer does not matter. */
-export interface Move {
+export interface CodingTestCall {
   readonly does: readonly unknown[];
-  readonly wants?: { readonly call: string; readonly answer: unknown; readonly otherwise: CodingKey };
+  readonly wants?: { readonly call: string; readonly answer: unknown; readonly otherwise: CodingTestTextKey };
 }
 
 /** A trial whose driver gives one answer for each move. The first wrong answer is told. */
-export function trialOf(moves: readonly Move[], given: object = {}): Trial {
+export function codingTestCaseFromCalls(moves: readonly CodingTestCall[], given: object = {}): CodingTestCase {
   return {
     input: { ...given, moves: moves.map(({ does }) => does) },
     judge(seen) {
       for (const [index, { wants }] of moves.entries()) {
         const got: unknown = Array.isArray(seen) ? seen[index] : undefined;
         if (wants === undefined || isDeepStrictEqual(got, wants.answer)) continue;
-        const why = codingWords(wants.otherwise);
-        return codingWords('differs', { why, call: wants.call, got: shown(got), wanted: shown(wants.answer) });
+        const why = codingTestWords(wants.otherwise);
+        return codingTestWords('differs', {
+          why,
+          call: wants.call,
+          got: formatCodingTestValue(got),
+          wanted: formatCodingTestValue(wants.answer),
+        });
       }
       return null;
     },
@@ -40,11 +49,11 @@ export function trialOf(moves: readonly Move[], given: object = {}): Trial {
 }
 
 /** JSON has no `undefined`: the driver sends null for it. */
-export function shown(value: unknown): string {
+export function formatCodingTestValue(value: unknown): string {
   return value === null || value === undefined ? 'undefined' : JSON.stringify(value).slice(0, 80);
 }
 
 /** Names that differ from each other. */
-export function keysOf(random: SeededRandom, count: number): readonly string[] {
+export function uniqueRandomKeys(random: SeededRandom, count: number): readonly string[] {
   return Array.from({ length: count }, (_, index) => `${random.hex(3)}${index}`);
 }

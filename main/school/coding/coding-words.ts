@@ -4,6 +4,6 @@ import { wordingsOf, type KeyOf } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
-export type CodingKey = KeyOf<typeof en>;
+export type CodingTestTextKey = KeyOf<typeof en>;
 
-export const codingWords = wordingsOf(en, ar);
+export const codingTestWords = wordingsOf(en, ar);

@@ -8,7 +8,7 @@ import { realpathSync } from 'node:fs';
 import { join } from 'node:path';
 import { currentOs } from '../../kit/platform/system.ts';
 
-export interface CageOrder {
+export interface SandboxRequest {
   readonly code: string;
   readonly declares: string;
   readonly world: string;
@@ -16,14 +16,14 @@ export interface CageOrder {
   readonly inputs: readonly unknown[];
 }
 
-export interface Caged {
+export interface SandboxResult {
   /** One for each case that came to an end. */
   readonly lines: readonly string[];
   readonly end: 'done' | 'time' | 'memory' | 'output' | 'crash';
   readonly hasNamespace: boolean;
 }
 
-export const MEMORY_MB = 64;
+export const SANDBOX_MEMORY_LIMIT_MB = 64;
 const MAX_OUTPUT_BYTES = 500_000;
 const CAGE = realpathSync(join(import.meta.dirname, 'cage.mjs'));
 const NAMESPACE = ['/usr/bin/unshare', '--user', '--net'];
@@ -33,7 +33,7 @@ const NO_CORE_FILE = ['/bin/sh', '-c', 'ulimit -c 0; exec "$@"', 'sh'];
 let namespaceWorks: Promise<boolean> | undefined;
 
 /** The command up to the name of the script. */
-export async function cageCommand(): Promise<{ readonly words: readonly string[]; readonly hasNamespace: boolean }> {
+export async function sandboxCommand(): Promise<{ readonly words: readonly string[]; readonly hasNamespace: boolean }> {
   namespaceWorks ??= new Promise((resolve) => {
     if (!currentOs.isLinux) return resolve(false);
     execFile(NAMESPACE[0]!, [...NAMESPACE.slice(1), process.execPath, '--version'], { timeout: 20_000 }, (error) =>
@@ -53,22 +53,26 @@ export async function cageCommand(): Promise<{ readonly words: readonly string[]
     // Without it Node does not ask cage.mjs what `import()` gives.
     '--experimental-vm-modules',
     '--no-warnings',
-    `--max-old-space-size=${MEMORY_MB}`,
+    `--max-old-space-size=${SANDBOX_MEMORY_LIMIT_MB}`,
     '--max-semi-space-size=2',
   ];
   return { words, hasNamespace };
 }
 
 /** Resolves when the process is gone. */
-export async function runCaged(order: CageOrder, limitMs: number, signal?: AbortSignal): Promise<Caged> {
-  const { words, hasNamespace } = await cageCommand();
+export async function runInSandbox(
+  order: SandboxRequest,
+  limitMs: number,
+  signal?: AbortSignal,
+): Promise<SandboxResult> {
+  const { words, hasNamespace } = await sandboxCommand();
   signal?.throwIfAborted();
   const child = spawn(words[0]!, [...words.slice(1), CAGE], { env: {}, cwd: import.meta.dirname, windowsHide: true });
   const chunks: Buffer[] = [];
   let sizeBytes = 0;
   let complaint = '';
-  let killedFor: Caged['end'] | undefined;
-  const kill = (reason: Caged['end']): void => {
+  let killedFor: SandboxResult['end'] | undefined;
+  const kill = (reason: SandboxResult['end']): void => {
     killedFor ??= reason;
     child.kill('SIGKILL');
   };

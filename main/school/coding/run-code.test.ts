@@ -8,22 +8,22 @@ import { test } from 'node:test';
 import { promisify } from 'node:util';
 import { CODE_TEST_NAMES } from '../../../shared/model/school/coding.ts';
 import { failedCases, solutionsOf } from '../../../test/fixtures/school/code-solutions.ts';
-import { cageCommand } from './run-caged.ts';
-import { runCode, starterOf } from './run-code.ts';
+import { sandboxCommand } from './run-caged.ts';
+import { runCodingTest, codingTestStarterCode } from './run-code.ts';
 
 const PATIENT_MS = 120_000;
-const run = (code: string, limitMs = PATIENT_MS) => runCode({ test: 'memory-cache', code, seed: 7, limitMs });
+const run = (code: string, limitMs = PATIENT_MS) => runCodingTest({ test: 'memory-cache', code, seed: 7, limitMs });
 const firstWords = async (code: string, limitMs?: number) => (await run(code, limitMs)).cases[0]!.words?.en ?? '';
 
 for (const name of CODE_TEST_NAMES) {
   test(`${name}: the good solution passes, and each bad one fails only the case of its mistake`, async () => {
     for (const [seed, { code, fails }] of solutionsOf(name).entries())
-      assert.deepEqual(failedCases(await runCode({ test: name, code, seed, limitMs: PATIENT_MS })), fails);
+      assert.deepEqual(failedCases(await runCodingTest({ test: name, code, seed, limitMs: PATIENT_MS })), fails);
   });
 }
 
 test('the starter fails, and no subtle mistake is blamed for it', async () => {
-  const { cases, passed } = await run(starterOf('memory-cache'));
+  const { cases, passed } = await run(codingTestStarterCode('memory-cache'));
   assert.equal(passed, false);
   assert.match(cases[0]!.words!.en, /get\("\w+"\) gave undefined, and should give \d+/);
   assert.equal(cases[3]!.words!.en, 'Make the first test pass first.');
@@ -63,7 +63,7 @@ test('the code finds nothing of Node, by any of the known ways', async () => {
 test('code that did get out of its context would reach no file, process or thread, and in a namespace no network', async () => {
   const server = createServer((socket) => socket.destroy()).listen(0, '127.0.0.1');
   await once(server, 'listening');
-  const { words, hasNamespace } = await cageCommand();
+  const { words, hasNamespace } = await sandboxCommand();
   const attack = `
     const tried = (work) => { try { work(); return 'done' } catch (error) { return error.code } };
     console.log(

@@ -14,14 +14,21 @@ import type { Question } from '../../../shared/model/school/questions.ts';
 import { inBoth } from '../../../shared/text.ts';
 import { loadFontFaces } from '../../evidence/fonts.ts';
 import { unwrappedTextWidth } from '../../evidence/lines.ts';
-import { readQuestions } from '../exam/questions.ts';
+import { readExamQuestions } from '../exam/questions.ts';
 import { listExercises } from '../exercises/library.ts';
-import { unmetIn } from './examples/example.ts';
-import { handoutOf, missedPaperOf } from './handouts.ts';
-import { NO_RECORD, progressOf, questionsOf, withAnswer, type CourseRecord, type OnRound } from './rounds.ts';
-import { readLesson, readSessions } from './sessions.ts';
+import { unmetExampleExpectations } from './examples/example.ts';
+import { buildCourseHandout, missedQuestionsHandout } from './handouts.ts';
+import {
+  EMPTY_COURSE_PROGRESS,
+  toCourseProgress,
+  quizRoundQuestions,
+  recordQuizAnswer,
+  type CourseProgressRecord,
+  type QuizRoundRef,
+} from './rounds.ts';
+import { readLesson, readCourseSessions } from './sessions.ts';
 
-const sessions = await readSessions();
+const sessions = await readCourseSessions();
 
 test('nine sessions fill three days of eight hours', () => {
   assert.deepEqual(
@@ -78,7 +85,9 @@ test('an example has a name of its own, names only servers of its lab, and its r
         );
       if (elsewhere) lacks(`an address of the lab behind ${elsewhere[0]}`);
       if (!file.file)
-        for (const unmet of shown.recorded === null ? ['a recorded answer'] : unmetIn(file, shown.recorded))
+        for (const unmet of shown.recorded === null
+          ? ['a recorded answer']
+          : unmetExampleExpectations(file, shown.recorded))
           lacks(unmet);
     }
   }
@@ -128,7 +137,7 @@ test('in the widths of a real font, the words of every picture stay in it, in th
 
 test('a handout has the diagram of the lab, and every picture, example and usual mistake', () => {
   for (const session of sessions) {
-    const { markdown, pictures } = handoutOf([session], { language: 'ar', withNotes: false, exercises: [] });
+    const { markdown, pictures } = buildCourseHandout([session], { language: 'ar', withNotes: false, exercises: [] });
     const parts = allSections(session).flatMap((section) => section.parts);
     assert.equal(markdown.match(/^::picture \d+$/gm)?.length, pictures?.size);
     assert.equal(pictures?.size, 1 + parts.filter((part) => 'picture' in part).length);
@@ -142,14 +151,14 @@ test('only the copy of the trainer holds the notes', () => {
   const { notes, title } = sessions[1]!.sections[0]!;
   const [noted = ''] = notes.ar.split('\n');
   const handout = (withNotes: boolean): string =>
-    handoutOf([sessions[1]!], { language: 'ar', withNotes, exercises: [] }).markdown;
+    buildCourseHandout([sessions[1]!], { language: 'ar', withNotes, exercises: [] }).markdown;
   assert.ok(handout(false).includes(title.ar) && !handout(false).includes(noted));
   assert.ok(handout(true).includes(noted));
 });
 
 test('a handout has the sections for study behind the main text', () => {
   const { sections, study } = sessions[1]!;
-  const { markdown } = handoutOf([sessions[1]!], { language: 'en', withNotes: false, exercises: [] });
+  const { markdown } = buildCourseHandout([sessions[1]!], { language: 'en', withNotes: false, exercises: [] });
   const placeOf = ({ title }: StudySection): number => markdown.indexOf(`${title.en}\n`);
   assert.ok(study.length > 0 && study.every((one) => placeOf(one) > placeOf(sections.at(-1)!)));
 });
@@ -158,7 +167,7 @@ test('every question of the exam names a section of its session, and every secti
   const placesOf = (pick: (session: CourseSession) => readonly StudySection[]): string[] =>
     sessions.flatMap((one) => pick(one).map(({ id }) => `${one.session} ${id}`));
   const places = placesOf(allSections);
-  const named = (await readQuestions()).map(({ id, session, section }) => ({ id, place: `${session} ${section}` }));
+  const named = (await readExamQuestions()).map(({ id, session, section }) => ({ id, place: `${session} ${section}` }));
   assert.equal(new Set(places).size, places.length);
   assert.deepEqual(
     named.filter(({ place }) => !places.includes(place)),
@@ -186,16 +195,21 @@ const bank = sessions.flatMap(({ session }) =>
 const material = { bank, sessions };
 const RIGHT = 0;
 const WRONG = 1;
-const recall = (session: number): OnRound => ({ session, round: 'recall' });
-const idsOf = (record: CourseRecord, on: OnRound): string[] => questionsOf(record, on, material).map(({ id }) => id);
+const recall = (session: number): QuizRoundRef => ({ session, round: 'recall' });
+const idsOf = (record: CourseProgressRecord, on: QuizRoundRef): string[] =>
+  quizRoundQuestions(record, on, material).map(({ id }) => id);
 let atMs = 0;
-const answer = (record: CourseRecord, on: OnRound, questionId: string, option: number): CourseRecord =>
-  withAnswer(record, { ...on, questionId, option, atMs: (atMs += 1) }, material);
+const answer = (
+  record: CourseProgressRecord,
+  on: QuizRoundRef,
+  questionId: string,
+  option: number,
+): CourseProgressRecord => recordQuizAnswer(record, { ...on, questionId, option, atMs: (atMs += 1) }, material);
 
 test('a session opens with three questions of earlier ones, each with a goal of its own, and gives no answer away', () => {
-  assert.deepEqual(idsOf(NO_RECORD, recall(1)), []);
+  assert.deepEqual(idsOf(EMPTY_COURSE_PROGRESS, recall(1)), []);
   for (const { session } of sessions.slice(1)) {
-    const asked = questionsOf(NO_RECORD, recall(session), material);
+    const asked = quizRoundQuestions(EMPTY_COURSE_PROGRESS, recall(session), material);
     assert.equal(new Set(asked.map(({ id }) => bank.find((one) => one.id === id)!.goal)).size, 3);
     assert.ok(asked.every((question) => question.session < session));
     assert.doesNotMatch(JSON.stringify(asked), /isRight|reason/);
@@ -203,30 +217,30 @@ test('a session opens with three questions of earlier ones, each with a goal of 
 });
 
 test('a missed question returns on the next day, until it is answered right', () => {
-  const [missed = ''] = idsOf(NO_RECORD, recall(2));
-  let record = answer(NO_RECORD, recall(2), missed, WRONG);
+  const [missed = ''] = idsOf(EMPTY_COURSE_PROGRESS, recall(2));
+  let record = answer(EMPTY_COURSE_PROGRESS, recall(2), missed, WRONG);
   assert.ok(!idsOf(record, recall(3)).includes(missed));
-  const [first] = questionsOf(record, recall(4), material);
+  const [first] = quizRoundQuestions(record, recall(4), material);
   assert.deepEqual([first!.id, first!.returns, first!.verdict], [missed, true, null]);
 
   record = answer(record, recall(4), missed, WRONG);
   assert.ok(!idsOf(record, recall(5)).includes(missed));
-  assert.equal(progressOf(record).missed, 1);
+  assert.equal(toCourseProgress(record).missed, 1);
   record = answer(record, recall(7), missed, RIGHT);
   assert.ok(!idsOf(record, recall(8)).includes(missed));
-  assert.equal(progressOf(record).missed, 0);
+  assert.equal(toCourseProgress(record).missed, 0);
 });
 
 test('the first answer counts, and the round stays as it was', () => {
-  const ids = idsOf(NO_RECORD, recall(2));
-  const record = answer(answer(NO_RECORD, recall(2), ids[1]!, WRONG), recall(2), ids[1]!, RIGHT);
+  const ids = idsOf(EMPTY_COURSE_PROGRESS, recall(2));
+  const record = answer(answer(EMPTY_COURSE_PROGRESS, recall(2), ids[1]!, WRONG), recall(2), ids[1]!, RIGHT);
   assert.deepEqual(idsOf(record, recall(2)), ids);
-  assert.equal(questionsOf(record, recall(2), material)[1]!.verdict?.chosen, WRONG);
+  assert.equal(quizRoundQuestions(record, recall(2), material)[1]!.verdict?.chosen, WRONG);
   assert.throws(() => answer(record, recall(2), 'redis-901', RIGHT), { code: 'not_found' });
   assert.throws(() => answer(record, recall(2), ids[0]!, 3), { code: 'bad_request' });
 });
 
 test('the file to take home has its answers behind all questions', () => {
-  const { markdown } = missedPaperOf(bank.slice(0, 2), 'en');
+  const { markdown } = missedQuestionsHandout(bank.slice(0, 2), 'en');
   assert.ok(markdown.indexOf('stem 1 2') > 0 && markdown.indexOf('stem 1 2') < markdown.indexOf('reason'));
 });

@@ -30,7 +30,7 @@ const around = (middle: number, { width }: PdfTextLine): PdfHorizontalBounds => 
   right: middle + width / 2,
 });
 
-export function drawPicture(page: PdfPage, picture: Picture, language: Language): void {
+export function drawLessonPicture(page: PdfPage, picture: Picture, language: Language): void {
   const { document, faces, left, right } = page;
   const { height, marks } = layOut(picture, language);
   page.need(height * SCALE + 2 * GAP + 2 * PDF_BODY_FONT_SIZE * PDF_LINE_HEIGHT);

@@ -40,7 +40,7 @@ const picture = z.union([
   z.strictObject({ caption: words, bars: z.array(bar).min(1) }),
 ]);
 
-export const ExampleFile = z
+export const LessonExampleFile = z
   .strictObject({
     redis: code.optional(),
     mongosh: code.optional(),
@@ -65,10 +65,10 @@ export const ExampleFile = z
   .refine((file) => EXAMPLE_KINDS.filter((kind) => file[kind]).length === 1, EXAMPLE_KINDS.join(' | '))
   .refine((file) => (file.file && file.unchecked) || file.expect.length > 0, { path: ['expect'] })
   .refine((file) => !file.file || (file.name && (file.check ?? file.unchecked)), 'name, check | unchecked');
-export type ExampleFile = z.infer<typeof ExampleFile>;
+export type LessonExampleFile = z.infer<typeof LessonExampleFile>;
 
 /** Markdown at the even places, and `example ID` or `picture ID` between. */
-export const piecesOf = (text: string): string[] =>
+export const splitLessonMarkdown = (text: string): string[] =>
   text.split(/^::((?:example|picture) \S+) *$/m).map((piece) => piece.trim());
 
 const section = z.strictObject({
@@ -77,14 +77,15 @@ const section = z.strictObject({
   text: words,
   mistake: words.optional(),
   pictures: z.record(id, picture).default({}),
-  examples: z.record(id, ExampleFile).default({}),
+  examples: z.record(id, LessonExampleFile).default({}),
 });
-export type StudyFile = z.infer<typeof section>;
+export type StudySectionFile = z.infer<typeof section>;
 
 /** Both languages place each example and picture once, and have their paragraphs at the same places. */
-function checkPlaces({ text, examples, pictures }: StudyFile, context: z.RefinementCtx): void {
-  const outline = (words: string) => piecesOf(words).map((piece, index) => (index % 2 ? piece : piece && '¶'));
-  const placed = piecesOf(text.en).filter((_, index) => index % 2 === 1);
+function checkPlaces({ text, examples, pictures }: StudySectionFile, context: z.RefinementCtx): void {
+  const outline = (words: string) =>
+    splitLessonMarkdown(words).map((piece, index) => (index % 2 ? piece : piece && '¶'));
+  const placed = splitLessonMarkdown(text.en).filter((_, index) => index % 2 === 1);
   const written = [
     ...Object.keys(examples).map((name) => `example ${name}`),
     ...Object.keys(pictures).map((name) => `picture ${name}`),
@@ -96,11 +97,11 @@ function checkPlaces({ text, examples, pictures }: StudyFile, context: z.Refinem
     if (one !== other) context.addIssue({ code: 'custom', path: ['text'], message: `${one} ≠ ${other}` });
 }
 
-export const StudyFile = section.superRefine(checkPlaces);
-export const SectionFile = section.extend({ minutes, notes: words }).superRefine(checkPlaces);
-export const AnswersFile = z.record(id, z.string());
+export const StudySectionFile = section.superRefine(checkPlaces);
+export const LessonSectionFile = section.extend({ minutes, notes: words }).superRefine(checkPlaces);
+export const ExampleOutputsFile = z.record(id, z.string());
 
-export const SessionFile = z.strictObject({
+export const CourseSessionFile = z.strictObject({
   session: z.int().min(1).max(SESSION_COUNT),
   day: z.int().min(1).max(3),
   minutes,

@@ -7,11 +7,11 @@ import type { Question } from '../../../shared/model/school/questions.ts';
 import { wordingsOf, type Language } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
-import { sectionMarkdown } from './section-markdown.ts';
+import { lessonSectionMarkdown } from './section-markdown.ts';
 
 const t = wordingsOf(en, ar);
 
-export interface Paper {
+export interface CourseHandout {
   readonly title: string;
   readonly markdown: string;
   /** By the paragraph of the Markdown that stands for each. */
@@ -25,7 +25,7 @@ export interface HandoutOptions {
   readonly exercises: readonly ExerciseSummary[];
 }
 
-export function handoutOf(sessions: readonly CourseSession[], options: HandoutOptions): Paper {
+export function buildCourseHandout(sessions: readonly CourseSession[], options: HandoutOptions): CourseHandout {
   const [only] = sessions.length === 1 ? sessions : [];
   const pictures = new Map<string, Picture>();
   const draw = (picture: Picture): string => {
@@ -59,7 +59,7 @@ function blocksOf(
     draw(labPicture(one)),
     ...sections.flatMap((section) => [
       `## ${section.title[language]}`,
-      sectionMarkdown(section, language, draw).trimEnd(),
+      lessonSectionMarkdown(section, language, draw).trimEnd(),
       ...(withNotes
         ? [
             say('notes', { time: time(section.minutes), notes: section.notes })
@@ -70,7 +70,7 @@ function blocksOf(
     ]),
     ...study.flatMap((section) => [
       `## ${say('study', { title: section.title })}`,
-      sectionMarkdown(section, language, draw).trimEnd(),
+      lessonSectionMarkdown(section, language, draw).trimEnd(),
     ]),
     ...(own.length > 0 ? [`## ${say('exercises')}`] : []),
     ...own.flatMap((exercise) => [
@@ -115,7 +115,7 @@ function labPicture({ servers }: CourseSession): Picture {
 }
 
 /** The answers stand apart from the questions, so that the reader can try first. */
-export function missedPaperOf(questions: readonly Question[], language: Language): Paper {
+export function missedQuestionsHandout(questions: readonly Question[], language: Language): CourseHandout {
   const say: (...words: Parameters<typeof t>) => string = (key, values) => t(key, values)[language];
   const heading = ({ session }: Question, index: number): string =>
     `### ${say('question', { number: index + 1, session })}`;

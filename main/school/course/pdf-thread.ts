@@ -4,12 +4,12 @@ import { parentPort, workerData } from 'node:worker_threads';
 import type { Language } from '../../../shared/text.ts';
 import type { PdfPage } from '../../evidence/page.ts';
 import { pdfOfMarkdown } from '../../evidence/pdf-of-markdown.ts';
-import { drawPicture } from './draw-picture.ts';
-import type { Paper } from './handouts.ts';
+import { drawLessonPicture } from './draw-picture.ts';
+import type { CourseHandout } from './handouts.ts';
 
-const { title, markdown, pictures = [], language } = workerData as Paper & { readonly language: Language };
+const { title, markdown, pictures = [], language } = workerData as CourseHandout & { readonly language: Language };
 const figures = new Map(
-  [...pictures].map(([place, picture]) => [place, (page: PdfPage) => drawPicture(page, picture, language)]),
+  [...pictures].map(([place, picture]) => [place, (page: PdfPage) => drawLessonPicture(page, picture, language)]),
 );
 const pdf = await pdfOfMarkdown(markdown, { title, language, hasChapters: true, figures });
 parentPort!.postMessage(pdf.toString('base64'));

@@ -26,39 +26,43 @@ const Asked = z.object({
 type Asked = z.infer<typeof Asked>;
 
 /** What is kept of a trainee. */
-export const CourseRecord = z.object({
+export const CourseProgressRecord = z.object({
   version: z.literal(1),
   place: CoursePositionInput.nullable(),
   finished: z.array(CoursePositionInput.pick({ session: true, stage: true })),
   asked: z.array(Asked),
 });
-export type CourseRecord = z.infer<typeof CourseRecord>;
+export type CourseProgressRecord = z.infer<typeof CourseProgressRecord>;
 
-export const NO_RECORD: CourseRecord = { version: 1, place: null, finished: [], asked: [] };
+export const EMPTY_COURSE_PROGRESS: CourseProgressRecord = { version: 1, place: null, finished: [], asked: [] };
 
-export interface RoundMaterial {
+export interface QuizMaterial {
   readonly bank: readonly Question[];
   readonly sessions: readonly Pick<CourseSession, 'session' | 'day'>[];
 }
 
-export interface OnRound {
+export interface QuizRoundRef {
   readonly session: number;
   readonly round: Round;
 }
 
-export function progressOf(record: CourseRecord): CourseProgress {
-  return { place: record.place, finished: record.finished, missed: missedIn(record).length };
+export function toCourseProgress(record: CourseProgressRecord): CourseProgress {
+  return { place: record.place, finished: record.finished, missed: missedQuizQuestions(record).length };
 }
 
 /** Questions whose last answer was wrong; the one that has waited longest comes first. */
-export function missedIn({ asked }: CourseRecord): readonly Asked[] {
+export function missedQuizQuestions({ asked }: CourseProgressRecord): readonly Asked[] {
   const answered = asked.filter(({ answer }) => answer).toSorted((a, b) => a.answer!.atMs - b.answer!.atMs);
   return answered.filter(
     (one) => !one.answer!.isRight && answered.findLast(({ questionId }) => questionId === one.questionId) === one,
   );
 }
 
-export function questionsOf(record: CourseRecord, on: OnRound, material: RoundMaterial): readonly AskedQuestion[] {
+export function quizRoundQuestions(
+  record: CourseProgressRecord,
+  on: QuizRoundRef,
+  material: QuizMaterial,
+): readonly AskedQuestion[] {
   return roundOf(record, on, material).flatMap(({ questionId, returns, answer }) => {
     const question = material.bank.find(({ id }) => id === questionId);
     if (!question) return []; // a later version has dropped it
@@ -73,14 +77,18 @@ export function questionsOf(record: CourseRecord, on: OnRound, material: RoundMa
   });
 }
 
-export interface GivenAnswer extends OnRound {
+export interface SubmittedQuizAnswer extends QuizRoundRef {
   readonly questionId: string;
   readonly option: number;
   readonly atMs: number;
 }
 
 /** A round is kept with its first answer, not before: a look into a later session must not decide what it will ask. */
-export function withAnswer(record: CourseRecord, given: GivenAnswer, material: RoundMaterial): CourseRecord {
+export function recordQuizAnswer(
+  record: CourseProgressRecord,
+  given: SubmittedQuizAnswer,
+  material: QuizMaterial,
+): CourseProgressRecord {
   const { questionId, option, atMs } = given;
   const round = roundOf(record, given, material);
   const asked = round.find((one) => one.questionId === questionId);
@@ -92,15 +100,16 @@ export function withAnswer(record: CourseRecord, given: GivenAnswer, material: R
   return { ...record, asked: [...others, ...round.map((one) => (one === asked ? { ...one, answer } : one))] };
 }
 
-const isIn = (asked: Asked, { session, round }: OnRound): boolean => asked.session === session && asked.round === round;
+const isIn = (asked: Asked, { session, round }: QuizRoundRef): boolean =>
+  asked.session === session && asked.round === round;
 
-function roundOf(record: CourseRecord, on: OnRound, { bank, sessions }: RoundMaterial): readonly Asked[] {
+function roundOf(record: CourseProgressRecord, on: QuizRoundRef, { bank, sessions }: QuizMaterial): readonly Asked[] {
   const kept = record.asked.filter((one) => isIn(one, on));
   if (kept.length > 0) return kept;
   const { session, round } = on;
   const dayOf = (number: number): number => sessions.find((one) => one.session === number)?.day ?? 0;
   const fitting = bank.filter((one) => (round === 'review' ? one.session === session : one.session < session));
-  const returning = missedIn(record)
+  const returning = missedQuizQuestions(record)
     .filter((missed) => round === 'recall' && dayOf(missed.session) < dayOf(session))
     .flatMap(({ questionId }) => fitting.filter(({ id }) => id === questionId));
   const unseen = fitting.filter(({ id }) => !record.asked.some(({ questionId }) => questionId === id));

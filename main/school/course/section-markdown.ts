@@ -8,7 +8,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = wordingsOf(en, ar);
 
-export function sectionMarkdown(
+export function lessonSectionMarkdown(
   { parts, mistake }: Pick<StudySection, 'parts' | 'mistake'>,
   language: Language,
   /** What stands for a picture. */

@@ -15,26 +15,32 @@ import {
 } from '../../../shared/model/school/course.ts';
 import type { LessonPart } from '../../../shared/model/school/lesson.ts';
 import { inBoth } from '../../../shared/text.ts';
-import { namesOf, LAB_SHAPES, type LabShape } from '../class-lab/shapes.ts';
+import { labServerNames, CLASS_LAB_TOPOLOGIES, type ClassLabTopology } from '../class-lab/shapes.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
-import { exampleOf, type ShippedExample } from './examples/example.ts';
-import { AnswersFile, piecesOf, SectionFile, SessionFile, StudyFile } from './format.ts';
-import { sectionMarkdown } from './section-markdown.ts';
+import { buildLessonExample, type LoadedLessonExample } from './examples/example.ts';
+import {
+  ExampleOutputsFile,
+  splitLessonMarkdown,
+  LessonSectionFile,
+  CourseSessionFile,
+  StudySectionFile,
+} from './format.ts';
+import { lessonSectionMarkdown } from './section-markdown.ts';
 
-export const SESSIONS_FOLDER = fileURLToPath(new URL('../../../assets/school/sessions', import.meta.url));
+export const COURSE_SESSIONS_FOLDER = fileURLToPath(new URL('../../../assets/school/sessions', import.meta.url));
 
 export interface Lesson {
-  /** Its name in {@link SESSIONS_FOLDER}. */
+  /** Its name in {@link COURSE_SESSIONS_FOLDER}. */
   readonly folder: string;
   readonly session: CourseSession;
   /** In the order of the text, with what only the runner needs. */
-  readonly examples: readonly ShippedExample[];
+  readonly examples: readonly LoadedLessonExample[];
 }
 
 let shipped: Promise<readonly CourseSession[]> | undefined;
 
 /** In the order of the course. They are read once. */
-export function readSessions(): Promise<readonly CourseSession[]> {
+export function readCourseSessions(): Promise<readonly CourseSession[]> {
   return (shipped ??= Promise.all(
     Array.from({ length: SESSION_COUNT }, async (_, at) => (await readLesson(at + 1)).session),
   ));
@@ -42,7 +48,7 @@ export function readSessions(): Promise<readonly CourseSession[]> {
 
 async function read<Value>(schema: z.ZodType<Value>, ...path: readonly string[]): Promise<Value> {
   const name = `${join(...path)}.yaml`;
-  const written: unknown = parse(await readFile(join(SESSIONS_FOLDER, name), 'utf8'));
+  const written: unknown = parse(await readFile(join(COURSE_SESSIONS_FOLDER, name), 'utf8'));
   return parseInput(
     schema,
     written,
@@ -51,27 +57,27 @@ async function read<Value>(schema: z.ZodType<Value>, ...path: readonly string[])
 }
 
 export async function readLesson(number: number): Promise<Lesson> {
-  const folder = (await readdir(SESSIONS_FOLDER)).find((name) => name.startsWith(`${number}-`))!;
-  const file = await read(SessionFile, folder, 'session');
-  const isRecorded = existsSync(join(SESSIONS_FOLDER, folder, 'answers.yaml'));
-  const answers = isRecorded ? await read(AnswersFile, folder, 'answers') : {};
-  const examples: ShippedExample[] = [];
+  const folder = (await readdir(COURSE_SESSIONS_FOLDER)).find((name) => name.startsWith(`${number}-`))!;
+  const file = await read(CourseSessionFile, folder, 'session');
+  const isRecorded = existsSync(join(COURSE_SESSIONS_FOLDER, folder, 'answers.yaml'));
+  const answers = isRecorded ? await read(ExampleOutputsFile, folder, 'answers') : {};
+  const examples: LoadedLessonExample[] = [];
 
-  function sectionOf(id: string, { title, lights, text, mistake, pictures, ...rest }: StudyFile): StudySection {
-    const arabic = piecesOf(text.ar);
-    const parts = piecesOf(text.en).flatMap((piece, index): LessonPart[] => {
+  function sectionOf(id: string, { title, lights, text, mistake, pictures, ...rest }: StudySectionFile): StudySection {
+    const arabic = splitLessonMarkdown(text.ar);
+    const parts = splitLessonMarkdown(text.en).flatMap((piece, index): LessonPart[] => {
       if (index % 2 === 0) return piece === '' ? [] : [{ text: { en: piece, ar: arabic[index]! } }];
       const [kind, name = ''] = piece.split(' ');
       if (kind === 'picture') return [{ picture: pictures[name]! }];
-      examples.push(exampleOf(name, rest.examples[name]!, file.shape, answers[name]));
+      examples.push(buildLessonExample(name, rest.examples[name]!, file.shape, answers[name]));
       return [{ example: examples.at(-1)!.shown }];
     });
     const section = { id, title, lights, parts, mistake: mistake ?? null };
-    return { ...section, text: inBoth((language) => sectionMarkdown(section, language)) };
+    return { ...section, text: inBoth((language) => lessonSectionMarkdown(section, language)) };
   }
 
-  const main = await Promise.all(file.sections.map((id) => read(SectionFile, folder, id)));
-  const study = await Promise.all(file.study.map((id) => read(StudyFile, folder, id)));
+  const main = await Promise.all(file.sections.map((id) => read(LessonSectionFile, folder, id)));
+  const study = await Promise.all(file.study.map((id) => read(StudySectionFile, folder, id)));
   const session = {
     ...file,
     sections: main.map((one, at) => ({
@@ -80,7 +86,7 @@ export async function readLesson(number: number): Promise<Lesson> {
       notes: one.notes,
     })),
     study: study.map((one, at) => sectionOf(file.study[at]!, one)),
-    servers: plannedServers(LAB_SHAPES[file.shape]),
+    servers: plannedServers(CLASS_LAB_TOPOLOGIES[file.shape]),
   };
   return { folder, session, examples };
 }
@@ -88,10 +94,10 @@ export async function readLesson(number: number): Promise<Lesson> {
 const SHARDS = 3;
 
 /** What the diagram draws while no lab runs. */
-function plannedServers(shape: LabShape): readonly PlannedServer[] {
+function plannedServers(shape: ClassLabTopology): readonly PlannedServer[] {
   const kinds: readonly ClassServerKind[] = ['nginx', 'app', 'redis', 'mongod'];
   return kinds.flatMap((kind) =>
-    namesOf(shape, kind).map((name, index, names): PlannedServer => {
+    labServerNames(shape, kind).map((name, index, names): PlannedServer => {
       const server = { name, kind, follows: null };
       if (kind === 'mongod') return { ...server, role: index === 0 ? 'primary' : 'secondary' };
       if (kind !== 'redis') return { ...server, role: null };

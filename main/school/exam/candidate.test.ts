@@ -1,20 +1,23 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { candidateOf, type CandidateWork } from './candidate.ts';
+import { gradeExamCandidate, type ExamCandidateResults } from './candidate.ts';
 
 const marks = { code: 20, documentation: 12, presentation: 8 };
 const attempt = (
   points: number,
-  other: Partial<CandidateWork['attempts'][number]> = {},
-): CandidateWork['attempts'][number] => ({
+  other: Partial<ExamCandidateResults['attempts'][number]> = {},
+): ExamCandidateResults['attempts'][number] => ({
   exerciseId: 'practical',
   level: 'alone',
   endedMs: 1,
   points,
   ...other,
 });
-const of = (rights: readonly number[], attempts: CandidateWork['attempts'], given: typeof marks | null = marks) =>
-  candidateOf({ id: 'a', name: null, exams: rights.map((right) => ({ right, asked: 50 })), attempts }, given);
+const of = (
+  rights: readonly number[],
+  attempts: ExamCandidateResults['attempts'],
+  given: typeof marks | null = marks,
+) => gradeExamCandidate({ id: 'a', name: null, exams: rights.map((right) => ({ right, asked: 50 })), attempts }, given);
 
 test('the best sitting and the best attempt count, the attempt for 40 points', () => {
   const { exam, functional, practical, standing } = of([40, 20], [attempt(75), attempt(25)]);

@@ -6,12 +6,15 @@ import type { Attempt, ExamResult } from '../../../shared/model/school/progress.
 import { examWords } from './words.ts';
 
 /** What a console knows of its own user, or a trainee's has reported. */
-export interface CandidateWork extends Pick<ExamCandidate, 'id' | 'name'> {
+export interface ExamCandidateResults extends Pick<ExamCandidate, 'id' | 'name'> {
   readonly exams: readonly Pick<ExamResult, 'right' | 'asked'>[];
   readonly attempts: readonly Pick<Attempt, 'exerciseId' | 'level' | 'endedMs' | 'points'>[];
 }
 
-export function candidateOf({ id, name, exams, attempts }: CandidateWork, marks: ExamMarks | null): ExamCandidate {
+export function gradeExamCandidate(
+  { id, name, exams, attempts }: ExamCandidateResults,
+  marks: ExamMarks | null,
+): ExamCandidate {
   const [best] = exams.map(scoreOf).toSorted((one, other) => other.percent - one.percent);
   const exam = best === undefined ? null : { ...best, sittings: exams.length };
   // A guided attempt shows what to do, so it does not count.

@@ -5,7 +5,7 @@ import { TOPICS, type Question } from '../../../shared/model/school/questions.ts
 import { shuffled } from './shuffle.ts';
 
 /** `askedBefore`: the ids of all earlier sittings, each as often as it was asked. */
-export function drawQuestions(all: readonly Question[], seed: number, askedBefore: readonly string[]): Question[] {
+export function pickExamQuestions(all: readonly Question[], seed: number, askedBefore: readonly string[]): Question[] {
   const timesAsked = ({ id }: Question): number => askedBefore.filter((each) => each === id).length;
   const drawn = TOPICS.flatMap((topic) => {
     const pool = shuffled(

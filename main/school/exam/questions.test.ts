@@ -6,10 +6,10 @@ import { test } from 'node:test';
 import { DRAWN } from '../../../shared/model/school/exam.ts';
 import { TOPICS, type Question } from '../../../shared/model/school/questions.ts';
 import type { Wording } from '../../../shared/text.ts';
-import { parseQuestions, readQuestions } from './questions.ts';
+import { parseExamQuestions, readExamQuestions } from './questions.ts';
 import { withShuffledOptions } from './shuffle.ts';
 
-const questions = await readQuestions();
+const questions = await readExamQuestions();
 const idsWhere = (isWrong: (question: Question) => boolean): string[] => questions.filter(isWrong).map(({ id }) => id);
 const wordsOf = ({ stem, options }: Question): Wording[] => [
   stem,
@@ -95,5 +95,8 @@ test('both languages have the same code, and Arabic is Arabic', () => {
 
 test('a file with a missing reason is refused, with the place', () => {
   const yaml = '- { id: cdn-001, right: { en: a, ar: b } }';
-  assert.throws(() => parseQuestions(yaml, 'own.yaml'), { code: 'bad_request', message: /own\.yaml.*0\.right\.why/ });
+  assert.throws(() => parseExamQuestions(yaml, 'own.yaml'), {
+    code: 'bad_request',
+    message: /own\.yaml.*0\.right\.why/,
+  });
 });

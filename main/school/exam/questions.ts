@@ -31,7 +31,7 @@ const questionFile = z.array(
 );
 
 /** Throws `bad_request`, with the name of the file and of each field that does not fit. */
-export function parseQuestions(yaml: string, fileName: string): readonly Question[] {
+export function parseExamQuestions(yaml: string, fileName: string): readonly Question[] {
   const name = inBoth(() => fileName);
   return parseInput(questionFile, parse(yaml), name).map(({ stem, right, wrong, source, version, checked, ...rest }) =>
     withShuffledOptions(
@@ -53,14 +53,14 @@ function optionOf(written: z.infer<typeof option>, isRight: boolean): QuestionOp
 let shipped: Promise<readonly Question[]> | undefined;
 
 /** All that Marsad ships, by id. They are read once. */
-export function readQuestions(): Promise<readonly Question[]> {
+export function readExamQuestions(): Promise<readonly Question[]> {
   return (shipped ??= readFolder(fileURLToPath(new URL('../../../assets/school/questions', import.meta.url))));
 }
 
 async function readFolder(folder: string): Promise<readonly Question[]> {
   const names = (await readdir(folder)).filter((name) => name.endsWith('.yaml'));
   const files = await Promise.all(
-    names.map(async (name) => parseQuestions(await readFile(join(folder, name), 'utf8'), name)),
+    names.map(async (name) => parseExamQuestions(await readFile(join(folder, name), 'utf8'), name)),
   );
   return files.flat().toSorted((one, other) => (one.id < other.id ? -1 : 1));
 }

@@ -2,19 +2,19 @@
 
 import { z } from 'zod';
 import { storedFile, type StoredFile } from '../../settings/stored-file.ts';
-import { certificateSchema } from './certificate/seal.ts';
+import { courseCertificateSchema } from './certificate/seal.ts';
 
 const schema = z.object({
   version: z.literal(1),
   marks: z.array(z.object({ candidate: z.string(), code: z.int(), documentation: z.int(), presentation: z.int() })),
   /** With the key of that day: a trainer who makes a new key still knows the old certificates. */
-  issued: z.array(z.object({ certificate: certificateSchema, publicKey: z.string() })),
+  issued: z.array(z.object({ certificate: courseCertificateSchema, publicKey: z.string() })),
 });
 
-export type ExamRegister = z.infer<typeof schema>;
+export type ExamGradebook = z.infer<typeof schema>;
 
-export const EMPTY_REGISTER: ExamRegister = { version: 1, marks: [], issued: [] };
+export const EMPTY_EXAM_GRADEBOOK: ExamGradebook = { version: 1, marks: [], issued: [] };
 
-export function registerAt(path: string, report: (trouble: unknown) => void): StoredFile<ExamRegister> {
-  return storedFile({ path, schema, initial: EMPTY_REGISTER, report });
+export function openExamGradebook(path: string, report: (trouble: unknown) => void): StoredFile<ExamGradebook> {
+  return storedFile({ path, schema, initial: EMPTY_EXAM_GRADEBOOK, report });
 }

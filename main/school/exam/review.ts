@@ -15,7 +15,7 @@ interface Ended {
   readonly repeated: number;
 }
 
-export function reviewOf({ number, seed, result, questions: asked, isOutOfTime, repeated }: Ended): ExamReview {
+export function buildExamReview({ number, seed, result, questions: asked, isOutOfTime, repeated }: Ended): ExamReview {
   const score = scoreOf(result);
   const { right, percent, error, low, high } = score;
   const figures = { right, asked: score.asked, percent: percent / 100, mark: PASS_MARK / 100 };

@@ -5,11 +5,11 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { DRAWN, EXAM_MS, scoreOf, type ExamSitting } from '../../../shared/model/school/exam.ts';
 import { manualClock } from '../../../test/fixtures/manual-clock.ts';
-import { drawQuestions } from './draw.ts';
-import { readQuestions } from './questions.ts';
-import { createSittings } from './sittings.ts';
+import { pickExamQuestions } from './draw.ts';
+import { readExamQuestions } from './questions.ts';
+import { createExamSittings } from './sittings.ts';
 
-const all = await readQuestions();
+const all = await readExamQuestions();
 const folder = await mkdtemp(join(tmpdir(), 'marsad-exam-'));
 after(() => rm(folder, { recursive: true }));
 
@@ -17,7 +17,7 @@ after(() => rm(folder, { recursive: true }));
 function desk(name: string) {
   const clock = manualClock();
   const path = join(folder, `${name}.json`);
-  return { clock, path, open: () => createSittings({ path, clock, report: assert.ifError }) };
+  return { clock, path, open: () => createExamSittings({ path, clock, report: assert.ifError }) };
 }
 
 function rightPlace({ questions }: ExamSitting, number: number): number {
@@ -27,9 +27,9 @@ function rightPlace({ questions }: ExamSitting, number: number): number {
 }
 
 test('a draw follows its seed, has the shares of the topics, and no goal twice', () => {
-  assert.deepEqual(drawQuestions(all, 7, []), drawQuestions(all, 7, []));
-  assert.notDeepEqual(drawQuestions(all, 7, []), drawQuestions(all, 8, []));
-  const drawn = drawQuestions(all, 7, []);
+  assert.deepEqual(pickExamQuestions(all, 7, []), pickExamQuestions(all, 7, []));
+  assert.notDeepEqual(pickExamQuestions(all, 7, []), pickExamQuestions(all, 8, []));
+  const drawn = pickExamQuestions(all, 7, []);
   for (const [topic, count] of Object.entries(DRAWN))
     assert.equal(new Set(drawn.filter((each) => each.topic === topic).map(({ goal }) => goal)).size, count, topic);
 });

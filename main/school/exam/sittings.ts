@@ -9,8 +9,8 @@ import type { ExamResult } from '../../../shared/model/school/progress.ts';
 import type { Question } from '../../../shared/model/school/questions.ts';
 import { appError } from '../../kit/app-error.ts';
 import { storedFile } from '../../settings/stored-file.ts';
-import { drawQuestions } from './draw.ts';
-import { reviewOf } from './review.ts';
+import { pickExamQuestions } from './draw.ts';
+import { buildExamReview } from './review.ts';
 import { withShuffledOptions } from './shuffle.ts';
 import { examWords } from './words.ts';
 
@@ -50,9 +50,9 @@ interface SittingsOptions {
 }
 
 /** The parser of YAML and all questions are loaded only where somebody takes the exam. */
-const allQuestions = async (): Promise<readonly Question[]> => (await import('./questions.ts')).readQuestions();
+const allQuestions = async (): Promise<readonly Question[]> => (await import('./questions.ts')).readExamQuestions();
 
-export function createSittings({ path, clock, report }: SittingsOptions): ExamSittings {
+export function createExamSittings({ path, clock, report }: SittingsOptions): ExamSittings {
   const schema = z.object({ version: z.literal(1), sittings: z.array(storedSitting) });
   const file = storedFile({ path, schema, initial: { version: 1 as const, sittings: [] }, report });
 
@@ -91,7 +91,7 @@ export function createSittings({ path, clock, report }: SittingsOptions): ExamSi
     start: (seed = randomInt(1e9)) =>
       change((sittings, all) => {
         if (sittings.some(isOpen)) throw appError('conflict', 'exam.under-way', {}, { retryable: false });
-        const drawn = drawQuestions(all, seed, idsOf(sittings));
+        const drawn = pickExamQuestions(all, seed, idsOf(sittings));
         const questions = drawn.map(({ id }) => ({ id, chosen: null, isMarked: false }));
         return [...sittings, { seed, endsMs: clock.now() + EXAM_MS, seenMs: clock.now(), questions, result: null }];
       }).then(stateOf),
@@ -113,7 +113,7 @@ export function createSittings({ path, clock, report }: SittingsOptions): ExamSi
       const sitting = sittings[number - 1];
       if (!sitting?.result) throw appError('not_found', 'exam.no-such-sitting', { number, last: sittings.length });
       const before = new Set(idsOf(sittings.slice(0, number - 1)));
-      return reviewOf({
+      return buildExamReview({
         number,
         seed: sitting.seed,
         result: sitting.result,

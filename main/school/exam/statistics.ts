@@ -13,7 +13,7 @@ export interface QuestionStatistic {
 }
 
 /** Below it, chance explains any pattern. */
-export const FEWEST_ANSWERS = 5;
+export const MIN_ANSWERS_FOR_STATISTICS = 5;
 /** Guessing alone gets a third. */
 const HARD = 0.3;
 const EASY = 0.95;
@@ -31,7 +31,8 @@ export function questionStatistics(results: readonly ExamResult[]): readonly Que
   return [...Map.groupBy(answers, ({ id }) => id)]
     .map(([id, own]): QuestionStatistic => {
       const right = sum(own.map(({ here }) => here));
-      if (own.length < FEWEST_ANSWERS) return { id, asked: own.length, right, discrimination: null, flag: null };
+      if (own.length < MIN_ANSWERS_FOR_STATISTICS)
+        return { id, asked: own.length, right, discrimination: null, flag: null };
       const discrimination = correlation(
         own.map(({ here }) => here),
         own.map(({ elsewhere }) => elsewhere),

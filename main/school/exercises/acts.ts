@@ -12,24 +12,24 @@ import { runningOperations } from '../../readings/mongo-operations.ts';
 import { durationMs } from '../../runbook-files/format.ts';
 import { fillTemplate, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { ExerciseAction } from './format.ts';
-import type { Grounds } from './grounds.ts';
-import { lookAt, type Look } from './lab-readings.ts';
-import { labParameters } from './lab-runbooks.ts';
-import { pickServer, placeholdersOf } from './placeholders.ts';
+import type { ExerciseEnvironment } from './grounds.ts';
+import { createExerciseCheckContext, type ExerciseCheckContext } from './lab-readings.ts';
+import { exerciseRunbookParameters } from './lab-runbooks.ts';
+import { pickExerciseServer, serverPlaceholders } from './placeholders.ts';
 
 interface Act {
   readonly takes: z.ZodType;
-  do(given: unknown, look: Look, seed: number): Promise<unknown>;
+  do(given: unknown, look: ExerciseCheckContext, seed: number): Promise<unknown>;
 }
 
 function act<Takes extends z.ZodType>(
   takes: Takes,
-  perform: (given: z.output<Takes>, look: Look, seed: number) => Promise<unknown>,
+  perform: (given: z.output<Takes>, look: ExerciseCheckContext, seed: number) => Promise<unknown>,
 ): Act {
   return { takes, do: (given, look, seed) => perform(takes.parse(given), look, seed) };
 }
 
-async function incidentId({ grounds, sinceMs }: Look): Promise<string> {
+async function incidentId({ grounds, sinceMs }: ExerciseCheckContext): Promise<string> {
   const state = await grounds.incidents.since(sinceMs);
   if (state === null) throw appError('not_found', 'school.no-incident');
   return state.incident.id;
@@ -49,16 +49,16 @@ const FigureNames = z
   .pipe(z.array(FigureName));
 const LONG_MS = 1000;
 
-export const Switches = z.partialRecord(z.enum(SHOP_SWITCHES), z.boolean());
+export const ShopSwitchesSchema = z.partialRecord(z.enum(SHOP_SWITCHES), z.boolean());
 
-export const ACTS: ReadonlyMap<string, Act> = new Map(
+export const EXERCISE_ACTION_HANDLERS: ReadonlyMap<string, Act> = new Map(
   Object.entries({
     'lab.start': act(z.strictObject({ server: Line }), ({ server }, { grounds }) => grounds.lab.startServer(server)),
     'lab.undo': act(Nothing, (_, { grounds }) => grounds.lab.undo()),
     'lab.scenario': act(z.strictObject({ id: z.enum(SCENARIO_IDS) }), ({ id }, { grounds }, seed) =>
       grounds.lab.scenario(id, seed),
     ),
-    'shop.switch': act(Switches, (switches, { grounds }) => grounds.lab.setSwitches(switches)),
+    'shop.switch': act(ShopSwitchesSchema, (switches, { grounds }) => grounds.lab.setSwitches(switches)),
     // A folder or an ending, and its `expires`.
     'shop.cache-rules': act(
       z.record(z.string().regex(/^(?:\/[a-z]+\/|\.[a-z]+)$/), z.string().regex(/^-?\d{1,9}[smhdy]?$/)),
@@ -100,39 +100,45 @@ export const ACTS: ReadonlyMap<string, Act> = new Map(
   }),
 );
 
-export interface ExerciseStage {
-  readonly grounds: Grounds;
+export interface ExerciseActionContext {
+  readonly grounds: ExerciseEnvironment;
   readonly seed: number;
   readonly sinceMs: number;
   readonly places: TemplateValues;
 }
 
 /** Resolves with the places, those that the actions made among them. Answers and `until` are the robot's. */
-export async function perform(actions: readonly ExerciseAction[], stage: ExerciseStage): Promise<TemplateValues> {
+export async function performExerciseActions(
+  actions: readonly ExerciseAction[],
+  stage: ExerciseActionContext,
+): Promise<TemplateValues> {
   const { grounds, seed, sinceMs } = stage;
   let { places } = stage;
   const filled = (value: string | number | boolean) =>
     typeof value === 'string' ? fillTemplate(value, places) : value;
   for (const action of actions) {
-    const look = lookAt(grounds, await grounds.lab.state(), sinceMs);
+    const look = createExerciseCheckContext(grounds, await grounds.lab.state(), sinceMs);
     if ('wait' in action) {
       await grounds.clock.sleep(durationMs(action.wait), grounds.signal);
     } else if ('now' in action) {
       places = { ...places, [action.now]: dateTimeText(grounds.clock.now()) };
     } else if ('pick' in action) {
       for (const [name, what] of Object.entries(action.pick))
-        places = { ...places, ...placeholdersOf(name, await pickServer(what, look, places, seed)) };
+        places = { ...places, ...serverPlaceholders(name, await pickExerciseServer(what, look, places, seed)) };
     } else if ('fault' in action) {
       const { fault, on, as, hidden } = action;
       const { server } = await grounds.lab.inject({ fault, on: on && fillTemplate(on, places), seed, hidden });
       const hit = look.lab.servers.find(({ name }) => name === server);
-      if (as !== undefined && hit !== undefined) places = { ...places, ...placeholdersOf(as, hit) };
+      if (as !== undefined && hit !== undefined) places = { ...places, ...serverPlaceholders(as, hit) };
     } else if ('runbook' in action) {
       const given = Object.entries(action.with ?? {}).map(([name, value]) => [name, String(filled(value))]);
-      await grounds.run(action.runbook, labParameters(action.runbook, Object.fromEntries(given), look.lab.servers));
+      await grounds.run(
+        action.runbook,
+        exerciseRunbookParameters(action.runbook, Object.fromEntries(given), look.lab.servers),
+      );
     } else if ('act' in action) {
       const given = Object.entries(action.with ?? {}).map(([name, value]) => [name, filled(value)]);
-      await ACTS.get(action.act)!.do(Object.fromEntries(given), look, seed);
+      await EXERCISE_ACTION_HANDLERS.get(action.act)!.do(Object.fromEntries(given), look, seed);
     }
   }
   return places;

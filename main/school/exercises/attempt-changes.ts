@@ -6,38 +6,44 @@ import type { SchoolState, StepAnswer } from '../../../shared/model/school/exerc
 import { appError, errorWordingWithHint, errorWording } from '../../kit/app-error.ts';
 import type { TemplateValues } from '../../runbook-files/wording.ts';
 import type { StoredFile } from '../../settings/stored-file.ts';
-import { perform } from './acts.ts';
-import { advanced, withStepGivenUp } from './examiner.ts';
+import { performExerciseActions } from './acts.ts';
+import { advanceExerciseStep, giveUpExerciseStep } from './examiner.ts';
 import type { ExerciseStep } from './format.ts';
-import type { Grounds } from './grounds.ts';
-import { tidy } from './prepare.ts';
-import { judgeAnswer } from './questions.ts';
-import { nextHintCosts, stepOf, withClock, type CurrentAttempt, type ExerciseRecords } from './record.ts';
-import { words } from './words.ts';
+import type { ExerciseEnvironment } from './grounds.ts';
+import { cleanUpAfterExercise } from './prepare.ts';
+import { gradeExerciseAnswer } from './questions.ts';
+import {
+  nextHintCosts,
+  currentExerciseStep,
+  withExerciseTimer,
+  type CurrentExerciseAttempt,
+  type ExerciseRecords,
+} from './record.ts';
+import { exerciseWords } from './words.ts';
 
 type Show = (records: ExerciseRecords) => SchoolState;
 
 interface ChangeOptions {
-  readonly grounds: Grounds;
+  readonly grounds: ExerciseEnvironment;
   readonly records: StoredFile<ExerciseRecords>;
   report(error: unknown): void;
 }
 
 interface AttemptChanges {
   changeIfStill(
-    before: CurrentAttempt,
-    change: (current: CurrentAttempt, all: ExerciseRecords) => CurrentAttempt,
+    before: CurrentExerciseAttempt,
+    change: (current: CurrentExerciseAttempt, all: ExerciseRecords) => CurrentExerciseAttempt,
   ): Promise<ExerciseRecords>;
-  prepared(current: CurrentAttempt, work: Promise<TemplateValues>): Promise<ExerciseRecords>;
+  prepared(current: CurrentExerciseAttempt, work: Promise<TemplateValues>): Promise<ExerciseRecords>;
 }
 
-export function attemptChanges({ grounds, records, report }: ChangeOptions, show: Show): AttemptChanges {
+export function createAttemptUpdater({ grounds, records, report }: ChangeOptions, show: Show): AttemptChanges {
   const { clock, signal } = grounds;
 
   /** Changes that attempt, unless another console has gone on with it meanwhile; then does what the change calls for. */
   async function changeIfStill(
-    before: CurrentAttempt,
-    change: (current: CurrentAttempt, all: ExerciseRecords) => CurrentAttempt,
+    before: CurrentExerciseAttempt,
+    change: (current: CurrentExerciseAttempt, all: ExerciseRecords) => CurrentExerciseAttempt,
   ): Promise<ExerciseRecords> {
     let isOurs = false;
     const after = await records.change((all) => {
@@ -49,27 +55,31 @@ export function attemptChanges({ grounds, records, report }: ChangeOptions, show
     });
     const { current } = after;
     if (!isOurs || current === null) return after;
-    if (current.outcome !== 'working') await tidy(current, grounds).catch(report);
-    const first = current.held > before.held ? stepOf(current)?.first : undefined;
+    if (current.outcome !== 'working') await cleanUpAfterExercise(current, grounds).catch(report);
+    const first = current.held > before.held ? currentExerciseStep(current)?.first : undefined;
     if (first === undefined) return after;
     show(after);
-    return prepared(current, perform(first, { ...current, grounds, sinceMs: current.startedMs }));
+    return prepared(current, performExerciseActions(first, { ...current, grounds, sinceMs: current.startedMs }));
   }
 
   /** The clock runs only when the lab is ready. */
-  async function prepared(current: CurrentAttempt, work: Promise<TemplateValues>): Promise<ExerciseRecords> {
-    const goOn = (change: Partial<CurrentAttempt>): Promise<ExerciseRecords> =>
+  async function prepared(current: CurrentExerciseAttempt, work: Promise<TemplateValues>): Promise<ExerciseRecords> {
+    const goOn = (change: Partial<CurrentExerciseAttempt>): Promise<ExerciseRecords> =>
       changeIfStill(current, (now, { isFrozen }) =>
-        withClock({ ...now, ...change, preparedBy: null, stepSinceMs: clock.now() }, !isFrozen, clock.now()),
+        withExerciseTimer({ ...now, ...change, preparedBy: null, stepSinceMs: clock.now() }, !isFrozen, clock.now()),
       );
     try {
       return await goOn({ places: await work });
     } catch (error) {
       // The lab may lack what a step that was given up should have made. The steps after this one must stay within reach.
       if (current.givenUp.length > 0 && error instanceof AppError && !signal.aborted)
-        return goOn({ barred: words('barred', { why: errorWording(error) }) });
-      const trouble = error instanceof AppError ? errorWordingWithHint(error) : words('interrupted');
-      show(await changeIfStill(current, (now) => withClock({ ...now, preparedBy: null, trouble }, false, clock.now())));
+        return goOn({ barred: exerciseWords('barred', { why: errorWording(error) }) });
+      const trouble = error instanceof AppError ? errorWordingWithHint(error) : exerciseWords('interrupted');
+      show(
+        await changeIfStill(current, (now) =>
+          withExerciseTimer({ ...now, preparedBy: null, trouble }, false, clock.now()),
+        ),
+      );
       throw error;
     }
   }
@@ -77,7 +87,7 @@ export function attemptChanges({ grounds, records, report }: ChangeOptions, show
   return { changeIfStill, prepared };
 }
 
-export interface StepActions {
+export interface ExerciseStepActions {
   /** `isFree`: the trainer gives it, also while the class is frozen. */
   hint(isFree?: boolean): Promise<SchoolState>;
   answer(stepId: string, answer: StepAnswer): Promise<SchoolState>;
@@ -88,28 +98,34 @@ export interface StepActions {
 interface ActionOptions extends Pick<AttemptChanges, 'changeIfStill'> {
   readonly clock: Clock;
   readonly show: Show;
-  underWay(options?: { readonly byTrainer: boolean }): Promise<CurrentAttempt>;
+  underWay(options?: { readonly byTrainer: boolean }): Promise<CurrentExerciseAttempt>;
   refresh(): Promise<SchoolState>;
 }
 
-export function stepActions({ clock, changeIfStill, underWay, show, refresh }: ActionOptions): StepActions {
+export function createExerciseStepActions({
+  clock,
+  changeIfStill,
+  underWay,
+  show,
+  refresh,
+}: ActionOptions): ExerciseStepActions {
   return {
     async hint(isFree = false) {
       const after = await changeIfStill(await underWay({ byTrainer: isFree }), (current) => {
         const costs = nextHintCosts(current, clock.now());
         if (costs === undefined) throw appError('not_found', 'school.no-hint');
-        const { id } = stepOf(current)!;
+        const { id } = currentExerciseStep(current)!;
         return { ...current, hints: { ...current.hints, [id]: [...(current.hints[id] ?? []), isFree ? 0 : costs] } };
       });
       return show(after);
     },
     async answer(stepId, answer) {
       const current = await underWay();
-      const { holds, costs, ...marked } = await judgeAnswer(dueStep(current, stepId), answer, current);
+      const { holds, costs, ...marked } = await gradeExerciseAnswer(dueStep(current, stepId), answer, current);
       const result = { answer, ...marked };
       await changeIfStill(current, (now) =>
         holds
-          ? advanced(now, result, clock.now())
+          ? advanceExerciseStep(now, result, clock.now())
           : {
               ...now,
               results: { ...now.results, [stepId]: result },
@@ -123,14 +139,14 @@ export function stepActions({ clock, changeIfStill, underWay, show, refresh }: A
       const current = await underWay();
       if (!current.file.timed) throw appError('blocked', 'school.not-timed');
       dueStep(current, stepId);
-      await changeIfStill(current, (now) => withStepGivenUp(now, clock.now()));
+      await changeIfStill(current, (now) => giveUpExerciseStep(now, clock.now()));
       return refresh();
     },
   };
 }
 
-function dueStep(current: CurrentAttempt, stepId: string): ExerciseStep {
-  const step = stepOf(current);
+function dueStep(current: CurrentExerciseAttempt, stepId: string): ExerciseStep {
+  const step = currentExerciseStep(current);
   if (step?.id === stepId) return step;
   throw appError('bad_request', 'school.other-step', { stepId, due: step?.id ?? '-' });
 }

@@ -7,28 +7,28 @@ import type { SchoolState } from '../../../shared/model/school/exercise.ts';
 import { appError } from '../../kit/app-error.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
 import type { StoredFile } from '../../settings/stored-file.ts';
-import { attemptChanges, stepActions, type StepActions } from './attempt-changes.ts';
-import { createExaminer, settlesInMs } from './examiner.ts';
-import type { Grounds } from './grounds.ts';
-import { prepareExercise, tidy } from './prepare.ts';
+import { createAttemptUpdater, createExerciseStepActions, type ExerciseStepActions } from './attempt-changes.ts';
+import { createExerciseChecker, exerciseStepSettleMs } from './examiner.ts';
+import type { ExerciseEnvironment } from './grounds.ts';
+import { prepareExercise, cleanUpAfterExercise } from './prepare.ts';
 import {
-  allowedMs,
-  attemptsOf,
-  begin,
-  ended,
-  putAway,
-  stepOf,
-  usedMs,
-  withClock,
-  type CurrentAttempt,
+  exerciseTimeLimitMs,
+  listExerciseAttempts,
+  beginExerciseAttempt,
+  endExerciseAttempt,
+  archiveExerciseAttempt,
+  currentExerciseStep,
+  exerciseElapsedMs,
+  withExerciseTimer,
+  type CurrentExerciseAttempt,
   type ExerciseRecords,
 } from './record.ts';
-import { viewOf, type ExerciseObservation } from './view.ts';
-import { words } from './words.ts';
+import { exerciseAttemptView, type ExerciseObservation } from './view.ts';
+import { exerciseWords } from './words.ts';
 
 type Done = Promise<SchoolState>;
 
-export interface ExerciseAttempts extends StepActions {
+export interface ExerciseAttempts extends ExerciseStepActions {
   readonly state: Live<SchoolState>;
   /** Keeps the state fresh, also of attempts that another console starts, until the returned function is called. */
   follow(): Promise<() => void>;
@@ -36,31 +36,36 @@ export interface ExerciseAttempts extends StepActions {
   refresh(): Done;
   /** Judges until the step under way has had its time. */
   settle(): Done;
-  start(order: Pick<CurrentAttempt, 'file' | 'level'> & { readonly seed?: number | undefined }): Done;
+  start(order: Pick<CurrentExerciseAttempt, 'file' | 'level'> & { readonly seed?: number | undefined }): Done;
   reset(): Done;
   leave(): Done;
   freeze(isFrozen: boolean): Done;
   giveTime(minutes: number): Done;
   /** Throws where there is none that the trainee could work on. */
-  underWay(): Promise<CurrentAttempt>;
+  underWay(): Promise<CurrentExerciseAttempt>;
   /** The attempt earns no points from now on. */
   handToRobot(): Done;
 }
 
-export interface AttemptsOptions {
-  readonly grounds: Grounds;
+export interface ExerciseAttemptsOptions {
+  readonly grounds: ExerciseEnvironment;
   readonly records: StoredFile<ExerciseRecords>;
   readonly lifetime: Lifetime;
   report(error: unknown): void;
 }
 
-export const LOOK_EVERY_MS = 1000;
+export const EXERCISE_CHECK_INTERVAL_MS = 1000;
 
-export function createAttempts({ grounds, records, lifetime, report }: AttemptsOptions): ExerciseAttempts {
+export function createExerciseAttempts({
+  grounds,
+  records,
+  lifetime,
+  report,
+}: ExerciseAttemptsOptions): ExerciseAttempts {
   const { clock, signal } = grounds;
   const state = createLiveState<SchoolState>({ current: null, attempts: [], isFrozen: false }, []);
-  const examine = createExaminer(grounds);
-  const { changeIfStill, prepared } = attemptChanges({ grounds, records, report }, show);
+  const examine = createExerciseChecker(grounds);
+  const { changeIfStill, prepared } = createAttemptUpdater({ grounds, records, report }, show);
   let last = { startedMs: 0, seen: {} as ExerciseObservation };
   let looking: Promise<unknown> = Promise.resolve();
   let followers = 0;
@@ -69,8 +74,8 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
 
   function show({ current, past, isFrozen }: ExerciseRecords): SchoolState {
     const seen = current?.startedMs === last.startedMs ? last.seen : {};
-    const attempts = attemptsOf({ past, current });
-    state.update(() => ({ current: current && viewOf(current, seen, clock.now()), attempts, isFrozen }));
+    const attempts = listExerciseAttempts({ past, current });
+    state.update(() => ({ current: current && exerciseAttemptView(current, seen, clock.now()), attempts, isFrozen }));
     if (isWanted()) watching ??= watch();
     return state.get().state;
   }
@@ -79,7 +84,7 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
 
   async function watch(): Promise<void> {
     const rested = (): Promise<boolean> =>
-      clock.sleep(LOOK_EVERY_MS, signal).then(
+      clock.sleep(EXERCISE_CHECK_INTERVAL_MS, signal).then(
         () => true,
         () => false,
       );
@@ -94,12 +99,14 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
     const { current } = all;
     if (current?.outcome !== 'working' || all.isFrozen) return all;
     const { startedMs, preparedBy, file } = current;
-    if (file.timed && usedMs(current, clock.now()) >= allowedMs(current))
-      return changeIfStill(current, (now) => ended({ ...now, lastWrong: words('timeOver') }, 'failed', clock.now()));
+    if (file.timed && exerciseElapsedMs(current, clock.now()) >= exerciseTimeLimitMs(current))
+      return changeIfStill(current, (now) =>
+        endExerciseAttempt({ ...now, lastWrong: exerciseWords('timeOver') }, 'failed', clock.now()),
+      );
     if (current.trouble !== null) return all;
     if (preparedBy !== null) {
-      const doing = file.lab === undefined ? null : ((await grounds.lab.state()).doing ?? words('preparing'));
-      last = { startedMs, seen: isAlive(preparedBy) ? { doing } : { noLab: words('interrupted') } };
+      const doing = file.lab === undefined ? null : ((await grounds.lab.state()).doing ?? exerciseWords('preparing'));
+      last = { startedMs, seen: isAlive(preparedBy) ? { doing } : { noLab: exerciseWords('interrupted') } };
       return records.read();
     }
     const { seen, change } = await examine(current);
@@ -115,7 +122,7 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
     return result;
   }
 
-  async function underWay({ byTrainer = false } = {}): Promise<CurrentAttempt> {
+  async function underWay({ byTrainer = false } = {}): Promise<CurrentExerciseAttempt> {
     await refresh();
     const { current, isFrozen } = await records.read();
     if (isFrozen && !byTrainer) throw appError('blocked', 'school.frozen');
@@ -124,7 +131,7 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
     return current;
   }
 
-  async function start(next: (all: ExerciseRecords) => CurrentAttempt): Done {
+  async function start(next: (all: ExerciseRecords) => CurrentExerciseAttempt): Done {
     const before = (await records.read()).current;
     const after = await records.change((all) => {
       const builder = all.current?.preparedBy ?? null;
@@ -132,11 +139,12 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
       const current = next(all);
       // The run would fail halfway, and then try to undo its steps on the servers of the next lab.
       if (current.file.lab !== undefined && grounds.isRunGoing()) throw appError('conflict', 'school.run-going');
-      return { ...putAway(all, clock.now()), current };
+      return { ...archiveExerciseAttempt(all, clock.now()), current };
     });
     const current = after.current!;
     show(after);
-    if (before?.outcome === 'working' && current.file.lab === undefined) await tidy(before, grounds).catch(report);
+    if (before?.outcome === 'working' && current.file.lab === undefined)
+      await cleanUpAfterExercise(before, grounds).catch(report);
     await prepared(current, prepareExercise(current, grounds));
     return refresh();
   }
@@ -160,38 +168,39 @@ export function createAttempts({ grounds, records, lifetime, report }: AttemptsO
         const { current } = await records.read();
         if (current === null || shown.isFrozen || shown.current?.phase !== 'working') return shown;
         const isNewStep = current.held !== held;
-        if (isNewStep) [held, untilMs] = [current.held, clock.now() + settlesInMs(stepOf(current))];
+        if (isNewStep)
+          [held, untilMs] = [current.held, clock.now() + exerciseStepSettleMs(currentExerciseStep(current))];
         if (clock.now() >= untilMs) return isNewStep ? shown : refresh();
-        await clock.sleep(LOOK_EVERY_MS, signal);
+        await clock.sleep(EXERCISE_CHECK_INTERVAL_MS, signal);
       }
     },
     start: ({ file, level, seed = randomInt(1_000_000) }) =>
       start((all) => {
         if (all.isFrozen) throw appError('blocked', 'school.frozen');
-        return begin({ file, level, seed }, startMs(all));
+        return beginExerciseAttempt({ file, level, seed }, startMs(all));
       }),
     reset: () =>
       start((all) => {
         const { current } = all;
         if (current === null) throw appError('not_found', 'school.no-attempt');
-        const fresh = begin(current, startMs(all));
+        const fresh = beginExerciseAttempt(current, startMs(all));
         if (current.outcome !== 'working' || current.file.demo) return fresh;
         // A reset repairs the lab. It gives back no time, and hints that were read stay paid for.
         const { hints, missed, byRobot, extraMs } = current;
-        return { ...fresh, hints, missed, byRobot, extraMs, usedMs: usedMs(current, clock.now()) };
+        return { ...fresh, hints, missed, byRobot, extraMs, usedMs: exerciseElapsedMs(current, clock.now()) };
       }),
     async leave() {
       const { current } = await records.read();
-      const after = await records.change((all) => putAway(all, clock.now()));
-      if (current?.outcome === 'working') await tidy(current, grounds).catch(report);
+      const after = await records.change((all) => archiveExerciseAttempt(all, clock.now()));
+      if (current?.outcome === 'working') await cleanUpAfterExercise(current, grounds).catch(report);
       return show(after);
     },
-    ...stepActions({ clock, changeIfStill, underWay, show, refresh }),
+    ...createExerciseStepActions({ clock, changeIfStill, underWay, show, refresh }),
     async freeze(isFrozen) {
       const after = await records.change(({ current, ...all }) => {
         const isRunning =
           !isFrozen && current?.outcome === 'working' && current.preparedBy === null && !current.trouble;
-        return { ...all, isFrozen, current: current && withClock(current, isRunning, clock.now()) };
+        return { ...all, isFrozen, current: current && withExerciseTimer(current, isRunning, clock.now()) };
       });
       return show(after);
     },

@@ -63,7 +63,7 @@ const Actions = z.array(ExerciseAction).max(40);
 const Part = z.strictObject({ id: KebabCaseId, label: BilingualMarkdown });
 const Sentence = z.string().min(1).max(2000);
 
-export const STEP_KINDS = ['check', 'order', 'place', 'choose', 'code'] as const;
+export const EXERCISE_STEP_KINDS = ['check', 'order', 'place', 'choose', 'code'] as const;
 
 export const ExerciseStep = z
   .strictObject({

@@ -10,7 +10,7 @@ import type { ClientTally } from '../../../shared/model/school/load.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 
-export interface Grounds {
+export interface ExerciseEnvironment {
   readonly clock: Clock;
   /** Aborted when the console ends. */
   readonly signal: AbortSignal;

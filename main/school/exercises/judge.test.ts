@@ -2,8 +2,8 @@
 
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
-import { judge } from './judge.ts';
-import type { Look } from './lab-readings.ts';
+import { judgeExerciseConditions } from './judge.ts';
+import type { ExerciseCheckContext } from './lab-readings.ts';
 
 async function withStopped(count: number) {
   const servers = Array.from({ length: count }, (_, index) => ({ name: `redis-${index + 1}`, process: 'down' }));
@@ -11,7 +11,11 @@ async function withStopped(count: number) {
     { reading: 'lab.stopped', 'at-least': 1 },
     { reading: 'lab.stopped', 'at-most': 2 },
   ];
-  const { holds, findings } = await judge(bounds, { lab: { servers } } as unknown as Look, {});
+  const { holds, findings } = await judgeExerciseConditions(
+    bounds,
+    { lab: { servers } } as unknown as ExerciseCheckContext,
+    {},
+  );
   return [holds, findings.map((finding) => finding.holds)];
 }
 

@@ -7,7 +7,7 @@ import type { ReadingConditions } from '../../runbook-files/format.ts';
 import { describeAssertionResult } from '../../runbook-files/test-words.ts';
 import { fillWordingTemplate, toBilingualWording, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { ExerciseStep } from './format.ts';
-import { EXERCISE_READINGS, type Look } from './lab-readings.ts';
+import { EXERCISE_READINGS, type ExerciseCheckContext } from './lab-readings.ts';
 
 export interface ExerciseVerdict {
   /** False as soon as one condition is known not to hold. Null: none is, and some cannot be read. */
@@ -16,9 +16,9 @@ export interface ExerciseVerdict {
 }
 
 /** `isExam`: the findings say what is there, and not what is required. */
-export async function judge(
+export async function judgeExerciseConditions(
   conditions: ReadingConditions,
-  look: Look,
+  look: ExerciseCheckContext,
   places: TemplateValues,
   isExam = false,
 ): Promise<ExerciseVerdict> {
@@ -47,13 +47,13 @@ export async function judge(
 }
 
 /** The sentence of the first known mistake that the servers show. */
-export async function mistakeSeen(
+export async function detectTraineeMistake(
   { wrong = [] }: ExerciseStep,
-  look: Look,
+  look: ExerciseCheckContext,
   places: TemplateValues,
 ): Promise<Wording | null> {
   for (const { when, say } of wrong) {
-    if (when !== undefined && (await judge(when, look, places)).holds)
+    if (when !== undefined && (await judgeExerciseConditions(when, look, places)).holds)
       return fillWordingTemplate(toBilingualWording(say), places);
   }
   return null;

@@ -15,12 +15,12 @@ import { lineCountReading, type ReadingDefinition, type ReadingValue } from '../
 import { namedOrAllNodes } from '../../readings/redis.ts';
 import { redisOf } from '../../readings/shared-reading.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
-import type { Grounds } from './grounds.ts';
-import { words } from './words.ts';
+import type { ExerciseEnvironment } from './grounds.ts';
+import { exerciseWords } from './words.ts';
 
 /** One look: all conditions that are read with it see the same moment. */
-export interface Look {
-  readonly grounds: Grounds;
+export interface ExerciseCheckContext {
+  readonly grounds: ExerciseEnvironment;
   readonly lab: ClassLabState;
   /** When the attempt began. */
   readonly sinceMs: number;
@@ -28,7 +28,11 @@ export interface Look {
   tally(): Promise<ClientTally>;
 }
 
-export function lookAt(grounds: Grounds, lab: ClassLabState, sinceMs: number): Look {
+export function createExerciseCheckContext(
+  grounds: ExerciseEnvironment,
+  lab: ClassLabState,
+  sinceMs: number,
+): ExerciseCheckContext {
   let context: Promise<RunbookContext> | undefined;
   let tally: Promise<ClientTally> | undefined;
   return {
@@ -41,24 +45,24 @@ export function lookAt(grounds: Grounds, lab: ClassLabState, sinceMs: number): L
 }
 
 export interface LabReading extends Omit<ReadingDefinition, 'read'> {
-  read(look: Look, of: string | null): Promise<ReadingValue> | ReadingValue;
+  read(look: ExerciseCheckContext, of: string | null): Promise<ReadingValue> | ReadingValue;
 }
 
 const ANSWER_MS = 5000;
-const NO_CLIENTS: ReadingValue = { value: null, why: words('noClients') };
+const NO_CLIENTS: ReadingValue = { value: null, why: exerciseWords('noClients') };
 
 /** The header as a browser gets it through nginx; `none` where there is none. */
-async function cacheControl({ lab }: Look, path: string | null): Promise<ReadingValue> {
-  if (lab.shop === null) return { value: null, why: words('noShop') };
+async function cacheControl({ lab }: ExerciseCheckContext, path: string | null): Promise<ReadingValue> {
+  if (lab.shop === null) return { value: null, why: exerciseWords('noShop') };
   const url = URL.parse(path ?? '/', lab.shop.url);
   if (url?.origin !== new URL(lab.shop.url).origin)
     throw appError('bad_request', 'school.no-path', { path: path ?? '' });
   const answer = await sendHttp({ url, timeoutMs: ANSWER_MS, maxBytes: 0 }).catch(() => null);
-  if (answer === null || !answer.ok) return { value: null, why: words('noAnswer', { path: url.pathname }) };
+  if (answer === null || !answer.ok) return { value: null, why: exerciseWords('noAnswer', { path: url.pathname }) };
   return { value: answer.headers['cache-control'] ?? 'none' };
 }
 
-async function maxAge(look: Look, path: string | null): Promise<ReadingValue> {
+async function maxAge(look: ExerciseCheckContext, path: string | null): Promise<ReadingValue> {
   const header = await cacheControl(look, path);
   if (header.value === null) return header;
   const written = String(header.value);
@@ -66,18 +70,22 @@ async function maxAge(look: Look, path: string | null): Promise<ReadingValue> {
   return { value: seconds * 1000, lines: [`Cache-Control: ${written}`] };
 }
 
-function hitRate({ lab }: Look, level: string | null): ReadingValue {
+function hitRate({ lab }: ExerciseCheckContext, level: string | null): ReadingValue {
   const recent = lab.shop?.recent;
   const value = level === 'l1' ? recent?.l1HitRate : level === 'l2' ? recent?.l2HitRate : recent?.hitRate;
   return value === undefined || value === null ? NO_CLIENTS : { value };
 }
 
-async function rulesOf({ grounds }: Look, figure: string | null, profileId: string | null = CLASS_LAB_PROFILE) {
+async function rulesOf(
+  { grounds }: ExerciseCheckContext,
+  figure: string | null,
+  profileId: string | null = CLASS_LAB_PROFILE,
+) {
   const rules = await grounds.alerts.rules();
   return rules.filter((rule) => rule.profileId === profileId && (figure === null || rule.figure === figure));
 }
 
-async function firing(look: Look, figure: string | null): Promise<ReadingValue> {
+async function firing(look: ExerciseCheckContext, figure: string | null): Promise<ReadingValue> {
   const ids = (await rulesOf(look, figure)).map(({ id }) => id);
   const { problems } = await look.grounds.board();
   const fired = Object.values(problems).filter(({ id }) => ids.some((rule) => id.endsWith(`.own-rule/${rule}`)));
@@ -96,7 +104,7 @@ function ofClients(
     async read({ lab, tally }) {
       const [tried, harmed] = of(await tally());
       if (harmed) return { value: harmed };
-      if (lab.load?.status !== 'running') return { value: null, why: words('noLoad') };
+      if (lab.load?.status !== 'running') return { value: null, why: exerciseWords('noLoad') };
       return tried === 0 ? NO_CLIENTS : { value: harmed };
     },
   };
@@ -116,7 +124,7 @@ function ofIncident(name: string, none: string | number, of: (state: IncidentSta
 }
 
 /** A primary that does not answer makes it unknown, not smaller. */
-async function countKeys(look: Look, pattern: string | null): Promise<ReadingValue> {
+async function countKeys(look: ExerciseCheckContext, pattern: string | null): Promise<ReadingValue> {
   const context = await look.context();
   const keys = new Set<string>();
   for (const { id } of namedOrAllNodes(await clusterReading(context), null).filter(holdsKeys)) {

@@ -9,7 +9,7 @@ type Parameter = 'servers' | 'plain' | readonly string[];
 
 const SETTINGS = ['maxmemory', 'maxmemory-policy', 'min-replicas-to-write', 'cluster-node-timeout', 'timeout'];
 
-export const LAB_RUNBOOKS: ReadonlyMap<string, Readonly<Record<string, Parameter>>> = new Map(
+export const EXERCISE_ALLOWED_RUNBOOKS: ReadonlyMap<string, Readonly<Record<string, Parameter>>> = new Map(
   Object.entries<Readonly<Record<string, Parameter>>>({
     'redis.create-cluster': { servers: 'servers', replicas: 'plain' },
     'redis.add-node': { server: 'servers', role: 'plain', primary: 'servers' },
@@ -33,7 +33,7 @@ export const LAB_RUNBOOKS: ReadonlyMap<string, Readonly<Record<string, Parameter
 );
 
 /** As the engine takes them. The file was checked for the names of runbook and parameters; this checks the filled-in values. */
-export function labParameters(
+export function exerciseRunbookParameters(
   runbookId: string,
   given: Readonly<Record<string, string>>,
   servers: readonly ClassServer[],
@@ -45,7 +45,7 @@ export function labParameters(
   };
   return Object.fromEntries(
     Object.entries(given).map(([name, value]) => {
-      const kind = LAB_RUNBOOKS.get(runbookId)?.[name];
+      const kind = EXERCISE_ALLOWED_RUNBOOKS.get(runbookId)?.[name];
       if (kind === 'servers')
         return [
           name,

@@ -4,12 +4,12 @@ import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { test } from 'node:test';
 import { exerciseJsonSchemaText } from './format.ts';
-import type { Grounds } from './grounds.ts';
-import { labParameters } from './lab-runbooks.ts';
+import type { ExerciseEnvironment } from './grounds.ts';
+import { exerciseRunbookParameters } from './lab-runbooks.ts';
 import { readExercise, shippedExercises } from './library.ts';
-import { BUILT } from './placeholders.ts';
-import { tidy } from './prepare.ts';
-import type { CurrentAttempt } from './record.ts';
+import { LAB_BUILD_TIME_PLACEHOLDER } from './placeholders.ts';
+import { cleanUpAfterExercise } from './prepare.ts';
+import type { CurrentExerciseAttempt } from './record.ts';
 
 test('every shipped exercise is without fault, has its Arabic, and is named as its file', async () => {
   const all = await shippedExercises();
@@ -88,9 +88,15 @@ test('a fault is told with its line, and nothing that could leave the lab is acc
 
 test('a runbook of a file gets only servers of the lab, and no setting that writes a file', () => {
   const servers = [{ name: 'redis-7', kind: 'redis', address: '127.0.0.1:7006', pid: 1, process: 'running' }] as const;
-  assert.deepEqual(labParameters('redis.add-node', { server: 'redis-7' }, servers), { server: '127.0.0.1:7006' });
-  assert.throws(() => labParameters('redis.add-node', { server: 'db.example:6379' }, servers), { code: 'not_found' });
-  assert.throws(() => labParameters('redis.configure', { setting: 'dir', value: '/' }, servers), { code: 'denied' });
+  assert.deepEqual(exerciseRunbookParameters('redis.add-node', { server: 'redis-7' }, servers), {
+    server: '127.0.0.1:7006',
+  });
+  assert.throws(() => exerciseRunbookParameters('redis.add-node', { server: 'db.example:6379' }, servers), {
+    code: 'not_found',
+  });
+  assert.throws(() => exerciseRunbookParameters('redis.configure', { setting: 'dir', value: '/' }, servers), {
+    code: 'denied',
+  });
 });
 
 test('whoever leaves the first exercise gets the cache back that it switched off', async () => {
@@ -103,9 +109,9 @@ test('whoever leaves the first exercise gets the cache back that it switched off
     setSwitches: async (changes: object) => void Object.assign(switches, changes),
   };
   const before = switches['cache'];
-  await tidy(
-    { file, places: { [BUILT]: '1' } } as unknown as CurrentAttempt,
-    { lab, continuous: { turnOff: lab.undo } } as unknown as Grounds,
+  await cleanUpAfterExercise(
+    { file, places: { [LAB_BUILD_TIME_PLACEHOLDER]: '1' } } as unknown as CurrentExerciseAttempt,
+    { lab, continuous: { turnOff: lab.undo } } as unknown as ExerciseEnvironment,
   );
   assert.deepEqual([before, switches['cache']], [false, true]);
 });

@@ -14,9 +14,9 @@ import {
 import { toBilingualWording } from '../../runbook-files/wording.ts';
 import { ExerciseFile } from './format.ts';
 import { lintExercise } from './lint.ts';
-import { said } from './placeholders.ts';
+import { fillExerciseText } from './placeholders.ts';
 
-export interface ReadExercise {
+export interface ParsedExerciseFile {
   readonly fileName: string;
   readonly origin: ExerciseSummary['origin'];
   /** Null while it has problems. */
@@ -24,11 +24,11 @@ export interface ReadExercise {
   readonly problems: readonly YamlFileProblem[];
 }
 
-export function readExercise(source: string): Pick<ReadExercise, 'file' | 'problems'> {
+export function readExercise(source: string): Pick<ParsedExerciseFile, 'file' | 'problems'> {
   return parseAndLintYaml(source, ExerciseFile, lintExercise);
 }
 
-async function readAllIn(folder: string, origin: ReadExercise['origin']): Promise<readonly ReadExercise[]> {
+async function readAllIn(folder: string, origin: ParsedExerciseFile['origin']): Promise<readonly ParsedExerciseFile[]> {
   return (await readRunbookFolder(folder, origin)).map(({ fileName, source, refused }) => ({
     fileName,
     origin,
@@ -36,9 +36,9 @@ async function readAllIn(folder: string, origin: ReadExercise['origin']): Promis
   }));
 }
 
-let shipped: Promise<readonly ReadExercise[]> | undefined;
+let shipped: Promise<readonly ParsedExerciseFile[]> | undefined;
 
-export function shippedExercises(): Promise<readonly ReadExercise[]> {
+export function shippedExercises(): Promise<readonly ParsedExerciseFile[]> {
   return (shipped ??= readAllIn(
     fileURLToPath(new URL('../../../assets/school/exercises', import.meta.url)),
     'shipped',
@@ -48,7 +48,7 @@ export function shippedExercises(): Promise<readonly ReadExercise[]> {
 const ownFolderIn = (settingsFolder: string): string => join(settingsFolder, 'exercises');
 
 /** Of two with one id, the first counts: nobody replaces the practical. */
-async function readAll(settingsFolder: string): Promise<readonly ReadExercise[]> {
+async function readAll(settingsFolder: string): Promise<readonly ParsedExerciseFile[]> {
   const all = [...(await shippedExercises()), ...(await readAllIn(ownFolderIn(settingsFolder), 'own'))];
   return all.map((read) => {
     const id = read.file?.exercise;
@@ -62,7 +62,7 @@ function goalBeforehand(goal: ExerciseFile['goal']): ExerciseSummary['goal'] {
   const plain = (words: string): string =>
     words.replaceAll(/ \(`\{[\w-]+\.address\}`\)/g, '').replaceAll(/\{([a-z]+-\d|nginx)\.address\}/g, '$1');
   const { en, ar } = typeof goal === 'string' ? { en: goal, ar: goal } : goal;
-  return said({ en: plain(en), ar: plain(ar ?? en) }, {});
+  return fillExerciseText({ en: plain(en), ar: plain(ar ?? en) }, {});
 }
 
 export async function listExercises(settingsFolder: string): Promise<ExerciseList> {

@@ -13,18 +13,18 @@ import {
 import { lintReadingCondition } from '../../runbook-files/lint/lint-steps.ts';
 import type { YamlPath } from '../../runbook-files/placed-steps.ts';
 import { placeholdersIn } from '../../runbook-files/wording.ts';
-import { casesOf } from '../coding/run-code.ts';
-import { ACTS, Switches } from './acts.ts';
+import { listCodingTestCases } from '../coding/run-code.ts';
+import { EXERCISE_ACTION_HANDLERS, ShopSwitchesSchema } from './acts.ts';
 import {
-  STEP_KINDS,
+  EXERCISE_STEP_KINDS,
   type ExerciseAction,
   type ExerciseFile,
   type ExerciseStep,
   type ExerciseSolution,
 } from './format.ts';
 import { EXERCISE_READINGS } from './lab-readings.ts';
-import { LAB_RUNBOOKS } from './lab-runbooks.ts';
-import { REPLICA_OF, SERVER_NAME } from './placeholders.ts';
+import { EXERCISE_ALLOWED_RUNBOOKS } from './lab-runbooks.ts';
+import { REPLICA_SELECTOR_PATTERN, LAB_SERVER_NAME_PATTERN } from './placeholders.ts';
 
 type Findings = readonly LintFinding[];
 
@@ -37,7 +37,7 @@ export function lintExercise(file: ExerciseFile): Findings {
   const names = variants.length === 0 ? [undefined] : variants.map(({ name }) => name);
   return [
     ...lintFindingIf(needsLab && lab === undefined, [], 'missing', { name: lintMessagePart('key', { key: 'lab' }) }),
-    ...under(['lab', 'switches'], schemaFindings(Switches, lab?.switches ?? {})),
+    ...under(['lab', 'switches'], schemaFindings(ShopSwitchesSchema, lab?.switches ?? {})),
     ...twice(
       [...steps, ...always].map(({ id }) => id),
       ['steps'],
@@ -98,8 +98,8 @@ function lintConditions(conditions: ReadingConditions | undefined, path: YamlPat
 }
 
 function lintStep(step: ExerciseStep, path: YamlPath, file: ExerciseFile): Findings {
-  const kinds = STEP_KINDS.filter((kind) => step[kind] !== undefined);
-  const hint = lintMessagePart('write-one-of', { names: STEP_KINDS.join(', ') });
+  const kinds = EXERCISE_STEP_KINDS.filter((kind) => step[kind] !== undefined);
+  const hint = lintMessagePart('write-one-of', { names: EXERCISE_STEP_KINDS.join(', ') });
   if (kinds.length === 0) return [lintFinding(path, 'does-nothing', {}, { hint })];
   if (kinds.length > 1) return [lintFinding(path, 'one-thing', { parts: kinds.join(', ') }, { hint })];
   const parts = (step.order ?? step.place ?? step.choose ?? []).map(({ id }) => id);
@@ -121,7 +121,10 @@ function lintStep(step: ExerciseStep, path: YamlPath, file: ExerciseFile): Findi
       return [
         ...lintFindingIf({ when, part }[key] === undefined, at, 'missing', { name: lintMessagePart('key', { key }) }),
         ...lintConditions(when, [...at, 'when']),
-        ...oneOf(part, step.code === undefined ? parts : casesOf(step.code).map(({ id }) => id), [...at, 'part']),
+        ...oneOf(part, step.code === undefined ? parts : listCodingTestCases(step.code).map(({ id }) => id), [
+          ...at,
+          'part',
+        ]),
       ];
     }),
   ];
@@ -172,25 +175,27 @@ function lintActions(
         ? []
         : lintServer(action.on, [...at, 'on']);
     if ('runbook' in action) {
-      const takes = LAB_RUNBOOKS.get(action.runbook);
-      if (takes === undefined) return oneOf(action.runbook, LAB_RUNBOOKS.keys(), [...at, 'runbook']);
+      const takes = EXERCISE_ALLOWED_RUNBOOKS.get(action.runbook);
+      if (takes === undefined) return oneOf(action.runbook, EXERCISE_ALLOWED_RUNBOOKS.keys(), [...at, 'runbook']);
       return Object.keys(action.with ?? {}).flatMap((name) => oneOf(name, Object.keys(takes), [...at, 'with', name]));
     }
     if (!('act' in action)) return [];
-    const act = ACTS.get(action.act);
-    if (act === undefined) return oneOf(action.act, ACTS.keys(), [...at, 'act']);
+    const act = EXERCISE_ACTION_HANDLERS.get(action.act);
+    if (act === undefined) return oneOf(action.act, EXERCISE_ACTION_HANDLERS.keys(), [...at, 'act']);
     return under([...at, 'with'], schemaFindings(act.takes, action.with ?? {}));
   });
 }
 
 function lintServer(what: string, path: YamlPath): Findings {
-  return SERVER_NAME.test(what) || REPLICA_OF.test(what) ? [] : oneOf(what, FAULT_ROLES, path);
+  return LAB_SERVER_NAME_PATTERN.test(what) || REPLICA_SELECTOR_PATTERN.test(what)
+    ? []
+    : oneOf(what, FAULT_ROLES, path);
 }
 
 /** In every text of the file but source code. */
 function lintPlaces(value: unknown, path: YamlPath, made: readonly string[]): Findings {
   if (typeof value === 'string') {
-    const isKnown = (name: string): boolean => made.includes(name) || SERVER_NAME.test(name);
+    const isKnown = (name: string): boolean => made.includes(name) || LAB_SERVER_NAME_PATTERN.test(name);
     const strangers = placeholdersIn(value).filter((place) => !isKnown(place.replace(/\.address$/, '')));
     return strangers.map((place) => lintFinding(path, 'unknown-place', { place: `{${place}}` }));
   }

@@ -14,20 +14,20 @@ import {
   toBilingualWording,
   type TemplateValues,
 } from '../../runbook-files/wording.ts';
-import type { Look } from './lab-readings.ts';
+import type { ExerciseCheckContext } from './lab-readings.ts';
 
-export const SERVER_NAME = /^(?:(?:redis|sentinel|mongo|app)-\d|nginx)$/;
-export const REPLICA_OF = /^replica-of ([a-z][a-z0-9-]*)$/;
+export const LAB_SERVER_NAME_PATTERN = /^(?:(?:redis|sentinel|mongo|app)-\d|nginx)$/;
+export const REPLICA_SELECTOR_PATTERN = /^replica-of ([a-z][a-z0-9-]*)$/;
 
 /** Kept among the places, under a name that no file can write. */
-export const BUILT = '#built';
+export const LAB_BUILD_TIME_PLACEHOLDER = '#built';
 
 /** False where somebody has stopped, restored or rebuilt the lab since: its faults are gone, and that repairs nothing. */
-export function isLabOf(places: TemplateValues, { status, builtMs }: ClassLabState): boolean {
-  return status === 'ready' && places[BUILT] === String(builtMs);
+export function isSameLabBuild(places: TemplateValues, { status, builtMs }: ClassLabState): boolean {
+  return status === 'ready' && places[LAB_BUILD_TIME_PLACEHOLDER] === String(builtMs);
 }
 
-export function placeholdersOf(name: string, server: Pick<ClassServer, 'name' | 'address'>): TemplateValues {
+export function serverPlaceholders(name: string, server: Pick<ClassServer, 'name' | 'address'>): TemplateValues {
   return { [name]: server.name, [`${name}.address`]: server.address };
 }
 
@@ -40,7 +40,12 @@ export function shuffled<Item>(items: readonly Item[], seed: number, salt: strin
 }
 
 /** `what`: a server's name, a role, or `replica-of <place>`. Throws `not_found`. */
-export async function pickServer(what: string, look: Look, places: TemplateValues, seed: number): Promise<ClassServer> {
+export async function pickExerciseServer(
+  what: string,
+  look: ExerciseCheckContext,
+  places: TemplateValues,
+  seed: number,
+): Promise<ClassServer> {
   const addresses = await addressesOf(what, look, places);
   const fitting = look.lab.servers.filter(
     ({ name, kind, address }) => name === what || (what === 'app' && kind === 'app') || addresses.includes(address),
@@ -49,13 +54,17 @@ export async function pickServer(what: string, look: Look, places: TemplateValue
   return fitting[seed % fitting.length]!;
 }
 
-async function addressesOf(what: string, look: Look, places: TemplateValues): Promise<readonly string[]> {
+async function addressesOf(
+  what: string,
+  look: ExerciseCheckContext,
+  places: TemplateValues,
+): Promise<readonly string[]> {
   if (what === 'mongo-primary' || what === 'mongo-secondary') {
     const { members } = await mongoReading(await look.context());
     const state = what === 'mongo-primary' ? 'PRIMARY' : 'SECONDARY';
     return Object.values(members).flatMap((member) => (member.state === state ? [formatAddress(member)] : []));
   }
-  const [, place] = REPLICA_OF.exec(what) ?? [];
+  const [, place] = REPLICA_SELECTOR_PATTERN.exec(what) ?? [];
   if (place === undefined && what !== 'redis-primary' && what !== 'redis-replica') return [];
   const nodes = Object.values((await clusterReading(await look.context())).nodes);
   const primary = nodes.find((node) => formatAddress(node) === places[`${place}.address`]);
@@ -65,7 +74,7 @@ async function addressesOf(what: string, look: Look, places: TemplateValues): Pr
 }
 
 /** A place that is made later shows as three dots, unless it stands in brackets that hold only places: those are left out. */
-export function said(words: BilingualMarkdown, places: TemplateValues): Wording {
+export function fillExerciseText(words: BilingualMarkdown, places: TemplateValues): Wording {
   const known = (text: string): string =>
     text.replaceAll(/ \(`?\{([\w.-]+)\}`?(?:[,،] `?\{[\w.-]+\}`?)*\)/g, (all, name: string) =>
       Object.hasOwn(places, name) ? all : '',

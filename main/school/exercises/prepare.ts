@@ -2,13 +2,16 @@
 
 import { FIRST_SHOP_SETTINGS } from '../../../shared/model/school/shop.ts';
 import type { TemplateValues } from '../../runbook-files/wording.ts';
-import { perform, Switches } from './acts.ts';
-import type { Grounds } from './grounds.ts';
-import { BUILT, isLabOf, placeholdersOf } from './placeholders.ts';
-import { variantOf, type CurrentAttempt } from './record.ts';
+import { performExerciseActions, ShopSwitchesSchema } from './acts.ts';
+import type { ExerciseEnvironment } from './grounds.ts';
+import { LAB_BUILD_TIME_PLACEHOLDER, isSameLabBuild, serverPlaceholders } from './placeholders.ts';
+import { pickExerciseVariant, type CurrentExerciseAttempt } from './record.ts';
 
 /** Resolves with the places. The clients run before anything breaks, as they do in life. */
-export async function prepareExercise(current: CurrentAttempt, grounds: Grounds): Promise<TemplateValues> {
+export async function prepareExercise(
+  current: CurrentExerciseAttempt,
+  grounds: ExerciseEnvironment,
+): Promise<TemplateValues> {
   const { file, seed, startedMs: sinceMs } = current;
   if (file.lab === undefined) return {};
   const { shape, switches, load } = file.lab;
@@ -16,20 +19,27 @@ export async function prepareExercise(current: CurrentAttempt, grounds: Grounds)
   await grounds.lab.build(shape);
   await grounds.continuous.turnOff(); // a lab that was stopped has left it on
   await grounds.alerts.clear();
-  if (switches !== undefined) await grounds.lab.setSwitches(Switches.parse(switches));
+  if (switches !== undefined) await grounds.lab.setSwitches(ShopSwitchesSchema.parse(switches));
   if (load !== undefined) await grounds.lab.startLoad(load);
   const { servers, builtMs } = await grounds.lab.state();
   const places: TemplateValues = Object.assign(
-    { [BUILT]: String(builtMs) },
-    ...servers.map((server) => placeholdersOf(server.name, server)),
+    { [LAB_BUILD_TIME_PLACEHOLDER]: String(builtMs) },
+    ...servers.map((server) => serverPlaceholders(server.name, server)),
   );
-  const actions = [...(file.faults ?? []), ...(variantOf(current)?.faults ?? []), ...(file.steps[0]?.first ?? [])];
-  return perform(actions, { grounds, seed, sinceMs, places });
+  const actions = [
+    ...(file.faults ?? []),
+    ...(pickExerciseVariant(current)?.faults ?? []),
+    ...(file.steps[0]?.first ?? []),
+  ];
+  return performExerciseActions(actions, { grounds, seed, sinceMs, places });
 }
 
 /** The servers stay, to be looked at, without the faults and switches of the exercise. A lab that somebody has built since is not touched. */
-export async function tidy({ file, places }: CurrentAttempt, grounds: Grounds): Promise<void> {
-  if (file.lab === undefined || !isLabOf(places, await grounds.lab.state())) return;
+export async function cleanUpAfterExercise(
+  { file, places }: CurrentExerciseAttempt,
+  grounds: ExerciseEnvironment,
+): Promise<void> {
+  if (file.lab === undefined || !isSameLabBuild(places, await grounds.lab.state())) return;
   if (file.lab.load !== undefined) await grounds.lab.stopLoad();
   await grounds.lab.undo();
   await grounds.continuous.turnOff();

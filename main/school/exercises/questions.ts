@@ -12,30 +12,36 @@ import {
 import { inBoth, type Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { BilingualMarkdown } from '../../runbook-files/format.ts';
-import { runCode, starterOf } from '../coding/run-code.ts';
+import { runCodingTest, codingTestStarterCode } from '../coding/run-code.ts';
 import type { ExerciseStep } from './format.ts';
-import { said, shuffled } from './placeholders.ts';
-import { variantOf, type CurrentAttempt } from './record.ts';
-import { words } from './words.ts';
+import { fillExerciseText, shuffled } from './placeholders.ts';
+import { pickExerciseVariant, type CurrentExerciseAttempt } from './record.ts';
+import { exerciseWords } from './words.ts';
 
-export function questionOf(step: ExerciseStep, { seed, places }: CurrentAttempt): ExerciseQuestion | null {
+export function exerciseStepQuestion(
+  step: ExerciseStep,
+  { seed, places }: CurrentExerciseAttempt,
+): ExerciseQuestion | null {
   const { id, order, place, choose, code } = step;
   const mixed = (
     parts: readonly { readonly id: string; readonly label: BilingualMarkdown }[],
   ): readonly ExercisePart[] => {
     const drawn = shuffled(parts, seed, id);
     const isSolved = drawn.every((part, index) => part === parts[index]);
-    return (isSolved ? drawn.toReversed() : drawn).map((part) => ({ id: part.id, label: said(part.label, places) }));
+    return (isSolved ? drawn.toReversed() : drawn).map((part) => ({
+      id: part.id,
+      label: fillExerciseText(part.label, places),
+    }));
   };
   if (order) return { kind: 'order', parts: mixed(order) };
   if (choose) return { kind: 'choose', options: mixed(choose) };
-  if (code) return { kind: 'code', test: code, starter: starterOf(code) };
+  if (code) return { kind: 'code', test: code, starter: codingTestStarterCode(code) };
   if (place === undefined) return null;
-  const spots = place.map(({ at, server = null }) => ({ label: said(at, places), server }));
+  const spots = place.map(({ at, server = null }) => ({ label: fillExerciseText(at, places), server }));
   return { kind: 'place', places: spots, parts: mixed(place) };
 }
 
-export interface MarkedAnswer {
+export interface GradedExerciseAnswer {
   readonly holds: boolean;
   readonly findings: readonly ExerciseFinding[];
   readonly wrong: Wording | null;
@@ -44,15 +50,15 @@ export interface MarkedAnswer {
 }
 
 /** Throws `bad_request` for what is no answer to that step. */
-export async function judgeAnswer(
+export async function gradeExerciseAnswer(
   step: ExerciseStep,
   answer: StepAnswer,
-  current: CurrentAttempt,
-): Promise<MarkedAnswer> {
+  current: CurrentExerciseAttempt,
+): Promise<GradedExerciseAnswer> {
   const { id: stepId, order, place, choose, code } = step;
   const mistakeIn = (parts: readonly string[]): Wording | undefined => {
     const known = step.wrong?.find(({ part }) => part !== undefined && parts.includes(part));
-    return known && said(known.say, current.places);
+    return known && fillExerciseText(known.say, current.places);
   };
   if (code) {
     if (typeof answer === 'string') return judgeCode(code, answer, mistakeIn);
@@ -68,32 +74,34 @@ export async function judgeAnswer(
       ids: ids.toSorted().join(', '),
     });
 
-  const missed = (wrong: Wording): MarkedAnswer => {
-    const findings = [{ holds: false, words: words('missed', { points: WRONG_ANSWER_COSTS }) }];
+  const missed = (wrong: Wording): GradedExerciseAnswer => {
+    const findings = [{ holds: false, words: exerciseWords('missed', { points: WRONG_ANSWER_COSTS }) }];
     return { holds: false, findings, wrong, costs: WRONG_ANSWER_COSTS };
   };
-  const right: MarkedAnswer = { holds: true, findings: [], wrong: null, costs: 0 };
+  const right: GradedExerciseAnswer = { holds: true, findings: [], wrong: null, costs: 0 };
   const option = choose?.find(({ id }) => id === answer[0]);
   if (option !== undefined) {
-    if (option.right === true || (option.right !== undefined && option.right === variantOf(current)?.name))
+    if (option.right === true || (option.right !== undefined && option.right === pickExerciseVariant(current)?.name))
       return right;
     return missed(
-      option.say === undefined ? (mistakeIn(answer) ?? words('otherOption')) : said(option.say, current.places),
+      option.say === undefined
+        ? (mistakeIn(answer) ?? exerciseWords('otherOption'))
+        : fillExerciseText(option.say, current.places),
     );
   }
   const misplaced = ids.filter((id, index) => answer[index] !== id);
   return misplaced.length === 0
     ? right
-    : missed(mistakeIn(misplaced) ?? words('misplaced', { parts: misplaced.length }));
+    : missed(mistakeIn(misplaced) ?? exerciseWords('misplaced', { parts: misplaced.length }));
 }
 
 async function judgeCode(
   test: CodeTestName,
   code: string,
   mistakeIn: (cases: readonly string[]) => Wording | undefined,
-): Promise<MarkedAnswer> {
+): Promise<GradedExerciseAnswer> {
   // Other inputs each time: a wrong answer shows the right one.
-  const { passed, cases, printed } = await runCode({ test, code, seed: randomInt(2 ** 31) });
+  const { passed, cases, printed } = await runCodingTest({ test, code, seed: randomInt(2 ** 31) });
   const findings = cases.map(({ title, outcome, words: why }) => ({
     holds: outcome === 'pass',
     words: why === null ? title : inBoth((language) => `${title[language]}: ${why[language]}`),

@@ -13,7 +13,7 @@ const Wording = z.strictObject({ en: z.string(), ar: z.string() });
 const Findings = z.array(z.strictObject({ holds: z.boolean().nullable(), words: Wording })).readonly();
 const Outcome = z.enum(['working', 'passed', 'failed', 'left']);
 
-const CurrentAttempt = z.strictObject({
+const CurrentExerciseAttempt = z.strictObject({
   /** As it was at the start: an edit of the file does not change an attempt under way. */
   file: ExerciseFile,
   level: z.enum(LEVELS),
@@ -55,12 +55,18 @@ const CurrentAttempt = z.strictObject({
   usedMs: z.number(),
   runningSinceMs: z.number().nullable(),
 });
-export type CurrentAttempt = z.infer<typeof CurrentAttempt>;
+export type CurrentExerciseAttempt = z.infer<typeof CurrentExerciseAttempt>;
 
 const Past = z.strictObject({
   exerciseId: z.string(),
-  ...CurrentAttempt.pick({ level: true, seed: true, startedMs: true, endedMs: true, outcome: true, lastWrong: true })
-    .shape,
+  ...CurrentExerciseAttempt.pick({
+    level: true,
+    seed: true,
+    startedMs: true,
+    endedMs: true,
+    outcome: true,
+    lastWrong: true,
+  }).shape,
   step: z.strictObject({ id: z.string(), title: Wording, sinceMs: z.number() }).nullable(),
   points: z.number(),
 });
@@ -68,22 +74,22 @@ const Past = z.strictObject({
 const ExerciseRecords = z.strictObject({
   version: z.literal(1),
   isFrozen: z.boolean(),
-  current: CurrentAttempt.nullable(),
+  current: CurrentExerciseAttempt.nullable(),
   past: z.array(Past),
 });
 export type ExerciseRecords = z.infer<typeof ExerciseRecords>;
 
 const MAX_PAST = 500;
 
-export function openRecords(dataFolder: string, report: (error: unknown) => void): StoredFile<ExerciseRecords> {
+export function openExerciseRecords(dataFolder: string, report: (error: unknown) => void): StoredFile<ExerciseRecords> {
   const initial: ExerciseRecords = { version: 1, isFrozen: false, current: null, past: [] };
   return storedFile({ path: join(dataFolder, 'school', 'attempts.json'), schema: ExerciseRecords, initial, report });
 }
 
-export function begin(
-  { file, level, seed }: Pick<CurrentAttempt, 'file' | 'level' | 'seed'>,
+export function beginExerciseAttempt(
+  { file, level, seed }: Pick<CurrentExerciseAttempt, 'file' | 'level' | 'seed'>,
   nowMs: number,
-): CurrentAttempt {
+): CurrentExerciseAttempt {
   return {
     file,
     level,
@@ -110,11 +116,11 @@ export function begin(
   };
 }
 
-export function stepOf({ file, held }: CurrentAttempt): ExerciseStep | undefined {
+export function currentExerciseStep({ file, held }: CurrentExerciseAttempt): ExerciseStep | undefined {
   return file.steps[held];
 }
 
-export function variantOf({ file: { variants }, seed }: Pick<CurrentAttempt, 'file' | 'seed'>) {
+export function pickExerciseVariant({ file: { variants }, seed }: Pick<CurrentExerciseAttempt, 'file' | 'seed'>) {
   // Only Linux can simulate a full disk.
   const possible = variants?.filter(
     ({ faults }) => PLATFORM === 'linux' || !faults.some((one) => 'fault' in one && one.fault === 'full-disk'),
@@ -122,41 +128,45 @@ export function variantOf({ file: { variants }, seed }: Pick<CurrentAttempt, 'fi
   return possible?.[seed % possible.length];
 }
 
-export function allowedMs({ file, extraMs }: CurrentAttempt): number {
+export function exerciseTimeLimitMs({ file, extraMs }: CurrentExerciseAttempt): number {
   return file.minutes * 60_000 + extraMs;
 }
 
-export function usedMs({ usedMs: before, runningSinceMs }: CurrentAttempt, nowMs: number): number {
+export function exerciseElapsedMs({ usedMs: before, runningSinceMs }: CurrentExerciseAttempt, nowMs: number): number {
   return before + Math.max(0, nowMs - (runningSinceMs ?? nowMs));
 }
 
-export function withClock(current: CurrentAttempt, isRunning: boolean, nowMs: number): CurrentAttempt {
-  return { ...current, usedMs: usedMs(current, nowMs), runningSinceMs: isRunning ? nowMs : null };
+export function withExerciseTimer(
+  current: CurrentExerciseAttempt,
+  isRunning: boolean,
+  nowMs: number,
+): CurrentExerciseAttempt {
+  return { ...current, usedMs: exerciseElapsedMs(current, nowMs), runningSinceMs: isRunning ? nowMs : null };
 }
 
-export function ended(
-  current: CurrentAttempt,
+export function endExerciseAttempt(
+  current: CurrentExerciseAttempt,
   outcome: Exclude<Attempt['outcome'], 'working'>,
   nowMs: number,
-): CurrentAttempt {
+): CurrentExerciseAttempt {
   if (current.outcome !== 'working') return current;
-  return { ...withClock(current, false, nowMs), outcome, endedMs: nowMs, preparedBy: null };
+  return { ...withExerciseTimer(current, false, nowMs), outcome, endedMs: nowMs, preparedBy: null };
 }
 
 /** The current attempt is left, and joins the past ones. */
-export function putAway(records: ExerciseRecords, nowMs: number): ExerciseRecords {
-  const current = records.current && ended(records.current, 'left', nowMs);
-  return { ...records, current: null, past: attemptsOf({ ...records, current }).slice(-MAX_PAST) };
+export function archiveExerciseAttempt(records: ExerciseRecords, nowMs: number): ExerciseRecords {
+  const current = records.current && endExerciseAttempt(records.current, 'left', nowMs);
+  return { ...records, current: null, past: listExerciseAttempts({ ...records, current }).slice(-MAX_PAST) };
 }
 
 /** Oldest first. A demo is nobody's attempt. */
-export function attemptsOf({ past, current }: Pick<ExerciseRecords, 'past' | 'current'>): Attempt[] {
-  return current === null || current.file.demo ? past : [...past, attemptOf(current)];
+export function listExerciseAttempts({ past, current }: Pick<ExerciseRecords, 'past' | 'current'>): Attempt[] {
+  return current === null || current.file.demo ? past : [...past, summariseExerciseAttempt(current)];
 }
 
-export function attemptOf(current: CurrentAttempt): Attempt {
+export function summariseExerciseAttempt(current: CurrentExerciseAttempt): Attempt {
   const { file, level, seed, startedMs, endedMs, outcome, lastWrong, places, stepSinceMs: sinceMs } = current;
-  const step = stepOf(current);
+  const step = currentExerciseStep(current);
   return {
     exerciseId: file.exercise,
     level,
@@ -173,7 +183,7 @@ export function attemptOf(current: CurrentAttempt): Attempt {
   };
 }
 
-function pointsOf({ file, held, givenUp, hints, missed, broken, byRobot }: CurrentAttempt): number {
+function pointsOf({ file, held, givenUp, hints, missed, broken, byRobot }: CurrentExerciseAttempt): number {
   if (file.demo || byRobot || broken !== null) return 0;
   const spent = Object.values(hints)
     .flat()
@@ -182,9 +192,10 @@ function pointsOf({ file, held, givenUp, hints, missed, broken, byRobot }: Curre
 }
 
 /** The next hint of the step. The first of an attempt is free once a third of the time is gone. */
-export function nextHintCosts(current: CurrentAttempt, nowMs: number): number | undefined {
-  const step = stepOf(current);
+export function nextHintCosts(current: CurrentExerciseAttempt, nowMs: number): number | undefined {
+  const step = currentExerciseStep(current);
   const hint = step?.hints?.[current.hints[step.id]?.length ?? 0];
-  const isFree = Object.keys(current.hints).length === 0 && usedMs(current, nowMs) >= allowedMs(current) / 3;
+  const isFree =
+    Object.keys(current.hints).length === 0 && exerciseElapsedMs(current, nowMs) >= exerciseTimeLimitMs(current) / 3;
   return hint && (isFree ? 0 : hint.costs);
 }

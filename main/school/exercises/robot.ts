@@ -2,25 +2,33 @@
 
 import type { SchoolState } from '../../../shared/model/school/exercise.ts';
 import { appError } from '../../kit/app-error.ts';
-import { perform } from './acts.ts';
-import { LOOK_EVERY_MS, type ExerciseAttempts } from './attempts.ts';
+import { performExerciseActions } from './acts.ts';
+import { EXERCISE_CHECK_INTERVAL_MS, type ExerciseAttempts } from './attempts.ts';
 import type { ExerciseSolution } from './format.ts';
-import type { Grounds } from './grounds.ts';
-import { variantOf, type CurrentAttempt } from './record.ts';
+import type { ExerciseEnvironment } from './grounds.ts';
+import { pickExerciseVariant, type CurrentExerciseAttempt } from './record.ts';
 
 /** Far more than any step needs on a slow machine. */
 const PATIENCE_MS = 120_000;
 
 /** Those that fit the variant of that seed. */
-export function solutionsFor(attempt: Pick<CurrentAttempt, 'file' | 'seed'>): readonly ExerciseSolution[] {
-  return attempt.file.solutions.filter(({ variant }) => variant === undefined || variant === variantOf(attempt)?.name);
+export function exerciseSolutionsFor(
+  attempt: Pick<CurrentExerciseAttempt, 'file' | 'seed'>,
+): readonly ExerciseSolution[] {
+  return attempt.file.solutions.filter(
+    ({ variant }) => variant === undefined || variant === pickExerciseVariant(attempt)?.name,
+  );
 }
 
 /** Resolves when the attempt has ended, or stands at the step at which the solution is meant to stop. */
-export async function solve(attempts: ExerciseAttempts, grounds: Grounds, name?: string): Promise<SchoolState> {
+export async function autoSolveExercise(
+  attempts: ExerciseAttempts,
+  grounds: ExerciseEnvironment,
+  name?: string,
+): Promise<SchoolState> {
   const { clock, signal } = grounds;
   const first = await attempts.underWay();
-  const fitting = solutionsFor(first);
+  const fitting = exerciseSolutionsFor(first);
   const solution = fitting.find((each) => (name === undefined ? each.passes : each.name === name));
   if (solution === undefined)
     throw appError('not_found', 'school.no-solution', { name, names: fitting.map((each) => each.name).join(', ') });
@@ -32,7 +40,11 @@ export async function solve(attempts: ExerciseAttempts, grounds: Grounds, name?:
 
   /** False where it did not come to that. */
   async function comesTo(holds: (steps: NonNullable<SchoolState['current']>['steps']) => boolean): Promise<boolean> {
-    for (const untilMs = clock.now() + PATIENCE_MS; clock.now() < untilMs; await clock.sleep(LOOK_EVERY_MS, signal)) {
+    for (
+      const untilMs = clock.now() + PATIENCE_MS;
+      clock.now() < untilMs;
+      await clock.sleep(EXERCISE_CHECK_INTERVAL_MS, signal)
+    ) {
       const state = await attempts.refresh();
       if (isOver(state)) return false;
       if (state.current!.phase === 'working' && holds(state.current!.steps)) return true;
@@ -50,7 +62,7 @@ export async function solve(attempts: ExerciseAttempts, grounds: Grounds, name?:
     if (!isDue) return attempts.refresh();
     const current = await attempts.underWay();
     if (!('answer' in action)) {
-      places = await perform([action], {
+      places = await performExerciseActions([action], {
         ...current,
         grounds,
         sinceMs: current.startedMs,

@@ -5,9 +5,9 @@ import type { Wording } from '../../../shared/text.ts';
 import { fillTemplate, toBilingualWording, type TemplateValues } from '../../runbook-files/wording.ts';
 import type { ExerciseStep } from './format.ts';
 import type { ExerciseVerdict } from './judge.ts';
-import { said } from './placeholders.ts';
-import { questionOf } from './questions.ts';
-import { allowedMs, attemptOf, nextHintCosts, type CurrentAttempt } from './record.ts';
+import { fillExerciseText } from './placeholders.ts';
+import { exerciseStepQuestion } from './questions.ts';
+import { exerciseTimeLimitMs, summariseExerciseAttempt, nextHintCosts, type CurrentExerciseAttempt } from './record.ts';
 
 /** What this console saw at its last look. It is not kept. */
 export interface ExerciseObservation {
@@ -19,26 +19,30 @@ export interface ExerciseObservation {
   readonly noLab?: Wording;
 }
 
-export function viewOf(current: CurrentAttempt, seen: ExerciseObservation, nowMs: number): AttemptView {
+export function exerciseAttemptView(
+  current: CurrentExerciseAttempt,
+  seen: ExerciseObservation,
+  nowMs: number,
+): AttemptView {
   const { file, places, outcome, preparedBy, usedMs, runningSinceMs } = current;
   const noLab = current.trouble ?? seen.noLab;
   const phase = outcome !== 'working' ? 'ended' : noLab ? 'no-lab' : preparedBy === null ? 'working' : 'preparing';
   return {
-    attempt: attemptOf(current),
+    attempt: summariseExerciseAttempt(current),
     title: toBilingualWording(file.title),
-    goal: said(file.goal, places),
+    goal: fillExerciseText(file.goal, places),
     phase,
     isDemo: file.demo === true,
     shape: file.lab?.shape ?? null,
-    allowedMs: allowedMs(current),
+    allowedMs: exerciseTimeLimitMs(current),
     usedMs,
     runningSinceMs,
     doing: (phase === 'no-lab' ? noLab : phase === 'preparing' ? seen.doing : null) ?? null,
     steps: file.steps.map((step, index) => stepView(step, index, current, seen, nowMs)),
     always: (file.always ?? []).map(({ id, title, say }): AlwaysView => {
-      const about = { title: said(title, places), wrong: null };
+      const about = { title: fillExerciseText(title, places), wrong: null };
       if (current.broken?.id === id)
-        return { ...about, status: 'broken', findings: current.broken.findings, wrong: said(say, places) };
+        return { ...about, status: 'broken', findings: current.broken.findings, wrong: fillExerciseText(say, places) };
       const verdict = seen.always?.[id];
       const holds = outcome === 'passed' || verdict?.holds === true;
       return { ...about, status: holds ? 'holds' : 'cannot-tell', findings: verdict?.findings ?? [] };
@@ -49,7 +53,7 @@ export function viewOf(current: CurrentAttempt, seen: ExerciseObservation, nowMs
 function stepView(
   step: ExerciseStep,
   index: number,
-  current: CurrentAttempt,
+  current: CurrentExerciseAttempt,
   seen: ExerciseObservation,
   nowMs: number,
 ): StepView {
@@ -62,19 +66,19 @@ function stepView(
   const isGuided = level === 'guided';
   return {
     id: step.id,
-    title: said(step.title, places),
+    title: fillExerciseText(step.title, places),
     mayGiveUp: current.file.timed === true && index === held && current.outcome === 'working',
     status: index < held ? behind : index > held ? 'later' : now?.holds === null ? 'cannot-tell' : 'not-yet',
-    how: isGuided && step.how !== undefined && index <= held ? said(step.how, places) : null,
+    how: isGuided && step.how !== undefined && index <= held ? fillExerciseText(step.how, places) : null,
     link: isGuided && step.open !== undefined && index <= held ? linkOf(step.open, places) : null,
-    question: questionOf(step, current),
+    question: exerciseStepQuestion(step, current),
     answer: result?.answer ?? null,
     findings,
     printed: result?.printed ?? '',
     wrong: (index === held ? current.barred : null) ?? now?.wrong ?? result?.wrong ?? null,
     hints: (step.hints ?? []).map(({ costs, ...hint }, number) => ({
       costs: taken[number] ?? (index === held && number === taken.length ? nextHintCosts(current, nowMs)! : costs),
-      words: number < taken.length ? said(hint, places) : null,
+      words: number < taken.length ? fillExerciseText(hint, places) : null,
     })),
   };
 }

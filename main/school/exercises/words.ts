@@ -4,4 +4,4 @@ import { wordingsOf } from '../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
-export const words = wordingsOf(en, ar);
+export const exerciseWords = wordingsOf(en, ar);

@@ -3,7 +3,7 @@
 import { candidateId } from '../../../shared/model/school/classroom.ts';
 import { oncePer } from '../../../shared/once-per.ts';
 import { createClassStore } from '../classroom/class-store.ts';
-import type { CandidateWork } from '../exam/candidate.ts';
+import type { ExamCandidateResults } from '../exam/candidate.ts';
 import type { SchoolEngine } from './school-engine.ts';
 import { schoolFoldersOf } from './folders.ts';
 
@@ -11,7 +11,7 @@ export const classStoreOf = oncePer((engine: SchoolEngine) =>
   createClassStore(schoolFoldersOf(engine).classes, engine.reportFile),
 );
 
-export async function traineesOf(engine: SchoolEngine): Promise<readonly CandidateWork[]> {
+export async function traineesOf(engine: SchoolEngine): Promise<readonly ExamCandidateResults[]> {
   return (await classStoreOf(engine).all()).flatMap((stored) =>
     stored.trainees.map(({ id, name, report: { exams, attempts } }) => ({
       id: candidateId(stored.id, id),

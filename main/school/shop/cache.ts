@@ -3,50 +3,51 @@
 
 import { Cluster } from 'ioredis';
 import { LRUCache } from 'lru-cache';
-import { IMPATIENT, PATIENT, type Shop } from './context.ts';
+import { FAIL_FAST_REDIS_OPTIONS, RETRY_FOREVER_REDIS_OPTIONS, type ShopContext } from './context.ts';
 
-export interface Page {
+export interface CachedShopPage {
   readonly json: string;
   /** The products whose prices it shows, each with the number of its price changes so far. */
   readonly editions: Readonly<Record<string, number>>;
   readonly changedMs?: number;
 }
 
-export interface Question {
+export interface ShopCacheLookup {
   readonly key: string;
   /** A change of any product of this category may change the answer. */
   readonly dependsOn?: string;
-  load(): Promise<Page>;
+  load(): Promise<CachedShopPage>;
 }
 
-export interface PriceChange {
+export interface ShopPriceChange {
   readonly productId: string;
   readonly category: string;
   readonly edition: number;
 }
 
 /** `untilMs`: null where it never expires. */
-type Entry = Page & { readonly dependsOn: string | undefined; readonly untilMs: number | null };
+type Entry = CachedShopPage & { readonly dependsOn: string | undefined; readonly untilMs: number | null };
 type Found = { readonly entry: Entry; readonly level: 'l1' | 'l2' | 'database' };
 
 const PREFIX = 'shop:cache:';
 const CHANNEL = 'shop:price-changes';
 const DAY_MS = 86_400_000;
 
-export type Cache = ReturnType<typeof openCache>;
+export type ShopCache = ReturnType<typeof openShopCache>;
 
-export function openCache(shop: Shop) {
+export function openShopCache(shop: ShopContext) {
   const { isOn, withoutRedis } = shop;
-  const redis = shop.connectRedis(IMPATIENT);
+  const redis = shop.connectRedis(FAIL_FAST_REDIS_OPTIONS);
   const memory = new LRUCache<string, Entry>({ max: 1000 });
   const accesses = new LRUCache<string, number>({ max: 10_000 });
   const loading = new Map<string, Promise<Entry>>();
   /** The newest edition of each product that this instance has heard of. It hears of all, so that it can count its stale answers. */
   const newest = new Map<string, number>();
-  const isStale = ({ editions }: Page) => Object.keys(editions).some((id) => editions[id]! < (newest.get(id) ?? 0));
+  const isStale = ({ editions }: CachedShopPage) =>
+    Object.keys(editions).some((id) => editions[id]! < (newest.get(id) ?? 0));
 
   /** Warming brings counters of its own: it is no question of a visitor. */
-  async function get(question: Question, counters = shop.counters): Promise<Found> {
+  async function get(question: ShopCacheLookup, counters = shop.counters): Promise<Found> {
     counters.asked += 1;
     accesses.set(question.key, (accesses.get(question.key) ?? 0) + 1);
     const found = await find(question, counters);
@@ -54,7 +55,7 @@ export function openCache(shop: Shop) {
     return found;
   }
 
-  async function find(question: Question, counters: Shop['counters']): Promise<Found> {
+  async function find(question: ShopCacheLookup, counters: ShopContext['counters']): Promise<Found> {
     const { key } = question;
     if (isOn('cache') && isOn('l1')) {
       counters.l1Asked += 1;
@@ -85,7 +86,7 @@ export function openCache(shop: Shop) {
     return { entry: await loading.get(key)!, level: 'database' };
   }
 
-  async function load({ key, dependsOn, load }: Question): Promise<Entry> {
+  async function load({ key, dependsOn, load }: ShopCacheLookup): Promise<Entry> {
     const page = await load();
     const ttlMs = ttlMsOf(key, page);
     const entry = { ...page, dependsOn, untilMs: ttlMs === null ? null : Date.now() + ttlMs };
@@ -105,7 +106,7 @@ export function openCache(shop: Shop) {
     return !(isOn(entry.dependsOn === undefined ? 'by-event' : 'by-dependency') && isStale(entry));
   }
 
-  function ttlMsOf(key: string, { changedMs = Date.now() }: Page): number | null {
+  function ttlMsOf(key: string, { changedMs = Date.now() }: CachedShopPage): number | null {
     if (!isOn('expiry')) return null;
     let ttlMs = shop.settings.ttlSeconds * 1000;
     if (isOn('dynamic-ttl') && (accesses.get(key) ?? 0) > 100) ttlMs *= 0.5;
@@ -113,7 +114,7 @@ export function openCache(shop: Shop) {
     return isOn('long-ttl') ? ttlMs * 100 : ttlMs;
   }
 
-  function heardOf({ productId, category, edition }: PriceChange, forgets: boolean): void {
+  function heardOf({ productId, category, edition }: ShopPriceChange, forgets: boolean): void {
     newest.set(productId, Math.max(edition, newest.get(productId) ?? 0));
     if (forgets && isOn('by-event')) memory.delete(`product:${productId}`);
     if (forgets && isOn('by-dependency'))
@@ -121,7 +122,7 @@ export function openCache(shop: Shop) {
   }
 
   /** Redis first: an instance that forgets its copy asks Redis next. A set names the dependent keys, because KEYS would block. */
-  async function changed(change: PriceChange): Promise<void> {
+  async function changed(change: ShopPriceChange): Promise<void> {
     const keys = isOn('by-event') ? [`product:${change.productId}`] : [];
     if (isOn('by-dependency'))
       keys.push(...((await redis.smembers(`${PREFIX}pages-of:${change.category}`).catch(withoutRedis)) ?? []));
@@ -130,8 +131,8 @@ export function openCache(shop: Shop) {
     await redis.publish(CHANNEL, JSON.stringify(change)).catch(withoutRedis);
   }
 
-  const subscriber = shop.connectRedis(PATIENT);
-  subscriber.on('message', (_, text: string) => heardOf(JSON.parse(text) as PriceChange, !isOn('l1-alone')));
+  const subscriber = shop.connectRedis(RETRY_FOREVER_REDIS_OPTIONS);
+  subscriber.on('message', (_, text: string) => heardOf(JSON.parse(text) as ShopPriceChange, !isOn('l1-alone')));
   subscriber.on('ready', () => {
     memory.clear(); // Redis keeps no message for those who were away
     subscriber.subscribe(CHANNEL).catch(withoutRedis);

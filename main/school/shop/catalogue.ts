@@ -4,8 +4,8 @@ import DataLoader from 'dataloader';
 import { Decimal128, type Document } from 'mongodb';
 import { NO_COUNTS } from '../../../shared/shop-figures.ts';
 import { SAMPLE_PRODUCT_CATEGORIES } from '../../lab/sample/sample-shape.ts';
-import type { Cache, Page, Question } from './cache.ts';
-import type { Shop } from './context.ts';
+import type { ShopCache, CachedShopPage, ShopCacheLookup } from './cache.ts';
+import type { ShopContext } from './context.ts';
 
 const PAGE_SIZE = 20;
 const MAX_UNPAGED = 1000;
@@ -34,29 +34,30 @@ const TEN_NUMBERED = [
   },
 ];
 
-export const refusal = (statusCode: number, code: string): Error => Object.assign(new Error(code), { statusCode });
+export const shopHttpError = (statusCode: number, code: string): Error =>
+  Object.assign(new Error(code), { statusCode });
 
-export type Catalogue = ReturnType<typeof openCatalogue>;
+export type ShopCatalogue = ReturnType<typeof openShopCatalogue>;
 
-export function openCatalogue({ database, isOn }: Shop, cache: Cache) {
+export function openShopCatalogue({ database, isOn }: ShopContext, cache: ShopCache) {
   const products = database.collection('products');
   const orders = database.collection('orders');
   const users = database.collection('users');
-  const editionsOf = (shown: readonly Document[]): Page['editions'] =>
+  const editionsOf = (shown: readonly Document[]): CachedShopPage['editions'] =>
     Object.fromEntries(shown.map(({ productId, edition = 0 }) => [productId, edition]));
 
-  const product = (productId: string): Question => ({
+  const product = (productId: string): ShopCacheLookup => ({
     key: `product:${productId}`,
     async load() {
       const found = await products.findOne({ productId }, { projection: { _id: 0 } });
-      if (found === null) throw refusal(404, 'no-such-product');
+      if (found === null) throw shopHttpError(404, 'no-such-product');
       const inOrders = [...latestOrders(2000), { $match: { 'items.productId': productId } }, { $count: 'count' }];
       const json = JSON.stringify({ ...found, orders: (await orders.aggregate(inOrders).next())?.['count'] ?? 0 });
       return { json, editions: editionsOf([found]), changedMs: Number(found['updatedAt']) };
     },
   });
 
-  function list(category: string, page: number): Question {
+  function list(category: string, page: number): ShopCacheLookup {
     const [isPaged, isShort] = [isOn('pagination'), isOn('projection')];
     return {
       key: `list:${category}:${isPaged ? page : 'all'}:${isShort ? 'short' : 'whole'}`,
@@ -76,7 +77,7 @@ export function openCatalogue({ database, isOn }: Shop, cache: Cache) {
   }
 
   /** The three best of each category. It adds up the latest orders, and joins 300 products. */
-  const bestsellers: Question = {
+  const bestsellers: ShopCacheLookup = {
     key: 'bestsellers',
     async load() {
       const join = { $lookup: { from: 'products', localField: '_id', foreignField: 'productId', as: 'product' } };
@@ -115,7 +116,7 @@ export function openCatalogue({ database, isOn }: Shop, cache: Cache) {
     const [who, unreadOnes] = [{ accountNumber: customerId }, { recipientId: customerId, isRead: false }];
     if (!isOn('pipeline')) {
       const user = await users.findOne(who);
-      if (user === null) throw refusal(404, 'no-such-customer');
+      if (user === null) throw shopHttpError(404, 'no-such-customer');
       const count = await orders.countDocuments({ customerId });
       const unread = await database.collection('notifications').countDocuments(unreadOnes);
       return { points: user['points'], orders: count, unread };
@@ -127,7 +128,7 @@ export function openCatalogue({ database, isOn }: Shop, cache: Cache) {
     const joins = [counted('orders', { customerId }), counted('notifications', unreadOnes)];
     const shape = { _id: 0, points: 1, orders: { $sum: '$orders.count' }, unread: { $sum: '$notifications.count' } };
     const summary = await users.aggregate([{ $match: who }, ...joins, { $project: shape }]).next();
-    if (summary === null) throw refusal(404, 'no-such-customer');
+    if (summary === null) throw shopHttpError(404, 'no-such-customer');
     return summary;
   }
 
@@ -141,7 +142,7 @@ export function openCatalogue({ database, isOn }: Shop, cache: Cache) {
       { $set, $inc: { edition: 1 } },
       { returnDocument: 'after' },
     );
-    if (now === null) throw refusal(404, 'no-such-product');
+    if (now === null) throw shopHttpError(404, 'no-such-product');
     await cache.changed({ productId, category: now['category'], edition: now['edition'] });
     return { productId, price };
   }

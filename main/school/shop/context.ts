@@ -20,16 +20,20 @@ export interface ShopConfig {
   readonly settings: ShopSettings;
 }
 
-export type Shop = ReturnType<typeof openShop>;
+export type ShopContext = ReturnType<typeof openShopContext>;
 
 type Manner = Pick<RedisOptions, 'enableOfflineQueue' | 'commandTimeout' | 'socketTimeout' | 'maxRetriesPerRequest'>;
 
 /** A cache that does not answer must not hold a request: the database is asked instead. */
-export const IMPATIENT: Manner = { enableOfflineQueue: false, commandTimeout: 1000, maxRetriesPerRequest: 0 };
+export const FAIL_FAST_REDIS_OPTIONS: Manner = {
+  enableOfflineQueue: false,
+  commandTimeout: 1000,
+  maxRetriesPerRequest: 0,
+};
 /** A worker and a subscriber have nobody waiting for them. They wait until Redis is back. */
-export const PATIENT: Manner = { enableOfflineQueue: true, maxRetriesPerRequest: null };
+export const RETRY_FOREVER_REDIS_OPTIONS: Manner = { enableOfflineQueue: true, maxRetriesPerRequest: null };
 
-export function openShop(config: ShopConfig) {
+export function openShopContext(config: ShopConfig) {
   const counters = { ...NO_COUNTS };
   // The driver finds a new primary and repeats a command once. A write that is repeated is applied once.
   const mongo = new MongoClient(config.mongoUrl, {

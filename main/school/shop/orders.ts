@@ -2,8 +2,8 @@
 
 import { Queue, Worker } from 'bullmq';
 import { Decimal128, ObjectId } from 'mongodb';
-import { refusal } from './catalogue.ts';
-import { IMPATIENT, PATIENT, type Shop } from './context.ts';
+import { shopHttpError } from './catalogue.ts';
+import { FAIL_FAST_REDIS_OPTIONS, RETRY_FOREVER_REDIS_OPTIONS, type ShopContext } from './context.ts';
 
 interface Wish {
   readonly customerId: string;
@@ -25,13 +25,13 @@ const IN_REDIS = { prefix: '{shop}', skipVersionCheck: true, skipWaitingForReady
 const priorityOf = (isVip: boolean, amount: number): number =>
   10 - (isVip ? 3 : 0) - (amount > 1000 ? 2 : amount > 500 ? 1 : 0);
 
-export type Orders = ReturnType<typeof openOrders>;
+export type ShopOrders = ReturnType<typeof openShopOrders>;
 
-export function openOrders(shop: Shop) {
+export function openShopOrders(shop: ShopContext) {
   const { database, counters, isOn, withoutRedis } = shop;
   const queue = new Queue<Receipt>('receipts', {
     ...IN_REDIS,
-    connection: shop.connectRedis(IMPATIENT),
+    connection: shop.connectRedis(FAIL_FAST_REDIS_OPTIONS),
     streams: { events: { maxLen: 100 } },
     defaultJobOptions: {
       attempts: 10,
@@ -42,7 +42,7 @@ export function openOrders(shop: Shop) {
   }).on('error', () => undefined); // a receipt that cannot be queued is counted where it is added
 
   let worker: Worker<Receipt> | undefined;
-  const connection = shop.connectRedis({ ...PATIENT, socketTimeout: 20_000 });
+  const connection = shop.connectRedis({ ...RETRY_FOREVER_REDIS_OPTIONS, socketTimeout: 20_000 });
   connection.once('ready', () => {
     // All instances together send 50 a second, as a mail service would allow. More orders than that make a queue.
     const limiter = { max: 5, duration: 100 };
@@ -68,7 +68,7 @@ export function openOrders(shop: Shop) {
       database.collection('products').findOne({ productId }),
       database.collection('users').findOne({ accountNumber: customerId }),
     ]);
-    if (product === null || user === null) throw refusal(404, product ? 'no-such-customer' : 'no-such-product');
+    if (product === null || user === null) throw shopHttpError(404, product ? 'no-such-customer' : 'no-such-product');
     const { price, storeId } = product;
     const [_id, amount, isVip] = [new ObjectId(), Number(price) * quantity, user['points'] > VIP_POINTS];
     const id = _id.toHexString();

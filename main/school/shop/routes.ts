@@ -6,10 +6,10 @@ import etag from '@fastify/etag';
 import type { FastifyInstance, FastifyReply } from 'fastify';
 import { RateLimiterMemory, RateLimiterRedis, RateLimiterRes } from 'rate-limiter-flexible';
 import { z } from 'zod';
-import type { Cache, Question } from './cache.ts';
-import { refusal, type Catalogue } from './catalogue.ts';
-import type { Shop } from './context.ts';
-import type { Orders } from './orders.ts';
+import type { ShopCache, ShopCacheLookup } from './cache.ts';
+import { shopHttpError, type ShopCatalogue } from './catalogue.ts';
+import type { ShopContext } from './context.ts';
+import type { ShopOrders } from './orders.ts';
 
 const SEARCHES = { points: 50, duration: 1 };
 
@@ -21,7 +21,13 @@ const Search = z.object({ for: Name });
 const Price = z.object({ price: z.number().positive().max(1e6) });
 const Wish = z.object({ customerId: Name, productId: Name, quantity: z.int().min(1).max(100) });
 
-export async function serveApi(app: FastifyInstance, shop: Shop, cache: Cache, catalogue: Catalogue, orders: Orders) {
+export async function registerShopRoutes(
+  app: FastifyInstance,
+  shop: ShopContext,
+  cache: ShopCache,
+  catalogue: ShopCatalogue,
+  orders: ShopOrders,
+) {
   const { isOn } = shop;
 
   // ETag and compression. Both plugins stay loaded, so that a switch works while requests run.
@@ -52,10 +58,10 @@ export async function serveApi(app: FastifyInstance, shop: Shop, cache: Cache, c
   async function limit(visitor: string): Promise<void> {
     const most = SEARCHES.points * (isOn('adaptive-limit') && busy > shop.settings.busyAbove ? 0.7 : 1);
     const used: unknown = await limiter.consume(visitor).catch((over: unknown) => over);
-    if (used instanceof RateLimiterRes && used.consumedPoints > most) throw refusal(429, 'too-many-searches');
+    if (used instanceof RateLimiterRes && used.consumedPoints > most) throw shopHttpError(429, 'too-many-searches');
   }
 
-  async function cached(reply: FastifyReply, question: Question): Promise<string> {
+  async function cached(reply: FastifyReply, question: ShopCacheLookup): Promise<string> {
     const { entry, level } = await cache.get(question);
     reply.type('application/json').header('x-cache-level', level);
     return entry.json;

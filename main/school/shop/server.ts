@@ -5,17 +5,17 @@ import { readFileSync } from 'node:fs';
 import fastify from 'fastify';
 import { z } from 'zod';
 import { BROKEN_SHOP_VERSION, type ShopHealth, type ShopSettings } from '../../../shared/model/school/shop.ts';
-import { openCache } from './cache.ts';
-import { openCatalogue, refusal } from './catalogue.ts';
-import { openShop, type ShopConfig } from './context.ts';
-import { openOrders } from './orders.ts';
-import { serveApi } from './routes.ts';
+import { openShopCache } from './cache.ts';
+import { openShopCatalogue, shopHttpError } from './catalogue.ts';
+import { openShopContext, type ShopConfig } from './context.ts';
+import { openShopOrders } from './orders.ts';
+import { registerShopRoutes } from './routes.ts';
 
-const shop = openShop(JSON.parse(readFileSync(process.argv[2]!, 'utf8')) as ShopConfig);
+const shop = openShopContext(JSON.parse(readFileSync(process.argv[2]!, 'utf8')) as ShopConfig);
 const { config, counters, isOn } = shop;
-const cache = openCache(shop);
-const catalogue = openCatalogue(shop, cache);
-const orders = openOrders(shop);
+const cache = openShopCache(shop);
+const catalogue = openShopCatalogue(shop, cache);
+const orders = openShopOrders(shop);
 const app = fastify({ return503OnClosing: false, bodyLimit: 10_000 });
 
 // Counting. A request that its client gave up on closes, too.
@@ -37,7 +37,7 @@ app.addHook('onRequest', async ({ url, socket }, reply) => {
     if (reply.statusCode === 429) counters.refused += 1;
     if (reply.statusCode === 304) counters.notModified += 1;
   });
-  if (isApi && !(await isMigrated())) throw refusal(500, 'collection-coupons-missing');
+  if (isApi && !(await isMigrated())) throw shopHttpError(500, 'collection-coupons-missing');
 });
 
 /** Version 2 needs a collection that a migration should have made. */
@@ -55,7 +55,7 @@ app.setErrorHandler((error: Error & { statusCode?: number }, _, reply) => {
   return reply.code(status).send({ error: error.message });
 });
 
-await serveApi(app, shop, cache, catalogue, orders);
+await registerShopRoutes(app, shop, cache, catalogue, orders);
 
 const uses: ShopHealth['uses'] = {
   mongo: shop.mongo.options.replicaSet === undefined ? 'standalone' : 'replica-set',

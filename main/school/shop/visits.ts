@@ -9,14 +9,14 @@ import {
   sampleProductId,
 } from '../../lab/sample/sample-shape.ts';
 
-export interface Visit {
+export interface ShopVisit {
   readonly method: 'GET' | 'POST' | 'PUT';
   readonly path: string;
   /** To be sent as JSON. */
   readonly body?: object;
 }
 
-export interface VisitOptions {
+export interface ShopVisitOptions {
   readonly mix: ShopMix;
   readonly seed: number;
   /** The size of the lab's sample. */
@@ -46,14 +46,19 @@ const MIXES: Readonly<Record<ShopMix, Readonly<Partial<Record<Kind, number>>>>> 
 };
 
 /** Each call of the result gives the next request. */
-export function shopVisits({ mix, seed, documents, skew = USUAL_SKEW }: VisitOptions): () => Visit {
+export function createShopVisitGenerator({
+  mix,
+  seed,
+  documents,
+  skew = USUAL_SKEW,
+}: ShopVisitOptions): () => ShopVisit {
   const dice = createSeededRandom(seed);
   const { products, users } = sampleDocumentCounts(documents);
   const rank = zipf(products, skew, dice);
   const product = (): string => sampleProductId(rank());
   const regular = (): string => sampleCustomerId(dice.skewed(users));
-  const get = (path: string): Visit => ({ method: 'GET', path });
-  const visits: Record<Kind, () => Visit> = {
+  const get = (path: string): ShopVisit => ({ method: 'GET', path });
+  const visits: Record<Kind, () => ShopVisit> = {
     product: () => get(`/api/products/${product()}`),
     // From the other end of the catalogue, which new prices hardly ever reach.
     classic: () => get(`/api/products/${sampleProductId(products - 1 - rank())}`),

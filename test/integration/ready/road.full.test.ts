@@ -6,7 +6,7 @@ import { after, test } from 'node:test';
 import { ObjectId } from 'mongodb';
 import { startMongod } from '../../../main/lab/servers/mongod.ts';
 import { createSimulatedBrowser } from '../../../main/load/browser.ts';
-import { shopVisits } from '../../../main/school/shop/visits.ts';
+import { createShopVisitGenerator } from '../../../main/school/shop/visits.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { CLASS_LAB_PROFILE as profileId } from '../../../shared/model/school/class-lab.ts';
@@ -42,7 +42,7 @@ test('one MongoDB becomes a set and one Redis a cluster, and no order fails or i
 
   const { visit, close } = createSimulatedBrowser(lab.state.get().state.shop!.url, { timeoutMs: 3 * PATIENCE_MS });
   lifetime.add(close);
-  const next = shopVisits({ mix: 'checkout', seed: 1, documents: TINY_SAMPLE.documents });
+  const next = createShopVisitGenerator({ mix: 'checkout', seed: 1, documents: TINY_SAMPLE.documents });
   const orders: Promise<ObjectId | Error>[] = [];
   const idOf = ({ body }: { readonly body: Buffer }) => new ObjectId((JSON.parse(String(body)) as { id: string }).id);
   const ordering = setInterval(() => orders.push(visit(next()).then(idOf, (error: Error) => error)), 250);

@@ -5,7 +5,7 @@ import { readdir } from 'node:fs/promises';
 import { after, test } from 'node:test';
 import { Redis } from 'ioredis';
 import { readSupervisorRecord } from '../../../main/lab/supervisor/record.ts';
-import { runningFolder } from '../../../main/school/class-lab/class-folder.ts';
+import { runningLabFolder } from '../../../main/school/class-lab/class-folder.ts';
 import { openClassLab } from '../../../main/school/class-lab/class-lab.ts';
 import { localiseError } from '../../../main/kit/app-error.ts';
 import { isProcessAlive } from '../../../main/kit/process/process-identity.ts';
@@ -127,7 +127,7 @@ test('its clients find an acknowledged write that is missing, and do not guess w
 });
 
 test('a killed supervisor leaves no server, and the next one ends with its last console', async () => {
-  const killed = (await readSupervisorRecord(runningFolder(lab.folder)))!;
+  const killed = (await readSupervisorRecord(runningLabFolder(lab.folder)))!;
   process.kill(killed.keeper.pid, 'SIGKILL');
   await waitFor(() => now().status === 'off');
   if (process.platform === 'linux') await waitFor(() => !killed.servers.some(isProcessAlive));
@@ -136,7 +136,7 @@ test('a killed supervisor leaves no server, and the next one ends with its last 
   const last = await openClassLab({ paths: lab.paths, folder: lab.folder, lifetime: own, report: assert.ifError });
   await last.build('sentinel', { freePorts: true, size: TINY_SAMPLE });
   assert.equal((await lab.look()).status, 'ready', 'to look is not to hold');
-  const { keeper: supervisor, servers } = (await readSupervisorRecord(runningFolder(lab.folder)))!;
+  const { keeper: supervisor, servers } = (await readSupervisorRecord(runningLabFolder(lab.folder)))!;
   await own.dispose();
   await waitFor(() => ![supervisor, ...servers, ...killed.servers].some(isProcessAlive));
   assert.deepEqual(await readdir(lab.folder), ['snapshots']);

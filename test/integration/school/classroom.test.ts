@@ -13,10 +13,10 @@ import { createFileLog } from '../../../main/kit/log.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
-import { newIdentity } from '../../../main/school/classroom/certificate.ts';
-import { ask, listen } from '../../../main/school/classroom/transport.ts';
-import { newSigningKey, signMessage, type TraineeMessage } from '../../../main/school/classroom/messages.ts';
-import { parseToken, tokenText } from '../../../main/school/classroom/token.ts';
+import { createSelfSignedTlsIdentity } from '../../../main/school/classroom/certificate.ts';
+import { sendToTrainer, listenForTrainees } from '../../../main/school/classroom/transport.ts';
+import { newSigningKey, signTraineeMessage, type TraineeMessage } from '../../../main/school/classroom/messages.ts';
+import { parseClassroomToken, formatClassroomToken } from '../../../main/school/classroom/token.ts';
 import type { TrainerOrder } from '../../../shared/contract/school/classroom.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { solutionsOf } from '../../fixtures/school/code-solutions.ts';
@@ -57,10 +57,12 @@ describe('a class', () => {
   }
   /** What a program of somebody who has the token could send. */
   async function forge(message: Partial<TraineeMessage>, change = (sealed: object) => sealed): Promise<unknown> {
-    const { mark, secret } = parseToken(token);
+    const { mark, secret } = parseClassroomToken(token);
     const report = { signal: null, attempts: [], exams: [], refused: null };
     const whole = { kind: 'join', mark, secret, name: 'Forger', sentMs: 1, lastOrder: 0, report, ...message } as const;
-    return JSON.parse(await ask(parseToken(token), change(signMessage(whole, newSigningKey()))));
+    return JSON.parse(
+      await sendToTrainer(parseClassroomToken(token), change(signTraineeMessage(whole, newSigningKey()))),
+    );
   }
 
   before(async () => {
@@ -76,7 +78,10 @@ describe('a class', () => {
   it('is joined with its token, also typed carelessly, and with no other', async () => {
     const join = (typed: string, name = 'Desk A') => deskA.call('classroom.join', { token: typed, name });
     await assert.rejects(join('hello'), { code: 'bad_request' });
-    await assert.rejects(join(tokenText({ ...parseToken(token), secret: '22222222' })), /does not match/);
+    await assert.rejects(
+      join(formatClassroomToken({ ...parseClassroomToken(token), secret: '22222222' })),
+      /does not match/,
+    );
     assert.deepEqual((await board()).trainees, []);
     assert.equal(
       (await join(` ${token.toLowerCase().replaceAll('-', ' ').replaceAll('0', 'o')} `)).className,
@@ -166,15 +171,15 @@ describe('a class', () => {
 
     const overheard: string[] = [];
     const answer = async (line: string) => ({ lines: overheard.push(line) });
-    const impostor = await listen({
-      identity: newIdentity(),
+    const impostor = await listenForTrainees({
+      identity: createSelfSignedTlsIdentity(),
       address: '127.0.0.1',
       port: 0,
       answer,
       report: assert.ifError,
     });
     lifetime.add(impostor.close);
-    const misled = tokenText({ ...parseToken(token), port: impostor.port });
+    const misled = formatClassroomToken({ ...parseClassroomToken(token), port: impostor.port });
     await assert.rejects(deskA.call('classroom.join', { token: misled, name: 'Desk A' }), /does not match/);
     assert.deepEqual(overheard, []);
 
@@ -231,7 +236,9 @@ describe('a class', () => {
     assert.equal((await school(deskB)).isFrozen, false);
 
     await trainer.call('classroom.delete', { classId });
-    await assert.rejects(once(connect(parseToken(token).port, '127.0.0.1'), 'connect'), { code: 'ECONNREFUSED' });
+    await assert.rejects(once(connect(parseClassroomToken(token).port, '127.0.0.1'), 'connect'), {
+      code: 'ECONNREFUSED',
+    });
     await trainer.dispose();
     const left = await readdir(join(folder, 'trainer'), { recursive: true, withFileTypes: true });
     for (const { parentPath, name } of left.filter((entry) => entry.isFile()))

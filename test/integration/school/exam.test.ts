@@ -7,9 +7,9 @@ import { join } from 'node:path';
 import { after, test } from 'node:test';
 import { getDocument } from 'pdfjs-dist/legacy/build/pdf.mjs';
 import { systemClock } from '../../../main/kit/system-clock.ts';
-import { readQuestions } from '../../../main/school/exam/questions.ts';
-import { createSittings } from '../../../main/school/exam/sittings.ts';
-import { openRecords } from '../../../main/school/exercises/record.ts';
+import { readExamQuestions } from '../../../main/school/exam/questions.ts';
+import { createExamSittings } from '../../../main/school/exam/sittings.ts';
+import { openExerciseRecords } from '../../../main/school/exercises/record.ts';
 import type { Certificate } from '../../../shared/model/school/certificate.ts';
 import { environmentOf } from '../../fixtures/processes/command-line.ts';
 import { commandRunner } from '../../fixtures/processes/command-runner.ts';
@@ -30,8 +30,12 @@ async function json<Result>(...words: string[]): Promise<Result> {
 
 test('two consoles share one sitting, and its result states its uncertainty', async () => {
   await json('exam', 'start', '--seed', '5');
-  const page = createSittings({ path: join(data, 'school', 'exam.json'), clock: systemClock, report: assert.ifError });
-  const all = await readQuestions();
+  const page = createExamSittings({
+    path: join(data, 'school', 'exam.json'),
+    clock: systemClock,
+    report: assert.ifError,
+  });
+  const all = await readExamQuestions();
   for (const { number, stem, options } of (await page.state()).sitting!.questions.slice(0, 36)) {
     const right = all.find((each) => each.stem.en === stem.en)!.options.find(({ isRight }) => isRight)!;
     const chosen = options.findIndex(({ en }) => en === right.words.en);
@@ -50,7 +54,7 @@ test('the certificate waits for the practical, and prints what it signs', async 
   const early = await marsad(issue);
   assert.deepEqual([early.code, /practical is not done/.test(early.stderr)], [3, true]);
   const attempt = { exerciseId: 'practical', level: 'alone', outcome: 'left', points: 80 } as const;
-  await openRecords(data, assert.ifError).change((records) => ({
+  await openExerciseRecords(data, assert.ifError).change((records) => ({
     ...records,
     past: [{ ...attempt, seed: 1, startedMs: 1, endedMs: 2, lastWrong: null, step: null }],
   }));

@@ -7,9 +7,9 @@ import { MongoClient } from 'mongodb';
 import type { App } from '../../../main/app.ts';
 import { quoteShellArg } from '../../../main/kit/process/shell-words.ts';
 import { findPrometheusPrograms } from '../../../main/lab/servers/monitoring.ts';
-import { exampleOf } from '../../../main/school/course/examples/example.ts';
-import { runExample } from '../../../main/school/course/examples/run-example.ts';
-import { ExampleFile } from '../../../main/school/course/format.ts';
+import { buildLessonExample } from '../../../main/school/course/examples/example.ts';
+import { runLessonExample } from '../../../main/school/course/examples/run-example.ts';
+import { LessonExampleFile } from '../../../main/school/course/format.ts';
 import { readLesson } from '../../../main/school/course/sessions.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { CLASS_LAB_PROFILE } from '../../../shared/model/school/class-lab.ts';
@@ -35,13 +35,17 @@ before(async () => {
 after(() => lifetime.dispose());
 
 const run = (written: object, signal?: AbortSignal) =>
-  runExample(exampleOf('trial', ExampleFile.parse(written), 'platform'), lab.state.get().state, signal);
+  runLessonExample(
+    buildLessonExample('trial', LessonExampleFile.parse(written), 'platform'),
+    lab.state.get().state,
+    signal,
+  );
 
 for (const [session, own = []] of Object.entries(Object.groupBy(quick, ({ name }) => name[0]!)))
   test(`the examples of session ${session} answer as the lesson says`, async () => {
     const wrong: string[] = [];
     for (const example of own) {
-      const { answer, unmet } = await runExample(example, lab.state.get().state);
+      const { answer, unmet } = await runLessonExample(example, lab.state.get().state);
       if (unmet.length > 0) wrong.push(`${example.name} does not meet ${unmet.join(' ')}:\n${answer}`);
     }
     assert.deepEqual(wrong, []);

@@ -9,7 +9,7 @@ import { createFileLog } from '../../../main/kit/log.ts';
 import { createNodeHost } from '../../../main/kit/node-host.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { waitForStreamState } from '../../../main/kit/within-time.ts';
-import { runCode } from '../../../main/school/coding/run-code.ts';
+import { runCodingTest } from '../../../main/school/coding/run-code.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { CODE_TEST_NAMES } from '../../../shared/model/school/coding.ts';
 import { failedCases, solutionsOf } from '../../fixtures/school/code-solutions.ts';
@@ -26,7 +26,7 @@ export const prove: Prove = async () => {
     for (const { name, code, fails } of solutionsOf(test)) {
       const bad: number[] = [];
       for (const seed of Array.from({ length: SEEDS }, () => randomInt(2 ** 31))) {
-        const verdict = await runCode({ test, code, seed, limitMs: PATIENCE_MS });
+        const verdict = await runCodingTest({ test, code, seed, limitMs: PATIENCE_MS });
         if (failedCases(verdict).join() !== fails.join()) bad.push(seed);
       }
       wrong += bad.length;

@@ -1,12 +1,12 @@
 // Proof: every seed gives three fair sittings, and no single changed byte leaves a certificate valid. It needs no server.
 
 import { generateKeyPairSync, sign } from 'node:crypto';
-import { candidateOf } from '../../../main/school/exam/candidate.ts';
+import { gradeExamCandidate } from '../../../main/school/exam/candidate.ts';
 import { certificatePdf } from '../../../main/school/exam/certificate/certificate-pdf.ts';
-import { certificateOf } from '../../../main/school/exam/certificate/certificate.ts';
-import { checkSeal, sealed } from '../../../main/school/exam/certificate/seal.ts';
-import { drawQuestions } from '../../../main/school/exam/draw.ts';
-import { readQuestions } from '../../../main/school/exam/questions.ts';
+import { buildCourseCertificate } from '../../../main/school/exam/certificate/certificate.ts';
+import { verifyPdfSignature, signCertificatePdf } from '../../../main/school/exam/certificate/seal.ts';
+import { pickExamQuestions } from '../../../main/school/exam/draw.ts';
+import { readExamQuestions } from '../../../main/school/exam/questions.ts';
 import { DRAWN } from '../../../shared/model/school/exam.ts';
 import { TOPICS } from '../../../shared/model/school/questions.ts';
 import type { Prove } from '../proof.ts';
@@ -31,11 +31,11 @@ export const prove: Prove = async () => {
 };
 
 async function unfairSeeds(): Promise<number> {
-  const all = await readQuestions();
+  const all = await readExamQuestions();
   return Array.from({ length: SEEDS }, (_, seed) => seed).filter((seed) => {
     const asked: string[] = [];
     for (let sitting = 0; sitting < 3; sitting += 1) {
-      const drawn = drawQuestions(all, seed, asked);
+      const drawn = pickExamQuestions(all, seed, asked);
       if (TOPICS.some((topic) => drawn.filter((each) => each.topic === topic).length !== DRAWN[topic])) return true;
       asked.push(...drawn.map(({ id }) => id));
     }
@@ -48,14 +48,14 @@ async function changedCertificates(): Promise<{ tried: number; missed: number; i
   const publicKey = pair.publicKey.export({ format: 'der', type: 'spki' }).toString('base64');
   const attempts = [{ exerciseId: 'practical', level: 'alone', endedMs: 1, points: 100 }] as const;
   const marks = { code: 24, documentation: 16, presentation: 8 };
-  const candidate = candidateOf({ id: 'own', name: null, exams: [{ right: 41, asked: 50 }], attempts }, marks);
+  const candidate = gradeExamCandidate({ id: 'own', name: null, exams: [{ right: 41, asked: 50 }], attempts }, marks);
   const order = { name: 'المتدرّب', trainer: 'Trainer', practicalDecides: false, fingerprint: 'SHA256:', nowMs: 0 };
-  const certificate = certificateOf(candidate, order);
-  const file = await sealed(await certificatePdf(certificate, 'en', 0), certificate, async (bytes) => ({
+  const certificate = buildCourseCertificate(candidate, order);
+  const file = await signCertificatePdf(await certificatePdf(certificate, 'en', 0), certificate, async (bytes) => ({
     publicKey,
     signature: sign(null, bytes, pair.privateKey).toString('base64'),
   }));
-  const passes = (bytes: Buffer): boolean => checkSeal(bytes, [publicKey]).verdict === 'valid';
+  const passes = (bytes: Buffer): boolean => verifyPdfSignature(bytes, [publicKey]).verdict === 'valid';
   const sealAt = file.indexOf('%marsad-certificate');
   const places = [...file.keys()].filter((at) => at >= sealAt || at % EVERY_BYTES === 0);
   const missed = places.filter((at) => passes(Buffer.from(file).fill(file[at]! ^ 1, at, at + 1)));

@@ -2,7 +2,7 @@
 // trainee may press them. Where MARSAD_MONGOSH names the real mongosh, it must print what Marsad's stand-in prints.
 // `--only examples/^2/` takes those of session 2.
 
-import { inShell } from '../../../main/school/course/examples/programs.ts';
+import { runShellExample } from '../../../main/school/course/examples/programs.ts';
 import { quoteShellArg } from '../../../main/kit/process/shell-words.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import { withAddresses, type ExampleRun } from '../../../shared/model/school/lesson.ts';
@@ -63,7 +63,7 @@ async function compareWithMongosh(
   const PROMPT = /\S+ \[[\w: ]+] \w+> /;
   const quiet = `mkdir -p .mongodb/mongosh; echo '{"enableTelemetry":false,"updateURL":""}' > .mongodb/mongosh/config`;
   const real = (code: string) =>
-    inShell(
+    runShellExample(
       `${quiet}; ${heading.replace('mongosh', quoteShellArg(MONGOSH!))} --quiet < typed`,
       AbortSignal.timeout(300_000),
       {

@@ -2,7 +2,7 @@
 // stays hidden, is told afterwards, and leaves a lab in which every server has a role again.
 
 import assert from 'node:assert/strict';
-import { SCENARIOS } from '../../../main/school/class-lab/faults/scenarios.ts';
+import { FAULT_SCENARIOS } from '../../../main/school/class-lab/faults/scenarios.ts';
 import { Lifetime } from '../../../shared/lifetime.ts';
 import type { ShapeName } from '../../../shared/model/school/class-lab.ts';
 import { FAULT_NAMES, SCENARIO_IDS, type ScenarioId } from '../../../shared/model/school/faults.ts';
@@ -38,7 +38,7 @@ const TRIES: readonly Try[] = [
     },
   })),
   ...SCENARIO_IDS.flatMap((id) =>
-    SCENARIOS[id].variants.map((_, seed): Try => ({
+    FAULT_SCENARIOS[id].variants.map((_, seed): Try => ({
       name: `scenario ${id} ${seed}`,
       shape: SCENARIO_SHAPES[id],
       run: (bench) => tryScenario(bench, id, seed),
@@ -74,7 +74,7 @@ export const prove: Prove = async (_, { only = '' } = {}) => {
 };
 
 async function tryScenario({ lab, app }: Bench, id: ScenarioId, seed: number): Promise<string> {
-  const { steps } = SCENARIOS[id].variants[seed]!;
+  const { steps } = FAULT_SCENARIOS[id].variants[seed]!;
   const roles = ['redis-primary', 'redis-replica', 'mongo-primary', 'mongo-secondary'] as const;
   const counts = async () =>
     (await Promise.all(roles.map(async (role) => (await lab.call('servers', 'withRole', role)).length))).join();

@@ -4,10 +4,10 @@ import assert from 'node:assert/strict';
 import { Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import type { LabPlatform, ServerRole } from '../../../main/school/class-lab/platform.ts';
-import { createServerPool } from '../../../main/school/class-lab/servers/server-pool.ts';
-import { choosePorts } from '../../../main/school/class-lab/servers/ports.ts';
-import { startPlatform } from '../../../main/school/class-lab/servers/start-platform.ts';
-import { LAB_SHAPES } from '../../../main/school/class-lab/shapes.ts';
+import { createLabServerPool } from '../../../main/school/class-lab/servers/server-pool.ts';
+import { chooseClassLabPorts } from '../../../main/school/class-lab/servers/ports.ts';
+import { startLabPlatform } from '../../../main/school/class-lab/servers/start-platform.ts';
+import { CLASS_LAB_TOPOLOGIES } from '../../../main/school/class-lab/shapes.ts';
 import { findProgram } from '../../../main/lab/programs/programs.ts';
 import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { ShapeName } from '../../../shared/model/school/class-lab.ts';
@@ -21,16 +21,16 @@ export const secondsSince = (beganMs: number): string => `${((performance.now() 
 
 /** In this process, without a supervisor: the trial holds the Platform itself. */
 async function platformOf(name: ShapeName, lifetime: Lifetime, folder: string): Promise<LabPlatform> {
-  const shape = { ...LAB_SHAPES[name], size: TINY_SAMPLE };
-  const pool = createServerPool({
+  const shape = { ...CLASS_LAB_TOPOLOGIES[name], size: TINY_SAMPLE };
+  const pool = createLabServerPool({
     shape,
     folder,
     lifetime,
-    ports: await choosePorts(shape, {}, true),
+    ports: await chooseClassLabPorts(shape, {}, true),
     onSpawn: () => {},
   });
   const programs = { redis: (await findProgram('redis-server')).path, mongod: (await findProgram('mongod')).path };
-  const { platform } = await startPlatform({
+  const { platform } = await startLabPlatform({
     pool,
     programs,
     lifetime,

@@ -11,8 +11,8 @@ import { Lifetime } from '../../../shared/lifetime.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { CLASS_LAB_PROFILE, SHAPE_NAMES, type ShapeName } from '../../../shared/model/school/class-lab.ts';
 import { readSupervisorRecord } from '../../../main/lab/supervisor/record.ts';
-import { runningFolder } from '../../../main/school/class-lab/class-folder.ts';
-import { SET_NAME } from '../../../main/school/class-lab/shapes.ts';
+import { runningLabFolder } from '../../../main/school/class-lab/class-folder.ts';
+import { LAB_REPLICA_SET_NAME } from '../../../main/school/class-lab/shapes.ts';
 import { boardOfClassLab, consoleBeside, testClassLab, type TestClassLab } from '../../fixtures/class-lab.ts';
 import { runRunbook } from '../../fixtures/console.ts';
 import { waitFor } from '../../fixtures/wait-for.ts';
@@ -100,7 +100,10 @@ const TRIALS: Readonly<Record<string, Trial>> = {
       await boardOfClassLab(app, ({ redis }) => assert.equal(redis?.slotsAssigned, 0));
       const nodes = addresses(...[1, 2, 3, 4, 5, 6].map((number) => `redis-${number}`));
       await run('redis.create-cluster', { servers: nodes.join(',') });
-      await run('mongo.initiate', { name: SET_NAME, servers: addresses('mongo-1', 'mongo-2', 'mongo-3').join(',') });
+      await run('mongo.initiate', {
+        name: LAB_REPLICA_SET_NAME,
+        servers: addresses('mongo-1', 'mongo-2', 'mongo-3').join(','),
+      });
       await reads(`${CLUSTER} ${SET}`);
     };
     const built = await timed(lab.build('empty'));
@@ -155,7 +158,7 @@ const TRIALS: Readonly<Record<string, Trial>> = {
   async 'kill -9'(lifetime, folder) {
     const { lab } = await open(lifetime, folder);
     const { servers } = await lab.build('minimal');
-    process.kill((await readSupervisorRecord(runningFolder(lab.folder)))!.keeper.pid, 'SIGKILL');
+    process.kill((await readSupervisorRecord(runningLabFolder(lab.folder)))!.keeper.pid, 'SIGKILL');
     await waitFor(() => lab.state.get().state.status === 'off');
     if (process.platform !== 'linux') await lab.stop(); // only Linux ends a child with its parent
     await waitFor(() => servers.every(({ pid }) => processCommandLine(pid) === ''));

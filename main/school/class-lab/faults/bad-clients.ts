@@ -3,17 +3,23 @@
 import { setTimeout as delay } from 'node:timers/promises';
 import type { Document, MongoClient } from 'mongodb';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
-import { onMongo, onRedis } from '../servers/roles.ts';
-import { patiently, type MakeFaultOn, type FaultContext } from './fault.ts';
+import { withLabMongoClient, withLabRedisClient } from '../servers/roles.ts';
+import { retryUntilServersReady, type ServerFaultInjector, type FaultInjectionContext } from './fault.ts';
 import { faultWords } from './fault-words.ts';
-import { changeSettings, heldRedis, infoField, ownTag, removeKeys } from './redis-tools.ts';
+import {
+  setRedisConfigWithUndo,
+  redisClientForFault,
+  readRedisInfoField,
+  findHashTagForNode,
+  removeKeys,
+} from './redis-tools.ts';
 
 const READER = 'banner-widget';
 const REPORT = 'nightly-report';
 const LEAKER = 'leaky-worker';
 
 /** Works until the fault ends or the work fails. Returns whether that has happened. */
-function keepDoing({ lifetime }: FaultContext, pauseMs: number, work: () => Promise<unknown>): () => boolean {
+function keepDoing({ lifetime }: FaultInjectionContext, pauseMs: number, work: () => Promise<unknown>): () => boolean {
   let isOver = false;
   const loop = async (): Promise<void> => {
     while (!lifetime.ended) {
@@ -30,9 +36,9 @@ const BANNER_BYTES = 4000;
 const READS = 150;
 const READ_EVERY_MS = 50;
 
-export const hotKey: MakeFaultOn = async (context, server) => {
-  const redis = heldRedis(context, server);
-  const key = `banner:${await ownTag(redis, server, 4000)}`;
+export const injectHotKey: ServerFaultInjector = async (context, server) => {
+  const redis = redisClientForFault(context, server);
+  const key = `banner:${await findHashTagForNode(redis, server, 4000)}`;
   context.onUndo(() => removeKeys(context.platform, [key]));
   await redis.set(key, '.'.repeat(BANNER_BYTES));
   await redis.call('CLIENT', 'SETNAME', READER);
@@ -41,15 +47,15 @@ export const hotKey: MakeFaultOn = async (context, server) => {
   return { words: faultWords('hot-key.done', { name: server.name, key, client: READER }), isOver };
 };
 
-export const slowQuery: MakeFaultOn = (context, server) =>
+export const injectSlowQuery: ServerFaultInjector = (context, server) =>
   (server.kind === 'redis' ? slowScript : slowPipeline)(context, server);
 
 const SCRIPT = "for _ = 1, ARGV[1] do redis.call('KEYS', '*report*') end";
 const BLOCK_MS = 200;
 const BREATH_MS = 50;
 
-const slowScript: MakeFaultOn = async (context, server) => {
-  const redis = heldRedis(context, server);
+const slowScript: ServerFaultInjector = async (context, server) => {
+  const redis = redisClientForFault(context, server);
   await redis.call('CLIENT', 'SETNAME', REPORT);
   let rounds = 100;
   const isOver = keepDoing(context, BREATH_MS, async () => {
@@ -79,15 +85,15 @@ const PIPELINE: Document[] = [
   { $group: { _id: '$day', orders: { $sum: { $size: '$others' } } } },
 ];
 
-const slowPipeline: MakeFaultOn = async (context, server) => {
+const slowPipeline: ServerFaultInjector = async (context, server) => {
   const { platform, lifetime, onUndo } = context;
   const client = await platform.mongo(server.name);
   lifetime.add(() => client.close());
   // The server goes on with an operation whose client has left.
   onUndo(async () => {
     await server.start();
-    await onMongo(platform, server, (admin) =>
-      patiently(async () => {
+    await withLabMongoClient(platform, server, (admin) =>
+      retryUntilServersReady(async () => {
         const running = await reportsOn(admin);
         for (const op of running) await admin.db('admin').command({ killOp: 1, op });
         return running.length === 0;
@@ -96,7 +102,7 @@ const slowPipeline: MakeFaultOn = async (context, server) => {
   });
   const orders = client.db(SAMPLE_DATABASE).collection('orders');
   const isOver = keepDoing(context, BREATH_MS, () => orders.aggregate(PIPELINE, { comment: REPORT }).toArray());
-  await patiently(async () => (await reportsOn(client)).length > 0);
+  await retryUntilServersReady(async () => (await reportsOn(client)).length > 0);
   return { words: faultWords('slow-query.mongo', { name: server.name, comment: REPORT }), isOver };
 };
 
@@ -111,17 +117,19 @@ const AT_ONCE = 50;
 /** So that the trainee can still get in. */
 const SPARE = 25;
 
-export const connectionFlood: MakeFaultOn = async (context, server) => {
+export const injectConnectionFlood: ServerFaultInjector = async (context, server) => {
   for (let opened = 0; opened < CONNECTIONS; opened += AT_ONCE) {
     await Promise.all(
-      Array.from({ length: AT_ONCE }, () => heldRedis(context, server).call('CLIENT', 'SETNAME', LEAKER)),
+      Array.from({ length: AT_ONCE }, () => redisClientForFault(context, server).call('CLIENT', 'SETNAME', LEAKER)),
     );
   }
-  const counts = await onRedis(context.platform, server, (redis) =>
-    Promise.all(['connected_clients', 'connected_slaves', 'cluster_connections'].map((name) => infoField(redis, name))),
+  const counts = await withLabRedisClient(context.platform, server, (redis) =>
+    Promise.all(
+      ['connected_clients', 'connected_slaves', 'cluster_connections'].map((name) => readRedisInfoField(redis, name)),
+    ),
   );
   const limit = counts.reduce((sum, count) => sum + Number(count ?? 0), SPARE);
-  await changeSettings(context, server, { maxclients: String(limit) });
+  await setRedisConfigWithUndo(context, server, { maxclients: String(limit) });
   const values = { name: server.name, client: LEAKER, connections: CONNECTIONS, limit };
   return { words: faultWords('connection-flood.done', values) };
 };

@@ -5,9 +5,9 @@ import type { FaultCatalogue, FaultGroup } from '../../../../shared/model/school
 import { FAULT_NAMES, SCENARIO_IDS, type FaultName } from '../../../../shared/model/school/faults.ts';
 import type { ServerRole } from '../platform.ts';
 import { faultWords } from './fault-words.ts';
-import { SCENARIOS } from './scenarios.ts';
+import { FAULT_SCENARIOS } from './scenarios.ts';
 
-export interface FaultRule {
+export interface FaultInjectionRule {
   readonly group: FaultGroup;
   readonly shapes: readonly ShapeName[];
   /** None: it hits no server in particular. */
@@ -31,7 +31,7 @@ const ANYBODY = {
 const REDIS_PRIMARY = { shapes: WITH_REDIS, kinds: ['redis'], roles: ['redis-primary'], needsRole: true } as const;
 const SECURE_REDIS = { group: 'access', shapes: ['secure'], kinds: ['redis'], roles: [] } as const;
 
-export const FAULT_RULES: Readonly<Record<FaultName, FaultRule>> = {
+export const FAULT_INJECTION_RULES: Readonly<Record<FaultName, FaultInjectionRule>> = {
   kill: { ...ANYBODY, group: 'process' },
   pause: { ...ANYBODY, group: 'process' },
   'slow-network': { ...ANYBODY, group: 'network' },
@@ -66,7 +66,7 @@ export const FAULT_RULES: Readonly<Record<FaultName, FaultRule>> = {
 export function faultCatalogue(): FaultCatalogue {
   return {
     faults: FAULT_NAMES.map((fault) => {
-      const { group, shapes, kinds } = FAULT_RULES[fault];
+      const { group, shapes, kinds } = FAULT_INJECTION_RULES[fault];
       return {
         fault,
         group,
@@ -82,8 +82,8 @@ export function faultCatalogue(): FaultCatalogue {
       id,
       title: faultWords(`scenario.${id}.title`),
       complaint: faultWords(`scenario.${id}.complaint`),
-      shapes: SCENARIOS[id].shapes,
-      variants: SCENARIOS[id].variants.length,
+      shapes: FAULT_SCENARIOS[id].shapes,
+      variants: FAULT_SCENARIOS[id].variants.length,
     })),
   };
 }

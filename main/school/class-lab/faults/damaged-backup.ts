@@ -5,10 +5,10 @@ import { open, readdir, stat } from 'node:fs/promises';
 import { join, relative } from 'node:path';
 import { isBackupId } from '../../../backup/set/set-folder.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { MakeFault } from './fault.ts';
+import type { FaultInjector } from './fault.ts';
 import { faultWords } from './fault-words.ts';
 
-export const damagedBackup: MakeFault = async ({ platform: { backupsFolder }, onUndo }) => {
+export const injectBackupCorruption: FaultInjector = async ({ platform: { backupsFolder }, onUndo }) => {
   const names = existsSync(backupsFolder) ? await readdir(backupsFolder) : [];
   // An id begins with its time.
   const id = names.filter(isBackupId).toSorted().at(-1);

@@ -6,40 +6,47 @@ import type { ActiveFault, FaultName, FaultOrder } from '../../../../shared/mode
 import type { Wording } from '../../../../shared/text.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import type { LabPlatform } from '../platform.ts';
-import { connectionFlood, hotKey, slowQuery } from './bad-clients.ts';
-import { FAULT_RULES } from './catalogue.ts';
-import { damagedBackup } from './damaged-backup.ts';
-import type { InjectedFault, MakeFault, MakeFaultOn } from './fault.ts';
-import { expiredCertificate, expiredPassword } from './locked-out.ts';
-import { lostIndex } from './lost-index.ts';
-import { newAddresses } from './new-addresses.ts';
-import { fullDisk, fullMemory, wrongSetting } from './no-writes.ts';
-import { cutNetwork, kill, lossyNetwork, partition, pause, slowNetwork } from './outages.ts';
-import { stuckSlot } from './stuck-slot.ts';
-import { targetOf } from './targets.ts';
+import { injectConnectionFlood, injectHotKey, injectSlowQuery } from './bad-clients.ts';
+import { FAULT_INJECTION_RULES } from './catalogue.ts';
+import { injectBackupCorruption } from './damaged-backup.ts';
+import type { InjectedFault, FaultInjector, ServerFaultInjector } from './fault.ts';
+import { injectExpiredCertificate, injectExpiredPassword } from './locked-out.ts';
+import { injectDroppedIndex } from './lost-index.ts';
+import { injectNodeAddressChange } from './new-addresses.ts';
+import { injectFullDisk, injectFullMemory, injectMisconfiguration } from './no-writes.ts';
+import {
+  injectNetworkOutage,
+  injectProcessKill,
+  injectPacketLoss,
+  injectNetworkPartition,
+  injectProcessPause,
+  injectNetworkLatency,
+} from './outages.ts';
+import { injectStuckSlotMigration } from './stuck-slot.ts';
+import { pickFaultTarget } from './targets.ts';
 
 const ON_NOBODY = {
-  'lost-index': lostIndex,
-  'damaged-backup': damagedBackup,
-  'new-addresses': newAddresses,
-} satisfies Record<string, MakeFault>;
+  'lost-index': injectDroppedIndex,
+  'damaged-backup': injectBackupCorruption,
+  'new-addresses': injectNodeAddressChange,
+} satisfies Record<string, FaultInjector>;
 
-const ON_A_SERVER: Readonly<Record<Exclude<FaultName, keyof typeof ON_NOBODY>, MakeFaultOn>> = {
-  kill,
-  pause,
-  partition,
-  'slow-network': slowNetwork,
-  'lossy-network': lossyNetwork,
-  'cut-network': cutNetwork,
-  'full-memory': fullMemory,
-  'full-disk': fullDisk,
-  'wrong-setting': wrongSetting,
-  'stuck-slot': stuckSlot,
-  'hot-key': hotKey,
-  'slow-query': slowQuery,
-  'connection-flood': connectionFlood,
-  'expired-password': expiredPassword,
-  'expired-certificate': expiredCertificate,
+const ON_A_SERVER: Readonly<Record<Exclude<FaultName, keyof typeof ON_NOBODY>, ServerFaultInjector>> = {
+  kill: injectProcessKill,
+  pause: injectProcessPause,
+  partition: injectNetworkPartition,
+  'slow-network': injectNetworkLatency,
+  'lossy-network': injectPacketLoss,
+  'cut-network': injectNetworkOutage,
+  'full-memory': injectFullMemory,
+  'full-disk': injectFullDisk,
+  'wrong-setting': injectMisconfiguration,
+  'stuck-slot': injectStuckSlotMigration,
+  'hot-key': injectHotKey,
+  'slow-query': injectSlowQuery,
+  'connection-flood': injectConnectionFlood,
+  'expired-password': injectExpiredPassword,
+  'expired-certificate': injectExpiredCertificate,
 };
 
 const hitsNobody = (fault: FaultName): fault is keyof typeof ON_NOBODY => fault in ON_NOBODY;
@@ -58,7 +65,7 @@ interface Entry extends Undoing {
 /** These come first in an undo of all: the others need servers that answer and let the undo in. */
 const IN_THE_WAY = ['network', 'process', 'access'];
 
-export class FaultBook {
+export class ActiveFaultRegistry {
   readonly #platform: LabPlatform;
   readonly #entries = new Map<string, Entry>();
 
@@ -112,7 +119,8 @@ export class FaultBook {
 
   /** Tries every one, and then throws the first failure. */
   async undoAll(): Promise<number> {
-    const rank = ({ fault }: ActiveFault): number => IN_THE_WAY.toReversed().indexOf(FAULT_RULES[fault].group);
+    const rank = ({ fault }: ActiveFault): number =>
+      IN_THE_WAY.toReversed().indexOf(FAULT_INJECTION_RULES[fault].group);
     const faults = this.all()
       .toReversed()
       .toSorted((a, b) => rank(b) - rank(a));
@@ -122,9 +130,9 @@ export class FaultBook {
     return faults.length;
   }
 
-  async #aim(order: FaultOrder): Promise<{ readonly server: string | null; readonly make: MakeFault }> {
+  async #aim(order: FaultOrder): Promise<{ readonly server: string | null; readonly make: FaultInjector }> {
     const { fault, on } = order;
-    const { shapes } = FAULT_RULES[fault];
+    const { shapes } = FAULT_INJECTION_RULES[fault];
     const shape = this.#platform.shape.name;
     if (!shapes.includes(shape)) {
       throw appError('blocked', 'faults.other-shape', { name: fault, shape, shapes: shapes.join(', ') });
@@ -136,7 +144,7 @@ export class FaultBook {
       }
       return { server: null, make: ON_NOBODY[fault] };
     }
-    const server = await targetOf(this.#platform, order);
+    const server = await pickFaultTarget(this.#platform, order);
     return { server: server.name, make: (context) => ON_A_SERVER[fault](context, server) };
   }
 }
@@ -150,9 +158,9 @@ async function takeBack({ lifetime, parts }: Undoing): Promise<void> {
 }
 
 function failure(key: 'faults.not-made' | 'faults.not-undone', id: string, cause: unknown): AppError {
-  return appError('blocked', key, { id, reason: reasonOf(cause) }, { cause });
+  return appError('blocked', key, { id, reason: thrownErrorWording(cause) }, { cause });
 }
 
-export function reasonOf(error: unknown): Wording {
+export function thrownErrorWording(error: unknown): Wording {
   return errorWording(error instanceof Error ? error : { message: String(error) });
 }

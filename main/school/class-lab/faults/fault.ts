@@ -6,7 +6,7 @@ import { pollUntil } from '../../../lab/servers/until.ts';
 import type { LabServer, LabPlatform } from '../platform.ts';
 import { faultWords } from './fault-words.ts';
 
-export interface FaultContext {
+export interface FaultInjectionContext {
   readonly platform: LabPlatform;
   /** For clients and timers. It ends before the undo, or with the lab. */
   readonly lifetime: Lifetime;
@@ -24,13 +24,13 @@ export interface InjectedFault {
   isOver?(): boolean;
 }
 
-export type MakeFault = (context: FaultContext) => Promise<InjectedFault>;
-export type MakeFaultOn = (context: FaultContext, server: LabServer) => Promise<InjectedFault>;
+export type FaultInjector = (context: FaultInjectionContext) => Promise<InjectedFault>;
+export type ServerFaultInjector = (context: FaultInjectionContext, server: LabServer) => Promise<InjectedFault>;
 
 /** Servers that were just started again need some seconds to elect a primary. */
 const SETTLE_MS = 60_000;
 
 /** Tries until the servers allow it. */
-export function patiently<T>(look: () => Promise<T>): Promise<Exclude<T, undefined | false>> {
+export function retryUntilServersReady<T>(look: () => Promise<T>): Promise<Exclude<T, undefined | false>> {
   return pollUntil(look, { what: faultWords('wait.servers'), timeoutMs: SETTLE_MS, intervalMs: 200 });
 }

@@ -9,10 +9,10 @@ import type {
 } from '../../../../shared/model/school/faults.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { LabPart, LabPlatform } from '../platform.ts';
-import { FaultBook, reasonOf } from './fault-book.ts';
+import type { ClassLabModule, LabPlatform } from '../platform.ts';
+import { ActiveFaultRegistry, thrownErrorWording } from './fault-book.ts';
 import { faultWords } from './fault-words.ts';
-import { SCENARIOS, variantOf, type ScenarioStep } from './scenarios.ts';
+import { FAULT_SCENARIOS, pickScenarioVariant, type FaultScenarioStep } from './scenarios.ts';
 
 /** What was hidden since the last scenario began. It outlives the undo, so that it can be told afterwards. */
 interface Secret {
@@ -21,11 +21,11 @@ interface Secret {
   readonly missed: Wording[];
 }
 
-export function faultsPart(platform: LabPlatform) {
-  const book = new FaultBook(platform);
+export function labFaultsModule(platform: LabPlatform) {
+  const book = new ActiveFaultRegistry(platform);
   let running: ScenarioState | null = null;
   let secret: Secret = { scenario: null, faults: [], missed: [] };
-  const coming = new Map<ScenarioStep, NodeJS.Timeout>();
+  const coming = new Map<FaultScenarioStep, NodeJS.Timeout>();
   let last: Promise<unknown> = Promise.resolve();
 
   /** Several consoles and a scenario's timers may ask at once. */
@@ -61,14 +61,14 @@ export function faultsPart(platform: LabPlatform) {
   }
 
   async function start(id: ScenarioId, seed: number): Promise<ScenarioState> {
-    const { shapes } = SCENARIOS[id];
+    const { shapes } = FAULT_SCENARIOS[id];
     const shape = platform.shape.name;
     if (!shapes.includes(shape)) {
       throw appError('blocked', 'faults.other-shape', { name: id, shape, shapes: shapes.join(', ') });
     }
     if (running) throw appError('conflict', 'faults.scenario-runs', { id: running.id });
-    const { steps, serverSeed } = variantOf(id, seed);
-    const take = ({ fault, on }: ScenarioStep) => inject({ fault, on, seed: serverSeed, hidden: true });
+    const { steps, serverSeed } = pickScenarioVariant(id, seed);
+    const take = ({ fault, on }: FaultScenarioStep) => inject({ fault, on, seed: serverSeed, hidden: true });
     const scenario = { id, seed, startedMs: Date.now() };
     running = scenario;
     secret = { scenario, faults: [], missed: [] };
@@ -84,13 +84,13 @@ export function faultsPart(platform: LabPlatform) {
     return scenario;
   }
 
-  function later(step: ScenarioStep, take: () => Promise<unknown>): void {
+  function later(step: FaultScenarioStep, take: () => Promise<unknown>): void {
     const timer = setTimeout(() => {
       inTurn(async () => {
         if (coming.get(step) !== timer) return; // called off while it waited for its turn
         coming.delete(step);
         await take().catch((error: unknown) =>
-          secret.missed.push(faultWords('missed.failed', { step: step.fault, reason: reasonOf(error) })),
+          secret.missed.push(faultWords('missed.failed', { step: step.fault, reason: thrownErrorWording(error) })),
         );
       }).catch(platform.report);
     }, step.afterMs);
@@ -104,7 +104,7 @@ export function faultsPart(platform: LabPlatform) {
     return {
       scenario: scenario && {
         ...scenario,
-        story: faultWords(variantOf(scenario.id as ScenarioId, scenario.seed).story),
+        story: faultWords(pickScenarioVariant(scenario.id as ScenarioId, scenario.seed).story),
       },
       faults: faults.map((made) => ({ ...made, repair: faultWords(`${made.fault}.repair`) })),
       missed,
@@ -125,5 +125,5 @@ export function faultsPart(platform: LabPlatform) {
     state: () => ({ faults: book.shown(), scenario: running }),
     beforeSnapshot: async () => void (await inTurn(undoAll)),
     beforeTeardown: async () => callOff(),
-  } satisfies LabPart;
+  } satisfies ClassLabModule;
 }

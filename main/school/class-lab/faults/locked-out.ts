@@ -8,16 +8,16 @@ import { promisify } from 'node:util';
 import type { Redis, RedisOptions } from 'ioredis';
 import type { ServerTlsFiles } from '../../../lab/servers/redis-process.ts';
 import type { LabServer, LabPlatform } from '../platform.ts';
-import { onRedis } from '../servers/roles.ts';
-import type { MakeFaultOn, FaultContext } from './fault.ts';
+import { withLabRedisClient } from '../servers/roles.ts';
+import type { ServerFaultInjector, FaultInjectionContext } from './fault.ts';
 import { faultWords } from './fault-words.ts';
-import { changeSettings } from './redis-tools.ts';
+import { setRedisConfigWithUndo } from './redis-tools.ts';
 
 const run = promisify(execFile);
 
 const DAY_MS = 86_400_000;
 
-export const expiredPassword: MakeFaultOn = async (context, server) => {
+export const injectExpiredPassword: ServerFaultInjector = async (context, server) => {
   const password = randomBytes(18).toString('hex');
   const file = join(server.folder, 'new-password.txt');
   context.onUndo(() => rm(file, { force: true }));
@@ -26,7 +26,7 @@ export const expiredPassword: MakeFaultOn = async (context, server) => {
   return { words: faultWords('expired-password.done', { name: server.name, file }) };
 };
 
-export const expiredCertificate: MakeFaultOn = async (context, server) => {
+export const injectExpiredCertificate: ServerFaultInjector = async (context, server) => {
   const tls = context.platform.tls!;
   const folder = await mkdtemp(join(server.folder, 'renewal-'));
   context.onUndo(() => rm(folder, { recursive: true, force: true }));
@@ -39,15 +39,15 @@ export const expiredCertificate: MakeFaultOn = async (context, server) => {
 type WayIn = Pick<RedisOptions, 'password' | 'tls'>;
 
 async function lockOut(
-  context: FaultContext,
+  context: FaultInjectionContext,
   server: LabServer,
   settings: Record<string, string>,
   way: WayIn,
 ): Promise<void> {
   const { platform } = context;
-  await onRedis(platform, server, async (redis) => {
+  await withLabRedisClient(platform, server, async (redis) => {
     await redis.ping(); // signed in while that is still possible
-    await changeSettings(context, server, settings, (use) => getIn(platform, server, way, use));
+    await setRedisConfigWithUndo(context, server, settings, (use) => getIn(platform, server, way, use));
     await redis.call('CLIENT', 'KILL', 'TYPE', 'normal');
   });
 }
@@ -60,7 +60,7 @@ async function getIn(
   use: (redis: Redis) => Promise<void>,
 ): Promise<void> {
   for (const options of [{}, way]) {
-    const redis = await onRedis(platform, server, async (usual) => usual.duplicate(options));
+    const redis = await withLabRedisClient(platform, server, async (usual) => usual.duplicate(options));
     redis.on('error', () => undefined); // the PING says it too
     try {
       const [answer] = await Promise.allSettled([redis.ping()]);
@@ -71,7 +71,7 @@ async function getIn(
   }
   await server.kill('SIGTERM');
   await server.start();
-  await onRedis(platform, server, use);
+  await withLabRedisClient(platform, server, use);
 }
 
 /** Of the lab's own authority, for the server's own key; it ended yesterday. Only `openssl ca` takes dates in every version. */

@@ -4,8 +4,8 @@ import type { Collection, IndexDescriptionInfo } from 'mongodb';
 import { appError } from '../../../kit/app-error.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import type { LabPlatform } from '../platform.ts';
-import { onMongo } from '../servers/roles.ts';
-import { patiently, type MakeFault } from './fault.ts';
+import { withLabMongoClient } from '../servers/roles.ts';
+import { retryUntilServersReady, type FaultInjector } from './fault.ts';
 import { faultWords } from './fault-words.ts';
 
 const NAMESPACE = `${SAMPLE_DATABASE}.orders`;
@@ -14,7 +14,7 @@ const ALONE = { writeConcern: { w: 1 } };
 /** The sample is so small that a fast machine reads all of it within the usual 100 ms. Then no slow query would be logged. */
 const SLOW_MS = 20;
 
-export const lostIndex: MakeFault = ({ platform, onUndo }) =>
+export const injectDroppedIndex: FaultInjector = ({ platform, onUndo }) =>
   onOrders(platform, async (orders) => {
     // A trainee may have built another one that serves as well.
     const serving = (await orders.indexes()).filter(
@@ -22,11 +22,11 @@ export const lostIndex: MakeFault = ({ platform, onUndo }) =>
     );
     if (serving.length === 0) throw appError('blocked', 'faults.no-index', { namespace: NAMESPACE });
     for (const index of serving) {
-      onUndo(() => patiently(() => onOrders(platform, (again) => buildAgain(again, index))));
+      onUndo(() => retryUntilServersReady(() => onOrders(platform, (again) => buildAgain(again, index))));
       await orders.dropIndex(index.name!);
     }
     const { slowms } = await orders.db.command({ profile: -1 });
-    onUndo(() => patiently(() => onOrders(platform, (again) => logFrom(again, slowms))));
+    onUndo(() => retryUntilServersReady(() => onOrders(platform, (again) => logFrom(again, slowms))));
     await logFrom(orders, SLOW_MS);
     const indexes = serving.map(({ name }) => name).join(', ');
     return { words: faultWords('lost-index.done', { indexes, namespace: NAMESPACE }) };
@@ -48,5 +48,5 @@ async function buildAgain(orders: Collection, { v: _version, ...index }: IndexDe
 async function onOrders<T>(platform: LabPlatform, use: (orders: Collection) => Promise<T>): Promise<T> {
   const [primary] = await platform.withRole('mongo-primary');
   if (!primary) throw appError('conflict', 'faults.no-primary');
-  return onMongo(platform, primary, (client) => use(client.db(SAMPLE_DATABASE, ALONE).collection('orders')));
+  return withLabMongoClient(platform, primary, (client) => use(client.db(SAMPLE_DATABASE, ALONE).collection('orders')));
 }

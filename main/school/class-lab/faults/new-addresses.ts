@@ -4,15 +4,15 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import type { LabPlatform } from '../platform.ts';
-import { allEnded } from '../servers/server-pool.ts';
-import type { MakeFault } from './fault.ts';
+import { allSettledOrThrow } from '../servers/server-pool.ts';
+import type { FaultInjector } from './fault.ts';
 import { faultWords } from './fault-words.ts';
 
 const HOST = '127.0.0.1';
 /** Also on this machine. The ports are those of the lab, so no other server answers there. */
 const FORMER_HOST = '127.0.9.1';
 
-export const newAddresses: MakeFault = async ({ platform, onUndo }) => {
+export const injectNodeAddressChange: FaultInjector = async ({ platform, onUndo }) => {
   onUndo(() => restartWith(platform, FORMER_HOST, HOST));
   await restartWith(platform, HOST, FORMER_HOST);
   return { words: faultWords('new-addresses.done', { host: FORMER_HOST }) };
@@ -25,7 +25,7 @@ async function restartWith(platform: LabPlatform, from: string, to: string): Pro
   const known = await Promise.all(files.map((file) => readFile(file, 'utf8')));
   if (!known.some((text) => text.includes(` ${from}:`))) return;
   const running = nodes.filter(({ process }) => process !== 'down');
-  await allEnded(running.map((node) => node.kill()));
+  await allSettledOrThrow(running.map((node) => node.kill()));
   for (const file of files) await writeFile(file, (await readFile(file, 'utf8')).replaceAll(` ${from}:`, ` ${to}:`));
-  await allEnded(running.map((node) => node.start()));
+  await allSettledOrThrow(running.map((node) => node.start()));
 }

@@ -10,10 +10,10 @@ import { appError } from '../../../kit/app-error.ts';
 import { ignoredSignals } from '../../../kit/platform/process-table.ts';
 import { findProgramsOnPath } from '../../../lab/programs/on-path.ts';
 import type { LabServer } from '../platform.ts';
-import { onRedis } from '../servers/roles.ts';
-import { patiently, type MakeFaultOn } from './fault.ts';
+import { withLabRedisClient } from '../servers/roles.ts';
+import { retryUntilServersReady, type ServerFaultInjector } from './fault.ts';
 import { faultWords } from './fault-words.ts';
-import { changeSettings, infoField, ownTag, removeKeys } from './redis-tools.ts';
+import { setRedisConfigWithUndo, readRedisInfoField, findHashTagForNode, removeKeys } from './redis-tools.ts';
 
 const run = promisify(execFile);
 
@@ -21,26 +21,26 @@ const EXPORT_KEYS = 16;
 const EXPORT_BYTES = 500_000;
 const WANTED_REPLICAS = 5;
 
-export const fullMemory: MakeFaultOn = (context, server) =>
-  onRedis(context.platform, server, async (redis) => {
-    const prefix = `export:${await ownTag(redis, server, 1000)}:`;
+export const injectFullMemory: ServerFaultInjector = (context, server) =>
+  withLabRedisClient(context.platform, server, async (redis) => {
+    const prefix = `export:${await findHashTagForNode(redis, server, 1000)}:`;
     const keys = Array.from({ length: EXPORT_KEYS }, (_, index) => prefix + index);
     context.onUndo(() => removeKeys(context.platform, keys));
     for (const key of keys) await redis.setrange(key, EXPORT_BYTES - 1, '.');
     // Halfway into the export: buffers that shrink by themselves do not end the fault, and deleting the export does.
-    const counted = Number(await infoField(redis, 'used_memory')) - (await bufferBytes(redis));
+    const counted = Number(await readRedisInfoField(redis, 'used_memory')) - (await bufferBytes(redis));
     const limit = counted - (EXPORT_KEYS * EXPORT_BYTES) / 2;
-    await changeSettings(context, server, { 'maxmemory-policy': 'noeviction', maxmemory: String(limit) });
+    await setRedisConfigWithUndo(context, server, { 'maxmemory-policy': 'noeviction', maxmemory: String(limit) });
     return { words: faultWords('full-memory.done', { name: server.name, pattern: `${prefix}*`, limit }) };
   });
 
 /** What Redis leaves out when it compares with `maxmemory`. */
 async function bufferBytes(redis: Redis): Promise<number> {
-  return Number(await infoField(redis, 'mem_not_counted_for_evict'));
+  return Number(await readRedisInfoField(redis, 'mem_not_counted_for_evict'));
 }
 
-export const wrongSetting: MakeFaultOn = async (context, server) => {
-  await changeSettings(context, server, { 'min-replicas-to-write': String(WANTED_REPLICAS) });
+export const injectMisconfiguration: ServerFaultInjector = async (context, server) => {
+  await setRedisConfigWithUndo(context, server, { 'min-replicas-to-write': String(WANTED_REPLICAS) });
   return { words: faultWords('wrong-setting.done', { name: server.name, replicas: WANTED_REPLICAS }) };
 };
 
@@ -51,10 +51,10 @@ const LOOK_EVERY_MS = 250;
 const XFSZ_BIT = 1n << 24n;
 
 /** The kernel refuses to let the AOF grow. A small file stands for what fills the disk: who deletes it has made room. */
-export const fullDisk: MakeFaultOn = async ({ platform, lifetime, onUndo }, server) => {
+export const injectFullDisk: ServerFaultInjector = async ({ platform, lifetime, onUndo }, server) => {
   const limitFiles = await fileLimiter(server);
-  return onRedis(platform, server, async (redis) => {
-    const key = `padding:${await ownTag(redis, server, 2000)}`;
+  return withLabRedisClient(platform, server, async (redis) => {
+    const key = `padding:${await findHashTagForNode(redis, server, 2000)}`;
     await redis.multi().set(key, Buffer.alloc(PADDING_BYTES)).del(key).exec();
     const [, folder = ''] = (await redis.call('CONFIG', 'GET', 'dir')) as string[];
     const sizeBytes = await appendedBytes(redis, server, folder);
@@ -64,13 +64,15 @@ export const fullDisk: MakeFaultOn = async ({ platform, lifetime, onUndo }, serv
       await rm(file, { force: true });
       await limitFiles(null);
       await server.start();
-      await patiently(() => onRedis(platform, server, async (again) => (await writeStatus(again)) === 'ok'));
+      await retryUntilServersReady(() =>
+        withLabRedisClient(platform, server, async (again) => (await writeStatus(again)) === 'ok'),
+      );
     });
     await writeFile(file, `${Object.values(faultWords('full-disk.file')).join('\n')}\n`);
     await limitFiles(sizeBytes);
     // Redis learns of it by the first write that fails. Under load that is somebody else's, and this one is refused.
     await Promise.allSettled([redis.multi().set(key, '').del(key).exec()]);
-    await patiently(async () => (await writeStatus(redis)) === 'err');
+    await retryUntilServersReady(async () => (await writeStatus(redis)) === 'err');
     const timer = setInterval(() => {
       if (existsSync(file)) return;
       clearInterval(timer);
@@ -84,11 +86,11 @@ export const fullDisk: MakeFaultOn = async ({ platform, lifetime, onUndo }, serv
   });
 };
 
-const writeStatus = (redis: Redis): Promise<string | undefined> => infoField(redis, 'aof_last_write_status');
+const writeStatus = (redis: Redis): Promise<string | undefined> => readRedisInfoField(redis, 'aof_last_write_status');
 
 /** The size of the file that Redis appends to now. */
 async function appendedBytes(redis: Redis, { name }: LabServer, folder: string): Promise<number> {
-  if ((await infoField(redis, 'aof_enabled')) !== '1') throw appError('blocked', 'faults.no-aof', { name });
+  if ((await readRedisInfoField(redis, 'aof_enabled')) !== '1') throw appError('blocked', 'faults.no-aof', { name });
   const place = join(folder, 'appendonlydir');
   const files = (await readdir(place)).filter((file) => file.endsWith('.incr.aof'));
   const newest = files.toSorted(new Intl.Collator('en', { numeric: true }).compare).at(-1) ?? '';

@@ -4,25 +4,25 @@ import { readFile } from 'node:fs/promises';
 import type { Redis } from 'ioredis';
 import { appError } from '../../../kit/app-error.ts';
 import type { LabServer, LabPlatform } from '../platform.ts';
-import { onRedis } from '../servers/roles.ts';
-import { patiently, type FaultContext } from './fault.ts';
+import { withLabRedisClient } from '../servers/roles.ts';
+import { retryUntilServersReady, type FaultInjectionContext } from './fault.ts';
 
 /** A node with a sixth of the slots is missed by all of them once in 10^15 times. */
 const MAX_TAGS = 200;
 
 /** A connection that lasts as long as the fault. */
-export function heldRedis({ platform, lifetime }: FaultContext, server: LabServer): Redis {
+export function redisClientForFault({ platform, lifetime }: FaultInjectionContext, server: LabServer): Redis {
   const redis = platform.redis(server.name);
   lifetime.add(() => redis.disconnect());
   return redis;
 }
 
-export async function infoField(redis: Redis, name: string): Promise<string | undefined> {
+export async function readRedisInfoField(redis: Redis, name: string): Promise<string | undefined> {
   return new RegExp(`^${name}:(.*?)\r?$`, 'm').exec(await redis.info())?.[1];
 }
 
 /** A hash tag whose slot this node serves: `{17}`. `first` keeps the keys of different faults in different slots. */
-export async function ownTag(redis: Redis, { name }: LabServer, first: number): Promise<string> {
+export async function findHashTagForNode(redis: Redis, { name }: LabServer, first: number): Promise<string> {
   for (let number = first; number < first + MAX_TAGS; number += 1) {
     const tag = `{${number}}`;
     try {
@@ -37,14 +37,14 @@ export async function ownTag(redis: Redis, { name }: LabServer, first: number): 
 
 /** Keys of one slot, on whichever primary has them by now. */
 export async function removeKeys(platform: LabPlatform, keys: readonly string[]): Promise<void> {
-  await patiently(async () => {
+  await retryUntilServersReady(async () => {
     const primaries = await platform.withRole('redis-primary');
     // One by one: Redis refuses several keys at once in a slot that is being moved.
     const remove = async (redis: Redis): Promise<true> => {
       await Promise.all(keys.map((key) => redis.del(key)));
       return true;
     };
-    const tries = await Promise.allSettled(primaries.map((server) => onRedis(platform, server, remove)));
+    const tries = await Promise.allSettled(primaries.map((server) => withLabRedisClient(platform, server, remove)));
     if (tries.some(({ status }) => status === 'fulfilled')) return true;
     const reasons = tries.map((tried) => (tried as PromiseRejectedResult).reason as Error);
     const refusal = reasons.find(({ message }) => !message.startsWith('MOVED '));
@@ -56,15 +56,15 @@ export async function removeKeys(platform: LabPlatform, keys: readonly string[])
 type Settings = Readonly<Record<string, string>>;
 
 /** `reach`: how the undo gets in, where the new settings keep the usual connection out. */
-export async function changeSettings(
-  { platform, onUndo }: FaultContext,
+export async function setRedisConfigWithUndo(
+  { platform, onUndo }: FaultInjectionContext,
   server: LabServer,
   settings: Settings,
-  reach = (use: (redis: Redis) => Promise<void>): Promise<void> => onRedis(platform, server, use),
+  reach = (use: (redis: Redis) => Promise<void>): Promise<void> => withLabRedisClient(platform, server, use),
 ): Promise<void> {
-  await onRedis(platform, server, async (redis) => {
+  await withLabRedisClient(platform, server, async (redis) => {
     const before = (await redis.call('CONFIG', 'GET', ...Object.keys(settings))) as string[];
-    const file = (await infoField(redis, 'config_file')) ?? '';
+    const file = (await readRedisInfoField(redis, 'config_file')) ?? '';
     const written = await readFile(file, 'utf8');
     onUndo(async () => {
       await server.start();

@@ -5,26 +5,26 @@ import type { FaultName, FaultRole, ScenarioId } from '../../../../shared/model/
 import type en from './en.json';
 
 /** A role that only scenarios know: a Redis primary that has lost its replicas, or else any. */
-export const BARE_PRIMARY = 'redis-bare-primary';
+export const UNREPLICATED_PRIMARY_ROLE = 'redis-bare-primary';
 
-export interface ScenarioStep {
+export interface FaultScenarioStep {
   /** Counted from the start of the scenario; 0 without it. */
   readonly afterMs?: number;
   readonly fault: FaultName;
-  readonly on?: FaultRole | typeof BARE_PRIMARY;
+  readonly on?: FaultRole | typeof UNREPLICATED_PRIMARY_ROLE;
 }
 
-export interface ScenarioVariant {
+export interface FaultScenarioVariant {
   readonly story: Extract<keyof typeof en, `story.${string}`>;
-  readonly steps: readonly ScenarioStep[];
+  readonly steps: readonly FaultScenarioStep[];
 }
 
 interface Scenario {
   readonly shapes: readonly ShapeName[];
-  readonly variants: readonly ScenarioVariant[];
+  readonly variants: readonly FaultScenarioVariant[];
 }
 
-export const SCENARIOS: Readonly<Record<ScenarioId, Scenario>> = {
+export const FAULT_SCENARIOS: Readonly<Record<ScenarioId, Scenario>> = {
   'slow-answers': {
     shapes: ['platform', 'minimal'],
     variants: [
@@ -50,7 +50,7 @@ export const SCENARIOS: Readonly<Record<ScenarioId, Scenario>> = {
           { fault: 'kill', on: 'app' },
           { fault: 'kill', on: 'mongo-secondary' },
           { afterMs: 10_000, fault: 'kill', on: 'redis-replica' },
-          { afterMs: 20_000, fault: 'kill', on: BARE_PRIMARY },
+          { afterMs: 20_000, fault: 'kill', on: UNREPLICATED_PRIMARY_ROLE },
           { afterMs: 30_000, fault: 'kill', on: 'mongo-primary' },
         ],
       },
@@ -88,7 +88,10 @@ export const SCENARIOS: Readonly<Record<ScenarioId, Scenario>> = {
   },
 };
 
-export function variantOf(id: ScenarioId, seed: number): ScenarioVariant & { readonly serverSeed: number } {
-  const { variants } = SCENARIOS[id];
+export function pickScenarioVariant(
+  id: ScenarioId,
+  seed: number,
+): FaultScenarioVariant & { readonly serverSeed: number } {
+  const { variants } = FAULT_SCENARIOS[id];
   return { ...variants[seed % variants.length]!, serverSeed: Math.floor(seed / variants.length) };
 }

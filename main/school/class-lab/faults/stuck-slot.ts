@@ -3,27 +3,27 @@
 import type { Redis } from 'ioredis';
 import { appError } from '../../../kit/app-error.ts';
 import type { LabServer, LabPlatform } from '../platform.ts';
-import { onRedis } from '../servers/roles.ts';
-import { patiently, type MakeFaultOn } from './fault.ts';
+import { withLabRedisClient } from '../servers/roles.ts';
+import { retryUntilServersReady, type ServerFaultInjector } from './fault.ts';
 import { faultWords } from './fault-words.ts';
-import { ownTag, removeKeys } from './redis-tools.ts';
+import { findHashTagForNode, removeKeys } from './redis-tools.ts';
 
 const KEYS = 10;
 const MIGRATE_MS = 5000;
 
-export const stuckSlot: MakeFaultOn = async ({ platform, onUndo }, source) => {
+export const injectStuckSlotMigration: ServerFaultInjector = async ({ platform, onUndo }, source) => {
   const target = (await platform.withRole('redis-primary')).find(({ name }) => name !== source.name);
   if (!target) throw appError('blocked', 'faults.nobody', { fault: 'stuck-slot' });
-  return onRedis(platform, source, (from) =>
-    onRedis(platform, target, async (to) => {
-      const tag = await ownTag(from, source, 3000);
+  return withLabRedisClient(platform, source, (from) =>
+    withLabRedisClient(platform, target, async (to) => {
+      const tag = await findHashTagForNode(from, source, 3000);
       const slot = Number(await from.call('CLUSTER', 'KEYSLOT', tag));
       const keys = Array.from({ length: KEYS }, (_, index) => `wishlist:${tag}:${index}`);
       onUndo(() => removeKeys(platform, keys));
       await from.mset(Object.fromEntries(keys.map((key) => [key, 'product-00001'])));
       onUndo(async () => {
         await Promise.all([source.start(), target.start()]);
-        await patiently(() => closeSlot(platform, slot));
+        await retryUntilServersReady(() => closeSlot(platform, slot));
       });
       await to.call('CLUSTER', 'SETSLOT', slot, 'IMPORTING', await idOf(from));
       await from.call('CLUSTER', 'SETSLOT', slot, 'MIGRATING', await idOf(to));

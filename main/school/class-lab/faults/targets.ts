@@ -4,16 +4,16 @@ import { FAULT_ROLES, type FaultOrder } from '../../../../shared/model/school/fa
 import { appError } from '../../../kit/app-error.ts';
 import { pollUntil } from '../../../lab/servers/until.ts';
 import type { LabServer, LabPlatform, ServerRole } from '../platform.ts';
-import { onRedis, readRoles } from '../servers/roles.ts';
-import { FAULT_RULES } from './catalogue.ts';
+import { withLabRedisClient, readServerRoles } from '../servers/roles.ts';
+import { FAULT_INJECTION_RULES } from './catalogue.ts';
 import { faultWords } from './fault-words.ts';
-import { infoField } from './redis-tools.ts';
-import { BARE_PRIMARY } from './scenarios.ts';
+import { readRedisInfoField } from './redis-tools.ts';
+import { UNREPLICATED_PRIMARY_ROLE } from './scenarios.ts';
 
 const REJOIN_MS = 10_000;
 
-export async function targetOf(platform: LabPlatform, { fault, on, seed = 0 }: FaultOrder): Promise<LabServer> {
-  const { kinds, roles, needsRole = false } = FAULT_RULES[fault];
+export async function pickFaultTarget(platform: LabPlatform, { fault, on, seed = 0 }: FaultOrder): Promise<LabServer> {
+  const { kinds, roles, needsRole = false } = FAULT_INJECTION_RULES[fault];
   if (needsRole && platform.shape.redis?.mode === 'cluster') await clusterIsWhole(platform);
   const named = on === undefined ? await usualOnes(platform, roles) : await serversCalled(platform, on);
   const able = needsRole
@@ -32,7 +32,7 @@ export async function targetOf(platform: LabPlatform, { fault, on, seed = 0 }: F
 /** Right after an undo a node may still refuse every key. Where that lasts, the fault itself says why it cannot be made. */
 async function clusterIsWhole(platform: LabPlatform): Promise<void> {
   const nodes = { ...platform, servers: () => platform.servers('redis') };
-  const isWhole = async () => !Object.values(await readRoles(nodes)).includes('primary');
+  const isWhole = async () => !Object.values(await readServerRoles(nodes)).includes('primary');
   await Promise.allSettled([
     pollUntil(isWhole, { what: faultWords('wait.servers'), timeoutMs: REJOIN_MS, intervalMs: 200 }),
   ]);
@@ -51,7 +51,7 @@ async function usualOnes(
 }
 
 async function serversCalled(platform: LabPlatform, on: string): Promise<readonly LabServer[]> {
-  if (on === BARE_PRIMARY) return barePrimaries(platform);
+  if (on === UNREPLICATED_PRIMARY_ROLE) return barePrimaries(platform);
   const role = FAULT_ROLES.find((each) => each === on);
   if (role === undefined) return [platform.server(on)];
   return role === 'app' ? platform.servers('app') : platform.withRole(role);
@@ -60,7 +60,9 @@ async function serversCalled(platform: LabPlatform, on: string): Promise<readonl
 async function barePrimaries(platform: LabPlatform): Promise<readonly LabServer[]> {
   const primaries = await platform.withRole('redis-primary');
   const replicas = await Promise.all(
-    primaries.map((server) => onRedis(platform, server, (redis) => infoField(redis, 'connected_slaves'))),
+    primaries.map((server) =>
+      withLabRedisClient(platform, server, (redis) => readRedisInfoField(redis, 'connected_slaves')),
+    ),
   );
   const bare = primaries.filter((_, index) => replicas[index] === '0');
   return bare.length > 0 ? bare : primaries;

@@ -3,9 +3,9 @@
 import type { Collection } from 'mongodb';
 
 /** A request that takes longer has failed. Longer than a planned failover, shorter than a trainee's patience. */
-export const PATIENCE_MS = 10_000;
+export const LOAD_REQUEST_TIMEOUT_MS = 10_000;
 
-export interface ClientLedger {
+export interface AckedWriteTracker {
   /** Since `forget`. */
   acknowledged(): number;
   forget(): void;
@@ -16,9 +16,9 @@ export interface ClientLedger {
 /** Only so many of the newest are looked for: a load may run for hours. */
 const MAX_KEPT = 100_000;
 
-export function ledgerOf<Id>(
+export function createAckedWriteTracker<Id>(
   countFound: (ids: readonly Id[]) => Promise<number>,
-): ClientLedger & { add(id: Id): void } {
+): AckedWriteTracker & { add(id: Id): void } {
   let ids: Id[] = [];
   let count = 0;
   return {
@@ -39,7 +39,7 @@ export function ledgerOf<Id>(
 
 const BATCH = 10_000;
 
-export async function countDocuments(collection: Collection, ids: readonly unknown[]): Promise<number> {
+export async function countDocumentsByIds(collection: Collection, ids: readonly unknown[]): Promise<number> {
   let found = 0;
   for (let from = 0; from < ids.length; from += BATCH) {
     const filter: object = { _id: { $in: ids.slice(from, from + BATCH) } };

@@ -6,12 +6,17 @@ import { systemClock } from '../../../kit/system-clock.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { createZipfSampler, type ZipfOptions } from '../../../load/zipf.ts';
 import type { LabPlatform } from '../platform.ts';
-import { countDocuments, ledgerOf, PATIENCE_MS, type ClientLedger } from './clients.ts';
-import { openRedis } from './drivers.ts';
+import {
+  countDocumentsByIds,
+  createAckedWriteTracker,
+  LOAD_REQUEST_TIMEOUT_MS,
+  type AckedWriteTracker,
+} from './clients.ts';
+import { openLabRedisClient } from './drivers.ts';
 import type { MongoClient } from 'mongodb';
 
 interface Store {
-  readonly ledger: ClientLedger;
+  readonly ledger: AckedWriteTracker;
   read(rank: number): Promise<unknown>;
   write(): Promise<void>;
 }
@@ -20,7 +25,7 @@ interface Store {
 const KEYS = 128;
 const WRITE_EVERY = 3;
 
-export function directClients(platform: LabPlatform, mongo: () => MongoClient) {
+export function createDatabaseLoadClients(platform: LabPlatform, mongo: () => MongoClient) {
   // A restored snapshot holds the writes of earlier clients.
   const own = randomBytes(4).toString('hex');
   const stores = [
@@ -38,7 +43,7 @@ export function directClients(platform: LabPlatform, mongo: () => MongoClient) {
       return (n) => {
         const store = stores[n % stores.length]!;
         const isWrite = Math.floor(n / stores.length) % WRITE_EVERY === 0;
-        return inTime(isWrite ? store.write() : store.read(rank()), PATIENCE_MS);
+        return inTime(isWrite ? store.write() : store.read(rank()), LOAD_REQUEST_TIMEOUT_MS);
       };
     },
   };
@@ -46,10 +51,10 @@ export function directClients(platform: LabPlatform, mongo: () => MongoClient) {
 
 /** Write number n sets one bit. */
 function redisStore(platform: LabPlatform, own: string): Store {
-  const redis = openRedis(platform);
+  const redis = openLabRedisClient(platform);
   const keyOf = (n: number): string => `visits:${own}:${n % KEYS}`;
   const bitOf = (n: number): number => Math.floor(n / KEYS);
-  const ledger = ledgerOf<number>(async (numbers) => {
+  const ledger = createAckedWriteTracker<number>(async (numbers) => {
     const all = await Promise.all(Array.from({ length: KEYS }, (_, n) => redis.getBuffer(keyOf(n))));
     return numbers.filter((n) => ((all[n % KEYS]?.[bitOf(n) >> 3] ?? 0) & (0x80 >> (bitOf(n) & 7))) !== 0).length;
   });
@@ -69,7 +74,7 @@ function redisStore(platform: LabPlatform, own: string): Store {
 function mongoStore(client: MongoClient, own: string): Store {
   const database = client.db(SAMPLE_DATABASE);
   const visits = database.collection<{ _id: string; at: Date }>('visits');
-  const ledger = ledgerOf<string>((ids) => countDocuments(database.collection('visits'), ids));
+  const ledger = createAckedWriteTracker<string>((ids) => countDocumentsByIds(database.collection('visits'), ids));
   let next = 0;
   return {
     ledger,

@@ -4,13 +4,13 @@ import { readFileSync } from 'node:fs';
 import { Cluster, Redis } from 'ioredis';
 import { MongoClient } from 'mongodb';
 import type { LabPlatform } from '../platform.ts';
-import { isSingle, SENTINEL_MASTER } from '../shapes.ts';
-import { PATIENCE_MS } from './clients.ts';
+import { isSingleMachineLab, LAB_SENTINEL_MASTER_NAME } from '../shapes.ts';
+import { LOAD_REQUEST_TIMEOUT_MS } from './clients.ts';
 
 const NAME = 'class-clients';
 const RETRY_MS = 200;
 
-export function openRedis(platform: LabPlatform): Redis | Cluster {
+export function openLabRedisClient(platform: LabPlatform): Redis | Cluster {
   const { shape, profile, secrets, tls } = platform;
   const at = (kind: 'redis' | 'sentinel') => platform.servers(kind).map(({ port }) => ({ host: '127.0.0.1', port }));
   const username = profile.redis?.username;
@@ -22,7 +22,7 @@ export function openRedis(platform: LabPlatform): Redis | Cluster {
     ...(tls !== null && { tls: { ca: readFileSync(tls.caFile) } }),
   };
   const client =
-    shape.redis?.mode === 'cluster' || (isSingle(shape) && profile.redis!.seeds.length > 1)
+    shape.redis?.mode === 'cluster' || (isSingleMachineLab(shape) && profile.redis!.seeds.length > 1)
       ? new Cluster(at('redis').slice(0, 6), {
           redisOptions: options,
           clusterRetryStrategy: () => RETRY_MS,
@@ -32,11 +32,16 @@ export function openRedis(platform: LabPlatform): Redis | Cluster {
       : new Redis({
           ...options,
           ...(shape.redis?.mode === 'sentinel'
-            ? { sentinels: at('sentinel'), name: SENTINEL_MASTER, failoverDetector: true, sentinelCommandTimeout: 2000 }
+            ? {
+                sentinels: at('sentinel'),
+                name: LAB_SENTINEL_MASTER_NAME,
+                failoverDetector: true,
+                sentinelCommandTimeout: 2000,
+              }
             : at('redis')[0]),
           retryStrategy: () => RETRY_MS,
           sentinelRetryStrategy: () => RETRY_MS,
-          maxRetriesPerRequest: PATIENCE_MS / RETRY_MS,
+          maxRetriesPerRequest: LOAD_REQUEST_TIMEOUT_MS / RETRY_MS,
           // A primary that has become a replica: ask the Sentinels anew, and send the command again.
           reconnectOnError: ({ message }) => (/^(?:READONLY|UNBLOCKED)/.test(message) ? 2 : false),
         });
@@ -45,7 +50,7 @@ export function openRedis(platform: LabPlatform): Redis | Cluster {
   return client;
 }
 
-export function openMongo(platform: LabPlatform): MongoClient {
+export function openLabMongoClient(platform: LabPlatform): MongoClient {
   const { profile, secrets, tls } = platform;
   const { username, authSource = 'admin', seeds: members = [], replicaSet } = profile.mongo ?? {};
   const client = new MongoClient(`mongodb://${members.join(',')}/`, {

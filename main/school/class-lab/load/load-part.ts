@@ -9,11 +9,11 @@ import { withTimeout } from '../../../kit/within-time.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
 import { createSimulatedBrowser } from '../../../load/browser.ts';
 import { startLoadGenerator, type LoadGenerator } from '../../../load/generator.ts';
-import { shopVisits } from '../../shop/visits.ts';
-import type { LabPart, LabPlatform } from '../platform.ts';
-import { countDocuments, ledgerOf, PATIENCE_MS } from './clients.ts';
-import { directClients } from './direct-clients.ts';
-import { openMongo } from './drivers.ts';
+import { createShopVisitGenerator } from '../../shop/visits.ts';
+import type { ClassLabModule, LabPlatform } from '../platform.ts';
+import { countDocumentsByIds, createAckedWriteTracker, LOAD_REQUEST_TIMEOUT_MS } from './clients.ts';
+import { createDatabaseLoadClients } from './direct-clients.ts';
+import { openLabMongoClient } from './drivers.ts';
 
 interface Sender {
   send(n: number): Promise<unknown>;
@@ -23,9 +23,9 @@ interface Sender {
 /** Whoever asks for lost writes is told "cannot tell" after this. */
 const LOOK_MS = 4000;
 
-export function loadPart(platform: LabPlatform) {
+export function labLoadModule(platform: LabPlatform) {
   let mongoClient: MongoClient | undefined;
-  let direct: ReturnType<typeof directClients> | undefined;
+  let direct: ReturnType<typeof createDatabaseLoadClients> | undefined;
   let run: LoadGenerator | undefined;
   let shown: LoadState | null = null;
   let isStarting = false;
@@ -33,15 +33,17 @@ export function loadPart(platform: LabPlatform) {
   /** A request belongs to the counts that were current when it left. */
   let counts = { requests: 0, errors: 0 };
 
-  const mongo = (): MongoClient => (mongoClient ??= openMongo(platform));
-  const orders = ledgerOf<ObjectId>((ids) => countDocuments(mongo().db(SAMPLE_DATABASE).collection('orders'), ids));
+  const mongo = (): MongoClient => (mongoClient ??= openLabMongoClient(platform));
+  const orders = createAckedWriteTracker<ObjectId>((ids) =>
+    countDocumentsByIds(mongo().db(SAMPLE_DATABASE).collection('orders'), ids),
+  );
   const ledgers = () => [orders, ...(direct?.ledgers ?? [])];
 
   function shopSender({ mix = 'everyday', seed = 1, skew }: LoadOrder): Sender {
     const url = platform.profile.apps?.balancer;
     if (url === undefined) throw appError('not_found', 'shop.not-in-shape', { shape: platform.shape.name });
-    const next = shopVisits({ mix, seed, skew, documents: platform.shape.size.documents });
-    const { visit, close } = createSimulatedBrowser(url, { timeoutMs: PATIENCE_MS });
+    const next = createShopVisitGenerator({ mix, seed, skew, documents: platform.shape.size.documents });
+    const { visit, close } = createSimulatedBrowser(url, { timeoutMs: LOAD_REQUEST_TIMEOUT_MS });
     return {
       close,
       async send() {
@@ -53,7 +55,7 @@ export function loadPart(platform: LabPlatform) {
 
   async function directSender({ seed = 1, skew = 1 }: LoadOrder): Promise<Sender> {
     if (platform.shape.redis?.mode === 'loose') throw appError('blocked', 'load.empty-shape');
-    direct ??= directClients(platform, mongo);
+    direct ??= createDatabaseLoadClients(platform, mongo);
     await direct.connect();
     return { send: direct.sender({ seed, skew }) };
   }
@@ -119,5 +121,5 @@ export function loadPart(platform: LabPlatform) {
     beforeSnapshot: async () => void (await methods.stop()),
     // Its requests end with the servers.
     beforeTeardown: async () => void run?.stop(),
-  } satisfies LabPart<typeof methods>;
+  } satisfies ClassLabModule<typeof methods>;
 }

@@ -1,6 +1,6 @@
 // What can be wrong with the lab's network. All of it is simulated by a relay that passes the bytes of TCP on: no packet is ever dropped.
 
-export type Impairment =
+export type NetworkImpairment =
   /** What goes to the server and what comes from it is late: a round trip takes `delayMs` longer. */
   | { readonly kind: 'slow'; readonly server: string; readonly delayMs: number }
   /** This share (0 to 1) of its portions stalls for 200 ms or more, and everything behind them waits: so TCP shows loss. */
@@ -10,9 +10,9 @@ export type Impairment =
   /** These servers reach each other, and no other Redis, Sentinel or MongoDB. Clients and applications reach both sides. */
   | { readonly kind: 'partition'; readonly servers: readonly string[] };
 
-export interface Network {
+export interface SimulatedNetwork {
   /** Resolves when it holds, with what ends it. Several may hold at once. Throws `not_found` for a server that the lab lacks. */
-  impair(impairment: Impairment): Promise<() => Promise<void>>;
+  impair(impairment: NetworkImpairment): Promise<() => Promise<void>>;
 }
 
 /** What a connection suffers, in each direction. */
@@ -22,17 +22,17 @@ export interface NetworkCondition {
   readonly lossShare: number;
 }
 
-export const CLEAR: NetworkCondition = { isBlocked: false, delayMs: 0, lossShare: 0 };
+export const UNIMPAIRED_NETWORK: NetworkCondition = { isBlocked: false, delayMs: 0, lossShare: 0 };
 
 /** Pure. `sender`: the server that opened the connection; null for any other program. `divided`: the servers that a partition divides. */
-export function conditionOf(
-  impairments: readonly Impairment[],
+export function networkConditionBetween(
+  impairments: readonly NetworkImpairment[],
   sender: string | null,
   target: string,
   divided: ReadonlySet<string>,
 ): NetworkCondition {
-  if (sender === target) return CLEAR; // a member finds itself in its set by calling its own address
-  let { isBlocked, delayMs, lossShare } = CLEAR;
+  if (sender === target) return UNIMPAIRED_NETWORK; // a member finds itself in its set by calling its own address
+  let { isBlocked, delayMs, lossShare } = UNIMPAIRED_NETWORK;
   for (const one of impairments) {
     if (one.kind === 'partition') {
       const isBetweenServers = sender !== null && divided.has(sender) && divided.has(target);

@@ -11,7 +11,7 @@ const MAX_HELD_BYTES = 1024 * 1024;
 
 type Portion = Buffer | 'end' | 'close';
 
-export class NetworkLink {
+export class RelayedTcpConnection {
   readonly near: Socket;
   readonly #port: number;
   readonly #flows: Flow[];

@@ -6,17 +6,17 @@ import { buffer } from 'node:stream/consumers';
 import { after, test } from 'node:test';
 import { Lifetime } from '../../../../shared/lifetime.ts';
 import { freePorts } from '../../../lab/servers/free-ports.ts';
-import { conditionOf, type Impairment } from './impairment.ts';
-import { startRelays } from './relays.ts';
+import { networkConditionBetween, type NetworkImpairment } from './impairment.ts';
+import { startLabTcpRelays } from './relays.ts';
 import { tcpPortPairKey, parseLsof } from '../../../kit/platform/senders.ts';
 
 const lifetime = new Lifetime('network');
 after(() => lifetime.dispose());
 
 test('a partition divides servers, and lets clients and applications reach both sides', () => {
-  const partition: Impairment = { kind: 'partition', servers: ['a', 'b'] };
+  const partition: NetworkImpairment = { kind: 'partition', servers: ['a', 'b'] };
   const isBlocked = (sender: string | null, target: string): boolean =>
-    conditionOf([partition], sender, target, new Set(['a', 'b', 'c', 'd'])).isBlocked;
+    networkConditionBetween([partition], sender, target, new Set(['a', 'b', 'c', 'd'])).isBlocked;
   assert.deepEqual([isBlocked('a', 'c'), isBlocked('c', 'a')], [true, true]);
   const open = [isBlocked('a', 'b'), isBlocked('c', 'd'), isBlocked(null, 'a'), isBlocked('app-1', 'a')];
   assert.deepEqual(open, [false, false, false, false]);
@@ -24,7 +24,7 @@ test('a partition divides servers, and lets clients and applications reach both 
 
 test('a server that is cut off reaches only itself', () => {
   const isBlocked = (sender: string | null, target: string): boolean =>
-    conditionOf([{ kind: 'cut', server: 'a' }], sender, target, new Set()).isBlocked;
+    networkConditionBetween([{ kind: 'cut', server: 'a' }], sender, target, new Set()).isBlocked;
   assert.deepEqual([isBlocked(null, 'a'), isBlocked('a', 'b'), isBlocked('a', 'a')], [true, true, false]);
 });
 
@@ -41,7 +41,7 @@ test('a slow and lossy relay changes no byte, and a closed one refuses', async (
   await once(echo, 'listening');
   lifetime.add(() => void echo.close());
   const [port] = (await freePorts(1)) as [number];
-  const relays = startRelays(lifetime, () => undefined);
+  const relays = startLabTcpRelays(lifetime, () => undefined);
   await relays.know('other', process.ppid, true);
   await relays.open('echo', port, (echo.address() as AddressInfo).port);
   await relays.impair({ kind: 'slow', server: 'echo', delayMs: 10 });

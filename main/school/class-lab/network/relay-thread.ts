@@ -4,15 +4,15 @@
 import { once } from 'node:events';
 import { createServer, type Server } from 'node:net';
 import { parentPort } from 'node:worker_threads';
-import { CLEAR, conditionOf, type Impairment } from './impairment.ts';
-import { NetworkLink } from './link.ts';
+import { UNIMPAIRED_NETWORK, networkConditionBetween, type NetworkImpairment } from './impairment.ts';
+import { RelayedTcpConnection } from './link.ts';
 import { tcpPortPairKey, findSocketOwners } from '../../../kit/platform/senders.ts';
 
-export type RelayOrder =
+export type RelayThreadCommand =
   | { readonly order: 'open'; readonly server: string; readonly port: number; readonly directPort: number }
   | { readonly order: 'close'; readonly port: number }
   | { readonly order: 'process'; readonly server: string; readonly pid: number; readonly isDivided: boolean }
-  | { readonly order: 'impair'; readonly impairments: readonly Impairment[] };
+  | { readonly order: 'impair'; readonly impairments: readonly NetworkImpairment[] };
 
 interface Passage {
   readonly target: string;
@@ -26,15 +26,15 @@ interface Passage {
 const MAX_LOOKS = 3;
 
 const doors = new Map<number, Server>();
-const links = new Map<NetworkLink, Passage>();
+const links = new Map<RelayedTcpConnection, Passage>();
 const pids = new Map<string, number>();
 const divided = new Set<string>();
-let impairments: readonly Impairment[] = [];
+let impairments: readonly NetworkImpairment[] = [];
 let identifying: Promise<void> | undefined;
 
-function apply(link: NetworkLink, { sender, target }: Passage): void {
-  if (impairments.length === 0) link.suffer(CLEAR);
-  else if (sender !== undefined) link.suffer(conditionOf(impairments, sender, target, divided));
+function apply(link: RelayedTcpConnection, { sender, target }: Passage): void {
+  if (impairments.length === 0) link.suffer(UNIMPAIRED_NETWORK);
+  else if (sender !== undefined) link.suffer(networkConditionBetween(impairments, sender, target, divided));
 }
 
 /** One look at the system serves all connections that wait for it. */
@@ -61,10 +61,10 @@ function identify(): Promise<void> {
 async function open(target: string, port: number, directPort: number): Promise<void> {
   if (doors.has(port)) return;
   const door = createServer({ allowHalfOpen: true, noDelay: true }, (near) => {
-    const link: NetworkLink = new NetworkLink(near, directPort, () => links.delete(link));
+    const link: RelayedTcpConnection = new RelayedTcpConnection(near, directPort, () => links.delete(link));
     const passage = { target, key: tcpPortPairKey(near.remotePort ?? 0, port), looks: 0 };
     links.set(link, passage);
-    if (impairments.length === 0) link.suffer(CLEAR);
+    if (impairments.length === 0) link.suffer(UNIMPAIRED_NETWORK);
     else identify().catch(() => near.destroy()); // it must not pass unseen; its client tries again
   });
   await once(door.listen({ host: '127.0.0.1', port, backlog: 4096 }), 'listening');
@@ -72,7 +72,7 @@ async function open(target: string, port: number, directPort: number): Promise<v
   doors.set(port, door);
 }
 
-async function obey(order: RelayOrder): Promise<void> {
+async function obey(order: RelayThreadCommand): Promise<void> {
   switch (order.order) {
     case 'open':
       return open(order.server, order.port, order.directPort);
@@ -91,7 +91,7 @@ async function obey(order: RelayOrder): Promise<void> {
 }
 
 let last: Promise<void> = Promise.resolve();
-parentPort!.on('message', (order: RelayOrder) => {
+parentPort!.on('message', (order: RelayThreadCommand) => {
   last = last
     .then(() => obey(order))
     .then(

@@ -3,10 +3,10 @@
 import { Worker } from 'node:worker_threads';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { Impairment, Network } from './impairment.ts';
-import type { RelayOrder } from './relay-thread.ts';
+import type { NetworkImpairment, SimulatedNetwork } from './impairment.ts';
+import type { RelayThreadCommand } from './relay-thread.ts';
 
-export interface Relays extends Network {
+export interface LabTcpRelays extends SimulatedNetwork {
   /** Safe to repeat. Throws `conflict` where another program has the port. */
   open(server: string, port: number, directPort: number): Promise<void>;
   /** New connections are refused, as by a server that is down. */
@@ -16,11 +16,11 @@ export interface Relays extends Network {
 }
 
 /** `requireServer` throws for a name that the lab lacks. */
-export function startRelays(lifetime: Lifetime, requireServer: (name: string) => unknown): Relays {
+export function startLabTcpRelays(lifetime: Lifetime, requireServer: (name: string) => unknown): LabTcpRelays {
   const thread = new Worker(new URL('relay-thread.ts', import.meta.url));
   /** It answers in the order in which it was asked: with null, or with what went wrong. */
   const waiting: ((trouble: string | null) => void)[] = [];
-  const impairments = new Set<Impairment>();
+  const impairments = new Set<NetworkImpairment>();
   let hasEnded = false;
   thread.on('message', (trouble: string | null) => waiting.shift()?.(trouble));
   thread.on('exit', () => {
@@ -29,7 +29,7 @@ export function startRelays(lifetime: Lifetime, requireServer: (name: string) =>
   });
   lifetime.add(async () => void (await thread.terminate()));
 
-  function tell(order: RelayOrder): Promise<string | null> {
+  function tell(order: RelayThreadCommand): Promise<string | null> {
     if (hasEnded) return Promise.resolve(null);
     thread.postMessage(order);
     return new Promise((resolve) => waiting.push(resolve));

@@ -2,24 +2,24 @@
 
 import type { ClassServer, ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
 import type { ServerHandle } from '../../../lab/servers/server-process.ts';
-import type { Relays } from '../network/relays.ts';
-import type { LabServer, ServerLocation } from '../platform.ts';
+import type { LabTcpRelays } from '../network/relays.ts';
+import type { LabServer, LabServerLocation } from '../platform.ts';
 
-export type AnyHandle = ServerHandle<string>;
+export type AnyServerHandle = ServerHandle<string>;
 
-export class RelayedServer implements LabServer {
+export class RelayedLabServer implements LabServer {
   readonly name: string;
   readonly kind: ClassServerKind;
   readonly address: string;
   readonly port: number;
   readonly directPort: number;
   readonly folder: string;
-  readonly #relays: Relays;
-  #handle: AnyHandle | undefined;
+  readonly #relays: LabTcpRelays;
+  #handle: AnyServerHandle | undefined;
   #isPaused = false;
   #starting: Promise<void> | undefined;
 
-  constructor(place: ServerLocation, relays: Relays) {
+  constructor(place: LabServerLocation, relays: LabTcpRelays) {
     this.name = place.name;
     this.kind = place.kind;
     this.address = place.address;
@@ -43,7 +43,7 @@ export class RelayedServer implements LabServer {
   }
 
   /** With every new process. */
-  adopt(handle: AnyHandle): void {
+  adopt(handle: AnyServerHandle): void {
     this.#handle = handle;
     this.#isPaused = false;
     void this.#relays.know(this.name, handle.pid, this.kind !== 'app' && this.kind !== 'nginx');

@@ -6,36 +6,36 @@ import { seedMongo } from '../../../lab/sample/seed-mongo.ts';
 import { createMongoAdminUser, initiateReplicaSet, waitForHealthyMembers } from '../../../lab/servers/mongo-set.ts';
 import { startMongod, type MongodHandle } from '../../../lab/servers/mongod.ts';
 import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
-import { NODE_TIMEOUT_MS, SET_NAME } from '../shapes.ts';
-import { allEnded, type ServerPool } from './server-pool.ts';
-import { configureMongod, isConfiguredAsMember, mongodFileOf } from './mongod-file.ts';
-import { movedPorts, type Ports } from './ports.ts';
-import { ADMINISTRATOR, shopLogin, type Security } from './security.ts';
+import { NODE_TIMEOUT_MS, LAB_REPLICA_SET_NAME } from '../shapes.ts';
+import { allSettledOrThrow, type LabServerPool } from './server-pool.ts';
+import { configureMongod, isConfiguredAsMember, mongodConfigPath } from './mongod-file.ts';
+import { snapshotPortMapper, type PortsByServerName } from './ports.ts';
+import { LAB_ADMIN_USERNAME, shopMongoLogin, type LabCredentials } from './security.ts';
 
 const NOT_YET_INITIALIZED = 94;
 
-export interface MongoStart {
-  readonly pool: ServerPool;
+export interface StartMongoServersOptions {
+  readonly pool: LabServerPool;
   readonly program: string;
-  readonly security: Security | null;
+  readonly security: LabCredentials | null;
   /** Of the snapshot whose files lie in the folder; null for new servers. */
-  readonly saved: { readonly ports: Ports; readonly standing: Readonly<Record<string, string>> } | null;
+  readonly saved: { readonly ports: PortsByServerName; readonly standing: Readonly<Record<string, string>> } | null;
   readonly onFilling: () => void;
 }
 
 /** By name. A new set is initiated and filled when it resolves. */
-export async function startMongoServers(start: MongoStart): Promise<ReadonlyMap<string, MongodHandle>> {
+export async function startMongoServers(start: StartMongoServersOptions): Promise<ReadonlyMap<string, MongodHandle>> {
   const { pool, program, security, saved } = start;
   const places = pool.places('mongod');
-  const admin = security ? { username: ADMINISTRATOR, password: security.secrets.mongoPassword } : undefined;
+  const admin = security ? { username: LAB_ADMIN_USERNAME, password: security.secrets.mongoPassword } : undefined;
   let login = saved ? admin : undefined;
   const mode = pool.shape.mongo?.mode;
   const common = { program, ...(security?.tls && { tls: security.tls }) };
-  const asMember = { replicaSet: SET_NAME, ...(security && { keyFile: security.keyFile }) };
+  const asMember = { replicaSet: LAB_REPLICA_SET_NAME, ...(security && { keyFile: security.keyFile }) };
   const single = mode === 'single' ? places[0] : undefined;
   if (single && !saved) await configureMongod(single, 'alone');
-  const ownOf = (name: string) => (name === single?.name ? { args: ['--config', mongodFileOf(single)] } : asMember);
-  const members = await allEnded(
+  const ownOf = (name: string) => (name === single?.name ? { args: ['--config', mongodConfigPath(single)] } : asMember);
+  const members = await allSettledOrThrow(
     places.map(({ name, folder, directPort: port }) =>
       pool.run(name, (onSpawn) => startMongod({ ...common, ...ownOf(name), name, folder, port, onSpawn }, () => login)),
     ),
@@ -45,7 +45,7 @@ export async function startMongoServers(start: MongoStart): Promise<ReadonlyMap<
   if (saved && !isAlone && places.some(({ name, port }) => saved.ports[name] !== port)) {
     const inSet = members.filter(({ name }) => saved.standing[name] !== undefined);
     const first = inSet.find(({ name }) => saved.standing[name] === 'primary') ?? inSet[0];
-    if (first) await moveSet(first, movedPorts(saved.ports, pool.ports));
+    if (first) await moveSet(first, snapshotPortMapper(saved.ports, pool.ports));
   }
   if (saved || mode === undefined || mode === 'loose') return byName;
   if (admin && single) {
@@ -60,7 +60,7 @@ export async function startMongoServers(start: MongoStart): Promise<ReadonlyMap<
     members,
     places.map(({ address }) => address),
     {
-      name: SET_NAME,
+      name: LAB_REPLICA_SET_NAME,
       members: members.map((_, index) => ({ arbiterOnly: mode === 'arbiter' && index === members.length - 1 })),
       settings: { electionTimeoutMillis: NODE_TIMEOUT_MS, heartbeatIntervalMillis: 1000 },
       admin,
@@ -74,7 +74,7 @@ export async function startMongoServers(start: MongoStart): Promise<ReadonlyMap<
 }
 
 async function createShopUser(server: MongodHandle, mongoPassword: string): Promise<void> {
-  const { username: createUser, password: pwd } = shopLogin(mongoPassword);
+  const { username: createUser, password: pwd } = shopMongoLogin(mongoPassword);
   const client = await server.connect();
   try {
     await client.db('admin').command({ createUser, pwd, roles: [{ role: 'readWrite', db: SAMPLE_DATABASE }] });

@@ -3,23 +3,26 @@
 
 import { mkdir, readFile, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
-import type { ServerLocation } from '../platform.ts';
-import { SET_NAME } from '../shapes.ts';
+import type { LabServerLocation } from '../platform.ts';
+import { LAB_REPLICA_SET_NAME } from '../shapes.ts';
 
 const SETTINGS = {
   alone: { security: { authorization: 'enabled' } },
   // The path counts from the server's folder, so it holds wherever a snapshot is restored.
-  member: { security: { keyFile: '../secure/set.key' }, replication: { replSetName: SET_NAME, oplogSizeMB: 256 } },
+  member: {
+    security: { keyFile: '../secure/set.key' },
+    replication: { replSetName: LAB_REPLICA_SET_NAME, oplogSizeMB: 256 },
+  },
 } as const;
 
-export const mongodFileOf = ({ folder }: ServerLocation): string => join(folder, 'mongod.conf');
+export const mongodConfigPath = ({ folder }: LabServerLocation): string => join(folder, 'mongod.conf');
 
 /** JSON is YAML, too. */
-export async function configureMongod(place: ServerLocation, as: keyof typeof SETTINGS): Promise<void> {
+export async function configureMongod(place: LabServerLocation, as: keyof typeof SETTINGS): Promise<void> {
   await mkdir(place.folder, { recursive: true });
-  await writeFile(mongodFileOf(place), JSON.stringify(SETTINGS[as], null, 2));
+  await writeFile(mongodConfigPath(place), JSON.stringify(SETTINGS[as], null, 2));
 }
 
-export async function isConfiguredAsMember(place: ServerLocation): Promise<boolean> {
-  return (await readFile(mongodFileOf(place), 'utf8')).includes('replSetName');
+export async function isConfiguredAsMember(place: LabServerLocation): Promise<boolean> {
+  return (await readFile(mongodConfigPath(place), 'utf8')).includes('replSetName');
 }

@@ -4,16 +4,22 @@ import { parseWhole } from '../../../../shared/input/numbers.ts';
 import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { freePorts, isPortFree } from '../../../lab/servers/free-ports.ts';
-import { hasClusterBus, namesOf, LAB_SHAPES, type LabShape } from '../shapes.ts';
+import { hasClusterBus, labServerNames, CLASS_LAB_TOPOLOGIES, type ClassLabTopology } from '../shapes.ts';
 
-export const KINDS = ['redis', 'sentinel', 'mongod', 'app', 'nginx'] as const satisfies readonly ClassServerKind[];
+export const LAB_SERVER_KINDS = [
+  'redis',
+  'sentinel',
+  'mongod',
+  'app',
+  'nginx',
+] as const satisfies readonly ClassServerKind[];
 
-/** By the name of the server; that of its cluster bus by {@link busOf}. */
-export type Ports = Readonly<Record<string, number>>;
+/** By the name of the server; that of its cluster bus by {@link clusterBusPortKey}. */
+export type PortsByServerName = Readonly<Record<string, number>>;
 
-export const busOf = (name: string): string => `${name}/bus`;
+export const clusterBusPortKey = (name: string): string => `${name}/bus`;
 /** Behind the relay of that port. */
-export const directOf = (key: string): string => `${key}/direct`;
+export const directPortKey = (key: string): string => `${key}/direct`;
 
 interface CoursePort {
   readonly name: string;
@@ -32,12 +38,12 @@ function portOffset(): number {
 }
 
 /** One list for each kind of server. */
-export function coursePorts(shape: LabShape): CoursePort[][] {
+export function defaultClassLabPorts(shape: ClassLabTopology): CoursePort[][] {
   const hasBus = hasClusterBus(shape);
   const offset = portOffset();
   const first = { redis: hasBus ? 7000 : 6379, sentinel: 26_379, mongod: 27_017, app: 3001, nginx: 8080 };
-  return KINDS.map((kind) =>
-    namesOf(shape, kind).flatMap((name, index) => [
+  return LAB_SERVER_KINDS.map((kind) =>
+    labServerNames(shape, kind).flatMap((name, index) => [
       { name, port: first[kind] + offset + index, isBus: false },
       ...(kind === 'redis' && hasBus ? [{ name, port: first[kind] + offset + index + 10_000, isBus: true }] : []),
     ]),
@@ -45,7 +51,11 @@ export function coursePorts(shape: LabShape): CoursePort[][] {
 }
 
 /** A kind takes the course's ports when all are free, else those it had `before`, so that what a trainee typed stays right, else any. */
-export async function choosePorts(shape: LabShape, before: Ports, leavesCourse: boolean): Promise<Ports> {
+export async function chooseClassLabPorts(
+  shape: ClassLabTopology,
+  before: PortsByServerName,
+  leavesCourse: boolean,
+): Promise<PortsByServerName> {
   const chosen: Record<string, number> = {};
   const choose = async (keys: readonly string[], course: readonly number[] | null): Promise<void> => {
     const candidates = [...(course ? [course] : []), keys.map((key) => before[key])];
@@ -54,10 +64,10 @@ export async function choosePorts(shape: LabShape, before: Ports, leavesCourse: 
     ports ??= await otherPorts(keys.length);
     for (const [index, key] of keys.entries()) chosen[key] = ports[index]!;
   };
-  for (const group of coursePorts(shape)) {
-    const keys = group.map(({ name, isBus }) => (isBus ? busOf(name) : name));
+  for (const group of defaultClassLabPorts(shape)) {
+    const keys = group.map(({ name, isBus }) => (isBus ? clusterBusPortKey(name) : name));
     await choose(keys, leavesCourse ? null : group.map(({ port }) => port));
-    for (const key of keys) await choose([directOf(key)], null);
+    for (const key of keys) await choose([directPortKey(key)], null);
   }
   return chosen;
 }
@@ -65,8 +75,8 @@ export async function choosePorts(shape: LabShape, before: Ports, leavesCourse: 
 /** Some ports of the course lie among those that are handed out as free, and a later shape may want them. */
 async function otherPorts(count: number): Promise<number[]> {
   const course = new Set(
-    Object.values(LAB_SHAPES).flatMap((shape) =>
-      coursePorts(shape)
+    Object.values(CLASS_LAB_TOPOLOGIES).flatMap((shape) =>
+      defaultClassLabPorts(shape)
         .flat()
         .map(({ port }) => port),
     ),
@@ -81,7 +91,7 @@ async function areFree(ports: readonly (number | undefined)[]): Promise<boolean>
 }
 
 /** From a port of a snapshot to the one that the same server has now. Any other port stays. */
-export function movedPorts(saved: Ports, now: Ports): (port: string) => string {
+export function snapshotPortMapper(saved: PortsByServerName, now: PortsByServerName): (port: string) => string {
   const moves = new Map(Object.entries(saved).map(([key, port]) => [String(port), String(now[key] ?? port)]));
   return (port) => moves.get(port) ?? port;
 }

@@ -9,36 +9,41 @@ import { formRedisCluster } from '../../../lab/servers/redis-cluster.ts';
 import { startRedisProcess, type RedisProcess } from '../../../lab/servers/redis-process.ts';
 import { areReplicasOnline, haveSentinelsDiscovered } from '../../../lab/servers/redis-sentinel.ts';
 import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
-import type { ServerLocation } from '../platform.ts';
-import { hasClusterBus, NODE_TIMEOUT_MS, SENTINEL_MASTER } from '../shapes.ts';
-import { allEnded, type ServerPool } from './server-pool.ts';
-import { busOf, directOf, movedPorts, type Ports } from './ports.ts';
-import type { Security } from './security.ts';
+import type { LabServerLocation } from '../platform.ts';
+import { hasClusterBus, NODE_TIMEOUT_MS, LAB_SENTINEL_MASTER_NAME } from '../shapes.ts';
+import { allSettledOrThrow, type LabServerPool } from './server-pool.ts';
+import { clusterBusPortKey, directPortKey, snapshotPortMapper, type PortsByServerName } from './ports.ts';
+import type { LabCredentials } from './security.ts';
 
 const PRIMARIES = 3;
 /** Lines of a saved file that say where the server was: it gets new ones. */
 const OF_ITS_PLACE =
   /^(?:bind|port|dir|tls-port|tls-[\w-]+-file|cluster-port|(?:cluster-|replica-|sentinel )announce-\S+) /;
 
-export interface RedisStart {
-  readonly pool: ServerPool;
+export interface StartRedisServersOptions {
+  readonly pool: LabServerPool;
   readonly program: string;
-  readonly security: Security | null;
+  readonly security: LabCredentials | null;
   /** Of the snapshot whose files lie in the folder; null for new servers. */
-  readonly savedPorts: Ports | null;
+  readonly savedPorts: PortsByServerName | null;
 }
 
-export const configFileOf = ({ folder, kind }: ServerLocation): string => join(folder, `${kind}.conf`);
+export const redisConfigPath = ({ folder, kind }: LabServerLocation): string => join(folder, `${kind}.conf`);
 
 /** By name. New ones have made their cluster, or found their primary, when it resolves. */
-export async function startRedisServers(start: RedisStart): Promise<ReadonlyMap<string, RedisProcess>> {
+export async function startRedisServers(start: StartRedisServersOptions): Promise<ReadonlyMap<string, RedisProcess>> {
   const { pool, savedPorts } = start;
   const mode = savedPorts === null ? pool.shape.redis?.mode : undefined;
   const places = [...pool.places('redis'), ...pool.places('sentinel')];
-  const nodes = await allEnded(pool.places('redis').map((place) => startOne(start, place)));
+  const nodes = await allSettledOrThrow(pool.places('redis').map((place) => startOne(start, place)));
   if (mode === 'cluster') {
     const announced = places.slice(0, PRIMARIES * 2).map(({ name, port }, index) => {
-      return { host: '127.0.0.1' as const, port, busPort: pool.ports[busOf(name)]!, connect: nodes[index]!.connect };
+      return {
+        host: '127.0.0.1' as const,
+        port,
+        busPort: pool.ports[clusterBusPortKey(name)]!,
+        connect: nodes[index]!.connect,
+      };
     });
     await formRedisCluster(announced, PRIMARIES, [0, 1, 2], NODE_TIMEOUT_MS);
   }
@@ -47,10 +52,10 @@ export async function startRedisServers(start: RedisStart): Promise<ReadonlyMap<
       what: labWords('wait.replicas'),
       timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
     });
-  const sentinels = await allEnded(pool.places('sentinel').map((place) => startOne(start, place)));
+  const sentinels = await allSettledOrThrow(pool.places('sentinel').map((place) => startOne(start, place)));
   if (mode === 'sentinel') {
     const what = labWords('wait.sentinels');
-    await pollUntil(() => haveSentinelsDiscovered(sentinels, SENTINEL_MASTER, nodes.length - 1), {
+    await pollUntil(() => haveSentinelsDiscovered(sentinels, LAB_SENTINEL_MASTER_NAME, nodes.length - 1), {
       what,
       timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
     });
@@ -59,17 +64,19 @@ export async function startRedisServers(start: RedisStart): Promise<ReadonlyMap<
 }
 
 /** Keys expire also while they lie in a snapshot, so every build writes them anew. */
-export async function fillRedis({ shape }: ServerPool, first: RedisProcess | undefined): Promise<void> {
+export async function seedClassLabRedis({ shape }: LabServerPool, first: RedisProcess | undefined): Promise<void> {
   if (!first || shape.redis?.mode === 'loose') return;
   const standalone = shape.redis?.mode !== 'cluster';
   await seedRedis(first.port, { size: shape.size, standalone, connection: first.options });
 }
 
-async function startOne(start: RedisStart, place: ServerLocation): Promise<RedisProcess> {
+async function startOne(start: StartRedisServersOptions, place: LabServerLocation): Promise<RedisProcess> {
   const { pool, program, security, savedPorts } = start;
   const { name, kind, folder, directPort } = place;
   const settings = await announcements(pool, place);
-  const lines = savedPorts ? await savedLines(place, movedPorts(savedPorts, pool.ports)) : newLines(start, place);
+  const lines = savedPorts
+    ? await savedLines(place, snapshotPortMapper(savedPorts, pool.ports))
+    : newLines(start, place);
   return pool.run(name, (onSpawn) =>
     startRedisProcess({
       kind,
@@ -88,11 +95,17 @@ async function startOne(start: RedisStart, place: ServerLocation): Promise<Redis
 }
 
 /** Also opens the relay of its cluster bus. */
-async function announcements(pool: ServerPool, { name, kind, port }: ServerLocation): Promise<Record<string, string>> {
+async function announcements(
+  pool: LabServerPool,
+  { name, kind, port }: LabServerLocation,
+): Promise<Record<string, string>> {
   if (kind === 'sentinel') return { 'sentinel announce-ip': '127.0.0.1', 'sentinel announce-port': String(port) };
   const asReplica = { 'replica-announce-ip': '127.0.0.1', 'replica-announce-port': String(port) };
   if (!hasClusterBus(pool.shape)) return asReplica;
-  const [busPort, directBusPort] = [pool.ports[busOf(name)]!, pool.ports[directOf(busOf(name))]!];
+  const [busPort, directBusPort] = [
+    pool.ports[clusterBusPortKey(name)]!,
+    pool.ports[directPortKey(clusterBusPortKey(name))]!,
+  ];
   await pool.relays.open(name, busPort, directBusPort);
   return {
     ...asReplica,
@@ -103,14 +116,14 @@ async function announcements(pool: ServerPool, { name, kind, port }: ServerLocat
   };
 }
 
-function newLines({ pool, security }: RedisStart, { name, kind }: ServerLocation): string[] {
-  const [first] = pool.places('redis') as [ServerLocation];
+function newLines({ pool, security }: StartRedisServersOptions, { name, kind }: LabServerLocation): string[] {
+  const [first] = pool.places('redis') as [LabServerLocation];
   const password = security && redisWord(security.secrets.redisPassword);
   const isAlone = pool.shape.redis?.mode === 'single' && name === first.name;
   const ofSentinel = {
-    'sentinel monitor': `${SENTINEL_MASTER} 127.0.0.1 ${first.port} 2`,
-    'sentinel down-after-milliseconds': `${SENTINEL_MASTER} ${NODE_TIMEOUT_MS}`,
-    'sentinel failover-timeout': `${SENTINEL_MASTER} ${2 * NODE_TIMEOUT_MS}`,
+    'sentinel monitor': `${LAB_SENTINEL_MASTER_NAME} 127.0.0.1 ${first.port} 2`,
+    'sentinel down-after-milliseconds': `${LAB_SENTINEL_MASTER_NAME} ${NODE_TIMEOUT_MS}`,
+    'sentinel failover-timeout': `${LAB_SENTINEL_MASTER_NAME} ${2 * NODE_TIMEOUT_MS}`,
   };
   const ofNode = {
     appendonly: 'yes',
@@ -129,11 +142,11 @@ function newLines({ pool, security }: RedisStart, { name, kind }: ServerLocation
 }
 
 /** Its settings as they were saved. There, and in what it knows of its cluster, the others get the ports they have now. */
-async function savedLines(place: ServerLocation, moved: (port: string) => string): Promise<string[]> {
+async function savedLines(place: LabServerLocation, moved: (port: string) => string): Promise<string[]> {
   const nodesFile = join(place.folder, 'nodes.conf');
   const nodes = await readFile(nodesFile, 'utf8').catch(() => null); // only nodes of a cluster have one
   if (nodes !== null) await writeFile(nodesFile, nodes.replaceAll(/(?<=127\.0\.0\.1:|@)\d+/g, moved));
-  const saved = await readFile(configFileOf(place), 'utf8');
+  const saved = await readFile(redisConfigPath(place), 'utf8');
   return saved
     .replaceAll(/(?<=127\.0\.0\.1 )\d+/g, moved)
     .split('\n')

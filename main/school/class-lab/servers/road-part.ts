@@ -4,15 +4,16 @@
 import { readFile, writeFile } from 'node:fs/promises';
 import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { LabServer, LabPart, LabPlatform } from '../platform.ts';
-import { isSingle, namesOf } from '../shapes.ts';
+import type { LabServer, ClassLabModule, LabPlatform } from '../platform.ts';
+import { isSingleMachineLab, labServerNames } from '../shapes.ts';
 import { configureMongod } from './mongod-file.ts';
-import { configFileOf } from './redis-servers.ts';
-import { onMongo, onRedis } from './roles.ts';
+import { redisConfigPath } from './redis-servers.ts';
+import { withLabMongoClient, withLabRedisClient } from './roles.ts';
 
-export function roadPart(platform: LabPlatform) {
+export function labRoadToClusterModule(platform: LabPlatform) {
   function first(kind: 'redis' | 'mongod'): LabServer {
-    if (!isSingle(platform.shape)) throw appError('not_found', 'road.other-shape', { shape: platform.shape.name });
+    if (!isSingleMachineLab(platform.shape))
+      throw appError('not_found', 'road.other-shape', { shape: platform.shape.name });
     return platform.servers(kind)[0]!;
   }
 
@@ -28,13 +29,13 @@ export function roadPart(platform: LabPlatform) {
   async function follow(): Promise<void> {
     const [node, member] = [first('redis'), first('mongod')];
     const map = await askAny('redis', async (server) => {
-      const info = await onRedis(platform, server, (client) => client.info('cluster'));
+      const info = await withLabRedisClient(platform, server, (client) => client.info('cluster'));
       if (!info.includes('cluster_enabled:1')) return '';
-      const nodes = String(await onRedis(platform, server, (client) => client.call('CLUSTER', 'NODES')));
+      const nodes = String(await withLabRedisClient(platform, server, (client) => client.call('CLUSTER', 'NODES')));
       return nodes.includes(` ${node.address}@`) ? nodes : null;
     });
     const hello = await askAny('mongod', (server) =>
-      onMongo(platform, server, (client) => client.db('admin').command({ hello: 1 })),
+      withLabMongoClient(platform, server, (client) => client.db('admin').command({ hello: 1 })),
     );
     const inCluster = platform.servers('redis').filter((one) => one === node || map?.includes(` ${one.address}@`));
     const replicaSet = hello?.['setName'] as string | undefined;
@@ -58,8 +59,8 @@ export function roadPart(platform: LabPlatform) {
         const server = first(kind);
         if (kind === 'mongod') await configureMongod(server, as === 'joined' ? 'member' : 'alone');
         else {
-          const others = (await readFile(configFileOf(server), 'utf8')).replaceAll(/^cluster-enabled .*\n?/gm, '');
-          await writeFile(configFileOf(server), `${others}${as === 'joined' ? 'cluster-enabled yes\n' : ''}`);
+          const others = (await readFile(redisConfigPath(server), 'utf8')).replaceAll(/^cluster-enabled .*\n?/gm, '');
+          await writeFile(redisConfigPath(server), `${others}${as === 'joined' ? 'cluster-enabled yes\n' : ''}`);
         }
         await server.kill('SIGTERM');
         await server.start();
@@ -70,14 +71,14 @@ export function roadPart(platform: LabPlatform) {
     /** All places of the shape, also those of application servers that do not run yet. */
     places: async () =>
       (['redis', 'mongod', 'app'] as const).flatMap((kind) =>
-        namesOf(platform.shape, kind).map((name) => ({ name, kind, address: platform.place(name).address })),
+        labServerNames(platform.shape, kind).map((name) => ({ name, kind, address: platform.place(name).address })),
       ),
     follow,
   };
 
   return {
     methods,
-    afterBuild: async () => (isSingle(platform.shape) ? follow() : undefined),
+    afterBuild: async () => (isSingleMachineLab(platform.shape) ? follow() : undefined),
     state: () => ({}),
-  } satisfies LabPart<typeof methods>;
+  } satisfies ClassLabModule<typeof methods>;
 }

@@ -3,41 +3,45 @@
 import type { Redis } from 'ioredis';
 import type { MongoClient } from 'mongodb';
 import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
-import { classWords } from '../class-words.ts';
+import { classLabWords } from '../class-words.ts';
 import type { LabServer, LabPlatform, ServerRole } from '../platform.ts';
 
 type Reach = Pick<LabPlatform, 'servers' | 'redis' | 'mongo'>;
 
 /** By name; a server that is down, silent or in between has none. */
-export type Roles = Readonly<Record<string, string>>;
+export type RolesByServerName = Readonly<Record<string, string>>;
 
 const ANSWER_MS = 3000;
 
-export async function readRoles(reach: Reach): Promise<Roles> {
+export async function readServerRoles(reach: Reach): Promise<RolesByServerName> {
   const pairs = await Promise.all(
     reach.servers().map(async (server) => [server.name, await readRole(reach, server)] as const),
   );
   return Object.fromEntries(pairs.flatMap(([name, role]) => (role === null ? [] : [[name, role]])));
 }
 
-export async function withRole(reach: Reach, role: ServerRole): Promise<readonly LabServer[]> {
+export async function labServersWithRole(reach: Reach, role: ServerRole): Promise<readonly LabServer[]> {
   const servers = reach.servers(role.startsWith('redis') ? 'redis' : 'mongod');
   const roles = await Promise.all(servers.map((server) => readRole(reach, server)));
   return servers.filter((_, index) => roles[index]?.split('/')[0] === role.split('-')[1]);
 }
 
 /** The member that was primary stands for election at once, instead of after the election timeout. */
-export async function restoreRoles(reach: Reach, saved: Roles, timeoutMs = LAB_CONVERGE_TIMEOUT_MS): Promise<void> {
+export async function restoreServerRoles(
+  reach: Reach,
+  saved: RolesByServerName,
+  timeoutMs = LAB_CONVERGE_TIMEOUT_MS,
+): Promise<void> {
   let missing = reach.servers().filter(({ name }) => saved[name] !== undefined);
   await pollUntil(
     async () => {
       const now = await Promise.all(missing.map((server) => readRole(reach, server)));
       const due = missing.find(({ name }, index) => saved[name] === 'primary' && now[index] === 'secondary');
       missing = missing.filter(({ name }, index) => !now[index]?.startsWith(saved[name]!));
-      if (due) await onMongo(reach, due, (client) => client.db('admin').command({ replSetStepUp: 1 }));
+      if (due) await withLabMongoClient(reach, due, (client) => client.db('admin').command({ replSetStepUp: 1 }));
       return missing.length === 0;
     },
-    { what: classWords('wait.standing'), timeoutMs, intervalMs: 150 },
+    { what: classLabWords('wait.standing'), timeoutMs, intervalMs: 150 },
   );
 }
 
@@ -45,8 +49,8 @@ async function readRole(reach: Reach, server: LabServer): Promise<string | null>
   if (server.process !== 'running' || server.kind === 'app' || server.kind === 'nginx') return null;
   const asked =
     server.kind === 'mongod'
-      ? onMongo(reach, server, ofMember)
-      : onRedis(reach, server, server.kind === 'redis' ? ofNode : ofSentinel);
+      ? withLabMongoClient(reach, server, ofMember)
+      : withLabRedisClient(reach, server, server.kind === 'redis' ? ofNode : ofSentinel);
   return asked.catch(() => null); // silence is no role
 }
 
@@ -72,7 +76,11 @@ async function ofSentinel(client: Redis): Promise<string | null> {
   return (await client.info('sentinel')).includes('status=ok') ? 'watching' : null;
 }
 
-export async function onRedis<T>(reach: Reach, { name }: LabServer, work: (client: Redis) => Promise<T>): Promise<T> {
+export async function withLabRedisClient<T>(
+  reach: Reach,
+  { name }: LabServer,
+  work: (client: Redis) => Promise<T>,
+): Promise<T> {
   const client = reach.redis(name);
   try {
     return await work(client);
@@ -81,7 +89,7 @@ export async function onRedis<T>(reach: Reach, { name }: LabServer, work: (clien
   }
 }
 
-export async function onMongo<T>(
+export async function withLabMongoClient<T>(
   reach: Reach,
   { name }: LabServer,
   work: (client: MongoClient) => Promise<T>,

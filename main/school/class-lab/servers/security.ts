@@ -8,24 +8,24 @@ import { readJson } from '../../../lab/lab-folder.ts';
 import { certificateFiles, makeCertificates } from '../../../lab/servers/certificates.ts';
 import type { ServerTlsFiles } from '../../../lab/servers/redis-process.ts';
 
-export const ADMINISTRATOR = 'lab_admin';
+export const LAB_ADMIN_USERNAME = 'lab_admin';
 const VALID_DAYS = 365;
 
 const Passwords = z.object({ redisPassword: z.string(), mongoPassword: z.string() });
 
-export interface Security {
+export interface LabCredentials {
   readonly tls: ServerTlsFiles | undefined;
   readonly keyFile: string;
   readonly secrets: z.infer<typeof Passwords>;
 }
 
 /** The shop's own user of MongoDB. Its password follows from the administrator's, and does not tell it. */
-export function shopLogin(mongoPassword: string): { readonly username: string; readonly password: string } {
+export function shopMongoLogin(mongoPassword: string): { readonly username: string; readonly password: string } {
   return { username: 'shop', password: createHash('sha256').update(mongoPassword).digest('hex').slice(0, 36) };
 }
 
 /** Makes them where the folder has none. */
-export async function securityIn(serversFolder: string, hasTls: boolean): Promise<Security> {
+export async function ensureLabCredentials(serversFolder: string, hasTls: boolean): Promise<LabCredentials> {
   const folder = join(serversFolder, 'secure');
   const [keyFile, passwordsFile] = [join(folder, 'set.key'), join(folder, 'passwords.json')];
   const known = await readJson(passwordsFile, Passwords);

@@ -4,47 +4,47 @@ import { join } from 'node:path';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { ClassServerKind } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { startRelays, type Relays } from '../network/relays.ts';
-import type { LabServer, ServerLocation } from '../platform.ts';
-import { namesOf, type LabShape } from '../shapes.ts';
-import { RelayedServer, type AnyHandle } from './lab-server.ts';
-import { directOf, KINDS, type Ports } from './ports.ts';
+import { startLabTcpRelays, type LabTcpRelays } from '../network/relays.ts';
+import type { LabServer, LabServerLocation } from '../platform.ts';
+import { labServerNames, type ClassLabTopology } from '../shapes.ts';
+import { RelayedLabServer, type AnyServerHandle } from './lab-server.ts';
+import { directPortKey, LAB_SERVER_KINDS, type PortsByServerName } from './ports.ts';
 
-export interface ServerPoolOptions {
-  readonly shape: LabShape;
+export interface LabServerPoolOptions {
+  readonly shape: ClassLabTopology;
   readonly folder: string;
-  readonly ports: Ports;
+  readonly ports: PortsByServerName;
   /** Its end kills every process. */
   readonly lifetime: Lifetime;
   readonly onSpawn: (pid: number) => void;
 }
 
-export interface ServerPool extends ServerPoolOptions {
-  readonly relays: Relays;
-  place(name: string): ServerLocation;
-  places(kind: ClassServerKind): readonly ServerLocation[];
+export interface LabServerPool extends LabServerPoolOptions {
+  readonly relays: LabTcpRelays;
+  place(name: string): LabServerLocation;
+  places(kind: ClassServerKind): readonly LabServerLocation[];
   servers(kind?: ClassServerKind): readonly LabServer[];
   server(name: string): LabServer;
   /** Runs a program in that place, instead of the one that is there. `start` has to hand `onSpawn` on. */
-  run<Handle>(name: string, start: (onSpawn: (handle: AnyHandle) => void) => Promise<Handle>): Promise<Handle>;
+  run<Handle>(name: string, start: (onSpawn: (handle: AnyServerHandle) => void) => Promise<Handle>): Promise<Handle>;
 }
 
-export function createServerPool(options: ServerPoolOptions): ServerPool {
+export function createLabServerPool(options: LabServerPoolOptions): LabServerPool {
   const { shape, folder, ports, lifetime } = options;
-  const named = KINDS.flatMap((kind) => namesOf(shape, kind).map((name) => ({ name, kind })));
-  const places = named.map(({ name, kind }): ServerLocation => {
+  const named = LAB_SERVER_KINDS.flatMap((kind) => labServerNames(shape, kind).map((name) => ({ name, kind })));
+  const places = named.map(({ name, kind }): LabServerLocation => {
     const port = ports[name]!;
     const where = {
       address: `127.0.0.1:${port}`,
       port,
-      directPort: ports[directOf(name)]!,
+      directPort: ports[directPortKey(name)]!,
       folder: join(folder, name),
     };
     return { name, kind, ...where };
   });
-  const place = (name: string): ServerLocation => byName(places, name);
-  const relays = startRelays(lifetime, place);
-  const all = places.map((one) => new RelayedServer(one, relays));
+  const place = (name: string): LabServerLocation => byName(places, name);
+  const relays = startLabTcpRelays(lifetime, place);
+  const all = places.map((one) => new RelayedLabServer(one, relays));
   const started = (): LabServer[] => all.filter(({ pid }) => pid !== 0);
   lifetime.add(async () => void (await Promise.all(all.map((server) => server.kill()))));
   return {
@@ -67,14 +67,14 @@ export function createServerPool(options: ServerPoolOptions): ServerPool {
   };
 }
 
-function byName<One extends ServerLocation>(all: readonly One[], name: string): One {
+function byName<One extends LabServerLocation>(all: readonly One[], name: string): One {
   const found = all.find((one) => one.name === name);
   if (found) return found;
   throw appError('not_found', 'class-lab.no-server', { name, names: all.map((one) => one.name).join(', ') });
 }
 
 /** As `Promise.all`, but a failure is told only when all have ended: nothing starts behind the back of who cleans up. */
-export async function allEnded<T>(works: readonly Promise<T>[]): Promise<T[]> {
+export async function allSettledOrThrow<T>(works: readonly Promise<T>[]): Promise<T[]> {
   await Promise.allSettled(works);
   return Promise.all(works);
 }

@@ -1,8 +1,8 @@
 // What a console may do with single servers of the lab.
 
-import type { LabPart, LabPlatform, ServerRole } from '../platform.ts';
+import type { ClassLabModule, LabPlatform, ServerRole } from '../platform.ts';
 
-export function serversPart(platform: LabPlatform) {
+export function labServersModule(platform: LabPlatform) {
   return {
     methods: {
       /** One that is down or paused, for example after a trainee shut it down. Resolves when it answers. */
@@ -15,5 +15,5 @@ export function serversPart(platform: LabPlatform) {
       },
     },
     state: () => ({}),
-  } satisfies LabPart;
+  } satisfies ClassLabModule;
 }

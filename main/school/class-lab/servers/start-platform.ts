@@ -6,42 +6,43 @@ import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts'
 import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { startServerProcess } from '../../../lab/servers/server-process.ts';
-import { classWords } from '../class-words.ts';
-import type { ServerLocation, LabPlatform } from '../platform.ts';
-import { isSingle, SENTINEL_MASTER, SET_NAME } from '../shapes.ts';
-import type { SnapshotNote } from '../snapshots/snapshot-store.ts';
-import { allEnded, type ServerPool } from './server-pool.ts';
+import { classLabWords } from '../class-words.ts';
+import type { LabServerLocation, LabPlatform } from '../platform.ts';
+import { isSingleMachineLab, LAB_SENTINEL_MASTER_NAME, LAB_REPLICA_SET_NAME } from '../shapes.ts';
+import type { LabSnapshotMetadata } from '../snapshots/snapshot-store.ts';
+import { allSettledOrThrow, type LabServerPool } from './server-pool.ts';
 import { startMongoServers } from './mongo-servers.ts';
-import { fillRedis, startRedisServers } from './redis-servers.ts';
-import { ADMINISTRATOR, securityIn, type Security } from './security.ts';
-import { withRole } from './roles.ts';
+import { seedClassLabRedis, startRedisServers } from './redis-servers.ts';
+import { LAB_ADMIN_USERNAME, ensureLabCredentials, type LabCredentials } from './security.ts';
+import { labServersWithRole } from './roles.ts';
 
 const COMMAND_MS = 10_000;
 
-export interface PlatformStart extends Pick<LabPlatform, 'backupsFolder' | 'lifetime' | 'signal' | 'report'> {
-  readonly pool: ServerPool;
+export interface StartLabPlatformOptions extends Pick<LabPlatform, 'backupsFolder' | 'lifetime' | 'signal' | 'report'> {
+  readonly pool: LabServerPool;
   /** Empty for a kind that the shape lacks. */
   readonly programs: { readonly redis: string; readonly mongod: string };
   /** Of the snapshot whose files lie in the folder; null for new servers. */
-  readonly saved: SnapshotNote | null;
+  readonly saved: LabSnapshotMetadata | null;
   readonly tell: (doing: Wording) => void;
 }
 
-export interface StartedPlatform {
+export interface StartedLabPlatform {
   readonly platform: LabPlatform;
   fillRedis(): Promise<void>;
 }
 
-export async function startPlatform(start: PlatformStart): Promise<StartedPlatform> {
+export async function startLabPlatform(start: StartLabPlatformOptions): Promise<StartedLabPlatform> {
   const { pool, programs, saved, backupsFolder, signal, report } = start;
   const { shape, folder, place, servers, server } = pool;
-  const security = shape.isSecure || isSingle(shape) ? await securityIn(folder, shape.isSecure) : null;
-  const onFilling = (): void => start.tell(classWords('doing.filling'));
+  const security =
+    shape.isSecure || isSingleMachineLab(shape) ? await ensureLabCredentials(folder, shape.isSecure) : null;
+  const onFilling = (): void => start.tell(classLabWords('doing.filling'));
   const starts = [
     startRedisServers({ pool, program: programs.redis, security, savedPorts: saved?.ports ?? null }),
     startMongoServers({ pool, program: programs.mongod, security, saved, onFilling }),
   ] as const;
-  await allEnded<unknown>(starts);
+  await allSettledOrThrow<unknown>(starts);
   const [nodes, members] = await Promise.all(starts);
   let profile = profileOf(pool, security, backupsFolder);
   const platform: LabPlatform = {
@@ -72,9 +73,9 @@ export async function startPlatform(start: PlatformStart): Promise<StartedPlatfo
       return client.on('error', () => undefined); // the command that failed says it too
     },
     mongo: async (name) => named(members, name).connect(),
-    withRole: (role) => withRole(platform, role),
+    withRole: (role) => labServersWithRole(platform, role),
   };
-  return { platform, fillRedis: () => fillRedis(pool, nodes.get('redis-1')) };
+  return { platform, fillRedis: () => seedClassLabRedis(pool, nodes.get('redis-1')) };
 }
 
 function named<Handle>(handles: ReadonlyMap<string, Handle>, name: string): Handle {
@@ -83,17 +84,17 @@ function named<Handle>(handles: ReadonlyMap<string, Handle>, name: string): Hand
   throw appError('not_found', 'class-lab.no-server', { name, names: [...handles.keys()].join(', ') });
 }
 
-function profileOf({ shape, places }: ServerPool, security: Security | null, backupsFolder: string): Profile {
-  const seedsOf = (all: readonly ServerLocation[]): string[] => all.map(({ address }) => address);
+function profileOf({ shape, places }: LabServerPool, security: LabCredentials | null, backupsFolder: string): Profile {
+  const seedsOf = (all: readonly LabServerLocation[]): string[] => all.map(({ address }) => address);
   const tls = security?.tls && { tls: { caFile: security.tls.caFile } };
   const redis =
     shape.redis?.mode === 'sentinel'
-      ? { seeds: seedsOf(places('sentinel')), sentinel: { master: SENTINEL_MASTER } }
+      ? { seeds: seedsOf(places('sentinel')), sentinel: { master: LAB_SENTINEL_MASTER_NAME } }
       : { seeds: seedsOf(places('redis').slice(0, 6)), ...(security && { ...tls, asksPassword: true }) };
   const mongo = {
     seeds: seedsOf(places('mongod')),
-    replicaSet: SET_NAME,
-    ...(security && { ...tls, username: ADMINISTRATOR }),
+    replicaSet: LAB_REPLICA_SET_NAME,
+    ...(security && { ...tls, username: LAB_ADMIN_USERNAME }),
   };
   return {
     id: CLASS_LAB_PROFILE,

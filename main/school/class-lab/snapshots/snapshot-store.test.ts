@@ -4,7 +4,13 @@ import { mkdir, mkdtemp, readdir, readFile, rm, writeFile } from 'node:fs/promis
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { after, test } from 'node:test';
-import { copyFiles, listSnapshots, namedSnapshotFolder, requireSnapshot, writeSnapshot } from './snapshot-store.ts';
+import {
+  copyFiles,
+  listLabSnapshots,
+  namedSnapshotFolder,
+  requireLabSnapshot,
+  writeLabSnapshot,
+} from './snapshot-store.ts';
 
 const folder = await mkdtemp(join(tmpdir(), 'marsad-snapshots-'));
 after(() => rm(folder, { recursive: true, force: true }));
@@ -36,7 +42,7 @@ test('a full disk leaves no half snapshot, and the older one whole', { skip: !ex
   await mkdir(source);
   const note = { name: 'a', shape: 'set', takenMs: 1, ports: {}, standing: {}, madeWith: '' } as const;
   const save = (fill: (target: string) => Promise<number>) =>
-    writeSnapshot(namedSnapshotFolder(folder, 'a'), { ...note, size: { documents: 1, keys: 1 } }, fill);
+    writeLabSnapshot(namedSnapshotFolder(folder, 'a'), { ...note, size: { documents: 1, keys: 1 } }, fill);
   await writeFile(join(source, 'data'), 'old');
   await writeFile(join(source, 'server.log'), 'left out');
   await save((target) => copyFiles(source, target));
@@ -48,6 +54,6 @@ test('a full disk leaves no half snapshot, and the older one whole', { skip: !ex
   };
   await assert.rejects(save(untilFull), { code: 'limited' });
   assert.deepEqual(await readdir(join(folder, 'snapshots')), ['named-a']);
-  assert.deepEqual(await listSnapshots(folder), [{ name: 'a', shape: 'set', takenMs: 1, sizeBytes: 3 }]);
-  assert.equal(await readFile(join((await requireSnapshot(folder, 'a')).folder, 'data'), 'utf8'), 'old');
+  assert.deepEqual(await listLabSnapshots(folder), [{ name: 'a', shape: 'set', takenMs: 1, sizeBytes: 3 }]);
+  assert.equal(await readFile(join((await requireLabSnapshot(folder, 'a')).folder, 'data'), 'utf8'), 'old');
 });

@@ -20,7 +20,7 @@ const UNFINISHED = '.unfinished-';
 /** Logs, and what a server makes anew when it starts. */
 const LEFT_OUT = /\.log$|^diagnostic\.data$|^WiredTiger(?:Prep|Tmp)log|^temp-|^_tmp$/;
 
-const SnapshotNote = z.object({
+const LabSnapshotMetadata = z.object({
   name: z.string(),
   shape: z.enum(SHAPE_NAMES),
   takenMs: z.number(),
@@ -34,9 +34,9 @@ const SnapshotNote = z.object({
   /** The versions of the programs, and the size of the sample. */
   madeWith: z.string(),
 });
-export type SnapshotNote = z.infer<typeof SnapshotNote>;
+export type LabSnapshotMetadata = z.infer<typeof LabSnapshotMetadata>;
 
-export interface StoredSnapshot extends SnapshotNote {
+export interface StoredLabSnapshot extends LabSnapshotMetadata {
   /** Of its files. */
   readonly folder: string;
 }
@@ -53,43 +53,48 @@ export function namedSnapshotFolder(folder: string, name: string): string {
 export const pristineSnapshotFolder = (folder: string, shape: ShapeName): string =>
   join(storeOf(folder), `pristine-${shape}`);
 
-export async function readSnapshot(place: string): Promise<StoredSnapshot | undefined> {
-  const note = await readJson(join(place, NOTE), SnapshotNote);
+export async function readLabSnapshot(place: string): Promise<StoredLabSnapshot | undefined> {
+  const note = await readJson(join(place, NOTE), LabSnapshotMetadata);
   return note && { ...note, folder: join(place, 'files') };
 }
 
-export async function requireSnapshot(folder: string, name: string): Promise<StoredSnapshot> {
-  const snapshot = await readSnapshot(namedSnapshotFolder(folder, name));
+export async function requireLabSnapshot(folder: string, name: string): Promise<StoredLabSnapshot> {
+  const snapshot = await readLabSnapshot(namedSnapshotFolder(folder, name));
   if (!snapshot) throw appError('not_found', 'class-lab.no-snapshot', { name });
   return snapshot;
 }
 
 /** The named ones, newest first. */
-export async function listSnapshots(folder: string): Promise<Snapshot[]> {
+export async function listLabSnapshots(folder: string): Promise<Snapshot[]> {
   const named = (await entriesOf(folder)).filter((entry) => entry.startsWith('named-'));
-  const read = await Promise.all(named.map((entry) => readSnapshot(join(storeOf(folder), entry))));
-  return read.flatMap((one) => (one ? [rowOf(one)] : [])).sort((a, b) => b.takenMs - a.takenMs);
+  const read = await Promise.all(named.map((entry) => readLabSnapshot(join(storeOf(folder), entry))));
+  return read.flatMap((one) => (one ? [toLabSnapshotRow(one)] : [])).sort((a, b) => b.takenMs - a.takenMs);
 }
 
-export const rowOf = ({ name, shape, takenMs, sizeBytes }: Snapshot): Snapshot => ({ name, shape, takenMs, sizeBytes });
+export const toLabSnapshotRow = ({ name, shape, takenMs, sizeBytes }: Snapshot): Snapshot => ({
+  name,
+  shape,
+  takenMs,
+  sizeBytes,
+});
 
-export async function removeSnapshot(folder: string, name: string): Promise<void> {
-  await requireSnapshot(folder, name);
-  await discard(namedSnapshotFolder(folder, name));
+export async function removeLabSnapshot(folder: string, name: string): Promise<void> {
+  await requireLabSnapshot(folder, name);
+  await discardSnapshotFolder(namedSnapshotFolder(folder, name));
 }
 
 /** `fill` copies the files into the folder it is given, and resolves with their size. An older one in that place stays until the new one is whole. */
-export async function writeSnapshot(
+export async function writeLabSnapshot(
   place: string,
-  note: Omit<SnapshotNote, 'sizeBytes'>,
+  note: Omit<LabSnapshotMetadata, 'sizeBytes'>,
   fill: (folder: string) => Promise<number>,
-): Promise<SnapshotNote> {
+): Promise<LabSnapshotMetadata> {
   const unfinished = besides(place);
   try {
     await mkdir(unfinished, { recursive: true, mode: 0o700 });
     const whole = { ...note, sizeBytes: await fill(join(unfinished, 'files')) };
     await writeFile(join(unfinished, NOTE), JSON.stringify(whole));
-    await discard(place, () => renamePath(unfinished, place));
+    await discardSnapshotFolder(place, () => renamePath(unfinished, place));
     return whole;
   } catch (cause) {
     await rm(unfinished, { recursive: true, force: true });
@@ -102,7 +107,7 @@ export function isDiskFull(error: unknown): boolean {
 }
 
 /** It loses its name in one step; `meanwhile` runs before its files are deleted. */
-export async function discard(place: string, meanwhile?: () => Promise<void>): Promise<void> {
+export async function discardSnapshotFolder(place: string, meanwhile?: () => Promise<void>): Promise<void> {
   const old = besides(place);
   await renamePath(place, old).catch((error: NodeJS.ErrnoException) => {
     if (error.code !== 'ENOENT') throw error;
@@ -112,7 +117,7 @@ export async function discard(place: string, meanwhile?: () => Promise<void>): P
 }
 
 /** What a killed supervisor was writing. */
-export async function sweepSnapshots(folder: string): Promise<void> {
+export async function removeUnfinishedSnapshots(folder: string): Promise<void> {
   for (const entry of await entriesOf(folder))
     if (entry.startsWith(UNFINISHED)) await rm(join(storeOf(folder), entry), { recursive: true, force: true });
 }

@@ -3,11 +3,11 @@
 
 import type { AppError } from '../../../../shared/errors.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { tierWords } from './tier-words.ts';
+import { appTierWords } from './tier-words.ts';
 
 /** An editor of code runs from left to right. Without the isolate it shows the parts of the Arabic sentence in the wrong order. */
 const comment = (key: 'rules.head' | 'rules.example'): string =>
-  `# ${tierWords(key).en}\n# \u2067${tierWords(key).ar}\u2069\n`;
+  `# ${appTierWords(key).en}\n# \u2067${appTierWords(key).ar}\u2069\n`;
 
 const rule = (location: string, lifetime: string): string =>
   `location ${location} {\n${[
@@ -19,7 +19,7 @@ const rule = (location: string, lifetime: string): string =>
     .map((line) => `    ${line};\n`)
     .join('')}}\n`;
 
-export const CACHE_RULES = {
+export const NGINX_CACHE_RULES = {
   seed: [
     comment('rules.head'),
     rule('^~ /assets/', '365d'),
@@ -52,7 +52,7 @@ interface Statement {
 }
 
 /** Throws `bad_request` for the first syntax error, or statement that is not about caching. Whether the rest is right, `nginx -t` says. */
-export function requireCachingOnly(text: string): void {
+export function requireOnlyCacheDirectives(text: string): void {
   const blocks: number[] = [];
   for (const statement of statementsOf(text)) {
     const { words, end } = statement;
@@ -106,11 +106,11 @@ function requireSyntax({ words, end }: Statement): void {
 }
 
 function syntaxError(line: number, key: `syntax.${'missing' | 'unexpected' | 'unclosed'}`, sign: string): AppError {
-  return appError('bad_request', 'shop.rule-syntax', { line, reason: tierWords(key, { sign }) });
+  return appError('bad_request', 'shop.rule-syntax', { line, reason: appTierWords(key, { sign }) });
 }
 
 /** `reason`: what `nginx -t` said of the rules. */
-export function refusalOf(reason: string): AppError {
+export function nginxConfigTestError(reason: string): AppError {
   const [, said = '', line] = /^(.*) in [\w.-]+:(\d+)$/.exec(reason) ?? [];
   return /unexpected|invalid|unknown directive|is not terminated|has no opening/.test(said)
     ? appError('bad_request', 'shop.rule-syntax', { line: Number(line), reason: said })

@@ -15,12 +15,12 @@ import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.t
 import { createSimulatedBrowser, type SimulatedBrowser } from '../../../load/browser.ts';
 import { startLoadGenerator } from '../../../load/generator.ts';
 import { LoadRequestStats } from '../../../load/tally.ts';
-import { shopVisits } from '../../shop/visits.ts';
+import { createShopVisitGenerator } from '../../shop/visits.ts';
 import type { ShopInstances } from './instances.ts';
-import { tierWords } from './tier-words.ts';
-import { TRIALS } from './trials.ts';
+import { appTierWords } from './tier-words.ts';
+import { SHOP_SWITCH_BENCHMARKS } from './trials.ts';
 
-export interface ComparisonStage {
+export interface ShopComparisonContext {
   readonly url: string;
   readonly documents: number;
   readonly instances: ShopInstances;
@@ -28,7 +28,7 @@ export interface ComparisonStage {
   onTurn(isOn: boolean): void;
 }
 
-export interface ComparisonRun {
+export interface ShopComparisonRun {
   state(): ShopComparison;
   /** Resolves when the switches are as they were. */
   stop(): Promise<void>;
@@ -40,7 +40,10 @@ const UNMEASURED_AT_ONCE = 4;
 /** A process that has never run a route is slow, and must open connections. The first side must not pay for that. */
 const FIRST_VISITS = 100;
 
-export function withChange(settings: ShopSettings, { switches, ttlSeconds, busyAbove }: ShopChange): ShopSettings {
+export function applyShopSettingsChange(
+  settings: ShopSettings,
+  { switches, ttlSeconds, busyAbove }: ShopChange,
+): ShopSettings {
   return {
     switches: { ...settings.switches, ...switches },
     ttlSeconds: ttlSeconds ?? settings.ttlSeconds,
@@ -48,12 +51,12 @@ export function withChange(settings: ShopSettings, { switches, ttlSeconds, busyA
   };
 }
 
-export function startComparison(
-  { url, documents, instances, onTurn }: ComparisonStage,
+export function startShopComparison(
+  { url, documents, instances, onTurn }: ShopComparisonContext,
   order: ComparisonOrder,
-): ComparisonRun {
+): ShopComparisonRun {
   const { name, seconds = 5, rounds = 2, seed = 1 } = order;
-  const { mix, perSecond, figures, given = {}, warmUp = 0, together = 1 } = TRIALS[name];
+  const { mix, perSecond, figures, given = {}, warmUp = 0, together = 1 } = SHOP_SWITCH_BENCHMARKS[name];
   const stopping = new AbortController();
   const { signal } = stopping;
   let client: SimulatedBrowser | undefined;
@@ -81,7 +84,7 @@ export function startComparison(
   function visitor(visitSeed: number): () => Promise<unknown> {
     client?.close();
     const { visit } = (client = createSimulatedBrowser(url, { timeoutMs: 30_000 }));
-    const next = shopVisits({ mix, seed: visitSeed, documents });
+    const next = createShopVisitGenerator({ mix, seed: visitSeed, documents });
     return () => visit(next());
   }
 
@@ -95,7 +98,9 @@ export function startComparison(
   }
 
   async function prepare(isOn: boolean): Promise<void> {
-    await instances.apply(withChange(withChange(FIRST_SHOP_SETTINGS, given), { switches: { [name]: isOn } }));
+    await instances.apply(
+      applyShopSettingsChange(applyShopSettingsChange(FIRST_SHOP_SETTINGS, given), { switches: { [name]: isOn } }),
+    );
     if (state.turnsDone === 0) await visitUnmeasured(FIRST_VISITS);
     await instances.askAll('empty');
     await instances.askAll('warm');
@@ -109,7 +114,7 @@ export function startComparison(
       return urgentJobs + otherJobs >= count;
     };
     await pollUntil(areSent, {
-      what: tierWords('wait.receipts'),
+      what: appTierWords('wait.receipts'),
       timeoutMs: LAB_CONVERGE_TIMEOUT_MS,
       intervalMs: 250,
       signal,

@@ -12,16 +12,16 @@ import { appError } from '../../../kit/app-error.ts';
 import { writeAtomically } from '../../../kit/platform/files.ts';
 import { LAB_CONVERGE_TIMEOUT_MS } from '../../../lab/servers/until.ts';
 import type { ShopConfig } from '../../shop/context.ts';
-import type { ServerLocation, LabPlatform } from '../platform.ts';
-import { allEnded } from '../servers/server-pool.ts';
-import { isSingle, namesOf } from '../shapes.ts';
-import { addressesFor, usesOf } from './addresses.ts';
+import type { LabServerLocation, LabPlatform } from '../platform.ts';
+import { allSettledOrThrow } from '../servers/server-pool.ts';
+import { isSingleMachineLab, labServerNames } from '../shapes.ts';
+import { shopDatabaseAddresses, shopDriverModes } from './addresses.ts';
 import { findShopServer } from './shop-server.ts';
 
 const LOOK_MS = 5000;
 
 interface Instance {
-  readonly place: ServerLocation;
+  readonly place: LabServerLocation;
   version: ShopVersion;
   uses: ShopHealth['uses'];
   health: ShopInstance['health'];
@@ -32,10 +32,10 @@ interface Instance {
   isDeploying: boolean;
 }
 
-export type ShopInstances = Awaited<ReturnType<typeof startInstances>>;
+export type ShopInstances = Awaited<ReturnType<typeof startShopInstances>>;
 
-export async function startInstances(platform: LabPlatform) {
-  const places = namesOf(platform.shape, 'app').map((name) => platform.place(name));
+export async function startShopInstances(platform: LabPlatform) {
+  const places = labServerNames(platform.shape, 'app').map((name) => platform.place(name));
   const restored = await Promise.all(places.map(readConfig));
   const possible = places.map((place, index): Instance => ({
     place,
@@ -45,10 +45,12 @@ export async function startInstances(platform: LabPlatform) {
     last: { pid: 0, counters: NO_COUNTS },
     looking: null,
     isDeploying: false,
-    uses: usesOf(platform, restored[index] ?? null),
+    uses: shopDriverModes(platform, restored[index] ?? null),
   }));
   let serverFile: Promise<string> | undefined;
-  const all = possible.filter((_, index) => !isSingle(platform.shape) || index === 0 || restored[index] !== null);
+  const all = possible.filter(
+    (_, index) => !isSingleMachineLab(platform.shape) || index === 0 || restored[index] !== null,
+  );
   let settings = restored[0]?.settings ?? FIRST_SHOP_SETTINGS;
   let total = NO_COUNTS;
 
@@ -58,7 +60,7 @@ export async function startInstances(platform: LabPlatform) {
       version,
       port: place.directPort,
       settings,
-      ...addressesFor(platform, uses),
+      ...shopDatabaseAddresses(platform, uses),
     };
     await writeAtomically(configFile(place), JSON.stringify(config, null, 2), { fsync: false, mode: 0o600 });
   }
@@ -127,7 +129,7 @@ export async function startInstances(platform: LabPlatform) {
     }
   }
 
-  await allEnded(all.map(launch));
+  await allSettledOrThrow(all.map(launch));
   await counters();
 
   return {
@@ -177,16 +179,16 @@ export async function startInstances(platform: LabPlatform) {
   };
 }
 
-const configFile = ({ folder }: ServerLocation): string => join(folder, 'shop.json');
+const configFile = ({ folder }: LabServerLocation): string => join(folder, 'shop.json');
 
 /** Null: a new lab. */
-async function readConfig(place: ServerLocation): Promise<ShopConfig | null> {
+async function readConfig(place: LabServerLocation): Promise<ShopConfig | null> {
   const text = await readFile(configFile(place), 'utf8').catch(() => null);
   return text === null ? null : (JSON.parse(text) as ShopConfig);
 }
 
-const urlOf = ({ directPort }: ServerLocation, path: string): string => `http://127.0.0.1:${directPort}${path}`;
+const urlOf = ({ directPort }: LabServerLocation, path: string): string => `http://127.0.0.1:${directPort}${path}`;
 
-async function healthOf(place: ServerLocation): Promise<ShopHealth> {
+async function healthOf(place: LabServerLocation): Promise<ShopHealth> {
   return JSON.parse((await sendHttp({ url: urlOf(place, '/health'), timeoutMs: LOOK_MS })).body) as ShopHealth;
 }

@@ -11,14 +11,14 @@ import type { NginxTarget } from '../../../../shared/model/app-tier.ts';
 import { sendHttp } from '../../../connect/http.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { LAB_CONVERGE_TIMEOUT_MS, pollUntil } from '../../../lab/servers/until.ts';
-import type { ServerLocation, LabPlatform } from '../platform.ts';
+import type { LabServerLocation, LabPlatform } from '../platform.ts';
 import type { InstalledProgram } from '../../../lab/programs/programs.ts';
-import { CACHE_RULES, refusalOf } from './cache-rules.ts';
-import { tierWords } from './tier-words.ts';
+import { NGINX_CACHE_RULES, nginxConfigTestError } from './cache-rules.ts';
+import { appTierWords } from './tier-words.ts';
 
 const run = promisify(execFile);
 
-export interface Nginx {
+export interface LabNginxHandle {
   readonly url: string;
   readonly target: NginxTarget;
   readonly rulesFile: string;
@@ -30,8 +30,8 @@ export interface Nginx {
 export async function startNginx(
   platform: LabPlatform,
   found: InstalledProgram,
-  instances: readonly ServerLocation[],
-): Promise<Nginx> {
+  instances: readonly LabServerLocation[],
+): Promise<LabNginxHandle> {
   const program = found.path;
   const { folder, address, directPort } = platform.place('nginx');
   const [upstreamFile, rulesFile] = [join(folder, 'upstreams.conf'), join(folder, 'cache-rules.conf')];
@@ -65,8 +65,8 @@ export async function startNginx(
     );
 
   // A snapshot brings its rules along. One that was taken in the middle of an edit must still start.
-  if (!existsSync(rulesFile)) await writeFile(rulesFile, CACHE_RULES.seed);
-  else if ((await refusal()) !== null) await writeFile(rulesFile, CACHE_RULES.none);
+  if (!existsSync(rulesFile)) await writeFile(rulesFile, NGINX_CACHE_RULES.seed);
+  else if ((await refusal()) !== null) await writeFile(rulesFile, NGINX_CACHE_RULES.none);
   await platform.launch('nginx', {
     program,
     args,
@@ -78,18 +78,18 @@ export async function startNginx(
   async function reload(rules?: string): Promise<void> {
     const server = platform.server('nginx');
     if (server.process !== 'running') throw appError('blocked', 'shop.nginx-not-running');
-    const before = await readFile(rulesFile, 'utf8').catch(() => CACHE_RULES.none);
+    const before = await readFile(rulesFile, 'utf8').catch(() => NGINX_CACHE_RULES.none);
     if (rules !== undefined) await writeFile(rulesFile, rules);
     const reason = await refusal();
     if (reason !== null) {
       if (rules !== undefined) await writeFile(rulesFile, before);
-      throw refusalOf(reason);
+      throw nginxConfigTestError(reason);
     }
     await newStamp();
     process.kill(server.pid, 'SIGHUP');
     // For a moment the old worker takes connections beside the new one.
     let inARow = 0;
-    const what = tierWords('wait.reload');
+    const what = appTierWords('wait.reload');
     await pollUntil(async () => (inARow = (await hasStamp()) ? inARow + 1 : 0) >= 8, { what, timeoutMs: 30_000 });
   }
 

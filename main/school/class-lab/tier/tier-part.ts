@@ -14,12 +14,12 @@ import type {
 import { countersSince, shopFigures } from '../../../../shared/shop-figures.ts';
 import { appError, errorWordingWithHint } from '../../../kit/app-error.ts';
 import { findProgram } from '../../../lab/programs/programs.ts';
-import type { LabPart, LabPlatform } from '../platform.ts';
-import { CACHE_RULES, requireCachingOnly } from './cache-rules.ts';
-import { startComparison, withChange, type ComparisonRun } from './comparison.ts';
+import type { ClassLabModule, LabPlatform } from '../platform.ts';
+import { NGINX_CACHE_RULES, requireOnlyCacheDirectives } from './cache-rules.ts';
+import { startShopComparison, applyShopSettingsChange, type ShopComparisonRun } from './comparison.ts';
 import { openDeployHook } from './deploy-hook.ts';
-import { startInstances, type ShopInstances } from './instances.ts';
-import { startNginx, type Nginx } from './nginx.ts';
+import { startShopInstances, type ShopInstances } from './instances.ts';
+import { startNginx, type LabNginxHandle } from './nginx.ts';
 
 const SITE_PATHS = ['/', '/assets/shop.css', '/images/logo.svg', '/api/bestsellers'];
 const RECENT_SECONDS = 10;
@@ -30,12 +30,12 @@ interface Running {
   readonly hook: string;
   readonly instances: ShopInstances;
   /** Or why there is none. */
-  readonly nginx: Nginx | AppError;
+  readonly nginx: LabNginxHandle | AppError;
 }
 
-export function tierPart(platform: LabPlatform) {
+export function labAppTierModule(platform: LabPlatform) {
   let tier: Running | undefined;
-  let comparison: ComparisonRun | undefined;
+  let comparison: ShopComparisonRun | undefined;
   let marks: ShopState['marks'] = [];
   /** The counters of each of the last seconds. */
   let seconds: readonly ShopCounters[] = [];
@@ -51,7 +51,7 @@ export function tierPart(platform: LabPlatform) {
     return running().instances;
   }
 
-  function nginx(): Nginx {
+  function nginx(): LabNginxHandle {
     const found = running().nginx;
     if (found instanceof AppError) throw found;
     return found;
@@ -63,7 +63,7 @@ export function tierPart(platform: LabPlatform) {
 
   async function afterBuild(): Promise<void> {
     if (platform.shape.apps === 0) return;
-    const instances = await startInstances(platform);
+    const instances = await startShopInstances(platform);
     const program = await findProgram('nginx').catch((error: unknown) => {
       if (error instanceof AppError) return error;
       throw error;
@@ -104,7 +104,7 @@ export function tierPart(platform: LabPlatform) {
     async change(change: ShopChange): Promise<void> {
       const instances = free();
       const before = instances.settings();
-      const now = withChange(before, change);
+      const now = applyShopSettingsChange(before, change);
       for (const name of SHOP_SWITCHES)
         if (now.switches[name] !== before.switches[name]) mark(name, now.switches[name]);
       await instances.apply(now);
@@ -128,8 +128,8 @@ export function tierPart(platform: LabPlatform) {
     follow: async (): Promise<void> => nameInProfile(),
     cacheRules: async (): Promise<string> => readFile(nginx().rulesFile, 'utf8'),
     async setCacheRules(order: CacheRulesOrder): Promise<void> {
-      if ('text' in order) requireCachingOnly(order.text);
-      await nginx().reload('text' in order ? order.text : CACHE_RULES[order.rules]);
+      if ('text' in order) requireOnlyCacheDirectives(order.text);
+      await nginx().reload('text' in order ? order.text : NGINX_CACHE_RULES[order.rules]);
     },
     /** For rules that were edited in their file. */
     reloadNginx: async (): Promise<void> => nginx().reload(),
@@ -137,7 +137,7 @@ export function tierPart(platform: LabPlatform) {
     async compare(order: ComparisonOrder): Promise<ShopComparison> {
       const { documents } = platform.shape.size;
       const stage = { url: running().url, documents, instances: free(), onTurn: (on: boolean) => mark(order.name, on) };
-      const run = (comparison = startComparison(stage, order));
+      const run = (comparison = startShopComparison(stage, order));
       await run.ended;
       return run.state();
     },
@@ -168,5 +168,5 @@ export function tierPart(platform: LabPlatform) {
     beforeSnapshot: methods.stopComparing,
     // Its requests end with the servers.
     beforeTeardown: async () => void comparison?.stop(),
-  } satisfies LabPart<typeof methods>;
+  } satisfies ClassLabModule<typeof methods>;
 }

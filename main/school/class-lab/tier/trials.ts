@@ -3,7 +3,7 @@
 
 import type { ComparedFigure, ShopChange, ShopMix, ShopSwitch } from '../../../../shared/model/school/shop.ts';
 
-export interface Trial {
+export interface ShopSwitchBenchmark {
   readonly mix: ShopMix;
   readonly perSecond: number;
   /** So many requests come at the same moment. */
@@ -24,7 +24,7 @@ const WITHOUT_TAGS: ShopChange = { switches: { etag: false } };
 const SIZE = { mix: 'lists', perSecond: 40, figures: ['bytesPerRequest', 'p50Ms'] } as const;
 const QUERIES = { perSecond: 30, figures: ['queriesPerRequest', 'p50Ms', 'p95Ms'] } as const;
 
-export const TRIALS: Readonly<Record<ShopSwitch, Trial>> = {
+export const SHOP_SWITCH_BENCHMARKS: Readonly<Record<ShopSwitch, ShopSwitchBenchmark>> = {
   cache: { mix: 'browsing', perSecond: 40, figures: ['p95Ms', 'p50Ms', 'hitRate', 'queriesPerRequest'], warmUp: 8000 },
   l1: { mix: 'products', perSecond: 100, figures: ['redisPerRequest', 'l1HitRate', 'p50Ms'] },
   l2: { mix: 'products', perSecond: 100, figures: ['queriesPerRequest', 'hitRate', 'l2HitRate'] },

@@ -1,8 +1,14 @@
 // The project: memory, Redis and the database behind one `get`, with invalidation, TTL, counters and one load for many waiters.
 
 import type { SeededRandom } from '../../../lab/sample/random.ts';
-import { keysOf, trialOf, type CodeTest, type Move, type Trial } from '../code-test.ts';
-import type { CodingKey } from '../coding-words.ts';
+import {
+  uniqueRandomKeys,
+  codingTestCaseFromCalls,
+  type CodingTestSuite,
+  type CodingTestCall,
+  type CodingTestCase,
+} from '../code-test.ts';
+import type { CodingTestTextKey } from '../coding-words.ts';
 
 interface Row {
   readonly key: string;
@@ -11,25 +17,30 @@ interface Row {
 }
 
 /** `from` is the deepest level that was asked. */
-const get = ({ key }: Row, value: number, from: 'memory' | 'redis' | 'db', otherwise: CodingKey): Move => ({
+const get = (
+  { key }: Row,
+  value: number,
+  from: 'memory' | 'redis' | 'db',
+  otherwise: CodingTestTextKey,
+): CodingTestCall => ({
   does: ['get', key],
   wants: { call: `get("${key}")`, answer: { value, from }, otherwise },
 });
-const first = (row: Row): Move => get(row, row.value, 'db', 'middle.levels.db');
+const first = (row: Row): CodingTestCall => get(row, row.value, 'db', 'middle.levels.db');
 
 const withRows =
-  (write: (rows: readonly [Row, Row, Row], random: SeededRandom) => readonly Move[]) =>
-  (random: SeededRandom): Trial => {
-    const [one, two, three] = keysOf(random, 3).map((key, index) => ({
+  (write: (rows: readonly [Row, Row, Row], random: SeededRandom) => readonly CodingTestCall[]) =>
+  (random: SeededRandom): CodingTestCase => {
+    const [one, two, three] = uniqueRandomKeys(random, 3).map((key, index) => ({
       key,
       value: random.integer(1, 9_999),
       ttl: random.integer(30, 90) + index * 200,
     }));
     const rows = [one!, two!, three!] as const;
-    return trialOf(write(rows, random), { rows });
+    return codingTestCaseFromCalls(write(rows, random), { rows });
   };
 
-export const cacheMiddleware: CodeTest = {
+export const cacheMiddlewareCodingTest: CodingTestSuite = {
   declares: 'CacheMiddleware',
   cases: [
     {

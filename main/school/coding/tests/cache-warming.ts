@@ -3,8 +3,8 @@
 import { z } from 'zod';
 import type { Wording } from '../../../../shared/text.ts';
 import type { SeededRandom } from '../../../lab/sample/random.ts';
-import { keysOf, shown, type CodeTest, type Trial } from '../code-test.ts';
-import { codingWords } from '../coding-words.ts';
+import { uniqueRandomKeys, formatCodingTestValue, type CodingTestSuite, type CodingTestCase } from '../code-test.ts';
+import { codingTestWords } from '../coding-words.ts';
 
 const MAX_AT_ONCE = 4;
 
@@ -28,9 +28,9 @@ type Judge = (seen: z.infer<typeof happened>, wanted: readonly Item[]) => Wordin
 
 const warming =
   (judge: Judge, failing = 0) =>
-  (random: SeededRandom): Trial => {
+  (random: SeededRandom): CodingTestCase => {
     const broken = Array.from({ length: failing }, (_, index) => 3 + index * 6);
-    const items = keysOf(random, random.integer(30, 40)).map((id, index) => ({
+    const items = uniqueRandomKeys(random, random.integer(30, 40)).map((id, index) => ({
       id,
       // No two have the same views, so one order is right. The second item stands exactly on the limit.
       views:
@@ -51,8 +51,8 @@ const warming =
       input: { items },
       judge(seen) {
         const { data } = happened.safeParse(seen);
-        if (data === undefined) return codingWords('end.crash');
-        if (data.rejected) return codingWords('warm.failure.stops');
+        if (data === undefined) return codingTestWords('end.crash');
+        if (data.rejected) return codingTestWords('warm.failure.stops');
         return wrongItems(data, wanted) ?? judge(data, wanted);
       },
     };
@@ -62,17 +62,17 @@ const wrongItems: Judge = ({ stored }, wanted) => {
   const good = wanted.filter(({ fails }) => !fails);
   const missing = good.find(({ id, price }) => !stored.some((one) => one.key === `item:${id}` && one.price === price));
   if (missing)
-    return codingWords(
+    return codingTestWords(
       stored.length === 0 ? 'warm.chooses.none' : missing.critical ? 'warm.chooses.critical' : 'warm.chooses.missing',
       {
         key: `item:${missing.id}`,
       },
     );
   const extra = stored.find(({ key }) => !good.some(({ id }) => key === `item:${id}`));
-  return extra ? codingWords('warm.chooses.extra', { key: shown(extra.key) }) : null;
+  return extra ? codingTestWords('warm.chooses.extra', { key: formatCodingTestValue(extra.key) }) : null;
 };
 
-export const cacheWarming: CodeTest = {
+export const cacheWarmingCodingTest: CodingTestSuite = {
   declares: 'CacheWarmer',
   cases: [
     { id: 'chooses', title: 'warm.chooses', make: warming(() => null) },
@@ -82,10 +82,10 @@ export const cacheWarming: CodeTest = {
       make: warming(({ loads }, wanted) => {
         const at = wanted.findIndex(({ id }, index) => loads[index]?.id !== id);
         if (at < 0) return null;
-        return codingWords('warm.order.wrong', {
+        return codingTestWords('warm.order.wrong', {
           place: at + 1,
-          got: shown(loads[at]?.id),
-          wanted: shown(wanted[at]!.id),
+          got: formatCodingTestValue(loads[at]?.id),
+          wanted: formatCodingTestValue(wanted[at]!.id),
         });
       }),
     },
@@ -94,8 +94,8 @@ export const cacheWarming: CodeTest = {
       title: 'warm.gentle',
       make: warming(({ loads }) => {
         const most = loads.reduce((highest, { running }) => Math.max(highest, running), 0);
-        if (most > MAX_AT_ONCE) return codingWords('warm.gentle.flood', { most });
-        return most < 2 ? codingWords('warm.gentle.slow') : null;
+        if (most > MAX_AT_ONCE) return codingTestWords('warm.gentle.flood', { most });
+        return most < 2 ? codingTestWords('warm.gentle.slow') : null;
       }),
     },
     {
@@ -108,7 +108,10 @@ export const cacheWarming: CodeTest = {
           .safeParse(result);
         return isRight.success
           ? null
-          : codingWords('warm.failure.counts', { got: shown(result), wanted: shown(counts) });
+          : codingTestWords('warm.failure.counts', {
+              got: formatCodingTestValue(result),
+              wanted: formatCodingTestValue(counts),
+            });
       }, 2),
     },
     {
@@ -116,8 +119,8 @@ export const cacheWarming: CodeTest = {
       title: 'warm.expiry',
       make: warming(({ stored }) => {
         const wrong = stored.find(({ ttl }) => !z.int().min(3_240).max(3_960).safeParse(ttl).success);
-        if (wrong) return codingWords('warm.expiry.range', { got: shown(wrong.ttl) });
-        return new Set(stored.map(({ ttl }) => ttl)).size < 4 ? codingWords('warm.expiry.same') : null;
+        if (wrong) return codingTestWords('warm.expiry.range', { got: formatCodingTestValue(wrong.ttl) });
+        return new Set(stored.map(({ ttl }) => ttl)).size < 4 ? codingTestWords('warm.expiry.same') : null;
       }),
     },
   ],

@@ -2,8 +2,13 @@
 
 import { z } from 'zod';
 import type { SeededRandom } from '../../../lab/sample/random.ts';
-import { shown, trialOf, type CodeTest, type Move } from '../code-test.ts';
-import { codingWords, type CodingKey } from '../coding-words.ts';
+import {
+  formatCodingTestValue,
+  codingTestCaseFromCalls,
+  type CodingTestSuite,
+  type CodingTestCall,
+} from '../code-test.ts';
+import { codingTestWords, type CodingTestTextKey } from '../coding-words.ts';
 
 const BASE_S = new Map([
   ['user', 3_600],
@@ -14,13 +19,13 @@ const BASE_S = new Map([
 const TYPES = [...BASE_S.keys()];
 const DAY_MS = 86_400_000;
 
-function calculate(type: string, accessCount: number, ageMs: number, otherwise: CodingKey): Move {
+function calculate(type: string, accessCount: number, ageMs: number, otherwise: CodingTestTextKey): CodingTestCall {
   const answer = (BASE_S.get(type) ?? 600) * (accessCount > 100 ? 0.5 : 1) * (ageMs > DAY_MS ? 2 : 1);
   const call = `calculate(type=${type}, accessCount=${accessCount}, age=${ageMs}ms)`;
   return { does: ['calculate', type, accessCount, ageMs], wants: { call, answer, otherwise } };
 }
 
-const calm = (random: SeededRandom, type: string, otherwise: CodingKey): Move =>
+const calm = (random: SeededRandom, type: string, otherwise: CodingTestTextKey): CodingTestCall =>
   calculate(type, random.integer(0, 99), random.integer(0, DAY_MS - 1), otherwise);
 
 /** In an order that the seed picks, so that no list of answers fits twice. */
@@ -30,20 +35,22 @@ const shuffled = <Item>(random: SeededRandom, items: readonly Item[]): readonly 
     .toSorted((one, other) => one.place - other.place)
     .map(({ item }) => item);
 
-export const dynamicTtl: CodeTest = {
+export const dynamicTtlCodingTest: CodingTestSuite = {
   declares: 'DynamicTTL',
   cases: [
     {
       id: 'base',
       title: 'ttl.base',
       make: (random) =>
-        trialOf(shuffled(random, [...TYPES, ...TYPES]).map((type) => calm(random, type, 'ttl.base.wrong'))),
+        codingTestCaseFromCalls(
+          shuffled(random, [...TYPES, ...TYPES]).map((type) => calm(random, type, 'ttl.base.wrong')),
+        ),
     },
     {
       id: 'unknown',
       title: 'ttl.unknown',
       make: (random) =>
-        trialOf([
+        codingTestCaseFromCalls([
           calm(random, `type-${random.hex(4)}`, 'ttl.unknown.wrong'),
           calm(random, random.pick(['constructor', 'toString', 'valueOf']), 'ttl.unknown.inherited'),
         ]),
@@ -52,7 +59,7 @@ export const dynamicTtl: CodeTest = {
       id: 'busy',
       title: 'ttl.busy',
       make: (random) =>
-        trialOf(
+        codingTestCaseFromCalls(
           shuffled(random, [100, 101, random.integer(102, 9_999), random.integer(0, 99)]).map((count) =>
             calculate(random.pick(TYPES), count, random.integer(0, DAY_MS - 1), 'ttl.busy.wrong'),
           ),
@@ -62,7 +69,7 @@ export const dynamicTtl: CodeTest = {
       id: 'old',
       title: 'ttl.old',
       make: (random) =>
-        trialOf([
+        codingTestCaseFromCalls([
           ...shuffled(random, [DAY_MS, DAY_MS + 1, random.integer(2, 300) * DAY_MS]).map((ageMs) =>
             calculate(random.pick(TYPES), random.integer(0, 99), ageMs, 'ttl.old.wrong'),
           ),
@@ -79,10 +86,10 @@ export const dynamicTtl: CodeTest = {
           input: { moves },
           judge(seen) {
             const answers = z.array(z.int()).length(moves.length).safeParse(seen).data;
-            if (answers === undefined) return codingWords('ttl.spread.whole');
+            if (answers === undefined) return codingTestWords('ttl.spread.whole');
             const far = answers.find((answer) => Math.abs(answer - ttl) > ttl / 10 + 1);
-            if (far !== undefined) return codingWords('ttl.spread.far', { ttl, got: shown(far) });
-            return new Set(answers).size < 10 ? codingWords('ttl.spread.same') : null;
+            if (far !== undefined) return codingTestWords('ttl.spread.far', { ttl, got: formatCodingTestValue(far) });
+            return new Set(answers).size < 10 ? codingTestWords('ttl.spread.same') : null;
           },
         };
       },

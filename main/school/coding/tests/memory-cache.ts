@@ -2,13 +2,19 @@
 // that counts as a miss.
 
 import type { SeededRandom } from '../../../lab/sample/random.ts';
-import { keysOf, trialOf, type CodeTest, type Move, type Trial } from '../code-test.ts';
-import type { CodingKey } from '../coding-words.ts';
+import {
+  uniqueRandomKeys,
+  codingTestCaseFromCalls,
+  type CodingTestSuite,
+  type CodingTestCall,
+  type CodingTestCase,
+} from '../code-test.ts';
+import type { CodingTestTextKey } from '../coding-words.ts';
 
 /** Writes down moves, and knows their right answers from a cache of its own. */
 function script(random: SeededRandom, maxSize = random.integer(3, 6)) {
   const held = new Map<string, unknown>();
-  const moves: Move[] = [];
+  const moves: CodingTestCall[] = [];
   const keep = (key: string, value: unknown): void => {
     held.delete(key);
     held.set(key, value);
@@ -18,13 +24,13 @@ function script(random: SeededRandom, maxSize = random.integer(3, 6)) {
     keep(key, value);
     moves.push({ does: ['set', key, value] });
   };
-  const keys = keysOf(random, maxSize * 2);
+  const keys = uniqueRandomKeys(random, maxSize * 2);
   return {
     keys,
     first: keys.slice(0, maxSize),
     later: keys.slice(maxSize),
     set,
-    get(key: string, otherwise: CodingKey): void {
+    get(key: string, otherwise: CodingTestTextKey): void {
       if (held.has(key)) keep(key, held.get(key));
       moves.push({ does: ['get', key], wants: { call: `get("${key}")`, answer: held.get(key) ?? null, otherwise } });
     },
@@ -32,26 +38,26 @@ function script(random: SeededRandom, maxSize = random.integer(3, 6)) {
       held.delete(key);
       moves.push({ does: ['delete', key] });
     },
-    read(key: string, loaded: unknown, otherwise: CodingKey): void {
+    read(key: string, loaded: unknown, otherwise: CodingTestTextKey): void {
       const answer = held.has(key) ? { value: held.get(key), loads: 0 } : { value: loaded, loads: 1 };
       keep(key, answer.value);
       moves.push({ does: ['read', key, loaded], wants: { call: `read("${key}")`, answer, otherwise } });
     },
-    trial: (): Trial => trialOf(moves, { maxSize }),
+    trial: (): CodingTestCase => codingTestCaseFromCalls(moves, { maxSize }),
   };
 }
 
 /** A case that begins with a full cache. */
 const whenFull =
   (write: (cache: ReturnType<typeof script>, random: SeededRandom) => void) =>
-  (random: SeededRandom): Trial => {
+  (random: SeededRandom): CodingTestCase => {
     const cache = script(random);
     for (const key of cache.first) cache.set(key);
     write(cache, random);
     return cache.trial();
   };
 
-export const memoryCache: CodeTest = {
+export const lruCacheCodingTest: CodingTestSuite = {
   declares: 'MemoryCache',
   cases: [
     {

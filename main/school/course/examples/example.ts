@@ -3,13 +3,13 @@
 import type { ShapeName } from '../../../../shared/model/school/class-lab.ts';
 import { EXAMPLE_KINDS, type ServerAddresses, type Example } from '../../../../shared/model/school/lesson.ts';
 import { SAMPLE_DATABASE } from '../../../lab/sample/sample-shape.ts';
-import { coursePorts } from '../../class-lab/servers/ports.ts';
-import { namesOf, SET_NAME, LAB_SHAPES } from '../../class-lab/shapes.ts';
-import type { ExampleFile } from '../format.ts';
+import { defaultClassLabPorts } from '../../class-lab/servers/ports.ts';
+import { labServerNames, LAB_REPLICA_SET_NAME, CLASS_LAB_TOPOLOGIES } from '../../class-lab/shapes.ts';
+import type { LessonExampleFile } from '../format.ts';
 
-export interface ShippedExample {
+export interface LoadedLessonExample {
   readonly shown: Example;
-  readonly file: ExampleFile;
+  readonly file: LessonExampleFile;
 }
 
 /** Who has each role in a lab that has just been built. */
@@ -20,13 +20,18 @@ const FIRST_IN_ROLE: Readonly<Record<string, string>> = {
   'mongo-secondary': 'mongo-2',
 };
 
-export function exampleOf(id: string, file: ExampleFile, usual: ShapeName, recorded?: string): ShippedExample {
+export function buildLessonExample(
+  id: string,
+  file: LessonExampleFile,
+  usual: ShapeName,
+  recorded?: string,
+): LoadedLessonExample {
   const kind = EXAMPLE_KINDS.find((one) => file[one] !== undefined)!;
   const shape = file.lab ?? usual;
   const shown = {
     id,
     kind,
-    heading: headingOf(file, shape, file.on && (FIRST_IN_ROLE[file.on] ?? file.on)),
+    heading: lessonExampleHeading(file, shape, file.on && (FIRST_IN_ROLE[file.on] ?? file.on)),
     code: file[kind]!,
     commands: file.then ?? null,
     recorded: recorded ?? null,
@@ -37,21 +42,23 @@ export function exampleOf(id: string, file: ExampleFile, usual: ShapeName, recor
   return { shown, file };
 }
 
-export function headingOf(file: ExampleFile, shape: ShapeName, server: string | undefined): string {
+export function lessonExampleHeading(file: LessonExampleFile, shape: ShapeName, server: string | undefined): string {
   if (file.redis) return `redis-cli ${file.follow ? '-c ' : ''}-p {{${server ?? 'redis-1'}.port}}`;
-  if (file.mongosh) return `mongosh "${mongoUrl(shape, server)}"`;
+  if (file.mongosh) return `mongosh "${exampleMongoUrlTemplate(shape, server)}"`;
   return file.name ?? (file.nginx ? 'nginx.conf' : file.js ? 'Node.js' : 'sh');
 }
 
 /** Of one member, or else of the replica set. */
-export function mongoUrl(shape: ShapeName, server?: string): string {
+export function exampleMongoUrlTemplate(shape: ShapeName, server?: string): string {
   if (server) return `mongodb://{{${server}}}/${SAMPLE_DATABASE}?directConnection=true`;
-  const [seed] = namesOf(LAB_SHAPES[shape], 'mongod');
-  return `mongodb://{{${seed}}}/${SAMPLE_DATABASE}?replicaSet=${SET_NAME}`;
+  const [seed] = labServerNames(CLASS_LAB_TOPOLOGIES[shape], 'mongod');
+  return `mongodb://{{${seed}}}/${SAMPLE_DATABASE}?replicaSet=${LAB_REPLICA_SET_NAME}`;
 }
 
 function courseAddresses(shape: ShapeName): ServerAddresses {
-  const servers = coursePorts(LAB_SHAPES[shape]).flatMap((kind) => kind.filter(({ isBus }) => !isBus));
+  const servers = defaultClassLabPorts(CLASS_LAB_TOPOLOGIES[shape]).flatMap((kind) =>
+    kind.filter(({ isBus }) => !isBus),
+  );
   return Object.fromEntries(
     [...servers, { name: 'listen', port: 8088 }].map(({ name, port }) => [name, `127.0.0.1:${port}`]),
   );
@@ -60,7 +67,11 @@ function courseAddresses(shape: ShapeName): ServerAddresses {
 const ERROR = /^(?:\(error\) |Uncaught\b|\w*Error(?:\[\w+\])?: )/m;
 
 /** What the answer lacks; nothing where it is as the lesson says. */
-export function unmetIn({ expect, fails }: ExampleFile, answer: string, hasFailed = false): readonly string[] {
+export function unmetExampleExpectations(
+  { expect, fails }: LessonExampleFile,
+  answer: string,
+  hasFailed = false,
+): readonly string[] {
   const unmet = expect.filter((pattern) => !pattern.test(answer)).map(String);
   return (hasFailed || ERROR.test(answer)) && !fails ? [...unmet, 'fails: false'] : unmet;
 }

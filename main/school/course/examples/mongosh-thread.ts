@@ -8,9 +8,9 @@ import { parentPort, receiveMessageOnPort, workerData, type MessagePort } from '
 import type { BSON, Document } from 'mongodb';
 
 /** A method and its arguments. The first is called on the client, each further one on the result of the one before. */
-export type DriverCall = readonly [method: string, ...values: unknown[]];
+export type MongoDriverCall = readonly [method: string, ...values: unknown[]];
 
-export interface MongoshOrder {
+export interface MongoshWorkerData {
   readonly code: string;
   readonly database: string;
   readonly isDirect: boolean;
@@ -19,12 +19,12 @@ export interface MongoshOrder {
   readonly answered: Int32Array;
 }
 
-const { code, database, isDirect, port, answered } = workerData as MongoshOrder;
+const { code, database, isDirect, port, answered } = workerData as MongoshWorkerData;
 // The whole driver takes several times as long to load.
 const bson = createRequire(import.meta.resolve('mongodb'))('bson') as typeof BSON;
 const BATCH = 20;
 
-function ask<Value = Document>(...calls: readonly DriverCall[]): Value {
+function ask<Value = Document>(...calls: readonly MongoDriverCall[]): Value {
   Atomics.store(answered, 0, 0);
   port.postMessage(bson.serialize({ calls }));
   Atomics.wait(answered, 0, 0);
@@ -34,8 +34,8 @@ function ask<Value = Document>(...calls: readonly DriverCall[]): Value {
 }
 
 class Cursor {
-  readonly calls: readonly DriverCall[];
-  constructor(...calls: readonly DriverCall[]) {
+  readonly calls: readonly MongoDriverCall[];
+  constructor(...calls: readonly MongoDriverCall[]) {
     this.calls = calls;
   }
   with = (method: string) => (value: unknown) => new Cursor(...this.calls, [method, value]);
@@ -51,7 +51,7 @@ class Cursor {
   forEach = (each: (document: Document) => void) => this.toArray().forEach((document) => each(document));
 }
 
-function collectionOf(...path: readonly DriverCall[]): object {
+function collectionOf(...path: readonly MongoDriverCall[]): object {
   const call =
     (method: string, shown = (result: Document): unknown => result) =>
     (...values: unknown[]) =>

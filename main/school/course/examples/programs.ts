@@ -23,7 +23,7 @@ async function programOf(name: (typeof PROGRAMS)[number]): Promise<InstalledProg
 }
 
 /** In a folder of its own that holds `files`. It is also the home folder, so that no `.curlrc` applies. What the script started ends with it. */
-export async function inShell(
+export async function runShellExample(
   script: string,
   signal: AbortSignal,
   files: Readonly<Record<string, string>> = {},
@@ -59,10 +59,10 @@ export async function inShell(
 }
 
 /** redis-cli prints no prompt into a pipe. It refuses a lone quote without asking the server, and that refusal marks where an answer ends. */
-export async function inRedisCli(command: string, code: string, signal: AbortSignal): Promise<ProgramOutput> {
+export async function runRedisCliExample(command: string, code: string, signal: AbortSignal): Promise<ProgramOutput> {
   const lines = code.split('\n').filter((line) => line.trim() !== '');
   const typed = lines.map((line) => `${line}\n"\n`).join('');
-  const { text, hasFailed } = await inShell(`${command} --no-raw < typed`, signal, { typed });
+  const { text, hasFailed } = await runShellExample(`${command} --no-raw < typed`, signal, { typed });
   const answers = text.split('Invalid argument(s)\n');
   let address = `127.0.0.1:${command.split(' ').at(-1)}`;
   let isQueueing = false;
@@ -77,7 +77,11 @@ export async function inRedisCli(command: string, code: string, signal: AbortSig
 }
 
 /** An nginx of its own, so that the lab's stays as it is. Without `commands` it only tests the configuration. */
-export async function inNginx(site: string, commands: string | undefined, signal: AbortSignal): Promise<ProgramOutput> {
+export async function runNginxExample(
+  site: string,
+  commands: string | undefined,
+  signal: AbortSignal,
+): Promise<ProgramOutput> {
   const { version } = await programOf('nginx');
   const hasLogOption = version.localeCompare('1.19.5', 'en', { numeric: true }) >= 0;
   const nginx = `nginx -p "$PWD/" -c main.conf${hasLogOption ? ' -e error.log' : ''}`;
@@ -91,6 +95,6 @@ export async function inNginx(site: string, commands: string | undefined, signal
   ];
   const started = `${nginx} -tq || exit; rm nginx.pid; ${nginx} & trap "kill $!" EXIT\nuntil [ -s nginx.pid ]; do kill -0 $! || exit; sleep 0.02; done`;
   const files = { 'main.conf': main.join('\n'), 'nginx.conf': `${site}\n` };
-  const printed = await inShell(commands ? `${started}\n${commands}` : `${nginx} -t`, signal, files);
+  const printed = await runShellExample(commands ? `${started}\n${commands}` : `${nginx} -t`, signal, files);
   return { ...printed, text: printed.text.replaceAll('main.conf', 'nginx.conf') };
 }

@@ -2,8 +2,8 @@
 
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { inRedisCli } from './programs.ts';
-import { inMongosh } from './threads.ts';
+import { runRedisCliExample } from './programs.ts';
+import { runMongoshExample } from './threads.ts';
 
 const ANSWER_MS = 20_000;
 const SIGNS: Readonly<Record<string, RegExp>> = {
@@ -13,13 +13,13 @@ const SIGNS: Readonly<Record<string, RegExp>> = {
   'mongo-secondary': /\[direct: secondary]/,
 };
 
-export async function withRole({ servers }: ClassLabState, role: string): Promise<string> {
+export async function findLabServerByRole({ servers }: ClassLabState, role: string): Promise<string> {
   const candidates = servers.filter(({ name, process }) => process === 'running' && name.startsWith(role.slice(0, 6)));
   for (const { name, kind, address } of candidates) {
     const signal = AbortSignal.timeout(ANSWER_MS);
     const { text } = await (kind === 'redis'
-      ? inRedisCli(`redis-cli -p ${address.split(':')[1]}`, 'ROLE', signal)
-      : inMongosh(`mongodb://${address}/?directConnection=true`, '1', signal));
+      ? runRedisCliExample(`redis-cli -p ${address.split(':')[1]}`, 'ROLE', signal)
+      : runMongoshExample(`mongodb://${address}/?directConnection=true`, '1', signal));
     if (SIGNS[role]?.test(text)) return name;
   }
   throw appError('not_found', 'course.no-server', { place: role });

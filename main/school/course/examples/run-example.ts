@@ -10,23 +10,28 @@ import {
 } from '../../../../shared/model/school/lesson.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { freePorts } from '../../../lab/servers/free-ports.ts';
-import { withRole } from './roles.ts';
-import { headingOf, mongoUrl, unmetIn, type ShippedExample } from './example.ts';
-import { inNginx, inRedisCli, inShell, type ProgramOutput } from './programs.ts';
-import { inMongosh, inNode } from './threads.ts';
+import { findLabServerByRole } from './roles.ts';
+import {
+  lessonExampleHeading,
+  exampleMongoUrlTemplate,
+  unmetExampleExpectations,
+  type LoadedLessonExample,
+} from './example.ts';
+import { runNginxExample, runRedisCliExample, runShellExample, type ProgramOutput } from './programs.ts';
+import { runMongoshExample, runJsExample } from './threads.ts';
 
 const LIMIT_MS = 90_000;
 const AGAIN_MS = 250;
 
-export interface CheckedRun extends ExampleRun {
+export interface CheckedExampleRun extends ExampleRun {
   readonly unmet: readonly string[];
 }
 
-export async function runExample(
-  example: ShippedExample,
+export async function runLessonExample(
+  example: LoadedLessonExample,
   lab: ClassLabState,
   cancelled?: AbortSignal,
-): Promise<CheckedRun> {
+): Promise<CheckedExampleRun> {
   const { shown, file } = example;
   const { shape } = shown;
   if (lab.status !== 'ready' || lab.shape !== shape) throw appError('blocked', 'course.needs-lab', { shape });
@@ -40,16 +45,16 @@ export async function runExample(
     if (place) throw appError('not_found', 'course.no-server', { place });
     return filled;
   };
-  const server = file.on && !(file.on in addresses) ? await withRole(lab, file.on) : file.on;
-  const heading = fill(headingOf(file, shape, server));
+  const server = file.on && !(file.on in addresses) ? await findLabServerByRole(lab, file.on) : file.on;
+  const heading = fill(lessonExampleHeading(file, shape, server));
 
   function run(code: string, signal: AbortSignal, isTidying = false): Promise<ProgramOutput> {
-    if (file.redis) return inRedisCli(heading, fill(code), signal);
-    if (file.mongosh) return inMongosh(fill(mongoUrl(shape, server)), fill(code), signal);
-    if (file.js) return inNode({ code: fill(code), shape, addresses }, signal);
-    if (file.shell || isTidying) return inShell(fill(code), signal);
-    if (file.nginx) return inNginx(fill(code), file.then && fill(file.then), signal);
-    return inShell(fill(file.check ?? ''), signal, { [file.name!]: `${fill(code)}\n` });
+    if (file.redis) return runRedisCliExample(heading, fill(code), signal);
+    if (file.mongosh) return runMongoshExample(fill(exampleMongoUrlTemplate(shape, server)), fill(code), signal);
+    if (file.js) return runJsExample({ code: fill(code), shape, addresses }, signal);
+    if (file.shell || isTidying) return runShellExample(fill(code), signal);
+    if (file.nginx) return runNginxExample(fill(code), file.then && fill(file.then), signal);
+    return runShellExample(fill(file.check ?? ''), signal, { [file.name!]: `${fill(code)}\n` });
   }
 
   const limit = AbortSignal.timeout(LIMIT_MS);
@@ -61,7 +66,7 @@ export async function runExample(
       if (limit.aborted) throw appError('timeout', 'kit.no-answer-time');
       signal.throwIfAborted();
       const answer = text.replaceAll('\r', '').trimEnd();
-      const unmet = unmetIn(file, answer, hasFailed);
+      const unmet = unmetExampleExpectations(file, answer, hasFailed);
       if (unmet.length === 0 || performance.now() >= lastTryMs)
         return { heading, answer, addresses, unmet, isExpected: unmet.length === 0 };
       await delay(AGAIN_MS);

@@ -2,8 +2,8 @@
 
 import { MessageChannel, Worker, type WorkerOptions } from 'node:worker_threads';
 import { BSON, MongoClient, type Document } from 'mongodb';
-import type { NodeOrder } from './node-thread.ts';
-import type { DriverCall, MongoshOrder } from './mongosh-thread.ts';
+import type { JsExampleWorkerData } from './node-thread.ts';
+import type { MongoDriverCall, MongoshWorkerData } from './mongosh-thread.ts';
 import type { ProgramOutput } from './programs.ts';
 
 /** The thread posts each line that it prints, and then null. */
@@ -23,16 +23,16 @@ async function inThread(file: URL, options: WorkerOptions, signal: AbortSignal):
   return { text: lines.join('\n'), hasFailed };
 }
 
-export function inNode(workerData: NodeOrder, signal: AbortSignal): Promise<ProgramOutput> {
+export function runJsExample(workerData: JsExampleWorkerData, signal: AbortSignal): Promise<ProgramOutput> {
   return inThread(new URL('node-thread.ts', import.meta.url), { workerData }, signal);
 }
 
 /** In mongosh nobody writes `await`. So the thread blocks on each call, while the driver answers it here. */
-export async function inMongosh(url: string, code: string, signal: AbortSignal): Promise<ProgramOutput> {
+export async function runMongoshExample(url: string, code: string, signal: AbortSignal): Promise<ProgramOutput> {
   const client = new MongoClient(url, { promoteLongs: false, serverSelectionTimeoutMS: 20_000, appName: 'mongosh' });
   const { port1: here, port2: port } = new MessageChannel();
   const answered = new Int32Array(new SharedArrayBuffer(4));
-  async function perform(calls: readonly DriverCall[]): Promise<Document> {
+  async function perform(calls: readonly MongoDriverCall[]): Promise<Document> {
     let value: unknown = client;
     for (const [method, ...values] of calls) value = await (value as Document)[method](...values);
     return { value };
@@ -47,7 +47,7 @@ export async function inMongosh(url: string, code: string, signal: AbortSignal):
     Atomics.store(answered, 0, 1);
     Atomics.notify(answered, 0);
   });
-  const workerData: MongoshOrder = {
+  const workerData: MongoshWorkerData = {
     code,
     port,
     answered,

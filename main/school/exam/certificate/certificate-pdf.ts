@@ -12,7 +12,7 @@ import {
 } from '../../../evidence/lines.ts';
 import { createPdfPage, PDF_COLOURS, type PdfPage } from '../../../evidence/page.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { certificateWords, namesOf, resultWords } from './words.ts';
+import { courseCertificateWords, namesOnCourseCertificate, certificateScoreWording } from './words.ts';
 
 const NIGHT = '#10233a';
 const BLUE = '#1c6fb8';
@@ -21,12 +21,12 @@ const GREEN = '#1f8a63';
 /** Throws `bad_request` where the fonts lack a letter of a name: nobody wants a code point on a certificate. */
 export async function certificatePdf(certificate: Certificate, first: Language, createdMs: number): Promise<Buffer> {
   const faces = await loadFontFaces();
-  const { name, trainer } = namesOf(certificate);
+  const { name, trainer } = namesOnCourseCertificate(certificate);
   for (const letter of name.en + name.ar + trainer.en + trainer.ar) {
     if (/\p{C}/u.test(letter) || fontFaceForCodePoint(faces, 'strong', letter.codePointAt(0)!) === null)
       throw appError('bad_request', 'exam.letter-not-drawn', { letter: JSON.stringify(letter) });
   }
-  const title = `${certificateWords('title')[first]}: ${name[first]}`;
+  const title = `${courseCertificateWords('title')[first]}: ${name[first]}`;
   const page = await createPdfPage({ faces, direction: 'ltr', title, language: first, createdMs, layout: 'landscape' });
   const bytes = buffer(page.document);
   drawPage(page, certificate, first);
@@ -71,18 +71,18 @@ function drawPage(page: PdfPage, certificate: Certificate, language: Language): 
     document.rect(left, y, width, 0.7).fill(ink);
   }
 
-  const { name, trainer } = namesOf(certificate);
+  const { name, trainer } = namesOnCourseCertificate(certificate);
   const values = { ...certificate, trainer: trainer[language] };
   drawFrame(document);
-  centred(certificateWords('title'), { y: 92, size: 30, face: 'strong', ink: NIGHT });
-  centred(certificateWords('confirms'), { y: 146, size: 12, ink: PDF_COLOURS.muted });
+  centred(courseCertificateWords('title'), { y: 92, size: 30, face: 'strong', ink: NIGHT });
+  centred(courseCertificateWords('confirms'), { y: 146, size: 12, ink: PDF_COLOURS.muted });
   centred(name[language], { y: 164, size: 36, face: 'strong', ink: BLUE, isOneLine: true });
   rule(226, 0, 380, PDF_COLOURS.line);
-  centred(certificateWords('passed'), { y: 234, size: 12, ink: PDF_COLOURS.muted });
+  centred(courseCertificateWords('passed'), { y: 234, size: 12, ink: PDF_COLOURS.muted });
   centred(certificate.course, { y: 253, size: 17, face: 'strong', ink: NIGHT });
-  centred(certificateWords('topics'), { y: 283, size: 9.5, ink: PDF_COLOURS.muted });
+  centred(courseCertificateWords('topics'), { y: 283, size: 9.5, ink: PDF_COLOURS.muted });
 
-  const { exam, practical } = resultWords(certificate);
+  const { exam, practical } = certificateScoreWording(certificate);
   for (const [{ label, figure, detail }, offset] of [
     [exam, -168],
     [practical, 168],
@@ -100,12 +100,12 @@ function drawPage(page: PdfPage, certificate: Certificate, language: Language): 
   ] as const) {
     centred(values[key], { y: 430, size: 13, face: 'strong', offset, width: 204, isOneLine: true });
     rule(454, offset, 204, PDF_COLOURS.muted);
-    centred(certificateWords(`label.${key}`), { y: 458, size: 8.5, ink: PDF_COLOURS.muted, offset });
+    centred(courseCertificateWords(`label.${key}`), { y: 458, size: 8.5, ink: PDF_COLOURS.muted, offset });
   }
 
-  centred(certificateWords('means'), { y: 496, size: 8, ink: PDF_COLOURS.muted, width: 720 });
-  centred(certificateWords('verify'), { y: 509, size: 8, ink: PDF_COLOURS.muted, width: 720 });
-  centred(certificateWords('key', { fingerprint: certificate.fingerprint }), { y: 527, size: 8 });
+  centred(courseCertificateWords('means'), { y: 496, size: 8, ink: PDF_COLOURS.muted, width: 720 });
+  centred(courseCertificateWords('verify'), { y: 509, size: 8, ink: PDF_COLOURS.muted, width: 720 });
+  centred(courseCertificateWords('key', { fingerprint: certificate.fingerprint }), { y: 527, size: 8 });
 }
 
 /** Two lines around the page, and Marsad's mark as assets/mark.svg draws it. */

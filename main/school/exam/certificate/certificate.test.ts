@@ -1,10 +1,10 @@
 import assert from 'node:assert/strict';
 import { generateKeyPairSync, sign } from 'node:crypto';
 import { test } from 'node:test';
-import { candidateOf } from '../candidate.ts';
+import { gradeExamCandidate } from '../candidate.ts';
 import { certificatePdf } from './certificate-pdf.ts';
-import { certificateOf, checkCertificate } from './certificate.ts';
-import { sealed } from './seal.ts';
+import { buildCourseCertificate, checkCourseCertificate } from './certificate.ts';
+import { signCertificatePdf } from './seal.ts';
 
 function newKey() {
   const pair = generateKeyPairSync('ed25519');
@@ -16,7 +16,7 @@ function newKey() {
 }
 
 const withRight = (right: number) =>
-  candidateOf(
+  gradeExamCandidate(
     {
       id: 'a',
       name: null,
@@ -33,20 +33,20 @@ const order = {
   nowMs: 0,
 };
 const [trainer, forger] = [newKey(), newKey()];
-const certificate = certificateOf(withRight(41), order);
+const certificate = buildCourseCertificate(withRight(41), order);
 const pages = await certificatePdf(certificate, 'ar', 0);
-const file = await sealed(pages, certificate, trainer.sign);
+const file = await signCertificatePdf(pages, certificate, trainer.sign);
 const [seal = ''] = /%marsad-certificate-1 .*\n/.exec(file.toString('latin1')) ?? [];
-const check = (bytes: Buffer) => checkCertificate(bytes, [trainer.publicKey]);
+const check = (bytes: Buffer) => checkCourseCertificate(bytes, [trainer.publicKey]);
 const replaced = (bytes: Buffer, from: string, to: string): Buffer =>
   Buffer.from(bytes.toString('latin1').replace(from, to), 'latin1');
 
 test('the trainer’s key makes it valid, and the key in the file does not', async () => {
   assert.deepEqual([check(file).verdict, check(file).signed], ['valid', { ...certificate, name: 'اسم المتدرّب' }]);
-  assert.equal(checkCertificate(file, []).verdict, 'unknown-key');
-  const { verdict, signed, facts } = check(await sealed(pages, certificate, forger.sign));
+  assert.equal(checkCourseCertificate(file, []).verdict, 'unknown-key');
+  const { verdict, signed, facts } = check(await signCertificatePdf(pages, certificate, forger.sign));
   assert.deepEqual([verdict, signed, facts], ['unknown-key', null, []]);
-  assert.throws(() => checkCertificate(file, ['SHA256:x']), { code: 'bad_request' });
+  assert.throws(() => checkCourseCertificate(file, ['SHA256:x']), { code: 'bad_request' });
 });
 
 test('other pages under the real signature are noticed, and the real facts are told', async () => {
@@ -68,18 +68,18 @@ test('changed facts are forged, and pages alone are unsigned', () => {
 });
 
 test('a close miss needs the trainer’s word, and a clear one gets no certificate', () => {
-  assert.throws(() => certificateOf(withRight(34), order), { code: 'blocked', hint: /--practical-decides/ });
-  assert.equal(certificateOf(withRight(34), { ...order, practicalDecides: true }).exam.right, 34);
-  assert.throws(() => certificateOf(withRight(31), { ...order, practicalDecides: true }), { code: 'blocked' });
+  assert.throws(() => buildCourseCertificate(withRight(34), order), { code: 'blocked', hint: /--practical-decides/ });
+  assert.equal(buildCourseCertificate(withRight(34), { ...order, practicalDecides: true }).exam.right, 34);
+  assert.throws(() => buildCourseCertificate(withRight(31), { ...order, practicalDecides: true }), { code: 'blocked' });
 });
 
 test('a name that cannot be printed is refused', async () => {
   await assert.rejects(certificatePdf({ ...certificate, name: '王' }, 'en', 0), { code: 'bad_request', message: /王/ });
-  assert.throws(() => certificateOf(withRight(41), { ...order, name: '\u200F' }), { code: 'bad_request' });
+  assert.throws(() => buildCourseCertificate(withRight(41), { ...order, name: '\u200F' }), { code: 'bad_request' });
 });
 
 test('names for the Arabic page are signed too, and a check shows both spellings', async () => {
-  const own = certificateOf(withRight(41), { ...order, name: 'The trainee', arabicName: 'اسم المتدرّب' });
-  const { signed, facts } = check(await sealed(await certificatePdf(own, 'en', 0), own, trainer.sign));
+  const own = buildCourseCertificate(withRight(41), { ...order, name: 'The trainee', arabicName: 'اسم المتدرّب' });
+  const { signed, facts } = check(await signCertificatePdf(await certificatePdf(own, 'en', 0), own, trainer.sign));
   assert.deepEqual([signed, facts[0]!.value.en], [own, 'The trainee / اسم المتدرّب']);
 });

@@ -5,8 +5,8 @@ import type { Certificate, CertificateCheck } from '../../../../shared/model/sch
 import type { ExamCandidate } from '../../../../shared/model/school/exam.ts';
 import { inBoth, say, type Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { checkSeal } from './seal.ts';
-import { certificateWords, namesOf, resultWords } from './words.ts';
+import { verifyPdfSignature } from './seal.ts';
+import { courseCertificateWords, namesOnCourseCertificate, certificateScoreWording } from './words.ts';
 
 interface Order extends Pick<Certificate, 'name' | 'trainer' | 'arabicName' | 'arabicTrainer'> {
   readonly practicalDecides: boolean;
@@ -15,14 +15,17 @@ interface Order extends Pick<Certificate, 'name' | 'trainer' | 'arabicName' | 'a
 }
 
 /** Throws `blocked`, with the reason, unless the candidate has passed. */
-export function certificateOf({ standing, why, exam, functional, marks }: ExamCandidate, order: Order): Certificate {
+export function buildCourseCertificate(
+  { standing, why, exam, functional, marks }: ExamCandidate,
+  order: Order,
+): Certificate {
   const isEarned = standing === 'passed' || (standing === 'close' && order.practicalDecides);
   if (!isEarned || exam === null || functional === null || marks === null) {
     throw appError('blocked', 'exam.not-earned', { why }, standing === 'close' ? { advice: 'exam.close.hint' } : {});
   }
   return {
     code: newCode(),
-    course: certificateWords('course'),
+    course: courseCertificateWords('course'),
     name: tidy(order.name),
     trainer: tidy(order.trainer),
     ...(order.arabicName !== undefined && { arabicName: tidy(order.arabicName) }),
@@ -53,27 +56,27 @@ function newCode(): string {
   return [group(), group(), group()].join('-');
 }
 
-export function checkCertificate(file: Buffer, trusted: readonly string[]): CertificateCheck {
-  const { verdict, signed } = checkSeal(file, trusted);
-  return { verdict, words: certificateWords(`verdict.${verdict}`), signed, facts: signed ? factsOf(signed) : [] };
+export function checkCourseCertificate(file: Buffer, trusted: readonly string[]): CertificateCheck {
+  const { verdict, signed } = verifyPdfSignature(file, trusted);
+  return { verdict, words: courseCertificateWords(`verdict.${verdict}`), signed, facts: signed ? factsOf(signed) : [] };
 }
 
 function factsOf(certificate: Certificate): CertificateCheck['facts'] {
   // A check shows both spellings: the reader may hold either page.
   const both = ({ en, ar }: Wording): string => (en === ar ? en : `${en} / ${ar}`);
-  const { name, trainer } = namesOf(certificate);
+  const { name, trainer } = namesOnCourseCertificate(certificate);
   const values = { ...certificate, name: both(name), trainer: both(trainer) };
   const plain = (key: 'name' | 'trainer' | 'day' | 'code' | 'fingerprint') => ({
-    label: certificateWords(`label.${key}`),
+    label: courseCertificateWords(`label.${key}`),
     value: inBoth(() => values[key]),
   });
-  const { exam, practical } = resultWords(certificate);
+  const { exam, practical } = certificateScoreWording(certificate);
   return [
     plain('name'),
-    { label: certificateWords('label.course'), value: certificate.course },
+    { label: courseCertificateWords('label.course'), value: certificate.course },
     ...[exam, practical].map(({ label, figure, detail }) => ({
       label,
-      value: certificateWords('result', { figure, detail }),
+      value: courseCertificateWords('result', { figure, detail }),
     })),
     ...(['trainer', 'day', 'code', 'fingerprint'] as const).map(plain),
   ];

@@ -6,7 +6,7 @@ import { z } from 'zod';
 import type { Certificate, CertificateCheck } from '../../../../shared/model/school/certificate.ts';
 import { appError } from '../../../kit/app-error.ts';
 
-export const certificateSchema = z.object({
+export const courseCertificateSchema = z.object({
   code: z.string(),
   course: z.object({ en: z.string(), ar: z.string() }),
   name: z.string(),
@@ -19,7 +19,7 @@ export const certificateSchema = z.object({
   fingerprint: z.string(),
 }) satisfies z.ZodType<Certificate>;
 
-const signedSchema = z.object({ certificate: certificateSchema, sha256: z.string(), sealAt: z.int() });
+const signedSchema = z.object({ certificate: courseCertificateSchema, sha256: z.string(), sealAt: z.int() });
 
 /** The same key signs approvals. What it signs here begins with this, so neither can pass for the other. */
 const MARK = '%marsad-certificate-1';
@@ -27,9 +27,9 @@ const SEAL = new RegExp(`${MARK} ([\\w+/=]+) ([\\w+/=]+) ([\\w+/=]+)\\n`);
 
 const bytesToSign = (signed: string): Buffer => Buffer.from(`${MARK} ${signed}`);
 
-export type Sign = (bytes: Buffer) => Promise<{ readonly publicKey: string; readonly signature: string }>;
+export type SignBytes = (bytes: Buffer) => Promise<{ readonly publicKey: string; readonly signature: string }>;
 
-export async function sealed(pdf: Buffer, certificate: Certificate, sign: Sign): Promise<Buffer> {
+export async function signCertificatePdf(pdf: Buffer, certificate: Certificate, sign: SignBytes): Promise<Buffer> {
   const sealAt = pdf.lastIndexOf('startxref');
   const signed = Buffer.from(JSON.stringify({ certificate, sha256: hash('sha256', pdf), sealAt })).toString('base64');
   const { publicKey, signature } = await sign(bytesToSign(signed));
@@ -38,7 +38,10 @@ export async function sealed(pdf: Buffer, certificate: Certificate, sign: Sign):
 }
 
 /** The key in the file only tells a stranger's signature from a broken one. It never makes a file valid. */
-export function checkSeal(file: Buffer, trusted: readonly string[]): Pick<CertificateCheck, 'verdict' | 'signed'> {
+export function verifyPdfSignature(
+  file: Buffer,
+  trusted: readonly string[],
+): Pick<CertificateCheck, 'verdict' | 'signed'> {
   const keys = trusted.map((text) => keyOf(text) ?? refuseKey());
   const found = SEAL.exec(file.toString('latin1'));
   if (found === null) return { verdict: 'unsigned', signed: null };

@@ -6,10 +6,10 @@ import { wordingsOf, type Wording } from '../../../../shared/text.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
-export const certificateWords = wordingsOf(en, ar);
+export const courseCertificateWords = wordingsOf(en, ar);
 
 /** As the page of each language prints them. */
-export function namesOf({
+export function namesOnCourseCertificate({
   name,
   trainer,
   arabicName,
@@ -18,19 +18,19 @@ export function namesOf({
   return { name: { en: name, ar: arabicName ?? name }, trainer: { en: trainer, ar: arabicTrainer ?? trainer } };
 }
 
-export function resultWords({ exam, practical }: Certificate) {
+export function certificateScoreWording({ exam, practical }: Certificate) {
   const { percent, isPassed } = scoreOf(exam);
   const total = practical.functional + practical.code + practical.documentation + practical.presentation;
   return {
     exam: {
-      label: certificateWords('label.exam'),
+      label: courseCertificateWords('label.exam'),
       figure: `${percent} %`,
-      detail: certificateWords(isPassed ? 'exam' : 'examClose', exam),
+      detail: courseCertificateWords(isPassed ? 'exam' : 'examClose', exam),
     },
     practical: {
-      label: certificateWords('label.practical'),
+      label: courseCertificateWords('label.practical'),
       figure: `${total} / 100`,
-      detail: certificateWords('practical', practical),
+      detail: courseCertificateWords('practical', practical),
     },
   };
 }

@@ -5,11 +5,15 @@ import { oncePer } from '../../../../shared/once-per.ts';
 import { inBoth, type Wording } from '../../../../shared/text.ts';
 import type { OpenedRpcStream } from '../../../kit/handlers.ts';
 import { createLiveState } from '../../../kit/live.ts';
-import { createClassroomClient, REPORT_EVERY_MS, type TraineeWork } from '../../classroom/client.ts';
+import {
+  createClassroomClient,
+  TRAINEE_REPORT_INTERVAL_MS,
+  type TraineeConsoleControls,
+} from '../../classroom/client.ts';
 import { createTrainer } from '../../classroom/trainer.ts';
-import { sittingsOf } from '../exam/sittings-of.ts';
+import { examSittingsOf } from '../exam/sittings-of.ts';
 import type { SchoolEngine } from '../school-engine.ts';
-import { exercisesOf } from '../exercises/exercises-of.ts';
+import { exerciseServiceOf } from '../exercises/exercises-of.ts';
 import { schoolFoldersOf } from '../folders.ts';
 import { classStoreOf } from '../trainees-of.ts';
 
@@ -39,7 +43,7 @@ export const classroomOf = oncePer((engine: SchoolEngine) => {
   if (!engine.lifetime.ended) {
     lifetime.add(trainer.end);
     repeat(lifetime, LOOK_EVERY_MS, () => trainer.tend().then(show), report);
-    if (staysOpen) repeat(lifetime, REPORT_EVERY_MS, client.sync, report);
+    if (staysOpen) repeat(lifetime, TRAINEE_REPORT_INTERVAL_MS, client.sync, report);
     lifetime.add(() => ending.abort());
   }
 
@@ -77,8 +81,8 @@ function repeat(lifetime: Lifetime, pauseMs: number, work: () => Promise<void>, 
 }
 
 /** All that a trainer's console learns of this one, and all that it can have it do. */
-function workOf(engine: SchoolEngine): TraineeWork {
-  const exercises = exercisesOf(engine);
+function workOf(engine: SchoolEngine): TraineeConsoleControls {
+  const exercises = exerciseServiceOf(engine);
   const titles = new Map<string, Wording>();
 
   async function state() {
@@ -99,7 +103,7 @@ function workOf(engine: SchoolEngine): TraineeWork {
       await learnTitles(attempts.map(({ exerciseId }) => exerciseId));
       return {
         attempts: attempts.map((attempt) => ({ ...attempt, title: titles.get(attempt.exerciseId)! })),
-        exams: await sittingsOf(engine).results(),
+        exams: await examSittingsOf(engine).results(),
       };
     },
     freeze: async (isFrozen) => (await state()).isFrozen === isFrozen || exercises.freeze(isFrozen),

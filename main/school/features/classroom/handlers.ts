@@ -14,7 +14,7 @@ export function classroomHandlers(
   load: () => Promise<Classroom>,
 ): Handlers<typeof classroomContract> {
   const { marks } = schoolFoldersOf(engine);
-  const register = async () => (await import('../../exam/register.ts')).registerAt(marks, engine.reportFile);
+  const register = async () => (await import('../../exam/register.ts')).openExamGradebook(marks, engine.reportFile);
 
   /** Whoever watches has the new state before the call is answered. */
   async function change<Result>(work: (classroom: Classroom) => Promise<Result>): Promise<Result> {
@@ -33,11 +33,11 @@ export function classroomHandlers(
   }
 
   async function results(classId: string) {
-    const { resultsOf } = await import('../../classroom/results.ts');
+    const { computeClassResults } = await import('../../classroom/results.ts');
     const given = (await (await register()).read()).marks;
     const stored = await (await load()).store.get(classId);
     const byId = new Map(given.map(({ candidate, ...points }) => [candidate, points]));
-    return { className: stored.name, results: await resultsOf(stored, byId) };
+    return { className: stored.name, results: await computeClassResults(stored, byId) };
   }
 
   async function deleteMarks(classId: string, traineeId = ''): Promise<void> {
@@ -66,9 +66,9 @@ export function classroomHandlers(
     }),
     'classroom.results': async ({ classId }) => (await results(classId)).results,
     async 'classroom.export'({ classId, ...how }) {
-      const { documentOf } = await import('../../classroom/results.ts');
+      const { exportClassResults } = await import('../../classroom/results.ts');
       const { className, results: found } = await results(classId);
-      return documentOf(found, { ...how, className, nowMs: engine.clock.now() });
+      return exportClassResults(found, { ...how, className, nowMs: engine.clock.now() });
     },
     'classroom.delete': ({ classId, traineeId }) =>
       noted('class.delete', classId, async ({ trainer }) => {

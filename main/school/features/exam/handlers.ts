@@ -7,25 +7,25 @@ import type { ExamCandidate } from '../../../../shared/model/school/exam.ts';
 import { runAudited } from '../../../audit/audited.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { Handlers } from '../../../kit/handlers.ts';
-import { candidateOf } from '../../exam/candidate.ts';
-import { certificateOf, checkCertificate } from '../../exam/certificate/certificate.ts';
-import { sealed } from '../../exam/certificate/seal.ts';
-import { EMPTY_REGISTER, registerAt } from '../../exam/register.ts';
+import { gradeExamCandidate } from '../../exam/candidate.ts';
+import { buildCourseCertificate, checkCourseCertificate } from '../../exam/certificate/certificate.ts';
+import { signCertificatePdf } from '../../exam/certificate/seal.ts';
+import { EMPTY_EXAM_GRADEBOOK, openExamGradebook } from '../../exam/register.ts';
 import { createOperatorSigningKey } from '../../../approvals/operator-key.ts';
 import type { SchoolEngine } from '../school-engine.ts';
-import { sittingsOf } from './sittings-of.ts';
+import { examSittingsOf } from './sittings-of.ts';
 
 export function examHandlers(engine: SchoolEngine): Handlers<typeof examContract> {
   const { host, clock } = engine;
-  const sittings = sittingsOf(engine);
-  const register = registerAt(join(host.paths.data, 'school', 'certificates.json'), engine.reportFile);
+  const sittings = examSittingsOf(engine);
+  const register = openExamGradebook(join(host.paths.data, 'school', 'certificates.json'), engine.reportFile);
   const key = createOperatorSigningKey({ settingsFolder: host.paths.settings, secrets: host.secrets, now: clock.now });
 
   async function candidates(): Promise<readonly ExamCandidate[]> {
     const { marks } = await register.read();
     const byId = new Map(marks.map(({ candidate, ...points }) => [candidate, points]));
-    const { workKnownTo } = await import('./work.ts'); // exercises and classes would slow down the start of every command
-    return (await workKnownTo(engine)).map((work) => candidateOf(work, byId.get(work.id) ?? null));
+    const { allExamCandidateResults } = await import('./work.ts'); // exercises and classes would slow down the start of every command
+    return (await allExamCandidateResults(engine)).map((work) => gradeExamCandidate(work, byId.get(work.id) ?? null));
   }
 
   /** By its id, or by a name that only one has. */
@@ -59,18 +59,20 @@ export function examHandlers(engine: SchoolEngine): Handlers<typeof examContract
     },
     'exam.forget': () =>
       runAudited(engine, { action: 'exam.forget', profileId: '', subject: 'exam.forget' }, async () => {
-        await register.change(() => EMPTY_REGISTER);
+        await register.change(() => EMPTY_EXAM_GRADEBOOK);
         return sittings.forget();
       }),
     async 'certificate.issue'({ candidate: wanted, language, passphrase, ...order }) {
       const candidate = await find(wanted);
       const { publicKey, fingerprint } = await key.info();
       if (publicKey === null || fingerprint === null) throw appError('not_found', 'exam.no-key');
-      const certificate = certificateOf(candidate, { ...order, fingerprint, nowMs: clock.now() });
+      const certificate = buildCourseCertificate(candidate, { ...order, fingerprint, nowMs: clock.now() });
       const { certificatePdf } = await import('../../exam/certificate/certificate-pdf.ts');
       const pages = await certificatePdf(certificate, language, clock.now());
       return runAudited(engine, { action: 'certificate.issue', profileId: '', subject: certificate.code }, async () => {
-        const content = (await sealed(pages, certificate, (bytes) => key.sign(bytes, passphrase))).toString('base64');
+        const content = (await signCertificatePdf(pages, certificate, (bytes) => key.sign(bytes, passphrase))).toString(
+          'base64',
+        );
         await register.change((value) => ({ ...value, issued: [...value.issued, { certificate, publicKey }] }));
         const fileName = `certificate-${certificate.code}.pdf`;
         return { certificate, document: { fileName, mediaType: 'application/pdf', encoding: 'base64', content } };
@@ -78,6 +80,6 @@ export function examHandlers(engine: SchoolEngine): Handlers<typeof examContract
     },
     'certificate.register': async () => (await register.read()).issued.map(({ certificate }) => certificate),
     'certificate.check': async ({ pdf, publicKey }) =>
-      checkCertificate(Buffer.from(pdf, 'base64'), publicKey === null ? await ownKeys() : [publicKey.trim()]),
+      checkCourseCertificate(Buffer.from(pdf, 'base64'), publicKey === null ? await ownKeys() : [publicKey.trim()]),
   };
 }

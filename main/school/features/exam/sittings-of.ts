@@ -2,9 +2,9 @@
 
 import { join } from 'node:path';
 import { oncePer } from '../../../../shared/once-per.ts';
-import { createSittings } from '../../exam/sittings.ts';
+import { createExamSittings } from '../../exam/sittings.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 
-export const sittingsOf = oncePer(({ host, clock, reportFile }: SchoolEngine) =>
-  createSittings({ path: join(host.paths.data, 'school', 'exam.json'), clock, report: reportFile }),
+export const examSittingsOf = oncePer(({ host, clock, reportFile }: SchoolEngine) =>
+  createExamSittings({ path: join(host.paths.data, 'school', 'exam.json'), clock, report: reportFile }),
 );

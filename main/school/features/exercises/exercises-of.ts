@@ -1,26 +1,26 @@
 // The attempts of a console, for every feature that asks. They are made at the first call: most consoles never go to school.
 
-import { createAttempts, type ExerciseAttempts } from '../../exercises/attempts.ts';
-import type { Grounds } from '../../exercises/grounds.ts';
-import { openRecords } from '../../exercises/record.ts';
+import { createExerciseAttempts, type ExerciseAttempts } from '../../exercises/attempts.ts';
+import type { ExerciseEnvironment } from '../../exercises/grounds.ts';
+import { openExerciseRecords } from '../../exercises/record.ts';
 import type { SchoolEngine } from '../school-engine.ts';
-import { groundsOf } from './grounds-of.ts';
+import { createExerciseEnvironment } from './grounds-of.ts';
 
-export interface Exercises extends ExerciseAttempts {
-  readonly grounds: Grounds;
+export interface ExerciseService extends ExerciseAttempts {
+  readonly grounds: ExerciseEnvironment;
 }
 
-const made = new WeakMap<SchoolEngine, Exercises>();
+const made = new WeakMap<SchoolEngine, ExerciseService>();
 
 /** Its `state` is empty until the first `refresh`. */
-export function exercisesOf(engine: SchoolEngine): Exercises {
+export function exerciseServiceOf(engine: SchoolEngine): ExerciseService {
   const known = made.get(engine);
   if (known) return known;
   const { lifetime, report } = engine;
   const over = new AbortController();
-  const grounds = groundsOf(engine, over.signal);
-  const records = openRecords(engine.host.paths.data, engine.reportFile);
-  const exercises = { ...createAttempts({ grounds, records, lifetime, report }), grounds };
+  const grounds = createExerciseEnvironment(engine, over.signal);
+  const records = openExerciseRecords(engine.host.paths.data, engine.reportFile);
+  const exercises = { ...createExerciseAttempts({ grounds, records, lifetime, report }), grounds };
   lifetime.add(() => over.abort()); // added last, so it comes before the wait for the last look
   made.set(engine, exercises);
   return exercises;

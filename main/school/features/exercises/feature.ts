@@ -5,5 +5,5 @@ import type { SchoolFeature } from '../school-engine.ts';
 
 export const feature: SchoolFeature<typeof exercisesContract> = {
   contract: exercisesContract,
-  start: async (engine) => (await import('./handlers.ts')).schoolHandlers(engine),
+  start: async (engine) => (await import('./handlers.ts')).exerciseHandlers(engine),
 };

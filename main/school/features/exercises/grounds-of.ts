@@ -5,7 +5,7 @@ import { CLASS_LAB_PROFILE as profileId } from '../../../../shared/model/school/
 import { isSame } from '../../../../shared/wire/same.ts';
 import { shippedId } from '../../../../shared/runbook-id.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
-import type { Grounds } from '../../exercises/grounds.ts';
+import type { ExerciseEnvironment } from '../../exercises/grounds.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 import { getIncidentService } from '../../../features/incidents/start-incidents.ts';
 import { getDashboardStore } from '../../../features/recorder/dashboards.ts';
@@ -14,7 +14,7 @@ const MAX_PLANS = 30;
 const SAVED_WITHIN_MS = 120_000;
 const PASSING: readonly ErrorCode[] = ['blocked', 'conflict', 'unreachable'];
 
-export function groundsOf(engine: SchoolEngine, signal: AbortSignal): Grounds {
+export function createExerciseEnvironment(engine: SchoolEngine, signal: AbortSignal): ExerciseEnvironment {
   const { clock, fleet, runbooks, alerts } = engine;
   const rules = () => Object.values(alerts.state.get().state.rules);
   const continuousStatus = () => engine.self().call('continuous.status', { profileId });
@@ -116,7 +116,7 @@ export function groundsOf(engine: SchoolEngine, signal: AbortSignal): Grounds {
   };
 }
 
-function labOf({ classLab, host }: SchoolEngine): Grounds['lab'] {
+function labOf({ classLab, host }: SchoolEngine): ExerciseEnvironment['lab'] {
   return {
     state: () => classLab.look(),
     // A command ends at once, and its trainee needs the lab afterwards.

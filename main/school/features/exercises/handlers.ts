@@ -4,10 +4,10 @@ import type { exercisesContract } from '../../../../shared/contract/school/exerc
 import type { Handlers } from '../../../kit/handlers.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 
-export function schoolHandlers(engine: SchoolEngine): Handlers<typeof exercisesContract> {
+export function exerciseHandlers(engine: SchoolEngine): Handlers<typeof exercisesContract> {
   const folder = engine.host.paths.settings;
   const library = () => import('../../exercises/library.ts');
-  const exercises = async () => (await import('./exercises-of.ts')).exercisesOf(engine);
+  const exercises = async () => (await import('./exercises-of.ts')).exerciseServiceOf(engine);
   return {
     'school.exercises': async () => (await library()).listExercises(folder),
     'school.checkFile': async ({ source }) => ({ problems: (await library()).readExercise(source).problems }),
@@ -28,8 +28,8 @@ export function schoolHandlers(engine: SchoolEngine): Handlers<typeof exercisesC
     'school.freeze': async ({ frozen }) => (await exercises()).freeze(frozen),
     'school.giveTime': async ({ minutes }) => (await exercises()).giveTime(minutes),
     async 'school.solve'({ solution }) {
-      const [{ solve }, attempts] = await Promise.all([import('../../exercises/robot.ts'), exercises()]);
-      return solve(attempts, attempts.grounds, solution);
+      const [{ autoSolveExercise }, attempts] = await Promise.all([import('../../exercises/robot.ts'), exercises()]);
+      return autoSolveExercise(attempts, attempts.grounds, solution);
     },
   };
 }

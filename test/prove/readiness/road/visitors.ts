@@ -6,11 +6,11 @@ import { join } from 'node:path';
 import { Cluster, Redis } from 'ioredis';
 import { MongoClient, ObjectId } from 'mongodb';
 import type { ClassLab } from '../../../../main/school/class-lab/class-lab.ts';
-import { countDocuments } from '../../../../main/school/class-lab/load/clients.ts';
+import { countDocumentsByIds } from '../../../../main/school/class-lab/load/clients.ts';
 import { SAMPLE_DATABASE } from '../../../../main/lab/sample/sample-shape.ts';
 import { createSimulatedBrowser } from '../../../../main/load/browser.ts';
 import { startLoadGenerator } from '../../../../main/load/generator.ts';
-import { shopVisits } from '../../../../main/school/shop/visits.ts';
+import { createShopVisitGenerator } from '../../../../main/school/shop/visits.ts';
 import { parseAddress } from '../../../../shared/address.ts';
 import type { Lifetime } from '../../../../shared/lifetime.ts';
 import type { LoadState } from '../../../../shared/model/school/load.ts';
@@ -22,8 +22,8 @@ const PER_SECOND = 30;
 
 export function startVisitors(lifetime: Lifetime, url: string, documents: number) {
   const { visit, close } = createSimulatedBrowser(url, { timeoutMs: PATIENCE_MS });
-  const usual = shopVisits({ mix: 'everyday', seed: 1, documents });
-  const order = shopVisits({ mix: 'checkout', seed: 2, documents });
+  const usual = createShopVisitGenerator({ mix: 'everyday', seed: 1, documents });
+  const order = createShopVisitGenerator({ mix: 'checkout', seed: 2, documents });
   const orders: ObjectId[] = [];
   let stretch = { requests: 0, failed: 0, slowestMs: 0 };
   const load = startLoadGenerator({
@@ -103,7 +103,7 @@ export async function withRedis<T>(
 export function lostOrders(lab: ClassLab, ids: readonly ObjectId[], waitsForReceipts = true) {
   return withMongo(lab, async (client) => {
     const lostOf = async (name: string) =>
-      ids.length - (await countDocuments(client.db(SAMPLE_DATABASE).collection(name), ids));
+      ids.length - (await countDocumentsByIds(client.db(SAMPLE_DATABASE).collection(name), ids));
     if (waitsForReceipts)
       await waitFor(async () => (await lostOf('notifications')) === 0, { intervalMs: 500 }).catch(() => undefined); // counted below
     return { orders: await lostOf('orders'), receipts: await lostOf('notifications') };
