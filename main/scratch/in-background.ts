@@ -3,7 +3,7 @@
 import type { ScratchTargets } from './scratch-targets.ts';
 
 /** The servers that `work` starts run at low priority. When anybody else needs the turn, it is aborted, and begins again after them. */
-export async function inBackground<
+export async function withPreemptibleScratch<
   Context extends { readonly scratch: ScratchTargets; readonly signal: AbortSignal },
   Result,
 >(context: Context, work: (context: Context) => Promise<Result>): Promise<Result> {

@@ -29,7 +29,7 @@ const FETCH_AGAIN_MS = 10 * 60_000;
 const triedMs = new Map<string, number>();
 
 /** The named program if it fits, else the nearest release that is not older, of the same server if there is one. Throws `not_found`. */
-export async function programFor(wanted: RedisRelease): Promise<RedisProgram> {
+export async function findCompatibleRedisProgram(wanted: RedisRelease): Promise<RedisProgram> {
   return installedFor(wanted).catch(async (error: unknown) => {
     if (!(await fetchFor(wanted))) throw error;
     return installedFor(wanted);
@@ -56,7 +56,7 @@ async function fetchFor({ server, version }: RedisRelease): Promise<boolean> {
 
 const seriesOf = (version: string): string => version.split('.', 2).join('.');
 
-export function canReplay({ server, version }: RedisRelease, wanted: RedisRelease): boolean {
+export function isReplayCompatibleRelease({ server, version }: RedisRelease, wanted: RedisRelease): boolean {
   const series = seriesOf(wanted.version);
   return !isOlderVersion(version, series) && (server === wanted.server || isOlderVersion(series, PARTED_AT));
 }
@@ -68,7 +68,7 @@ async function installedFor(wanted: RedisRelease): Promise<RedisProgram> {
   const found = (await Promise.all(paths.map((path) => describe(path, path === named)))).flat();
   const series = seriesOf(wanted.version);
   const [best] = found
-    .filter((each) => canReplay(each, wanted))
+    .filter((each) => isReplayCompatibleRelease(each, wanted))
     .toSorted(
       (a, b) =>
         Number(b.isNamed) - Number(a.isNamed) ||

@@ -15,12 +15,12 @@ import type { RedisAccess } from '../redis/redis-access.ts';
 import type { RedisProgram, RedisRelease } from './redis-programs.ts';
 import { lowerProcessPriority } from '../kit/platform/priority.ts';
 
-export interface ScratchKinds {
+export interface ScratchServerKinds {
   readonly redis: boolean;
   readonly mongo: boolean;
 }
 
-export interface ScratchRoom {
+export interface ScratchCapacity {
   readonly diskBytes: number;
   readonly memoryBytes: number;
 }
@@ -33,7 +33,7 @@ export interface ScratchTarget {
   close(): Promise<void>;
 }
 
-export interface OpenScratchOptions extends ScratchKinds {
+export interface OpenScratchOptions extends ScratchServerKinds {
   /** Redis accepts DEBUG, by which it loads an AOF. */
   readonly allowsDebug?: boolean;
   /** Default: the one that labs run. */
@@ -49,9 +49,9 @@ export interface OpenScratchOptions extends ScratchKinds {
 
 export interface ScratchTargets {
   /** Versions of the installed programs; null for a kind that is not asked for. Throws `not_found` and says what to install. */
-  versions(kinds: ScratchKinds): Promise<{ readonly redis: string | null; readonly mongo: string | null }>;
+  versions(kinds: ScratchServerKinds): Promise<{ readonly redis: string | null; readonly mongo: string | null }>;
   /** The memory and disk that this machine has left for them. */
-  room(): Promise<ScratchRoom>;
+  room(): Promise<ScratchCapacity>;
   /** Waits for its turn. Rejects if the servers do not start, and with `cancelled`. */
   open(options: OpenScratchOptions): Promise<ScratchTarget>;
   /** The installed program that best replays what such a server wrote. Throws `not_found`. */
@@ -148,7 +148,7 @@ export function createScratchTargets({
         throw error;
       }
     },
-    programFor: async (wanted) => (await import('./redis-programs.ts')).programFor(wanted),
+    programFor: async (wanted) => (await import('./redis-programs.ts')).findCompatibleRedisProgram(wanted),
     workFolder: (name) => join(workFolders, name),
     async sweep() {
       for (const left of await foldersIn(workFolders)) {

@@ -17,7 +17,7 @@ import { isUnauthorized } from '../../mongo/errors.ts';
 import type { RunbookContext } from '../../runbook/runbook.ts';
 import { prepareRedisReplay, withRedisBackupAtTime } from '../../runbooks/backup/restore/redis-state.ts';
 import { findMissingPrivileges, privilegesForOplogReplay, withPrimaryClient } from '../../runbooks/mongo/primary.ts';
-import { inBackground } from '../../scratch/in-background.ts';
+import { withPreemptibleScratch } from '../../scratch/in-background.ts';
 
 /** Throws what is missing: files, the key, privileges, room or a server. `readsWrites`: it also goes through all writes since the full backup. */
 export function requireRestorable(
@@ -36,7 +36,8 @@ async function requireRedis(context: RunbookContext, readsWrites: boolean): Prom
   await requireComplete(context, histories[0]!.set.manifest.id);
   const denied = await deniedRestoreCommands(context.redis!);
   if (denied.length > 0) throw appError('denied', 'backup.restore-needs-rights', { missing: denied.join(', ') });
-  if (readsWrites) await inBackground(context, (own) => withRedisBackupAtTime(own, time, async () => undefined));
+  if (readsWrites)
+    await withPreemptibleScratch(context, (own) => withRedisBackupAtTime(own, time, async () => undefined));
 }
 
 async function requireMongo(context: RunbookContext, readsWrites: boolean): Promise<void> {

@@ -10,7 +10,7 @@ import { waitForStreamState } from '../../../main/kit/within-time.ts';
 import { createRunbookLibrary, type Runbook } from '../../../main/runbook/runbook.ts';
 import { backupRestoreRunbook } from '../../../main/runbooks/backup/restore/restore.ts';
 import { journalledAct } from '../../../main/runbooks/parts.ts';
-import { inBackground } from '../../../main/scratch/in-background.ts';
+import { withPreemptibleScratch } from '../../../main/scratch/in-background.ts';
 import { text } from '../../../shared/text.ts';
 import { redisLane } from '../../../shared/timeline/lanes.ts';
 import { followBench } from '../../fixtures/backup/follow-bench.ts';
@@ -207,7 +207,7 @@ test('background work runs at low priority, gives way, and begins again @full', 
   const { context } = await backupBench({ dataFolder: await servers.newFolder('data'), lifetime });
   const kinds = { redis: true, mongo: false, onWaiting: () => undefined };
   const order: string[] = [];
-  const background = inBackground(context, async ({ scratch, signal }) => {
+  const background = withPreemptibleScratch(context, async ({ scratch, signal }) => {
     const { redis, close } = await scratch.open({ ...kinds, signal });
     const [id] = Object.keys((await redis!.read()).nodes);
     const pid = Number(/process_id:(\d+)/.exec(String(await redis!.command(id!, ['INFO'])))![1]);

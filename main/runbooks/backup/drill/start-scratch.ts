@@ -3,7 +3,7 @@
 import { text } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { StepContext } from '../../../runbook/runbook.ts';
-import type { ScratchKinds } from '../../../scratch/scratch-targets.ts';
+import type { ScratchServerKinds } from '../../../scratch/scratch-targets.ts';
 import type { DrillServers } from './scratch.ts';
 
 const LOOK_EVERY_MS = 1000;
@@ -13,7 +13,7 @@ const MIN_FREE_BYTES = 64 * 1024 * 1024;
 /** `stop` is aborted with the reason if the disk runs short. */
 export async function startDrillServers(
   context: StepContext,
-  kinds: ScratchKinds,
+  kinds: ScratchServerKinds,
   stop: AbortController,
 ): Promise<DrillServers> {
   context.note(text('drill.starting'));

@@ -7,7 +7,7 @@ import { text } from '../../../../shared/text.ts';
 import { readBackupHeartbeat } from '../../../backup/continuous/heartbeat.ts';
 import { appError } from '../../../kit/app-error.ts';
 import type { ActStep, RunbookContext, StepContext } from '../../../runbook/runbook.ts';
-import type { ScratchKinds } from '../../../scratch/scratch-targets.ts';
+import type { ScratchServerKinds } from '../../../scratch/scratch-targets.ts';
 import { journalledAct, formatUtcTime } from '../../parts.ts';
 import { incompleteNamespaces } from '../restore/journalled.ts';
 import { removeReplayedBackup, replayIntoTempBackup } from '../restore/redis-state.ts';
@@ -85,7 +85,7 @@ export const pointInTimeDrillStep = (until: string): ActStep =>
   });
 
 /** Resolves with the number of keys that were compared. Throws `damaged`, and what backup.restore throws. */
-async function restoreTo(context: StepContext, atMs: number, kinds: ScratchKinds): Promise<number> {
+async function restoreTo(context: StepContext, atMs: number, kinds: ScratchServerKinds): Promise<number> {
   // The replay comes first, because only one set of scratch servers runs at a time. The restore then finds its result.
   const replayed = kinds.redis
     ? await replayIntoTempBackup(context, { atMs }, context.runId, { timedUpToMs: atMs })

@@ -18,7 +18,7 @@ import { choiceField, field, journalledAct, wordsIn } from '../../parts.ts';
 import { removeReplayedBackup } from '../restore/redis-state.ts';
 import { resolveBackupId, backupCompleteCheck } from '../stored-set.ts';
 import { compareMongoReplay, compareRedisReplay, type ReplayComparison } from './compare.ts';
-import { inBackground } from '../../../scratch/in-background.ts';
+import { withPreemptibleScratch } from '../../../scratch/in-background.ts';
 
 interface ProofData {
   readonly set: string;
@@ -123,7 +123,7 @@ const prove = ({ set, isGentle, replayOn }: ProofData, side: DatabaseKind): ActS
       const database = DATABASE_NAMES[side];
       const compare = async (own: StepContext): Promise<ReplayComparison> =>
         proof.compare(own, await backups.open(set, { signal }));
-      const found = await (isGentle ? inBackground(context, compare) : compare(context)).catch(asFinding);
+      const found = await (isGentle ? withPreemptibleScratch(context, compare) : compare(context)).catch(asFinding);
       signal.throwIfAborted(); // a cancelled proof has no verdict
       if ('reason' in found) {
         await note({ outcome: 'unproven', reason: found.reason });

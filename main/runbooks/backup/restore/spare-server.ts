@@ -12,7 +12,7 @@ import { numericInfoField, parseInfo } from '../../../redis/reading/parse-info.t
 import type { RedisAccess } from '../../../redis/redis-access.ts';
 import type { RunbookContext, StepContext } from '../../../runbook/runbook.ts';
 import { NEVER_ABORTED_SIGNAL } from '../../../runbook/step-context.ts';
-import { canReplay, type RedisRelease } from '../../../scratch/redis-programs.ts';
+import { isReplayCompatibleRelease, type RedisRelease } from '../../../scratch/redis-programs.ts';
 import { readDrillTarget, requireUsableDrillTarget } from '../drill/named-checks.ts';
 
 export type ReplayServerContext = Pick<
@@ -45,7 +45,7 @@ export function requireReplayServer(
       throw appError('blocked', 'drill.into-has-functions', { name: named.profile.name });
     const here = rdbFormatFromInfo(info)?.name ?? 'Redis 0';
     const [server, version] = here.split(' ') as [RedisRelease['server'], string];
-    if (!canReplay({ server, version }, wanted))
+    if (!isReplayCompatibleRelease({ server, version }, wanted))
       throw appError('blocked', 'backup.spare-older', { here, wanted: `${wanted.server} ${wanted.version}` });
     const limit = numericInfoField(info, 'maxmemory') || (numericInfoField(info, 'total_system_memory') ?? Infinity);
     if (limit < memoryBytes) throw appError('blocked', 'backup.spare-too-small', { limit, memoryBytes });
