@@ -11,10 +11,10 @@ import { createApp } from '../main/app.ts';
 import { REPOSITORY_ROOT } from '../main/cli/repository.ts';
 import { createLog } from '../main/kit/log.ts';
 import { createNodeHost } from '../main/kit/node-host.ts';
-import { createGuard } from '../main/serve/guard.ts';
-import { enteredPolicy } from '../main/serve/headers.ts';
-import { enteredPage } from '../main/serve/plain-page.ts';
-import { createSessions } from '../main/serve/sessions.ts';
+import { createHttpRequestGuard } from '../main/serve/guard.ts';
+import { loginPageCsp } from '../main/serve/headers.ts';
+import { loginRedirectPageHtml } from '../main/serve/plain-page.ts';
+import { createBrowserSessions } from '../main/serve/sessions.ts';
 import { createWebSocketWire } from '../main/serve/websocket-wire.ts';
 import { systemClock } from '../main/kit/system-clock.ts';
 import { SOCKET_PROTOCOL } from '../shared/wire/wire.ts';
@@ -24,8 +24,8 @@ const ADDRESS = `127.0.0.1:${PORT}`;
 
 const host = createNodeHost('browser');
 const app = await createApp({ host, clock: systemClock, log: createLog(host.paths) });
-const sessions = createSessions();
-const guard = createGuard({ port: PORT, host: ADDRESS }, sessions);
+const sessions = createBrowserSessions();
+const guard = createHttpRequestGuard({ port: PORT, host: ADDRESS }, sessions);
 const sockets = new WebSocketServer({ noServer: true, handleProtocols: () => SOCKET_PROTOCOL });
 
 function enter(request: IncomingMessage, response: ServerResponse): void {
@@ -34,9 +34,9 @@ function enter(request: IncomingMessage, response: ServerResponse): void {
   if (session === undefined) return void response.writeHead(401).end('Start `npm run dev` again for a new address.');
   const nonce = randomBytes(16).toString('base64url');
   response.setHeader('set-cookie', `${guard.cookieName}=${session.cookie}; HttpOnly; SameSite=Strict; Path=/`);
-  response.setHeader('content-security-policy', enteredPolicy(nonce));
+  response.setHeader('content-security-policy', loginPageCsp(nonce));
   response.setHeader('content-type', 'text/html; charset=utf-8');
-  response.end(enteredPage(session.key, nonce));
+  response.end(loginRedirectPageHtml(session.key, nonce));
 }
 
 function upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {

@@ -1,7 +1,7 @@
 // Browser mode of the command line: serves the console until Ctrl-C, and prints a new address for every Enter.
 
 import { once } from 'node:events';
-import { answerAddressRequests } from '../serve/address-requests.ts';
+import { serveLoginUrlRequests } from '../serve/address-requests.ts';
 import { serveMetrics } from '../serve/serve-metrics.ts';
 import { serveConsole } from '../serve/serve-console.ts';
 import { openBrowser } from './open-browser.ts';
@@ -37,7 +37,7 @@ export async function runBrowserMode(
   });
   const ends = [server.close];
   try {
-    const stopAnswering = await answerAddressRequests({
+    const stopAnswering = await serveLoginUrlRequests({
       dataFolder: host.paths.data,
       port: server.port,
       newAddress: server.newAddress,

@@ -20,7 +20,7 @@ const ANSWER = '.address';
 
 const Served = z.strictObject({ process: ProcessIdentity, port: z.number() });
 
-export interface NewAddress {
+export interface ConsoleLoginUrl {
   readonly port: number;
   readonly address: string;
 }
@@ -29,7 +29,7 @@ export interface NewAddress {
 const placeIn = (dataFolder: string): string => join(dataFolder, 'served', machineName());
 
 /** Answers until the returned function is called. */
-export async function answerAddressRequests(options: {
+export async function serveLoginUrlRequests(options: {
   readonly dataFolder: string;
   readonly port: number;
   readonly newAddress: () => string;
@@ -60,7 +60,7 @@ export async function answerAddressRequests(options: {
 }
 
 /** A new address of every console that this user has in a browser now. Throws `not_found` where there is none. */
-export async function askForAddresses(dataFolder: string): Promise<NewAddress[]> {
+export async function requestConsoleLoginUrls(dataFolder: string): Promise<ConsoleLoginUrl[]> {
   const folders = await readdir(placeIn(dataFolder)).catch(() => []); // nobody ever served here
   const found = await Promise.all(folders.map((name) => askOne(join(placeIn(dataFolder), name))));
   const addresses = found.filter((each) => each !== null);
@@ -68,7 +68,7 @@ export async function askForAddresses(dataFolder: string): Promise<NewAddress[]>
   throw appError('not_found', 'serve.no-console-yours-served-machine');
 }
 
-async function askOne(folder: string): Promise<NewAddress | null> {
+async function askOne(folder: string): Promise<ConsoleLoginUrl | null> {
   const served = await readFile(join(folder, 'console.json'), 'utf8').then(
     (text) => Served.parse(JSON.parse(text)),
     () => null, // it has just begun, or just ended

@@ -2,11 +2,11 @@
 // the token, the cookie, or the cookie and its key. None of the three is enough alone.
 
 import type { IncomingMessage } from 'node:http';
-import type { Loopback } from './loopback.ts';
-import type { Sessions } from './sessions.ts';
+import type { LoopbackListener } from './loopback.ts';
+import type { BrowserSessions } from './sessions.ts';
 
 /** Everything browser mode answers, as data: the tests try each against every kind of wrong request. */
-export interface Route {
+export interface HttpRoute {
   readonly name: 'enter' | 'socket' | 'file';
   /** Exact path; `*` is any other. */
   readonly path: string;
@@ -18,18 +18,18 @@ export interface Route {
   readonly upgrade: boolean;
 }
 
-export const ROUTES: readonly Route[] = [
+export const CONSOLE_HTTP_ROUTES: readonly HttpRoute[] = [
   { name: 'enter', path: '/enter', methods: ['GET'], access: 'token', originRequired: false, upgrade: false },
   { name: 'socket', path: '/socket', methods: ['GET'], access: 'key', originRequired: true, upgrade: true },
   { name: 'file', path: '*', methods: ['GET', 'HEAD'], access: 'session', originRequired: false, upgrade: false },
 ];
 
-function routeOf(path: string): Route {
-  return ROUTES.find((route) => route.path === path) ?? ROUTES.at(-1)!;
+function routeOf(path: string): HttpRoute {
+  return CONSOLE_HTTP_ROUTES.find((route) => route.path === path) ?? CONSOLE_HTTP_ROUTES.at(-1)!;
 }
 
-export type RequestVerdict =
-  | { readonly ok: true; readonly route: Route; readonly url: URL; readonly host: string }
+export type HttpRequestVerdict =
+  | { readonly ok: true; readonly route: HttpRoute; readonly url: URL; readonly host: string }
   | {
       readonly ok: false;
       readonly status: 400 | 401 | 403 | 405 | 421 | 426;
@@ -37,16 +37,16 @@ export type RequestVerdict =
       readonly allow?: string;
     };
 
-export interface RequestGuard {
+export interface HttpRequestGuard {
   /** The cookie's name: cookies know no ports, so it carries ours. */
   readonly cookieName: string;
-  judge(request: IncomingMessage, kind: 'request' | 'upgrade'): RequestVerdict;
+  judge(request: IncomingMessage, kind: 'request' | 'upgrade'): HttpRequestVerdict;
 }
 
-export function createGuard(
-  { port, host: ownHost }: Pick<Loopback, 'port' | 'host'>,
-  sessions: Sessions,
-): RequestGuard {
+export function createHttpRequestGuard(
+  { port, host: ownHost }: Pick<LoopbackListener, 'port' | 'host'>,
+  sessions: BrowserSessions,
+): HttpRequestGuard {
   const cookieName = `marsad-${port}`;
 
   return {

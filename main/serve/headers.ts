@@ -32,6 +32,6 @@ function contentSecurityPolicy(host: string | null): string {
 }
 
 /** Of the page that lets in: its one script and nothing else. */
-export function enteredPolicy(nonce: string): string {
+export function loginPageCsp(nonce: string): string {
   return `default-src 'none'; script-src 'nonce-${nonce}'; base-uri 'none'; frame-ancestors 'none'; form-action 'none'`;
 }

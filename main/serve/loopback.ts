@@ -8,7 +8,7 @@ import { AppError } from '../../shared/errors.ts';
 import { appError } from '../kit/app-error.ts';
 import { currentOs } from '../kit/platform/system.ts';
 
-export interface Loopback {
+export interface LoopbackListener {
   /** Whoever asks before they have a listener has no address of ours yet. */
   readonly servers: readonly Server[];
   readonly port: number;
@@ -22,7 +22,7 @@ const TRIES = 10;
 const NO_SUCH_ADDRESS = ['EADDRNOTAVAIL', 'EAFNOSUPPORT', 'EINVAL'];
 
 /** `port` 0: any free one. Throws `conflict` where it is taken. */
-export async function listenOnLoopback(port: number): Promise<Loopback> {
+export async function listenOnLoopback(port: number): Promise<LoopbackListener> {
   for (let left = port === 0 ? TRIES : 1; ; left -= 1) {
     const first = await listen('127.0.0.1', port);
     const bound = (first.address() as AddressInfo).port;

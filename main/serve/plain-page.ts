@@ -9,7 +9,7 @@ import en from './en.json' with { type: 'json' };
 const words = wordingsOf(en, ar);
 
 /** In both languages: who was not let in learns nothing of the settings. */
-export function plainPage(status: number, about: 'noSession' | 'foreign' | 'nothing' | 'notBuilt'): string {
+export function errorPageHtml(status: number, about: 'noSession' | 'foreign' | 'nothing' | 'notBuilt'): string {
   const [sentence, hint] = [words(about), words(`${about}.hint`)];
   return `<!doctype html>
 <html lang="en"><meta charset="utf-8"><meta name="color-scheme" content="light dark"><title>Marsad</title>
@@ -25,7 +25,7 @@ export function plainPage(status: number, about: 'noSession' | 'foreign' | 'noth
  * Keeps the key where only this origin can read it, and goes on to the console. As a page, not a redirect: from a link
  * elsewhere, browsers keep a strict cookie out of a redirect, but not out of our own page's next step. `nonce`: of its script.
  */
-export function enteredPage(key: string, nonce: string): string {
+export function loginRedirectPageHtml(key: string, nonce: string): string {
   return `<!doctype html>
 <html lang="en"><meta charset="utf-8"><title>Marsad</title>
 <script nonce="${nonce}">localStorage.setItem(${JSON.stringify(KEY_NAME)}, ${JSON.stringify(key)}); location.replace('/');</script>
@@ -34,9 +34,9 @@ export function enteredPage(key: string, nonce: string): string {
 }
 
 /** What to do about each refusal of the guard. */
-export function refusalPage(status: number): string {
-  if (status === 401) return plainPage(status, 'noSession');
-  return plainPage(status, status === 403 || status === 421 ? 'foreign' : 'nothing');
+export function rejectedRequestPageHtml(status: number): string {
+  if (status === 401) return errorPageHtml(status, 'noSession');
+  return errorPageHtml(status, status === 403 || status === 421 ? 'foreign' : 'nothing');
 }
 
 function escape(text: string): string {

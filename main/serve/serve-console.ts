@@ -9,15 +9,15 @@ import { pipeline } from 'node:stream/promises';
 import { WebSocketServer } from 'ws';
 import { MAX_FRAME_LENGTH, SOCKET_PROTOCOL, type Wire } from '../../shared/wire/wire.ts';
 import type { Log, LogFields } from '../kit/log.ts';
-import { createGuard, type RequestGuard, type RequestVerdict } from './guard.ts';
-import { enteredPolicy, securityHeaders } from './headers.ts';
+import { createHttpRequestGuard, type HttpRequestGuard, type HttpRequestVerdict } from './guard.ts';
+import { loginPageCsp, securityHeaders } from './headers.ts';
 import { listenOnLoopback } from './loopback.ts';
-import { enteredPage, plainPage, refusalPage } from './plain-page.ts';
-import { createSessions, type Sessions } from './sessions.ts';
+import { loginRedirectPageHtml, errorPageHtml, rejectedRequestPageHtml } from './plain-page.ts';
+import { createBrowserSessions, type BrowserSessions } from './sessions.ts';
 import { listStaticFiles, type StaticFile } from './static-files.ts';
-import { createWebSocketWire, endWhenGone } from './websocket-wire.ts';
+import { createWebSocketWire, closeOnPingTimeout } from './websocket-wire.ts';
 
-export interface ServeOptions {
+export interface ServeConsoleOptions {
   /** What answers the pages: the composed engine. */
   readonly app: { serve(wire: Wire): () => void };
   readonly rendererFolder: string;
@@ -41,8 +41,13 @@ const MAX_FRAMES_PER_SECOND = 500;
 /** In a minute. */
 const MAX_LOGGED_REFUSALS = 20;
 
-export async function serveConsole({ app, rendererFolder, log, port = 0 }: ServeOptions): Promise<ConsoleServer> {
-  const sessions = createSessions();
+export async function serveConsole({
+  app,
+  rendererFolder,
+  log,
+  port = 0,
+}: ServeConsoleOptions): Promise<ConsoleServer> {
+  const sessions = createBrowserSessions();
   const files = listStaticFiles(rendererFolder);
   const sockets = new WebSocketServer({
     noServer: true,
@@ -58,7 +63,7 @@ export async function serveConsole({ app, rendererFolder, log, port = 0 }: Serve
   });
   const logRefusal = refusalLog(log);
   const loopback = await listenOnLoopback(port);
-  const guard = createGuard(loopback, sessions);
+  const guard = createHttpRequestGuard(loopback, sessions);
 
   function answer(request: IncomingMessage, response: ServerResponse): void {
     request.resume(); // a body is thrown away unread
@@ -80,7 +85,7 @@ export async function serveConsole({ app, rendererFolder, log, port = 0 }: Serve
       return refuseUpgrade(socket, status);
     }
     sockets.handleUpgrade(request, socket, head, (webSocket) => {
-      endWhenGone(webSocket, PING_EVERY_MS);
+      closeOnPingTimeout(webSocket, PING_EVERY_MS);
       app.serve(createWebSocketWire(webSocket, { maxFramesPerSecond: MAX_FRAMES_PER_SECOND }));
     });
   }
@@ -116,14 +121,14 @@ function refusalLog(log: Log): (fields: LogFields) => void {
 }
 
 /** Exchanges the token for the cookie and the key, and leaves the address without it. */
-function enter(response: ServerResponse, url: URL, sessions: Sessions, guard: RequestGuard): void {
+function enter(response: ServerResponse, url: URL, sessions: BrowserSessions, guard: HttpRequestGuard): void {
   const session = sessions.exchange(url.searchParams.get('token') ?? '');
-  if (session === undefined) return sendPage(response, 401, refusalPage(401));
+  if (session === undefined) return sendPage(response, 401, rejectedRequestPageHtml(401));
   const nonce = randomBytes(16).toString('base64url');
   response.setHeader('set-cookie', `${guard.cookieName}=${session.cookie}; HttpOnly; SameSite=Strict; Path=/`);
   response.setHeader('clear-site-data', '"storage"'); // whatever else was there before us
-  response.setHeader('content-security-policy', enteredPolicy(nonce));
-  sendPage(response, 200, enteredPage(session.key, nonce));
+  response.setHeader('content-security-policy', loginPageCsp(nonce));
+  sendPage(response, 200, loginRedirectPageHtml(session.key, nonce));
 }
 
 function sendFile(
@@ -134,19 +139,19 @@ function sendFile(
 ): void {
   const file = files.get(path);
   if (file === undefined) {
-    if (files.has('/')) return sendPage(response, 404, refusalPage(404));
-    return sendPage(response, 503, plainPage(503, 'notBuilt'));
+    if (files.has('/')) return sendPage(response, 404, rejectedRequestPageHtml(404));
+    return sendPage(response, 503, errorPageHtml(503, 'notBuilt'));
   }
   response.writeHead(200, { 'content-type': file.contentType, 'cache-control': 'no-store' });
   if (request.method === 'HEAD') return void response.end();
   pipeline(createReadStream(file.path), response).catch(() => response.destroy());
 }
 
-function refuse(response: ServerResponse, verdict: Extract<RequestVerdict, { ok: false }>): void {
+function refuse(response: ServerResponse, verdict: Extract<HttpRequestVerdict, { ok: false }>): void {
   response.setHeader('content-security-policy', "default-src 'none'; frame-ancestors 'none'");
   response.setHeader('x-content-type-options', 'nosniff');
   if (verdict.allow !== undefined) response.setHeader('allow', verdict.allow);
-  sendPage(response, verdict.status, refusalPage(verdict.status));
+  sendPage(response, verdict.status, rejectedRequestPageHtml(verdict.status));
 }
 
 function sendPage(response: ServerResponse, status: number, page: string): void {

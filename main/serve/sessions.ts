@@ -5,7 +5,7 @@
 
 import { createHash, randomBytes } from 'node:crypto';
 
-export interface Sessions {
+export interface BrowserSessions {
   /** A new one-time token. */
   issue(): string;
   /** For a token that is still good; it and all others are forgotten. Undefined for any other. */
@@ -26,7 +26,7 @@ const MAX_WAITING = 20;
 const WAITING_LASTS_MS = 10 * 60_000;
 const MAX_SESSIONS = 100;
 
-export function createSessions(nowMs: () => number = () => performance.now()): Sessions {
+export function createBrowserSessions(nowMs: () => number = () => performance.now()): BrowserSessions {
   /** Until when each is good. */
   const waiting = new Map<string, number>();
   const keyOf = new Map<string, string>();

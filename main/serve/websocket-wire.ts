@@ -12,7 +12,7 @@ const POLICY_VIOLATION = 1008;
 const UNSUPPORTED_DATA = 1003;
 
 /** A browser answers pings even while its page is busy; one that does not is gone, and what it watched must not go on. */
-export function endWhenGone(socket: WebSocket, everyMs: number): void {
+export function closeOnPingTimeout(socket: WebSocket, everyMs: number): void {
   let isHeard = true;
   const timer = setInterval(() => {
     if (!isHeard) return socket.terminate();

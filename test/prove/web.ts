@@ -4,7 +4,7 @@
 import { mkdir, mkdtemp, rm, writeFile } from 'node:fs/promises';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { ROUTES, type Route } from '../../main/serve/guard.ts';
+import { CONSOLE_HTTP_ROUTES, type HttpRoute } from '../../main/serve/guard.ts';
 import { serveConsole, type ConsoleServer } from '../../main/serve/serve-console.ts';
 import { keyIn, sendRaw, type RawAnswer, type RawRequest } from '../fixtures/network/raw-request.ts';
 import type { Prove } from './proof.ts';
@@ -44,7 +44,7 @@ export const prove: Prove = async (count) => {
   const faults: string[] = [];
   let tried = 0;
   try {
-    for (const route of ROUTES) {
+    for (const route of CONSOLE_HTTP_ROUTES) {
       const figures = { tried: 0, passed: 0, refused: 0, faults: 0 };
       for (let round = 0; round < count; round += 1) {
         const [own, other] = [await enter(server), await enter(server)];
@@ -68,12 +68,12 @@ export const prove: Prove = async (count) => {
   }
   return {
     rows: [...rows, ...faults.slice(0, 20).map((fault) => [fault])],
-    closing: `${tried} combinations over ${ROUTES.length} routes, ${faults.length} at fault.`,
+    closing: `${tried} combinations over ${CONSOLE_HTTP_ROUTES.length} routes, ${faults.length} at fault.`,
     holds: faults.length === 0,
   };
 };
 
-function* combinationsOf(route: Route, { port, host: good }: ConsoleServer): Generator<Combination> {
+function* combinationsOf(route: HttpRoute, { port, host: good }: ConsoleServer): Generator<Combination> {
   const hosts = [
     good,
     `127.0.0.1:${port}`, // where an earlier program may have left a worker in the browser
@@ -97,7 +97,11 @@ function* combinationsOf(route: Route, { port, host: good }: ConsoleServer): Gen
         for (const knows of route.access === 'key' ? KNOWS : KNOWS.slice(0, 3)) yield { way, host, origin, knows };
 }
 
-function isRightFor(route: Route, { way, host, origin, knows }: Combination, { host: good }: ConsoleServer): boolean {
+function isRightFor(
+  route: HttpRoute,
+  { way, host, origin, knows }: Combination,
+  { host: good }: ConsoleServer,
+): boolean {
   return (
     knows === 'right' &&
     host === good &&
@@ -107,7 +111,7 @@ function isRightFor(route: Route, { way, host, origin, knows }: Combination, { h
 }
 
 function requestOf(
-  route: Route,
+  route: HttpRoute,
   combination: Combination,
   server: ConsoleServer,
   own: Session,

@@ -49,8 +49,8 @@ export function registerServe(program: Command): void {
     .description(t('help.serve.address'))
     .action((_options: object, command: Command) =>
       runSession(command.optsWithGlobals<CommonOptions>(), async ({ host, printer }) => {
-        const { askForAddresses } = await import('../../serve/address-requests.ts');
-        const addresses = await askForAddresses(host.paths.data);
+        const { requestConsoleLoginUrls } = await import('../../serve/address-requests.ts');
+        const addresses = await requestConsoleLoginUrls(host.paths.data);
         printer.result({ addresses }, () => addresses.map(({ address }) => t('open', { address })));
       }),
     );

@@ -8,7 +8,7 @@ import { networkInterfaces, tmpdir } from 'node:os';
 import { connect, createServer } from 'node:net';
 import { join } from 'node:path';
 import { serveConsole, type ConsoleServer } from '../../../main/serve/serve-console.ts';
-import { createSessions } from '../../../main/serve/sessions.ts';
+import { createBrowserSessions } from '../../../main/serve/sessions.ts';
 import { systemClock } from '../../../main/kit/system-clock.ts';
 import { keyIn, sendRaw, type RawAnswer, type RawRequest } from '../../fixtures/network/raw-request.ts';
 
@@ -107,7 +107,7 @@ it('has an origin of its own at every start, also on the same port and on both a
 
 it('an address expires after ten minutes, and with the others once one is used', () => {
   let nowMs = 0;
-  const sessions = createSessions(() => nowMs);
+  const sessions = createBrowserSessions(() => nowMs);
   const [late, used, other] = [sessions.issue(), sessions.issue(), sessions.issue()] as const;
   nowMs = 10 * 60_000 - 1;
   assert.ok(sessions.exchange(used));
