@@ -43,7 +43,7 @@ import { createCrossConnectionAccess } from './runbook/other-connections.ts';
 import { findRunbookInfo, type RunbookLibrary, type RunbookContext } from './runbook/runbook.ts';
 import { openLazyRunbookLibrary } from './runbook-files/lazy-library.ts';
 import { createScratchTargets } from './scratch/scratch-targets.ts';
-import { createDamagedFiles } from './settings/stored-file.ts';
+import { createDamagedFileRegistry } from './settings/stored-file.ts';
 import { createProfileStore } from './settings/profile-store.ts';
 import { createSettingsStore } from './settings/settings-store.ts';
 import { topologyChangesByRuns } from './fleet/run-work.ts';
@@ -80,7 +80,7 @@ export async function createEngine(options: EngineOptions): Promise<Engine> {
     servers = ['redis', 'mongo'],
   } = options;
   const { paths, secrets } = host;
-  const damagedFiles = createDamagedFiles();
+  const damagedFiles = createDamagedFileRegistry();
   const reportFile = (error: unknown): void => {
     report(error);
     damagedFiles.add(error);

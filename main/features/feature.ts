@@ -20,7 +20,7 @@ import type { LabService } from '../lab/lab-service.ts';
 import type { RunbookFileLibrary } from '../runbook-files/file-library.ts';
 import type { RunbookEngine } from '../runbook/runbook-engine.ts';
 import type { LabControl, RunbookContext, RunbookLibrary, RunbookSource } from '../runbook/runbook.ts';
-import type { DamagedFiles } from '../settings/stored-file.ts';
+import type { DamagedFileRegistry } from '../settings/stored-file.ts';
 import type { SettingsStore } from '../settings/settings-store.ts';
 import type { Alerts } from '../alerting/alerts/alerts.ts';
 import type { Approvals } from '../approvals/approvals.ts';
@@ -50,7 +50,7 @@ export interface Engine {
   operator(): string;
   language(): Language;
   readonly settings: SettingsStore;
-  readonly damagedFiles: DamagedFiles;
+  readonly damagedFiles: DamagedFileRegistry;
   readonly audit: AuditLog;
   readonly approvals: Approvals;
   readonly keyRing: BackupKeyRing;

@@ -6,8 +6,8 @@ import { Profile } from '../../shared/model/profile.ts';
 import { isSame } from '../../shared/wire/same.ts';
 import { createLiveState, type Live } from '../kit/live.ts';
 import { parseInput } from '../kit/issue-wording.ts';
-import type { StoreOptions } from './settings-store.ts';
-import { storedFile } from './stored-file.ts';
+import type { SettingsStoreOptions } from './settings-store.ts';
+import { createJsonFileStore } from './stored-file.ts';
 import { appError, errorPart } from '../kit/app-error.ts';
 
 export interface StoredProfiles {
@@ -31,9 +31,9 @@ export interface ProfileStore {
 const ProfilesFile = z.strictObject({ version: z.literal(1), profiles: z.array(Profile) });
 type ProfilesFile = z.infer<typeof ProfilesFile>;
 
-export async function createProfileStore({ folder, lifetime, report }: StoreOptions): Promise<ProfileStore> {
+export async function createProfileStore({ folder, lifetime, report }: SettingsStoreOptions): Promise<ProfileStore> {
   const path = join(folder, 'profiles.json');
-  const file = storedFile<ProfilesFile>({
+  const file = createJsonFileStore<ProfilesFile>({
     path,
     schema: ProfilesFile,
     initial: { version: 1, profiles: [] },
@@ -49,7 +49,7 @@ export async function createProfileStore({ folder, lifetime, report }: StoreOpti
       const profile = parseInput(Profile, input, errorPart('thing.connection'));
       const stored = await file.change(({ profiles }) => {
         const known = profiles.find(({ id }) => id === profile.id);
-        requireUnchanged(known, before);
+        requireProfileUnchanged(known, before);
         return {
           version: 1,
           profiles: known
@@ -65,7 +65,7 @@ export async function createProfileStore({ folder, lifetime, report }: StoreOpti
         if (known === undefined) {
           throw appError('not_found', 'settings.no-stored-profile', { id });
         }
-        requireUnchanged(known, before);
+        requireProfileUnchanged(known, before);
         return { version: 1, profiles: profiles.filter((profile) => profile.id !== id) };
       });
       state.update(() => ({ profiles: byId(stored) }));
@@ -78,7 +78,7 @@ export async function createProfileStore({ folder, lifetime, report }: StoreOpti
 }
 
 /** Two people may have the same connection open: nobody writes over what he has not seen. */
-export function requireUnchanged(stored: Profile | null | undefined, before: Profile | null | undefined): void {
+export function requireProfileUnchanged(stored: Profile | null | undefined, before: Profile | null | undefined): void {
   if (before === undefined || isSame(stored ?? null, before)) return;
   throw appError(
     'conflict',

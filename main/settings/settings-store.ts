@@ -8,7 +8,7 @@ import type { SettingsState } from '../../shared/contract/app.ts';
 import { DEFAULT_SETTINGS, Settings } from '../../shared/model/settings.ts';
 import { createLiveState, type Live } from '../kit/live.ts';
 import { parseInput } from '../kit/issue-wording.ts';
-import { storedFile } from './stored-file.ts';
+import { createJsonFileStore } from './stored-file.ts';
 import { errorPart } from '../kit/app-error.ts';
 
 export interface SettingsStore {
@@ -18,7 +18,7 @@ export interface SettingsStore {
   save(change: Partial<Settings>): Promise<Settings>;
 }
 
-export interface StoreOptions {
+export interface SettingsStoreOptions {
   readonly folder: string;
   readonly lifetime: Lifetime;
   /** Hears of a file that cannot be read. */
@@ -34,9 +34,9 @@ const SettingsFile = z.record(z.string(), z.unknown()).transform((stored): Setti
   return Settings.parse(understood);
 });
 
-export async function createSettingsStore({ folder, lifetime, report }: StoreOptions): Promise<SettingsStore> {
+export async function createSettingsStore({ folder, lifetime, report }: SettingsStoreOptions): Promise<SettingsStore> {
   const path = join(folder, 'settings.json');
-  const file = storedFile({ path, schema: SettingsFile, initial: DEFAULT_SETTINGS, report });
+  const file = createJsonFileStore({ path, schema: SettingsFile, initial: DEFAULT_SETTINGS, report });
   lifetime.add(file.idle);
   const state = createLiveState<SettingsState>({ settings: await file.read() }, []);
   return {

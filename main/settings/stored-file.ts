@@ -17,7 +17,7 @@ import { createLiveState, type Live } from '../kit/live.ts';
 import { writeAtomically } from '../kit/platform/files.ts';
 import { textHasNewerFormatVersion } from '../kit/files/stored-version.ts';
 
-export interface StoredFile<Value> {
+export interface JsonFileStore<Value> {
   read(): Promise<Value>;
   /** Resolves with what is on disk afterwards. Changes of this process run in the order they were asked for. Throws `damaged`. */
   change(change: (value: Value) => Value): Promise<Value>;
@@ -25,7 +25,7 @@ export interface StoredFile<Value> {
   idle(): Promise<void>;
 }
 
-export interface StoredFileOptions<Value> {
+export interface JsonFileStoreOptions<Value> {
   readonly path: string;
   readonly schema: z.ZodType<Value>;
   /** What counts while there is no file. */
@@ -39,7 +39,7 @@ export interface StoredFileOptions<Value> {
 /** Earlier versions renamed a file that they could not read to `<name>.broken-<time>`. */
 const RENAMED_MARK = '.broken-';
 
-export function storedFile<Value>(options: StoredFileOptions<Value>): StoredFile<Value> {
+export function createJsonFileStore<Value>(options: JsonFileStoreOptions<Value>): JsonFileStore<Value> {
   const { path, schema, initial, version = 1, report } = options;
   let last: Promise<unknown> = Promise.resolve();
   let reported: string | undefined;
@@ -51,12 +51,12 @@ export function storedFile<Value>(options: StoredFileOptions<Value>): StoredFile
     });
     if (text === null) {
       const renamed = await newestRenamed(path);
-      if (renamed !== undefined) reportOnce(damagedFile(path, refuse('renamed').fault, renamed));
+      if (renamed !== undefined) reportOnce(damagedFileError(path, refuse('renamed').fault, renamed));
       return { value: initial };
     }
     if (text.fault?.kind === 'too-large') throw invalidUserFileError(path, text.fault);
     const parsed = text.fault ? text : parse(text.value);
-    if (parsed.fault) reportOnce(damagedFile(path, parsed.fault));
+    if (parsed.fault) reportOnce(damagedFileError(path, parsed.fault));
     return parsed;
   }
 
@@ -84,7 +84,7 @@ export function storedFile<Value>(options: StoredFileOptions<Value>): StoredFile
     change: (change) =>
       inOrder(async (assertHeld) => {
         const stored = await load();
-        if (stored.fault) throw damagedFile(path, stored.fault);
+        if (stored.fault) throw damagedFileError(path, stored.fault);
         const value = schema.parse(change(stored.value));
         const isObject = typeof value === 'object' && value !== null && !Array.isArray(value);
         const text = `${JSON.stringify(isObject ? { version, ...value } : value, null, 2)}\n`;
@@ -99,7 +99,7 @@ export function storedFile<Value>(options: StoredFileOptions<Value>): StoredFile
   };
 }
 
-export function damagedFile(path: string, fault: Fault, keptAs = path): AppError {
+export function damagedFileError(path: string, fault: Fault, keptAs = path): AppError {
   const file = basename(path);
   const details = { file, keptAs, ...parseFaultDetails(fault) };
   return appError('damaged', 'settings.cannot-understood', { file, fault: describeFault(fault), keptAs }, { details });
@@ -141,13 +141,13 @@ function unusable(path: string, cause: unknown): AppError {
 // The files of the settings that could not be understood, as every face of the console says them. They stay until the console is
 // started again: only then is a corrected file surely read.
 
-export interface DamagedFiles {
+export interface DamagedFileRegistry {
   readonly state: Live<DamagedFilesState>;
   /** Takes any trouble of a store; only a file that cannot be read is shown. */
   add(trouble: unknown): void;
 }
 
-export function createDamagedFiles(): DamagedFiles {
+export function createDamagedFileRegistry(): DamagedFileRegistry {
   const state = createLiveState<DamagedFilesState>({ files: {} }, DAMAGED_FILES_TABLES);
   return {
     state,

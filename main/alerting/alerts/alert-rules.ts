@@ -3,8 +3,8 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import { AlertRule } from '../../../shared/model/alerting/alert.ts';
-import type { StoreOptions } from '../../settings/settings-store.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import type { SettingsStoreOptions } from '../../settings/settings-store.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import { appError } from '../../kit/app-error.ts';
 
 export interface AlertRules {
@@ -21,8 +21,8 @@ const MAX_RULES = 100;
 const RulesFile = z.strictObject({ version: z.literal(1), rules: z.array(AlertRule).max(MAX_RULES) });
 type RulesFile = z.infer<typeof RulesFile>;
 
-export async function createAlertRules({ folder, lifetime, report }: StoreOptions): Promise<AlertRules> {
-  const file = storedFile<RulesFile>({
+export async function createAlertRules({ folder, lifetime, report }: SettingsStoreOptions): Promise<AlertRules> {
+  const file = createJsonFileStore<RulesFile>({
     path: join(folder, 'alert-rules.json'),
     schema: RulesFile,
     initial: { version: 1, rules: [] },

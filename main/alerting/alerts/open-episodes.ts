@@ -4,8 +4,8 @@
 import { join } from 'node:path';
 import { z } from 'zod';
 import type { Problem } from '../../../shared/model/health.ts';
-import type { StoreOptions } from '../../settings/settings-store.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import type { SettingsStoreOptions } from '../../settings/settings-store.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import type { AlertEpisode } from './episode.ts';
 
 export interface AlertEpisodeStore {
@@ -42,8 +42,8 @@ const Kept: z.ZodType<AlertEpisode> = z.object({
 const EpisodesFile = z.object({ version: z.literal(1), episodes: z.record(z.string(), Kept) });
 type EpisodesFile = z.infer<typeof EpisodesFile>;
 
-export function createAlertEpisodeStore({ folder, lifetime, report }: StoreOptions): AlertEpisodeStore {
-  const file = storedFile<EpisodesFile>({
+export function createAlertEpisodeStore({ folder, lifetime, report }: SettingsStoreOptions): AlertEpisodeStore {
+  const file = createJsonFileStore<EpisodesFile>({
     path: join(folder, 'alert-episodes.json'),
     schema: EpisodesFile,
     initial: { version: 1, episodes: {} },

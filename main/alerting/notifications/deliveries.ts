@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { NotificationSettings } from '../../../shared/model/alerting/notification.ts';
 import { CHANNELS, type Channel } from '../../../shared/model/schedule.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 
 const NotificationDelivery = z.object({
   channel: z.enum(CHANNELS),
@@ -31,7 +31,12 @@ export function openNotificationDeliveryLog(
   report: (error: unknown) => void,
 ): NotificationDeliveryLog {
   const schema = z.object({ last: z.array(NotificationDelivery) });
-  const file = storedFile({ path: join(dataFolder, 'deliveries.json'), schema, initial: { last: [] }, report });
+  const file = createJsonFileStore({
+    path: join(dataFolder, 'deliveries.json'),
+    schema,
+    initial: { last: [] },
+    report,
+  });
   return {
     async note(delivery, settings) {
       const { channel } = delivery;

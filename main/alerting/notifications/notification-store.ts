@@ -11,8 +11,8 @@ import {
 import type { SecretStore } from '../../kit/host.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
 import { createSecretScopes, memoryKeystore, type SecretScope } from '../../settings/secret-scopes.ts';
-import type { StoreOptions } from '../../settings/settings-store.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import type { SettingsStoreOptions } from '../../settings/settings-store.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import { errorPart } from '../../kit/app-error.ts';
 import type { UrlCredentialStore } from './url-logins.ts';
 
@@ -25,10 +25,10 @@ const NotificationsFile = z.strictObject({ version: z.literal(1), settings: Noti
 type NotificationsFile = z.infer<typeof NotificationsFile>;
 
 export function createNotificationStore(
-  { folder, lifetime, report }: StoreOptions,
+  { folder, lifetime, report }: SettingsStoreOptions,
   logins: UrlCredentialStore,
 ): NotificationStore {
-  const file = storedFile<NotificationsFile>({
+  const file = createJsonFileStore<NotificationsFile>({
     path: join(folder, 'notifications.json'),
     schema: NotificationsFile,
     initial: { version: 1, settings: DEFAULT_NOTIFICATIONS },

@@ -8,7 +8,7 @@ import type { BackupKeyInfo, BackupKeysHere, CreatedBackupKey } from '../../../s
 import type { Clock } from '../../../shared/clock.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { SecretStore } from '../../kit/host.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import type { BackupKeyFinder } from './backup-keys.ts';
 import {
   BACKUP_KEY_BYTES,
@@ -50,7 +50,12 @@ type KnownKey = z.infer<typeof KnownKeys>[number];
 export const backupKeystoreEntryName = (keyId: string): string => `backup-key/${keyId}`;
 
 export function createBackupKeyRing({ settingsFolder, secrets, clock, report }: BackupKeyRingOptions): BackupKeyRing {
-  const file = storedFile({ path: join(settingsFolder, 'backup-keys.json'), schema: KnownKeys, initial: [], report });
+  const file = createJsonFileStore({
+    path: join(settingsFolder, 'backup-keys.json'),
+    schema: KnownKeys,
+    initial: [],
+    report,
+  });
 
   const find = async (keyId: string): Promise<Buffer | undefined> => {
     const text = await secrets.get(backupKeystoreEntryName(keyId));

@@ -3,12 +3,12 @@
 import { join } from 'node:path';
 import { CdnAudit, tallyOf } from '../../../shared/model/ready/cdn.ts';
 import { requireProfileSite } from '../../fleet/profiles/site-of.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
 
 /** The id becomes part of a path, so it is taken from a profile that exists. */
 const fileOf = ({ host, fleet, reportFile }: Engine, profileId: string) =>
-  storedFile<CdnAudit | null>({
+  createJsonFileStore<CdnAudit | null>({
     path: join(host.paths.data, 'edge', `${fleet.profile(profileId).id}.cdn.json`),
     schema: CdnAudit.nullable(),
     initial: null,

@@ -2,7 +2,7 @@
 
 import { join } from 'node:path';
 import { z } from 'zod';
-import { storedFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
 
 /** Set by `marsad demo`: its lab has continuous backup on unless the user turns it off. */
@@ -20,7 +20,7 @@ export interface ContinuousBackupFlags {
 }
 
 export function createContinuousBackupFlags({ host, fleet, lifetime, reportFile }: Engine): ContinuousBackupFlags {
-  const file = storedFile<z.infer<typeof SwitchesFile>>({
+  const file = createJsonFileStore<z.infer<typeof SwitchesFile>>({
     path: join(host.paths.settings, 'continuous.json'),
     schema: SwitchesFile,
     initial: { version: 1, connections: [] },

@@ -6,7 +6,7 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import { changedFields, runAudited } from '../../audit/audited.ts';
 import type { Engine } from '../feature.ts';
 import { profileChangeToApprove } from '../../approvals/profile-change.ts';
-import { requireUnchanged } from '../../settings/profile-store.ts';
+import { requireProfileUnchanged } from '../../settings/profile-store.ts';
 import type { Handlers } from '../../kit/handlers.ts';
 import { requireConsentToRelaxRules } from './loosening.ts';
 import { hasSameSeeds, rejectCredentialsInS3Urls } from '../../fleet/profiles/profile-rules.ts';
@@ -27,7 +27,7 @@ export function fleetHandlers({
     'profiles.signInPrompts': () => ({ live: signInPrompts }),
     'profiles.save': async ({ profile, secrets, keepSecrets, consent, madeFrom }) => {
       const before = await fleet.newestProfile(profile.id);
-      requireUnchanged(before, madeFrom);
+      requireProfileUnchanged(before, madeFrom);
       rejectCredentialsInS3Urls(profile, before);
       const { approvedBy, use } = await requireConsentToRelaxRules(
         approvals,

@@ -18,7 +18,7 @@ import { errorPart } from '../../kit/app-error.ts';
 import { hasNewerFormatVersion, newerVersionError } from '../../kit/files/stored-version.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import { refuse } from '../../../shared/input/fault.ts';
-import { damagedFile } from '../../settings/stored-file.ts';
+import { damagedFileError } from '../../settings/stored-file.ts';
 
 /** What of an incident people may correct. */
 export interface IncidentChanges {
@@ -119,7 +119,7 @@ export async function readIncidentEntries(
   return {
     entries: lines as IncidentEntry[],
     end,
-    damage: isDamaged ? damagedFile(path, refuse('damaged-line').fault) : null,
+    damage: isDamaged ? damagedFileError(path, refuse('damaged-line').fault) : null,
   };
 }
 

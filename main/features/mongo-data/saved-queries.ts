@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { SavedQuery } from '../../../shared/contract/mongo/data.ts';
 import { appError } from '../../kit/app-error.ts';
-import { storedFile, type StoredFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore, type JsonFileStore } from '../../settings/stored-file.ts';
 
 const MAX_RECENT = 30;
 
@@ -12,10 +12,10 @@ const Stored = z.object({ queries: z.array(SavedQuery.extend({ profileId: z.stri
 type Stored = z.infer<typeof Stored>;
 
 export class SavedQueries {
-  readonly #file: StoredFile<Stored>;
+  readonly #file: JsonFileStore<Stored>;
 
   constructor(dataFolder: string, report: (trouble: unknown) => void) {
-    this.#file = storedFile({
+    this.#file = createJsonFileStore({
       path: join(dataFolder, 'queries.json'),
       schema: Stored,
       initial: { queries: [] },

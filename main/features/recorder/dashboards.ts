@@ -5,7 +5,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { FigureName } from '../../../shared/contract/recorder.ts';
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
 
 type Figures = readonly RecordedFigure[];
@@ -30,7 +30,7 @@ export function getDashboardStore(engine: Engine): DashboardStore {
 }
 
 function openDashboards({ host, lifetime, reportFile }: Engine): DashboardStore {
-  const file = storedFile<DashboardsFile>({
+  const file = createJsonFileStore<DashboardsFile>({
     path: join(host.paths.settings, 'dashboards.json'),
     schema: DashboardsFile,
     initial: { version: 1, dashboards: [] },

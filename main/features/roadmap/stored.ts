@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import { CalendarInput } from '../../../shared/contract/ready/roadmap.ts';
 import { SHIPPED_PLAN } from '../../../shared/model/ready/roadmap.ts';
-import { storedFile, type StoredFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore, type JsonFileStore } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
 
 const Words = z.object({ en: z.string(), ar: z.string() }).readonly();
@@ -57,9 +57,9 @@ export type StoredRoadmap = z.infer<typeof StoredRoadmap>;
 export const EMPTY_STORED_ROADMAP: StoredRoadmap = { version: 1, chosen: SHIPPED_PLAN, sources: {}, notes: {} };
 
 /** Throws `not_found` for an id that no connection has, so no path is made of a stranger's words. */
-export function roadmapFile({ host, fleet, reportFile }: Engine, profileId: string): StoredFile<StoredRoadmap> {
+export function roadmapFile({ host, fleet, reportFile }: Engine, profileId: string): JsonFileStore<StoredRoadmap> {
   const path = join(host.paths.data, 'roadmaps', `${fleet.profile(profileId).id}.json`);
-  return storedFile({ path, schema: StoredRoadmap, initial: EMPTY_STORED_ROADMAP, report: reportFile });
+  return createJsonFileStore({ path, schema: StoredRoadmap, initial: EMPTY_STORED_ROADMAP, report: reportFile });
 }
 
 /** People name their tasks, and one may be called `constructor`. */

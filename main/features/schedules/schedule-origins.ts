@@ -9,8 +9,8 @@ import { exactId, plainId, shippedId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
 import { legacyRunbookOrigin, isReservedRunbookId } from '../../runbook/records/earlier-releases.ts';
 import { findRunbookInfo, type RunbookSource } from '../../runbook/runbook.ts';
-import type { StoreOptions } from '../../settings/settings-store.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import type { SettingsStoreOptions } from '../../settings/settings-store.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 
 export interface ScheduleOrigins {
   /** The runbook that the schedule was made for. Throws where it is gone or faulty, or where nobody can tell which one it is. */
@@ -25,11 +25,11 @@ export interface ScheduleOrigins {
 const OriginsFile = z.strictObject({ version: z.literal(1), runbooks: z.record(z.string(), z.string()) });
 
 export function createScheduleOrigins(
-  { folder, lifetime, report }: StoreOptions,
+  { folder, lifetime, report }: SettingsStoreOptions,
   library: RunbookSource,
 ): ScheduleOrigins {
   const path = join(folder, 'schedule-origins.json');
-  const file = storedFile({ path, schema: OriginsFile, initial: { version: 1, runbooks: {} }, report });
+  const file = createJsonFileStore({ path, schema: OriginsFile, initial: { version: 1, runbooks: {} }, report });
   lifetime.add(file.idle);
 
   const remember: ScheduleOrigins['remember'] = async (schedule, runbook) => {

@@ -5,8 +5,8 @@ import { z } from 'zod';
 import { AppError } from '../../../shared/errors.ts';
 import { Schedule } from '../../../shared/model/schedule.ts';
 import { parseInput } from '../../kit/issue-wording.ts';
-import type { StoreOptions } from '../../settings/settings-store.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import type { SettingsStoreOptions } from '../../settings/settings-store.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import { validateCronSchedule } from './times/due-times.ts';
 import { appError, errorPart } from '../../kit/app-error.ts';
 import { canonicalZone } from '../../../shared/input/time-zone.ts';
@@ -47,9 +47,9 @@ const StoredSchedule = Schedule.overwrite((schedule) => ({
 const SchedulesFile = z.strictObject({ version: z.literal(1), schedules: z.array(StoredSchedule) });
 type SchedulesFile = z.infer<typeof SchedulesFile>;
 
-export function createScheduleStore({ folder, lifetime, report }: StoreOptions): ScheduleStore {
+export function createScheduleStore({ folder, lifetime, report }: SettingsStoreOptions): ScheduleStore {
   const path = join(folder, 'schedules.json');
-  const file = storedFile<SchedulesFile>({
+  const file = createJsonFileStore<SchedulesFile>({
     path,
     schema: SchedulesFile,
     initial: { version: 1, schedules: [] },

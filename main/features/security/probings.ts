@@ -9,7 +9,7 @@ import { Finding, SecurityReport, SitePath, worstFirst } from '../../../shared/m
 import { wordingsOf } from '../../../shared/text.ts';
 import { runAudited } from '../../audit/audited.ts';
 import { appError } from '../../kit/app-error.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -42,7 +42,7 @@ function markOf(profile: Profile): string {
 
 function fileOf({ host, reportFile }: Engine, { id }: Profile) {
   const path = join(host.paths.data, 'security', `${id}.json`);
-  return storedFile({
+  return createJsonFileStore({
     path,
     schema: Kept,
     initial: { proofToken: '', loginPaths: [], last: null },

@@ -6,14 +6,14 @@ import type { vitalsContract, VitalsProgress } from '../../../shared/contract/re
 import { Measurement } from '../../../shared/model/ready/vitals.ts';
 import { isUrlOnSite, requireProfileSite } from '../../fleet/profiles/site-of.ts';
 import { appError } from '../../kit/app-error.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import type { Engine } from '../feature.ts';
 
 const MAX_KEPT = 500;
 
 /** The id becomes part of a path, so it is taken from a profile that exists. */
 const fileOf = ({ host, fleet, reportFile }: Engine, profileId: string) =>
-  storedFile<Measurement[]>({
+  createJsonFileStore<Measurement[]>({
     path: join(host.paths.data, 'edge', `${fleet.profile(profileId).id}.vitals.json`),
     schema: z.array(Measurement),
     initial: [],

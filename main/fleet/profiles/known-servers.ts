@@ -13,7 +13,7 @@ import { readRegularFile, replaceRegularFile } from '../../kit/files/plain-file.
 import { shardNumbers } from '../areas/redis/shard-numbers.ts';
 import { refuse, type Parsed } from '../../../shared/input/fault.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
-import { damagedFile } from '../../settings/stored-file.ts';
+import { damagedFileError } from '../../settings/stored-file.ts';
 import { textHasNewerFormatVersion } from '../../kit/files/stored-version.ts';
 
 const MAX_SERVERS = 12;
@@ -70,7 +70,7 @@ export function createKnownServers(folder: string, report: (error: unknown) => v
   async function read(): Promise<KnownFile | null> {
     const stored = await load();
     if (!stored.fault) return stored.value;
-    if (!isReported) report(damagedFile(path, stored.fault));
+    if (!isReported) report(damagedFileError(path, stored.fault));
     isReported = true;
     return null;
   }

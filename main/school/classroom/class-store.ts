@@ -4,7 +4,7 @@ import { mkdir, readdir, rm, stat } from 'node:fs/promises';
 import { join } from 'node:path';
 import { z } from 'zod';
 import { appError } from '../../kit/app-error.ts';
-import { storedFile, withLock, type StoredFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore, withLock, type JsonFileStore } from '../../settings/stored-file.ts';
 import { NumberedTrainerOrder, TraineeReportSchema } from './messages.ts';
 
 const Trainee = z.object({
@@ -49,14 +49,14 @@ export interface ClassStore {
 }
 
 export function createClassStore(folder: string, report: (error: unknown) => void): ClassStore {
-  const files = new Map<string, StoredFile<StoredClass | null>>();
+  const files = new Map<string, JsonFileStore<StoredClass | null>>();
   const known = new Map<string, { readonly stamp: string; readonly stored: StoredClass | null }>();
   const pathOf = (id: string): string => join(folder, `${id}.json`);
   const names = (): Promise<readonly string[]> => readdir(folder).catch(() => []); // no folder: no class yet
 
-  function fileOf(id: string): StoredFile<StoredClass | null> {
+  function fileOf(id: string): JsonFileStore<StoredClass | null> {
     if (!files.has(id))
-      files.set(id, storedFile({ path: pathOf(id), schema: StoredClass.nullable(), initial: null, report }));
+      files.set(id, createJsonFileStore({ path: pathOf(id), schema: StoredClass.nullable(), initial: null, report }));
     return files.get(id)!;
   }
 

@@ -13,7 +13,7 @@ import {
 } from '../../../shared/model/school/classroom.ts';
 import type { Wording } from '../../../shared/text.ts';
 import { appError, errorWording } from '../../kit/app-error.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import { TRAINEE_OFFLINE_AFTER_MS } from './board.ts';
 import { MAX_TRAINEES } from './server.ts';
 import { sendToTrainer } from './transport.ts';
@@ -75,7 +75,7 @@ export interface ClassroomClientOptions {
 }
 
 export function createClassroomClient({ path, clock, work, signal, report }: ClassroomClientOptions) {
-  const file = storedFile({ path, schema: Stored, initial: NOBODY, report });
+  const file = createJsonFileStore({ path, schema: Stored, initial: NOBODY, report });
   const read = async (): Promise<Stored> => (existsSync(path) ? file.read() : NOBODY);
   const withKey = (): Promise<Stored> => file.change((stored) => ({ ...stored, key: stored.key || newSigningKey() }));
   const change = (changed: (member: Membership) => Partial<Membership>): Promise<Stored> =>

@@ -1,7 +1,7 @@
 // What a trainer has written down: the marks of the practical, and the certificates that this console issued.
 
 import { z } from 'zod';
-import { storedFile, type StoredFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore, type JsonFileStore } from '../../settings/stored-file.ts';
 import { courseCertificateSchema } from './certificate/seal.ts';
 
 const schema = z.object({
@@ -15,6 +15,6 @@ export type ExamGradebook = z.infer<typeof schema>;
 
 export const EMPTY_EXAM_GRADEBOOK: ExamGradebook = { version: 1, marks: [], issued: [] };
 
-export function openExamGradebook(path: string, report: (trouble: unknown) => void): StoredFile<ExamGradebook> {
-  return storedFile({ path, schema, initial: EMPTY_EXAM_GRADEBOOK, report });
+export function openExamGradebook(path: string, report: (trouble: unknown) => void): JsonFileStore<ExamGradebook> {
+  return createJsonFileStore({ path, schema, initial: EMPTY_EXAM_GRADEBOOK, report });
 }

@@ -8,7 +8,7 @@ import { EXAM_MS, type ExamReview, type ExamState } from '../../../shared/model/
 import type { ExamResult } from '../../../shared/model/school/progress.ts';
 import type { Question } from '../../../shared/model/school/questions.ts';
 import { appError } from '../../kit/app-error.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 import { pickExamQuestions } from './draw.ts';
 import { buildExamReview } from './review.ts';
 import { withShuffledOptions } from './shuffle.ts';
@@ -54,7 +54,7 @@ const allQuestions = async (): Promise<readonly Question[]> => (await import('./
 
 export function createExamSittings({ path, clock, report }: SittingsOptions): ExamSittings {
   const schema = z.object({ version: z.literal(1), sittings: z.array(storedSitting) });
-  const file = storedFile({ path, schema, initial: { version: 1 as const, sittings: [] }, report });
+  const file = createJsonFileStore({ path, schema, initial: { version: 1 as const, sittings: [] }, report });
 
   /** Every change sees the time first. */
   async function change(work: (sittings: Stored[], all: readonly Question[]) => Stored[]): Promise<Stored[]> {

@@ -5,7 +5,7 @@ import { AppError } from '../../../shared/errors.ts';
 import type { SchoolState, StepAnswer } from '../../../shared/model/school/exercise.ts';
 import { appError, errorWordingWithHint, errorWording } from '../../kit/app-error.ts';
 import type { TemplateValues } from '../../runbook-files/wording.ts';
-import type { StoredFile } from '../../settings/stored-file.ts';
+import type { JsonFileStore } from '../../settings/stored-file.ts';
 import { performExerciseActions } from './acts.ts';
 import { advanceExerciseStep, giveUpExerciseStep } from './examiner.ts';
 import type { ExerciseStep } from './format.ts';
@@ -25,7 +25,7 @@ type Show = (records: ExerciseRecords) => SchoolState;
 
 interface ChangeOptions {
   readonly grounds: ExerciseEnvironment;
-  readonly records: StoredFile<ExerciseRecords>;
+  readonly records: JsonFileStore<ExerciseRecords>;
   report(error: unknown): void;
 }
 

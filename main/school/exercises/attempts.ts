@@ -6,7 +6,7 @@ import type { Lifetime } from '../../../shared/lifetime.ts';
 import type { SchoolState } from '../../../shared/model/school/exercise.ts';
 import { appError } from '../../kit/app-error.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
-import type { StoredFile } from '../../settings/stored-file.ts';
+import type { JsonFileStore } from '../../settings/stored-file.ts';
 import { createAttemptUpdater, createExerciseStepActions, type ExerciseStepActions } from './attempt-changes.ts';
 import { createExerciseChecker, exerciseStepSettleMs } from './examiner.ts';
 import type { ExerciseEnvironment } from './grounds.ts';
@@ -49,7 +49,7 @@ export interface ExerciseAttempts extends ExerciseStepActions {
 
 export interface ExerciseAttemptsOptions {
   readonly grounds: ExerciseEnvironment;
-  readonly records: StoredFile<ExerciseRecords>;
+  readonly records: JsonFileStore<ExerciseRecords>;
   readonly lifetime: Lifetime;
   report(error: unknown): void;
 }

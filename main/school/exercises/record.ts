@@ -6,7 +6,7 @@ import { LEVELS } from '../../../shared/model/school/exercise.ts';
 import type { Attempt } from '../../../shared/model/school/progress.ts';
 import { PLATFORM } from '../../kit/platform/system.ts';
 import { fillWordingTemplate, toBilingualWording } from '../../runbook-files/wording.ts';
-import { storedFile, type StoredFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore, type JsonFileStore } from '../../settings/stored-file.ts';
 import { ExerciseFile, type ExerciseStep } from './format.ts';
 
 const Wording = z.strictObject({ en: z.string(), ar: z.string() });
@@ -81,9 +81,17 @@ export type ExerciseRecords = z.infer<typeof ExerciseRecords>;
 
 const MAX_PAST = 500;
 
-export function openExerciseRecords(dataFolder: string, report: (error: unknown) => void): StoredFile<ExerciseRecords> {
+export function openExerciseRecords(
+  dataFolder: string,
+  report: (error: unknown) => void,
+): JsonFileStore<ExerciseRecords> {
   const initial: ExerciseRecords = { version: 1, isFrozen: false, current: null, past: [] };
-  return storedFile({ path: join(dataFolder, 'school', 'attempts.json'), schema: ExerciseRecords, initial, report });
+  return createJsonFileStore({
+    path: join(dataFolder, 'school', 'attempts.json'),
+    schema: ExerciseRecords,
+    initial,
+    report,
+  });
 }
 
 export function beginExerciseAttempt(

@@ -4,7 +4,7 @@ import { join } from 'node:path';
 import { z } from 'zod';
 import type { WorkerRun } from '../../../shared/model/places/worker-runs.ts';
 import { WORKER_LOCATIONS } from '../../../shared/model/places/worker.ts';
-import { storedFile } from '../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../settings/stored-file.ts';
 
 export type KnownWorkerRuns = Readonly<Record<string, WorkerRun>>;
 
@@ -29,7 +29,7 @@ const Stored = z.looseObject({ runs: z.array(z.custom<WorkerRun>((run) => Summar
 const MAX_RUNS = 500;
 
 export function openKnownRuns(dataFolder: string, report: (error: unknown) => void): KnownRuns {
-  const file = storedFile({
+  const file = createJsonFileStore({
     path: join(dataFolder, 'worker-runs.json'),
     schema: Stored,
     initial: { runs: [] },

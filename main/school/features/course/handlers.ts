@@ -20,11 +20,11 @@ import {
 } from '../../course/rounds.ts';
 import { readLesson, readCourseSessions } from '../../course/sessions.ts';
 import { readExamQuestions } from '../../exam/questions.ts';
-import { storedFile } from '../../../settings/stored-file.ts';
+import { createJsonFileStore } from '../../../settings/stored-file.ts';
 import type { SchoolEngine } from '../school-engine.ts';
 
 export function courseHandlers({ host, classLab, clock, reportFile }: SchoolEngine): Handlers<typeof courseContract> {
-  const file = storedFile({
+  const file = createJsonFileStore({
     path: join(host.paths.data, 'school', 'course.json'),
     schema: CourseProgressRecord,
     initial: EMPTY_COURSE_PROGRESS,
