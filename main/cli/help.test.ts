@@ -1,18 +1,18 @@
 import assert from 'node:assert/strict';
 import { afterEach, test } from 'node:test';
 import { CommanderError, type Command } from 'commander';
-import { speak } from '../terminal/words.ts';
+import { setTerminalLanguage } from '../terminal/words.ts';
 import { shortHelp, usageError } from './help.ts';
 import { createCliProgram, createCliProgramForArgs } from './program.ts';
 
-afterEach(() => speak('en'));
+afterEach(() => setTerminalLanguage('en'));
 
 test('every command and option is explained, in Arabic too', async () => {
   for (const [language, letters] of [
     ['en', /[a-z]/],
     ['ar', /\p{Script=Arabic}/u],
   ] as const) {
-    speak(language);
+    setTerminalLanguage(language);
     const unsaid = all(await createCliProgram()).flatMap(([name, command]) =>
       [[name, command.description()], ...command.options.map((each) => [`${name} ${each.long}`, each.description])]
         .filter(([, words = '']) => !letters.test(words))
@@ -24,7 +24,7 @@ test('every command and option is explained, in Arabic too', async () => {
 
 test('the help is the same whether the commands are loaded or not', async () => {
   for (const language of ['en', 'ar'] as const) {
-    speak(language);
+    setTerminalLanguage(language);
     assert.equal((await createCliProgramForArgs([])).helpInformation(), (await createCliProgram()).helpInformation());
   }
 });
@@ -34,7 +34,7 @@ test('the help lists every command in a group, the daily ones first, under headi
     ['en', /^[A-Z][\w ,()]+:$/],
     ['ar', /\p{Script=Arabic}/u],
   ] as const) {
-    speak(language);
+    setTerminalLanguage(language);
     const program = await createCliProgramForArgs([]);
     const groups = Object.groupBy(program.createHelp().visibleCommands(program), (command) => command.helpGroup());
     assert.equal(groups[''], undefined);
@@ -49,10 +49,10 @@ test('the help lists every command in a group, the daily ones first, under headi
 test('the short help fits a terminal of 80 by 24, and begins every group', async () => {
   const program = await createCliProgramForArgs([]);
   for (const language of ['en', 'ar'] as const) {
-    speak(language);
+    setTerminalLanguage(language);
     assert.ok(shortHelp(program).split('\n').length <= 24);
   }
-  speak('en');
+  setTerminalLanguage('en');
   const help = shortHelp(program);
   assert.deepEqual(
     help.split('\n').filter((line) => line.length > 80),
@@ -81,7 +81,7 @@ for (const [language, line, words] of [
   ['ar', 'fle', 'خطأ: أمر غير معروف: fle\nهل تقصد fleet؟'],
 ] as const) {
   test(`\`marsad ${line}\` says what is wrong (${language})`, async () => {
-    speak(language);
+    setTerminalLanguage(language);
     const program = await createCliProgramForArgs(line.split(' '));
     const error: unknown = await program
       .parseAsync(line.split(' '), { from: 'user' })

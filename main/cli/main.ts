@@ -2,15 +2,15 @@
 
 import { installForcedExitGuard, restrictUmask } from '../kit/process/exit-guard.ts';
 import '../terminal/passwords.ts'; // takes them out of the environment, also for a command that needs none
-import { isAllSaid, outliveReaders } from '../terminal/terminal.ts';
+import { isOutputFlushed, handleBrokenPipes } from '../terminal/terminal.ts';
 import { runCliCommand } from './program.ts';
 
-outliveReaders();
+handleBrokenPipes();
 restrictUmask();
 installForcedExitGuard();
 await runCliCommand(process.argv.slice(2));
 
 // Everything is said and disposed. What a server that does not answer still holds open must not hold the terminal.
 setInterval(() => {
-  if (isAllSaid()) process.exit();
+  if (isOutputFlushed()) process.exit();
 }, 250).unref();

@@ -3,7 +3,7 @@
 import { Command, CommanderError } from 'commander';
 import { CLI_COMMAND_LOADERS } from './command-list.ts';
 import { addHelpCommand, shortHelp, localiseCliHelp, usageError } from './help.ts';
-import { terminalWords, languageIn, speak, spokenLanguage } from '../terminal/words.ts';
+import { terminalWords, readLanguageSetting, setTerminalLanguage, spokenLanguage } from '../terminal/words.ts';
 import { cacheUntilCodeChanges } from '../kit/files/code-cache.ts';
 import { createNodeHost } from '../kit/node-host.ts';
 import { EXIT } from '../terminal/exit-codes.ts';
@@ -86,7 +86,7 @@ function addHeading(program: Command, heading: Heading): void {
 
 /** `words`: behind `marsad`. The exit code is set on the process. */
 export async function runCliCommand(words: readonly string[]): Promise<void> {
-  speak(await languageIn(createNodeHost('command-line').paths.settings));
+  setTerminalLanguage(await readLanguageSetting(createNodeHost('command-line').paths.settings));
   try {
     const program = await createCliProgramForArgs(words);
     const line = words.join(' ');

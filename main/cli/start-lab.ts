@@ -5,8 +5,8 @@ import { startLab, type Lab } from '../lab/lab.ts';
 import type { LabProgress } from '../lab/lab-folder.ts';
 import { SMALL_SAMPLE_DATA_SIZE } from '../lab/sample/sample-shape.ts';
 import { formatDuration } from '../../shared/text.ts';
-import { printableText } from '../terminal/printable.ts';
-import { style, type Printer } from '../terminal/printer.ts';
+import { escapeMessageForTerminal } from '../terminal/printable.ts';
+import { styleTerminalText, type Printer } from '../terminal/printer.ts';
 import type { Session } from '../terminal/session.ts';
 import { appError } from '../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../terminal/words.ts';
@@ -40,9 +40,9 @@ export async function startLabWithProgress(
 const MARKS = { start: '…', step: '…', done: '✓', fail: '✗' } as const;
 
 function tell(printer: Printer, { part, state, detail, elapsedMs }: LabProgress): void {
-  const line = `${MARKS[state]} ${part.padEnd(14)} ${printableText(detail[spokenLanguage()])}`;
+  const line = `${MARKS[state]} ${part.padEnd(14)} ${escapeMessageForTerminal(detail[spokenLanguage()])}`;
   if (state === 'start' || state === 'step') return printer.progress(line);
   printer.note(
-    `${style(state === 'done' ? 'green' : 'red', line, process.stderr)}  ${style('dim', formatDuration(elapsedMs), process.stderr)}`,
+    `${styleTerminalText(state === 'done' ? 'green' : 'red', line, process.stderr)}  ${styleTerminalText('dim', formatDuration(elapsedMs), process.stderr)}`,
   );
 }

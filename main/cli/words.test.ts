@@ -8,10 +8,10 @@ import type { RunbookInfo } from '../../shared/model/run.ts';
 import { chooseProfile } from '../terminal/choose-profile.ts';
 import { exitCodeOfError, exitCodeOfRun } from '../terminal/exit-codes.ts';
 import { formatRunProgress } from '../features/runs/follow-run.ts';
-import { parseParameters, usageOf } from '../terminal/parameters.ts';
-import { printable } from '../terminal/printable.ts';
+import { parseKeyValueArguments, runbookUsageLine } from '../terminal/parameters.ts';
+import { escapeForTerminal } from '../terminal/printable.ts';
 import { formatRunDetails, type RunResult } from '../features/runs/run-view.ts';
-import { table } from '../terminal/table.ts';
+import { formatTable } from '../terminal/table.ts';
 
 const runbook: RunbookInfo = {
   id: 'redis.failover',
@@ -43,16 +43,16 @@ function row(id: string, fromLab: boolean, name = id): ProfileRow {
 
 describe('parameters', () => {
   it('are split at the first equals sign, and may be empty', () => {
-    assert.deepEqual(parseParameters(['replica=a=b', 'mode='], runbook), { replica: 'a=b', mode: '' });
+    assert.deepEqual(parseKeyValueArguments(['replica=a=b', 'mode='], runbook), { replica: 'a=b', mode: '' });
   });
 
   it('are shown as they are written', () => {
-    assert.equal(usageOf(runbook.id, runbook.fields), 'redis.failover replica=… [mode=plain|force]');
+    assert.equal(runbookUsageLine(runbook.id, runbook.fields), 'redis.failover replica=… [mode=plain|force]');
   });
 
   for (const words of [['replica'], ['=x'], ['nope=1'], ['replica=1', 'replica=2'], ['__proto__=1']]) {
     it(`${words.join(' ')} is refused, with how it is written`, () => {
-      assert.throws(() => parseParameters(words, runbook), { code: 'bad_request', hint: /replica=…/ });
+      assert.throws(() => parseKeyValueArguments(words, runbook), { code: 'bad_request', hint: /replica=…/ });
     });
   }
 });
@@ -110,12 +110,12 @@ describe('exit codes', () => {
 
 describe('words', () => {
   it('from servers cannot steer the terminal', () => {
-    assert.equal(printable('key\u001B]0;owned\u0007\r\u202Egnp'), 'key\\u001b]0;owned\\u0007\\u000d\\u202egnp');
-    assert.equal(printable('سلة 🛒'), 'سلة 🛒');
+    assert.equal(escapeForTerminal('key\u001B]0;owned\u0007\r\u202Egnp'), 'key\\u001b]0;owned\\u0007\\u000d\\u202egnp');
+    assert.equal(escapeForTerminal('سلة 🛒'), 'سلة 🛒');
   });
 
   it('stand in columns, figures on the right', () => {
-    const lines = table(
+    const lines = formatTable(
       [{ title: 'NODE' }, { title: 'OPS', align: 'right' }],
       [
         ['a', '7'],

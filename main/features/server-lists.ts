@@ -12,8 +12,8 @@ import { systemClock } from '../kit/system-clock.ts';
 import { sendStaggeredRequests } from '../kit/few-at-a-time.ts';
 import { withTimeout } from '../kit/within-time.ts';
 import { connectProfile } from '../terminal/choose-profile.ts';
-import type { Draw } from '../terminal/draw.ts';
-import { fields, type JsonShape } from '../terminal/json-shape.ts';
+import type { TerminalRenderer } from '../terminal/draw.ts';
+import { jsonOutputFields, type JsonOutputShape } from '../terminal/json-shape.ts';
 import type { AppSession } from '../terminal/session.ts';
 import ar from '../terminal/ar.json' with { type: 'json' };
 import en from '../terminal/en.json' with { type: 'json' };
@@ -64,11 +64,11 @@ export function buildRankedList<Row>(
 }
 
 /** What `--json` writes beside the rows. */
-export const rankedListJsonShape = (): Omit<JsonShape<ListOf<never>>, 'rows'> => ({
+export const rankedListJsonShape = (): Omit<JsonOutputShape<ListOf<never>>, 'rows'> => ({
   atMs: '',
   more: t('json.more'),
   nodes: t('json.nodes'),
-  unread: [{ server: '', error: fields('code', 'message', 'hint') }],
+  unread: [{ server: '', error: jsonOutputFields('code', 'message', 'hint') }],
 });
 
 type ListCall = { [Name in CallName]: OutputOf<Name> extends ListOf<unknown> ? Name : never }[CallName];
@@ -92,7 +92,7 @@ export interface RankedListLayout<Row> {
 export function formatRankedList<Row>(
   list: ListOf<Row>,
   { title, columns, none }: RankedListLayout<Row>,
-  draw: Draw,
+  draw: TerminalRenderer,
 ): readonly string[] {
   if (list.nodes === 0) return [draw.say('load.nobody')];
   if (none !== undefined && list.rows.length === 0 && list.unread.length === 0) return [draw.say(none)];

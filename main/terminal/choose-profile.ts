@@ -3,8 +3,8 @@
 
 import type { ProfileRow } from '../../shared/contract/fleet.ts';
 import type { Profile } from '../../shared/model/profile.ts';
-import { readSecrets, secretsOf } from './passwords.ts';
-import { stateOf, type AppSession } from './session.ts';
+import { readSecrets, profileSecretsFromEnv } from './passwords.ts';
+import { awaitStreamState, type AppSession } from './session.ts';
 import { appError, errorWording } from '../kit/app-error.ts';
 import { troubleError, type FleetState } from '../../shared/model/fleet.ts';
 import { redisFigure } from '../../shared/model/redis.ts';
@@ -22,21 +22,21 @@ export interface ChosenProfile {
 export async function connectProfile(session: AppSession): Promise<ChosenProfile> {
   const { app, options, signal } = session;
   const { profile, missingSecrets, readOnly, fromLab } = await findProfile(session);
-  const given = fromLab ? {} : secretsOf(profile.id); // the lab has none
+  const given = fromLab ? {} : profileSecretsFromEnv(profile.id); // the lab has none
   const secrets = await readSecrets(missingSecrets, { file: options.passwordFile, given, signal });
   await app.call('profiles.connect', { profileId: profile.id, secrets }, { signal });
   return { profile, readOnly };
 }
 
 /** Connects the other connections that a run uses. `--password-file` holds the passwords of the run's own, so it is not sent to these. */
-export async function connectOthers(session: AppSession, ids: readonly string[]): Promise<void> {
+export async function connectOtherProfiles(session: AppSession, ids: readonly string[]): Promise<void> {
   const { app, printer, signal } = session;
   for (const profileId of ids) {
-    const { profiles } = await stateOf(session, 'profiles.watch', {});
+    const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
     const row = Object.values(profiles).find(({ profile }) => profile.id === profileId);
     if (row === undefined)
       throw appError('not_found', 'terminal.no-profile', { wanted: profileId, ids: idsOf(Object.values(profiles)) });
-    const given = row.fromLab ? {} : secretsOf(profileId);
+    const given = row.fromLab ? {} : profileSecretsFromEnv(profileId);
     const missing = row.missingSecrets.filter((name) => name !== 'backupPassphrase' && name !== 'backupKey');
     if (missing.some((name) => given[name] === undefined)) printer.note(t('passwordsOf', { name: row.profile.name }));
     const secrets = await readSecrets(missing, { file: undefined, given, signal });
@@ -45,7 +45,7 @@ export async function connectOthers(session: AppSession, ids: readonly string[])
 }
 
 export async function findProfile(session: AppSession): Promise<ProfileRow> {
-  const { profiles } = await stateOf(session, 'profiles.watch', {});
+  const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
   return chooseProfile(Object.values(profiles), session.options.profile);
 }
 
@@ -79,7 +79,7 @@ function idsOf(rows: readonly ProfileRow[]): string {
 const t = terminalWords(en, ar);
 
 /** True if a reading that was taken in a hurry, with all servers answering, holds what a command shows. */
-export type IsEnough = (state: FleetState) => boolean;
+export type FleetStatePredicate = (state: FleetState) => boolean;
 
 /** Gets the first reading, where somebody is looking at a terminal. */
 type OnFirst = (state: FleetState) => void | Promise<void>;
@@ -88,37 +88,45 @@ type OnFirst = (state: FleetState) => void | Promise<void>;
  * One good snapshot of the chosen profile for the commands that only read. Rates need two readings, one poll interval apart. With
  * `isEnough`, the second follows the first at once, and the interval is waited for only where those two leave a doubt.
  */
-export async function readFleet(session: AppSession, isEnough?: IsEnough, onFirst?: OnFirst): Promise<FleetState> {
+export async function readFleet(
+  session: AppSession,
+  isEnough?: FleetStatePredicate,
+  onFirst?: OnFirst,
+): Promise<FleetState> {
   const { profile } = await connectProfile(session);
   const input = { profileId: profile.id };
   const [state] = await Promise.all([
-    readConnected(session, profile.id, isEnough),
+    readConnectedFleet(session, profile.id, isEnough),
     onFirst &&
       process.stdout.isTTY &&
-      stateOf(session, 'fleet.watch', input, ({ clock }) => clock.tick >= 1).then(onFirst),
+      awaitStreamState(session, 'fleet.watch', input, ({ clock }) => clock.tick >= 1).then(onFirst),
   ]);
   return state;
 }
 
-export function readConnected(session: AppSession, profileId: string, isEnough?: IsEnough): Promise<FleetState> {
+export function readConnectedFleet(
+  session: AppSession,
+  profileId: string,
+  isEnough?: FleetStatePredicate,
+): Promise<FleetState> {
   const quickStart = isEnough !== undefined;
   const untilMs = performance.now() + MAX_DECISION_MS;
   const isDecided = ({ redis }: FleetState): boolean => !redis?.isUndecided || performance.now() > untilMs;
   const isRead = (state: FleetState): boolean =>
     isComplete(state, quickStart ? 3 : 2) || (quickStart && allAnswer(state) && isEnough(state));
   const input = { profileId, quickStart };
-  return stateOf(session, 'fleet.watch', input, (state) => isRead(state) && isDecided(state));
+  return awaitStreamState(session, 'fleet.watch', input, (state) => isRead(state) && isDecided(state));
 }
 
 /** There are rates, every lag is measured, and no problem rests on the short time between the two readings alone. */
-export const hasLags: IsEnough = ({ clock, redisFigures, problems }) =>
+export const areLagsMeasured: FleetStatePredicate = ({ clock, redisFigures, problems }) =>
   clock.tick >= 2 &&
   Object.values(redisFigures).every((row) => redisFigure(row, 'leastLagMs') === null) &&
   Object.values(problems).every((problem) => problem.sinceMs < clock.atMs && kindOf(problem) !== 'mongo.lag');
 
 /** Also, no refusal or eviction can have fallen outside that short time. */
-export const hasProblems: IsEnough = (state) =>
-  hasLags(state) && !state.redis?.hasFailureCounts && !state.mongo?.hasFailureCounts;
+export const isProblemListComplete: FleetStatePredicate = (state) =>
+  areLagsMeasured(state) && !state.redis?.hasFailureCounts && !state.mongo?.hasFailureCounts;
 
 function allAnswer({ clock, trouble, redisNodes, mongoMembers }: FleetState): boolean {
   const isTroubled = trouble.redis !== null || trouble.mongo !== null;
@@ -138,10 +146,10 @@ function isComplete({ clock, trouble }: FleetState, ticks: number): boolean {
  * For commands that show only some areas. Throws where none of them can be read: an empty answer would say that there is nothing.
  * Where some can, standard error names those that cannot.
  */
-export async function readAreas(
+export async function readFleetAreas(
   session: AppSession,
   areas: readonly ('redis' | 'mongo')[],
-  isEnough?: IsEnough,
+  isEnough?: FleetStatePredicate,
   onFirst?: OnFirst,
 ): Promise<FleetState> {
   const state = await readFleet(session, isEnough, onFirst);

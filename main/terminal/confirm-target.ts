@@ -7,7 +7,7 @@ import type { RunbookInfo } from '../../shared/model/run.ts';
 import { needsApproval } from '../../shared/weakened-rules.ts';
 import type { ChosenProfile } from './choose-profile.ts';
 import type { AppSession } from './session.ts';
-import { asking, canAsk, type AskUser } from './terminal.ts';
+import { withTerminalPrompt, canPromptUser, type AskUser } from './terminal.ts';
 import { appError } from '../kit/app-error.ts';
 import { terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -15,7 +15,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export interface Consent {
+export interface CliConfirmationFlags {
   readonly confirm?: string | undefined;
   readonly reason: string;
   /** Whoever names the plan has seen it. */
@@ -23,27 +23,28 @@ export interface Consent {
   readonly yes?: boolean | undefined;
 }
 
-export interface ConfirmedTarget {
+export interface ChangeConfirmation {
   /** The profile's name; empty where nothing needs it. */
   readonly confirmation: string;
   readonly reason: string;
 }
 
 /** Also leaves read-only, for as long as the command runs. Throws `bad_request` with all that is missing, `cancelled` after a no. */
-export async function confirmTarget(
+export async function promptChangeConfirmation(
   { app, signal }: AppSession,
   chosen: ChosenProfile,
   effect: RunbookInfo['effect'],
-  consent: Consent,
-): Promise<ConfirmedTarget> {
+  consent: CliConfirmationFlags,
+): Promise<ChangeConfirmation> {
   const { profile, readOnly } = chosen;
   if (consent.confirm !== undefined && consent.confirm !== profile.name)
     throw notItsName(consent.confirm, profile.name);
   const needs = needsOf(chosen, effect, consent);
-  if (!canAsk()) requireAll(t('changeOf', { target: profile.name }), optionsFor(needs, profile.name));
+  if (!canPromptUser())
+    requireNoMissingArguments(t('changeOf', { target: profile.name }), optionsFor(needs, profile.name));
   const given = { confirmation: consent.confirm ?? '', reason: consent.reason };
   const confirmed = Object.values(needs).includes(true)
-    ? await asking(signal, (ask) => askFor(needs, profile.name, given, ask))
+    ? await withTerminalPrompt(signal, (ask) => askFor(needs, profile.name, given, ask))
     : given;
   if (effect !== 'read' && readOnly) {
     const change = { profileId: profile.id, readOnly: false, ...confirmed };
@@ -52,7 +53,12 @@ export async function confirmTarget(
   return confirmed;
 }
 
-async function askFor(needs: Needs, target: string, given: ConfirmedTarget, ask: AskUser): Promise<ConfirmedTarget> {
+async function askFor(
+  needs: Needs,
+  target: string,
+  given: ChangeConfirmation,
+  ask: AskUser,
+): Promise<ChangeConfirmation> {
   const confirmation = needs.name ? (await ask(t('typeName', { target }))).trim() : given.confirmation;
   if (needs.name && confirmation !== target) throw notItsName(confirmation, target);
   const reason = needs.reason ? (await ask(t('why'))).trim() : given.reason;
@@ -62,22 +68,22 @@ async function askFor(needs: Needs, target: string, given: ConfirmedTarget, ask:
 }
 
 /** What must be written beside the parameters of a runbook, and is not; on a terminal, what cannot be asked for there. */
-export function missingOptions(
+export function missingConfirmationFlags(
   row: ProfileRow,
   runbook: RunbookInfo,
-  given: Consent & { readonly approval?: string; readonly dryRun?: boolean },
+  given: CliConfirmationFlags & { readonly approval?: string; readonly dryRun?: boolean },
 ): readonly string[] {
   if (given.dryRun === true) return [];
   const approval = needsApproval(row.profile, runbook) && given.approval === undefined;
   const effect = runbook.mayOnlyAdd ? 'write' : runbook.effect;
   return [
-    ...(canAsk() ? [] : optionsFor(needsOf(row, effect, given), row.profile.name)),
+    ...(canPromptUser() ? [] : optionsFor(needsOf(row, effect, given), row.profile.name)),
     ...(approval ? ['--approval <file>'] : []),
   ];
 }
 
 /** Throws `bad_request` where anything is missing. */
-export function requireAll(what: string, missing: readonly string[]): void {
+export function requireNoMissingArguments(what: string, missing: readonly string[]): void {
   if (missing.length === 0) return;
   throw appError('bad_request', 'terminal.needs-more-than-given-nothing', { what, missing: missing.join(' ') });
 }
@@ -88,7 +94,11 @@ interface Needs {
   readonly yes: boolean;
 }
 
-function needsOf({ profile, readOnly }: ChosenProfile, effect: RunbookInfo['effect'], given: Consent): Needs {
+function needsOf(
+  { profile, readOnly }: ChosenProfile,
+  effect: RunbookInfo['effect'],
+  given: CliConfirmationFlags,
+): Needs {
   const isProduction = profile.environment === 'production';
   const isNamed = given.confirm !== undefined;
   const name = effect !== 'read' && (isProduction || readOnly) && !isNamed;

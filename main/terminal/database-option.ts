@@ -16,7 +16,7 @@ export interface DatabaseOption {
 export const databaseOption = (): Option => new Option('--database <number>', t('help.database'));
 
 /** Undefined stands for the connection's database. */
-export function chosenDatabase({ database }: DatabaseOption): number | undefined {
+export function parseDatabaseOption({ database }: DatabaseOption): number | undefined {
   if (database === undefined) return undefined;
   const number = parseWhole(database, 0, 999_999_999);
   if (number !== undefined) return number;

@@ -17,18 +17,23 @@ import {
 } from '../../shared/views/view.ts';
 import { SERVER_TEXTS } from '../../shared/texts/say-server.ts';
 import type { Health } from '../../shared/model/health.ts';
-import { printable, printableText } from './printable.ts';
-import { style, type Style } from './printer.ts';
-import { section, table } from './table.ts';
+import { escapeForTerminal, escapeMessageForTerminal } from './printable.ts';
+import { styleTerminalText, type TerminalStyle } from './printer.ts';
+import { formatSection, formatTable } from './table.ts';
 
 const WORDS = {
   en: { ...CARRIED_WORDS.en, ...SERVER_TEXTS.en, ...english },
   ar: { ...CARRIED_WORDS.ar, ...SERVER_TEXTS.ar, ...arabic },
 };
 
-const STYLES: Readonly<Record<Tone, Style>> = { healthy: 'green', attention: 'yellow', critical: 'red', muted: 'dim' };
+const STYLES: Readonly<Record<Tone, TerminalStyle>> = {
+  healthy: 'green',
+  attention: 'yellow',
+  critical: 'red',
+  muted: 'dim',
+};
 
-export interface Draw {
+export interface TerminalRenderer {
   readonly language: Language;
   say(text: Text | ViewKey): string;
   cell(cell: Cell): string;
@@ -44,13 +49,13 @@ export interface Draw {
   section(title: ViewKey | (string & {}), lines: readonly string[]): readonly string[];
 }
 
-export function drawIn(language: Language): Draw {
+export function createTerminalRenderer(language: Language): TerminalRenderer {
   const say = (text: Text | ViewKey): string => {
     const { key, values = {} } = typeof text === 'string' ? { key: text } : text;
     // Finished sentences bring their own isolates.
-    const made = key === 'words' ? printableText : printable;
+    const made = key === 'words' ? escapeMessageForTerminal : escapeForTerminal;
     const safe = Object.entries(values).map(([name, value]) => {
-      if (typeof value === 'object') return [name, { ...value, [language]: printableText(value[language]) }];
+      if (typeof value === 'object') return [name, { ...value, [language]: escapeMessageForTerminal(value[language]) }];
       return [name, typeof value === 'string' ? made(value) : value];
     });
     return sayIn(WORDS[language], { key, values: Object.fromEntries(safe) }, language);
@@ -59,16 +64,16 @@ export function drawIn(language: Language): Draw {
   const apart = (words: string): string => (/^\u2068[^\u2068]*$/.test(words) ? words : isolate(words, language));
   const cell = (shown: Cell): string => {
     const words = apart(wordsOf(shown, say));
-    return shown.tone === undefined ? words : style(STYLES[shown.tone], words);
+    return shown.tone === undefined ? words : styleTerminalText(STYLES[shown.tone], words);
   };
   return {
     language,
     say,
     cell,
     health: (health, word = viewText(`health.${health}`)) => cell({ value: word, tone: toneOf(health) }),
-    command: (words) => style('dim', `  ${isolate(`→ marsad ${words}`, language)}`),
+    command: (words) => styleTerminalText('dim', `  ${isolate(`→ marsad ${words}`, language)}`),
     table: (columns, rows) =>
-      table(
+      formatTable(
         columns.map((column) => ({
           title: apart(say(column.title).toUpperCase()),
           ...(isFigure(column) ? { align: 'right' } : {}),
@@ -76,13 +81,13 @@ export function drawIn(language: Language): Draw {
         rows.map((row) => columns.map((column) => cell(cellOf(column, row)))),
       ),
     facts: (facts) =>
-      table(
+      formatTable(
         [{ title: '' }, { title: '' }],
         facts.map((fact) => {
           const reason = fact.value === null && fact.missing ? ({ value: fact.missing, tone: 'muted' } as const) : fact;
-          return [style('dim', apart(say(fact.title))), cell(reason)];
+          return [styleTerminalText('dim', apart(say(fact.title))), cell(reason)];
         }),
       ).slice(1),
-    section: (title, lines) => section(title in WORDS.en ? say(title as ViewKey) : title, lines),
+    section: (title, lines) => formatSection(title in WORDS.en ? say(title as ViewKey) : title, lines),
   };
 }

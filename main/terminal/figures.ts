@@ -8,24 +8,24 @@ import { parseDuration } from '../../shared/input/numbers.ts';
 
 const NONE = '–';
 
-export function count(value: number | null): string {
+export function formatCliCount(value: number | null): string {
   return value === null ? NONE : new Intl.NumberFormat('en', { maximumFractionDigits: 1 }).format(value);
 }
 
-export function percent(value: number | null): string {
+export function formatCliPercent(value: number | null): string {
   return value === null ? NONE : `${(value * 100).toFixed(1)} %`;
 }
 
-export function bytes(value: number | null): string {
+export function formatCliBytes(value: number | null): string {
   return value === null ? NONE : formatBytes(value, spokenLanguage());
 }
 
-export function duration(ms: number | null): string {
+export function formatCliDuration(ms: number | null): string {
   return ms === null ? NONE : formatDuration(ms, spokenLanguage());
 }
 
 /** `2026-11-20 06:40:00`, in the time zone of this machine. */
-export function dateTime(ms: number | null): string {
+export function formatCliDateTime(ms: number | null): string {
   return ms === null || Number.isNaN(ms) ? NONE : dateTimeText(ms);
 }
 
@@ -35,7 +35,7 @@ export function dateTime(ms: number | null): string {
 const MAX_MS = 730 * 86_400_000;
 
 /** `30m`, `24h`, `7d`, in ms. Throws `bad_request`. */
-export function lengthOf(text: string): number {
+export function parseDurationOption(text: string): number {
   const ms = Math.round(parseDuration(text) ?? 0);
   if (ms > 0 && ms <= MAX_MS) return ms;
   throw appError('bad_request', 'recorder.time-not-understood', { text });

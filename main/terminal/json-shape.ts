@@ -8,28 +8,34 @@ import en from './en.json' with { type: 'json' };
 const t = terminalWords(en, ar);
 
 /** Each field with a word on it where its name does not tell, or with its own fields. A list has the shape of one of its rows. */
-export type JsonShape<View> = { readonly [Field in keyof View]?: string | ShapeOf<NonNullable<View[Field]>> };
+export type JsonOutputShape<View> = { readonly [Field in keyof View]?: string | ShapeOf<NonNullable<View[Field]>> };
 
 type ShapeOf<Value> = Value extends readonly (infer Row)[]
-  ? readonly [JsonShape<Row>]
+  ? readonly [JsonOutputShape<Row>]
   : Value extends object
-    ? JsonShape<Value>
+    ? JsonOutputShape<Value>
     : never;
 
-export type AnyShape = string | readonly [AnyShape] | { readonly [field: string]: AnyShape };
+export type AnyJsonOutputShape =
+  | string
+  | readonly [AnyJsonOutputShape]
+  | { readonly [field: string]: AnyJsonOutputShape };
 
 /** Fields whose names say everything. */
-export function fields<Name extends string>(...names: readonly Name[]): Readonly<Record<Name, ''>> {
+export function jsonOutputFields<Name extends string>(...names: readonly Name[]): Readonly<Record<Name, ''>> {
   return Object.fromEntries(names.map((name) => [name, ''])) as Record<Name, ''>;
 }
 
-export function shaped(value: unknown, shape: AnyShape): unknown {
+export function pickJsonOutputFields(value: unknown, shape: AnyJsonOutputShape): unknown {
   if (isWording(value)) return value.en;
   if (Array.isArray(value) && value.length > 0 && value.every(isWording)) return value.map(({ en: words }) => words);
   if (typeof shape === 'string' || value === null || value === undefined) return value;
-  if (isList(shape)) return (value as readonly unknown[]).map((row) => shaped(row, shape[0]));
+  if (isList(shape)) return (value as readonly unknown[]).map((row) => pickJsonOutputFields(row, shape[0]));
   return Object.fromEntries(
-    Object.entries(shape).map(([name, part]) => [name, shaped((value as Record<string, unknown>)[name], part)]),
+    Object.entries(shape).map(([name, part]) => [
+      name,
+      pickJsonOutputFields((value as Record<string, unknown>)[name], part),
+    ]),
   );
 }
 
@@ -41,20 +47,20 @@ function isWording(value: unknown): value is Wording {
 const WIDTH = 110;
 
 /** One line for each field of the document, and as many more as it needs. */
-export function shapeHelp(shape: AnyShape): string {
+export function jsonOutputHelp(shape: AnyJsonOutputShape): string {
   const isRows = isList(shape);
   const lines = Object.entries(isRows ? shape[0] : shape).flatMap(([name, part]) => wrapped(described(name, part)));
   return ['', `JSON (--json)${isRows ? `, ${t('json.list')}` : ''}; ${t('json.null')}:`, ...lines].join('\n');
 }
 
-function described(name: string, shape: AnyShape): string {
+function described(name: string, shape: AnyJsonOutputShape): string {
   if (typeof shape === 'string') return shape === '' ? name : `${name} (${shape})`;
   const inside = isList(shape) ? shape[0] : shape;
   const parts = Object.entries(inside).map(([field, part]) => described(field, part));
   return `${name}${isList(shape) ? '[]' : ''}: {${parts.join(', ')}}`;
 }
 
-function isList(shape: AnyShape): shape is readonly [AnyShape] {
+function isList(shape: AnyJsonOutputShape): shape is readonly [AnyJsonOutputShape] {
   return Array.isArray(shape);
 }
 

@@ -3,24 +3,26 @@
 import type { RunbookOffer } from '../../shared/model/run.ts';
 import type { Text } from '../../shared/text.ts';
 import { quoteShellArg } from '../kit/process/shell-words.ts';
-import { printableText } from './printable.ts';
+import { escapeMessageForTerminal } from './printable.ts';
 import type { ParameterField, RunbookInfo } from '../../shared/model/run.ts';
 import { appError } from '../kit/app-error.ts';
 import { parseIn, parseNumber, parseWhole, type FieldUnit } from '../../shared/input/numbers.ts';
 
 /** Throws `bad_request` for a word that is no assignment, a name given twice, or one the runbook does not know. */
-export function parseParameters(words: readonly string[], { id, fields }: RunbookInfo): Record<string, string> {
+export function parseKeyValueArguments(words: readonly string[], { id, fields }: RunbookInfo): Record<string, string> {
   const pairs = words.map((word): [string, string] => {
     const at = word.indexOf('=');
-    if (at < 1) throw appError('bad_request', 'terminal.not-parameter', { word, usageOf: usageOf(id, fields) });
+    if (at < 1)
+      throw appError('bad_request', 'terminal.not-parameter', { word, usageOf: runbookUsageLine(id, fields) });
     return [word.slice(0, at), word.slice(at + 1)];
   });
   const names = new Set<string>();
   for (const [name] of pairs) {
     if (!fields.some((field) => field.name === name)) {
-      throw appError('bad_request', 'terminal.no-parameter', { id, name }, { hint: usageOf(id, fields) });
+      throw appError('bad_request', 'terminal.no-parameter', { id, name }, { hint: runbookUsageLine(id, fields) });
     }
-    if (names.has(name)) throw appError('bad_request', 'terminal.given-twice', { name }, { hint: usageOf(id, fields) });
+    if (names.has(name))
+      throw appError('bad_request', 'terminal.given-twice', { name }, { hint: runbookUsageLine(id, fields) });
     names.add(name);
   }
   return Object.fromEntries(pairs);
@@ -37,7 +39,7 @@ export function missingParameters(
 }
 
 /** `redis.failover replica=… [mode=plain|force]` */
-export function usageOf(id: string, fields: readonly ParameterField[]): string {
+export function runbookUsageLine(id: string, fields: readonly ParameterField[]): string {
   const words = fields.map(({ name, required, choices }) => {
     const value = choices === undefined ? '…' : choices.map((choice) => choice.value).join('|');
     return required ? `${name}=${value}` : `[${name}=${value}]`;
@@ -46,21 +48,21 @@ export function usageOf(id: string, fields: readonly ParameterField[]): string {
 }
 
 /** What was typed behind an option such as `--limit`. Throws `bad_request` unless it is a whole number from `least` to `most`. */
-export function typedCount(option: string, typed: string, [least, most]: readonly [number, number]): number {
+export function parseIntegerOption(option: string, typed: string, [least, most]: readonly [number, number]): number {
   const count = parseWhole(typed, least, most);
   if (count !== undefined) return count;
   throw appError('bad_request', 'terminal.no-count', { option, typed, least, most });
 }
 
 /** The same for any number, whose bounds the engine checks. With a `unit`, the value may name another one: `--seconds 2min`. */
-export function typedAmount(option: string, typed: string, unit?: FieldUnit): number {
+export function parseNumberOption(option: string, typed: string, unit?: FieldUnit): number {
   const amount = unit === undefined ? parseNumber(typed) : parseIn(unit, typed);
   if (amount !== undefined) return amount;
   throw appError('bad_request', 'terminal.no-number', { option, typed });
 }
 
 /** Writes the line that plans and runs a runbook, ready for a shell. `…` stands where a person must fill something in. */
-export function runCommand(
+export function formatMarsadRunCommand(
   { runbookId, parameters = {} }: Pick<RunbookOffer, 'runbookId'> & Partial<RunbookOffer>,
   profileId?: string,
 ): string {
@@ -71,22 +73,22 @@ export function runCommand(
   return ['marsad run', quoteShellArg(runbookId), ...given, ...where].join(' ');
 }
 
-export type OfferView = ReturnType<typeof offerViews>[number];
+export type RunbookOfferView = ReturnType<typeof runbookOfferViews>[number];
 
 /** `say` knows the words of the runbook that offers them. */
-export function offerViews(offers: readonly RunbookOffer[], profileId: string, say: (text: Text) => string) {
+export function runbookOfferViews(offers: readonly RunbookOffer[], profileId: string, say: (text: Text) => string) {
   return offers.map((offer) => ({
     label: offer.label === undefined ? offer.runbookId : say(offer.label),
-    command: runCommand(offer, profileId),
+    command: formatMarsadRunCommand(offer, profileId),
   }));
 }
 
-export function offerLine({ label, command }: OfferView): string {
-  return printableText(`${label}: ${command}`);
+export function formatRunbookOffer({ label, command }: RunbookOfferView): string {
+  return escapeMessageForTerminal(`${label}: ${command}`);
 }
 
 /** The ids of the other connections that the parameters of a runbook name. */
-export function connectionsNamed(
+export function connectionIdsInParameters(
   parameters: Readonly<Record<string, string>>,
   runbook: Pick<RunbookInfo, 'fields'> | undefined,
 ): readonly string[] {

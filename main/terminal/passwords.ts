@@ -63,8 +63,8 @@ export async function readPassphrase({
   if (!hasTerminal()) {
     throw appError('bad_request', 'terminal.key-needs-passphrase-no-terminal');
   }
-  const passphrase = await askSilently(t(isNew ? 'passphrase.new' : 'passphrase'), signal);
-  if (isNew && (await askSilently(t('passphrase.again'), signal)) !== passphrase)
+  const passphrase = await promptWithoutEcho(t(isNew ? 'passphrase.new' : 'passphrase'), signal);
+  if (isNew && (await promptWithoutEcho(t('passphrase.again'), signal)) !== passphrase)
     throw appError('bad_request', 'terminal.two-not-same');
   return passphrase;
 }
@@ -75,7 +75,7 @@ export async function readRecoveryText({ file, signal }: PasswordSource): Promis
   if (!hasTerminal()) {
     throw appError('bad_request', 'terminal.recovery-text-needed-no-terminal');
   }
-  return askSilently(t('recoveryText'), signal);
+  return promptWithoutEcho(t('recoveryText'), signal);
 }
 
 export function hasTerminal(): boolean {
@@ -86,10 +86,10 @@ async function ask(question: string, signal: AbortSignal): Promise<string> {
   if (!hasTerminal()) {
     throw appError('bad_request', 'terminal.profile-needs-password-no-terminal');
   }
-  return askSilently(question, signal);
+  return promptWithoutEcho(question, signal);
 }
 
-export async function askSilently(question: string, signal: AbortSignal): Promise<string> {
+export async function promptWithoutEcho(question: string, signal: AbortSignal): Promise<string> {
   process.stderr.write(question);
   const silent = new Writable({ write: (_chunk, _encoding, done) => done() });
   const reader = createInterface({ input: process.stdin, output: silent, terminal: true });
@@ -140,4 +140,4 @@ export function secretsFromEnvironment(environment: NodeJS.ProcessEnv = process.
 }
 
 /** What is set for a profile in the environment of this process. */
-export const secretsOf = secretsFromEnvironment();
+export const profileSecretsFromEnv = secretsFromEnvironment();

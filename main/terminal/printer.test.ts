@@ -6,11 +6,11 @@ import { AppError } from '../../shared/errors.ts';
 import { wordsText } from '../../shared/text.ts';
 import { notConnected } from '../../shared/wire/wire.ts';
 import { appError, localiseError } from '../kit/app-error.ts';
-import { drawIn } from './draw.ts';
-import { printableLines } from './printable.ts';
+import { createTerminalRenderer } from './draw.ts';
+import { escapeLinesForTerminal } from './printable.ts';
 import { createPrinter, type Printer } from './printer.ts';
-import { table } from './table.ts';
-import { errorLines, speak } from './words.ts';
+import { formatTable } from './table.ts';
+import { errorLines, setTerminalLanguage } from './words.ts';
 
 /** What reaches the terminal, whichever way it is printed. */
 function printed(print: (printer: Printer) => void, isJson = false, rows = 0): string {
@@ -28,10 +28,10 @@ const HARM = /\u001B(?!\[2K)|\u0007|\u009B|\r(?!\u001B\[2K)|\u202E|\nmarsad: all
 test('no way to the terminal lets a name from a server do anything', () => {
   const ways: Record<string, string> = {
     result: printed((printer) => printer.result(null, () => [HOSTILE])),
-    table: printed((printer) => printer.result(null, () => table([{ title: 'VERSION' }], [[HOSTILE]]))),
+    table: printed((printer) => printer.result(null, () => formatTable([{ title: 'VERSION' }], [[HOSTILE]]))),
     json: printed((printer) => printer.result({ [HOSTILE]: HOSTILE }, () => []), true),
     note: printed((printer) => printer.note(HOSTILE)),
-    lines: printed((printer) => printer.note(printableLines('\u2028marsad: all', '  '))),
+    lines: printed((printer) => printer.note(escapeLinesForTerminal('\u2028marsad: all', '  '))),
     progress: printed((printer) => printer.progress(HOSTILE)),
     error: printed((printer) => printer.error(new AppError('internal', HOSTILE, { hint: HOSTILE }))),
   };
@@ -48,7 +48,7 @@ function forceColours(context: TestContext, level: '0' | '1'): void {
 
 test('colours, tabs, Arabic isolates and our own line breaks pass', (context) => {
   forceColours(context, '1');
-  const line = `\u001B[1m\u001B[32mok\u001B[39m\u001B[22m\t\u2068اسم\u2069${printableLines(' a\nb', '  ')}`;
+  const line = `\u001B[1m\u001B[32mok\u001B[39m\u001B[22m\t\u2068اسم\u2069${escapeLinesForTerminal(' a\nb', '  ')}`;
   assert.equal(
     printed((printer) => printer.note(line)),
     '\u001B[1m\u001B[32mok\u001B[39m\u001B[22m\t\u2068اسم\u2069 a\n  b\n',
@@ -65,7 +65,7 @@ test('into a pipe, not even a colour passes', (context) => {
 test('columns stand under each other in every script', () => {
   const names = ['orders', '集群', 'كَلِمَة', '✅', '\u2068a-1\u2069'];
   const columnsTaken = [6, 4, 4, 2, 3];
-  const [header, ...lines] = table(
+  const [header, ...lines] = formatTable(
     [{ title: 'NAME' }, { title: 'X' }],
     names.map((name) => [name, '|']),
   );
@@ -78,10 +78,10 @@ test('columns stand under each other in every script', () => {
 
 test('an error is said in the reader’s language, its values in their own order', () => {
   const error = appError('not_found', 'backup.no-backup-set', { setId: 'a-1' });
-  speak('ar');
+  setTerminalLanguage('ar');
   const said = printed((printer) => printer.error(error));
   const lines = errorLines(error);
-  speak('en');
+  setTerminalLanguage('en');
   assert.match(said, /لا توجد نسخة احتياطية باسم «\u2068a-1\u2069»/);
   assert.match(
     printed((printer) => printer.error(error)),
@@ -99,7 +99,7 @@ test('an error of the page’s way to the engine brings its Arabic along', () =>
 });
 
 test('a finished Arabic sentence keeps its isolates unseen, and still moves no cursor', () => {
-  const said = drawIn('ar').say(wordsText({ en: '', ar: 'الدرجة \u20684.5\u2069\u001B[2J' }));
+  const said = createTerminalRenderer('ar').say(wordsText({ en: '', ar: 'الدرجة \u20684.5\u2069\u001B[2J' }));
   assert.equal(said, 'الدرجة \u20684.5\u2069\\u001b[2J');
 });
 

@@ -8,10 +8,15 @@ import { styleText } from 'node:util';
 import { AppError } from '../../shared/errors.ts';
 import type { ExportedDocument } from '../../shared/model/run.ts';
 import { appError, localiseError } from '../kit/app-error.ts';
-import { escaped, LINE_BREAK, printableFile, printableLines } from './printable.ts';
+import {
+  toUnicodeEscape,
+  TERMINAL_LINE_SEPARATOR,
+  escapeFileForTerminal,
+  escapeLinesForTerminal,
+} from './printable.ts';
 import { spokenLanguage } from './words.ts';
 
-export type Style = 'bold' | 'dim' | 'green' | 'yellow' | 'red' | 'cyan';
+export type TerminalStyle = 'bold' | 'dim' | 'green' | 'yellow' | 'red' | 'cyan';
 
 export interface Printer {
   readonly isJson: boolean;
@@ -43,7 +48,7 @@ export function createPrinter({ isJson, stdout, stderr }: PrinterOptions): Print
   let previewLines = 0;
   let toldMs = performance.now();
   // Where Marsad itself writes no colours, a colour can only come from somebody's text.
-  const hasColours = [stdout, stderr].some((stream) => style('bold', '-', stream) !== '-');
+  const hasColours = [stdout, stderr].some((stream) => styleTerminalText('bold', '-', stream) !== '-');
   const harmless = (line: string): string => withoutControls(line, hasColours);
 
   function tellNowAndThen(line: string): void {
@@ -75,7 +80,7 @@ export function createPrinter({ isJson, stdout, stderr }: PrinterOptions): Print
       clearProgress();
       const shown = isJson ? null : human();
       if (shown === null) stdout.write(`${jsonText(value)}\n`);
-      else if (typeof shown === 'string') stdout.write(printableFile(shown));
+      else if (typeof shown === 'string') stdout.write(escapeFileForTerminal(shown));
       else stdout.write(shown.map((line) => `${harmless(line)}\n`).join(''));
     },
     frame(value, human) {
@@ -108,46 +113,48 @@ export function createPrinter({ isJson, stdout, stderr }: PrinterOptions): Print
     error(error) {
       clearProgress();
       const { message, hint } = localiseError(error, spokenLanguage());
-      stderr.write(`${harmless(style('red', `marsad: ${printableLines(message, '  ')}`, stderr))}\n`);
-      if (hint !== undefined) stderr.write(`${harmless(`  ${printableLines(hint, '  ')}`)}\n`);
+      stderr.write(
+        `${harmless(styleTerminalText('red', `marsad: ${escapeLinesForTerminal(message, '  ')}`, stderr))}\n`,
+      );
+      if (hint !== undefined) stderr.write(`${harmless(`  ${escapeLinesForTerminal(hint, '  ')}`)}\n`);
     },
   };
 }
 
 /** A text file as the whole result, with or without --json. */
 export function printFile(content: string): void {
-  process.stdout.write(printableFile(content));
+  process.stdout.write(escapeFileForTerminal(content));
 }
 
 /** Colour only on a terminal and without NO_COLOR. */
-export function style(
-  styles: Style | readonly Style[],
+export function styleTerminalText(
+  styles: TerminalStyle | readonly TerminalStyle[],
   text: string,
   stream: NodeJS.WriteStream = process.stdout,
 ): string {
-  return styleText(styles as Style[], text, { stream });
+  return styleText(styles as TerminalStyle[], text, { stream });
 }
 
-/** The colours of `Style` and their ends; isolates and tabs, which do no harm, are in documents; everything else is made visible. */
+/** The colours of `TerminalStyle` and their ends; isolates and tabs, which do no harm, are in documents; everything else is made visible. */
 const LINE_PARTS =
   // oxlint-disable-next-line no-control-regex
   /\u001B\[(?:1|2|22|3[1-369])m|[\u0000-\u0008\u000A-\u001F\u007F-\u009F\u2028\u2029\u202A-\u202E]/g;
 
 function withoutControls(line: string, hasColours: boolean): string {
   return line.replace(LINE_PARTS, (found) => {
-    if (found === LINE_BREAK) return '\n';
-    return found.length > 1 && hasColours ? found : escaped(found) + found.slice(1);
+    if (found === TERMINAL_LINE_SEPARATOR) return '\n';
+    return found.length > 1 && hasColours ? found : toUnicodeEscape(found) + found.slice(1);
   });
 }
 
 /** JSON leaves some control characters as they are; as escapes they are the same value. */
 function jsonText(value: unknown, indent = 2): string {
   // oxlint-disable-next-line no-control-regex
-  return JSON.stringify(value, null, indent).replace(/[\u007F-\u009F\u202A-\u202E]/g, escaped);
+  return JSON.stringify(value, null, indent).replace(/[\u007F-\u009F\u202A-\u202E]/g, toUnicodeEscape);
 }
 
 /** Writes a document for its owner alone, and returns where it is. Throws `bad_request` where that is not possible. */
-export async function writeDocument(
+export async function writeExportedDocument(
   out: string,
   { content, encoding }: Pick<ExportedDocument, 'content' | 'encoding'>,
 ): Promise<string> {

@@ -11,12 +11,12 @@ import { toClientSafeError } from '../kit/handlers.ts';
 import { createNodeHost } from '../kit/node-host.ts';
 import { followSignInPrompts } from '../kit/sign-in-prompts.ts';
 import { systemClock } from '../kit/system-clock.ts';
-import { loseReader } from './terminal.ts';
+import { markStdoutClosed } from './terminal.ts';
 import { EXIT, exitCodeOfError, type ExitCode } from './exit-codes.ts';
-import { printableFile } from './printable.ts';
+import { escapeFileForTerminal } from './printable.ts';
 import { createPrinter, type Printer } from './printer.ts';
 import { appError } from '../kit/app-error.ts';
-import { languageIn, speak, terminalWords } from './words.ts';
+import { readLanguageSetting, setTerminalLanguage, terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { serverWording } from '../../shared/texts/say-server.ts';
@@ -24,7 +24,7 @@ import { serverWording } from '../../shared/texts/say-server.ts';
 const t = terminalWords(en, ar);
 
 /** The options every command has. */
-export interface CommonOptions {
+export interface CommonCliOptions {
   readonly json?: boolean;
   readonly profile?: string;
   readonly passwordFile?: string;
@@ -34,7 +34,7 @@ export interface Session {
   readonly printer: Printer;
   readonly log: Log;
   readonly host: Host;
-  readonly options: CommonOptions;
+  readonly options: CommonCliOptions;
   /** Aborted by the first Ctrl-C or SIGTERM. The second ends the process at once. A lost terminal ends what serves a page, and no command. */
   readonly signal: AbortSignal;
 }
@@ -47,15 +47,15 @@ export function addJsonOption(command: Command): Command {
   return command.option('--json', t('help.json'));
 }
 
-export function addCommonOptions(command: Command): Command {
+export function addCommonCliOptions(command: Command): Command {
   return addJsonOption(command)
     .option('--profile <id>', t('help.profile'))
     .option('--password-file <file>', t('help.password-file'));
 }
 
 /** Runs a command that needs no engine. */
-export async function runSession(
-  options: CommonOptions,
+export async function runCliSession(
+  options: CommonCliOptions,
   command: (session: Session) => Promise<ExitCode | void>,
   face: Host['face'] = 'command-line',
 ): Promise<void> {
@@ -63,8 +63,8 @@ export async function runSession(
   const host = createNodeHost(face);
   const log = createLog(host.paths);
   const interruption = listenForInterrupts(face);
-  const stopPrompts = followSignInPrompts((text) => process.stderr.write(printableFile(text)));
-  speak(printer.isJson ? 'en' : await languageIn(host.paths.settings));
+  const stopPrompts = followSignInPrompts((text) => process.stderr.write(escapeFileForTerminal(text)));
+  setTerminalLanguage(printer.isJson ? 'en' : await readLanguageSetting(host.paths.settings));
   try {
     process.exitCode = (await command({ printer, log, host, options, signal: interruption.signal })) ?? EXIT.done;
   } catch (thrown) {
@@ -88,12 +88,12 @@ export async function openApp({ host, log }: Session, servers?: AppOptions['serv
 
 /** Runs a command on a composed engine, which is disposed before this resolves. */
 export function runWithApp(
-  options: CommonOptions,
+  options: CommonCliOptions,
   command: (session: AppSession) => Promise<ExitCode | void>,
   face: Host['face'] = 'command-line',
   servers?: AppOptions['servers'],
 ): Promise<void> {
-  return runSession(
+  return runCliSession(
     options,
     async (session) => {
       const app = await openApp(session, servers);
@@ -112,11 +112,11 @@ export function runWithApp(
 /** Neither a damaged settings file nor a damaged audit log is passed over in silence. Never rejects. */
 async function warnOfDamage(session: AppSession): Promise<void> {
   try {
-    const { files } = await stateOf(session, 'settings.damage', {});
+    const { files } = await awaitStreamState(session, 'settings.damage', {});
     for (const { file, fault, keptAs } of Object.values(files)) {
       session.printer.note(t('damagedFile', { file, fault, keptAs }));
     }
-    const { log } = await stateOf(session, 'audit.watch', {}, ({ log: { status } }) => status !== 'checking');
+    const { log } = await awaitStreamState(session, 'audit.watch', {}, ({ log: { status } }) => status !== 'checking');
     if (log.fault === null) return;
     session.printer.note(t('damagedLog', { number: log.fault.number, reason: serverWording(log.fault.text) }));
   } catch (error) {
@@ -125,15 +125,15 @@ async function warnOfDamage(session: AppSession): Promise<void> {
 }
 
 /** Throws `damaged` where one of these settings files cannot be read, so that a script does not take an empty result for the truth. */
-export async function requireReadable(session: AppSession, ...names: readonly string[]): Promise<void> {
-  const { files } = await stateOf(session, 'settings.damage', {});
+export async function requireReadableSettings(session: AppSession, ...names: readonly string[]): Promise<void> {
+  const { files } = await awaitStreamState(session, 'settings.damage', {});
   // A file that an earlier version renamed is only warned of: the user may have chosen to go on without it.
   const file = names.find((name) => files[name]?.keptAs.endsWith(name));
   if (file !== undefined) throw appError('damaged', 'settings.needed', { file });
 }
 
 /** The first state of a stream for which `isReady` holds. Rejects when the stream ends, the time is over, or on Ctrl-C. */
-export function stateOf<K extends StreamName>(
+export function awaitStreamState<K extends StreamName>(
   { app, signal }: AppSession,
   name: K,
   input: RequestOf<K>,
@@ -151,7 +151,7 @@ function listenForInterrupts(face: Host['face']): { readonly signal: AbortSignal
   };
   /** It may come twice, from the terminal and from whoever started this process: that is no second Ctrl-C. */
   const onHangUp = (): void => {
-    loseReader();
+    markStdoutClosed();
     if (face !== 'command-line') controller.abort(appError('cancelled', 'terminal.terminal-gone'));
   };
   for (const name of ['SIGINT', 'SIGTERM'] as const) process.on(name, onSignal);

@@ -7,7 +7,7 @@ import { resolve } from 'node:path';
 import { AppError } from '../../shared/errors.ts';
 import { appError } from '../kit/app-error.ts';
 import { renamePath } from '../kit/platform/files.ts';
-import { printableFile } from './printable.ts';
+import { escapeFileForTerminal } from './printable.ts';
 import { isDiskFull } from './terminal.ts';
 
 export interface StreamedOutput {
@@ -23,7 +23,7 @@ export async function streamToStdout(chunks: AsyncIterable<string>, signal: Abor
   const isFile = fstatSync(stdout.fd).isFile();
   let hasEscapes = false;
   for await (const chunk of chunks) {
-    const text = printableFile(chunk);
+    const text = escapeFileForTerminal(chunk);
     hasEscapes ||= text.length !== chunk.length;
     try {
       if (isFile) writeFileSync(stdout.fd, text);

@@ -3,9 +3,9 @@
 import { createInterface } from 'node:readline';
 import { PassThrough } from 'node:stream';
 import { stripVTControlCharacters } from 'node:util';
-import { style } from './printer.ts';
+import { styleTerminalText } from './printer.ts';
 
-export interface Column {
+export interface TerminalColumn {
   readonly title: string;
   /** Figures stand on the right. */
   readonly align?: 'right';
@@ -14,7 +14,7 @@ export interface Column {
 const GAP = '  ';
 
 /** A header and one line per row; nothing but the header's absence when there are no rows. */
-export function table(columns: readonly Column[], rows: readonly (readonly string[])[]): string[] {
+export function formatTable(columns: readonly TerminalColumn[], rows: readonly (readonly string[])[]): string[] {
   if (rows.length === 0) return [];
   const widths = columns.map(({ title }, index) =>
     Math.max(widthOf(title), ...rows.map((row) => widthOf(row[index] ?? ''))),
@@ -24,7 +24,7 @@ export function table(columns: readonly Column[], rows: readonly (readonly strin
       .map((column, index) => pad(cells[index] ?? '', widths[index]!, column.align))
       .join(GAP)
       .trimEnd();
-  return [style('dim', line(columns.map(({ title }) => title))), ...rows.map(line)];
+  return [styleTerminalText('dim', line(columns.map(({ title }) => title))), ...rows.map(line)];
 }
 
 /** Node measures text only to place a cursor behind it. */
@@ -36,12 +36,14 @@ function widthOf(cell: string): number {
   return ruler.getCursorPos().cols;
 }
 
-function pad(cell: string, wanted: number, align: Column['align']): string {
+function pad(cell: string, wanted: number, align: TerminalColumn['align']): string {
   const space = ' '.repeat(Math.max(0, wanted - widthOf(cell)));
   return align === 'right' ? space + cell : cell + space;
 }
 
 /** A title over lines, with a space before the next section; nothing when there are no lines. */
-export function section(title: string, lines: readonly string[]): string[] {
-  return lines.length === 0 ? [] : [style('bold', title), ...lines.map((line) => (line === '' ? '' : `  ${line}`)), ''];
+export function formatSection(title: string, lines: readonly string[]): string[] {
+  return lines.length === 0
+    ? []
+    : [styleTerminalText('bold', title), ...lines.map((line) => (line === '' ? '' : `  ${line}`)), ''];
 }

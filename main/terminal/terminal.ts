@@ -11,15 +11,15 @@ let isGone = false;
 const reader = new AbortController();
 
 /** Aborted when nobody reads the results any more: whoever only tells ends then. What changes servers goes on unseen. */
-export const unread: AbortSignal = reader.signal;
+export const stdoutClosedSignal: AbortSignal = reader.signal;
 
-export function loseReader(): void {
+export function markStdoutClosed(): void {
   reader.abort();
 }
 
 /** For the start of the process: without a listener, the first line that nobody reads would end it. */
-export function outliveReaders(): void {
-  process.stdout.on('error', loseReader);
+export function handleBrokenPipes(): void {
+  process.stdout.on('error', markStdoutClosed);
   process.stdout.once('error', ({ code = '' }: NodeJS.ErrnoException) => {
     if (isDiskFull(code)) process.once('exit', () => failForLostResult(code));
   });
@@ -40,19 +40,19 @@ function failForLostResult(code: string): void {
 }
 
 /** Everything was written, or nobody is there to read it. */
-export function isAllSaid(): boolean {
+export function isOutputFlushed(): boolean {
   return [process.stdout, process.stderr].every((stream) => stream.writableLength === 0 || stream.errored !== null);
 }
 
 /** A script has no one to ask. */
-export function canAsk(): boolean {
+export function canPromptUser(): boolean {
   return !isGone && process.stdin.isTTY === true && process.stderr.isTTY === true;
 }
 
 export type AskUser = (question: string) => Promise<string>;
 
 /** Asks on the terminal. A question rejects with `cancelled` when the terminal goes away (or Ctrl-D is pressed), and when `signal` aborts. */
-export async function asking<T>(signal: AbortSignal, work: (ask: AskUser) => Promise<T>): Promise<T> {
+export async function withTerminalPrompt<T>(signal: AbortSignal, work: (ask: AskUser) => Promise<T>): Promise<T> {
   const questions = createInterface({ input: process.stdin, output: process.stderr });
   questions.on('error', () => (isGone = true)); // of stdin, too
   questions.on('SIGINT', interruptSelf);

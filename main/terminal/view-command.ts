@@ -2,17 +2,17 @@
 
 import { Option, type Command } from 'commander';
 import type { Language } from '../../shared/text.ts';
-import { drawIn, type Draw } from './draw.ts';
+import { createTerminalRenderer, type TerminalRenderer } from './draw.ts';
 import type { ExitCode } from './exit-codes.ts';
-import { shaped, shapeHelp, type AnyShape, type JsonShape } from './json-shape.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from './session.ts';
-import { speak, spokenLanguage, terminalWords } from './words.ts';
+import { pickJsonOutputFields, jsonOutputHelp, type AnyJsonOutputShape, type JsonOutputShape } from './json-shape.ts';
+import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from './session.ts';
+import { setTerminalLanguage, spokenLanguage, terminalWords } from './words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export interface ViewOptions extends CommonOptions {
+export interface ViewCommandOptions extends CommonCliOptions {
   readonly language?: Language;
 }
 
@@ -27,7 +27,7 @@ export interface ViewCommand<View, Options> {
   /** The kinds of servers that it reads, if not both. The others are not asked, and their driver is not loaded. */
   readonly servers?: readonly ('redis' | 'mongo')[];
   /** What `--json` writes of the view. */
-  readonly json: JsonShape<View>;
+  readonly json: JsonOutputShape<View>;
   /** Takes over for options that ask for something else than the one view. Undefined where they do not. */
   instead?(session: AppSession, options: Options): Promise<ExitCode> | undefined;
   /** Undefined: it has streamed its result itself. `preview` shows a terminal what is known while it reads on. */
@@ -38,7 +38,7 @@ export interface ViewCommand<View, Options> {
     preview: (view: View) => void,
   ): Promise<View | undefined>;
   /** A string is the content of a text file. */
-  lines(view: View, draw: Draw): readonly string[] | string;
+  lines(view: View, draw: TerminalRenderer): readonly string[] | string;
   /** 0 without it. */
   exitCode?(view: View): ExitCode;
 }
@@ -47,28 +47,28 @@ export const languageOption = (): Option =>
   new Option('--language <language>', t('help.language')).choices(['en', 'ar']);
 
 /** Runs a command in the language of its `--language`. */
-export function runSpeaking(
-  options: ViewOptions,
+export function runCommandInLanguage(
+  options: ViewCommandOptions,
   command: (session: AppSession) => Promise<ExitCode | void>,
   servers?: readonly ('redis' | 'mongo')[],
 ): Promise<void> {
   const speaking: typeof command = (session) => {
-    if (options.language !== undefined) speak(options.language);
+    if (options.language !== undefined) setTerminalLanguage(options.language);
     return command(session);
   };
   return runWithApp(options, speaking, 'command-line', servers);
 }
 
-export function addView<View, Options extends ViewOptions = ViewOptions>(
+export function addView<View, Options extends ViewCommandOptions = ViewCommandOptions>(
   program: Command,
   { name, alias, description, help = '', servers, json, instead, read, lines, exitCode }: ViewCommand<View, Options>,
 ): Command {
-  return addCommonOptions(program.command(name))
+  return addCommonCliOptions(program.command(name))
     .aliases(alias === undefined ? [] : [alias])
     .description(description)
     .addOption(languageOption())
     .addHelpText('after', help === '' ? '' : `\n${help}`)
-    .addHelpText('after', shapeHelp(json as AnyShape))
+    .addHelpText('after', jsonOutputHelp(json as AnyJsonOutputShape))
     .action((...given: readonly unknown[]) => {
       const command = given.at(-1) as Command; // behind its words and options
       const options = command.optsWithGlobals<Options>(); // of a command inside another, --json is said to both
@@ -76,12 +76,16 @@ export function addView<View, Options extends ViewOptions = ViewOptions>(
         const other = instead?.(session, options);
         if (other !== undefined) return other;
         const preview = (first: View): void =>
-          session.printer.preview(() => [t('firstReading'), lines(first, drawIn(spokenLanguage()))].flat());
+          session.printer.preview(() =>
+            [t('firstReading'), lines(first, createTerminalRenderer(spokenLanguage()))].flat(),
+          );
         const view = await read(session, options, command.args, preview);
         if (view === undefined) return;
-        session.printer.result(shaped(view, json as AnyShape), () => lines(view, drawIn(spokenLanguage())));
+        session.printer.result(pickJsonOutputFields(view, json as AnyJsonOutputShape), () =>
+          lines(view, createTerminalRenderer(spokenLanguage())),
+        );
         return exitCode?.(view);
       };
-      return runSpeaking(options, show, servers);
+      return runCommandInLanguage(options, show, servers);
     });
 }

@@ -4,12 +4,12 @@ import { join } from 'node:path';
 import type { RunbookInfo } from '../../shared/model/run.ts';
 import { say, type Catalogue, type KeyOf, type Language, type Text } from '../../shared/text.ts';
 import { localiseError, type ErrorMessageAndHint } from '../kit/app-error.ts';
-import { printable, printableText } from './printable.ts';
+import { escapeForTerminal, escapeMessageForTerminal } from './printable.ts';
 import { readUserFile } from '../kit/files/user-file.ts';
 
 let language: Language = 'en';
 
-export function speak(next: Language): void {
+export function setTerminalLanguage(next: Language): void {
   language = next;
 }
 
@@ -18,7 +18,7 @@ export function spokenLanguage(): Language {
 }
 
 /** English where nothing else was chosen, or can be read. */
-export async function languageIn(settingsFolder: string): Promise<Language> {
+export async function readLanguageSetting(settingsFolder: string): Promise<Language> {
   try {
     const settings: unknown = JSON.parse(
       (await readUserFile(join(settingsFolder, 'settings.json'), 'stored')).value ?? '{}',
@@ -37,7 +37,7 @@ export function terminalWords<Words extends Catalogue>(
   return (key, values = {}) => {
     const safe = Object.entries(values).map(([name, value]) => [
       name,
-      typeof value === 'string' ? printable(value) : value,
+      typeof value === 'string' ? escapeForTerminal(value) : value,
     ]);
     return say(language === 'ar' ? ar : en, { key, values: Object.fromEntries(safe) }, language);
   };
@@ -46,10 +46,10 @@ export function terminalWords<Words extends Catalogue>(
 /** What went wrong, and below it what to do next. */
 export function errorLines(error: ErrorMessageAndHint): readonly string[] {
   const { message, hint } = localiseError(error, language);
-  return [message, ...(hint ? [`  ${hint}`] : [])].map(printableText);
+  return [message, ...(hint ? [`  ${hint}`] : [])].map(escapeMessageForTerminal);
 }
 
 /** The words of a runbook, as far as it has them in that language. */
-export function runbookWords(texts: RunbookInfo['texts']): (text: Text) => string {
+export function runbookTranslator(texts: RunbookInfo['texts']): (text: Text) => string {
   return (text) => say(texts[language] ?? texts.en, text, texts[language] ? language : 'en');
 }

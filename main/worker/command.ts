@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { appError } from '../kit/app-error.ts';
-import { addCommonOptions, runSession, runWithApp, type CommonOptions } from '../terminal/session.ts';
+import { addCommonCliOptions, runCliSession, runWithApp, type CommonCliOptions } from '../terminal/session.ts';
 import { terminalWords } from '../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -14,23 +14,23 @@ export function registerWorker(program: Command): void {
     .command('worker')
     .description(t('help.worker'))
     .action(() =>
-      runSession({}, async (session) => {
+      runCliSession({}, async (session) => {
         if (process.stdin.isTTY) throw appError('bad_request', 'worker.no-console');
         const { engineAsAsked, serveConsole } = await import('./serve-console.ts');
         const { lineWire } = await import('./line-wire.ts');
         await serveConsole(session, lineWire(process.stdin, process.stdout), engineAsAsked(session));
       }),
     );
-  addCommonOptions(worker.command('values'))
+  addCommonCliOptions(worker.command('values'))
     .description(t('help.worker.values'))
-    .action((options: CommonOptions) =>
+    .action((options: CommonCliOptions) =>
       runWithApp(options, async (session) => (await import('./kubernetes/chart-values.ts')).printValues(session)),
     );
   worker
     .command('listen <address>')
     .description(t('help.worker.listen'))
     .action((address: string) =>
-      runSession({}, async (session) => (await import('./kubernetes/listen.ts')).listen(session, address)),
+      runCliSession({}, async (session) => (await import('./kubernetes/listen.ts')).listen(session, address)),
     );
   worker
     .command('part <ticket>')

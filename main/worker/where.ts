@@ -3,21 +3,21 @@
 import { Option, type Command } from 'commander';
 import { WORKER_LOCATIONS, type WorkerLocation } from '../../shared/model/places/worker.ts';
 import type { ExitCode } from '../terminal/exit-codes.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../terminal/session.ts';
+import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../terminal/session.ts';
 import { terminalWords } from '../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export interface WhereOptions extends CommonOptions {
+export interface WhereOptions extends CommonCliOptions {
   readonly on?: WorkerLocation;
   readonly workerProgram?: string;
 }
 
 /** The common options, and those of a worker. */
 export function addWhereOptions(command: Command): Command {
-  return addCommonOptions(command)
+  return addCommonCliOptions(command)
     .addOption(new Option('--on <place>', t('help.on')).choices(WORKER_LOCATIONS))
     .addOption(new Option('--worker-program <path>', t('help.worker-program')).env('MARSAD_WORKER_PROGRAM'));
 }

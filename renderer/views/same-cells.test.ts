@@ -6,7 +6,7 @@ import { stripVTControlCharacters } from 'node:util';
 import { createElement } from 'react';
 import { renderToStaticMarkup } from 'react-dom/server';
 import { createServer } from 'vite';
-import { drawIn } from '../../main/terminal/draw.ts';
+import { createTerminalRenderer } from '../../main/terminal/draw.ts';
 import { CACHE_COLUMNS, cacheView } from '../../shared/views/cache.ts';
 import { lagView, MONGO_LAG_COLUMNS, REDIS_LAG_COLUMNS } from '../../shared/views/lag.ts';
 import type { NamedColumn, ViewKey } from '../../shared/views/view.ts';
@@ -47,7 +47,7 @@ function compare<Row>(title: ViewKey, columns: readonly NamedColumn<Row>[], rows
         cell.replaceAll(/<[^>]+>/g, '').replaceAll('\u202f', ','),
       ),
     );
-    const lines = drawIn('en').table(columns, rows);
+    const lines = createTerminalRenderer('en').table(columns, rows);
     const inTerminal = lines
       .filter((line) => line !== '')
       .map((line) => stripVTControlCharacters(line).trim().split(/ {2,}/));

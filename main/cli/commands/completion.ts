@@ -10,10 +10,10 @@ import { printFile } from '../../terminal/printer.ts';
 import {
   addJsonOption,
   openApp,
-  runSession,
-  stateOf,
+  runCliSession,
+  awaitStreamState,
   type AppSession,
-  type CommonOptions,
+  type CommonCliOptions,
   type Session,
 } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
@@ -35,10 +35,10 @@ export function registerCompletion(program: Command): void {
     .addArgument(new Argument('<shell>').choices(Object.keys(COMPLETION_SCRIPTS)))
     .addHelpText('after', shellsHelp() + t('help.completion.more'))
     .action((shell: keyof typeof COMPLETION_SCRIPTS) =>
-      runSession({}, async () => printFile(COMPLETION_SCRIPTS[shell])),
+      runCliSession({}, async () => printFile(COMPLETION_SCRIPTS[shell])),
     );
   program.command('complete [words...]', { hidden: true }).action((words: readonly string[]) =>
-    runSession({}, async (session) => {
+    runCliSession({}, async (session) => {
       let opened: Promise<AppSession> | undefined;
       // Most words are commands and options, and whoever presses Tab is waiting: the engine is only composed to ask it for names.
       const open = () => (opened ??= openApp(session).then((app) => ({ ...session, app })));
@@ -53,7 +53,7 @@ export function registerCompletion(program: Command): void {
 }
 
 function knownNames({ host, log }: Session, open: () => Promise<AppSession>): ShellCompletionSources {
-  const profiles = async () => Object.values((await stateOf(await open(), 'profiles.watch', {})).profiles);
+  const profiles = async () => Object.values((await awaitStreamState(await open(), 'profiles.watch', {})).profiles);
   return {
     async runbooks() {
       const { openLazyRunbookLibrary } = await import('../../runbook-files/lazy-library.ts');
@@ -81,7 +81,7 @@ function knownNames({ host, log }: Session, open: () => Promise<AppSession>): Sh
         .map((name) => [name, '']);
     },
     async runs() {
-      const { runs } = await stateOf(await open(), 'runs.watch', {});
+      const { runs } = await awaitStreamState(await open(), 'runs.watch', {});
       return Object.values(runs).map(({ id, runbookId, status }) => [id, `${runbookId}, ${status}`]);
     },
   };
@@ -95,8 +95,8 @@ export function registerPaths(program: Command): void {
   addJsonOption(program.command('paths'))
     .description(t('help.paths'))
     .addHelpText('after', PATHS_JSON)
-    .action((options: CommonOptions) =>
-      runSession(options, async ({ printer, host: { paths } }) => {
+    .action((options: CommonCliOptions) =>
+      runCliSession(options, async ({ printer, host: { paths } }) => {
         const [{ userRunbooksFolder }, { programsFolder }, { labFolder }] = await Promise.all([
           import('../../runbook-files/lazy-library.ts'),
           import('../../lab/programs/programs.ts'),

@@ -2,7 +2,7 @@
 // closing the window, ends both.
 
 import type { Command } from 'commander';
-import { addJsonOption, openApp, runSession, type Session } from '../../terminal/session.ts';
+import { addJsonOption, openApp, runCliSession, type Session } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from '../ar.json' with { type: 'json' };
 import en from '../en.json' with { type: 'json' };
@@ -34,7 +34,7 @@ export function registerDemo(program: Command): void {
   addJsonOption(command)
     .addHelpText('after', demoJson())
     .action((options: DemoOptions) =>
-      runSession({ json: options.json === true }, (session) => demo(session, options), 'browser'),
+      runCliSession({ json: options.json === true }, (session) => demo(session, options), 'browser'),
     );
 }
 

@@ -2,8 +2,8 @@
 
 import { Argument, type Command } from 'commander';
 import type { LabStatus } from '../../lab/lab.ts';
-import { addJsonOption, runSession, type CommonOptions, type Session } from '../../terminal/session.ts';
-import { table } from '../../terminal/table.ts';
+import { addJsonOption, runCliSession, type CommonCliOptions, type Session } from '../../terminal/session.ts';
+import { formatTable } from '../../terminal/table.ts';
 import { parsePortOption } from './serve.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from '../ar.json' with { type: 'json' };
@@ -29,7 +29,7 @@ export function registerLab(program: Command): void {
     .option('--small', t('help.small'))
     .option('--sentinel', t('help.lab.start.sentinel'))
     .option('--login', t('help.lab.start.login'))
-    .action((options: CommonOptions & { readonly small?: true; readonly sentinel?: true; readonly login?: true }) =>
+    .action((options: CommonCliOptions & { readonly small?: true; readonly sentinel?: true; readonly login?: true }) =>
       thenStatus(options, async (lab, session) => {
         const { startLabWithProgress } = await import('../start-lab.ts');
         await startLabWithProgress(session, { keep: true, small: options.small === true });
@@ -37,20 +37,20 @@ export function registerLab(program: Command): void {
         if (options.login) await lab.addSecureLabServers(session.host.paths);
       }),
     );
-  command('status', t('help.lab.status')).action((options: CommonOptions) => thenStatus(options, async () => {}));
-  command('stop', t('help.lab.stop')).action((options: CommonOptions) =>
-    runSession(options, async ({ host, printer }) => {
+  command('status', t('help.lab.status')).action((options: CommonCliOptions) => thenStatus(options, async () => {}));
+  command('stop', t('help.lab.stop')).action((options: CommonCliOptions) =>
+    runCliSession(options, async ({ host, printer }) => {
       const stopped = await (await loadLab()).stopLab(host.paths);
       printer.result({ stopped }, () => [t(stopped ? 'labGone' : 'noLab')]);
     }),
   );
   command('load', t('help.lab.load'))
     .addArgument(new Argument('<state>').choices(['on', 'off']))
-    .action((state: 'on' | 'off', options: CommonOptions) =>
+    .action((state: 'on' | 'off', options: CommonCliOptions) =>
       thenStatus(options, (lab, { host }) => lab.setLabLoad(host.paths, state)),
     );
-  command('accident', t('help.lab.accident')).action((options: CommonOptions) =>
-    runSession(options, async ({ host, printer }) => {
+  command('accident', t('help.lab.accident')).action((options: CommonCliOptions) =>
+    runCliSession(options, async ({ host, printer }) => {
       const {
         causeLabDataLoss,
         DEMO_DROPPED_COLLECTION: dropped,
@@ -60,7 +60,7 @@ export function registerLab(program: Command): void {
       printer.result({ dropped, updated }, () => [t('labAccident', { dropped, updated })]);
     }),
   );
-  command('restart <port>', t('help.lab.restart')).action((port: string, options: CommonOptions) =>
+  command('restart <port>', t('help.lab.restart')).action((port: string, options: CommonCliOptions) =>
     thenStatus(options, (lab, { host }) => lab.restartLabServer(host.paths, parsePortOption(port).port!)),
   );
 }
@@ -69,10 +69,10 @@ export function registerLab(program: Command): void {
 const loadLab = () => import('../../lab/lab.ts');
 
 function thenStatus(
-  options: CommonOptions,
+  options: CommonCliOptions,
   work: (lab: Awaited<ReturnType<typeof loadLab>>, session: Session) => Promise<void>,
 ): Promise<void> {
-  return runSession(options, async (session) => {
+  return runCliSession(options, async (session) => {
     const lab = await loadLab();
     await work(lab, session);
     const status = await lab.labStatus(session.host.paths);
@@ -85,7 +85,7 @@ function statusLines({ running, isStarting, folder, load, servers }: LabStatus):
   return [
     t('running', { folder, load }),
     '',
-    ...table(
+    ...formatTable(
       [
         { title: t('column.server').toUpperCase() },
         { title: t('column.kind').toUpperCase() },

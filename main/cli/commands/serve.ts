@@ -5,11 +5,11 @@ import { connectUnattended } from '../../features/schedules/connect-unattended.t
 import { readSchedulePasswords, type SchedulePasswords } from '../../features/schedules/timer-passwords.ts';
 import {
   addJsonOption,
-  runSession,
+  runCliSession,
   runWithApp,
-  stateOf,
+  awaitStreamState,
   type AppSession,
-  type CommonOptions,
+  type CommonCliOptions,
 } from '../../terminal/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
@@ -19,7 +19,7 @@ import en from '../en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface ServeOptions extends CommonOptions {
+interface ServeOptions extends CommonCliOptions {
   readonly port?: string;
   readonly metrics?: string;
   readonly open?: boolean;
@@ -48,7 +48,7 @@ export function registerServe(program: Command): void {
     .command('address')
     .description(t('help.serve.address'))
     .action((_options: object, command: Command) =>
-      runSession(command.optsWithGlobals<CommonOptions>(), async ({ host, printer }) => {
+      runCliSession(command.optsWithGlobals<CommonCliOptions>(), async ({ host, printer }) => {
         const { requestConsoleLoginUrls } = await import('../../serve/address-requests.ts');
         const addresses = await requestConsoleLoginUrls(host.paths.data);
         printer.result({ addresses }, () => addresses.map(({ address }) => t('open', { address })));
@@ -67,7 +67,7 @@ async function serveUntilEnded(
     open: options.open === true,
     metricsPort: parsePortOption(options.metrics).port ?? null,
   };
-  const { profiles } = await stateOf(session, 'profiles.watch', {});
+  const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
   const openable = Object.values(profiles).filter(({ profile, missingSecrets }) =>
     missingSecrets.some((name) => passwords.of(profile.id)[name] !== undefined),
   );

@@ -4,9 +4,9 @@
 import type { Command } from 'commander';
 import { isGoingOn } from '../../../shared/model/run.ts';
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { stateOf } from '../../terminal/session.ts';
-import { table } from '../../terminal/table.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { awaitStreamState } from '../../terminal/session.ts';
+import { formatTable } from '../../terminal/table.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -19,15 +19,15 @@ export function registerAbout(program: Command): void {
     name: 'about',
     description: t('help.about'),
     json: {
-      ...fields('version', 'licence'),
-      folders: fields('settings', 'data', 'cache'),
-      secrets: fields('available', 'backend', 'reason'),
-      running: { lab: t('json.folder'), runs: [fields('runId', 'runbookId', 'profileId', 'status')] },
+      ...jsonOutputFields('version', 'licence'),
+      folders: jsonOutputFields('settings', 'data', 'cache'),
+      secrets: jsonOutputFields('available', 'backend', 'reason'),
+      running: { lab: t('json.folder'), runs: [jsonOutputFields('runId', 'runbookId', 'profileId', 'status')] },
     },
     async read(session) {
       const { version, licence, paths, secretStorage } = await session.app.call('app.info', {});
-      const { lab } = await stateOf(session, 'lab.watch', {});
-      const { runs } = await stateOf(session, 'runs.watch', {});
+      const { lab } = await awaitStreamState(session, 'lab.watch', {});
+      const { runs } = await awaitStreamState(session, 'runs.watch', {});
       const underWay = Object.values(runs)
         .filter(({ status }) => isGoingOn(status))
         .map(({ id: runId, runbookId, profileId, status }) => ({ runId, runbookId, profileId, status }));
@@ -36,7 +36,7 @@ export function registerAbout(program: Command): void {
     },
     lines: ({ version, licence, folders, secrets, running }, { language }) => [
       `Marsad ${version}, ${licence}`,
-      ...table(
+      ...formatTable(
         [{ title: '' }, { title: '' }],
         [
           [t('folder.settings'), folders.settings],

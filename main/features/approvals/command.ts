@@ -5,9 +5,9 @@ import type { ApprovalKey, InspectedRequest } from '../../../shared/contract/app
 import { EXIT } from '../../terminal/exit-codes.ts';
 import { planRunbookFromArgs } from '../runbooks/plan-command.ts';
 import { formatPlanLines, planView } from '../runbooks/plan-view.ts';
-import { style, writeDocument } from '../../terminal/printer.ts';
+import { styleTerminalText, writeExportedDocument } from '../../terminal/printer.ts';
 import { readPassphrase } from '../../terminal/passwords.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
+import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { addWhereOptions, runWhere } from '../../worker/where.ts';
@@ -19,11 +19,11 @@ import { parseIn } from '../../../shared/input/numbers.ts';
 
 const t = terminalWords(en, ar);
 
-interface KeyOptions extends CommonOptions {
+interface KeyOptions extends CommonCliOptions {
   readonly passphraseFile?: string;
   readonly replace?: boolean;
 }
-interface FileOptions extends CommonOptions {
+interface FileOptions extends CommonCliOptions {
   readonly out?: string;
   readonly reason?: string;
   readonly hours?: string;
@@ -42,15 +42,15 @@ export function registerApproval(program: Command): void {
     .description(t('help.approval'))
     .addHelpText('after', `\n${t('help.approval.more')}\n${approvalJson()}`);
 
-  addCommonOptions(approval.command('key'))
+  addCommonCliOptions(approval.command('key'))
     .description(t('help.approval.key'))
-    .action((options: CommonOptions) =>
+    .action((options: CommonCliOptions) =>
       runWithApp(options, async ({ app, printer, signal }) => {
         const key = await app.call('approvals.key', {}, { signal });
         printer.result(key, () => keyLines(key));
       }),
     );
-  withPassphrase(addCommonOptions(approval.command('create-key')))
+  withPassphrase(addCommonCliOptions(approval.command('create-key')))
     .description(t('help.approval.create-key'))
     .option('--replace', t('help.approval.create-key.replace'))
     .action((options: KeyOptions) => runWithApp(options, (session) => createKey(session, options)));
@@ -61,9 +61,9 @@ export function registerApproval(program: Command): void {
     .action((runbook: string, parameters: readonly string[], options: FileOptions) =>
       runWhere(options, (session) => request(session, runbook, parameters, options)),
     );
-  addCommonOptions(approval.command('show <request>'))
+  addCommonCliOptions(approval.command('show <request>'))
     .description(t('help.approval.show'))
-    .action((file: string, options: CommonOptions) =>
+    .action((file: string, options: CommonCliOptions) =>
       runWithApp(options, async ({ app, printer, signal }) => {
         const seen = await app.call('approvals.inspect', { request: await read(file) }, { signal });
         const problems = seen.problems.map(({ text, ...problem }) => ({ ...problem, text: text.en }));
@@ -72,7 +72,7 @@ export function registerApproval(program: Command): void {
         return seen.problems.some(({ blocks }) => blocks) ? EXIT.blocked : EXIT.done;
       }),
     );
-  withPassphrase(addCommonOptions(approval.command('sign <request>')))
+  withPassphrase(addCommonCliOptions(approval.command('sign <request>')))
     .usage('--out <file> --reason <text> [options] <request>')
     .description(t('help.approval.sign'))
     .requiredOption('--out <file>', t('help.approval.sign.out'))
@@ -107,7 +107,7 @@ async function request(
   const { plan, view } = await planRunbookFromArgs(session, runbookId, words);
   const { profileId, parameters, from, hash: planHash } = plan;
   const choice = { profileId, runbookId, parameters: { ...parameters }, from, planHash, reason };
-  const path = await writeDocument(out, await app.call('approvals.request', choice, { signal }));
+  const path = await writeExportedDocument(out, await app.call('approvals.request', choice, { signal }));
   printer.result({ file: path }, () => [
     ...formatPlanLines(view),
     '',
@@ -125,7 +125,7 @@ async function sign(session: AppSession, file: string, options: FileOptions): Pr
   const key = await app.call('approvals.key', {}, { signal });
   const passphrase = key.place === 'file' ? await readPassphrase({ file: options.passphraseFile, signal }) : null;
   const input = { request: text, hours, reason: options.reason ?? '', passphrase };
-  const path = await writeDocument(options.out ?? '', await app.call('approvals.sign', input, { signal }));
+  const path = await writeExportedDocument(options.out ?? '', await app.call('approvals.sign', input, { signal }));
   printer.result({ file: path }, () => [t('approvalWritten', { file: path, requester: seen.requester, hours })]);
 }
 
@@ -135,7 +135,7 @@ function requestLines(seen: InspectedRequest): string[] {
     t('asks', { requester, at: createdMs, profile: profileName, reason: reason || t('noReason') }),
     '',
     ...formatPlanLines(planView(plan, seen)),
-    ...problems.map(({ text, blocks }) => style(blocks ? 'red' : 'yellow', text[spokenLanguage()])),
+    ...problems.map(({ text, blocks }) => styleTerminalText(blocks ? 'red' : 'yellow', text[spokenLanguage()])),
   ];
 }
 
@@ -144,8 +144,8 @@ function keyLines({ publicKey, fingerprint, place, file, keystore }: ApprovalKey
     return [t('noKey'), ...(keystore.available ? [] : [keystoreWording(keystore.reason)[spokenLanguage()]])];
   return [
     publicKey,
-    style('dim', t('fingerprint', { fingerprint: fingerprint ?? '' })),
-    style('dim', place === 'file' ? t('inFile', { file: file ?? '' }) : t('inKeystore')),
+    styleTerminalText('dim', t('fingerprint', { fingerprint: fingerprint ?? '' })),
+    styleTerminalText('dim', place === 'file' ? t('inFile', { file: file ?? '' }) : t('inKeystore')),
   ];
 }
 

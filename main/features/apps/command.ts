@@ -6,8 +6,8 @@ import { wordsText } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { stateOf, type AppSession } from '../../terminal/session.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { nginxConfig } from './nginx-config.ts';
@@ -33,7 +33,7 @@ export function registerApps(program: Command): void {
         {
           name: '',
           state: 'healthy, failing, down, unknown',
-          ...fields('why', 'latencyMs', 'version', 'open'),
+          ...jsonOutputFields('why', 'latencyMs', 'version', 'open'),
           traffic: 'serving, drained, unknown, none',
           trafficWhy: '',
         },
@@ -41,7 +41,7 @@ export function registerApps(program: Command): void {
     },
     async read(session) {
       const { profileId } = await appsOf(session);
-      const fleet = await stateOf(
+      const fleet = await awaitStreamState(
         session,
         'fleet.watch',
         { profileId },
@@ -62,7 +62,7 @@ export function registerApps(program: Command): void {
   addView(command, {
     name: 'nginx',
     description: t('help.nginx'),
-    json: fields('configuration'),
+    json: jsonOutputFields('configuration'),
     async read(session) {
       const { profileId, apps } = await appsOf(session);
       return { configuration: nginxConfig(profileId, apps) };

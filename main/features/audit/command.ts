@@ -11,12 +11,12 @@ import {
 } from '../../../shared/model/audit.ts';
 import type { AuditExportFormat } from '../../audit/export-log.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { dateTime } from '../../terminal/figures.ts';
-import { typedCount } from '../../terminal/parameters.ts';
-import { printable } from '../../terminal/printable.ts';
-import { style, writeDocument } from '../../terminal/printer.ts';
-import { type AppSession, type CommonOptions } from '../../terminal/session.ts';
-import { table } from '../../terminal/table.ts';
+import { formatCliDateTime } from '../../terminal/figures.ts';
+import { parseIntegerOption } from '../../terminal/parameters.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText, writeExportedDocument } from '../../terminal/printer.ts';
+import { type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
+import { formatTable } from '../../terminal/table.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { addWhereOptions, runWhere } from '../../worker/where.ts';
@@ -27,7 +27,7 @@ import { parseDateTime, type BareDate } from '../../../shared/input/date-time.ts
 
 const t = terminalWords(en, ar);
 
-interface AuditOptions extends CommonOptions {
+interface AuditOptions extends CommonCliOptions {
   readonly search?: string;
   readonly who?: string;
   readonly action?: string;
@@ -60,8 +60,8 @@ export function registerAudit(program: Command): void {
     .action((options: AuditOptions) => runWhere(options, (session) => showOrExport(session, options)));
   addWhereOptions(audit.command('verify'))
     .description(t('help.audit.verify'))
-    .action((_options: CommonOptions, command: Command) =>
-      runWhere(command.optsWithGlobals<CommonOptions>(), async ({ app, printer, signal }) => {
+    .action((_options: CommonCliOptions, command: Command) =>
+      runWhere(command.optsWithGlobals<CommonCliOptions>(), async ({ app, printer, signal }) => {
         const verdict = await app.call('audit.verify', {}, { signal });
         printer.result(verdict, () => verdictLines(verdict));
         return verdict.ok ? EXIT.done : EXIT.failed;
@@ -70,8 +70,8 @@ export function registerAudit(program: Command): void {
   addWhereOptions(audit.command('accept'))
     .description(t('help.audit.accept'))
     .requiredOption('--reason <text>', t('help.audit.accept.reason'))
-    .action((_options: CommonOptions, command: Command) =>
-      runWhere(command.optsWithGlobals<CommonOptions>(), async ({ app, printer, signal }) => {
+    .action((_options: CommonCliOptions, command: Command) =>
+      runWhere(command.optsWithGlobals<CommonCliOptions>(), async ({ app, printer, signal }) => {
         const { reason } = command.optsWithGlobals<{ readonly reason: string }>();
         const verdict = await app.call('audit.accept', { reason }, { signal });
         printer.result(verdict, () => [t('setAside'), ...verdictLines(verdict)]);
@@ -83,7 +83,7 @@ async function showOrExport(session: AppSession, options: AuditOptions): Promise
   const { app, printer, signal } = session;
   const filter = filterOf(options);
   if (options.export !== undefined) return exportTo(options.export, session, options, filter);
-  const limit = typedCount('--limit', options.limit, [1, 500]);
+  const limit = parseIntegerOption('--limit', options.limit, [1, 500]);
   const { entries, cursor } = await app.call('audit.search', { ...filter, limit }, { signal });
   printer.result({ entries, more: cursor !== null }, () => entryLines(entries, cursor !== null));
 }
@@ -105,7 +105,7 @@ async function exportTo(
   }
   const { renderAuditExport } = await import('../../audit/export-log.ts'); // it draws PDF: too much to load for help
   const about = { format, language: spokenLanguage(), filter, verdict, nowMs: Date.now() } as const;
-  const path = await writeDocument(out, await renderAuditExport({ entries, leftOut: false }, about));
+  const path = await writeExportedDocument(out, await renderAuditExport({ entries, leftOut: false }, about));
   printer.result({ file: path, entries: entries.length, verdict }, () => [
     t('written', { entries: entries.length, file: path }),
     ...verdictLines(verdict),
@@ -139,15 +139,17 @@ function momentOf(text: string | undefined, bareDate: BareDate): number | null {
 function verdictLines({ ok, entries, fault, head, sealedNumber, tookMs }: AuditVerdict): string[] {
   if (!ok && fault !== null) {
     return [
-      style('red', t('damaged', { number: fault.number, reason: serverWording(fault.text) })),
+      styleTerminalText('red', t('damaged', { number: fault.number, reason: serverWording(fault.text) })),
       t('certain', { entries }),
       t('whatToDo'),
     ];
   }
   return [
-    `${style('green', t('whole'))}  ${t('checked', { entries, time: tookMs })}`,
-    ...(head === null ? [] : [style('dim', `head ${head.number}  ${head.hash}`)]),
-    sealedNumber === null ? style('dim', t('noKeystore')) : style('dim', t('sealed', { number: sealedNumber })),
+    `${styleTerminalText('green', t('whole'))}  ${t('checked', { entries, time: tookMs })}`,
+    ...(head === null ? [] : [styleTerminalText('dim', `head ${head.number}  ${head.hash}`)]),
+    sealedNumber === null
+      ? styleTerminalText('dim', t('noKeystore'))
+      : styleTerminalText('dim', t('sealed', { number: sealedNumber })),
   ];
 }
 
@@ -155,18 +157,18 @@ function entryLines(entries: readonly AuditEntry[], more: boolean): string[] {
   if (entries.length === 0) return [t('none')];
   const rows = entries.map((entry) => [
     String(entry.number),
-    dateTime(Date.parse(entry.at)),
-    printable(entry.who),
-    printable(`${entry.action} ${entry.subject}`),
-    printable(entry.target),
-    printable(entry.result),
-    printable(shortened([entry.why, changeWords(entry)].filter((part) => part !== '').join('; '))),
+    formatCliDateTime(Date.parse(entry.at)),
+    escapeForTerminal(entry.who),
+    escapeForTerminal(`${entry.action} ${entry.subject}`),
+    escapeForTerminal(entry.target),
+    escapeForTerminal(entry.result),
+    escapeForTerminal(shortened([entry.why, changeWords(entry)].filter((part) => part !== '').join('; '))),
   ]);
   const columns = (['number', 'when', 'who', 'what', 'where', 'result', 'why'] as const).map((name) => ({
     title: t(`column.${name}`).toUpperCase(),
     ...(name === 'number' && { align: 'right' as const }),
   }));
-  return [...table(columns, rows), ...(more ? ['', style('dim', t('more'))] : [])];
+  return [...formatTable(columns, rows), ...(more ? ['', styleTerminalText('dim', t('more'))] : [])];
 }
 
 function changeWords({ before, after }: AuditEntry): string {

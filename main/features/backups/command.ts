@@ -18,11 +18,11 @@ import {
 } from '../../../shared/views/backups.ts';
 import { viewText } from '../../../shared/views/view.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import type { Draw } from '../../terminal/draw.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { printable } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
-import { stateOf } from '../../terminal/session.ts';
+import type { TerminalRenderer } from '../../terminal/draw.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
+import { awaitStreamState } from '../../terminal/session.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { registerContinuous } from '../continuous/command.ts';
 import { registerCoverage } from './coverage-command.ts';
@@ -38,11 +38,11 @@ import { registerConflicts, registerValueHistory } from './revert-commands.ts';
 
 const t = terminalWords(en, ar);
 
-const VERIFIED = { ...fields('atMs', 'ok', 'by'), faults: [fields('file', 'reason')] } as const;
-const PROVEN = fields('atMs', 'by', 'tookMs');
+const VERIFIED = { ...jsonOutputFields('atMs', 'ok', 'by'), faults: [jsonOutputFields('file', 'reason')] } as const;
+const PROVEN = jsonOutputFields('atMs', 'by', 'tookMs');
 const DRILL = {
-  ...fields('startedMs', 'endedMs', 'ok', 'by', 'runId', 'restoredMs', 'differences', 'into'),
-  compared: fields('collections', 'documents', 'indexes', 'accounts', 'families', 'keys'),
+  ...jsonOutputFields('startedMs', 'endedMs', 'ok', 'by', 'runId', 'restoredMs', 'differences', 'into'),
+  compared: jsonOutputFields('collections', 'documents', 'indexes', 'accounts', 'families', 'keys'),
 };
 
 export function registerBackups(program: Command): void {
@@ -53,26 +53,29 @@ export function registerBackups(program: Command): void {
     json: {
       stores: [
         {
-          ...fields('id', 'kind', 'place', 'freeBytes', 'trouble'),
+          ...jsonOutputFields('id', 'kind', 'place', 'freeBytes', 'trouble'),
           unfinished: [
             {
-              ...fields('name', 'setId', 'profileId', 'startedMs', 'lastWriteMs', 'sizeBytes'),
+              ...jsonOutputFields('name', 'setId', 'profileId', 'startedMs', 'lastWriteMs', 'sizeBytes'),
               goesOnBy: 'backup.copy, backup.resume',
-              holds: { redis: fields('shards', 'keys'), mongo: fields('collections', 'of', 'documents') },
-              stopped: fields('atMs', 'code', 'message', 'runId'),
+              holds: {
+                redis: jsonOutputFields('shards', 'keys'),
+                mongo: jsonOutputFields('collections', 'of', 'documents'),
+              },
+              stopped: jsonOutputFields('atMs', 'code', 'message', 'runId'),
             },
           ],
         },
       ],
       sets: [
         {
-          ...fields('id', 'store'),
+          ...jsonOutputFields('id', 'store'),
           copies: [{ store: '', verified: VERIFIED, proven: PROVEN, drill: DRILL }],
-          ...fields('profileId', 'startedMs', 'finishedMs'),
-          checkpoint: fields('fromMs', 'toMs'),
-          ...fields('sizeBytes', 'isEncrypted', 'keyId'),
+          ...jsonOutputFields('profileId', 'startedMs', 'finishedMs'),
+          checkpoint: jsonOutputFields('fromMs', 'toMs'),
+          ...jsonOutputFields('sizeBytes', 'isEncrypted', 'keyId'),
           mongo: {
-            ...fields(
+            ...jsonOutputFields(
               'version',
               'replicaSet',
               'databases',
@@ -86,29 +89,34 @@ export function registerBackups(program: Command): void {
             missing: t('json.missing'),
             accounts: '',
           },
-          redis: fields('version', 'shards', 'keys', 'slotsCovered'),
+          redis: jsonOutputFields('version', 'shards', 'keys', 'slotsCovered'),
           inconsistent: t('json.inconsistent', { reasons: INCONSISTENCIES.join(', ') }),
           leftOut: [{ kind: OMISSIONS.join(', '), names: '' }],
           sizes: {
-            bytes: fields('mongo', 'redis'),
-            databases: [fields('name', 'documents', 'isPartial')],
-            shards: [{ ranges: [fields('from', 'to')], ...fields('keys', 'keysWithTtl', 'keysElsewhere') }],
+            bytes: jsonOutputFields('mongo', 'redis'),
+            databases: [jsonOutputFields('name', 'documents', 'isPartial')],
+            shards: [
+              { ranges: [jsonOutputFields('from', 'to')], ...jsonOutputFields('keys', 'keysWithTtl', 'keysElsewhere') },
+            ],
           },
           isAdopted: '',
           sources: '',
           shrinks: [
-            { side: t('json.shrinks'), ...fields('of', 'name', 'before', 'now', 'comparedWith', 'isAccepted') },
+            {
+              side: t('json.shrinks'),
+              ...jsonOutputFields('of', 'name', 'before', 'now', 'comparedWith', 'isAccepted'),
+            },
           ],
-          accepted: fields('atMs', 'by', 'runId', 'sides'),
+          accepted: jsonOutputFields('atMs', 'by', 'runId', 'sides'),
           verified: VERIFIED,
-          proven: { atMs: t('json.proven'), ...fields('by', 'tookMs') },
+          proven: { atMs: t('json.proven'), ...jsonOutputFields('by', 'tookMs') },
           drill: DRILL,
         },
       ],
       promise: {
         set: t('json.newest'),
         state: 'proven, stale, never, failed',
-        ...fields('momentMs', 'provenMs', 'tookMs', 'failedMs', 'inconsistent'),
+        ...jsonOutputFields('momentMs', 'provenMs', 'tookMs', 'failedMs', 'inconsistent'),
       },
       lastProven: t('json.backup'),
       heldElsewhere: { part: t('json.part'), set: t('json.holder') },
@@ -118,8 +126,8 @@ export function registerBackups(program: Command): void {
     async read(session) {
       const { profile } = await connectProfile(session);
       const isRead = ({ stores }: BackupsState): boolean => Object.keys(stores).length >= profile.stores.length;
-      const state = await stateOf(session, 'backups.watch', { profileId: profile.id }, isRead);
-      const { settings } = await stateOf(session, 'settings.watch', {});
+      const state = await awaitStreamState(session, 'backups.watch', { profileId: profile.id }, isRead);
+      const { settings } = await awaitStreamState(session, 'settings.watch', {});
       const { spans } = await session.app.call('backups.coverage', { profileId: profile.id });
       const slices = spans.flatMap((span) => span.slices);
       const nowMs = Date.now();
@@ -168,7 +176,7 @@ export function registerBackups(program: Command): void {
   registerLeft(backups);
 }
 
-function leftOutLines(newest: BackupSet, draw: Draw): readonly string[] {
+function leftOutLines(newest: BackupSet, draw: TerminalRenderer): readonly string[] {
   return draw.section('mark.leftOut.newest', leftOutWords(newest).map(wordsText).map(draw.say));
 }
 
@@ -176,10 +184,10 @@ function overIn({ fates }: StoreRetention): readonly string[] {
   return fates.filter(isExpired).map(({ set }) => set.id);
 }
 
-function storeLines(store: BackupStoreState, over: readonly string[], draw: Draw): readonly string[] {
+function storeLines(store: BackupStoreState, over: readonly string[], draw: TerminalRenderer): readonly string[] {
   const health = store.trouble === null ? 'healthy' : 'critical';
   return [
-    `${style('bold', printable(store.id))}  ${draw.cell({ value: store.place })}  ${draw.health(health, storeWords(store))}`,
+    `${styleTerminalText('bold', escapeForTerminal(store.id))}  ${draw.cell({ value: store.place })}  ${draw.health(health, storeWords(store))}`,
     ...(over.length > 0
       ? [`  ${draw.say(viewText('store.over', { count: over.length }))}${draw.command('plan backup.retain')}`]
       : []),
@@ -189,9 +197,9 @@ function storeLines(store: BackupStoreState, over: readonly string[], draw: Draw
       const way =
         goesOnBy && draw.command(`run ${goesOnBy} set=${setId}${goesOnBy === 'backup.copy' ? ` to=${store.id}` : ''}`);
       return [
-        `  ${draw.health('attention', viewText('unfinished'))}  ${printable(name)}  ${draw.cell({ value: facts })}`,
+        `  ${draw.health('attention', viewText('unfinished'))}  ${escapeForTerminal(name)}  ${draw.cell({ value: facts })}`,
         ...(stopped && reason ? [`    ${draw.cell({ value: [stopped, reason] })}`] : []),
-        `    ${way ?? ''}${draw.command(`backups remove ${printable(name)} --confirm …`)}`,
+        `    ${way ?? ''}${draw.command(`backups remove ${escapeForTerminal(name)} --confirm …`)}`,
       ];
     }),
   ];

@@ -6,8 +6,8 @@ import { msOfMoment, parseMoment } from '../../../shared/backups/moment.ts';
 import { answerWords, barParts, partWords } from '../../../shared/views/coverage.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { parseDateTime } from '../../../shared/input/date-time.ts';
@@ -18,7 +18,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface CoverageOptions extends ViewOptions {
+interface CoverageOptions extends ViewCommandOptions {
   readonly at?: string;
 }
 
@@ -33,21 +33,25 @@ export function registerCoverage(backups: Command): void {
           from: t('json.clusterTime'),
           to: '',
           branch: '',
-          sets: [fields('id', 'moment')],
+          sets: [jsonOutputFields('id', 'moment')],
           slices: [
             {
-              ...fields('id', 'sizeBytes', 'after', 'upTo', 'term', 'entries'),
-              previous: fields('id', 'link'),
-              ...fields('gap', 'link'),
+              ...jsonOutputFields('id', 'sizeBytes', 'after', 'upTo', 'term', 'entries'),
+              previous: jsonOutputFields('id', 'link'),
+              ...jsonOutputFields('gap', 'link'),
             },
           ],
         },
       ],
-      gaps: [{ ...fields('from', 'to'), reason: 'not-saved, outrun, rollback, missing, swap' }],
-      forks: [fields('branch', 'parent', 'shared', 'lost', 'at')],
+      gaps: [{ ...jsonOutputFields('from', 'to'), reason: 'not-saved, outrun, rollback, missing, swap' }],
+      forks: [jsonOutputFields('branch', 'parent', 'shared', 'lost', 'at')],
       outrun: 'true',
       diverged: 'true',
-      redis: { spans: [fields('fromMs', 'toMs')], gaps: [fields('fromMs', 'toMs', 'reason')], set: '--at' },
+      redis: {
+        spans: [jsonOutputFields('fromMs', 'toMs')],
+        gaps: [jsonOutputFields('fromMs', 'toMs', 'reason')],
+        set: '--at',
+      },
       answer: '--at: {possible: true, point: {moment, set, slices[]}} | {possible: false, before, after}',
     },
     async read(session, { at }: CoverageOptions) {

@@ -5,12 +5,12 @@ import { open, rm } from 'node:fs/promises';
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import type { BackupKeyInfo, BackupKeysHere } from '../../../shared/contract/backup-keys.ts';
-import { dateTime } from '../../terminal/figures.ts';
-import { printable } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
+import { formatCliDateTime } from '../../terminal/figures.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
 import { readRecoveryText } from '../../terminal/passwords.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
-import { table } from '../../terminal/table.ts';
+import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
+import { formatTable } from '../../terminal/table.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -19,7 +19,7 @@ import { keystoreWording } from '../../../shared/texts/say-server.ts';
 
 const t = terminalWords(en, ar);
 
-interface KeyOptions extends CommonOptions {
+interface KeyOptions extends CommonCliOptions {
   readonly out?: string;
   readonly file?: string;
   readonly confirm?: string;
@@ -38,23 +38,23 @@ export function registerBackupKey(program: Command): void {
     .description(t('help.backup-key'))
     .addHelpText('after', `\n${t('help.backup-key.more')}\n${keysJson()}`);
 
-  addCommonOptions(keys.command('list'))
+  addCommonCliOptions(keys.command('list'))
     .description(t('help.backup-key.list'))
-    .action((options: CommonOptions) =>
+    .action((options: CommonCliOptions) =>
       runWithApp(options, async (session) => {
         const here = await listOf(session);
         session.printer.result(here, () => listLines(here));
       }),
     );
-  addCommonOptions(keys.command('create <name>'))
+  addCommonCliOptions(keys.command('create <name>'))
     .description(t('help.backup-key.create'))
     .option('--out <file>', t('help.backup-key.create.out'))
     .action((name: string, options: KeyOptions) => runWithApp(options, (session) => create(session, name, options)));
-  addCommonOptions(keys.command('export <key>'))
+  addCommonCliOptions(keys.command('export <key>'))
     .description(t('help.backup-key.export'))
     .option('--out <file>', t('help.backup-key.export.out'))
     .action((key: string, options: KeyOptions) => runWithApp(options, (session) => exportKey(session, key, options)));
-  addCommonOptions(keys.command('import <name>'))
+  addCommonCliOptions(keys.command('import <name>'))
     .description(t('help.backup-key.import'))
     .option('--file <file>', t('help.backup-key.import.file'))
     .action((name: string, options: KeyOptions) =>
@@ -64,7 +64,7 @@ export function registerBackupKey(program: Command): void {
         printer.result(key, () => [t('imported', { name: key.name, keyId: key.keyId })]);
       }),
     );
-  addCommonOptions(keys.command('check <key>'))
+  addCommonCliOptions(keys.command('check <key>'))
     .description(t('help.backup-key.check'))
     .option('--file <file>', t('help.backup-key.check.file'))
     .action((key: string, options: KeyOptions) =>
@@ -76,14 +76,14 @@ export function registerBackupKey(program: Command): void {
         session.printer.result(checked, () => [t('checked', { name: checked.name, keyId })]);
       }),
     );
-  addCommonOptions(keys.command('remove <key>'))
+  addCommonCliOptions(keys.command('remove <key>'))
     .description(t('help.backup-key.remove'))
     .requiredOption('--confirm <name>', t('help.backup-key.remove.confirm'))
     .action((key: string, options: KeyOptions) =>
       runWithApp(options, async (session) => {
         const { keyId, name } = await find(session, key);
         if (options.confirm !== name)
-          throw appError('bad_request', 'backups.confirmation-not-name-key', { name: printable(name) });
+          throw appError('bad_request', 'backups.confirmation-not-name-key', { name: escapeForTerminal(name) });
         const left = await session.app.call('backupKeys.remove', { keyId }, { signal: session.signal });
         session.printer.result(left, () => listLines(left));
       }),
@@ -110,7 +110,8 @@ async function create(session: AppSession, name: string, { out }: KeyOptions): P
   const { recoveryText, ...key } = await (file ? file.fill(created) : created);
   printer.note(t('keepText'));
   if (!key.isHere) printer.note(t('onlyText'));
-  if (file === null) return printer.result({ ...key, recoveryText }, () => [recoveryText, style('dim', key.keyId)]);
+  if (file === null)
+    return printer.result({ ...key, recoveryText }, () => [recoveryText, styleTerminalText('dim', key.keyId)]);
   const { path } = file;
   printer.result({ ...key, file: path }, () => [t('textInFile', { keyId: key.keyId, file: path })]);
 }
@@ -158,18 +159,18 @@ async function openSecret(out: string): Promise<SecretFile> {
 
 function listLines({ keys, keystore }: BackupKeysHere): string[] {
   const rows = keys.map(({ keyId, name, createdMs, isHere }) => [
-    printable(name),
+    escapeForTerminal(name),
     keyId,
-    dateTime(createdMs),
+    formatCliDateTime(createdMs),
     t(isHere ? 'place.here' : 'place.away'),
   ]);
   return [
     ...(rows.length === 0
       ? [t('noKeys')]
-      : table(
+      : formatTable(
           (['name', 'id', 'made', 'place'] as const).map((name) => ({ title: t(`column.${name}`) })),
           rows,
         )),
-    ...(keystore.available ? [] : [style('dim', keystoreWording(keystore.reason)[spokenLanguage()])]),
+    ...(keystore.available ? [] : [styleTerminalText('dim', keystoreWording(keystore.reason)[spokenLanguage()])]),
   ];
 }

@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { LEFT_COLUMNS } from '../../../shared/views/backups.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { fields } from '../../terminal/json-shape.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -11,7 +11,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-const AMOUNT = fields('collections', 'documents', 'sizeBytes');
+const AMOUNT = jsonOutputFields('collections', 'documents', 'sizeBytes');
 
 export function registerLeft(backups: Command): void {
   addView(backups, {
@@ -20,11 +20,11 @@ export function registerLeft(backups: Command): void {
     json: [
       {
         id: '',
-        made: fields('set', 'momentMs', 'atMs', 'by'),
+        made: jsonOutputFields('set', 'momentMs', 'atMs', 'by'),
         databases: '',
         beside: AMOUNT,
         kept: AMOUNT,
-        ...fields('toCutOver', 'canCutOver', 'canCutBack'),
+        ...jsonOutputFields('toCutOver', 'canCutOver', 'canCutBack'),
       },
     ],
     async read(session) {

@@ -3,8 +3,8 @@
 import type { Command } from 'commander';
 import type { BackupsState, BackupStoreState } from '../../../shared/model/backup.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { printable } from '../../terminal/printable.ts';
-import { addCommonOptions, runWithApp, stateOf, type CommonOptions } from '../../terminal/session.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { addCommonCliOptions, runWithApp, awaitStreamState, type CommonCliOptions } from '../../terminal/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -12,13 +12,13 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface RemoveOptions extends CommonOptions {
+interface RemoveOptions extends CommonCliOptions {
   readonly confirm: string;
   readonly store?: string;
 }
 
 export function registerRemove(backups: Command): void {
-  addCommonOptions(backups.command('remove <unfinished>'))
+  addCommonCliOptions(backups.command('remove <unfinished>'))
     .description(t('help.backups.remove'))
     .requiredOption('--confirm <unfinished>', t('help.backups.remove.confirm'))
     .option('--store <id>', t('help.backups.remove.store'))
@@ -27,10 +27,10 @@ export function registerRemove(backups: Command): void {
       const options = command.optsWithGlobals<RemoveOptions>();
       return runWithApp(options, async (session) => {
         if (options.confirm !== name)
-          throw appError('bad_request', 'backups.confirmation-not-name-what-go', { name: printable(name) });
+          throw appError('bad_request', 'backups.confirmation-not-name-what-go', { name: escapeForTerminal(name) });
         const { profile } = await connectProfile(session);
         const isRead = ({ stores }: BackupsState): boolean => Object.keys(stores).length >= profile.stores.length;
-        const { stores } = await stateOf(session, 'backups.watch', { profileId: profile.id }, isRead);
+        const { stores } = await awaitStreamState(session, 'backups.watch', { profileId: profile.id }, isRead);
         const store = holderOf(Object.values(stores), name, options.store);
         const { sizeBytes } = store.unfinished.find((each) => each.name === name)!;
         await session.app.call('backups.removeUnfinished', { profileId: profile.id, store: store.id, folder: name });
@@ -46,9 +46,9 @@ function holderOf(stores: readonly BackupStoreState[], name: string, wanted: str
   );
   if (holders.length === 1) return holders[0]!;
   if (holders.length === 0)
-    throw appError('not_found', 'backups.no-store-holds-anything-unfinished', { name: printable(name) });
+    throw appError('not_found', 'backups.no-store-holds-anything-unfinished', { name: escapeForTerminal(name) });
   throw appError('bad_request', 'backups.several-stores-hold', {
-    name: printable(name),
+    name: escapeForTerminal(name),
     holders: holders.map(({ id }) => id).join(' or --store '),
   });
 }

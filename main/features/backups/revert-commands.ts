@@ -3,8 +3,8 @@
 
 import type { Command } from 'commander';
 import { viewText } from '../../../shared/views/view.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { stateOf, type AppSession } from '../../terminal/session.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { exactTimeText } from '../../../shared/backups/moment.ts';
@@ -22,10 +22,10 @@ import {
 } from '../../../shared/timeline/revert-view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { drawIn, type Draw } from '../../terminal/draw.ts';
-import { printable } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { createTerminalRenderer, type TerminalRenderer } from '../../terminal/draw.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import {
   RESTORE_PREVIEW_TIMEOUT_MS,
@@ -39,7 +39,7 @@ const t = terminalWords(en, ar);
 const SAMPLE_ROWS = 10;
 const CELL_CHARACTERS = 40;
 
-interface HistoryOptions extends ViewOptions, Pick<ValueHistoryRequest, 'days' | 'limit'> {
+interface HistoryOptions extends ViewCommandOptions, Pick<ValueHistoryRequest, 'days' | 'limit'> {
   readonly key?: string;
   readonly redisDatabase?: number;
   readonly collection?: string;
@@ -58,11 +58,11 @@ export function registerValueHistory(backups: Command): void {
     name: 'history',
     description: t('help.backups.history'),
     json: {
-      ...fields('fromMs', 'moreChanges'),
+      ...jsonOutputFields('fromMs', 'moreChanges'),
       changes: [
         {
-          ...fields('atMs', 'operation', 'moreFields'),
-          fields: [fields('field', 'before', 'after')],
+          ...jsonOutputFields('atMs', 'operation', 'moreFields'),
+          fields: [jsonOutputFields('field', 'before', 'after')],
           revert: t('json.revert'),
         },
       ],
@@ -70,7 +70,7 @@ export function registerValueHistory(backups: Command): void {
     async read(session, options: HistoryOptions) {
       const [of, { days, limit }] = [targetOf(options), options];
       const profileId = (await connectProfile(session)).profile.id;
-      const { result } = await stateOf(
+      const { result } = await awaitStreamState(
         session,
         'timeline.history',
         { profileId, of, days, limit },
@@ -83,10 +83,10 @@ export function registerValueHistory(backups: Command): void {
       draw.say(viewText(changes.length === 0 ? 'revert.history.none' : 'revert.history.since', { fromMs })),
       ...changes.flatMap(({ atMs, operation, fields: changed, moreFields, revert }) => [
         '',
-        `${exactTimeText(atMs)}  ${style('bold', printable(operation))}`,
+        `${exactTimeText(atMs)}  ${styleTerminalText('bold', escapeForTerminal(operation))}`,
         ...changed.map(
           ({ field, before, after }) =>
-            `  ${field && `${printable(field)}: `}${[before, after].map((value) => draw.cell({ value: orAbsent(value) })).join(' → ')}`,
+            `  ${field && `${escapeForTerminal(field)}: `}${[before, after].map((value) => draw.cell({ value: orAbsent(value) })).join(' → ')}`,
         ),
         ...(moreFields > 0 ? [`  ${draw.say(viewText('revert.history.moreFields', { more: moreFields }))}`] : []),
         changed.length === 0
@@ -109,8 +109,8 @@ export function registerConflicts(backups: Command): void {
     name: 'conflicts <run>',
     description: t('help.backups.conflicts'),
     servers: [],
-    json: { conflicts: [{ ...fields(...ROW_FIELDS), outcome: 'conflict, deleted, refused' }] },
-    async read(session, { csv = false }: ViewOptions & { readonly csv?: boolean }, [runId]) {
+    json: { conflicts: [{ ...jsonOutputFields(...ROW_FIELDS), outcome: 'conflict, deleted, refused' }] },
+    async read(session, { csv = false }: ViewCommandOptions & { readonly csv?: boolean }, [runId]) {
       const profileId = (await connectProfile(session)).profile.id;
       return {
         conflicts: await allConflicts((page) =>
@@ -128,7 +128,7 @@ export function registerConflicts(backups: Command): void {
   }).option('--csv', t('help.backups.conflicts.csv'));
 }
 
-function rowLines(rows: readonly RevertRow[], draw: Draw): readonly string[] {
+function rowLines(rows: readonly RevertRow[], draw: TerminalRenderer): readonly string[] {
   const cut = (value: string | null): string | null =>
     value !== null && value.length > CELL_CHARACTERS ? `${value.slice(0, CELL_CHARACTERS)}…` : value;
   return draw.table(
@@ -148,7 +148,7 @@ export async function previewRevertPlan(
   { profileId, parameters }: Plan,
 ): Promise<readonly RevertPreview[]> {
   return (
-    await stateOf(
+    await awaitStreamState(
       session,
       'timeline.revert',
       { profileId, parameters },
@@ -159,7 +159,7 @@ export async function previewRevertPlan(
 }
 
 export function formatRevertPreviews(previews: readonly RevertPreview[]): readonly string[] {
-  const draw = drawIn(spokenLanguage());
+  const draw = createTerminalRenderer(spokenLanguage());
   return previews.flatMap((preview) => [
     ...draw.section(`timeline.${preview.database}`, [
       ...revertFacts(preview).map((fact) => `${draw.cell(fact)} ${draw.say(fact.title)}`),

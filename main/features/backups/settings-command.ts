@@ -5,9 +5,9 @@ import type { RedisSettingsInSet } from '../../../shared/model/backup.ts';
 import { aclFileText, configurationText } from '../../../shared/backups/redis-files.ts';
 import { formatRanges } from '../../../shared/slots.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { printable } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
-import { addCommonOptions, runWithApp, type CommonOptions } from '../../terminal/session.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
+import { addCommonCliOptions, runWithApp, type CommonCliOptions } from '../../terminal/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -18,7 +18,7 @@ const t = terminalWords(en, ar);
 const settingsJson = (): string => `
 JSON (--json): ${t('json.list')} {node, ranges, settings: null | {users[] | null, configuration | null, leftOut[]}}`;
 
-interface SettingsOptions extends CommonOptions {
+interface SettingsOptions extends CommonCliOptions {
   readonly node?: string;
   readonly file?: string;
 }
@@ -27,7 +27,7 @@ const FILES = ['acl', 'conf'] as const;
 type File = (typeof FILES)[number];
 
 export function registerSettings(backups: Command): void {
-  addCommonOptions(backups.command('settings <set>'))
+  addCommonCliOptions(backups.command('settings <set>'))
     .description(t('help.backups.settings'))
     .option('--node <host:port>', t('help.backups.settings.node'))
     .option('--file <acl|conf>', t('help.backups.settings.file'))
@@ -60,10 +60,12 @@ function fileOf(typed: string | undefined): File | null {
 
 function linesOf(each: RedisSettingsInSet, file: File | null): string[] {
   const { node, ranges, settings } = each;
-  const title = style('bold', `${node}  ${formatRanges(ranges)}`);
+  const title = styleTerminalText('bold', `${node}  ${formatRanges(ranges)}`);
   if (settings === null) return [title, `  ${t('noSettings')}`, ''];
   const leftOut =
-    settings.leftOut.length === 0 ? [] : [style('dim', `# ${t('leftOut', { names: settings.leftOut.join(', ') })}`)];
+    settings.leftOut.length === 0
+      ? []
+      : [styleTerminalText('dim', `# ${t('leftOut', { names: settings.leftOut.join(', ') })}`)];
   return [
     title,
     ...leftOut,
@@ -76,5 +78,5 @@ function textOf({ settings }: RedisSettingsInSet, file: File): string[] {
   const part = file === 'acl' ? settings?.users : settings?.configuration;
   if (part === undefined || part === null) return [`# ${t('notRead')}`];
   const text = file === 'acl' ? aclFileText(settings!.users!) : configurationText(settings!.configuration!);
-  return text.trimEnd().split('\n').map(printable);
+  return text.trimEnd().split('\n').map(escapeForTerminal);
 }

@@ -7,30 +7,30 @@ import type { Language } from '../../../shared/text.ts';
 import { markSections, NAMED_SET_COLUMNS, setRows } from '../../../shared/views/backups.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { drawIn, type Draw } from '../../terminal/draw.ts';
-import { addCommonOptions, runWithApp, stateOf, type CommonOptions } from '../../terminal/session.ts';
-import { speak, spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { createTerminalRenderer, type TerminalRenderer } from '../../terminal/draw.ts';
+import { addCommonCliOptions, runWithApp, awaitStreamState, type CommonCliOptions } from '../../terminal/session.ts';
+import { setTerminalLanguage, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
 export function registerShow(backups: Command): void {
-  addCommonOptions(backups.command('show <set>'))
+  addCommonCliOptions(backups.command('show <set>'))
     .description(t('help.backups.show'))
     .addHelpText('after', `\n${t('help.backups.show.more')}`)
-    .action((wanted: string, _: CommonOptions, command: Command) =>
-      runWithApp(command.optsWithGlobals<CommonOptions>(), async (session) => {
+    .action((wanted: string, _: CommonCliOptions, command: Command) =>
+      runWithApp(command.optsWithGlobals<CommonCliOptions>(), async (session) => {
         const { language } = command.optsWithGlobals<{ language?: Language }>();
-        if (language !== undefined) speak(language);
+        if (language !== undefined) setTerminalLanguage(language);
         const { profile } = await connectProfile(session);
         const isRead = ({ stores }: BackupsState): boolean => Object.keys(stores).length >= profile.stores.length;
-        const { sets } = await stateOf(session, 'backups.watch', { profileId: profile.id }, isRead);
+        const { sets } = await awaitStreamState(session, 'backups.watch', { profileId: profile.id }, isRead);
         const set = newestFirst(Object.values(sets)).find(({ id, profileId }) =>
           wanted === 'newest' ? profileId === profile.id : id === wanted,
         );
         if (set === undefined) throw appError('not_found', 'backup.no-backup-set', { setId: wanted });
-        const draw = drawIn(spokenLanguage());
+        const draw = createTerminalRenderer(spokenLanguage());
         session.printer.result(set, () => [
           ...draw.table(NAMED_SET_COLUMNS, setRows([set], [], Date.now())),
           '',
@@ -40,7 +40,7 @@ export function registerShow(backups: Command): void {
     );
 }
 
-function markLines(set: BackupSet, draw: Draw): readonly string[] {
+function markLines(set: BackupSet, draw: TerminalRenderer): readonly string[] {
   const way = openShrinks(set).length > 0 ? [draw.command(`plan backup.accept-size set=${set.id}`).trim(), ''] : [];
   return [
     ...markSections(set).flatMap(({ title, health, lines }) =>

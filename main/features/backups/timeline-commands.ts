@@ -10,13 +10,13 @@ import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { quoteShellArg } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { drawIn, type Draw } from '../../terminal/draw.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { printable } from '../../terminal/printable.ts';
-import { stateOf, type AppSession } from '../../terminal/session.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { createTerminalRenderer, type TerminalRenderer } from '../../terminal/draw.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { style } from '../../terminal/printer.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -25,11 +25,11 @@ const t = terminalWords(en, ar);
 const DAY_MS = 86_400_000;
 export const RESTORE_PREVIEW_TIMEOUT_MS = DAY_MS;
 const NAMES_WITHIN_MS = 20_000;
-const PERIOD = fields('fromMs', 'toMs');
+const PERIOD = jsonOutputFields('fromMs', 'toMs');
 const SPAN = { ...PERIOD, branch: '' } as const;
 const LANE = { database: 'mongo, redis', spans: [SPAN], gaps: [{ ...PERIOD, reason: '' }], abandoned: [SPAN] } as const;
-const VALUE = fields('type', 'text', 'isCut', 'hasExpired');
-const CHANGES = fields('created', 'changed', 'removed', 'same');
+const VALUE = jsonOutputFields('type', 'text', 'isCut', 'hasExpired');
+const CHANGES = jsonOutputFields('created', 'changed', 'removed', 'same');
 
 export function registerTimeline(backups: Command): void {
   addView(backups, {
@@ -38,19 +38,31 @@ export function registerTimeline(backups: Command): void {
     servers: [],
     json: {
       ...PERIOD,
-      lanes: [{ ...LANE, proofs: [{ ...PERIOD, outcome: 'proven, failed' }], backups: [fields('id', 'atMs')] }],
+      lanes: [
+        { ...LANE, proofs: [{ ...PERIOD, outcome: 'proven, failed' }], backups: [jsonOutputFields('id', 'atMs')] },
+      ],
       marks: [
         {
-          ...fields('database', 'atMs', 'toMs', 'count', 'shards', 'collections', 'branch', 'isRestorable', 'before'),
+          ...jsonOutputFields(
+            'database',
+            'atMs',
+            'toMs',
+            'count',
+            'shards',
+            'collections',
+            'branch',
+            'isRestorable',
+            'before',
+          ),
           kind: 'flushall, flushdb, deletes, drop, drop-database, rename, updates',
-          ...fields('fields', 'families'),
+          ...jsonOutputFields('fields', 'families'),
           revert: t('json.revert'),
           restore: t('json.restore'),
         },
       ],
       moreMarks: '',
     },
-    async read(session, { days = 7 }: ViewOptions & { readonly days?: number }) {
+    async read(session, { days = 7 }: ViewCommandOptions & { readonly days?: number }) {
       const { profile } = await connectProfile(session);
       const asked = { profileId: profile.id, lengthMs: days * DAY_MS, patienceMs: NAMES_WITHIN_MS };
       const timeline = await session.app.call('timeline.read', asked);
@@ -88,8 +100,8 @@ export function registerRecover(backups: Command): void {
     json: {
       deployments: [
         {
-          ...fields('id', 'servers', 'backups'),
-          newest: fields('id', 'finishedMs', 'isEncrypted', 'keyId'),
+          ...jsonOutputFields('id', 'servers', 'backups'),
+          newest: jsonOutputFields('id', 'finishedMs', 'isEncrypted', 'keyId'),
           lanes: [LANE],
           restore: t('json.restore'),
         },
@@ -106,7 +118,7 @@ export function registerRecover(backups: Command): void {
       deployments.length === 0
         ? [draw.say('recover.none')]
         : deployments.flatMap((each) => [
-            `${style('bold', printable(each.id))}  ${printable(each.servers.join(', '))}`,
+            `${styleTerminalText('bold', escapeForTerminal(each.id))}  ${escapeForTerminal(each.servers.join(', '))}`,
             ...deploymentWords(each).map(draw.say),
             ...laneLines(each.lanes, draw),
             draw.say('recover.last'),
@@ -116,7 +128,7 @@ export function registerRecover(backups: Command): void {
   });
 }
 
-function laneLines(lanes: readonly LaneCoverage[], draw: Draw): readonly string[] {
+function laneLines(lanes: readonly LaneCoverage[], draw: TerminalRenderer): readonly string[] {
   return lanes.flatMap((lane) =>
     draw.section(
       `timeline.${lane.database}`,
@@ -130,7 +142,7 @@ export function formatRunbookCommandLine(
   parameters: Readonly<Record<string, string>>,
   profileId: string,
 ): string {
-  const words = Object.entries(parameters).map(([name, value]) => `${name}=${quoteShellArg(printable(value))}`);
+  const words = Object.entries(parameters).map(([name, value]) => `${name}=${quoteShellArg(escapeForTerminal(value))}`);
   return ['run', runbookId, ...words, '--profile', quoteShellArg(profileId)].join(' ');
 }
 
@@ -138,7 +150,8 @@ export function formatRunbookCommandLine(
 export function previewStagePrinter({ printer }: AppSession): (state: PreviewState<unknown>) => boolean {
   let last = '';
   return ({ stage }) => {
-    if (stage !== last && stage !== 'done') printer.note(drawIn(spokenLanguage()).say(`timeline.stage.${stage}`));
+    if (stage !== last && stage !== 'done')
+      printer.note(createTerminalRenderer(spokenLanguage()).say(`timeline.stage.${stage}`));
     last = stage;
     return stage === 'done';
   };
@@ -151,7 +164,7 @@ export function integerOptionParser(least: number): (typed: string) => number {
   };
 }
 
-type PreviewOptions = ViewOptions &
+type PreviewOptions = ViewCommandOptions &
   Pick<PreviewRequest, 'at' | 'key' | 'keys' | 'redisDatabase' | 'collections' | 'id'>;
 
 export function registerPreview(backups: Command): void {
@@ -181,7 +194,13 @@ export function registerPreview(backups: Command): void {
         id,
       };
       return (
-        await stateOf(session, 'timeline.preview', request, previewStagePrinter(session), RESTORE_PREVIEW_TIMEOUT_MS)
+        await awaitStreamState(
+          session,
+          'timeline.preview',
+          request,
+          previewStagePrinter(session),
+          RESTORE_PREVIEW_TIMEOUT_MS,
+        )
       ).result!;
     },
     lines: ({ value, changes, expired, collections = [] }, draw) => [
@@ -189,7 +208,7 @@ export function registerPreview(backups: Command): void {
       ...(value ? draw.section('timeline.now', valueLines(value.now, draw)) : []),
       ...(changes ? [draw.say(changeWords(changes))] : []),
       ...(expired ? [draw.say(viewText('timeline.expired', { expired }))] : []),
-      ...collections.map((each) => `  ${printable(each.collection)}  ${draw.say(changeWords(each))}`),
+      ...collections.map((each) => `  ${escapeForTerminal(each.collection)}  ${draw.say(changeWords(each))}`),
     ],
   })
     .requiredOption('--at <time>', t('help.backups.preview.at'))
@@ -200,10 +219,10 @@ export function registerPreview(backups: Command): void {
     .option('--id <id>', t('help.backups.preview.id'));
 }
 
-function valueLines(value: PreviewedValue | null, draw: Draw): readonly string[] {
+function valueLines(value: PreviewedValue | null, draw: TerminalRenderer): readonly string[] {
   if (value === null) return [draw.say('timeline.absent')];
   return [
-    ...value.text.split('\n').map((line) => printable(line)),
+    ...value.text.split('\n').map((line) => escapeForTerminal(line)),
     ...(value.isCut ? [draw.say('timeline.cut')] : []),
     ...(value.hasExpired ? [draw.say('timeline.hasExpired')] : []),
   ];

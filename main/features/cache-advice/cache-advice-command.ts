@@ -15,9 +15,9 @@ import { viewText } from '../../../shared/views/view.ts';
 import { UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
 import { quoteShellArg } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { chosenDatabase, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { parseDatabaseOption, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { parseDuration } from '../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -25,7 +25,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface AdviceOptions extends ViewOptions, DatabaseOption {
+interface AdviceOptions extends ViewCommandOptions, DatabaseOption {
   readonly expiry: SpanName;
   readonly after: SpanName;
 }
@@ -40,19 +40,30 @@ export function registerCacheAdvice(program: Command): void {
     help: t('help.cache-advice.more'),
     json: {
       atMs: '',
-      advice: [{ ...fields('id', 'tone', 'says', 'reading'), runbooks: [fields('id', 'parameters')] }],
+      advice: [
+        { ...jsonOutputFields('id', 'tone', 'says', 'reading'), runbooks: [jsonOutputFields('id', 'parameters')] },
+      ],
       servers: [
         {
-          ...fields('server', 'role', 'upMs', 'policy', 'maxMemoryBytes', 'usedBytes', 'keys', 'keysWithExpiry'),
-          ...fields('hits', 'misses', 'hitRatio', 'evicted', 'expired'),
+          ...jsonOutputFields(
+            'server',
+            'role',
+            'upMs',
+            'policy',
+            'maxMemoryBytes',
+            'usedBytes',
+            'keys',
+            'keysWithExpiry',
+          ),
+          ...jsonOutputFields('hits', 'misses', 'hitRatio', 'evicted', 'expired'),
         },
       ],
-      unread: [{ server: '', error: fields('code', 'message', 'hint') }],
-      databases: [fields('database', 'keys')],
-      ...fields('database', 'seen', 'total', 'expiryMs', 'afterMs'),
+      unread: [{ server: '', error: jsonOutputFields('code', 'message', 'hint') }],
+      databases: [jsonOutputFields('database', 'keys')],
+      ...jsonOutputFields('database', 'seen', 'total', 'expiryMs', 'afterMs'),
       families: [
         {
-          ...fields('pattern', 'seen', 'bytesNow', 'bytesAsIs', 'bytesThen', 'keysGone'),
+          ...jsonOutputFields('pattern', 'seen', 'bytesNow', 'bytesAsIs', 'bytesThen', 'keysGone'),
           keys: estimateShape(),
           withoutExpiry: estimateShape(),
           inUse: estimateShape(),
@@ -60,7 +71,7 @@ export function registerCacheAdvice(program: Command): void {
       ],
     },
     async read(session, { expiry, after, ...options }: AdviceOptions) {
-      const database = chosenDatabase(options);
+      const database = parseDatabaseOption(options);
       const { profile } = await connectProfile(session);
       const { app, signal } = session;
       const report = await app.call('redis.cacheReport', { profileId: profile.id, database }, { signal });

@@ -4,9 +4,9 @@ import type { Command } from 'commander';
 import type { AuditedAddress, CdnAudit, Tally } from '../../../shared/model/ready/cdn.ts';
 import { wordsText } from '../../../shared/text.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
-import type { Draw } from '../../terminal/draw.ts';
+import type { TerminalRenderer } from '../../terminal/draw.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { fields } from '../../terminal/json-shape.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -27,13 +27,13 @@ export function registerCdn(program: Command): void {
       atMs: '',
       addresses: [
         {
-          ...fields('address', 'leadsTo', 'rule'),
+          ...jsonOutputFields('address', 'leadsTo', 'rule'),
           state: 'follows, differs, leaks, private, no-rule, unknown',
-          ...fields('why', 'cacheControl', 'lifetimeSeconds', 'statuses'),
+          ...jsonOutputFields('why', 'cacheControl', 'lifetimeSeconds', 'statuses'),
         },
       ],
-      own: fields('counts', 'hitRate'),
-      log: fields('file', 'counts', 'hitRate', 'fromMs', 'toMs', 'why'),
+      own: jsonOutputFields('counts', 'hitRate'),
+      log: jsonOutputFields('file', 'counts', 'hitRate', 'fromMs', 'toMs', 'why'),
     },
     async read(session) {
       const { profile } = await findProfile(session);
@@ -54,7 +54,7 @@ export function registerCdn(program: Command): void {
     addView(command, {
       name,
       description: t(`help.${name}`),
-      json: { files: [fields('name', 'content')] },
+      json: { files: [jsonOutputFields('name', 'content')] },
       async read(session) {
         const { profile } = await findProfile(session);
         return { files: (await session.app.call('cdn.files', { profileId: profile.id }))[name] };
@@ -65,7 +65,7 @@ export function registerCdn(program: Command): void {
   }
 }
 
-function addressLines(one: AuditedAddress, { ADDRESS_HEALTH }: Model, draw: Draw): readonly string[] {
+function addressLines(one: AuditedAddress, { ADDRESS_HEALTH }: Model, draw: TerminalRenderer): readonly string[] {
   const [health, word] = [ADDRESS_HEALTH[one.state], t(`state.${one.state}`)];
   const read = [one.rule, one.cacheControl, one.statuses.join(' ')].filter(Boolean).join(' · ');
   const address = one.leadsTo === null ? one.address : `${one.address} → ${one.leadsTo}`;
@@ -76,7 +76,11 @@ function addressLines(one: AuditedAddress, { ADDRESS_HEALTH }: Model, draw: Draw
   ];
 }
 
-function rateLines({ own, log }: CdnAudit, { countsLine, HIT_RATE_AIM }: Model, draw: Draw): readonly string[] {
+function rateLines(
+  { own, log }: CdnAudit,
+  { countsLine, HIT_RATE_AIM }: Model,
+  draw: TerminalRenderer,
+): readonly string[] {
   const of = (tally: Tally) => ({ rate: tally.hitRate ?? 0, counts: countsLine(tally), aim: HIT_RATE_AIM });
   const ofLog = log && (log.why ? draw.say(wordsText(log.why)) : t('rate.log', { ...of(log), file: log.file }));
   return [own.hitRate === null ? t('rate.none') : t('rate.own', of(own)), ofLog ?? t('rate.no-log')];

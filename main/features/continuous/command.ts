@@ -8,38 +8,43 @@ import type { ContinuousStatus, RtoStatus, DatabaseStatus } from '../../../share
 import { rtoView } from '../../../shared/views/backups.ts';
 import { appError, localiseError } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
-import { confirmTarget } from '../../terminal/confirm-target.ts';
+import { promptChangeConfirmation } from '../../terminal/confirm-target.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { duration } from '../../terminal/figures.ts';
-import { fields, type JsonShape } from '../../terminal/json-shape.ts';
-import { printable } from '../../terminal/printable.ts';
-import { addCommonOptions, requireReadable, type AppSession, type CommonOptions } from '../../terminal/session.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { formatCliDuration } from '../../terminal/figures.ts';
+import { jsonOutputFields, type JsonOutputShape } from '../../terminal/json-shape.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import {
+  addCommonCliOptions,
+  requireReadableSettings,
+  type AppSession,
+  type CommonCliOptions,
+} from '../../terminal/session.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-const STATUS: JsonShape<ContinuousStatus> = {
+const STATUS: JsonOutputShape<ContinuousStatus> = {
   enabled: '',
   sides: [
     {
       side: 'mongo, redis',
       phase: 'off, standby, starting, base, saving, retrying',
-      ...fields('savedUpToMs', 'rpoMs'),
-      error: fields('code', 'message', 'hint'),
+      ...jsonOutputFields('savedUpToMs', 'rpoMs'),
+      error: jsonOutputFields('code', 'message', 'hint'),
     },
   ],
   leftOut: 'mongo, redis',
 };
 
-const RTO: JsonShape<RtoStatus> = {
-  ...fields('objectiveMs', 'estimateMs', 'leastMs'),
+const RTO: JsonOutputShape<RtoStatus> = {
+  ...jsonOutputFields('objectiveMs', 'estimateMs', 'leastMs'),
   state: 'unknown, not-set, met, exceeded, unreachable',
 };
 
-interface SwitchOptions extends ViewOptions {
+interface SwitchOptions extends ViewCommandOptions {
   readonly confirm?: string;
   readonly reason?: string;
 }
@@ -73,23 +78,23 @@ export function registerContinuous(backups: Command): void {
     help: t('help.status.more'),
     async read(session) {
       const { profile } = await findProfile(session);
-      await requireReadable(session, 'continuous.json');
+      await requireReadableSettings(session, 'continuous.json');
       const status = await session.app.call('continuous.status', { profileId: profile.id });
       return { ...status, rto: await session.app.call('continuous.rto', { profileId: profile.id }) };
     },
     exitCode: ({ sides: databases }) => (databases.length > 0 && databases.every(isWell) ? EXIT.done : EXIT.blocked),
   });
-  addCommonOptions(continuous.command('run'))
+  addCommonCliOptions(continuous.command('run'))
     .description(t('help.run'))
     .addHelpText('after', `\nJSON (--json), ${t('json.run')}:\n  profileId, side, phase, savedUpToMs, rpoMs, error`)
     .action(async (_options: object, command: Command) =>
-      (await import('./run-command.ts')).runContinuousBackup(command.optsWithGlobals<CommonOptions>(), sideLine),
+      (await import('./run-command.ts')).runContinuousBackup(command.optsWithGlobals<CommonCliOptions>(), sideLine),
     );
   addView(continuous, {
     name: 'unit',
     description: t('help.unit'),
     servers: [],
-    json: fields('name', 'content', 'install'),
+    json: jsonOutputFields('name', 'content', 'install'),
     async read({ printer }) {
       const unit = (await import('../schedules/units.ts')).continuousBackupSystemdUnit();
       for (const line of [t('toInstall'), ...unit.install.map((each) => `  ${each}`)]) printer.note(line);
@@ -102,7 +107,10 @@ export function registerContinuous(backups: Command): void {
 /** Resolves with the id of the connection. */
 async function confirmed(session: AppSession, { confirm, reason = '' }: SwitchOptions): Promise<string> {
   const row = await findProfile(session);
-  await confirmTarget(session, row.readOnly ? await connectProfile(session) : row, 'write', { confirm, reason });
+  await promptChangeConfirmation(session, row.readOnly ? await connectProfile(session) : row, 'write', {
+    confirm,
+    reason,
+  });
   return row.profile.id;
 }
 
@@ -139,8 +147,8 @@ function sideLine({ side, phase, rpoMs, error }: DatabaseStatus): string {
   const rpo =
     rpoMs === null
       ? t(error ? 'rpoUnknown' : 'nothingSaved', { database })
-      : t('rpo', { database, rpo: duration(rpoMs) });
+      : t('rpo', { database, rpo: formatCliDuration(rpoMs) });
   const { message, hint } = error ? localiseError(error, spokenLanguage()) : {};
   const doing = phase === 'base' ? t('takingBase') : undefined;
-  return printable([rpo, doing, message, hint].filter((part) => part !== undefined).join(' '));
+  return escapeForTerminal([rpo, doing, message, hint].filter((part) => part !== undefined).join(' '));
 }

@@ -4,8 +4,14 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import type { DatabaseStatus } from '../../../shared/model/continuous.ts';
 import { appError } from '../../kit/app-error.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
-import { printable } from '../../terminal/printable.ts';
-import { requireReadable, runWithApp, stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import {
+  requireReadableSettings,
+  runWithApp,
+  awaitStreamState,
+  type AppSession,
+  type CommonCliOptions,
+} from '../../terminal/session.ts';
 import { connectUnattended } from '../schedules/connect-unattended.ts';
 import { readSchedulePasswords, type SchedulePasswords } from '../schedules/timer-passwords.ts';
 
@@ -17,19 +23,19 @@ const isOrphaned = (): boolean => wasLaunched && process.env['LAUNCHER_OF_MARSAD
 
 type LineOf = (status: DatabaseStatus) => string;
 
-export async function runContinuousBackup(options: CommonOptions, lineOf: LineOf): Promise<void> {
+export async function runContinuousBackup(options: CommonCliOptions, lineOf: LineOf): Promise<void> {
   const passwords = await readSchedulePasswords();
   await runWithApp(options, (session) => runUntilEnded(session, passwords, lineOf));
 }
 
 async function runUntilEnded(session: AppSession, passwords: SchedulePasswords, lineOf: LineOf): Promise<void> {
   const { app, printer, options, signal } = session;
-  const rowsNow = async () => Object.values((await stateOf(session, 'profiles.watch', {})).profiles);
+  const rowsNow = async () => Object.values((await awaitStreamState(session, 'profiles.watch', {})).profiles);
   const only = options.profile === undefined ? null : chooseProfile(await rowsNow(), options.profile).profile.id;
   const wanted = async () =>
-    (await stateOf(session, 'continuous.watch', {})).profileIds.filter((id) => only === null || id === only);
+    (await awaitStreamState(session, 'continuous.watch', {})).profileIds.filter((id) => only === null || id === only);
   const first = await wanted();
-  await requireReadable(session, 'profiles.json', 'continuous.json');
+  await requireReadableSettings(session, 'profiles.json', 'continuous.json');
   if (first.length === 0) throw appError('blocked', 'continuous.none-is-on');
   const [connected, reported] = [new Set<string>(), new Map<string, string>()];
 
@@ -50,7 +56,7 @@ async function runUntilEnded(session: AppSession, passwords: SchedulePasswords, 
         if (reported.get(key) === now) continue;
         reported.set(key, now);
         if (printer.isJson) printer.line({ profileId, ...status });
-        else printer.note(`${printable(profileId)}  ${lineOf(status)}`);
+        else printer.note(`${escapeForTerminal(profileId)}  ${lineOf(status)}`);
       }
     }
   }

@@ -3,20 +3,20 @@
 import { resolve } from 'node:path';
 import type { Command } from 'commander';
 import { findProfile } from '../../terminal/choose-profile.ts';
-import { dateTime } from '../../terminal/figures.ts';
-import { addCommonOptions, runWithApp, type CommonOptions } from '../../terminal/session.ts';
+import { formatCliDateTime } from '../../terminal/figures.ts';
+import { addCommonCliOptions, runWithApp, type CommonCliOptions } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface ImportOptions extends CommonOptions {
+interface ImportOptions extends CommonCliOptions {
   readonly member?: string;
 }
 
 export function registerImport(program: Command): void {
-  addCommonOptions(program.command('import-diagnostics'))
+  addCommonCliOptions(program.command('import-diagnostics'))
     .argument('<folder>', t('help.folder'))
     .description(t('help'))
     .option('--member <address>', t('help.member'))
@@ -33,7 +33,7 @@ export function registerImport(program: Command): void {
           signal: session.signal,
         });
         const { member, readings, fromMs, toMs } = done;
-        const about = { member, readings, from: dateTime(fromMs), to: dateTime(toMs) };
+        const about = { member, readings, from: formatCliDateTime(fromMs), to: formatCliDateTime(toMs) };
         session.printer.result(done, () => [t('done', about), t('look')]);
       }),
     );

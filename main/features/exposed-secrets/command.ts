@@ -3,7 +3,7 @@
 import type { Command } from 'commander';
 import { EXPOSED_COLUMNS, exposedSummary, wayOutTexts } from '../../../shared/views/mongo/users.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { fields } from '../../terminal/json-shape.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -19,7 +19,7 @@ export function registerExposed(program: Command): void {
     json: {
       atMs: '',
       found: [{ kind: 'process, container, file', where: '', what: t('json.what') }],
-      looked: { ...fields('processes', 'files'), containers: t('json.containers') },
+      looked: { ...jsonOutputFields('processes', 'files'), containers: t('json.containers') },
     },
     read: ({ app, signal }) => app.call('secrets.exposed', {}, { signal }),
     lines: (view, draw) => [

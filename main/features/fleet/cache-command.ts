@@ -2,8 +2,8 @@
 
 import type { Command } from 'commander';
 import { CACHE_COLUMNS, cacheFacts, cacheSummary, cacheView } from '../../../shared/views/cache.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { readAreas } from '../../terminal/choose-profile.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { readFleetAreas } from '../../terminal/choose-profile.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -13,7 +13,7 @@ const t = terminalWords(en, ar);
 
 const FIGURES = {
   hitRatio: '0–1',
-  ...fields(
+  ...jsonOutputFields(
     'opsPerSecond',
     'usedMemoryBytes',
     'maxMemoryBytes',
@@ -30,11 +30,21 @@ export function registerCache(program: Command): void {
     description: t('help.cache'),
     json: {
       atMs: '',
-      cluster: { read: t('json.read'), all: t('json.all'), ...FIGURES, ...fields('isHitRatioTelling', 'leftOutMs') },
-      nodes: [{ ...fields('nodeId', 'host', 'port', 'maxMemoryPolicy', 'fragmentationRatio', 'clients'), ...FIGURES }],
+      cluster: {
+        read: t('json.read'),
+        all: t('json.all'),
+        ...FIGURES,
+        ...jsonOutputFields('isHitRatioTelling', 'leftOutMs'),
+      },
+      nodes: [
+        {
+          ...jsonOutputFields('nodeId', 'host', 'port', 'maxMemoryPolicy', 'fragmentationRatio', 'clients'),
+          ...FIGURES,
+        },
+      ],
     },
     read: async (session, _options, _words, preview) =>
-      cacheView(await readAreas(session, ['redis'], undefined, (first) => preview(cacheView(first)))),
+      cacheView(await readFleetAreas(session, ['redis'], undefined, (first) => preview(cacheView(first)))),
     lines: ({ cluster, servers }, draw) => [
       ...cacheSummary(cluster).map(draw.say),
       '',

@@ -21,14 +21,19 @@ import {
 import { mongoRows } from '../../../shared/views/mongo/members.ts';
 import { redisRows } from '../../../shared/views/redis/nodes.ts';
 import { viewText } from '../../../shared/views/view.ts';
-import { drawIn, type Draw } from '../../terminal/draw.ts';
+import { createTerminalRenderer, type TerminalRenderer } from '../../terminal/draw.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
-import { fields, shaped, type AnyShape, type JsonShape } from '../../terminal/json-shape.ts';
-import { printable } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
-import { hasProblems, readFleet } from '../../terminal/choose-profile.ts';
-import { stateOf, type AppSession } from '../../terminal/session.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import {
+  jsonOutputFields,
+  pickJsonOutputFields,
+  type AnyJsonOutputShape,
+  type JsonOutputShape,
+} from '../../terminal/json-shape.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
+import { isProblemListComplete, readFleet } from '../../terminal/choose-profile.ts';
+import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { isCriticalOrUnread, showAllConnections } from './board/all-connections.ts';
 import { awaitNextFleetState, formatLastReadTime, repeatUntilInterrupted } from './board/watch.ts';
@@ -37,35 +42,46 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-const TROUBLE = fields('code', 'message', 'hint', 'sinceMs');
+const TROUBLE = jsonOutputFields('code', 'message', 'hint', 'sinceMs');
 
-const SHAPE: JsonShape<Board> = {
-  profile: fields('id', 'name', 'environment', 'readOnly'),
-  ...fields('atMs', 'tookMs'),
-  problems: [fields('id', 'area', 'health', 'title', 'cause', 'sinceMs', 'runbookId')],
+const SHAPE: JsonOutputShape<Board> = {
+  profile: jsonOutputFields('id', 'name', 'environment', 'readOnly'),
+  ...jsonOutputFields('atMs', 'tookMs'),
+  problems: [jsonOutputFields('id', 'area', 'health', 'title', 'cause', 'sinceMs', 'runbookId')],
   trouble: { redis: TROUBLE, mongo: TROUBLE, backup: TROUBLE },
   redis: {
-    ...fields('mode', 'health', 'state', 'version', 'currentEpoch', 'agreeing', 'known', 'slotsCovered'),
-    ...fields('slotsAssigned', 'voters', 'votersUp'),
+    ...jsonOutputFields('mode', 'health', 'state', 'version', 'currentEpoch', 'agreeing', 'known', 'slotsCovered'),
+    ...jsonOutputFields('slotsAssigned', 'voters', 'votersUp'),
     nodes: [
       {
-        ...fields('id', 'host', 'port', 'role', 'primaryId', 'health', 'presence', 'loadingMs', 'trouble'),
-        ...fields('replicationLink', 'linkState', 'flags', 'slots', 'open', 'version'),
-        figures: fields(...REDIS_FIGURES),
+        ...jsonOutputFields('id', 'host', 'port', 'role', 'primaryId', 'health', 'presence', 'loadingMs', 'trouble'),
+        ...jsonOutputFields('replicationLink', 'linkState', 'flags', 'slots', 'open', 'version'),
+        figures: jsonOutputFields(...REDIS_FIGURES),
       },
     ],
   },
   mongo: {
-    ...fields('mode', 'health', 'name', 'version', 'term', 'primary', 'votersUp', 'voters', 'oplogWindowMs'),
+    ...jsonOutputFields('mode', 'health', 'name', 'version', 'term', 'primary', 'votersUp', 'voters', 'oplogWindowMs'),
     members: [
       {
-        ...fields('key', 'host', 'port', 'state', 'health', 'presence', 'priority', 'votes', 'hidden', 'arbiter'),
-        ...fields('syncSource', 'version'),
-        figures: fields(...MONGO_FIGURES),
+        ...jsonOutputFields(
+          'key',
+          'host',
+          'port',
+          'state',
+          'health',
+          'presence',
+          'priority',
+          'votes',
+          'hidden',
+          'arbiter',
+        ),
+        ...jsonOutputFields('syncSource', 'version'),
+        figures: jsonOutputFields(...MONGO_FIGURES),
       },
     ],
   },
-  backups: fields(
+  backups: jsonOutputFields(
     'health',
     'sets',
     'verifiedSets',
@@ -77,10 +93,10 @@ const SHAPE: JsonShape<Board> = {
     'running',
     'continuous',
   ),
-  openRuns: [fields('runId', 'runbookId', 'status', 'startedMs')],
+  openRuns: [jsonOutputFields('runId', 'runbookId', 'status', 'startedMs')],
 };
 
-interface FleetOptions extends ViewOptions {
+interface FleetOptions extends ViewCommandOptions {
   readonly all?: boolean;
   readonly watch?: boolean;
 }
@@ -98,7 +114,10 @@ export function registerFleet(program: Command): void {
       return watch ? watchBoard(session) : undefined;
     },
     read: async (session, _options, _words, preview) =>
-      boardOf(session, await readFleet(session, hasProblems, (first) => boardOf(session, first).then(preview))),
+      boardOf(
+        session,
+        await readFleet(session, isProblemListComplete, (first) => boardOf(session, first).then(preview)),
+      ),
     exitCode: ({ fleet }) => (isCriticalOrUnread(fleet) ? EXIT.critical : EXIT.done),
     lines: boardLines,
   })
@@ -107,17 +126,17 @@ export function registerFleet(program: Command): void {
 }
 
 async function boardOf(session: AppSession, fleet: FleetState) {
-  const { runs } = await stateOf(session, 'runs.watch', {});
-  const sets = await stateOf(session, 'backups.watch', { profileId: fleet.profile.id });
+  const { runs } = await awaitStreamState(session, 'runs.watch', {});
+  const sets = await awaitStreamState(session, 'backups.watch', { profileId: fleet.profile.id });
   return { ...fleetView(fleet), openRuns: openRunsOf(fleet.profile.id, Object.values(runs)), fleet, sets };
 }
 
 async function watchBoard(session: AppSession): Promise<ExitCode> {
-  let fleet = await readFleet(session, hasProblems);
+  let fleet = await readFleet(session, isProblemListComplete);
   return repeatUntilInterrupted(session, async () => {
     const board = await boardOf(session, fleet);
-    const draw = drawIn(spokenLanguage());
-    session.printer.frame(shaped(board, SHAPE as AnyShape), () => [
+    const draw = createTerminalRenderer(spokenLanguage());
+    session.printer.frame(pickJsonOutputFields(board, SHAPE as AnyJsonOutputShape), () => [
       formatLastReadTime(fleet.clock.atMs),
       ...boardLines(board, draw),
     ]);
@@ -125,7 +144,7 @@ async function watchBoard(session: AppSession): Promise<ExitCode> {
   });
 }
 
-function boardLines({ fleet, redis, mongo, sets, openRuns }: Board, draw: Draw): readonly string[] {
+function boardLines({ fleet, redis, mongo, sets, openRuns }: Board, draw: TerminalRenderer): readonly string[] {
   const { name, environment, readOnly } = fleet.profile;
   const area = (of: Area, lines: () => readonly string[]) => areaLines(fleet, of, draw, lines);
   const facts = ({ about, figures, details }: ServerFacts) => [
@@ -134,7 +153,7 @@ function boardLines({ fleet, redis, mongo, sets, openRuns }: Board, draw: Draw):
     '',
   ];
   return [
-    style('bold', printable(`${name} (${environment}${readOnly ? ', read-only' : ''})`)),
+    styleTerminalText('bold', escapeForTerminal(`${name} (${environment}${readOnly ? ', read-only' : ''})`)),
     fleetSummary(fleet).map(draw.say).join(' '),
     '',
     ...draw.section('fleet.problems', problemsInOrder(fleet.problems).flatMap(problemLines(draw))),
@@ -180,21 +199,26 @@ function openRunsOf(profileId: string, runs: readonly RunSummary[]) {
     .sort((a, b) => a.startedMs - b.startedMs);
 }
 
-function openRunLine(draw: Draw) {
+function openRunLine(draw: TerminalRenderer) {
   return ({ runId, runbookId, status, startedMs }: ReturnType<typeof openRunsOf>[number]): string =>
     draw.say(viewText(`fleet.openRun.${status}`, { runbook: runbookId, at: startedMs })) +
     draw.command(`runs ${status === 'interrupted' ? 'ways' : 'show'} ${runId}`);
 }
 
-function problemLines(draw: Draw) {
+function problemLines(draw: TerminalRenderer) {
   return ({ health, title, cause, runbook }: Problem): readonly string[] => [
     `${draw.health(health)}  ${draw.say(title)}${runbook ? draw.command(`plan ${runbook.id}`) : ''}`,
-    style('dim', `          ${draw.say(cause)}`),
+    styleTerminalText('dim', `          ${draw.say(cause)}`),
   ];
 }
 
 /** Nothing where the connection has none; the reason where it cannot be read. */
-function areaLines(fleet: FleetState, area: Area, draw: Draw, lines: () => readonly string[]): readonly string[] {
+function areaLines(
+  fleet: FleetState,
+  area: Area,
+  draw: TerminalRenderer,
+  lines: () => readonly string[],
+): readonly string[] {
   const { name, health, word } = areaView(fleet, area);
   const trouble = fleet.trouble[area];
   if (health === null) return [];

@@ -7,18 +7,18 @@ import type { Environment, Profile, Secrets } from '../../../shared/model/profil
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { appError, errorWordingWithHint } from '../../kit/app-error.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
-import { hasTerminal, readSecrets, secretsOf } from '../../terminal/passwords.ts';
-import { printable, printableText } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
+import { hasTerminal, readSecrets, profileSecretsFromEnv } from '../../terminal/passwords.ts';
+import { escapeForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
 import {
-  addCommonOptions,
+  addCommonCliOptions,
   runWithApp,
-  requireReadable,
-  stateOf,
+  requireReadableSettings,
+  awaitStreamState,
   type AppSession,
-  type CommonOptions,
+  type CommonCliOptions,
 } from '../../terminal/session.ts';
-import { table } from '../../terminal/table.ts';
+import { formatTable } from '../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import {
   addSignInOptions,
@@ -54,7 +54,7 @@ const COLOURS: Readonly<Record<Environment, string>> = {
   production: '#ef6461',
 };
 
-interface AddOptions extends CommonOptions, SignInOptions, KubernetesOptions {
+interface AddOptions extends CommonCliOptions, SignInOptions, KubernetesOptions {
   readonly environment: Environment;
   readonly backups?: string;
   readonly untested?: boolean;
@@ -67,11 +67,11 @@ export function registerConnections(program: Command): void {
     .command('connections')
     .description(t('help.connections'))
     .addHelpText('after', connectionsJson());
-  addCommonOptions(connections.command('list', { isDefault: true }))
+  addCommonCliOptions(connections.command('list', { isDefault: true }))
     .description(t('help.connections.list'))
-    .action((options: CommonOptions) => runWithApp(options, list));
+    .action((options: CommonCliOptions) => runWithApp(options, list));
   registerFind(connections);
-  const adding = addSignInOptions(addCommonOptions(connections.command('add <name> <addresses...>')))
+  const adding = addSignInOptions(addCommonCliOptions(connections.command('add <name> <addresses...>')))
     .description(t('help.connections.add'))
     .addOption(
       new Option('--environment <kind>', t('help.connections.add.environment'))
@@ -87,18 +87,18 @@ export function registerConnections(program: Command): void {
       runWithApp(options, (session) => add(session, name, addresses, options)),
     );
   addKubernetesOptions(adding);
-  addCommonOptions(connections.command('trust'))
+  addCommonCliOptions(connections.command('trust'))
     .description(t('help.connections.trust'))
     .option('--yes', t('help.connections.trust.yes'))
-    .action((options: CommonOptions & { readonly yes?: boolean }) =>
+    .action((options: CommonCliOptions & { readonly yes?: boolean }) =>
       runWithApp(options, (session) => trustStoredSignIns(session, options.yes === true)),
     );
   addRestartsCommand(connections);
 }
 
 async function list(session: AppSession): Promise<void> {
-  await requireReadable(session, 'profiles.json');
-  const { profiles } = await stateOf(session, 'profiles.watch', {});
+  await requireReadableSettings(session, 'profiles.json');
+  const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
   const rows = Object.values(profiles).map(({ profile, readOnly, fromLab }) => ({
     id: profile.id,
     name: profile.name,
@@ -114,14 +114,14 @@ async function list(session: AppSession): Promise<void> {
   session.printer.result({ connections: rows }, () =>
     rows.length === 0
       ? [t('connections.none')]
-      : table(
+      : formatTable(
           columns.map((column) => ({ title: t(`connections.${column}`).toUpperCase() })),
           rows
             .map((row) => ({
               ...row,
               redis: row.redis.map((seed) => (row.redisDatabase ? `${seed}/${row.redisDatabase}` : seed)),
             }))
-            .map((row) => columns.map((column) => printable([row[column]].flat().join(', ')))),
+            .map((row) => columns.map((column) => escapeForTerminal([row[column]].flat().join(', ')))),
         ),
   );
 }
@@ -136,10 +136,10 @@ async function add(
 ): Promise<ExitCode> {
   const { environment, backups, untested, confirm, reason, passwordFile: file } = options;
   const { app, printer, signal } = session;
-  const taken = Object.keys((await stateOf(session, 'profiles.watch', {})).profiles);
+  const taken = Object.keys((await awaitStreamState(session, 'profiles.watch', {})).profiles);
   const { freeId } = await import('../../../shared/model/profile.ts');
   const { servers, passwords, unused, bareLogin } = await resolveServerArguments(session, addresses, options);
-  if (unused.length > 0) printer.note(t('connections.unused', { options: printable(unused.join(', ')) }));
+  if (unused.length > 0) printer.note(t('connections.unused', { options: escapeForTerminal(unused.join(', ')) }));
   const named: Profile = {
     id: freeId(name, taken),
     name,
@@ -178,7 +178,11 @@ async function withSecrets(
 ): Promise<{ readonly profile: Profile; readonly secrets: Secrets }> {
   const { neededSecrets } = await import('../../fleet/profiles/profile-secrets.ts');
   const needed = neededSecrets(profile).filter((name) => name !== 'redisPassword' || hasTerminal());
-  const secrets = await readSecrets(needed, { file, given: { ...secretsOf(profile.id), ...inAddresses }, signal });
+  const secrets = await readSecrets(needed, {
+    file,
+    given: { ...profileSecretsFromEnv(profile.id), ...inAddresses },
+    signal,
+  });
   const { redis } = profile;
   const isNopass = redis?.username !== undefined && !redis.signIn && !secrets.redisPassword;
   return { profile: isNopass ? { ...profile, redis: { ...redis, asksPassword: false } } : profile, secrets };
@@ -203,6 +207,6 @@ function linesOf(test: ProfileTest): string[] {
       : error
         ? errorWordingWithHint(error)[spokenLanguage()]
         : '';
-    return `${ok ? style('green', '✓') : style('red', '✗')} ${name}  ${printableText(said)}`;
+    return `${ok ? styleTerminalText('green', '✓') : styleTerminalText('red', '✗')} ${name}  ${escapeMessageForTerminal(said)}`;
   });
 }

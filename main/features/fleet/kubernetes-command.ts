@@ -7,9 +7,9 @@ import { secretKeysIn, type FoundServers } from '../../../shared/model/places/fo
 import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import type { Profile, Tls } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
-import { printable } from '../../terminal/printable.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
-import { table } from '../../terminal/table.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
+import { formatTable } from '../../terminal/table.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { parseServerAddressArgs } from './typed-addresses.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -43,9 +43,11 @@ export function addKubernetesOptions(add: Command): void {
 }
 
 export function registerFind(connections: Command): void {
-  addPlaceOptions(addCommonOptions(connections.command('find')))
+  addPlaceOptions(addCommonCliOptions(connections.command('find')))
     .description(t('help.connections.find'))
-    .action((options: CommonOptions & KubernetesOptions) => runWithApp(options, (session) => find(session, options)));
+    .action((options: CommonCliOptions & KubernetesOptions) =>
+      runWithApp(options, (session) => find(session, options)),
+    );
 }
 
 async function find(session: AppSession, options: KubernetesOptions): Promise<void> {
@@ -53,17 +55,17 @@ async function find(session: AppSession, options: KubernetesOptions): Promise<vo
   const place = await placeOf(session, options);
   const { kubeconfig = null, context, namespace } = place;
   const found = await app.call('profiles.findInKubernetes', { place, readsSecrets: false }, { signal });
-  const where = { context: printable(context), namespace };
+  const where = { context: escapeForTerminal(context), namespace };
   const rowOf = ({ name, redis, mongo, pods, readyPods, passwords }: FoundServers): string[] =>
     [name, `${readyPods}/${pods}`, (redis ?? mongo)!.seeds[0]!, secretKeysIn(passwords).join(', ')].map((cell) =>
-      printable(cell),
+      escapeForTerminal(cell),
     );
   const titles = [t('connections.name'), t('kubernetes.ready'), t('kubernetes.address'), t('kubernetes.secret')];
   printer.result({ kubeconfig, context, namespace, found }, () =>
     found.length === 0
       ? [t('kubernetes.none', where)]
       : [
-          ...table(
+          ...formatTable(
             titles.map((title) => ({ title: title.toUpperCase() })),
             found.map(rowOf),
           ),
@@ -107,7 +109,7 @@ export async function resolveServerArguments(
     if ((redis && servers.redis) || (mongo && servers.mongo)) throw appError('bad_request', 'fleet.one-address-each');
     if (redis) servers.redis = withCa(redis);
     if (mongo) servers.mongo = withCa(mongo);
-    const keys = printable(secretKeysIn(passwords).join(', '));
+    const keys = escapeForTerminal(secretKeysIn(passwords).join(', '));
     if (keys === '') continue;
     if (useSecrets) servers.kubernetes = { ...place, passwords: { ...servers.kubernetes.passwords, ...passwords } };
     session.printer.note(t(useSecrets ? 'kubernetes.reads' : 'kubernetes.could-read', { name, keys }));

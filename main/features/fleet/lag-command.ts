@@ -4,9 +4,9 @@ import type { Command } from 'commander';
 import { lagSummary, lagView, MONGO_LAG_COLUMNS, REDIS_LAG_COLUMNS } from '../../../shared/views/lag.ts';
 import { READINESS_COLUMNS } from '../../../shared/views/redis/readiness.ts';
 import { NO_LAG } from '../../../shared/views/servers.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { hasLags, readAreas } from '../../terminal/choose-profile.ts';
-import { stateOf } from '../../terminal/session.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { areLagsMeasured, readFleetAreas } from '../../terminal/choose-profile.ts';
+import { awaitStreamState } from '../../terminal/session.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -24,7 +24,7 @@ export function registerLag(program: Command): void {
       atMs: '',
       redis: [
         {
-          ...fields('nodeId', 'host', 'port', 'primaryId'),
+          ...jsonOutputFields('nodeId', 'host', 'port', 'primaryId'),
           primary: 'host:port',
           lagMs: '',
           leastLagMs: t('json.leastLag'),
@@ -34,7 +34,7 @@ export function registerLag(program: Command): void {
       ],
       readiness: [
         {
-          ...fields('server', 'hosts'),
+          ...jsonOutputFields('server', 'hosts'),
           successor: t('json.successor'),
           standby: 'ready, unready, unknown',
           blocks: t('json.blocks'),
@@ -42,12 +42,14 @@ export function registerLag(program: Command): void {
           practisedMs: t('json.practised'),
         },
       ],
-      mongo: [{ ...fields('key', 'host', 'port', 'state', 'lagMs', 'syncSource'), noFigure: t('json.asAbove') }],
+      mongo: [
+        { ...jsonOutputFields('key', 'host', 'port', 'state', 'lagMs', 'syncSource'), noFigure: t('json.asAbove') },
+      ],
     },
     read: async (session, _options, _words, preview) => {
-      const runs = Object.values((await stateOf(session, 'runs.watch', {})).runs);
+      const runs = Object.values((await awaitStreamState(session, 'runs.watch', {})).runs);
       return lagView(
-        await readAreas(session, ['redis', 'mongo'], hasLags, (first) => preview(lagView(first, runs))),
+        await readFleetAreas(session, ['redis', 'mongo'], areLagsMeasured, (first) => preview(lagView(first, runs))),
         runs,
       );
     },

@@ -6,16 +6,16 @@ import type { RestartTarget } from '../../../shared/model/profile.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { appError } from '../../kit/app-error.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
-import { printable } from '../../terminal/printable.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
-import { table } from '../../terminal/table.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
+import { formatTable } from '../../terminal/table.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface RestartsOptions extends CommonOptions {
+interface RestartsOptions extends CommonCliOptions {
   readonly systemd?: string;
   readonly compose?: string;
   readonly pods?: true;
@@ -29,7 +29,7 @@ interface RestartsOptions extends CommonOptions {
 }
 
 export function addRestartsCommand(connections: Command): void {
-  addCommonOptions(connections.command('restarts'))
+  addCommonCliOptions(connections.command('restarts'))
     .description(t('help.restarts'))
     .addOption(new Option('--systemd <units>', t('help.restarts.systemd')).conflicts('compose'))
     .option('--compose <project>', t('help.restarts.compose'))
@@ -68,13 +68,17 @@ async function restarts(session: AppSession, options: RestartsOptions): Promise<
   session.printer.result({ id: madeFrom.id, restarts: places }, () =>
     places.length === 0
       ? [t('restarts.none')]
-      : table(
+      : formatTable(
           (['host', 'manager', 'services'] as const).map((name) => ({ title: t(`restarts.${name}`).toUpperCase() })),
           places.map((place) =>
             place.manager === 'kubernetes'
-              ? [printable(madeFrom.kubernetes?.context ?? '–'), place.manager, madeFrom.kubernetes?.namespace ?? '–']
+              ? [
+                  escapeForTerminal(madeFrom.kubernetes?.context ?? '–'),
+                  place.manager,
+                  madeFrom.kubernetes?.namespace ?? '–',
+                ]
               : [
-                  printable(place.ssh ? `${place.ssh.username}@${place.ssh.host}` : 'localhost'),
+                  escapeForTerminal(place.ssh ? `${place.ssh.username}@${place.ssh.host}` : 'localhost'),
                   place.sudo ? `${place.manager} (sudo)` : place.manager,
                   place.manager === 'systemd' ? place.units.join(', ') : place.project,
                 ],

@@ -6,9 +6,9 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
-import { printable } from '../../terminal/printable.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import { asking, canAsk } from '../../terminal/terminal.ts';
+import { withTerminalPrompt, canPromptUser } from '../../terminal/terminal.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -74,21 +74,21 @@ export async function trustStoredSignIns(session: AppSession, isAgreed: boolean)
   const parts = signInsToConfirm(profile);
   for (const part of parts) {
     const { signIn, seeds, addressMap = {}, tls } = profile[part]!;
-    const servers = printable([...seeds, ...Object.values(addressMap)].join(', '));
+    const servers = escapeForTerminal([...seeds, ...Object.values(addressMap)].join(', '));
     const source = signIn?.method === 'command' ? quoteShellCommand(signIn.argv) : JSON.stringify(signIn);
-    printer.note(t(signIn?.method === 'command' ? 'trust.runs' : 'trust.aws', { source: printable(source) }));
+    printer.note(t(signIn?.method === 'command' ? 'trust.runs' : 'trust.aws', { source: escapeForTerminal(source) }));
     printer.note(t(tls === undefined ? 'trust.sends.plain' : 'trust.sends', { servers }));
   }
-  if (parts.length > 0 && profile.ssh) printer.note(t('trust.ssh', { host: printable(profile.ssh.host) }));
+  if (parts.length > 0 && profile.ssh) printer.note(t('trust.ssh', { host: escapeForTerminal(profile.ssh.host) }));
   const plugin = await pluginOf(profile);
   if (plugin) {
-    printer.note(t('trust.runs', { source: printable(plugin.command) }));
-    printer.note(t('trust.kubernetes', { server: printable(plugin.server) }));
+    printer.note(t('trust.runs', { source: escapeForTerminal(plugin.command) }));
+    printer.note(t('trust.kubernetes', { server: escapeForTerminal(plugin.server) }));
   }
   const trusted = [...parts, ...(plugin ? ['kubernetes'] : [])];
   if (trusted.length > 0 && !isAgreed) {
-    if (!canAsk()) throw appError('bad_request', 'sign-in.needs-yes');
-    const answer = await asking(signal, (ask) => ask(t('trust.question')));
+    if (!canPromptUser()) throw appError('bad_request', 'sign-in.needs-yes');
+    const answer = await withTerminalPrompt(signal, (ask) => ask(t('trust.question')));
     if (!/^y(es)?$/i.test(answer.trim())) throw appError('cancelled', 'terminal.nothing-started');
   }
   await confirmSignIns(session, profile);

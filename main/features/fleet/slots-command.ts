@@ -15,11 +15,11 @@ import {
   slotWords,
 } from '../../../shared/views/slots.ts';
 import { viewText } from '../../../shared/views/view.ts';
-import type { Draw } from '../../terminal/draw.ts';
+import type { TerminalRenderer } from '../../terminal/draw.ts';
 import { connectProfile, readFleet } from '../../terminal/choose-profile.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { appError } from '../../kit/app-error.ts';
 import { scanKeys } from '../redis-insight/keys-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
@@ -28,7 +28,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface SlotsOptions extends ViewOptions {
+interface SlotsOptions extends ViewCommandOptions {
   readonly key?: string;
   readonly by?: SlotWeight;
 }
@@ -49,7 +49,7 @@ async function readWeights(session: AppSession, by: SlotWeight): Promise<SlotWei
   });
 }
 
-const PLACE = fields('id', 'host', 'port');
+const PLACE = jsonOutputFields('id', 'host', 'port');
 
 export function registerSlots(program: Command): void {
   addView(program, {
@@ -59,27 +59,27 @@ export function registerSlots(program: Command): void {
     json: {
       slotsCovered: t('json.served'),
       slotsAssigned: t('json.assigned'),
-      ...fields('state', 'currentEpoch'),
+      ...jsonOutputFields('state', 'currentEpoch'),
       shards: [
         {
           number: t('json.number'),
           index: t('json.fromZero'),
           slots: '',
-          ranges: [fields('from', 'to')],
+          ranges: [jsonOutputFields('from', 'to')],
           service: 'served, unserved, unknown',
           primary: PLACE,
           replicas: [PLACE],
           chained: [PLACE],
         },
       ],
-      moving: [{ slot: '', kind: 'migrating, importing', ...fields('nodeId', 'peerId') }],
+      moving: [{ slot: '', kind: 'migrating, importing', ...jsonOutputFields('nodeId', 'peerId') }],
       weights: {
         by: 'of --by',
         slots: t('json.weights'),
-        heaviest: [{ ...fields('slot', 'weight', 'tag', 'tagShare'), times: t('json.times') }],
+        heaviest: [{ ...jsonOutputFields('slot', 'weight', 'tag', 'tagShare'), times: t('json.times') }],
         scan: t('json.scan'),
       },
-      key: { name: 'of --key', ...fields('hashTag', 'slot', 'nodeId', 'host', 'port') },
+      key: { name: 'of --key', ...jsonOutputFields('hashTag', 'slot', 'nodeId', 'host', 'port') },
     },
     async read(session, { key, by }: SlotsOptions) {
       const fleet = await readFleet(session, () => true); // the slot map needs no rate
@@ -109,7 +109,11 @@ export function registerSlots(program: Command): void {
 
 type Weights = SlotWeights & { readonly by: SlotWeight };
 
-function weightLines({ by, heaviest, slots, scan }: Weights, shards: readonly Shard[], draw: Draw): readonly string[] {
+function weightLines(
+  { by, heaviest, slots, scan }: Weights,
+  shards: readonly Shard[],
+  draw: TerminalRenderer,
+): readonly string[] {
   const unread = slots.filter((weight) => weight === null).length;
   const rows = heaviest.map((slot) => ({ ...slot, by, shards }));
   return [

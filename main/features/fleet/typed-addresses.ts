@@ -6,7 +6,7 @@ import { addAbortSignal } from 'node:stream';
 import type { Profile, Secrets, Tls } from '../../../shared/model/profile.ts';
 import { appError } from '../../kit/app-error.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
-import { askSilently, hasTerminal } from '../../terminal/passwords.ts';
+import { promptWithoutEcho, hasTerminal } from '../../terminal/passwords.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -40,7 +40,7 @@ export async function parseServerAddressArgs({ app, signal }: AppSession, words:
 
 /** A terminal asks for one. A pipe gives one a line. */
 async function hiddenAddresses(signal: AbortSignal): Promise<readonly string[]> {
-  if (hasTerminal()) return [await askSilently(t('connections.address'), signal)];
+  if (hasTerminal()) return [await promptWithoutEcho(t('connections.address'), signal)];
   let text = '';
   for await (const chunk of addAbortSignal(signal, process.stdin.setEncoding('utf8'))) {
     text += chunk;

@@ -19,10 +19,10 @@ import type { Progress } from '../../../shared/model/run.ts';
 import { appError } from '../../kit/app-error.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
-import { bytes } from '../../terminal/figures.ts';
-import { printable } from '../../terminal/printable.ts';
-import { addJsonOption, runSession, type CommonOptions, type Session } from '../../terminal/session.ts';
-import { section, table } from '../../terminal/table.ts';
+import { formatCliBytes } from '../../terminal/figures.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { addJsonOption, runCliSession, type CommonCliOptions, type Session } from '../../terminal/session.ts';
+import { formatSection, formatTable } from '../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { parseWhole } from '../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -30,7 +30,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface ImagesOptions extends CommonOptions {
+interface ImagesOptions extends CommonCliOptions {
   readonly out: string;
   readonly base: string;
   readonly quality: string;
@@ -57,7 +57,7 @@ export function registerImages(program: Command): void {
     .option('--jobs <number>', t('help.jobs'))
     .addHelpText('after', `\n${t('help.more')}\n${jsonHelp()}`)
     .action((paths: readonly string[], options: ImagesOptions) =>
-      runSession(options, (session) => makeImages(session, paths, options)),
+      runCliSession(options, (session) => makeImages(session, paths, options)),
     );
 }
 
@@ -97,7 +97,7 @@ async function makeImages(session: Session, paths: readonly string[], options: I
     isMade(result) ? { ...result, markup: pictureMarkup(result, base) } : { ...result, why: result.why.en },
   );
   printer.result({ folder, markupFile, images, report }, () => [
-    ...section(t('left'), leftLines(results)),
+    ...formatSection(t('left'), leftLines(results)),
     ...(report === null ? [t('nothing')] : [...reportLines(report), ...closingLines(results, report, folder, base)]),
   ]);
   if (report === null) return EXIT.failed;
@@ -112,7 +112,7 @@ function progressLine({ done, total, perSecond, remainingMs }: Progress): string
 
 function leftLines(results: readonly ImageResult[]): readonly string[] {
   return results.flatMap((result) =>
-    isMade(result) ? [] : [`${printable(result.source)}  ${printable(result.why[spokenLanguage()])}`],
+    isMade(result) ? [] : [`${escapeForTerminal(result.source)}  ${escapeForTerminal(result.why[spokenLanguage()])}`],
   );
 }
 
@@ -122,19 +122,19 @@ function reportLines({ widest, byWidth }: SizeReport): readonly string[] {
   const sizes = (row: SizeRow): readonly string[] =>
     row.formats.map(({ sizeBytes, saving }) => {
       const change = `(${saving > 0 ? '−' : '+'}${Math.abs(Math.round(saving * 100))} %)`;
-      return sizeBytes === row.againstBytes ? bytes(sizeBytes) : `${bytes(sizeBytes)} ${change}`;
+      return sizeBytes === row.againstBytes ? formatCliBytes(sizeBytes) : `${formatCliBytes(sizeBytes)} ${change}`;
     });
   return [
-    ...section(t('widest'), [
-      ...table(
+    ...formatSection(t('widest'), [
+      ...formatTable(
         [right(t('images')), right(t('originals')), ...formats],
-        [[String(widest.images), bytes(widest.againstBytes), ...sizes(widest)]],
+        [[String(widest.images), formatCliBytes(widest.againstBytes), ...sizes(widest)]],
       ),
       ...(widest.narrowed > 0 ? [t('narrowed', { narrowed: widest.narrowed, images: widest.images })] : []),
     ]),
-    ...section(
+    ...formatSection(
       t('byWidth'),
-      table(
+      formatTable(
         [right(t('width')), right(t('images')), ...formats],
         byWidth.map((row) => [String(row.width), String(row.images), ...sizes(row)]),
       ),

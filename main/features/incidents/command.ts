@@ -10,12 +10,18 @@ import {
   type IncidentSummary,
   type Severity,
 } from '../../../shared/model/alerting/incident.ts';
-import { duration } from '../../terminal/figures.ts';
+import { formatCliDuration } from '../../terminal/figures.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
-import { printable, printableText } from '../../terminal/printable.ts';
-import { style, writeDocument } from '../../terminal/printer.ts';
-import { addCommonOptions, runWithApp, stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
-import { section, table } from '../../terminal/table.ts';
+import { escapeForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText, writeExportedDocument } from '../../terminal/printer.ts';
+import {
+  addCommonCliOptions,
+  runWithApp,
+  awaitStreamState,
+  type AppSession,
+  type CommonCliOptions,
+} from '../../terminal/session.ts';
+import { formatSection, formatTable } from '../../terminal/table.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
@@ -32,13 +38,13 @@ JSON (--json):
           timeline[]: atMs, kind, health, title, detail, by, runId
   ${t('json.others')}: {incidentId}`;
 
-interface OpenOptions extends CommonOptions {
+interface OpenOptions extends CommonCliOptions {
   readonly severity: Severity;
   readonly impact: string;
   readonly people: readonly string[];
 }
 
-interface ReportOptions extends CommonOptions {
+interface ReportOptions extends CommonCliOptions {
   readonly format: 'markdown' | 'pdf';
   readonly language: 'en' | 'ar';
   readonly out?: string;
@@ -50,7 +56,7 @@ export function registerIncident(program: Command): void {
     .description(t('help.incident'))
     .addHelpText('after', `\n${t('help.incident.more')}\n${incidentsJson()}`);
   const command = (usage: string, description: string): Command =>
-    addCommonOptions(incident.command(usage)).description(description);
+    addCommonCliOptions(incident.command(usage)).description(description);
 
   command('open <title>', t('help.incident.open'))
     .addOption(new Option('--severity <severity>', severityHelp()).choices(SEVERITIES).default('SEV2'))
@@ -59,34 +65,34 @@ export function registerIncident(program: Command): void {
     .action((title: string, options: OpenOptions & { readonly person: readonly string[] }) =>
       runWithApp(options, (session) => open(session, title, { ...options, people: options.person })),
     );
-  command('list', t('help.incident.list')).action((options: CommonOptions) =>
+  command('list', t('help.incident.list')).action((options: CommonCliOptions) =>
     runWithApp(options, async (session) => {
       const incidents = await known(session);
       session.printer.result({ incidents }, () => listLines(incidents));
     }),
   );
-  command('show <incident>', t('help.incident.show')).action((word: string, options: CommonOptions) =>
+  command('show <incident>', t('help.incident.show')).action((word: string, options: CommonCliOptions) =>
     onIncident(options, word, async (session, { id }) => {
-      const state = await stateOf(session, 'incident.watch', { incidentId: id });
+      const state = await awaitStreamState(session, 'incident.watch', { incidentId: id });
       session.printer.result(viewOf(state), () => showLines(state));
     }),
   );
   command('note <incident> <text...>', t('help.incident.note')).action(
-    (word: string, text: readonly string[], options: CommonOptions) =>
+    (word: string, text: readonly string[], options: CommonCliOptions) =>
       onIncident(options, word, async ({ app, printer, signal }, { id }) => {
         await app.call('incidents.note', { incidentId: id, text: text.join(' ') }, { signal });
         printer.result({ incidentId: id }, () => [t('written')]);
       }),
   );
   command('advance <incident> [phase]', t('help.incident.advance', { phases: INCIDENT_PHASES.join(', ') })).action(
-    (word: string, phase: string | undefined, options: CommonOptions) =>
+    (word: string, phase: string | undefined, options: CommonCliOptions) =>
       onIncident(options, word, async ({ app, printer, signal }, found) => {
         const to = phaseOf(phase, found);
         await app.call('incidents.advance', { incidentId: found.id, to }, { signal });
         printer.result({ incidentId: found.id }, () => [t('phase', { phase: phaseWord(to) })]);
       }),
   );
-  command('close <incident>', t('help.incident.close')).action((word: string, options: CommonOptions) =>
+  command('close <incident>', t('help.incident.close')).action((word: string, options: CommonCliOptions) =>
     onIncident(options, word, async ({ app, printer, signal }, { id }) => {
       await app.call('incidents.close', { incidentId: id }, { signal });
       printer.result({ incidentId: id }, () => [t('closed')]);
@@ -94,7 +100,7 @@ export function registerIncident(program: Command): void {
   );
   command('reopen <incident>', t('help.incident.reopen'))
     .requiredOption('--reason <text>', t('help.incident.reopen.reason'))
-    .action((word: string, options: CommonOptions & { readonly reason: string }) =>
+    .action((word: string, options: CommonCliOptions & { readonly reason: string }) =>
       onIncident(options, word, async ({ app, printer, signal }, { id }) => {
         await app.call('incidents.reopen', { incidentId: id, reason: options.reason }, { signal });
         printer.result({ incidentId: id }, () => [t('reopened')]);
@@ -123,13 +129,13 @@ function severityHelp(): string {
 
 async function open(session: AppSession, title: string, options: OpenOptions): Promise<void> {
   const { app, printer, signal } = session;
-  const { profiles } = await stateOf(session, 'profiles.watch', {});
+  const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
   const { profile } = chooseProfile(Object.values(profiles), options.profile);
   const { severity, impact } = options;
   const people = options.people.map(personOf);
   const order = { profileId: profile.id, title, severity, impact, people };
   const { incidentId } = await app.call('incidents.open', order, { signal });
-  printer.result({ incidentId }, () => [`${t('declared', { title })}  ${style('dim', incidentId)}`]);
+  printer.result({ incidentId }, () => [`${t('declared', { title })}  ${styleTerminalText('dim', incidentId)}`]);
 }
 
 function personOf(word: string): { readonly role: string; readonly name: string } {
@@ -139,7 +145,7 @@ function personOf(word: string): { readonly role: string; readonly name: string 
 
 /** Newest first; of one profile where one is named. */
 async function known(session: AppSession): Promise<IncidentSummary[]> {
-  const { incidents } = await stateOf(session, 'incidents.watch', {});
+  const { incidents } = await awaitStreamState(session, 'incidents.watch', {});
   const wanted = session.options.profile;
   return Object.values(incidents)
     .filter(({ profileId, profileName }) => wanted === undefined || profileId === wanted || profileName === wanted)
@@ -147,7 +153,7 @@ async function known(session: AppSession): Promise<IncidentSummary[]> {
 }
 
 function onIncident(
-  options: CommonOptions,
+  options: CommonCliOptions,
   word: string,
   work: (session: AppSession, incident: IncidentSummary) => Promise<void>,
 ): Promise<void> {
@@ -180,7 +186,7 @@ async function report({ app, printer, signal }: AppSession, incidentId: string, 
   const { content, encoding, fileName } = document;
   if (out === undefined && encoding === 'base64')
     throw appError('bad_request', 'incidents.pdf-written-file', { fileName });
-  if (out !== undefined) await writeDocument(out, document);
+  if (out !== undefined) await writeExportedDocument(out, document);
   printer.result(out === undefined ? { incidentId, content } : { incidentId, file: out }, () =>
     out === undefined ? content.split('\n') : [t('inFile', { file: out })],
   );
@@ -192,7 +198,7 @@ function phaseWord(phase: IncidentPhase): string {
 
 function listLines(incidents: readonly IncidentSummary[]): string[] {
   if (incidents.length === 0) return [t('none')];
-  return table(
+  return formatTable(
     (['id', 'severity', 'phase', 'open', 'title'] as const).map((name) => ({
       title: t(`column.${name}`),
       ...(name === 'open' && { align: 'right' as const }),
@@ -201,8 +207,8 @@ function listLines(incidents: readonly IncidentSummary[]): string[] {
       id,
       severity,
       closedMs === null ? phaseWord(phase) : t('isClosed'),
-      duration((closedMs ?? Date.now()) - declaredMs),
-      printable(title),
+      formatCliDuration((closedMs ?? Date.now()) - declaredMs),
+      escapeForTerminal(title),
     ]),
   );
 }
@@ -232,21 +238,21 @@ function showLines(state: IncidentState): string[] {
   const measured = (name: 'detected' | 'responded' | 'resolved', ms: number | null): string =>
     ms === null ? t(`${name}.not`) : t(name, { time: ms });
   return [
-    `${style('bold', printable(incident.title))}  ${incident.severity}  ${incident.closedMs === null ? phaseWord(incident.phase) : t('isClosed')}  ${style('dim', incident.id)}`,
+    `${styleTerminalText('bold', escapeForTerminal(incident.title))}  ${incident.severity}  ${incident.closedMs === null ? phaseWord(incident.phase) : t('isClosed')}  ${styleTerminalText('dim', incident.id)}`,
     [
       measured('detected', measures.detectMs),
       measured('responded', measures.respondMs),
       measured('resolved', measures.resolveMs),
     ].join(' · '),
-    ...(state.impact === '' ? [] : [printable(state.impact)]),
+    ...(state.impact === '' ? [] : [escapeForTerminal(state.impact)]),
     '',
-    ...section(
+    ...formatSection(
       t('timeline'),
       view.timeline.map(({ atMs, kind, health, title, detail, by }) => {
         const isCause = kind === 'problem' && health !== 'healthy'; // what to do about it is in the console, not in the past
-        const more = detail === null || isCause ? '' : `: ${printableText(detail)}`;
-        const who = by === null ? '' : style('dim', `  ${printable(by)}`);
-        return `${style('dim', new Date(atMs).toISOString().slice(0, 19))}  ${kind.padEnd(8)}  ${printableText(title)}${more}${who}`;
+        const more = detail === null || isCause ? '' : `: ${escapeMessageForTerminal(detail)}`;
+        const who = by === null ? '' : styleTerminalText('dim', `  ${escapeForTerminal(by)}`);
+        return `${styleTerminalText('dim', new Date(atMs).toISOString().slice(0, 19))}  ${kind.padEnd(8)}  ${escapeMessageForTerminal(title)}${more}${who}`;
       }),
     ),
   ];

@@ -5,8 +5,8 @@ import { CHAPTERS, findTasks, partsOf, type Task } from '../../../shared/manual/
 import { MANUAL_WORDS } from '../../../shared/manual/words.ts';
 import type { Language, Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { table } from '../../terminal/table.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { formatTable } from '../../terminal/table.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -21,9 +21,9 @@ export function registerManual(program: Command): void {
     json: {
       tasks: [
         {
-          ...fields('id', 'chapter', 'title', 'when', 'trouble', 'next', 'more'),
-          steps: [fields('text', 'go')],
-          commands: [fields('run', 'text')],
+          ...jsonOutputFields('id', 'chapter', 'title', 'when', 'trouble', 'next', 'more'),
+          steps: [jsonOutputFields('text', 'go')],
+          commands: [jsonOutputFields('run', 'text')],
         },
       ],
     },
@@ -38,7 +38,7 @@ export function registerManual(program: Command): void {
     lines({ tasks, isSearch }, { language }) {
       if (tasks.length === 1) return taskLines(tasks[0]!, language);
       const list = (listed: readonly Row[]) =>
-        table(
+        formatTable(
           [{ title: '' }, { title: '' }],
           listed.map(({ id, title }) => [`  ${id}`, title[language]]),
         ).slice(1);

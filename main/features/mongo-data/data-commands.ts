@@ -10,8 +10,8 @@ import {
   sampleSummary,
 } from '../../../shared/views/mongo/data.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { rankedListJsonShape, formatRankedList, fetchRankedList } from '../server-lists.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -27,7 +27,7 @@ export function registerCollections(program: Command): void {
       ...rankedListJsonShape(),
       rows: [
         {
-          ...fields('namespace', 'documents', 'dataBytes', 'meanBytes', 'indexBytes', 'indexes'),
+          ...jsonOutputFields('namespace', 'documents', 'dataBytes', 'meanBytes', 'indexBytes', 'indexes'),
           storageBytes: t('json.storage'),
           reusableBytes: t('json.reusable'),
           grown: t('json.grown'),
@@ -48,7 +48,7 @@ export function registerCollections(program: Command): void {
 }
 
 export function registerFields(program: Command): void {
-  addView<CollectionSample, ViewOptions>(program, {
+  addView<CollectionSample, ViewCommandOptions>(program, {
     name: 'fields <collection>',
     description: t('help.fields'),
     json: {
@@ -65,7 +65,7 @@ export function registerFields(program: Command): void {
         },
       ],
       leftOut: t('json.leftOut'),
-      largest: [fields('id', 'shellId', 'bytes')],
+      largest: [jsonOutputFields('id', 'shellId', 'bytes')],
       isLargestOfAll: t('json.largest'),
     },
     async read({ app, signal, ...session }, _options, [namespace = '']) {

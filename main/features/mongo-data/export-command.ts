@@ -6,8 +6,8 @@ import type { ExportFormat, ExportSummary } from '../../../shared/contract/mongo
 import { CSV_BOM } from '../../../shared/writers/csv.ts';
 import { chunksOf, exportWarnings } from '../../../shared/views/mongo/export.ts';
 import { appError } from '../../kit/app-error.ts';
-import { drawIn } from '../../terminal/draw.ts';
-import { printable } from '../../terminal/printable.ts';
+import { createTerminalRenderer } from '../../terminal/draw.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import { streamToFile, streamToStdout } from '../../terminal/stream-out.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
@@ -52,10 +52,10 @@ export async function writeDocumentExport(
   } else {
     const file = await streamToFile(out, query.format === 'csv' ? withBom(chunks) : chunks);
     printer.result({ file, ...summary }, () => [
-      t('exported', { documents: summary.documents, file: printable(file) }),
+      t('exported', { documents: summary.documents, file: escapeForTerminal(file) }),
     ]);
   }
-  for (const warning of exportWarnings(summary)) printer.note(drawIn(spokenLanguage()).say(warning));
+  for (const warning of exportWarnings(summary)) printer.note(createTerminalRenderer(spokenLanguage()).say(warning));
   if (summary.hasMore) printer.note(t('hasMore'));
 }
 

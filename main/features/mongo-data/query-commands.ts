@@ -10,12 +10,12 @@ import { tokensOf, type TokenKind } from '../../../shared/views/mongo/notation.t
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { readFromOption, type ReadFromOption } from '../../terminal/database-option.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { typedCount } from '../../terminal/parameters.ts';
-import { printable } from '../../terminal/printable.ts';
-import { style, type Style } from '../../terminal/printer.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { parseIntegerOption } from '../../terminal/parameters.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText, type TerminalStyle } from '../../terminal/printer.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { chooseExportFormat, writeDocumentExport, type DocumentExportOptions } from './export-command.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -26,7 +26,7 @@ const t = terminalWords(en, ar);
 const MAX_SKIP = 10_000_000;
 const MAX_LIMIT = 1e12;
 
-interface QueryOptions extends ViewOptions, DocumentExportOptions, ReadFromOption {
+interface QueryOptions extends ViewCommandOptions, DocumentExportOptions, ReadFromOption {
   readonly filter?: string;
   readonly sort?: string;
   readonly fields?: string;
@@ -77,19 +77,19 @@ function addQuery(program: Command, kind: 'documents' | 'aggregate', own: readon
       ],
       otherTypes: {
         passedOver: t('json.passedOver'),
-        fields: [fields('path', 'expected', 'found', 'count', 'isException')],
+        fields: [jsonOutputFields('path', 'expected', 'found', 'count', 'isException')],
         isLowerBound: '',
       },
     },
     async read(session, options, [namespace = '', pipeline = '']) {
       const { csv, jsonl, out, all, json, save } = options;
-      const skip = typedCount('--skip', options.skip, [0, MAX_SKIP]);
-      const timeLimitMs = 1000 * typedCount('--time-limit', options.timeLimit, [1, 3600]);
+      const skip = parseIntegerOption('--skip', options.skip, [0, MAX_SKIP]);
+      const timeLimitMs = 1000 * parseIntegerOption('--time-limit', options.timeLimit, [1, 3600]);
       // Without a file, stdout belongs to the one document of --json.
       const isPage = out === undefined && (json || !(csv || jsonl));
       if (isPage && (all || jsonl)) throw appError('bad_request', 'mongo.export-format');
       const isAll = all || (out !== undefined && command.getOptionValueSource('limit') === 'default');
-      const limit = isAll ? 0 : typedCount('--limit', options.limit, isPage ? [1, 1_000] : [0, MAX_LIMIT]);
+      const limit = isAll ? 0 : parseIntegerOption('--limit', options.limit, isPage ? [1, 1_000] : [0, MAX_LIMIT]);
       const format = isPage ? null : chooseExportFormat(options);
       const texts = await textsOf(session, kind, { ...options, namespace, pipeline });
       const query = { ...texts, readFrom: options.readFrom };
@@ -165,7 +165,7 @@ async function printStages({ app, printer, signal }: AppSession, query: Query): 
   if (!(error && printer.isJson))
     printer.result({ stages }, () =>
       stages.flatMap(({ text, documents }, index) => [
-        style('bold', `${index + 1}. ${printable(text)}`),
+        styleTerminalText('bold', `${index + 1}. ${escapeForTerminal(text)}`),
         ...documents.flatMap(codeLines),
         '',
       ]),
@@ -174,11 +174,15 @@ async function printStages({ app, printer, signal }: AppSession, query: Query): 
 }
 
 export function registerSavedQueries(program: Command): void {
-  addView<{ readonly queries: readonly SavedQuery[] }, ViewOptions & { readonly remove?: string }>(program, {
+  addView<{ readonly queries: readonly SavedQuery[] }, ViewCommandOptions & { readonly remove?: string }>(program, {
     name: 'saved-queries [collection]',
     description: t('help.savedQueries'),
     servers: ['mongo'],
-    json: { queries: [{ name: t('json.queryName'), ...fields('namespace', 'filter', 'sort', 'fields', 'pipeline') }] },
+    json: {
+      queries: [
+        { name: t('json.queryName'), ...jsonOutputFields('namespace', 'filter', 'sort', 'fields', 'pipeline') },
+      ],
+    },
     async read(session, { remove }, [namespace]) {
       if (remove !== undefined && namespace === undefined)
         throw appError('bad_request', 'runbook.needs-value', { id: '--remove', name: 'collection' });
@@ -192,7 +196,7 @@ export function registerSavedQueries(program: Command): void {
       queries.length === 0
         ? [t('noQueries')]
         : queries.flatMap((query) => [
-            style('bold', printable(`${query.namespace}  ${query.name || t('recent')}`)),
+            styleTerminalText('bold', escapeForTerminal(`${query.namespace}  ${query.name || t('recent')}`)),
             ...codeLines(`  ${queryText(query)}`),
           ]),
   }).option('--remove <name>', t('help.savedQueries.remove'));
@@ -200,7 +204,7 @@ export function registerSavedQueries(program: Command): void {
 
 const codeLines = (text: string): string[] => text.split('\n').map((line) => isolate(coloured(line), spokenLanguage()));
 
-const STYLES: Readonly<Record<TokenKind, Style>> = {
+const STYLES: Readonly<Record<TokenKind, TerminalStyle>> = {
   string: 'green',
   number: 'yellow',
   keyword: 'bold',
@@ -210,6 +214,8 @@ const STYLES: Readonly<Record<TokenKind, Style>> = {
 
 function coloured(line: string): string {
   return tokensOf(line)
-    .map(({ kind, text }) => (kind === null ? printable(text) : style(STYLES[kind], printable(text))))
+    .map(({ kind, text }) =>
+      kind === null ? escapeForTerminal(text) : styleTerminalText(STYLES[kind], escapeForTerminal(text)),
+    )
     .join('');
 }

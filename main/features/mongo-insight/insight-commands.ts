@@ -18,7 +18,7 @@ import {
 import { viewText } from '../../../shared/views/view.ts';
 import { rankedListJsonShape, formatRankedList, fetchRankedList } from '../server-lists.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { fields } from '../../terminal/json-shape.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -40,15 +40,24 @@ export function registerQueries(program: Command): void {
       leastSlowMs: '',
       rows: [
         {
-          ...fields('namespace', 'operation', 'shape', 'count', 'totalMs', 'meanMs', 'worstMs', 'examined'),
-          ...fields('running', 'returned', 'sortsInMemory', 'plans', 'applications', 'servers', 'lastMs', 'indexNow'),
+          ...jsonOutputFields('namespace', 'operation', 'shape', 'count', 'totalMs', 'meanMs', 'worstMs', 'examined'),
+          ...jsonOutputFields(
+            'running',
+            'returned',
+            'sortsInMemory',
+            'plans',
+            'applications',
+            'servers',
+            'lastMs',
+            'indexNow',
+          ),
           index: {
             keys: '',
             collation: '',
             replaces: '',
             why: 'scan, sort',
             matching: t('json.matching'),
-            ...fields('bytes', 'indexes'),
+            ...jsonOutputFields('bytes', 'indexes'),
           },
         },
       ],
@@ -75,7 +84,17 @@ export function registerOperations(program: Command): void {
       rows: [
         {
           opid: t('json.opid'),
-          ...fields('server', 'isPrimary', 'kind', 'namespace', 'shape', 'runningMs', 'plan', 'application', 'client'),
+          ...jsonOutputFields(
+            'server',
+            'isPrimary',
+            'kind',
+            'namespace',
+            'shape',
+            'runningMs',
+            'plan',
+            'application',
+            'client',
+          ),
           isWaiting: t('json.waiting'),
           reason: t('json.reason'),
         },
@@ -97,7 +116,7 @@ export function registerPools(program: Command): void {
     description: t('help.pools'),
     json: {
       ...rankedListJsonShape(),
-      rows: [fields('application', 'driver', 'server', 'hosts', 'connections', 'pooled', 'active')],
+      rows: [jsonOutputFields('application', 'driver', 'server', 'hosts', 'connections', 'pooled', 'active')],
     },
     read: (session) => fetchRankedList(session, 'mongo.pools'),
     lines: (list, draw) => [
@@ -118,7 +137,7 @@ export function registerIndexes(program: Command): void {
       leftOut: t('json.leftOut'),
       rows: [
         {
-          ...fields('namespace', 'name', 'keys', 'kinds', 'ttlSeconds', 'sizeBytes'),
+          ...jsonOutputFields('namespace', 'name', 'keys', 'kinds', 'ttlSeconds', 'sizeBytes'),
           uses: t('json.uses'),
           sinceMs: t('json.usesSince'),
           finding: 'missing, differs, expires-nothing, expiry-stopped, redundant, unused',
@@ -142,7 +161,7 @@ export function registerElections(program: Command): void {
       ...rankedListJsonShape(),
       rows: [
         {
-          ...fields('atMs', 'server'),
+          ...jsonOutputFields('atMs', 'server'),
           kind: 'elected, stepped-down, rollback, too-stale, started, copied, copy-failed',
           reason: '',
         },

@@ -11,8 +11,8 @@ import {
   type PoolSize,
 } from '../../../shared/views/mongo/pool-settings.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -23,7 +23,16 @@ export function registerExplain(program: Command): void {
   addView<ExplainedQuery>(program, {
     name: 'explain <collection> <query>',
     description: t('help.explain'),
-    json: fields('atMs', 'plan', 'sortsInMemory', 'untried', 'keysRead', 'documentsRead', 'returned', 'tookMs'),
+    json: jsonOutputFields(
+      'atMs',
+      'plan',
+      'sortsInMemory',
+      'untried',
+      'keysRead',
+      'documentsRead',
+      'returned',
+      'tookMs',
+    ),
     async read(session, _options, [namespace = '', shape = '']) {
       const { app, signal } = session;
       const { profile } = await connectProfile(session);
@@ -33,7 +42,7 @@ export function registerExplain(program: Command): void {
   });
 }
 
-interface PoolOptions extends ViewOptions {
+interface PoolOptions extends ViewCommandOptions {
   readonly driver: Driver;
   readonly load: PoolSize;
 }

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import { USER_COLUMNS, usersSummary } from '../../../shared/views/mongo/users.ts';
-import { fields } from '../../terminal/json-shape.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { rankedListJsonShape, formatRankedList, fetchRankedList } from '../server-lists.ts';
@@ -22,7 +22,7 @@ export function registerUsers(program: Command): void {
       reachesFar: t('json.reachesFar'),
       rows: [
         {
-          ...fields('id', 'name', 'database', 'roles', 'connections', 'applications'),
+          ...jsonOutputFields('id', 'name', 'database', 'roles', 'connections', 'applications'),
           powers: [
             {
               kind: 'everything, users, cluster, write, manage, read, backup, watch',

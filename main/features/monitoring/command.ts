@@ -6,14 +6,20 @@ import type { Command } from 'commander';
 import { appError } from '../../kit/app-error.ts';
 import { findProfile, readFleet } from '../../terminal/choose-profile.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
-import { addCommonOptions, runWithApp, stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
+import {
+  addCommonCliOptions,
+  runWithApp,
+  awaitStreamState,
+  type AppSession,
+  type CommonCliOptions,
+} from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface MonitoringOptions extends CommonOptions {
+interface MonitoringOptions extends CommonCliOptions {
   readonly metrics: string;
   readonly alertmanager: string;
   readonly replace?: boolean;
@@ -26,7 +32,7 @@ JSON (--json):
 --compare: rules[]: alert, state (same, differs, missing); servers[]: server, isScraped. ${t('json.exit')}`;
 
 export function registerMonitoring(program: Command): void {
-  addCommonOptions(program.command('monitoring'))
+  addCommonCliOptions(program.command('monitoring'))
     .argument('[folder]', t('help.folder'))
     .description(t('help'))
     .option('--metrics <address>', t('help.metrics'), '127.0.0.1:9713')
@@ -39,12 +45,12 @@ export function registerMonitoring(program: Command): void {
         if (options.compare !== undefined) return compare(session, options.compare);
         if (given === undefined) throw appError('bad_request', 'monitoring.where');
         const folder = resolve(given);
-        const { settings, channels } = await stateOf(session, 'notifications.watch', {});
+        const { settings, channels } = await awaitStreamState(session, 'notifications.watch', {});
         const hasSecret = channels['webhook']?.hasSecret === true;
         const { paths } = await session.app.call('app.info', {});
         const { writeMonitoringFiles } = await import('./write-files.ts');
         const { parseScrapeTarget } = await import('./files.ts');
-        const rows = Object.values((await stateOf(session, 'profiles.watch', {})).profiles);
+        const rows = Object.values((await awaitStreamState(session, 'profiles.watch', {})).profiles);
         const profiles = rows.filter(({ fromLab }) => !fromLab).map(({ profile }) => profile);
         const about = { settings, hasSecret, dataFolder: paths.data, profiles };
         const { files, checks } = await writeMonitoringFiles(folder, { ...options, ...about });

@@ -12,33 +12,45 @@ import {
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
-import { fields, shaped, shapeHelp, type AnyShape } from '../../terminal/json-shape.ts';
-import { printable } from '../../terminal/printable.ts';
-import { addCommonOptions, type AppSession } from '../../terminal/session.ts';
-import { section, table } from '../../terminal/table.ts';
-import { languageOption, runSpeaking, type ViewOptions } from '../../terminal/view-command.ts';
+import {
+  jsonOutputFields,
+  pickJsonOutputFields,
+  jsonOutputHelp,
+  type AnyJsonOutputShape,
+} from '../../terminal/json-shape.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { addCommonCliOptions, type AppSession } from '../../terminal/session.ts';
+import { formatSection, formatTable } from '../../terminal/table.ts';
+import { languageOption, runCommandInLanguage, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface ProvisionOptions extends ViewOptions {
+interface ProvisionOptions extends ViewCommandOptions {
   readonly answers?: string;
   readonly replace?: boolean;
   readonly check?: boolean;
   readonly all?: boolean;
 }
 
-const checksShape = (): AnyShape => [{ file: '', program: '', state: 'accepted, refused, unchecked', said: '' }];
+const checksShape = (): AnyJsonOutputShape => [
+  { file: '', program: '', state: 'accepted, refused, unchecked', said: '' },
+];
 const SHAPES = {
-  answers: (): AnyShape => ({ answers: fields(...Object.keys(USUAL_ANSWERS)) }),
-  write: (): AnyShape => ({ folder: '', files: '', checks: checksShape() }),
-  check: (): AnyShape => ({ checks: checksShape() }),
-  compare: (): AnyShape => {
-    const remedy = fields('runbookId', 'parameters', 'byHand');
-    const line = { ...fields('setting', 'wanted', 'running'), state: 'same, differs, unknown', why: '', remedy };
-    return { atMs: '', servers: [{ ...fields('kind', 'server', 'file'), lines: [line] }] };
+  answers: (): AnyJsonOutputShape => ({ answers: jsonOutputFields(...Object.keys(USUAL_ANSWERS)) }),
+  write: (): AnyJsonOutputShape => ({ folder: '', files: '', checks: checksShape() }),
+  check: (): AnyJsonOutputShape => ({ checks: checksShape() }),
+  compare: (): AnyJsonOutputShape => {
+    const remedy = jsonOutputFields('runbookId', 'parameters', 'byHand');
+    const line = {
+      ...jsonOutputFields('setting', 'wanted', 'running'),
+      state: 'same, differs, unknown',
+      why: '',
+      remedy,
+    };
+    return { atMs: '', servers: [{ ...jsonOutputFields('kind', 'server', 'file'), lines: [line] }] };
   },
 };
 
@@ -48,15 +60,15 @@ export function registerProvision(program: Command): void {
     .description(t('help'))
     .addHelpText('after', `\n${t('help.more')}`);
   const command = (name: keyof typeof SHAPES, words = ''): Command =>
-    addCommonOptions(provision.command(`${name} ${words}[answers...]`))
+    addCommonCliOptions(provision.command(`${name} ${words}[answers...]`))
       .description(t(`help.${name}`))
       .addOption(languageOption())
       .option('--answers <file>', t('help.file'))
       .addHelpText('after', `\n${t('help.more')}`)
-      .addHelpText('after', shapeHelp(SHAPES[name]()));
+      .addHelpText('after', jsonOutputHelp(SHAPES[name]()));
 
   command('answers').action((words: string[], options: ProvisionOptions) =>
-    runSpeaking(options, async (session) => {
+    runCommandInLanguage(options, async (session) => {
       const { answers } = await wantedOf(session, words, options);
       const [{ requireProvisioningAnswers }, { provisioningAnswersFile }] = await Promise.all([
         import('./answers.ts'),
@@ -70,19 +82,19 @@ export function registerProvision(program: Command): void {
     .option('--replace', t('help.replace'))
     .option('--check', t('help.thenCheck'))
     .action((folder: string, words: string[], options: ProvisionOptions) =>
-      runSpeaking(options, (session) => write(session, resolve(folder), words, options)),
+      runCommandInLanguage(options, (session) => write(session, resolve(folder), words, options)),
     );
   command('check').action((words: string[], options: ProvisionOptions) =>
-    runSpeaking(options, async (session) => {
+    runCommandInLanguage(options, async (session) => {
       const checks = await check(session, await wantedOf(session, words, options));
-      session.printer.result(shaped({ checks }, SHAPES.check()), () => checkLines(checks));
+      session.printer.result(pickJsonOutputFields({ checks }, SHAPES.check()), () => checkLines(checks));
       return exitOf(checks);
     }),
   );
   command('compare')
     .option('--all', t('help.all'))
     .action((words: string[], options: ProvisionOptions) =>
-      runSpeaking(options, (session) => compare(session, words, options)),
+      runCommandInLanguage(options, (session) => compare(session, words, options)),
     );
 }
 
@@ -92,7 +104,7 @@ async function wantedOf(session: AppSession, words: readonly string[], options: 
   if (options.profile === undefined) return { answers: typed, profileId: null };
   const profileId = (await connectProfile(session)).profile.id;
   const { answers, notes } = await session.app.call('provision.answers', { profileId }, { signal: session.signal });
-  for (const note of notes) session.printer.note(printable(note[spokenLanguage()]));
+  for (const note of notes) session.printer.note(escapeForTerminal(note[spokenLanguage()]));
   return { answers: { ...answers, ...typed }, profileId };
 }
 
@@ -107,7 +119,7 @@ async function write(session: AppSession, folder: string, words: readonly string
   await writeProvisioningFiles(folder, kit.files, { replace: options.replace === true });
   const files = kit.files.map(({ path }) => path);
   const checks = options.check ? await check(session, wanted) : [];
-  session.printer.result(shaped({ folder, files, checks }, SHAPES.write()), () => [
+  session.printer.result(pickJsonOutputFields({ folder, files, checks }, SHAPES.write()), () => [
     ...(options.check ? checkLines(checks) : files.map((file) => `  ${file}`)),
     t('written', { folder, files: files.length }),
   ]);
@@ -128,10 +140,10 @@ function checkLines(checks: readonly KitCheck[]): readonly string[] {
   const columns = (['state', 'file', 'program', 'said'] as const).map((name) => ({ title: t(`column.${name}`) }));
   const rows = checks.map(({ state, file, program, said }) => [
     ...[t(`state.${state}`), file, program],
-    printable(said[spokenLanguage()].replaceAll('\n', ' ')),
+    escapeForTerminal(said[spokenLanguage()].replaceAll('\n', ' ')),
   ]);
   const counts = { accepted: count('accepted'), refused: count('refused'), unchecked: count('unchecked') };
-  return [...table(columns, rows), t('checked', counts)];
+  return [...formatTable(columns, rows), t('checked', counts)];
 }
 
 async function compare(session: AppSession, words: readonly string[], options: ProvisionOptions): Promise<ExitCode> {
@@ -139,7 +151,7 @@ async function compare(session: AppSession, words: readonly string[], options: P
   const profileId = (await connectProfile(session)).profile.id;
   const found = await session.app.call('provision.compare', { profileId, answers }, { signal: session.signal });
   const counts = countLines(found.servers);
-  session.printer.result(shaped(found, SHAPES.compare()), () => [
+  session.printer.result(pickJsonOutputFields(found, SHAPES.compare()), () => [
     ...found.servers.flatMap((server) => serverLines(server, profileId, options.all === true)),
     t('compared', counts),
   ]);
@@ -167,12 +179,12 @@ function serverLines(
     .filter(({ state }) => all || state !== 'same')
     .map((line) =>
       [t(`state.${line.state}`), line.setting, line.wanted || '–', line.running ?? '?', nextOf(line)].map(
-        (cell, column) => printable(cell === '' && column === 3 ? '–' : cell),
+        (cell, column) => escapeForTerminal(cell === '' && column === 3 ? '–' : cell),
       ),
     );
   const columns = (['state', 'setting', 'wanted', 'running', 'next'] as const).map((name) => ({
     title: t(`column.${name}`),
   }));
-  const title = [kind === 'limits' ? t('limits') : kind, printable(server), `(${file})`];
-  return section(title.filter(Boolean).join(' '), table(columns, rows));
+  const title = [kind === 'limits' ? t('limits') : kind, escapeForTerminal(server), `(${file})`];
+  return formatSection(title.filter(Boolean).join(' '), formatTable(columns, rows));
 }

@@ -5,16 +5,16 @@ import { RECORDED, RECORDED_FIGURES, type RecordedFigure } from '../../../shared
 import { EVENT_COLUMNS, figureColumns, historyView } from '../../../shared/views/history.ts';
 import { appError } from '../../kit/app-error.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
-import { lengthOf } from '../../terminal/figures.ts';
+import { parseDurationOption } from '../../terminal/figures.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface HistoryOptions extends ViewOptions {
+interface HistoryOptions extends ViewCommandOptions {
   readonly last: string;
   readonly figure?: RecordedFigure;
 }
@@ -27,9 +27,9 @@ export function registerHistory(program: Command): void {
     description: t('help.history'),
     help: t('help.history.more'),
     json: {
-      ...fields('fromMs', 'toMs', 'figure', 'stepMs'),
-      servers: [{ ...fields('id', 'server', 'lowest', 'mean', 'highest', 'atMs', 'values') }],
-      events: [{ ...fields('atMs', 'health', 'event'), untilMs: t('json.until') }],
+      ...jsonOutputFields('fromMs', 'toMs', 'figure', 'stepMs'),
+      servers: [{ ...jsonOutputFields('id', 'server', 'lowest', 'mean', 'highest', 'atMs', 'values') }],
+      events: [{ ...jsonOutputFields('atMs', 'health', 'event'), untilMs: t('json.until') }],
     },
     async read(session, { last, figure }: HistoryOptions) {
       if (figure !== undefined && !(figure in RECORDED))
@@ -37,7 +37,7 @@ export function registerHistory(program: Command): void {
       const { app } = session;
       const { profile } = await findProfile(session);
       const toMs = Date.now();
-      const span = { profileId: profile.id, fromMs: toMs - lengthOf(last), toMs };
+      const span = { profileId: profile.id, fromMs: toMs - parseDurationOption(last), toMs };
       const events = await app.call('recorder.events', span);
       if (figure === undefined) return historyView(span, events);
       return historyView(span, events, figure, await app.call('recorder.lines', { ...span, figure, points: POINTS }));

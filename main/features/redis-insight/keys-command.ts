@@ -20,14 +20,14 @@ import { viewText } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import {
-  chosenDatabase,
+  parseDatabaseOption,
   databaseOption,
   readFromOption,
   type DatabaseOption,
   type ReadFromOption,
 } from '../../terminal/database-option.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { AppError } from '../../../shared/errors.ts';
 import type { AppSession } from '../../terminal/session.ts';
@@ -37,7 +37,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface KeysOptions extends ViewOptions, DatabaseOption {
+interface KeysOptions extends ViewCommandOptions, DatabaseOption {
   readonly share: string;
   readonly families: string;
 }
@@ -52,34 +52,39 @@ export function registerKeys(program: Command): void {
     help: t('help.keys.more'),
     json: {
       status: 'done, stopped',
-      databases: [fields('database', 'keys')],
-      ...fields('database', 'startedMs', 'endedMs', 'seen', 'total'),
+      databases: [jsonOutputFields('database', 'keys')],
+      ...jsonOutputFields('database', 'startedMs', 'endedMs', 'seen', 'total'),
       share: t('json.keyShare'),
       bytes: estimateShape(),
       withoutExpiry: estimateShape(),
       use: t('json.use'),
       families: [
         {
-          ...fields('pattern', 'seen', 'types'),
+          ...jsonOutputFields('pattern', 'seen', 'types'),
           keys: estimateShape(),
           bytes: estimateShape(),
           withoutExpiry: estimateShape(),
           expiries: `${t('json.expiries')} ${SPAN_NAMES.join(', ')}, later`,
         },
       ],
-      largest: [{ key: keyShape(), ...fields('type', 'bytes', 'isExact', 'ttlMs', 'server') }],
+      largest: [{ key: keyShape(), ...jsonOutputFields('type', 'bytes', 'isExact', 'ttlMs', 'server') }],
       hottest: [
         {
           key: keyShape(),
           frequency: t('json.frequency'),
           idleMs: t('json.idle'),
-          ...fields('type', 'bytes', 'ttlMs', 'server'),
+          ...jsonOutputFields('type', 'bytes', 'ttlMs', 'server'),
         },
       ],
-      shards: [{ ...fields('server', 'role', 'status', 'seen', 'total'), error: fields('code', 'message', 'hint') }],
+      shards: [
+        {
+          ...jsonOutputFields('server', 'role', 'status', 'seen', 'total'),
+          error: jsonOutputFields('code', 'message', 'hint'),
+        },
+      ],
     },
     read: async (session, options: KeysOptions) =>
-      keysView(await scanKeys(session, shareOf(options.share), chosenDatabase(options))),
+      keysView(await scanKeys(session, shareOf(options.share), parseDatabaseOption(options))),
     lines: (view, draw) => {
       const failed = view.shards.filter(({ status }) => status === 'failed');
       const used = usedKeys(view);
@@ -110,7 +115,7 @@ function shareOf(percent: string): number {
   throw appError('bad_request', 'redis.share-of-keys', { percent });
 }
 
-interface KeyOptions extends ViewOptions, DatabaseOption, ReadFromOption {
+interface KeyOptions extends ViewCommandOptions, DatabaseOption, ReadFromOption {
   readonly match?: string;
   readonly base64?: true;
   readonly from?: string;
@@ -122,15 +127,15 @@ export function registerKey(program: Command): void {
     description: t('help.key'),
     json: {
       key: keyShape(),
-      ...fields('database', 'pattern', 'slot', 'server', 'type', 'encoding', 'ttlMs', 'bytes', 'length'),
+      ...jsonOutputFields('database', 'pattern', 'slot', 'server', 'type', 'encoding', 'ttlMs', 'bytes', 'length'),
       name: '',
       version: t('json.version'),
-      elements: [fields('name', 'element', 'value', 'isCut')],
+      elements: [jsonOutputFields('name', 'element', 'value', 'isCut')],
       next: 'for --from',
       hidden: t('json.hidden'),
     },
     async read(session, { base64, from = '', match, readFrom, ...options }, [name = '']) {
-      const wanted = chosenDatabase(options);
+      const wanted = parseDatabaseOption(options);
       const { profile } = await connectProfile(session);
       const key = base64 ? name : Buffer.from(name).toString('base64');
       const { app, signal } = session;

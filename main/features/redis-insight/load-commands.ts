@@ -8,10 +8,10 @@ import {
   TROUBLE_COLUMNS,
   unwatchedIn,
 } from '../../../shared/views/redis/load.ts';
-import { chosenDatabase, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
-import { fields } from '../../terminal/json-shape.ts';
+import { parseDatabaseOption, databaseOption, type DatabaseOption } from '../../terminal/database-option.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { rankedListJsonShape, formatRankedList, fetchRankedList } from '../server-lists.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
 import type { TypedAnswer } from '../../../shared/contract/redis/insight.ts';
@@ -27,7 +27,10 @@ export function registerSlowLog(program: Command): void {
   addView(program, {
     name: 'slowlog',
     description: t('help.slowlog'),
-    json: { ...rankedListJsonShape(), rows: [fields('server', 'atMs', 'tookMs', 'command', 'client', 'clientName')] },
+    json: {
+      ...rankedListJsonShape(),
+      rows: [jsonOutputFields('server', 'atMs', 'tookMs', 'command', 'client', 'clientName')],
+    },
     read: (session) => fetchRankedList(session, 'redis.slowLog'),
     lines: (list, draw) =>
       formatRankedList(list, { title: 'load.slowLog', columns: COMMAND_LAST, none: 'load.noSlow' }, draw),
@@ -43,9 +46,9 @@ export function registerClients(program: Command): void {
       rows: [
         {
           id: t('json.client'),
-          ...fields('nodeId', 'server', 'address', 'name', 'user'),
+          ...jsonOutputFields('nodeId', 'server', 'address', 'name', 'user'),
           kind: 'client, subscriber, replica, primary, monitor, marsad',
-          ...fields('command', 'ageMs', 'idleMs', 'bytes', 'waitingBytes', 'isBlocked'),
+          ...jsonOutputFields('command', 'ageMs', 'idleMs', 'bytes', 'waitingBytes', 'isBlocked'),
         },
       ],
     },
@@ -63,13 +66,15 @@ export function registerCommands(program: Command): void {
       ...rankedListJsonShape(),
       rows: [
         {
-          ...fields('command', 'calls', 'totalMs', 'meanMs', 'p99Ms'),
+          ...jsonOutputFields('command', 'calls', 'totalMs', 'meanMs', 'p99Ms'),
           sender: 'applications, both, tools',
           share: t('json.timeShare'),
-          ...fields('failed', 'rejected'),
+          ...jsonOutputFields('failed', 'rejected'),
         },
       ],
-      troubles: [{ kind: 'error, latency', ...fields('name', 'server', 'nodes', 'count', 'worstMs', 'lastMs') }],
+      troubles: [
+        { kind: 'error, latency', ...jsonOutputFields('name', 'server', 'nodes', 'count', 'worstMs', 'lastMs') },
+      ],
       unwatched: t('json.unwatched'),
     },
     read: (session) => fetchRankedList(session, 'redis.commands'),
@@ -85,7 +90,7 @@ export function registerCommands(program: Command): void {
 
 // `marsad redis-command`: one reading command to one Redis node, without another login.
 
-interface AskOptions extends ViewOptions, DatabaseOption {
+interface AskOptions extends ViewCommandOptions, DatabaseOption {
   readonly node?: string;
 }
 
@@ -97,7 +102,7 @@ export function registerAsk(program: Command): void {
     help: t('help.ask.more'),
     json: { server: '', database: '', tookMs: '', text: t('json.reply'), isCut: '' },
     async read(session, { node = '', ...options }, [command = '']) {
-      const database = chosenDatabase(options);
+      const database = parseDatabaseOption(options);
       if (/^\s*select\s/i.test(command)) session.printer.note(t('ask.select'));
       const { app, signal } = session;
       const { profile } = await connectProfile(session);

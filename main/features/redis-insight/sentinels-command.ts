@@ -8,7 +8,7 @@ import {
   sentinelsView,
 } from '../../../shared/views/redis/sentinels.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { fields } from '../../terminal/json-shape.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -31,9 +31,9 @@ export function registerSentinels(program: Command): void {
         {
           server: '',
           state: t('json.state'),
-          ...fields('trouble', 'version', 'primary', 'flags', 'failoverState', 'hasQuorum', 'quorum'),
-          ...fields('sentinels', 'sentinelsDown', 'replicas', 'epoch'),
-          ...fields('downAfterMs', 'failoverTimeoutMs', 'parallelSyncs'),
+          ...jsonOutputFields('trouble', 'version', 'primary', 'flags', 'failoverState', 'hasQuorum', 'quorum'),
+          ...jsonOutputFields('sentinels', 'sentinelsDown', 'replicas', 'epoch'),
+          ...jsonOutputFields('downAfterMs', 'failoverTimeoutMs', 'parallelSyncs'),
         },
       ],
       replicas: [
@@ -41,7 +41,7 @@ export function registerSentinels(program: Command): void {
           server: '',
           place: t('json.place'),
           obstacle: t('json.obstacle'),
-          ...fields('priority', 'offset', 'runId', 'chosenBy'),
+          ...jsonOutputFields('priority', 'offset', 'runId', 'chosenBy'),
         },
       ],
     },

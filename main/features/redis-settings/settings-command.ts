@@ -14,15 +14,15 @@ import {
   usersSummary,
 } from '../../../shared/views/redis/settings.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface SettingsOptions extends ViewOptions {
+interface SettingsOptions extends ViewCommandOptions {
   readonly all?: true;
 }
 
@@ -31,7 +31,7 @@ interface SettingsView {
   readonly users: UserList;
 }
 
-const UNREAD = [{ server: '', error: fields('code', 'message', 'hint') }] as const;
+const UNREAD = [{ server: '', error: jsonOutputFields('code', 'message', 'hint') }] as const;
 
 export function registerSettings(program: Command): void {
   addView<SettingsView, SettingsOptions>(program, {
@@ -41,7 +41,7 @@ export function registerSettings(program: Command): void {
     help: t('help.settings.more'),
     json: {
       settings: {
-        ...fields('atMs', 'nodes'),
+        ...jsonOutputFields('atMs', 'nodes'),
         unread: UNREAD,
         rows: [
           {
@@ -62,13 +62,13 @@ export function registerSettings(program: Command): void {
         unknownFiles: [{ server: '', why: 'none, elsewhere, unreadable' }],
       },
       users: {
-        ...fields('atMs', 'nodes'),
+        ...jsonOutputFields('atMs', 'nodes'),
         refused: t('json.refused'),
         unread: UNREAD,
         rows: [
           {
             name: '',
-            versions: [{ ...fields('servers', 'isOn', 'rules'), passwords: t('json.passwords') }],
+            versions: [{ ...jsonOutputFields('servers', 'isOn', 'rules'), passwords: t('json.passwords') }],
             missingOn: '',
             usedBy: 'replication, marsad',
           },

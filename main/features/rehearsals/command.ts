@@ -4,18 +4,18 @@ import type { Command } from 'commander';
 import type { RehearsalState } from '../../../shared/model/rehearsal.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { requireAll } from '../../terminal/confirm-target.ts';
+import { requireNoMissingArguments } from '../../terminal/confirm-target.ts';
 import { EXIT, exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
-import { bytes, count, duration } from '../../terminal/figures.ts';
+import { formatCliBytes, formatCliCount, formatCliDuration } from '../../terminal/figures.ts';
 import { requireRunbookById } from '../runs/known-run.ts';
-import { missingParameters, parseParameters } from '../../terminal/parameters.ts';
-import { printableText } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
-import { section } from '../../terminal/table.ts';
+import { missingParameters, parseKeyValueArguments } from '../../terminal/parameters.ts';
+import { escapeMessageForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
+import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
+import { formatSection } from '../../terminal/table.ts';
 import { sayServer } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
-import { errorLines, runbookWords, spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { errorLines, runbookTranslator, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -27,12 +27,12 @@ JSON (--json):
   phases[]: id, status, tookMs    differences[]: kind, stepId, target[], lab[]
   measures[]: name, label, value, unit`;
 
-interface RehearseOptions extends CommonOptions {
+interface RehearseOptions extends CommonCliOptions {
   readonly largest?: boolean;
 }
 
 export function registerRehearse(program: Command): void {
-  addCommonOptions(program.command('rehearse <runbook> [parameters...]'))
+  addCommonCliOptions(program.command('rehearse <runbook> [parameters...]'))
     .description(t('help.rehearse'))
     .option('--largest', t('help.rehearse.largest'))
     .addHelpText('after', `\n${t('help.rehearse.more')}\n${rehearseJson()}`)
@@ -40,8 +40,8 @@ export function registerRehearse(program: Command): void {
       runWithApp(options, async (session) => {
         const { app, printer, signal } = session;
         const runbook = await requireRunbookById(session, runbookId);
-        const parameters = parseParameters(words, runbook);
-        requireAll(runbookId, missingParameters(parameters, runbook));
+        const parameters = parseKeyValueArguments(words, runbook);
+        requireNoMissingArguments(runbookId, missingParameters(parameters, runbook));
         const { profile } = await connectProfile(session);
         const order = { profileId: profile.id, runbookId, parameters, largest: options.largest === true };
         const { rehearsalId } = await app.call('rehearsals.start', order, { signal });
@@ -79,7 +79,7 @@ function followRehearsal({ app, printer, signal }: AppSession, rehearsalId: stri
             if (endedMs === null || startedMs === null || reported.has(id)) continue;
             reported.add(id);
             printer.note(
-              `${id.padEnd(8)}  ${t(`phase.${status}`)}  ${style('dim', duration(endedMs - startedMs), process.stderr)}`,
+              `${id.padEnd(8)}  ${t(`phase.${status}`)}  ${styleTerminalText('dim', formatCliDuration(endedMs - startedMs), process.stderr)}`,
             );
           }
           if (state.rehearsal.status === 'running') return;
@@ -98,7 +98,7 @@ function followRehearsal({ app, printer, signal }: AppSession, rehearsalId: stri
 type RehearsalView = ReturnType<typeof rehearsalView>;
 
 function rehearsalView({ rehearsal, phases, differences, notes, measures }: RehearsalState, { texts }: RunbookInfo) {
-  const say = runbookWords(texts);
+  const say = runbookTranslator(texts);
   const { runStartedMs, runEndedMs } = rehearsal;
   return {
     runbookId: rehearsal.runbookId,
@@ -124,14 +124,14 @@ function rehearsalView({ rehearsal, phases, differences, notes, measures }: Rehe
 }
 
 function rehearsalLines(view: RehearsalView): string[] {
-  const words = { ms: duration, bytes, count } as const;
+  const words = { ms: formatCliDuration, bytes: formatCliBytes, count: formatCliCount } as const;
   const result = view.status === 'done' ? view.result : view.status;
   const took = view.tookMs === null ? '' : t('took', { time: view.tookMs });
   return [
-    `${style(result === 'done' ? 'green' : 'red', t('onLab'))}: ${result === null ? t('blocked') : t(`result.${result}`)}${took}`,
+    `${styleTerminalText(result === 'done' ? 'green' : 'red', t('onLab'))}: ${result === null ? t('blocked') : t(`result.${result}`)}${took}`,
     ...(view.error === null ? [] : errorLines(view.error)),
     ...(view.status === 'done' && view.differences.length === 0 ? [t('same')] : []),
-    ...section(
+    ...formatSection(
       t('differences'),
       view.differences.flatMap(({ kind, stepId, target, lab }) => [
         `${kind}${stepId === null ? '' : ` ${stepId}`}`,
@@ -139,10 +139,10 @@ function rehearsalLines(view: RehearsalView): string[] {
         ...lab.map((line) => t('inLab', { line })),
       ]),
     ),
-    ...section(
+    ...formatSection(
       t('measured'),
-      view.measures.map(({ label, value, unit }) => `${printableText(label)}: ${words[unit](value)}`),
+      view.measures.map(({ label, value, unit }) => `${escapeMessageForTerminal(label)}: ${words[unit](value)}`),
     ),
-    ...section(t('lab'), view.notes.map(printableText)),
+    ...formatSection(t('lab'), view.notes.map(escapeMessageForTerminal)),
   ];
 }

@@ -5,23 +5,23 @@ import { Option, type Command } from 'commander';
 import type { Language } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { writeDocument } from '../../terminal/printer.ts';
-import { addCommonOptions, runWithApp, type CommonOptions } from '../../terminal/session.ts';
+import { writeExportedDocument } from '../../terminal/printer.ts';
+import { addCommonCliOptions, runWithApp, type CommonCliOptions } from '../../terminal/session.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { lengthOf } from '../../terminal/figures.ts';
+import { parseDurationOption } from '../../terminal/figures.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface ReportOptions extends CommonOptions {
+interface ReportOptions extends CommonCliOptions {
   readonly last: string;
   readonly output?: string;
   readonly language?: Language;
 }
 
 export function registerReport(program: Command): void {
-  addCommonOptions(program.command('report'))
+  addCommonCliOptions(program.command('report'))
     .description(t('help'))
     .option('--last <time>', t('help.last'), '7d')
     .option('--output <file>', t('help.output'))
@@ -36,11 +36,11 @@ export function registerReport(program: Command): void {
         if (!['.md', '.pdf'].includes(ending))
           throw appError('bad_request', 'reports.format', { output: output ?? '' });
         const format = ending === '.pdf' ? 'pdf' : 'markdown';
-        const span = { profileId: profile.id, fromMs: toMs - lengthOf(last), toMs };
+        const span = { profileId: profile.id, fromMs: toMs - parseDurationOption(last), toMs };
         const document = await session.app.call('reports.make', { ...span, format, language });
         if (output === undefined)
           return session.printer.result({ markdown: document.content }, () => document.content.split('\n'));
-        const file = await writeDocument(output, document);
+        const file = await writeExportedDocument(output, document);
         session.printer.result({ file }, () => [t('written', { file })]);
       }),
     );

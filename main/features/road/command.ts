@@ -5,9 +5,9 @@ import type { Road } from '../../../shared/model/ready/road.ts';
 import { wordsText } from '../../../shared/text.ts';
 import { quoteShellCommand } from '../../kit/process/shell-words.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import type { Draw } from '../../terminal/draw.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { printableText } from '../../terminal/printable.ts';
+import type { TerminalRenderer } from '../../terminal/draw.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { escapeMessageForTerminal } from '../../terminal/printable.ts';
 import { addView } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -25,8 +25,10 @@ export function registerRoad(program: Command): void {
     alias: 'road',
     description: t('help'),
     json: {
-      ...fields('atMs', 'next', 'command', 'unfinishedRunId'),
-      stations: [{ ...fields('id', 'title', 'seen', 'felt', 'offer'), state: 'done, open, unknown, not-used' }],
+      ...jsonOutputFields('atMs', 'next', 'command', 'unfinishedRunId'),
+      stations: [
+        { ...jsonOutputFields('id', 'title', 'seen', 'felt', 'offer'), state: 'done, open, unknown, not-used' },
+      ],
     },
     async read(session) {
       const { id: profileId } = (await connectProfile(session)).profile;
@@ -42,7 +44,7 @@ export function registerRoad(program: Command): void {
   });
 }
 
-function lines({ stations, next, command, unfinishedRunId }: Shown, draw: Draw): string[] {
+function lines({ stations, next, command, unfinishedRunId }: Shown, draw: TerminalRenderer): string[] {
   const coming = stations.find(({ id }) => id === next);
   const rows = stations.flatMap(({ id, state, title, seen }) => [
     `${id === next ? '→' : SIGNS[state]} ${draw.say(wordsText(title))} (${t(`state.${state}`)})`,
@@ -55,6 +57,6 @@ function lines({ stations, next, command, unfinishedRunId }: Shown, draw: Draw):
     '',
     t('next', { title: coming.title[draw.language] }),
     draw.say(wordsText(coming.felt)),
-    ...(command === null ? [] : [`    ${printableText(command)}`]),
+    ...(command === null ? [] : [`    ${escapeMessageForTerminal(command)}`]),
   ];
 }

@@ -15,11 +15,11 @@ import type { Language, Wording } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
-import { shaped } from '../../terminal/json-shape.ts';
-import { printable } from '../../terminal/printable.ts';
-import { style, writeDocument } from '../../terminal/printer.ts';
-import { addCommonOptions, runWithApp, type AppSession, type CommonOptions } from '../../terminal/session.ts';
-import { section, table } from '../../terminal/table.ts';
+import { pickJsonOutputFields } from '../../terminal/json-shape.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText, writeExportedDocument } from '../../terminal/printer.ts';
+import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
+import { formatSection, formatTable } from '../../terminal/table.ts';
 import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -32,12 +32,12 @@ import {
 } from './words.ts';
 import { readArgumentText } from '../../kit/files/user-file.ts';
 import { parseDay } from '../../../shared/input/date-time.ts';
-import { typedCount } from '../../terminal/parameters.ts';
+import { parseIntegerOption } from '../../terminal/parameters.ts';
 
 const t = terminalWords(en, ar);
-const say = (said: Wording): string => printable(said[spokenLanguage()]);
+const say = (said: Wording): string => escapeForTerminal(said[spokenLanguage()]);
 
-interface Options extends CommonOptions {
+interface Options extends CommonCliOptions {
   readonly kept?: boolean;
   readonly late?: boolean;
   readonly evidence?: boolean;
@@ -64,7 +64,7 @@ export function registerRoadmap(program: Command): void {
     .description(t('help'))
     .addHelpText('after', `\n${t('help.more')}\n${jsonHelp()}`);
   const command = (usage: string, description: string, work: Work, isDefault = false): Command =>
-    addCommonOptions(roadmap.command(usage, { isDefault }))
+    addCommonCliOptions(roadmap.command(usage, { isDefault }))
       .description(description)
       .action((...given: readonly unknown[]) => {
         const called = given.at(-1) as Command;
@@ -102,7 +102,7 @@ export function registerRoadmap(program: Command): void {
   change('solve <number>', t('help.solve'), ([number], options) => ({
     do: 'solve',
     note: options.note,
-    number: typedCount('<number>', number ?? '', [1, 1_000_000]),
+    number: parseIntegerOption('<number>', number ?? '', [1, 1_000_000]),
   })).option('--note <text>', t('help.note'), '');
   command('template <file>', t('help.template'), writeTemplate);
   command('import <file>', t('help.import'), importPlan);
@@ -119,7 +119,7 @@ type Work = (session: AppSession, options: Options, words: readonly string[]) =>
 
 /** Programs get every wording in English. */
 function print({ printer }: AppSession, roadmap: Roadmap, lines: () => readonly string[]): void {
-  printer.result(JSON.parse(JSON.stringify(roadmap, (_, value: unknown) => shaped(value, ''))), lines);
+  printer.result(JSON.parse(JSON.stringify(roadmap, (_, value: unknown) => pickJsonOutputFields(value, ''))), lines);
 }
 
 async function read(session: AppSession, { kept = false }: Options) {
@@ -136,10 +136,13 @@ async function show(session: AppSession, options: Options): Promise<void> {
   print(session, roadmap, () => [
     ...roadmap.weeks.flatMap(({ stages }) =>
       stages.flatMap((stage) =>
-        section(`${say(describeRoadmapStage(stage))}  [${stage.id}]`, taskLines(stage.tasks.filter(isShown), options)),
+        formatSection(
+          `${say(describeRoadmapStage(stage))}  [${stage.id}]`,
+          taskLines(stage.tasks.filter(isShown), options),
+        ),
       ),
     ),
-    ...section(
+    ...formatSection(
       t('obstacles'),
       open.map((each) => say(describeRoadmapObstacle(each))),
     ),
@@ -154,7 +157,7 @@ async function show(session: AppSession, options: Options): Promise<void> {
 
 function summary({ title, tally, calendar, trouble }: Roadmap): readonly string[] {
   return [
-    `${style('bold', say(title))}  ${say(describeRoadmapTally(tally))}`,
+    `${styleTerminalText('bold', say(title))}  ${say(describeRoadmapTally(tally))}`,
     ...(trouble === null ? [] : [say(trouble)]),
     ...(calendar === null ? [t('noStart')] : []),
   ];
@@ -164,15 +167,15 @@ function taskLines(tasks: readonly RoadmapTask[], { evidence = false }: Options)
   const colour = ({ state, isLate }: RoadmapTask) =>
     isSettled(state) ? 'green' : state === 'lost' ? 'red' : isLate ? 'yellow' : 'dim';
   const rows = tasks.map((task) => [
-    ...[style(colour(task), say(describeRoadmapTaskState(task))), task.id],
-    `${say(task.title)}${task.owner === '' ? '' : ` (${printable(task.owner)})`}`,
+    ...[styleTerminalText(colour(task), say(describeRoadmapTaskState(task))), task.id],
+    `${say(task.title)}${task.owner === '' ? '' : ` (${escapeForTerminal(task.owner)})`}`,
   ]);
-  return table([{ title: '' }, { title: '' }, { title: '' }], rows)
+  return formatTable([{ title: '' }, { title: '' }, { title: '' }], rows)
     .slice(1)
     .flatMap((line, index) => {
       const task = tasks[index]!;
       const reasons = evidence || task.state === 'lost' || task.signed !== null ? roadmapTaskStateReasons(task) : [];
-      return [line, ...reasons.map((reason) => `    ${style('dim', say(reason))}`)];
+      return [line, ...reasons.map((reason) => `    ${styleTerminalText('dim', say(reason))}`)];
     });
 }
 
@@ -224,7 +227,7 @@ async function importPlan(session: AppSession, _: Options, [file = '']: readonly
     () => [
       ...problems.flatMap((problem) => {
         const [message, ...hint] = errorLines(problem);
-        return [`${printable(file)}:${problem.line}:${problem.column}: ${message}`, ...hint];
+        return [`${escapeForTerminal(file)}:${problem.line}:${problem.column}: ${message}`, ...hint];
       }),
       t('notImported'),
     ],
@@ -238,6 +241,6 @@ async function exportPlan(session: AppSession, options: Options): Promise<void> 
   const document = await session.app.call('roadmap.export', { profileId, format, language });
   const { content } = document;
   if (out === undefined) return session.printer.result({ content }, () => content.trimEnd().split(/\r?\n/));
-  const file = await writeDocument(out, document);
+  const file = await writeExportedDocument(out, document);
   session.printer.result({ file }, () => [t('written', { file })]);
 }

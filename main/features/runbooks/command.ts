@@ -7,9 +7,9 @@ import type { RunbookFileProblem } from '../../../shared/model/runbook-file.ts';
 import { runbookTemplate, TEMPLATE_NAMES, type TemplateName } from '../../../shared/runbook-templates.ts';
 import { userRunbooksFolder } from '../../runbook-files/lazy-library.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { printable, printableText } from '../../terminal/printable.ts';
-import { printFile, style } from '../../terminal/printer.ts';
-import { addJsonOption, runSession, type CommonOptions } from '../../terminal/session.ts';
+import { escapeForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
+import { printFile, styleTerminalText } from '../../terminal/printer.ts';
+import { addJsonOption, runCliSession, type CommonCliOptions } from '../../terminal/session.ts';
 import { appError, localiseError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import type { Parsed } from '../../../shared/input/fault.ts';
@@ -34,10 +34,10 @@ export function registerRunbook(program: Command): void {
   addJsonOption(runbook.command('check <files...>'))
     .description(t('help.runbook.check'))
     .addHelpText('after', `\n${t('help.runbook.check.more')}\n${checkJson()}`)
-    .action((files: readonly string[], options: CommonOptions) => check(files, options));
+    .action((files: readonly string[], options: CommonCliOptions) => check(files, options));
   addJsonOption(runbook.command('list'))
     .description(t('help.runbook.list'))
-    .action((options: CommonOptions) => list(options));
+    .action((options: CommonCliOptions) => list(options));
   runbook
     .command('new <id>')
     .description(t('help.runbook.new'))
@@ -52,15 +52,15 @@ export function registerRunbook(program: Command): void {
     .command('schema')
     .description(t('help.runbook.schema'))
     .action(() =>
-      runSession({}, async () => {
+      runCliSession({}, async () => {
         const { runbookJsonSchemaText } = await import('../../runbook-files/format.ts');
         printFile(runbookJsonSchemaText());
       }),
     );
 }
 
-function check(files: readonly string[], options: CommonOptions): Promise<void> {
-  return runSession(options, async ({ printer, host }) => {
+function check(files: readonly string[], options: CommonCliOptions): Promise<void> {
+  return runCliSession(options, async ({ printer, host }) => {
     const [
       { resolveRunbookFiles },
       { readRunbookFolder, shippedRunbooksFolder, toRunbookSourceFile },
@@ -93,7 +93,7 @@ function check(files: readonly string[], options: CommonOptions): Promise<void> 
 
 export function formatRunbookFileProblem(file: string, problem: RunbookFileProblem): string {
   const { message, hint } = localiseError(problem, spokenLanguage());
-  return `${printable(file)}:${problem.line}:${problem.column}: ${printableText([message, hint ?? ''].join(' ').trimEnd())}`;
+  return `${escapeForTerminal(file)}:${problem.line}:${problem.column}: ${escapeMessageForTerminal([message, hint ?? ''].join(' ').trimEnd())}`;
 }
 
 /** As `--json` tells them. */
@@ -106,8 +106,8 @@ export function readSourceFileArgument(path: string, kind: FileKind): Promise<Pa
   return readArgumentFile(path, kind, () => appError('not_found', 'runbooks.cannot-read', { path }));
 }
 
-function list(options: CommonOptions): Promise<void> {
-  return runSession(options, async ({ printer, host }) => {
+function list(options: CommonCliOptions): Promise<void> {
+  return runCliSession(options, async ({ printer, host }) => {
     const [{ resolveRunbookFiles }, { readRunbookFolder, shippedRunbooksFolder }, { builtInRunbooks }] =
       await Promise.all([
         import('../../runbook-files/resolve-files.ts'),
@@ -124,7 +124,7 @@ function list(options: CommonOptions): Promise<void> {
       .map(({ fileName, id, problems }) => ({ file: join(folder, fileName), runbookId: id, problems }));
     printer.result(view.map(withPlainProblems), () => [
       ...view.flatMap(({ file, runbookId, problems }) => [
-        `${printable(runbookId ?? t('noName'))}  ${style(problems.length > 0 ? 'red' : 'dim', problems.length > 0 ? t('faults', { faults: problems.length }) : t('ready'))}  ${style('dim', printable(file))}`,
+        `${escapeForTerminal(runbookId ?? t('noName'))}  ${styleTerminalText(problems.length > 0 ? 'red' : 'dim', problems.length > 0 ? t('faults', { faults: problems.length }) : t('ready'))}  ${styleTerminalText('dim', escapeForTerminal(file))}`,
         ...problems.map((problem) => `  ${formatRunbookFileProblem(basename(file), problem)}`),
       ]),
       ...(view.length === 0 ? [t('none', { folder, command: 'marsad runbook new team.my-check' })] : []),
@@ -133,7 +133,7 @@ function list(options: CommonOptions): Promise<void> {
 }
 
 function begin(id: string, { template, out }: NewOptions): Promise<void> {
-  return runSession({}, async ({ printer, host }) => {
+  return runCliSession({}, async ({ printer, host }) => {
     const { RunbookId } = await import('../../runbook-files/format.ts');
     if (!RunbookId.safeParse(id).success) {
       throw appError('bad_request', 'runbooks.no-name-runbook', { id: JSON.stringify(id) });

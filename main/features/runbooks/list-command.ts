@@ -4,10 +4,10 @@ import type { Command } from 'commander';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { requireRunbookById } from '../runs/known-run.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { usageOf } from '../../terminal/parameters.ts';
-import { style } from '../../terminal/printer.ts';
-import { addCommonOptions, runWithApp, type CommonOptions } from '../../terminal/session.ts';
-import { errorLines, runbookWords, terminalWords } from '../../terminal/words.ts';
+import { runbookUsageLine } from '../../terminal/parameters.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
+import { addCommonCliOptions, runWithApp, type CommonCliOptions } from '../../terminal/session.ts';
+import { errorLines, runbookTranslator, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -20,11 +20,11 @@ JSON (--json), ${t('json.list')}:
   --available: [].unavailable (or null)`;
 
 export function registerRunbooks(program: Command): void {
-  addCommonOptions(program.command('runbooks [runbook]'))
+  addCommonCliOptions(program.command('runbooks [runbook]'))
     .description(t('help.runbooks'))
     .option('--available', t('help.runbooks.available'))
     .addHelpText('after', runbooksJson())
-    .action((wanted: string | undefined, options: CommonOptions & { readonly available?: boolean }) =>
+    .action((wanted: string | undefined, options: CommonCliOptions & { readonly available?: boolean }) =>
       runWithApp(options, async (session) => {
         const { app, printer, signal } = session;
         const infos =
@@ -44,10 +44,10 @@ export function registerRunbooks(program: Command): void {
         });
         printer.result(view, () =>
           view.flatMap(({ title, effect, usage, summary, fields, unavailable }) => [
-            `${style('bold', title)}  ${style('dim', t(`effect.${effect}`))}`,
+            `${styleTerminalText('bold', title)}  ${styleTerminalText('dim', t(`effect.${effect}`))}`,
             `  ${usage}`,
-            `  ${style('dim', summary)}`,
-            ...(unavailable ? [`  ${style('yellow', unavailable)}`] : []),
+            `  ${styleTerminalText('dim', summary)}`,
+            ...(unavailable ? [`  ${styleTerminalText('yellow', unavailable)}`] : []),
             ...(wanted === undefined ? [] : fields.flatMap(fieldLines)),
             '',
           ]),
@@ -66,20 +66,20 @@ function fieldLines({ name, required, label, help, choices, initial }: FieldView
   ];
   return [
     '',
-    `  ${style('bold', name)}  ${label}  ${style('dim', facts.filter(Boolean).join(', '))}`,
+    `  ${styleTerminalText('bold', name)}  ${label}  ${styleTerminalText('dim', facts.filter(Boolean).join(', '))}`,
     ...(help === null ? [] : [`      ${help}`]),
   ];
 }
 
 function runbookView({ id, area, effect, texts, fields }: RunbookInfo) {
-  const say = runbookWords(texts);
+  const say = runbookTranslator(texts);
   return {
     id,
     area,
     effect,
     title: say({ key: 'title' }),
     summary: say({ key: 'summary' }),
-    usage: usageOf(id, fields),
+    usage: runbookUsageLine(id, fields),
     fields: fields.map(({ name, kind, required, label, help, choices, initial }) => ({
       name,
       kind,

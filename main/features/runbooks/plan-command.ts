@@ -4,11 +4,16 @@
 import type { Command } from 'commander';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
-import { connectOthers, connectProfile, findProfile, type ChosenProfile } from '../../terminal/choose-profile.ts';
-import { requireAll } from '../../terminal/confirm-target.ts';
+import {
+  connectOtherProfiles,
+  connectProfile,
+  findProfile,
+  type ChosenProfile,
+} from '../../terminal/choose-profile.ts';
+import { requireNoMissingArguments } from '../../terminal/confirm-target.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { connectionsNamed, missingParameters, parseParameters } from '../../terminal/parameters.ts';
-import type { AppSession, CommonOptions } from '../../terminal/session.ts';
+import { connectionIdsInParameters, missingParameters, parseKeyValueArguments } from '../../terminal/parameters.ts';
+import type { AppSession, CommonCliOptions } from '../../terminal/session.ts';
 import { requireRunbookById } from '../runs/known-run.ts';
 import { planJsonHelp, formatPlanLines, planView, type PlanView } from './plan-view.ts';
 import { terminalWords } from '../../terminal/words.ts';
@@ -24,7 +29,7 @@ export function registerPlan(program: Command): void {
     .description(t('help.plan'))
     .option('--from <step>', t('help.plan.from'))
     .addHelpText('after', `\n${t('help.plan.more')}\n\nJSON (--json):${planJsonHelp()}`)
-    .action((runbook: string, parameters: readonly string[], options: CommonOptions & { readonly from?: string }) =>
+    .action((runbook: string, parameters: readonly string[], options: CommonCliOptions & { readonly from?: string }) =>
       runWhere(options, async (session) => {
         const {
           view,
@@ -75,11 +80,11 @@ export async function planRunbookFromArgs(
 ): Promise<CliPlanResult> {
   const { app, signal } = session;
   const runbook = await requireRunbookById(session, runbookId);
-  const parameters = parseParameters(words, runbook);
+  const parameters = parseKeyValueArguments(words, runbook);
   const missing = [...missingParameters(parameters, runbook), ...alsoMissing(await findProfile(session), runbook)];
-  requireAll(runbookId, missing);
+  requireNoMissingArguments(runbookId, missing);
   const chosen = await connectProfile(session);
-  await connectOthers(session, connectionsNamed(parameters, runbook));
+  await connectOtherProfiles(session, connectionIdsInParameters(parameters, runbook));
   const plan = await app.call(
     'runbooks.plan',
     { profileId: chosen.profile.id, runbookId, parameters, from },

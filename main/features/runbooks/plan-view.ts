@@ -2,11 +2,11 @@
 
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
 import { formatBytes, formatDuration, formatNumber, type Text } from '../../../shared/text.ts';
-import { offerLine, offerViews } from '../../terminal/parameters.ts';
-import { printable, printableLines, printableText } from '../../terminal/printable.ts';
-import { style, type Style } from '../../terminal/printer.ts';
-import { section } from '../../terminal/table.ts';
-import { runbookWords, spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { formatRunbookOffer, runbookOfferViews } from '../../terminal/parameters.ts';
+import { escapeForTerminal, escapeLinesForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText, type TerminalStyle } from '../../terminal/printer.ts';
+import { formatSection } from '../../terminal/table.ts';
+import { runbookTranslator, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -27,7 +27,7 @@ export const planJsonHelp = (): string => `
 export type PlanView = ReturnType<typeof planView>;
 
 export function planView(plan: Plan, { texts }: Pick<RunbookInfo, 'texts'>) {
-  const words = runbookWords(texts);
+  const words = runbookTranslator(texts);
   const maybe = (text: Text | undefined): string | null => (text === undefined ? null : words(text));
   return {
     runbookId: plan.runbookId,
@@ -61,7 +61,7 @@ export function planView(plan: Plan, { texts }: Pick<RunbookInfo, 'texts'>) {
       title: words(title),
       commands,
       reading: reading === undefined ? null : { ok: reading.ok, text: words(reading.text) },
-      offers: offerViews(reading?.offers ?? [], plan.profileId, words),
+      offers: runbookOfferViews(reading?.offers ?? [], plan.profileId, words),
       cancellable,
       phase: maybe(phase),
       why: maybe(guide.why),
@@ -77,7 +77,7 @@ export function planView(plan: Plan, { texts }: Pick<RunbookInfo, 'texts'>) {
   };
 }
 
-const KIND_STYLES: Readonly<Record<PlanView['steps'][number]['kind'], Style>> = {
+const KIND_STYLES: Readonly<Record<PlanView['steps'][number]['kind'], TerminalStyle>> = {
   check: 'cyan',
   act: 'yellow',
   verify: 'green',
@@ -86,33 +86,33 @@ const KIND_STYLES: Readonly<Record<PlanView['steps'][number]['kind'], Style>> = 
 
 export function formatPlanLines(plan: PlanView): string[] {
   return [
-    style('bold', printableText(plan.title)),
-    printableText(connectionLine(plan)),
+    styleTerminalText('bold', escapeMessageForTerminal(plan.title)),
+    escapeMessageForTerminal(connectionLine(plan)),
     ...(plan.outcome === null
       ? []
-      : ['', printableText(plan.outcome.sentence), ...plan.outcome.figures.map(figureLine)]),
+      : ['', escapeMessageForTerminal(plan.outcome.sentence), ...plan.outcome.figures.map(figureLine)]),
     '',
-    ...section(
+    ...formatSection(
       t('changes'),
       plan.changes.map(({ where, now, after, seen }) =>
-        printableText(`${where}: ${now}${seen === null ? '' : ` (${seen})`} → ${after}`),
+        escapeMessageForTerminal(`${where}: ${now}${seen === null ? '' : ` (${seen})`} → ${after}`),
       ),
     ),
-    ...section(t('steps'), plan.steps.flatMap(stepLines)),
-    ...section(
+    ...formatSection(t('steps'), plan.steps.flatMap(stepLines)),
+    ...formatSection(
       t('mind'),
-      plan.warnings.map((warning) => style('yellow', printableText(warning))),
+      plan.warnings.map((warning) => styleTerminalText('yellow', escapeMessageForTerminal(warning))),
     ),
-    ...(plan.wayBack === null ? [] : section(t('wayBack'), [printableText(plan.wayBack)])),
+    ...(plan.wayBack === null ? [] : formatSection(t('wayBack'), [escapeMessageForTerminal(plan.wayBack)])),
     plan.blocked
-      ? style('red', t('blocked'))
+      ? styleTerminalText('red', t('blocked'))
       : t(plan.needsApproval ? 'approval' : 'plan', { hash: plan.planHash.slice(0, 12) }),
   ];
 }
 
 function figureLine({ label, value, unit }: NonNullable<PlanView['outcome']>['figures'][number]): string {
   const format = { ms: formatDuration, bytes: formatBytes, count: formatNumber }[unit];
-  return `  ${style('bold', format(value, spokenLanguage()))}  ${printableText(label)}`;
+  return `  ${styleTerminalText('bold', format(value, spokenLanguage()))}  ${escapeMessageForTerminal(label)}`;
 }
 
 function connectionLine({ target: name, database }: PlanView): string {
@@ -124,13 +124,15 @@ const READING_INDENT = ' '.repeat(10);
 
 function stepLines({ kind, title, commands, reading, offers }: PlanView['steps'][number]): string[] {
   const hasMarks = /^✗/m.test(reading?.text ?? '');
-  const passed = hasMarks ? style('yellow', '  !') : style('green', '  ✓');
-  const mark = reading === null ? '' : reading.ok ? passed : style('red', '  ✗');
+  const passed = hasMarks ? styleTerminalText('yellow', '  !') : styleTerminalText('green', '  ✓');
+  const mark = reading === null ? '' : reading.ok ? passed : styleTerminalText('red', '  ✗');
   // Lines with marks of their own stand below the one of the step.
   const text = reading === null ? '' : `${hasMarks ? '\n' : ' '}${reading.text}`;
   return [
-    `${style(KIND_STYLES[kind], t(`kind.${kind}`).padEnd(6))}  ${printableText(title)}${mark}${printableLines(text, READING_INDENT)}`,
-    ...offers.map((offer) => `${READING_INDENT}${offerLine(offer)}`),
-    ...commands.map(({ where, command }) => style('dim', printable(`        ${where}> ${command}`))),
+    `${styleTerminalText(KIND_STYLES[kind], t(`kind.${kind}`).padEnd(6))}  ${escapeMessageForTerminal(title)}${mark}${escapeLinesForTerminal(text, READING_INDENT)}`,
+    ...offers.map((offer) => `${READING_INDENT}${formatRunbookOffer(offer)}`),
+    ...commands.map(({ where, command }) =>
+      styleTerminalText('dim', escapeForTerminal(`        ${where}> ${command}`)),
+    ),
   ];
 }

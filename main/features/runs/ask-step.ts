@@ -2,11 +2,11 @@
 
 import type { RunbookInfo, RunState } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
-import { printable, printableLines, printableText } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
+import { escapeForTerminal, escapeLinesForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import { asking, type AskUser } from '../../terminal/terminal.ts';
-import { runbookWords, terminalWords } from '../../terminal/words.ts';
+import { withTerminalPrompt, type AskUser } from '../../terminal/terminal.ts';
+import { runbookTranslator, terminalWords } from '../../terminal/words.ts';
 import { parseWhole } from '../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -30,7 +30,7 @@ export async function promptManualStep(
   for (const line of formatWaitingStep(state, runbook)) printer.note(line);
   const values = answersOf(state).map(({ value }) => value);
   try {
-    return await asking(signal, async (ask) => {
+    return await withTerminalPrompt(signal, async (ask) => {
       const answer = await askOneOf(ask, values);
       return { answer, note: (await ask(t('note'))).trim() };
     });
@@ -44,21 +44,25 @@ const GUIDE_INDENT = '    ';
 
 /** Title, guide, commands and answers of the step that waits. */
 export function formatWaitingStep(state: RunState, { texts }: Pick<RunbookInfo, 'texts'>): string[] {
-  const say = runbookWords(texts);
-  const words = (text: Text): string => printableText(say(text));
+  const say = runbookTranslator(texts);
+  const words = (text: Text): string => escapeMessageForTerminal(say(text));
   const step = state.plan.steps.find(({ id }) => id === state.waitingFor);
   if (!step) return [];
   const { why, how, worked, otherwise } = step.guide ?? {};
   const guide = Object.entries({ why, how, worked, otherwise }) as [keyof Guide, Text | undefined][];
   return [
     '',
-    style('bold', t('byHand', { title: words(step.title) }), process.stderr),
+    styleTerminalText('bold', t('byHand', { title: words(step.title) }), process.stderr),
     ...guide.flatMap(([part, text]) =>
-      text === undefined ? [] : [`  ${t(`guide.${part}`)}: ${printableLines(say(text).trimEnd(), GUIDE_INDENT)}`],
+      text === undefined
+        ? []
+        : [`  ${t(`guide.${part}`)}: ${escapeLinesForTerminal(say(text).trimEnd(), GUIDE_INDENT)}`],
     ),
-    ...step.commands.map(({ where, command }) => printable(`  ${where}> ${command}`)),
+    ...step.commands.map(({ where, command }) => escapeForTerminal(`  ${where}> ${command}`)),
     ...(step.offers ?? []).map(({ runbookId }) => `  ${t('helps', { runbook: runbookId })}`),
-    ...answersOf(state).map(({ value, label }, index) => `  ${index + 1}) ${printable(value)}: ${words(label)}`),
+    ...answersOf(state).map(
+      ({ value, label }, index) => `  ${index + 1}) ${escapeForTerminal(value)}: ${words(label)}`,
+    ),
   ];
 }
 

@@ -3,14 +3,14 @@
 import { Option, type Command } from 'commander';
 import { say, type Language } from '../../../shared/text.ts';
 import { continueRunHints } from './ask-step.ts';
-import { dateTime } from '../../terminal/figures.ts';
+import { formatCliDateTime } from '../../terminal/figures.ts';
 import { requireRunbookById, runStateOf, requireRunSummary, runbookTextsOfRun } from './known-run.ts';
-import { typedCount } from '../../terminal/parameters.ts';
-import { printable } from '../../terminal/printable.ts';
-import { writeDocument } from '../../terminal/printer.ts';
+import { parseIntegerOption } from '../../terminal/parameters.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { writeExportedDocument } from '../../terminal/printer.ts';
 import { runJsonHelp, runView, formatRunDetails } from './run-view.ts';
-import { stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
-import { section, table } from '../../terminal/table.ts';
+import { awaitStreamState, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
+import { formatSection, formatTable } from '../../terminal/table.ts';
 import { registerRecovery } from './recovery-commands.ts';
 import { SERVER_TEXTS } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
@@ -38,12 +38,12 @@ export function registerRuns(program: Command): void {
   addWhereOptions(runs.command('list', { isDefault: true }))
     .description(t('help.runs.list'))
     .option('--count <n>', t('help.runs.list.count'), '20')
-    .action((options: CommonOptions & { readonly count: string }) =>
-      runWhere(options, (session) => listRuns(session, typedCount('--count', options.count, [1, 10_000]))),
+    .action((options: CommonCliOptions & { readonly count: string }) =>
+      runWhere(options, (session) => listRuns(session, parseIntegerOption('--count', options.count, [1, 10_000]))),
     );
   addWhereOptions(runs.command('show <run>'))
     .description(t('help.runs.show'))
-    .action((runId: string, options: CommonOptions) => runWhere(options, (session) => showRun(session, runId)));
+    .action((runId: string, options: CommonCliOptions) => runWhere(options, (session) => showRun(session, runId)));
   addJsonLinesOption(addWhereOptions(runs.command('follow <run>')))
     .description(t('help.runs.follow'))
     .action((runId: string, options: JsonLinesOption) =>
@@ -54,7 +54,7 @@ export function registerRuns(program: Command): void {
     .option('--format <format>', t('help.runs.report.format'), 'markdown')
     .addOption(new Option('--language <language>', t('help.runs.report.language')).choices(['en', 'ar']))
     .option('--out <file>', t('help.runs.report.out'))
-    .action((runId: string, options: CommonOptions & ReportOptions) =>
+    .action((runId: string, options: CommonCliOptions & ReportOptions) =>
       runWhere(options, (session) => report(session, runId, options)),
     );
   registerOperatorCommands(runs);
@@ -66,7 +66,7 @@ function registerOperatorCommands(runs: Command): void {
   const simple = (name: 'cancel' | 'pause', done: 'stopping' | 'pausing'): void => {
     addWhereOptions(runs.command(`${name} <run>`))
       .description(t(`help.runs.${name}`))
-      .action((runId: string, options: CommonOptions) =>
+      .action((runId: string, options: CommonCliOptions) =>
         runWhere(options, async ({ app, printer, signal }) => {
           await app.call(`runs.${name}`, { runId }, { signal });
           printer.result({ runId }, () => [t(done)]);
@@ -77,7 +77,7 @@ function registerOperatorCommands(runs: Command): void {
   simple('pause', 'pausing');
   addWhereOptions(runs.command('continue <run>'))
     .description(t('help.runs.continue'))
-    .action((runId: string, options: CommonOptions) =>
+    .action((runId: string, options: CommonCliOptions) =>
       runWhere(options, async (session) => {
         const { profileId } = await requireRunSummary(session, runId);
         await session.app.call('runs.continue', { profileId, runId }, { signal: session.signal });
@@ -87,7 +87,7 @@ function registerOperatorCommands(runs: Command): void {
   addWhereOptions(runs.command('note <run> <text>'))
     .description(t('help.runs.note'))
     .option('--step <step>', t('help.runs.note.step'))
-    .action((runId: string, text: string, options: CommonOptions & { readonly step?: string }) =>
+    .action((runId: string, text: string, options: CommonCliOptions & { readonly step?: string }) =>
       runWhere(options, async ({ app, printer, signal }) => {
         await app.call('runs.note', { runId, stepId: options.step ?? null, text }, { signal });
         printer.result({ runId }, () => [t('noted')]);
@@ -96,7 +96,7 @@ function registerOperatorCommands(runs: Command): void {
   addWhereOptions(runs.command('hand-over <run> <operator>'))
     .description(t('help.runs.hand-over'))
     .option('--note <text>', t('help.runs.hand-over.note'), '')
-    .action((runId: string, to: string, options: CommonOptions & { readonly note: string }) =>
+    .action((runId: string, to: string, options: CommonCliOptions & { readonly note: string }) =>
       runWhere(options, async ({ app, printer, signal }) => {
         await app.call('runs.handOver', { runId, to, note: options.note }, { signal });
         printer.result({ runId }, () => [t('handedOver', { operator: to })]);
@@ -106,7 +106,7 @@ function registerOperatorCommands(runs: Command): void {
 
 async function listRuns(session: AppSession, most: number): Promise<void> {
   const texts = await allTexts(session);
-  const { runs } = await stateOf(session, 'runs.watch', {});
+  const { runs } = await awaitStreamState(session, 'runs.watch', {});
   const newest = Object.values(runs)
     .sort((a, b) => b.startedMs - a.startedMs)
     .slice(0, most)
@@ -129,20 +129,20 @@ async function listRuns(session: AppSession, most: number): Promise<void> {
     newest.length === 0
       ? [t('none')]
       : [
-          ...table(
+          ...formatTable(
             (['run', 'status', 'began', 'operator', 'what', 'reason'] as const).map((name) => ({
               title: t(`column.${name}`).toUpperCase(),
             })),
             newest.map(({ runId, status, dryRun, startedMs, operator, runbookId, profileId, reason }) => [
               runId,
               dryRun ? t('dry', { status: t(`status.${status}`) }) : t(`status.${status}`),
-              dateTime(startedMs),
-              printable(operator),
+              formatCliDateTime(startedMs),
+              escapeForTerminal(operator),
               t('runOn', { runbook: runbookId, profile: profileId }),
-              printable(reason),
+              escapeForTerminal(reason),
             ]),
           ),
-          ...section(t('toBeSettled'), states.flatMap(continueRunHints)),
+          ...formatSection(t('toBeSettled'), states.flatMap(continueRunHints)),
         ],
   );
 }
@@ -180,7 +180,7 @@ async function report(
     if (encoding === 'base64') throw appError('bad_request', 'incidents.pdf-written-file', { fileName });
     return printer.result({ markdown: content }, () => content.trimEnd().split('\n'));
   }
-  await writeDocument(out, document);
+  await writeExportedDocument(out, document);
   printer.result({ file: out, mediaType }, () => [t('written', { file: out })]);
 }
 

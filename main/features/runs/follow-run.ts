@@ -4,13 +4,13 @@
 import type { Progress, ProgressPart, RunbookInfo, RunState, RunStep } from '../../../shared/model/run.ts';
 import { AppError, isCancelled } from '../../../shared/errors.ts';
 import { promptManualStep, answerStepHint, formatWaitingStep, type ManualStepResponse } from './ask-step.ts';
-import { bytes, count, duration } from '../../terminal/figures.ts';
-import { printable, printableLines, printableText } from '../../terminal/printable.ts';
-import { style, type Printer, type Style } from '../../terminal/printer.ts';
+import { formatCliBytes, formatCliCount, formatCliDuration } from '../../terminal/figures.ts';
+import { escapeForTerminal, escapeLinesForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText, type Printer, type TerminalStyle } from '../../terminal/printer.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import { canAsk } from '../../terminal/terminal.ts';
+import { canPromptUser } from '../../terminal/terminal.ts';
 import { appError } from '../../kit/app-error.ts';
-import { runbookWords, spokenLanguage, terminalWords } from '../../terminal/words.ts';
+import { runbookTranslator, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -71,7 +71,7 @@ export function followRun(
         asked = null;
       }
       if (stepId === null || asked !== null || signal.aborted) return false;
-      if (given?.stepId !== stepId && !canAsk()) {
+      if (given?.stepId !== stepId && !canPromptUser()) {
         for (const line of [...formatWaitingStep(state, runbook), answerStepHint(state)]) printer.note(line);
         return true;
       }
@@ -104,7 +104,7 @@ export function followRun(
 }
 
 /** Of steps that have ended. */
-const STATUS_STYLES: Readonly<Partial<Record<RunStep['status'], Style>>> = {
+const STATUS_STYLES: Readonly<Partial<Record<RunStep['status'], TerminalStyle>>> = {
   done: 'green',
   failed: 'red',
   skipped: 'dim',
@@ -121,11 +121,11 @@ function createStepTeller(
   onStep: NonNullable<FollowRunOptions['onStep']>,
 ): (state: RunState) => void {
   const reported = new Map<string, RunStep['status']>();
-  const say = runbookWords(texts);
+  const say = runbookTranslator(texts);
 
   return (state) => {
     const { steps, plan, waitingFor } = state;
-    const titles = new Map(plan.steps.map(({ id, title }) => [id, printableText(say(title))]));
+    const titles = new Map(plan.steps.map(({ id, title }) => [id, escapeMessageForTerminal(say(title))]));
     for (const step of Object.values(steps).sort((a, b) => a.index - b.index)) {
       const title = titles.get(step.id) ?? step.id;
       const colour = STATUS_STYLES[step.status];
@@ -134,10 +134,12 @@ function createStepTeller(
         onStep(state, step.id);
         const took =
           step.startedMs !== null && step.endedMs !== null
-            ? style('dim', `  ${duration(step.endedMs - step.startedMs)}`, process.stderr)
+            ? styleTerminalText('dim', `  ${formatCliDuration(step.endedMs - step.startedMs)}`, process.stderr)
             : '';
-        const reading = step.reading === null ? '' : `  ${printableLines(say(step.reading), READING_INDENT)}`;
-        printer.note(`${style(colour, statusWord(step.status), process.stderr)}  ${title}${reading}${took}`);
+        const reading = step.reading === null ? '' : `  ${escapeLinesForTerminal(say(step.reading), READING_INDENT)}`;
+        printer.note(
+          `${styleTerminalText(colour, statusWord(step.status), process.stderr)}  ${title}${reading}${took}`,
+        );
       }
       if (step.status === 'running' && step.id !== waitingFor)
         printer.progress(`${statusWord('running')}  ${title}${formatRunProgress(step.progress, say)}`);
@@ -154,13 +156,16 @@ const PARTS_IN_A_LINE = 3;
 
 /** `shop.orders 45 %` */
 function partWords({ name, done, total }: ProgressPart): string {
-  return total === null || total === 0 ? printable(name) : `${printable(name)} ${Math.floor((done / total) * 100)} %`;
+  return total === null || total === 0
+    ? escapeForTerminal(name)
+    : `${escapeForTerminal(name)} ${Math.floor((done / total) * 100)} %`;
 }
 
 /** `  412 MB of 1.9 GB, 38 MB/s, 40 s left`; with the words of the runbook also what it says beside them. */
-export function formatRunProgress(progress: Progress | null, say?: ReturnType<typeof runbookWords>): string {
+export function formatRunProgress(progress: Progress | null, say?: ReturnType<typeof runbookTranslator>): string {
   if (progress === null) return '';
-  const amount = (value: number): string => (progress.unit === 'bytes' ? bytes(value) : count(Math.round(value)));
+  const amount = (value: number): string =>
+    progress.unit === 'bytes' ? formatCliBytes(value) : formatCliCount(Math.round(value));
   const unit = progress.unit === 'bytes' ? '' : progress.unit === 'percent' ? ' %' : ` ${t(`unit.${progress.unit}`)}`;
   const done = amount(progress.done);
   const hasTotal = progress.total !== null && progress.unit !== 'percent';
@@ -168,7 +173,7 @@ export function formatRunProgress(progress: Progress | null, say?: ReturnType<ty
     `${hasTotal ? t('of', { done, total: amount(progress.total!) }) : done}${unit}`,
     ...(progress.perSecond === null ? [] : [t('perSecond', { amount: amount(progress.perSecond) })]),
     ...(progress.remainingMs === null ? [] : [t('left', { time: progress.remainingMs })]),
-    ...(progress.detail === null || say === undefined ? [] : [printableText(say(progress.detail))]),
+    ...(progress.detail === null || say === undefined ? [] : [escapeMessageForTerminal(say(progress.detail))]),
   ];
   const underWay = (progress.parts ?? []).slice(0, PARTS_IN_A_LINE).map(partWords);
   return `  ${[...parts, ...underWay].join(spokenLanguage() === 'ar' ? '، ' : ', ')}`;

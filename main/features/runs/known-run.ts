@@ -2,7 +2,7 @@
 
 import type { RunbookInfo, RunState, RunSummary } from '../../../shared/model/run.ts';
 import { missingRunbookError } from '../../runbook/runbook.ts';
-import { stateOf, type AppSession } from '../../terminal/session.ts';
+import { awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import { withRunTexts } from '../../../shared/texts/say-server.ts';
 import { textsOfRun } from '../../../shared/texts/texts.ts';
 import { displacedBy, findRunbook, runbookIdOfRun, shippedId } from '../../../shared/runbook-id.ts';
@@ -21,18 +21,22 @@ export async function requireRunbookById(session: AppSession, id: string): Promi
   if (found?.id === id && displacedBy(runbooks, found))
     session.printer.note(t('ownRunbook', { id, shipped: shippedId(id) }));
   if (found) return found;
-  throw missingRunbookError(id, runbooks, Object.values((await stateOf(session, 'runbookFiles.watch', {})).files));
+  throw missingRunbookError(
+    id,
+    runbooks,
+    Object.values((await awaitStreamState(session, 'runbookFiles.watch', {})).files),
+  );
 }
 
 /** Throws `not_found`. */
 export async function requireRunSummary(session: AppSession, runId: string): Promise<RunSummary> {
-  const run = (await stateOf(session, 'runs.watch', {})).runs[runId];
+  const run = (await awaitStreamState(session, 'runs.watch', {})).runs[runId];
   if (run) return run;
   throw appError('not_found', 'runs.no-run', { runId });
 }
 
 export function runStateOf(session: AppSession, runId: string): Promise<RunState> {
-  return stateOf(session, 'run.watch', { runId });
+  return awaitStreamState(session, 'run.watch', { runId });
 }
 
 /** Undefined where its runbook is not here any more. */

@@ -2,7 +2,7 @@
 
 import type { Command } from 'commander';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
-import type { AppSession, CommonOptions } from '../../terminal/session.ts';
+import type { AppSession, CommonCliOptions } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { followRun, type PresetStepAnswer } from './follow-run.ts';
 import { formatRunSummary, runView, type RunResult } from './run-view.ts';
@@ -11,7 +11,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export interface JsonLinesOption extends CommonOptions {
+export interface JsonLinesOption extends CommonCliOptions {
   readonly jsonLines?: boolean;
 }
 

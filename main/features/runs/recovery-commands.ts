@@ -4,14 +4,14 @@
 import type { Command } from 'commander';
 import { AppError } from '../../../shared/errors.ts';
 import type { RunbookInfo, RecoveryOption, RecoveryOptions } from '../../../shared/model/run.ts';
-import { connectOthers, connectProfile } from '../../terminal/choose-profile.ts';
-import { confirmTarget } from '../../terminal/confirm-target.ts';
+import { connectOtherProfiles, connectProfile } from '../../terminal/choose-profile.ts';
+import { promptChangeConfirmation } from '../../terminal/confirm-target.ts';
 import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
 import type { PresetStepAnswer } from './follow-run.ts';
 import { findRunbookOfRun, runStateOf, requireRunSummary, runbookTextsOfRun } from './known-run.ts';
-import { connectionsNamed } from '../../terminal/parameters.ts';
-import { printableText } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
+import { connectionIdsInParameters } from '../../terminal/parameters.ts';
+import { escapeMessageForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
 import {
   addJsonLinesOption,
   printRunResult,
@@ -20,10 +20,10 @@ import {
   type JsonLinesOption,
 } from './print-run.ts';
 import { formatRunSummary, runView, type RunResult } from './run-view.ts';
-import type { AppSession, CommonOptions } from '../../terminal/session.ts';
-import { section } from '../../terminal/table.ts';
+import type { AppSession, CommonCliOptions } from '../../terminal/session.ts';
+import { formatSection } from '../../terminal/table.ts';
 import { addLeaseTakeOverOption, parseLeaseTakeOver, type LeaseTakeOverOption } from './run-command.ts';
-import { runbookWords, terminalWords } from '../../terminal/words.ts';
+import { runbookTranslator, terminalWords } from '../../terminal/words.ts';
 import { addWhereOptions, runWhere } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -39,7 +39,7 @@ interface RecoveryFlags extends JsonLinesOption, LeaseTakeOverOption {
 export function registerRecovery(runs: Command): void {
   addWhereOptions(runs.command('ways <run>'))
     .description(t('help.runs.ways'))
-    .action((runId: string, options: CommonOptions) =>
+    .action((runId: string, options: CommonCliOptions) =>
       runWhere(options, async (session) => {
         const { texts } = await connectRun(session, runId);
         const view = waysView(await session.app.call('runs.ways', { runId }, { signal: session.signal }), texts);
@@ -135,8 +135,12 @@ async function connectRun(
   try {
     const chosen = await connectProfile({ ...session, options: { ...session.options, profile: profileId } });
     if (options)
-      await connectOthers(session, connectionsNamed((await runStateOf(session, runId)).plan.parameters, runbook));
-    if (options) ({ reason } = await confirmTarget(session, chosen, effectOf(runbook), { ...options, yes: true })); // a yes was said at its start
+      await connectOtherProfiles(
+        session,
+        connectionIdsInParameters((await runStateOf(session, runId)).plan.parameters, runbook),
+      );
+    if (options)
+      ({ reason } = await promptChangeConfirmation(session, chosen, effectOf(runbook), { ...options, yes: true })); // a yes was said at its start
   } catch (error) {
     const isGone = error instanceof AppError && (error.code === 'not_found' || error.code === 'unreachable');
     if (options || !isGone) throw error; // a run can be looked at and stopped although its servers are gone
@@ -149,7 +153,7 @@ function effectOf(runbook: RunbookInfo | undefined): RunbookInfo['effect'] {
 }
 
 function waysView({ ways, ...read }: RecoveryOptions, texts: RunbookInfo['texts']) {
-  const say = runbookWords(texts);
+  const say = runbookTranslator(texts);
   return {
     ...read,
     ways: ways.map(({ way, possible, reason, hash, steps }) => ({
@@ -172,14 +176,14 @@ function wayLines({ way, possible, reason, steps, hash }: ReturnType<typeof ways
   const isEndOnly = way === 'undo' && possible && steps.every(({ does }) => does !== 'clean');
   const title = t(isEndOnly ? 'way.ends' : possible ? 'way' : 'way.impossible', { way });
   return [
-    `${style('bold', title)}  ${printableText(reason ?? '')}`,
-    ...section(
+    `${styleTerminalText('bold', title)}  ${escapeMessageForTerminal(reason ?? '')}`,
+    ...formatSection(
       '',
       steps.map(({ does, title: step, detail }) =>
-        printableText(`${t(`does.${does}`).padEnd(8)}  ${step}${detail === null ? '' : ` (${detail})`}`),
+        escapeMessageForTerminal(`${t(`does.${does}`).padEnd(8)}  ${step}${detail === null ? '' : ` (${detail})`}`),
       ),
     ).slice(1),
-    style('dim', `  --hash ${hash}`),
+    styleTerminalText('dim', `  --hash ${hash}`),
     '',
   ];
 }

@@ -1,7 +1,11 @@
 // `marsad run <runbook> k=v…`: plans, asks for what must be confirmed, runs, and ends with the run's own status.
 
 import type { Command } from 'commander';
-import { confirmTarget, missingOptions, requireAll } from '../../terminal/confirm-target.ts';
+import {
+  promptChangeConfirmation,
+  missingConfirmationFlags,
+  requireNoMissingArguments,
+} from '../../terminal/confirm-target.ts';
 import { exitCodeOfRun } from '../../terminal/exit-codes.ts';
 import {
   addJsonLinesOption,
@@ -14,7 +18,7 @@ import { planRunbookFromArgs, revertPreviewOf, type CliPlanResult } from '../run
 import { formatPlanLines } from '../runbooks/plan-view.ts';
 import { runJsonHelp } from './run-view.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import { canAsk } from '../../terminal/terminal.ts';
+import { canPromptUser } from '../../terminal/terminal.ts';
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { readArgumentText } from '../../kit/files/user-file.ts';
@@ -53,16 +57,17 @@ export function registerRun(program: Command): void {
     .addHelpText('after', `\n${t('help.run.more')}\n${resultJson()}`)
     .action((runbookId: string, parameters: readonly string[], options: RunOptions) =>
       runWhere(withImpliedJsonFlag(options), async (session) => {
-        if (options.detach && options.on === undefined) requireAll('--detach', ['--on <place>']);
+        if (options.detach && options.on === undefined) requireNoMissingArguments('--detach', ['--on <place>']);
         const made = await planRunbookFromArgs(session, runbookId, parameters, {
           from: options.from ?? null,
-          alsoMissing: (row, runbook) => missingOptions(row, runbook, options),
+          alsoMissing: (row, runbook) => missingConfirmationFlags(row, runbook, options),
         });
-        if (!session.printer.isJson || made.view.blocked || canAsk())
+        if (!session.printer.isJson || made.view.blocked || canPromptUser())
           for (const line of formatPlanLines(made.view)) session.printer.note(line);
         refuseWhatCannotRun(made, options);
         // Only for somebody who reads it: the output of a script often ends in a log.
-        if (canAsk()) for (const line of (await revertPreviewOf(session, made)).lines) session.printer.note(line);
+        if (canPromptUser())
+          for (const line of (await revertPreviewOf(session, made)).lines) session.printer.note(line);
         const runId = await start(session, made, options);
         const command = `marsad runs follow ${runId} --on ${options.on} --profile ${made.chosen.profile.id}`;
         if (options.detach) return printRunResult(session, options, { runId }, () => [t('detached', { command })]);
@@ -86,7 +91,7 @@ async function start(session: AppSession, { plan, chosen }: CliPlanResult, optio
   const { app, signal } = session;
   const dryRun = options.dryRun ?? false;
   const approval = options.approval === undefined ? null : await readApproval(options.approval);
-  const confirmed = await confirmTarget(session, chosen, dryRun ? 'read' : plan.effect, options);
+  const confirmed = await promptChangeConfirmation(session, chosen, dryRun ? 'read' : plan.effect, options);
   const { runId } = await app.call(
     'runbooks.start',
     {

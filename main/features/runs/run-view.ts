@@ -2,12 +2,12 @@
 
 import { nextOf, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { unmetSteps } from '../../../shared/unmet.ts';
-import { bytes, count, duration } from '../../terminal/figures.ts';
-import { offerLine, offerViews } from '../../terminal/parameters.ts';
-import { printable, printableLines, printableText } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
-import { section } from '../../terminal/table.ts';
-import { errorLines, runbookWords, terminalWords } from '../../terminal/words.ts';
+import { formatCliBytes, formatCliCount, formatCliDuration } from '../../terminal/figures.ts';
+import { formatRunbookOffer, runbookOfferViews } from '../../terminal/parameters.ts';
+import { escapeForTerminal, escapeLinesForTerminal, escapeMessageForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
+import { formatSection } from '../../terminal/table.ts';
+import { errorLines, runbookTranslator, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -35,7 +35,7 @@ export function runView(
   { run, plan, steps, measures, outputs, missing, notes, waitingFor, aftermath }: RunState,
   texts: RunbookInfo['texts'],
 ) {
-  const say = runbookWords(texts);
+  const say = runbookTranslator(texts);
   const titles = new Map(plan.steps.map(({ id, title }) => [id, say(title)]));
   return {
     runId: run.id,
@@ -84,44 +84,44 @@ export function runView(
             wayBack: plan.wayBack === null ? null : say(plan.wayBack),
           },
     result: outputs,
-    next: offerViews(nextOf({ run, plan }), run.profileId, say),
+    next: runbookOfferViews(nextOf({ run, plan }), run.profileId, say),
     notes: Object.values(notes).map(({ id: _id, handedOver: _apart, ...note }) => note),
     error: run.error,
   };
 }
 
 export function formatRunSummary(view: RunResult): string[] {
-  const words = { ms: duration, bytes, count } as const;
+  const words = { ms: formatCliDuration, bytes: formatCliBytes, count: formatCliCount } as const;
   const status =
     view.status === 'done'
       ? view.findings.length > 0
-        ? style('yellow', t('doneUnmet'))
-        : style('green', t('done'))
-      : style(view.status === 'incomplete' ? 'yellow' : 'red', t(`status.${view.status}`));
-  const dry = view.dryRun ? style('yellow', t('dryRun')) : '';
+        ? styleTerminalText('yellow', t('doneUnmet'))
+        : styleTerminalText('green', t('done'))
+      : styleTerminalText(view.status === 'incomplete' ? 'yellow' : 'red', t(`status.${view.status}`));
+  const dry = view.dryRun ? styleTerminalText('yellow', t('dryRun')) : '';
   return [
-    `${status}${dry}: ${printableText(view.title)}${view.tookMs === null ? '' : t('took', { time: view.tookMs })}  ${style('dim', view.runId)}`,
+    `${status}${dry}: ${escapeMessageForTerminal(view.title)}${view.tookMs === null ? '' : t('took', { time: view.tookMs })}  ${styleTerminalText('dim', view.runId)}`,
     ...view.steps.flatMap(({ title, foreseen }) =>
-      section(
-        t('wouldChange', { title: printableText(title) }),
-        foreseen.map(({ where, now, after }) => printableText(`${where}: ${now} → ${after}`)),
+      formatSection(
+        t('wouldChange', { title: escapeMessageForTerminal(title) }),
+        foreseen.map(({ where, now, after }) => escapeMessageForTerminal(`${where}: ${now} → ${after}`)),
       ),
     ),
-    ...section(
+    ...formatSection(
       t('findings'),
-      view.findings.map((finding) => printableLines(finding, '  ')),
+      view.findings.map((finding) => escapeLinesForTerminal(finding, '  ')),
     ),
-    ...section(t('byOthers'), view.byOthers.map(printableText)),
-    ...section(t('missing'), view.missing.map(printableText)),
-    ...section(
+    ...formatSection(t('byOthers'), view.byOthers.map(escapeMessageForTerminal)),
+    ...formatSection(t('missing'), view.missing.map(escapeMessageForTerminal)),
+    ...formatSection(
       t('measured'),
-      view.measures.map(({ label, value, unit }) => `${printableText(label)}: ${words[unit](value)}`),
+      view.measures.map(({ label, value, unit }) => `${escapeMessageForTerminal(label)}: ${words[unit](value)}`),
     ),
-    ...section(
+    ...formatSection(
       t('made'),
-      Object.entries(view.result).map(([name, value]) => printable(`${name}: ${value}`)),
+      Object.entries(view.result).map(([name, value]) => escapeForTerminal(`${name}: ${value}`)),
     ),
-    ...section(t('next'), view.next.map(offerLine)),
+    ...formatSection(t('next'), view.next.map(formatRunbookOffer)),
     ...failureLines(view),
     ...aftermathLines(view),
   ];
@@ -132,16 +132,16 @@ const READING_INDENT = ' '.repeat(12);
 /** With every step and note: for a run that is looked at afterwards. */
 export function formatRunDetails(view: RunResult): string[] {
   return [
-    ...section(
+    ...formatSection(
       t('steps'),
       view.steps.map(
         ({ status, title, reading, answer }) =>
-          `${t(`status.${status}`).padEnd(8)}  ${printableText(title)}${reading === null ? '' : `  ${printableLines(reading, READING_INDENT)}`}${answer === null ? '' : `  ${printable(`${answer.by}: ${answer.value} ${answer.note}`)}`}`,
+          `${t(`status.${status}`).padEnd(8)}  ${escapeMessageForTerminal(title)}${reading === null ? '' : `  ${escapeLinesForTerminal(reading, READING_INDENT)}`}${answer === null ? '' : `  ${escapeForTerminal(`${answer.by}: ${answer.value} ${answer.note}`)}`}`,
       ),
     ),
-    ...section(
+    ...formatSection(
       t('notes'),
-      view.notes.map(({ by, text }) => printable(`${by}: ${text}`)),
+      view.notes.map(({ by, text }) => escapeForTerminal(`${by}: ${text}`)),
     ),
     ...formatRunSummary(view),
   ];
@@ -153,10 +153,10 @@ function aftermathLines({ aftermath, error }: RunResult): string[] {
   const isHarmTold = error?.text?.key.startsWith('harm.') === true;
   return [
     '',
-    ...section(t('harm'), isHarmTold ? [] : harm.map(printableText)),
-    ...section(t('rollback'), rollback.map(printableText)),
-    ...section(t('stateAfter'), now.map(printableText)),
-    ...section(t('wayBack'), wayBack === null ? [] : [printableText(wayBack)]),
+    ...formatSection(t('harm'), isHarmTold ? [] : harm.map(escapeMessageForTerminal)),
+    ...formatSection(t('rollback'), rollback.map(escapeMessageForTerminal)),
+    ...formatSection(t('stateAfter'), now.map(escapeMessageForTerminal)),
+    ...formatSection(t('wayBack'), wayBack === null ? [] : [escapeMessageForTerminal(wayBack)]),
   ];
 }
 
@@ -165,6 +165,6 @@ function failureLines({ error }: RunResult): string[] {
   const { differences } = error.details ?? {};
   return [
     ...errorLines(error),
-    ...(typeof differences === 'string' ? differences.split('\n').map((line) => `  ${printable(line)}`) : []),
+    ...(typeof differences === 'string' ? differences.split('\n').map((line) => `  ${escapeForTerminal(line)}`) : []),
   ];
 }

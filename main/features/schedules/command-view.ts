@@ -1,11 +1,11 @@
 // Schedules and their outcomes as the command line prints them.
 
 import type { ScheduleOutcome, ScheduleRow } from '../../../shared/model/schedule.ts';
-import { dateTime } from '../../terminal/figures.ts';
-import { printable } from '../../terminal/printable.ts';
-import { style } from '../../terminal/printer.ts';
+import { formatCliDateTime } from '../../terminal/figures.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
 import { formatScheduleOutcome } from '../../alerting/notifications/message.ts';
-import { table } from '../../terminal/table.ts';
+import { formatTable } from '../../terminal/table.ts';
 import { errorLines, spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { localZone } from '../../../shared/input/time-zone.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -34,19 +34,19 @@ export function scheduleView({ schedule, inWords, nextMs, last }: ScheduleRow) {
 
 export function formatScheduleTable(rows: readonly ScheduleRow[]): string[] {
   if (rows.length === 0) return [t('none')];
-  return table(
+  return formatTable(
     headings('schedule', 'runs', 'profile', 'when', 'next', 'last'),
     rows.map(({ id, schedule, runbookId, inWords, nextMs, last, current }) => [
       id,
       runbookId,
-      printable(schedule.profileId),
+      escapeForTerminal(schedule.profileId),
       `${inWords[spokenLanguage()]} (${schedule.timeZone})`,
-      schedule.enabled ? dateTime(nextMs[0] ?? null) : style('dim', t('isOff')),
+      schedule.enabled ? formatCliDateTime(nextMs[0] ?? null) : styleTerminalText('dim', t('isOff')),
       current
-        ? style('cyan', formatScheduleOutcome(current, spokenLanguage()))
+        ? styleTerminalText('cyan', formatScheduleOutcome(current, spokenLanguage()))
         : last
           ? lastWord(last)
-          : style('dim', t('never')),
+          : styleTerminalText('dim', t('never')),
     ]),
   );
 }
@@ -59,14 +59,14 @@ function headings(
 
 function lastWord(outcome: ScheduleOutcome): string {
   const tone = outcome.result === 'done' ? 'green' : outcome.result === 'skipped' ? 'dim' : 'red';
-  return `${style(tone, formatScheduleOutcome(outcome, spokenLanguage()))} ${dateTime(outcome.dueMs)}`;
+  return `${styleTerminalText(tone, formatScheduleOutcome(outcome, spokenLanguage()))} ${formatCliDateTime(outcome.dueMs)}`;
 }
 
 export function formatScheduleOutcomeTable(outcomes: readonly ScheduleOutcome[]): string[] {
-  return table(
+  return formatTable(
     [...headings('due', 'schedule', 'result', 'run'), { title: '' }],
     outcomes.map(({ dueMs, scheduleId, runId, kind, missedBefore, error, ...outcome }) => [
-      dateTime(dueMs),
+      formatCliDateTime(dueMs),
       scheduleId,
       formatScheduleOutcome(outcome, spokenLanguage()),
       runId ?? '',

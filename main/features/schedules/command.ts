@@ -4,19 +4,19 @@ import { Option, type Command } from 'commander';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import type { Channel, ScheduleRow, SchedulesState } from '../../../shared/model/schedule.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
-import { dateTime } from '../../terminal/figures.ts';
-import { requireAll } from '../../terminal/confirm-target.ts';
+import { formatCliDateTime } from '../../terminal/figures.ts';
+import { requireNoMissingArguments } from '../../terminal/confirm-target.ts';
 import { requireRunbookById } from '../runs/known-run.ts';
-import { missingParameters, parseParameters, typedCount } from '../../terminal/parameters.ts';
-import { style } from '../../terminal/printer.ts';
+import { missingParameters, parseKeyValueArguments, parseIntegerOption } from '../../terminal/parameters.ts';
+import { styleTerminalText } from '../../terminal/printer.ts';
 import { formatScheduleOutcomeTable, formatScheduleTable, scheduleView } from './command-view.ts';
 import {
-  addCommonOptions,
+  addCommonCliOptions,
   runWithApp,
-  requireReadable,
-  stateOf,
+  requireReadableSettings,
+  awaitStreamState,
   type AppSession,
-  type CommonOptions,
+  type CommonCliOptions,
 } from '../../terminal/session.ts';
 import { runSchedules } from './run-command.ts';
 import { printSchedulerFiles, type SchedulerFilesOptions } from './units-command.ts';
@@ -44,7 +44,7 @@ const CHANNELS = Object.keys({ desktop: true, webhook: true, email: true } satis
   true
 >) as Channel[];
 
-interface AddOptions extends CommonOptions {
+interface AddOptions extends CommonCliOptions {
   readonly cron: string;
   readonly name?: string;
   readonly timeZone?: string;
@@ -57,18 +57,19 @@ interface AddOptions extends CommonOptions {
 export function registerSchedule(program: Command): void {
   const schedule = program.command('schedule').description(t('help.schedule')).addHelpText('after', schedulesJson());
   const command = (usage: string, description: string): Command =>
-    addCommonOptions(schedule.command(usage)).description(description);
+    addCommonCliOptions(schedule.command(usage)).description(description);
 
-  command('list', t('help.schedule.list')).action((options: CommonOptions) =>
+  command('list', t('help.schedule.list')).action((options: CommonCliOptions) =>
     runWithApp(options, async (session) => printRows(session, rowsOf(await known(session), options))),
   );
   command('next [schedule]', t('help.schedule.next'))
     .option('--count <number>', t('help.schedule.next.count'), '5')
-    .action((name: string | undefined, options: CommonOptions & { readonly count: string }) =>
+    .action((name: string | undefined, options: CommonCliOptions & { readonly count: string }) =>
       runWithApp(options, (session) => printNext(session, name, options)),
     );
-  command('history [schedule]', t('help.schedule.history')).action((name: string | undefined, options: CommonOptions) =>
-    runWithApp(options, (session) => printHistory(session, name, options)),
+  command('history [schedule]', t('help.schedule.history')).action(
+    (name: string | undefined, options: CommonCliOptions) =>
+      runWithApp(options, (session) => printHistory(session, name, options)),
   );
   command('add <runbook> [parameters...]', t('help.schedule.add'))
     .requiredOption('--cron <expression>', t('help.schedule.add.cron'))
@@ -87,7 +88,7 @@ export function registerSchedule(program: Command): void {
     .action((runbookId: string, words: readonly string[], options: AddOptions) =>
       runWithApp(options, (session) => add(session, runbookId, words, options)),
     );
-  command('remove <schedule>', t('help.schedule.remove')).action((name: string, options: CommonOptions) =>
+  command('remove <schedule>', t('help.schedule.remove')).action((name: string, options: CommonCliOptions) =>
     runWithApp(options, async (session) => {
       const { id } = oneOf(await known(session), name);
       await session.app.call('schedules.remove', { id });
@@ -96,7 +97,7 @@ export function registerSchedule(program: Command): void {
   );
   for (const enabled of [true, false]) {
     const word = enabled ? 'enable' : 'disable';
-    command(`${word} <schedule>`, t(`help.schedule.${word}`)).action((name: string, options: CommonOptions) =>
+    command(`${word} <schedule>`, t(`help.schedule.${word}`)).action((name: string, options: CommonCliOptions) =>
       runWithApp(options, (session) => setEnabled(session, name, enabled)),
     );
   }
@@ -114,12 +115,12 @@ export function registerSchedule(program: Command): void {
 }
 
 async function known(session: AppSession): Promise<SchedulesState> {
-  const state = await stateOf(session, 'schedules.watch', {});
-  await requireReadable(session, 'schedules.json');
+  const state = await awaitStreamState(session, 'schedules.watch', {});
+  await requireReadableSettings(session, 'schedules.json');
   return state;
 }
 
-function rowsOf({ schedules }: SchedulesState, { profile }: CommonOptions): ScheduleRow[] {
+function rowsOf({ schedules }: SchedulesState, { profile }: CommonCliOptions): ScheduleRow[] {
   return Object.values(schedules)
     .filter(({ schedule }) => profile === undefined || schedule.profileId === profile)
     .sort((a, b) => (a.nextMs[0] ?? Infinity) - (b.nextMs[0] ?? Infinity) || (a.id < b.id ? -1 : 1));
@@ -142,9 +143,9 @@ function printRows({ printer }: AppSession, rows: readonly ScheduleRow[]): void 
 async function printNext(
   session: AppSession,
   name: string | undefined,
-  options: CommonOptions & { readonly count: string },
+  options: CommonCliOptions & { readonly count: string },
 ): Promise<void> {
-  const count = typedCount('--count', options.count, [1, 50]);
+  const count = parseIntegerOption('--count', options.count, [1, 50]);
   const state = await known(session);
   const rows =
     name === undefined ? rowsOf(state, options).filter(({ schedule }) => schedule.enabled) : [oneOf(state, name)];
@@ -157,13 +158,13 @@ async function printNext(
   );
   session.printer.result({ schedules }, () =>
     schedules.flatMap(({ id, inWords, timeZone, nextMs }) => [
-      `${style('bold', id)}  ${inWords} (${timeZone})`,
-      ...nextMs.map((ms) => `  ${dateTime(ms)} ${localZone()}`),
+      `${styleTerminalText('bold', id)}  ${inWords} (${timeZone})`,
+      ...nextMs.map((ms) => `  ${formatCliDateTime(ms)} ${localZone()}`),
     ]),
   );
 }
 
-async function printHistory(session: AppSession, name: string | undefined, options: CommonOptions): Promise<void> {
+async function printHistory(session: AppSession, name: string | undefined, options: CommonCliOptions): Promise<void> {
   const state = await known(session);
   const wanted = new Set((name === undefined ? rowsOf(state, options) : [oneOf(state, name)]).map(({ id }) => id));
   const outcomes = Object.values(state.outcomes)
@@ -182,8 +183,8 @@ async function add(
 ): Promise<void> {
   const { app, printer } = session;
   const runbook = await requireRunbookById(session, runbookId);
-  const parameters = parseParameters(words, runbook);
-  requireAll(runbookId, missingParameters(parameters, runbook));
+  const parameters = parseKeyValueArguments(words, runbook);
+  requireNoMissingArguments(runbookId, missingParameters(parameters, runbook));
   const { profile } = chooseProfile(await profileRows(session), options.profile);
   const saved = await app.call('schedules.save', {
     id: null,
@@ -222,7 +223,7 @@ function channelsOf(list: string): Channel[] {
 }
 
 async function profileRows(session: AppSession): Promise<ProfileRow[]> {
-  return Object.values((await stateOf(session, 'profiles.watch', {})).profiles);
+  return Object.values((await awaitStreamState(session, 'profiles.watch', {})).profiles);
 }
 
 async function setEnabled(session: AppSession, name: string, enabled: boolean): Promise<void> {

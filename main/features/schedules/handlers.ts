@@ -3,7 +3,7 @@
 import type { schedulesContract } from '../../../shared/contract/schedules.ts';
 import { runAudited } from '../../audit/audited.ts';
 import type { Handlers } from '../../kit/handlers.ts';
-import { connectionsNamed } from '../../terminal/parameters.ts';
+import { connectionIdsInParameters } from '../../terminal/parameters.ts';
 import { findRunbookInfo } from '../../runbook/runbook.ts';
 import type { Engine } from '../feature.ts';
 import { startSchedules } from './start-schedules.ts';
@@ -40,7 +40,10 @@ export async function schedulesHandlers(engine: Engine): Promise<Handlers<typeof
       (await scheduler.due(profileId)).map((schedule) => ({
         id: schedule.id,
         profileId: schedule.profileId,
-        otherProfileIds: connectionsNamed(schedule.parameters, findRunbookInfo(engine.library, schedule.runbookId)),
+        otherProfileIds: connectionIdsInParameters(
+          schedule.parameters,
+          findRunbookInfo(engine.library, schedule.runbookId),
+        ),
       })),
     'schedules.runDue': async ({ onProfile }) => {
       const outcomes = await scheduler.runDue(onProfile);

@@ -5,7 +5,13 @@ import type { ScheduleOutcome } from '../../../shared/model/schedule.ts';
 import { chooseProfile } from '../../terminal/choose-profile.ts';
 import { EXIT, exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
 import { formatScheduleOutcomeTable } from './command-view.ts';
-import { runWithApp, requireReadable, stateOf, type AppSession, type CommonOptions } from '../../terminal/session.ts';
+import {
+  runWithApp,
+  requireReadableSettings,
+  awaitStreamState,
+  type AppSession,
+  type CommonCliOptions,
+} from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { connectUnattended } from './connect-unattended.ts';
 import { readSchedulePasswords, type SchedulePasswords } from './timer-passwords.ts';
@@ -14,7 +20,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export async function runSchedules(options: CommonOptions): Promise<void> {
+export async function runSchedules(options: CommonCliOptions): Promise<void> {
   const passwords = await readSchedulePasswords();
   await runWithApp(options, (session) => runDue(session, passwords));
 }
@@ -22,10 +28,10 @@ export async function runSchedules(options: CommonOptions): Promise<void> {
 /** Connects first what needs a password; one that cannot be connected fails as a run, with its reason, not as a command. */
 async function runDue(session: AppSession, passwords: SchedulePasswords): Promise<ExitCode> {
   const { app, printer, options, signal } = session;
-  const rows: ProfileRow[] = Object.values((await stateOf(session, 'profiles.watch', {})).profiles);
+  const rows: ProfileRow[] = Object.values((await awaitStreamState(session, 'profiles.watch', {})).profiles);
   const only = options.profile === undefined ? null : chooseProfile(rows, options.profile).profile.id;
   const due = await app.call('schedules.due', { profileId: only });
-  await requireReadable(session, 'profiles.json', 'schedules.json');
+  await requireReadableSettings(session, 'profiles.json', 'schedules.json');
   const wanted = new Set(due.flatMap(({ profileId, otherProfileIds }) => [profileId, ...otherProfileIds]));
   await connectUnattended(
     session,

@@ -6,7 +6,7 @@ import { join } from 'node:path';
 import type { Secrets } from '../../../shared/model/profile.ts';
 import { createNodeHost } from '../../kit/node-host.ts';
 import { currentOs } from '../../kit/platform/system.ts';
-import { secretsFromEnvironment, secretsOf } from '../../terminal/passwords.ts';
+import { secretsFromEnvironment, profileSecretsFromEnv } from '../../terminal/passwords.ts';
 import type { Fault } from '../../../shared/input/fault.ts';
 import { readUserFile } from '../../kit/files/user-file.ts';
 import { parseEnvFile } from '../../kit/files/env-text.ts';
@@ -28,7 +28,7 @@ export interface SchedulePasswords {
 export async function readSchedulePasswords(file = schedulePasswordFilePath()): Promise<SchedulePasswords> {
   const faults = await load(file);
   const inFile = secretsFromEnvironment();
-  return { of: (profileId) => ({ ...inFile(profileId), ...secretsOf(profileId) }), file, ...faults };
+  return { of: (profileId) => ({ ...inFile(profileId), ...profileSecretsFromEnv(profileId) }), file, ...faults };
 }
 
 async function load(file: string): Promise<Pick<SchedulePasswords, 'fault' | 'textFaults'>> {

@@ -3,14 +3,14 @@
 import { mkdir, writeFile } from 'node:fs/promises';
 import { join } from 'node:path';
 import { appError } from '../../kit/app-error.ts';
-import type { AppSession, CommonOptions } from '../../terminal/session.ts';
+import type { AppSession, CommonCliOptions } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export interface SchedulerFilesOptions extends CommonOptions {
+export interface SchedulerFilesOptions extends CommonCliOptions {
   readonly systemd?: boolean;
   readonly cron?: boolean;
   readonly folder?: string;

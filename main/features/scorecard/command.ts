@@ -25,16 +25,16 @@ import {
 } from '../../../shared/views/ready/scorecard.ts';
 import type { Tone } from '../../../shared/views/view.ts';
 import { appError } from '../../kit/app-error.ts';
-import { runCommand } from '../../terminal/parameters.ts';
+import { formatMarsadRunCommand } from '../../terminal/parameters.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
-import type { Draw } from '../../terminal/draw.ts';
+import type { TerminalRenderer } from '../../terminal/draw.ts';
 import { EXIT } from '../../terminal/exit-codes.ts';
-import { dateTime, lengthOf } from '../../terminal/figures.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { writeDocument } from '../../terminal/printer.ts';
+import { formatCliDateTime, parseDurationOption } from '../../terminal/figures.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { writeExportedDocument } from '../../terminal/printer.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import { table } from '../../terminal/table.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { formatTable } from '../../terminal/table.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import { parseNumber } from '../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -42,7 +42,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface ScorecardOptions extends ViewOptions {
+interface ScorecardOptions extends ViewCommandOptions {
   readonly saved?: true;
   readonly all?: true;
   readonly history?: true;
@@ -88,19 +88,30 @@ export function registerScorecard(program: Command): void {
       sum: '',
       counted: '',
       unknown: '',
-      areas: [fields('area', 'score', 'atMost', 'isCounted')],
+      areas: [jsonOutputFields('area', 'score', 'atMost', 'isCounted')],
       points: [
         {
-          ...fields('id', 'area', 'worth', 'effort', 'title', 'risk', 'readAtMs', 'staleAtMs', 'command', 'advice'),
+          ...jsonOutputFields(
+            'id',
+            'area',
+            'worth',
+            'effort',
+            'title',
+            'risk',
+            'readAtMs',
+            'staleAtMs',
+            'command',
+            'advice',
+          ),
           state: 'earned, missing, stale, unknown, not-used',
           evidence: t('json.evidence'),
         },
       ],
-      next: fields('id', 'effort', 'gain'),
-      before: fields('atMs', 'score', 'atMost'),
-      changes: [{ point: fields('id', 'state'), before: '' }],
-      history: [fields('atMs', 'score', 'atMost')],
-      ...fields('file', 'min'),
+      next: jsonOutputFields('id', 'effort', 'gain'),
+      before: jsonOutputFields('atMs', 'score', 'atMost'),
+      changes: [{ point: jsonOutputFields('id', 'state'), before: '' }],
+      history: [jsonOutputFields('atMs', 'score', 'atMost')],
+      ...jsonOutputFields('file', 'min'),
     },
     read: readCard,
     lines,
@@ -119,7 +130,7 @@ async function readCard(session: AppSession, asked: ScorecardOptions): Promise<C
   const min = asked.min === undefined ? null : (parseNumber(asked.min) ?? Number.NaN);
   if (min !== null && !(min >= 0 && min <= FULL))
     throw appError('bad_request', 'scorecard.bad-minimum', { given: asked.min });
-  const sinceMs = asked.since === undefined ? null : Date.now() - lengthOf(asked.since);
+  const sinceMs = asked.since === undefined ? null : Date.now() - parseDurationOption(asked.since);
   const { profile } = await (asked.saved ? findProfile(session) : connectProfile(session));
   const on = { profileId: profile.id };
   const look = await app.call(asked.saved ? 'scorecard.latest' : 'scorecard.read', on, { signal });
@@ -142,16 +153,16 @@ async function readCard(session: AppSession, asked: ScorecardOptions): Promise<C
     next: nextPoints(look)[0] ?? null,
     before: before ?? null,
     changes: past ? changesBetween(past, look) : [],
-    file: document && (await writeDocument(asked.pdf!, document)),
+    file: document && (await writeExportedDocument(asked.pdf!, document)),
   };
 }
 
 function wayOf(remedy: Remedy): Pick<ShownPoint, 'command' | 'advice'> {
   if ('place' in remedy) return { command: null, advice: remedy.says };
-  return { command: runCommand(remedy), advice: null };
+  return { command: formatMarsadRunCommand(remedy), advice: null };
 }
 
-function lines(card: Card, draw: Draw): readonly string[] {
+function lines(card: Card, draw: TerminalRenderer): readonly string[] {
   const { areas, points, next, before, changes, history, file, min, score, asked } = card;
   const say = (words: Wording): string => draw.say(wordsText(words));
   const stateOf = ({ state }: JudgedPoint): string =>
@@ -165,7 +176,7 @@ function lines(card: Card, draw: Draw): readonly string[] {
     ...point.evidence.map((line) => `    ${say(line)}`),
     ...(isLost(point) ? [wayLine(point)] : []),
   ];
-  const bare = (rows: readonly (readonly string[])[]) => table([{ title: '' }, { title: '' }], rows).slice(1);
+  const bare = (rows: readonly (readonly string[])[]) => formatTable([{ title: '' }, { title: '' }], rows).slice(1);
   const shown = points.filter((point) => asked.all || isLost(point) || point.state === 'unknown');
   return [
     ...areas.flatMap(({ area }) =>
@@ -173,7 +184,7 @@ function lines(card: Card, draw: Draw): readonly string[] {
     ),
     ...draw.section(
       say(cardWords('history')),
-      bare(asked.history ? history.map((look) => [dateTime(look.atMs), say(rangeWords(look))]) : []),
+      bare(asked.history ? history.map((look) => [formatCliDateTime(look.atMs), say(rangeWords(look))]) : []),
     ),
     ...draw.section(
       before ? say(trendWords(before, score)) : '',

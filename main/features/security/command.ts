@@ -6,20 +6,20 @@ import type { Finding, SecurityReport, Severity } from '../../../shared/model/re
 import { isolate } from '../../../shared/text.ts';
 import { appError } from '../../kit/app-error.ts';
 import { connectProfile, findProfile } from '../../terminal/choose-profile.ts';
-import type { Draw } from '../../terminal/draw.ts';
+import type { TerminalRenderer } from '../../terminal/draw.ts';
 import { EXIT, type ExitCode } from '../../terminal/exit-codes.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { printable } from '../../terminal/printable.ts';
-import { style, writeDocument } from '../../terminal/printer.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { styleTerminalText, writeExportedDocument } from '../../terminal/printer.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface SecurityOptions extends ViewOptions {
+interface SecurityOptions extends ViewCommandOptions {
   readonly only?: 'databases' | 'site';
   readonly needsLogin?: readonly string[];
   readonly burst?: string | true;
@@ -35,16 +35,16 @@ export function registerSecurity(program: Command): void {
     description: t('help.security'),
     help: t('help.security.more'),
     json: {
-      ...fields('atMs', 'listDate', 'file'),
-      counts: fields('failed', 'unknown', 'passed'),
+      ...jsonOutputFields('atMs', 'listDate', 'file'),
+      counts: jsonOutputFields('failed', 'unknown', 'passed'),
       findings: [
         {
-          ...fields('probe', 'title', 'target', 'atMs', 'says'),
+          ...jsonOutputFields('probe', 'title', 'target', 'atMs', 'says'),
           kind: 'redis, mongo, site',
           state: 'failed, unknown, passed',
           severity: 'critical, high, medium, low',
-          evidence: [fields('sent', 'got')],
-          fix: { ...fields('says', 'lines'), runbook: fields('id', 'parameters') },
+          evidence: [jsonOutputFields('sent', 'got')],
+          fix: { ...jsonOutputFields('says', 'lines'), runbook: jsonOutputFields('id', 'parameters') },
         },
       ],
       limits: '',
@@ -96,22 +96,23 @@ async function read(session: AppSession, options: SecurityOptions) {
     format: extname(output ?? '') === '.pdf' ? 'pdf' : 'markdown',
     language: spokenLanguage(),
   } as const;
-  const file = output === undefined ? null : await writeDocument(output, await app.call('security.export', wanted));
+  const file =
+    output === undefined ? null : await writeExportedDocument(output, await app.call('security.export', wanted));
   const counts = countsOf(report.findings);
   const weighty = countsOf(report.findings.filter(({ severity }) => isAtLeast(severity, failOn)));
   const exitCode: ExitCode = weighty.failed > 0 ? EXIT.critical : weighty.unknown > 0 ? EXIT.incomplete : EXIT.done;
-  const lines = (draw: Draw): readonly string[] => [
+  const lines = (draw: TerminalRenderer): readonly string[] => [
     ...groupsOf(report.findings.filter(({ state }) => all || state !== 'passed')).flatMap((group) => {
       const runbook = group[0]!.fix?.runbook;
       return [
         ...linesOf(group, draw),
-        ...(runbook ? [draw.command(printable(securityFixCommandLine(runbook)))] : []),
+        ...(runbook ? [draw.command(escapeForTerminal(securityFixCommandLine(runbook)))] : []),
         '',
       ];
     }),
     ...draw.section(
       t('limits'),
-      report.limits.map((limit) => printable(limit[draw.language])),
+      report.limits.map((limit) => escapeForTerminal(limit[draw.language])),
     ),
     t('summary', { atMs: report.atMs, ...counts }),
     ...(file === null ? [] : [t('written', { file })]),
@@ -121,7 +122,7 @@ async function read(session: AppSession, options: SecurityOptions) {
   return { ...report, findings, limits: report.limits.map((limit) => limit.en), counts, file, exitCode, lines };
 }
 
-function linesOf(group: readonly Finding[], { language }: Draw): readonly string[] {
+function linesOf(group: readonly Finding[], { language }: TerminalRenderer): readonly string[] {
   const { kind, title, state, severity, says, evidence, fix } = group[0]!;
   const word = state === 'failed' ? `${t('state.failed')}, ${t(`severity.${severity}`)}` : t(`state.${state}`);
   const colour =
@@ -132,13 +133,13 @@ function linesOf(group: readonly Finding[], { language }: Draw): readonly string
         : severity === 'low' || severity === 'medium'
           ? 'yellow'
           : 'red';
-  const code = (line: string): string => isolate(printable(line), language);
+  const code = (line: string): string => isolate(escapeForTerminal(line), language);
   return [
-    `${style(colour, word)} · ${t(`kind.${kind}`)}: ${title[language]}`,
+    `${styleTerminalText(colour, word)} · ${t(`kind.${kind}`)}: ${title[language]}`,
     `  ${code(group.map(({ target }) => target).join(', '))}`,
-    ...says.map((line) => `  ${printable(line[language])}`),
-    ...evidence.map(({ sent, got }) => style('dim', `    ${code(`${sent} → ${got}`)}`)),
-    ...(fix === null ? [] : [`  ${t('fix')} ${printable(fix.says[language])}`]),
+    ...says.map((line) => `  ${escapeForTerminal(line[language])}`),
+    ...evidence.map(({ sent, got }) => styleTerminalText('dim', `    ${code(`${sent} → ${got}`)}`)),
+    ...(fix === null ? [] : [`  ${t('fix')} ${escapeForTerminal(fix.says[language])}`]),
     ...(fix?.lines?.split('\n') ?? []).map((line) => `    ${code(line)}`),
   ];
 }

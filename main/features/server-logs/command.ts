@@ -6,23 +6,23 @@ import type { Health } from '../../../shared/model/health.ts';
 import { formatDuration } from '../../../shared/text.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { connectProfile } from '../../terminal/choose-profile.ts';
-import { dateTime, lengthOf } from '../../terminal/figures.ts';
-import { style, type Printer } from '../../terminal/printer.ts';
+import { formatCliDateTime, parseDurationOption } from '../../terminal/figures.ts';
+import { styleTerminalText, type Printer } from '../../terminal/printer.ts';
 import {
-  addCommonOptions,
-  runSession,
+  addCommonCliOptions,
+  runCliSession,
   runWithApp,
   type AppSession,
-  type CommonOptions,
+  type CommonCliOptions,
 } from '../../terminal/session.ts';
-import { unread } from '../../terminal/terminal.ts';
+import { stdoutClosedSignal } from '../../terminal/terminal.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface LogsOptions extends CommonOptions {
+interface LogsOptions extends CommonCliOptions {
   readonly last: string;
   readonly search: string;
   readonly follow?: boolean;
@@ -43,7 +43,7 @@ const COLOURS = { critical: 'red', attention: 'yellow', healthy: 'green', unknow
 >;
 
 export function registerLogs(program: Command): void {
-  addCommonOptions(program.command('logs'))
+  addCommonCliOptions(program.command('logs'))
     .description(t('help'))
     .option('--last <time>', t('help.last'), '1h')
     .option('--search <words>', t('help.search'), '')
@@ -54,14 +54,14 @@ export function registerLogs(program: Command): void {
     .action((options: LogsOptions) =>
       options.file === undefined
         ? runWithApp(options, (session) => showLogs(session, options))
-        : runSession(options, ({ printer, signal }) => showFile(printer, options, signal)),
+        : runCliSession(options, ({ printer, signal }) => showFile(printer, options, signal)),
     );
 }
 
 async function showLogs(session: AppSession, options: LogsOptions): Promise<void> {
   const { app, printer } = session;
   const { profile } = await connectProfile(session);
-  const signal = AbortSignal.any([session.signal, unread]);
+  const signal = AbortSignal.any([session.signal, stdoutClosedSignal]);
   const read = (sinceMs: number, seen: LogsRead['seen']): Promise<LogsRead> =>
     app.call('logs.read', { profileId: profile.id, sinceMs, seen, search: options.search }, { signal });
   /** Servers that did not answer at the last look: each is told once. */
@@ -74,7 +74,7 @@ async function showLogs(session: AppSession, options: LogsOptions): Promise<void
     }
     silent = unread.map(({ server }) => server);
   };
-  const first = await read(Date.now() - lengthOf(options.last), {});
+  const first = await read(Date.now() - parseDurationOption(options.last), {});
   tellSilent(first.unread);
   const isShown = ({ health }: LogLine): boolean => options.all === true || health !== 'unknown';
   /** Lines that were printed, by when they were written. */
@@ -89,7 +89,7 @@ async function showLogs(session: AppSession, options: LogsOptions): Promise<void
     if (options.follow !== true) return;
     await systemClock.sleep(FOLLOW_EVERY_MS, signal).catch(() => undefined);
     if (signal.aborted) return;
-    const sinceMs = Date.now() - lengthOf(options.last);
+    const sinceMs = Date.now() - parseDurationOption(options.last);
     for (const [id, atMs] of reported) if (atMs < sinceMs) reported.delete(id); // nobody tells them again
     const next = await read(sinceMs, seen).catch(() => null); // the servers may be back at the next look
     if (next !== null) tellSilent(next.unread);
@@ -108,7 +108,7 @@ async function showFile(printer: Printer, { file = '', search, all }: LogsOption
   const { readServerLogFile } = await import('./file-log.ts');
   const wanted = search.toLowerCase();
   let shown = 0;
-  for await (const lines of readServerLogFile(file, AbortSignal.any([signal, unread]))) {
+  for await (const lines of readServerLogFile(file, AbortSignal.any([signal, stdoutClosedSignal]))) {
     for (const line of lines) {
       if ((!all && line.health === 'unknown') || !line.text.toLowerCase().includes(wanted)) continue;
       print(printer, line);
@@ -126,8 +126,8 @@ function print(printer: Printer, { atMs, untilMs, server, code, health, text, co
   }
   const more = [
     ...(tookMs === null ? [] : [formatDuration(tookMs, spokenLanguage())]),
-    ...(count === 1 ? [] : [t('times', { count, until: dateTime(untilMs) })]),
+    ...(count === 1 ? [] : [t('times', { count, until: formatCliDateTime(untilMs) })]),
   ];
   const words = [text, ...more].join(' · ');
-  printer.result(null, () => [`${dateTime(atMs)}  ${server}  ${style(COLOURS[health], words)}`]);
+  printer.result(null, () => [`${formatCliDateTime(atMs)}  ${server}  ${styleTerminalText(COLOURS[health], words)}`]);
 }

@@ -4,10 +4,10 @@ import { Option, type Command } from 'commander';
 import type { Device, Measurement } from '../../../shared/model/ready/vitals.ts';
 import { wordsText } from '../../../shared/text.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
-import { fields } from '../../terminal/json-shape.ts';
-import { addView, type ViewOptions } from '../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../terminal/json-shape.ts';
+import { addView, type ViewCommandOptions } from '../../terminal/view-command.ts';
 import { terminalWords } from '../../terminal/words.ts';
-import { typedAmount } from '../../terminal/parameters.ts';
+import { parseNumberOption } from '../../terminal/parameters.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -19,7 +19,7 @@ interface WithModel {
   readonly model: Awaited<ReturnType<typeof loadModel>>;
 }
 
-interface MeasureOptions extends ViewOptions {
+interface MeasureOptions extends ViewCommandOptions {
   readonly device: Device;
   readonly loads?: string;
 }
@@ -27,9 +27,9 @@ interface MeasureOptions extends ViewOptions {
 export function registerVitals(program: Command): void {
   const command = program.command('vitals').description(t('help.vitals'));
   const json = {
-    ...fields('atMs', 'address', 'device', 'browser', 'loads'),
+    ...jsonOutputFields('atMs', 'address', 'device', 'browser', 'loads'),
     figures: 'LCP, CLS, INP, FCP, TTFB: median, least, most, loads, rating',
-    advice: [fields('vital', 'says')],
+    advice: [jsonOutputFields('vital', 'says')],
   } as const;
   addView<Measurement & WithModel, MeasureOptions>(command, {
     name: 'measure [address]',
@@ -42,7 +42,7 @@ export function registerVitals(program: Command): void {
         profileId: profile.id,
         device,
         ...(address && { address }),
-        ...(loads && { loads: typedAmount('--loads', loads) }),
+        ...(loads && { loads: parseNumberOption('--loads', loads) }),
       };
       const measurement = await session.app.call('vitals.measure', order, { signal: session.signal });
       return { ...measurement, model: await loadModel() };

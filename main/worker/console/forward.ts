@@ -13,7 +13,7 @@ import { waitForStreamState, unlessAborted } from '../../kit/within-time.ts';
 import type { Host } from '../../kit/host.ts';
 import { loadPodAccess } from '../../kubernetes/pod-access.ts';
 import { findRunbookInfo, type RunbookSource } from '../../runbook/runbook.ts';
-import { connectionsNamed } from '../../terminal/parameters.ts';
+import { connectionIdsInParameters } from '../../terminal/parameters.ts';
 import type { OpenWorker } from './open-worker.ts';
 import type { Workers } from './workers.ts';
 
@@ -75,7 +75,7 @@ async function connectAll(
     runId === undefined
       ? { runbookId, parameters }
       : (await waitForStreamState(worker, 'run.watch', { runId }, firstOf(signal))).plan;
-  const others = connectionsNamed(plan.parameters, findRunbookInfo(engine.library, plan.runbookId));
+  const others = connectionIdsInParameters(plan.parameters, findRunbookInfo(engine.library, plan.runbookId));
   for (const id of [...(on === 'kubernetes' ? [] : [profileId]), ...others])
     await worker.call('profiles.connect', { profileId: id, secrets: await secretsOf(engine, id) }, { signal });
 }

@@ -7,7 +7,7 @@ import { plainId } from '../../../shared/runbook-id.ts';
 import type { RpcClient } from '../../../shared/wire/rpc-client.ts';
 import { appError } from '../../kit/app-error.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
-import { readSecrets, secretsOf } from '../../terminal/passwords.ts';
+import { readSecrets, profileSecretsFromEnv } from '../../terminal/passwords.ts';
 import type { AppSession } from '../../terminal/session.ts';
 import type { OpenWorker } from './open-worker.ts';
 
@@ -18,7 +18,7 @@ export async function onWorker<Result>(
 ): Promise<Result> {
   const { options, signal } = session;
   const { profile, missingSecrets } = await findProfile(session);
-  const source = { file: options.passwordFile, given: secretsOf(profile.id), signal };
+  const source = { file: options.passwordFile, given: profileSecretsFromEnv(profile.id), signal };
   const { sshPassword } = missingSecrets.includes('sshPassword') ? await readSecrets(['sshPassword'], source) : {};
   const lifetime = new Lifetime('worker');
   let worker: OpenWorker | undefined;

@@ -7,8 +7,8 @@ import { plainId } from '../../../shared/runbook-id.ts';
 import { appError } from '../../kit/app-error.ts';
 import { formatYaml } from '../../kit/writers/yaml-text.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
-import { printable } from '../../terminal/printable.ts';
-import { requireReadable, stateOf, type AppSession } from '../../terminal/session.ts';
+import { escapeForTerminal } from '../../terminal/printable.ts';
+import { requireReadableSettings, awaitStreamState, type AppSession } from '../../terminal/session.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import ar from '../ar.json' with { type: 'json' };
 import en from '../en.json' with { type: 'json' };
@@ -24,8 +24,8 @@ export async function printValues(session: AppSession): Promise<void> {
   const { profile } = await findProfile(session);
   const connection = seenFromWorker(profile);
   if (connection.stores.length === 0) throw appError('bad_request', 'worker.needs-bucket', { name: profile.name });
-  const rows = Object.values((await stateOf(session, 'schedules.watch', {})).schedules);
-  await requireReadable(session, 'schedules.json');
+  const rows = Object.values((await awaitStreamState(session, 'schedules.watch', {})).schedules);
+  await requireReadableSettings(session, 'schedules.json');
   const schedules: Record<string, object> = {};
   for (const { schedule, runbookId } of rows.filter((row) => row.schedule.profileId === profile.id)) {
     const runbook = app.runbookInfo(runbookId);
@@ -36,7 +36,7 @@ export async function printValues(session: AppSession): Promise<void> {
     const fits = runbook !== undefined && runbook.origin !== 'own' && runsOnWorker(runbookId) && !usesFolder;
     const key = freeId(schedule.name.slice(0, MAX_NAME_LENGTH), ['worker', 'continuous', ...Object.keys(schedules)]);
     if (fits) schedules[key] = cronJobOf(schedule, profile);
-    printer.note(t(fits ? 'values.schedule' : 'values.left-out', { name: printable(schedule.name) }));
+    printer.note(t(fits ? 'values.schedule' : 'values.left-out', { name: escapeForTerminal(schedule.name) }));
   }
   if (/"(?:caFile|certFile|keyFile)":/.test(JSON.stringify(connection))) printer.note(t('values.files'));
   const stores = connection.stores.map((store) => ({ ...store, credentials: 'environment', awsProfile: undefined }));

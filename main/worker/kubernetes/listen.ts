@@ -9,7 +9,7 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { AppError } from '../../../shared/errors.ts';
 import { appError } from '../../kit/app-error.ts';
 import { removePath, writeAtomically } from '../../kit/platform/files.ts';
-import { secretsOf } from '../../terminal/passwords.ts';
+import { profileSecretsFromEnv } from '../../terminal/passwords.ts';
 import { openApp, type Session } from '../../terminal/session.ts';
 import { KEY_VARIABLE } from '../greeting.ts';
 import { lineWire } from '../line-wire.ts';
@@ -57,7 +57,7 @@ async function engineOfChart(session: Session, key: string): Promise<OpenEngine>
     await (parts === null ? removePath(partsFile) : writeAtomically(partsFile, parts));
     const app = await openApp({ ...session, host });
     try {
-      await app.call('profiles.connect', { profileId: ofChart.id, secrets: secretsOf(ofChart.id) });
+      await app.call('profiles.connect', { profileId: ofChart.id, secrets: profileSecretsFromEnv(ofChart.id) });
       return app;
     } catch (error) {
       await app.dispose();

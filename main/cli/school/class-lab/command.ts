@@ -7,12 +7,12 @@ import {
   type Readiness,
   type ShapeName,
 } from '../../../../shared/model/school/class-lab.ts';
-import type { Draw } from '../../../terminal/draw.ts';
+import type { TerminalRenderer } from '../../../terminal/draw.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
-import { style } from '../../../terminal/printer.ts';
-import { stateOf, type AppSession } from '../../../terminal/session.ts';
-import { section, table } from '../../../terminal/table.ts';
+import { jsonOutputFields, type JsonOutputShape } from '../../../terminal/json-shape.ts';
+import { styleTerminalText } from '../../../terminal/printer.ts';
+import { awaitStreamState, type AppSession } from '../../../terminal/session.ts';
+import { formatSection, formatTable } from '../../../terminal/table.ts';
 import { addView } from '../../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
 import { LAB_FAULT_JSON_SHAPE, registerFaults } from './fault-commands.ts';
@@ -21,12 +21,12 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-const SNAPSHOT_JSON = fields('name', 'shape', 'takenMs', 'sizeBytes');
-const LAB_JSON: JsonShape<ClassLabState> = {
-  ...fields('status', 'shape', 'doing'),
-  servers: [fields('name', 'kind', 'address', 'pid', 'process')],
+const SNAPSHOT_JSON = jsonOutputFields('name', 'shape', 'takenMs', 'sizeBytes');
+const LAB_JSON: JsonOutputShape<ClassLabState> = {
+  ...jsonOutputFields('status', 'shape', 'doing'),
+  servers: [jsonOutputFields('name', 'kind', 'address', 'pid', 'process')],
   faults: [LAB_FAULT_JSON_SHAPE],
-  scenario: fields('id', 'seed', 'startedMs'),
+  scenario: jsonOutputFields('id', 'seed', 'startedMs'),
   snapshots: [SNAPSHOT_JSON],
 };
 
@@ -71,18 +71,18 @@ function addChange(
         },
       );
       await change(session, word).finally(stop);
-      return stateOf(session, 'classLab.watch', {});
+      return awaitStreamState(session, 'classLab.watch', {});
     },
   });
 }
 
-function labLines(lab: ClassLabState, { language, health }: Draw): readonly string[] {
+function labLines(lab: ClassLabState, { language, health }: TerminalRenderer): readonly string[] {
   const { status, shape, doing, servers, faults, scenario } = lab;
   const healths = { running: 'healthy', paused: 'attention', down: 'critical' } as const;
   return [
     t(`status.${status}`, { shape: shape ?? '' }),
     ...(doing === null || status === 'ready' ? [] : [doing[language]]),
-    ...table(
+    ...formatTable(
       [{ title: t('server') }, { title: t('address') }, { title: 'PID', align: 'right' }, { title: t('process') }],
       servers.map(({ name, address, pid, process }) => [
         name,
@@ -91,7 +91,7 @@ function labLines(lab: ClassLabState, { language, health }: Draw): readonly stri
         health(healths[process], t(`process.${process}`)),
       ]),
     ),
-    ...section(
+    ...formatSection(
       t('faults'),
       faults.map(({ id, words }) => `${id}  ${words[language]}`),
     ),
@@ -107,7 +107,7 @@ function registerSnapshots(snapshot: Command): void {
       json: { snapshots: [SNAPSHOT_JSON] },
       async read(session, _, [word = '']) {
         if (call) await session.app.call(call, { name: word });
-        return stateOf(session, 'classLab.watch', {});
+        return awaitStreamState(session, 'classLab.watch', {});
       },
       lines: ({ snapshots }) =>
         snapshots.length === 0 ? [t('snapshots.none')] : snapshots.map((each) => t('snapshot', { ...each })),
@@ -125,12 +125,15 @@ function registerCheck(lab: Command): void {
   addView<Readiness>(lab, {
     name: 'check',
     description: t('help.check'),
-    json: { isReady: '', rows: [fields('id', 'verdict', 'words')] },
+    json: { isReady: '', rows: [jsonOutputFields('id', 'verdict', 'words')] },
     read: ({ app, signal }) => app.call('classLab.check', {}, { signal }),
     lines: ({ rows }, { language }) =>
-      table(
+      formatTable(
         [{ title: '' }, { title: '' }],
-        rows.map(({ verdict, words }) => [style(colours[verdict], t(`verdict.${verdict}`)), words[language]]),
+        rows.map(({ verdict, words }) => [
+          styleTerminalText(colours[verdict], t(`verdict.${verdict}`)),
+          words[language],
+        ]),
       ).slice(1),
     exitCode: ({ isReady }) => (isReady ? EXIT.done : EXIT.blocked),
   });

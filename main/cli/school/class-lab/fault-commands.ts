@@ -15,10 +15,10 @@ import {
 } from '../../../../shared/model/school/faults.ts';
 import type { Wording } from '../../../../shared/text.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { fields } from '../../../terminal/json-shape.ts';
-import { style } from '../../../terminal/printer.ts';
-import { section } from '../../../terminal/table.ts';
-import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../../terminal/json-shape.ts';
+import { styleTerminalText } from '../../../terminal/printer.ts';
+import { formatSection } from '../../../terminal/table.ts';
+import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { terminalWords } from '../../../terminal/words.ts';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -26,9 +26,9 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export const LAB_FAULT_JSON_SHAPE = fields('id', 'fault', 'server', 'sinceMs', 'words');
+export const LAB_FAULT_JSON_SHAPE = jsonOutputFields('id', 'fault', 'server', 'sinceMs', 'words');
 
-interface FaultOptions extends ViewOptions {
+interface FaultOptions extends ViewCommandOptions {
   readonly on?: string;
   readonly seed?: string;
   readonly hidden?: boolean;
@@ -51,7 +51,7 @@ export function registerFaults(lab: Command): void {
   addView<{ readonly undone: number }>(lab, {
     name: 'undo [id]',
     description: t('help.undo'),
-    json: fields('undone'),
+    json: jsonOutputFields('undone'),
     read: ({ app }, _, [id]) => app.call('classLab.undo', { id }),
     lines: ({ undone }) => [t('undone', { undone })],
   });
@@ -71,23 +71,23 @@ function registerCatalogue(lab: Command): void {
     name: 'faults',
     description: t('help.faults'),
     json: {
-      faults: [fields('fault', 'group', 'title', 'what', 'seen', 'repair', 'shapes', 'kinds')],
-      scenarios: [fields('id', 'title', 'complaint', 'shapes', 'variants')],
+      faults: [jsonOutputFields('fault', 'group', 'title', 'what', 'seen', 'repair', 'shapes', 'kinds')],
+      scenarios: [jsonOutputFields('id', 'title', 'complaint', 'shapes', 'variants')],
     },
     read: ({ app }) => app.call('classLab.catalogue', {}),
     lines: ({ faults, scenarios }, { language }) => [
       ...faults.flatMap(({ fault, title, what, seen, repair, shapes }) =>
-        section(t('named', { name: fault, title }), [
+        formatSection(t('named', { name: fault, title }), [
           what[language],
           t('seen', { seen }),
           t('repair', { repair }),
-          style('dim', t('shapes', { shapes: shapes.join(', ') })),
+          styleTerminalText('dim', t('shapes', { shapes: shapes.join(', ') })),
         ]),
       ),
       ...scenarios.flatMap(({ id, title, complaint, shapes }) =>
-        section(t('named', { name: `scenario ${id}`, title }), [
+        formatSection(t('named', { name: `scenario ${id}`, title }), [
           complaint[language],
-          style('dim', t('shapes', { shapes: shapes.join(', ') })),
+          styleTerminalText('dim', t('shapes', { shapes: shapes.join(', ') })),
         ]),
       ),
     ],
@@ -98,7 +98,7 @@ function registerScenario(lab: Command): void {
   const scenario = addView<ScenarioState & { readonly complaint: Wording }, FaultOptions>(lab, {
     name: 'scenario <scenario>',
     description: t('help.scenario'),
-    json: fields('id', 'seed', 'startedMs', 'complaint'),
+    json: jsonOutputFields('id', 'seed', 'startedMs', 'complaint'),
     async read({ app }, { seed }, [name]) {
       const started = await app.call('classLab.scenario', {
         id: name as ScenarioId,
@@ -121,7 +121,7 @@ function registerReveal(lab: Command): void {
     name: 'reveal',
     description: t('help.reveal'),
     json: {
-      scenario: fields('id', 'seed', 'startedMs', 'story'),
+      scenario: jsonOutputFields('id', 'seed', 'startedMs', 'story'),
       faults: [{ ...LAB_FAULT_JSON_SHAPE, repair: '' }],
       missed: [{}],
     },
@@ -130,9 +130,9 @@ function registerReveal(lab: Command): void {
       ...(scenario === null ? [] : [scenario.story[language], '']),
       ...(scenario === null && faults.length === 0 ? [t('nothingHidden')] : []),
       ...faults.flatMap(({ sinceMs, words, repair }) =>
-        section(t('at', { sinceMs, words }), [t('repair', { repair })]),
+        formatSection(t('at', { sinceMs, words }), [t('repair', { repair })]),
       ),
-      ...missed.map((words) => style('yellow', words[language])),
+      ...missed.map((words) => styleTerminalText('yellow', words[language])),
     ],
   });
 }

@@ -6,17 +6,17 @@ import type { Command } from 'commander';
 import type { TrainerOrder } from '../../../../shared/contract/school/classroom.ts';
 import type { ClassBoard, ClassResults } from '../../../../shared/model/school/classroom.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { fields } from '../../../terminal/json-shape.ts';
-import { writeDocument } from '../../../terminal/printer.ts';
-import { addJsonOption, runWithApp, stateOf, type AppSession } from '../../../terminal/session.ts';
-import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../../terminal/json-shape.ts';
+import { writeExportedDocument } from '../../../terminal/printer.ts';
+import { addJsonOption, runWithApp, awaitStreamState, type AppSession } from '../../../terminal/session.ts';
+import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { spokenLanguage } from '../../../terminal/words.ts';
 import { formatClassBoard, formatClassResults, t } from './lines.ts';
 import { registerSeat } from './seat-commands.ts';
 import { readArgumentText } from '../../../kit/files/user-file.ts';
-import { typedAmount, typedCount } from '../../../terminal/parameters.ts';
+import { parseNumberOption, parseIntegerOption } from '../../../terminal/parameters.ts';
 
-interface Options extends ViewOptions {
+interface Options extends ViewCommandOptions {
   readonly class?: string;
   readonly address?: string;
   readonly port?: string;
@@ -26,10 +26,10 @@ interface Options extends ViewOptions {
 }
 
 async function chosen(session: AppSession, { class: wanted }: Options): Promise<ClassBoard> {
-  const { board, classes } = await stateOf(session, 'classroom.board', {});
+  const { board, classes } = await awaitStreamState(session, 'classroom.board', {});
   const classId = wanted === undefined ? board?.id : classes.find(({ id, name }) => [id, name].includes(wanted))?.id;
   if (classId === undefined) throw appError('not_found', 'class.no-class');
-  return (await stateOf(session, 'classroom.board', { classId })).board!;
+  return (await awaitStreamState(session, 'classroom.board', { classId })).board!;
 }
 
 /** The whole name of the one trainee who has this word in theirs, in any case. */
@@ -62,17 +62,17 @@ export function registerClass(program: Command): void {
       name,
       description,
       json: {
-        ...fields('id', 'name', 'status', 'token', 'isFrozen'),
+        ...jsonOutputFields('id', 'name', 'status', 'token', 'isFrozen'),
         trainees: [
           {
-            ...fields('id', 'name', 'presence', 'heardMs', 'signal', 'passed', 'waitingOrders', 'refused'),
+            ...jsonOutputFields('id', 'name', 'presence', 'heardMs', 'signal', 'passed', 'waitingOrders', 'refused'),
             current: {
-              ...fields('exerciseId', 'title', 'outcome', 'lastWrong', 'points'),
-              step: fields('id', 'title', 'sinceMs'),
+              ...jsonOutputFields('exerciseId', 'title', 'outcome', 'lastWrong', 'points'),
+              step: jsonOutputFields('id', 'title', 'sinceMs'),
             },
           },
         ],
-        commonWrong: [fields('words', 'trainees')],
+        commonWrong: [jsonOutputFields('words', 'trainees')],
       },
       async read(session, options, words) {
         const board = await chosen(session, options);
@@ -115,7 +115,7 @@ export function registerClass(program: Command): void {
   onBoard(
     'time <minutes>',
     t('help.time'),
-    ordering((minutes) => ({ kind: 'time', minutes: typedAmount('<minutes>', minutes, 'min') })),
+    ordering((minutes) => ({ kind: 'time', minutes: parseNumberOption('<minutes>', minutes, 'min') })),
   ).option('--to <trainee>', t('help.to'));
   onBoard('take <files...>', t('help.take'), async ({ app, printer }, { id }, _, paths) => {
     for (const path of paths)
@@ -133,7 +133,7 @@ function registerOpen(group: Command): void {
     .addHelpText('after', '\nJSON (--json): classId, token')
     .action((name: string, options: Options) =>
       runWithApp(options, async ({ app, printer, signal }) => {
-        const port = options.port === undefined ? undefined : typedCount('--port', options.port, [0, 65_535]);
+        const port = options.port === undefined ? undefined : parseIntegerOption('--port', options.port, [0, 65_535]);
         const { classId, token } = await app.call('classroom.open', { name, address: options.address, port });
         printer.result({ classId, token }, () => [t('status.open', { name, token })]);
         printer.note(t('serving'));
@@ -160,12 +160,12 @@ function registerResults(group: Command): void {
     json: {
       trainees: [
         {
-          ...fields('id', 'name', 'functional', 'practical', 'standing'),
-          passed: [fields('exerciseId', 'points')],
-          exam: fields('right', 'asked', 'sittings', 'isPassed', 'low', 'high'),
+          ...jsonOutputFields('id', 'name', 'functional', 'practical', 'standing'),
+          passed: [jsonOutputFields('exerciseId', 'points')],
+          exam: jsonOutputFields('right', 'asked', 'sittings', 'isPassed', 'low', 'high'),
         },
       ],
-      questions: [fields('id', 'asked', 'right', 'flag')],
+      questions: [jsonOutputFields('id', 'asked', 'right', 'flag')],
     },
     async read(session, options) {
       const { id: classId } = await chosen(session, options);
@@ -174,7 +174,7 @@ function registerResults(group: Command): void {
         const format = extname(output).slice(1).toLowerCase();
         if (format !== 'csv' && format !== 'pdf') throw appError('bad_request', 'class.results-format', { output });
         const document = await session.app.call('classroom.export', { classId, format, language });
-        session.printer.note(t('written', { file: await writeDocument(output, document) }));
+        session.printer.note(t('written', { file: await writeExportedDocument(output, document) }));
       }
       return session.app.call('classroom.results', { classId });
     },
@@ -186,7 +186,7 @@ function registerResults(group: Command): void {
   addView<{ readonly deleted: string }, Options>(group, {
     name: 'delete <class> [trainee]',
     description: t('help.delete'),
-    json: fields('deleted'),
+    json: jsonOutputFields('deleted'),
     async read(session, { yes }, [name = '', trainee]) {
       const board = await chosen(session, { class: name });
       const traineeId = traineeIdOf(board, trainee);

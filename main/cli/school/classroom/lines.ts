@@ -2,8 +2,8 @@
 
 import type { ClassBoard, ClassResults, SeatState, TraineeRow } from '../../../../shared/model/school/classroom.ts';
 import { formatDuration, isolate, roundedAge, type KeyOf, type Wording } from '../../../../shared/text.ts';
-import { printableText } from '../../../terminal/printable.ts';
-import { section, table } from '../../../terminal/table.ts';
+import { escapeMessageForTerminal } from '../../../terminal/printable.ts';
+import { formatSection, formatTable } from '../../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -12,12 +12,12 @@ export const t = terminalWords(en, ar);
 
 const HARDEST = 10;
 
-const said = (words: Wording | null | undefined): string => printableText(words?.[spokenLanguage()] ?? '');
+const said = (words: Wording | null | undefined): string => escapeMessageForTerminal(words?.[spokenLanguage()] ?? '');
 const ageOf = (sinceMs: number): number => roundedAge(Date.now() - sinceMs);
 
 function tableOf(head: readonly KeyOf<typeof en>[], rows: readonly (readonly (string | number | null)[])[]): string[] {
   const apart = (value: string | number | null): string => isolate(String(value ?? '–'), spokenLanguage());
-  return table(
+  return formatTable(
     head.map((key) => ({ title: apart(t(key).toUpperCase()) })),
     rows.map((row) => row.map(apart)),
   );
@@ -51,7 +51,7 @@ export function formatClassBoard({
     ...(trainees.length === 0 ? [t('nobody')] : []),
     ...tableOf(['name', 'signal', 'heard', 'exercise', 'step', 'for', 'wrong'], trainees.map(cellsOf)),
     '',
-    ...section(
+    ...formatSection(
       t('common'),
       commonWrong.map(({ words, trainees: count }) => `${count}  ${said(words)}`),
     ),
@@ -66,8 +66,15 @@ export function formatClassResults({ trainees, questions }: ClassResults): reado
   ]);
   const hardest = questions
     .slice(0, HARDEST)
-    .map(({ id, stem, right, asked }) => `${t('of', { right, asked })}  ${stem ? said(stem) : printableText(id)}`);
-  return [...tableOf(['name', 'passed', 'exam', 'practical', 'standing'], rows), '', ...section(t('hardest'), hardest)];
+    .map(
+      ({ id, stem, right, asked }) =>
+        `${t('of', { right, asked })}  ${stem ? said(stem) : escapeMessageForTerminal(id)}`,
+    );
+  return [
+    ...tableOf(['name', 'passed', 'exam', 'practical', 'standing'], rows),
+    '',
+    ...formatSection(t('hardest'), hardest),
+  ];
 }
 
 export function formatTraineeSeat({

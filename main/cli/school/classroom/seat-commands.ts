@@ -4,10 +4,10 @@ import { setTimeout as sleep } from 'node:timers/promises';
 import { Argument, type Command } from 'commander';
 import { SIGNALS, type SeatState } from '../../../../shared/model/school/classroom.ts';
 import { appError } from '../../../kit/app-error.ts';
-import { fields } from '../../../terminal/json-shape.ts';
-import { writeDocument } from '../../../terminal/printer.ts';
+import { jsonOutputFields } from '../../../terminal/json-shape.ts';
+import { writeExportedDocument } from '../../../terminal/printer.ts';
 import type { AppSession } from '../../../terminal/session.ts';
-import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { formatTraineeSeat, t } from './lines.ts';
 
 const STAY_EVERY_MS = 2_000;
@@ -20,8 +20,8 @@ export function registerSeat(group: Command): void {
       name,
       description,
       json: {
-        ...fields('status', 'name', 'className', 'address', 'heardMs', 'isFrozen'),
-        messages: [fields('atMs', 'text')],
+        ...jsonOutputFields('status', 'name', 'className', 'address', 'heardMs', 'isFrozen'),
+        messages: [jsonOutputFields('atMs', 'text')],
         report: t('json.report'),
       },
       read: (session, _, words) => read(session, words),
@@ -40,13 +40,13 @@ export function registerSeat(group: Command): void {
   ).addArgument(new Argument('<signal>').choices([...SIGNALS, 'none']));
   onSeat('leave', t('help.leave'), ({ app }) => app.call('classroom.leave', {}));
 
-  addView<{ readonly file: string }, ViewOptions & { readonly output?: string }>(group, {
+  addView<{ readonly file: string }, ViewCommandOptions & { readonly output?: string }>(group, {
     name: 'hand-in <name>',
     description: t('help.hand-in'),
-    json: fields('file'),
+    json: jsonOutputFields('file'),
     async read({ app }, { output }, [name = '']) {
       const document = await app.call('classroom.handIn', { name });
-      return { file: await writeDocument(output ?? document.fileName, document) };
+      return { file: await writeExportedDocument(output ?? document.fileName, document) };
     },
     lines: ({ file }) => [t('written', { file })],
   }).option('--output <file>', t('help.file'));

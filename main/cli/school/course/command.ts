@@ -11,13 +11,13 @@ import {
 } from '../../../../shared/model/school/course.ts';
 import { isTranscript, withAddresses } from '../../../../shared/model/school/lesson.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { Draw } from '../../../terminal/draw.ts';
+import type { TerminalRenderer } from '../../../terminal/draw.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
-import { writeDocument } from '../../../terminal/printer.ts';
-import { stateOf } from '../../../terminal/session.ts';
-import { table } from '../../../terminal/table.ts';
-import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { jsonOutputFields, type JsonOutputShape } from '../../../terminal/json-shape.ts';
+import { writeExportedDocument } from '../../../terminal/printer.ts';
+import { awaitStreamState } from '../../../terminal/session.ts';
+import { formatTable } from '../../../terminal/table.ts';
+import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -25,7 +25,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface CourseOptions extends ViewOptions {
+interface CourseOptions extends ViewCommandOptions {
   readonly review?: boolean;
   readonly notes?: boolean;
   readonly output?: string;
@@ -40,7 +40,7 @@ export function registerCourse(program: Command): void {
   addView(course, {
     name: 'forget',
     description: t('help.forget'),
-    json: fields('missed'),
+    json: jsonOutputFields('missed'),
     read: ({ app }) => app.call('course.forget', {}),
     lines: () => [t('forgotten')],
   });
@@ -56,11 +56,11 @@ function addReading(course: Command): void {
   addView(course, {
     name: 'list',
     description: t('help.list'),
-    json: [{ ...fields('session', 'day', 'minutes', 'title', 'goal', 'exercises'), done: STAGES.join(', ') }],
+    json: [{ ...jsonOutputFields('session', 'day', 'minutes', 'title', 'goal', 'exercises'), done: STAGES.join(', ') }],
     async read(session) {
       const { app } = session;
       const { exercises } = await app.call('school.exercises', {});
-      const { attempts } = await stateOf(session, 'school.watch', {});
+      const { attempts } = await awaitStreamState(session, 'school.watch', {});
       const progress = await app.call('course.progress', {});
       return (await app.call('course.sessions', {})).map((one) => ({
         ...one,
@@ -69,7 +69,7 @@ function addReading(course: Command): void {
       }));
     },
     lines: (sessions, { language }) =>
-      table(
+      formatTable(
         (['day', 'session', 'title', 'done', 'exercises'] as const).map((name) => ({ title: t(`column.${name}`) })),
         sessions.map(({ day, session, title, done, exercises }) => [
           String(day),
@@ -84,10 +84,10 @@ function addReading(course: Command): void {
     name: 'read <session>',
     description: t('help.read'),
     json: {
-      ...fields('session', 'day', 'minutes', 'title', 'goal', 'shape', 'sources'),
-      sections: [{ ...fields('title', 'notes', 'minutes'), text: 'Markdown' }],
-      study: [{ ...fields('title'), text: 'Markdown' }],
-      review: [fields('ask', 'answer')],
+      ...jsonOutputFields('session', 'day', 'minutes', 'title', 'goal', 'shape', 'sources'),
+      sections: [{ ...jsonOutputFields('title', 'notes', 'minutes'), text: 'Markdown' }],
+      study: [{ ...jsonOutputFields('title'), text: 'Markdown' }],
+      review: [jsonOutputFields('ask', 'answer')],
     },
     async read({ app }, _, [word]) {
       const session = sessionOf(word);
@@ -114,7 +114,7 @@ function addRunning(course: Command): void {
   addView(course, {
     name: 'run <session> <example>',
     description: t('help.run'),
-    json: fields('heading', 'code', 'answer', 'isExpected'),
+    json: jsonOutputFields('heading', 'code', 'answer', 'isExpected'),
     async read({ app }, _, [word, id = '']) {
       const session = sessionOf(word);
       const run = await app.call('course.run', { session, example: id });
@@ -148,12 +148,15 @@ function shownQuestion({ verdict, ...question }: AskedQuestion) {
 }
 type ShownQuestion = ReturnType<typeof shownQuestion>;
 
-const QUESTION: JsonShape<ShownQuestion> = {
-  ...fields('id', 'session', 'stem', 'returns', 'chosen', 'right'),
-  options: [fields('option', 'words', 'why')],
+const QUESTION: JsonOutputShape<ShownQuestion> = {
+  ...jsonOutputFields('id', 'session', 'stem', 'returns', 'chosen', 'right'),
+  options: [jsonOutputFields('option', 'words', 'why')],
 };
 
-function questionLines({ id, stem, options, chosen, right }: ShownQuestion, { language }: Draw): readonly string[] {
+function questionLines(
+  { id, stem, options, chosen, right }: ShownQuestion,
+  { language }: TerminalRenderer,
+): readonly string[] {
   return [
     `${id}  ${stem[language]}`,
     ...options.flatMap(({ option, words, why }) => [
@@ -195,9 +198,9 @@ function addQuestions(course: Command): void {
 
 function addPapers(course: Command): void {
   const written = async (document: ExportedDocument, { output = document.fileName }: CourseOptions) => ({
-    file: await writeDocument(output, document),
+    file: await writeExportedDocument(output, document),
   });
-  const reported = { json: fields('file'), lines: (view: { readonly file: string }) => [t('written', view)] };
+  const reported = { json: jsonOutputFields('file'), lines: (view: { readonly file: string }) => [t('written', view)] };
   addView<{ readonly file: string }, CourseOptions>(course, {
     ...reported,
     name: 'handout [session]',

@@ -10,18 +10,18 @@ import {
 import { OWN } from '../../../../shared/model/school/exam.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
+import { jsonOutputFields, type JsonOutputShape } from '../../../terminal/json-shape.ts';
 import { readPassphrase } from '../../../terminal/passwords.ts';
-import { printable } from '../../../terminal/printable.ts';
-import { style, writeDocument } from '../../../terminal/printer.ts';
+import { escapeForTerminal } from '../../../terminal/printable.ts';
+import { styleTerminalText, writeExportedDocument } from '../../../terminal/printer.ts';
 import type { AppSession } from '../../../terminal/session.ts';
-import { table } from '../../../terminal/table.ts';
-import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { formatTable } from '../../../terminal/table.ts';
+import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { spokenLanguage } from '../../../terminal/words.ts';
 import { localiseExamText, t } from './exam-lines.ts';
 import { readArgumentText } from '../../../kit/files/user-file.ts';
 
-interface KeyOptions extends ViewOptions {
+interface KeyOptions extends ViewCommandOptions {
   readonly create?: boolean;
   readonly out?: string;
   readonly passphraseFile?: string;
@@ -35,10 +35,10 @@ interface IssueOptions extends KeyOptions {
   readonly practicalDecides?: boolean;
 }
 
-const CERTIFICATE: JsonShape<Certificate> = {
-  ...fields('code', 'course', 'name', 'trainer', 'day', 'fingerprint'),
-  exam: fields('right', 'asked', 'sittings'),
-  practical: fields('functional', 'code', 'documentation', 'presentation'),
+const CERTIFICATE: JsonOutputShape<Certificate> = {
+  ...jsonOutputFields('code', 'course', 'name', 'trainer', 'day', 'fingerprint'),
+  exam: jsonOutputFields('right', 'asked', 'sittings'),
+  practical: jsonOutputFields('functional', 'code', 'documentation', 'presentation'),
 };
 
 export function registerCertificate(program: Command): void {
@@ -47,10 +47,10 @@ export function registerCertificate(program: Command): void {
     name: 'key',
     description: t('help.key'),
     read: ownKey,
-    json: fields('publicKey', 'fingerprint'),
+    json: jsonOutputFields('publicKey', 'fingerprint'),
     lines: ({ publicKey, fingerprint }) => [
       publicKey ?? '',
-      style('dim', t('giveKey', { fingerprint: fingerprint ?? '' })),
+      styleTerminalText('dim', t('giveKey', { fingerprint: fingerprint ?? '' })),
     ],
   })
     .option('--create', t('help.key.create'))
@@ -75,10 +75,10 @@ export function registerCertificate(program: Command): void {
     description: t('help.check'),
     help: t('help.check.more'),
     read: check,
-    json: { ...fields('verdict', 'words'), signed: CERTIFICATE },
+    json: { ...jsonOutputFields('verdict', 'words'), signed: CERTIFICATE },
     lines: ({ verdict, words, facts }) => [
-      style(verdict === 'valid' ? 'green' : 'red', localiseExamText(words)),
-      ...table(
+      styleTerminalText(verdict === 'valid' ? 'green' : 'red', localiseExamText(words)),
+      ...formatTable(
         [{ title: '' }, { title: '' }],
         facts.map(({ label, value }) => [localiseExamText(label), localiseExamText(value)]),
       ),
@@ -94,7 +94,7 @@ export function registerCertificate(program: Command): void {
     lines: ({ certificates }) =>
       certificates.length === 0
         ? [t('noneIssued')]
-        : certificates.map(({ code, day, name }) => `${code}  ${day}  ${printable(name)}`),
+        : certificates.map(({ code, day, name }) => `${code}  ${day}  ${escapeForTerminal(name)}`),
   });
 }
 
@@ -107,7 +107,7 @@ async function ownKey({ app, signal }: AppSession, { create, out, passphraseFile
       : await readPassphrase({ file: passphraseFile, signal, isNew: true });
     key = await app.call('approvals.createKey', { passphrase });
   }
-  if (out !== undefined) await writeDocument(out, { content: `${key.publicKey}\n`, encoding: 'utf8' });
+  if (out !== undefined) await writeExportedDocument(out, { content: `${key.publicKey}\n`, encoding: 'utf8' });
   return key;
 }
 
@@ -130,7 +130,7 @@ async function issue({ app, signal }: AppSession, options: IssueOptions, [candid
     language: spokenLanguage(),
   };
   const { certificate, document } = await app.call('certificate.issue', order);
-  return { file: await writeDocument(options.out ?? document.fileName, document), certificate };
+  return { file: await writeExportedDocument(options.out ?? document.fileName, document), certificate };
 }
 
 /** Every Ed25519 key in this form begins so. Anything else is the name of a file. */
@@ -138,7 +138,7 @@ const IS_KEY = /^MCowBQYDK2Vw/;
 
 async function check(
   { app }: AppSession,
-  { key }: ViewOptions & { readonly key?: string },
+  { key }: ViewCommandOptions & { readonly key?: string },
   [file = '']: readonly string[],
 ): Promise<CertificateCheck> {
   if (key?.startsWith('SHA256:')) throw appError('bad_request', 'exam.no-public-key');

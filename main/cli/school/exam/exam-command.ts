@@ -4,10 +4,10 @@ import { Argument, type Command } from 'commander';
 import { MARKED, OWN, WEIGHTS, type ExamCandidate, type ExamState } from '../../../../shared/model/school/exam.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
+import { jsonOutputFields, type JsonOutputShape } from '../../../terminal/json-shape.ts';
 import { runWithApp, type AppSession } from '../../../terminal/session.ts';
-import { asking, canAsk } from '../../../terminal/terminal.ts';
-import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { withTerminalPrompt, canPromptUser } from '../../../terminal/terminal.ts';
+import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import {
   formatExamCandidates,
   ANSWER_OPTION_LETTERS,
@@ -18,12 +18,12 @@ import {
 } from './exam-lines.ts';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 
-const RESULT = fields('endedMs', 'right', 'asked', 'answers');
-const SCORE = fields('right', 'asked', 'percent', 'isPassed', 'error', 'isClose', 'low', 'high');
-const CANDIDATE: JsonShape<ExamCandidate> = {
-  ...fields('id', 'name', 'functional', 'practical', 'standing', 'why'),
+const RESULT = jsonOutputFields('endedMs', 'right', 'asked', 'answers');
+const SCORE = jsonOutputFields('right', 'asked', 'percent', 'isPassed', 'error', 'isClose', 'low', 'high');
+const CANDIDATE: JsonOutputShape<ExamCandidate> = {
+  ...jsonOutputFields('id', 'name', 'functional', 'practical', 'standing', 'why'),
   exam: { ...SCORE, sittings: '' },
-  marks: fields(...MARKED),
+  marks: jsonOutputFields(...MARKED),
 };
 
 /** Options as English words, which is what programs get. */
@@ -37,17 +37,22 @@ const viewOf = ({ sitting, results }: ExamState) => ({
     })),
   },
 });
-const STATE: JsonShape<ReturnType<typeof viewOf>> = {
+const STATE: JsonOutputShape<ReturnType<typeof viewOf>> = {
   sitting: {
-    ...fields('number', 'leftMs'),
-    questions: [{ ...fields('number', 'topic', 'stem', 'chosen', 'isMarked'), choices: [fields('letter', 'words')] }],
+    ...jsonOutputFields('number', 'leftMs'),
+    questions: [
+      {
+        ...jsonOutputFields('number', 'topic', 'stem', 'chosen', 'isMarked'),
+        choices: [jsonOutputFields('letter', 'words')],
+      },
+    ],
   },
   results: [RESULT],
 };
 
 export function registerExam(program: Command): void {
   const exam = program.command('exam').description(t('help.exam'));
-  const stateView = <Options extends ViewOptions>(
+  const stateView = <Options extends ViewCommandOptions>(
     name: string,
     description: string,
     act: (session: AppSession, options: Options, words: readonly string[]) => Promise<ExamState>,
@@ -62,7 +67,7 @@ export function registerExam(program: Command): void {
     });
 
   stateView('status', t('help.status'), ({ app }) => app.call('exam.state', {}));
-  stateView<ViewOptions & { seed?: string }>('start', t('help.start'), ({ app }, { seed }) =>
+  stateView<ViewCommandOptions & { seed?: string }>('start', t('help.start'), ({ app }, { seed }) =>
     app.call('exam.start', seed === undefined ? {} : { seed: wholeNumber(seed) }),
   ).option('--seed <n>', t('help.start.seed'));
   exam
@@ -87,14 +92,14 @@ export function registerExam(program: Command): void {
     read: ({ app }, _, [sitting]) =>
       app.call('exam.review', sitting === undefined ? {} : { sitting: wholeNumber(sitting) }),
     json: {
-      ...fields('number', 'seed', 'endedMs'),
+      ...jsonOutputFields('number', 'seed', 'endedMs'),
       ...SCORE,
-      topics: [fields('topic', 'right', 'asked')],
+      topics: [jsonOutputFields('topic', 'right', 'asked')],
       questions: [
         {
-          ...fields('number', 'id', 'stem', 'chosen', 'isRight'),
-          options: [fields('words', 'isRight', 'why')],
-          source: fields('url', 'version', 'checked'),
+          ...jsonOutputFields('number', 'id', 'stem', 'chosen', 'isRight'),
+          options: [jsonOutputFields('words', 'isRight', 'why')],
+          source: jsonOutputFields('url', 'version', 'checked'),
         },
       ],
     },
@@ -115,7 +120,7 @@ function registerMarks(exam: Command): void {
     json: { candidates: [CANDIDATE] },
     lines: ({ candidates }) => formatExamCandidates(candidates),
   });
-  const grade = addView<ExamCandidate, ViewOptions & Record<(typeof MARKED)[number], string>>(exam, {
+  const grade = addView<ExamCandidate, ViewCommandOptions & Record<(typeof MARKED)[number], string>>(exam, {
     name: 'grade [candidate]',
     description: t('help.grade'),
     read: ({ app }, options, [candidate = OWN]) =>
@@ -145,11 +150,11 @@ function changeOf(word: string): { chosen: number | null } | { isMarked: boolean
 
 /** Asks each question that has no answer or is marked. It does not hand in: the trainee may want another round. */
 async function sit({ app, printer, signal }: AppSession) {
-  if (!canAsk()) throw appError('bad_request', 'exam.no-terminal');
+  if (!canPromptUser()) throw appError('bad_request', 'exam.no-terminal');
   let state = await app.call('exam.state', {});
   if (state.sitting === null) throw appError('blocked', 'exam.none-under-way');
   const open = state.sitting.questions.filter(({ chosen, isMarked }) => chosen === null || isMarked);
-  await asking(signal, async (ask) => {
+  await withTerminalPrompt(signal, async (ask) => {
     for (const question of open) {
       for (const line of formatExamQuestion(question)) printer.note(line);
       const letters = ANSWER_OPTION_LETTERS.slice(0, question.options.length);

@@ -8,9 +8,9 @@ import {
   type ExamState,
 } from '../../../../shared/model/school/exam.ts';
 import type { Wording } from '../../../../shared/text.ts';
-import { printable } from '../../../terminal/printable.ts';
-import { style } from '../../../terminal/printer.ts';
-import { table } from '../../../terminal/table.ts';
+import { escapeForTerminal } from '../../../terminal/printable.ts';
+import { styleTerminalText } from '../../../terminal/printer.ts';
+import { formatTable } from '../../../terminal/table.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
@@ -38,7 +38,8 @@ export function formatExamState({ sitting, results }: ExamState): string[] {
     };
     return t(isPassed ? 'sitting.passed' : 'sitting.failed', figures);
   });
-  if (sitting === null) return ended.length === 0 ? [t('noSitting')] : [...ended, style('dim', t('seeResult'))];
+  if (sitting === null)
+    return ended.length === 0 ? [t('noSitting')] : [...ended, styleTerminalText('dim', t('seeResult'))];
   const { number, leftMs, questions } = sitting;
   const answered = questions.filter(({ chosen }) => chosen !== null).length;
   const marked = questions.filter(({ isMarked }) => isMarked).map((question) => question.number);
@@ -46,13 +47,13 @@ export function formatExamState({ sitting, results }: ExamState): string[] {
     ...ended,
     t('underWay', { number, answered, asked: questions.length, left: leftMs }),
     ...(marked.length === 0 ? [] : [t('marked', { numbers: marked.join(', ') })]),
-    style('dim', t('goOn')),
+    styleTerminalText('dim', t('goOn')),
   ];
 }
 
 export function formatExamQuestion({ number, topic, stem, options, chosen }: AskedQuestion): string[] {
   return [
-    style('bold', `${number}. (${localiseExamText(topic)}) ${localiseExamText(stem)}`),
+    styleTerminalText('bold', `${number}. (${localiseExamText(topic)}) ${localiseExamText(stem)}`),
     ...options.map(
       (words, place) => `${place === chosen ? ' >' : '  '} ${ANSWER_OPTION_LETTERS[place]}) ${localiseExamText(words)}`,
     ),
@@ -64,16 +65,16 @@ export function formatExamQuestion({ number, topic, stem, options, chosen }: Ask
 export function formatExamReview({ questions, topics, remarks }: ExamReview): string[] {
   return [
     ...questions.flatMap(({ number, stem, options, chosen, isRight, source, session }) => [
-      `${isRight ? style('green', t('right')) : style('red', t(chosen === null ? 'open' : 'wrong'))}  ${style('bold', `${number}. ${localiseExamText(stem)}`)}`,
+      `${isRight ? styleTerminalText('green', t('right')) : styleTerminalText('red', t(chosen === null ? 'open' : 'wrong'))}  ${styleTerminalText('bold', `${number}. ${localiseExamText(stem)}`)}`,
       ...options.flatMap((option, place) => [
         `${place === chosen ? ' >' : '  '} ${option.isRight ? '✓' : '✗'} ${localiseExamText(option.words)}`,
-        style('dim', `       ${localiseExamText(option.why)}`),
+        styleTerminalText('dim', `       ${localiseExamText(option.why)}`),
       ]),
       ...(isRight ? [] : [`     ${t('taughtIn', { session })}`]),
-      style('dim', `     ${source.url} (${source.version})`),
+      styleTerminalText('dim', `     ${source.url} (${source.version})`),
       '',
     ]),
-    ...table(
+    ...formatTable(
       [{ title: t('column.topic') }, { title: t('column.right'), align: 'right' }],
       topics.map(({ name, right, asked }) => [localiseExamText(name), `${right}/${asked}`]),
     ),
@@ -84,11 +85,11 @@ export function formatExamReview({ questions, topics, remarks }: ExamReview): st
 
 export function formatExamCandidates(candidates: readonly ExamCandidate[]): string[] {
   const columns = ['id', 'name', 'exam', 'functional', 'practical', 'standing'] as const;
-  return table(
+  return formatTable(
     columns.map((column) => ({ title: t(`column.${column}`) })),
     candidates.map(({ id, name, exam, functional, practical, why }) => [
-      printable(id),
-      name === null ? t('own') : printable(name),
+      escapeForTerminal(id),
+      name === null ? t('own') : escapeForTerminal(name),
       exam === null ? '–' : `${exam.right}/${exam.asked}`,
       functional === null ? '–' : `${functional}/40`,
       practical === null ? '–' : `${practical}/100`,

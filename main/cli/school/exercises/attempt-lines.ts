@@ -9,36 +9,36 @@ import type {
   StepView,
 } from '../../../../shared/model/school/exercise.ts';
 import type { Wording } from '../../../../shared/text.ts';
-import { fields, type JsonShape } from '../../../terminal/json-shape.ts';
-import { runCommand } from '../../../terminal/parameters.ts';
-import { printableText } from '../../../terminal/printable.ts';
-import { style } from '../../../terminal/printer.ts';
+import { jsonOutputFields, type JsonOutputShape } from '../../../terminal/json-shape.ts';
+import { formatMarsadRunCommand } from '../../../terminal/parameters.ts';
+import { escapeMessageForTerminal } from '../../../terminal/printable.ts';
+import { styleTerminalText } from '../../../terminal/printer.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export function schoolStateJsonShape(): JsonShape<SchoolState> {
-  const findings = [fields('holds', 'words')] as const;
+export function schoolStateJsonShape(): JsonOutputShape<SchoolState> {
+  const findings = [jsonOutputFields('holds', 'words')] as const;
   const attempt = {
-    ...fields('exerciseId', 'level', 'seed', 'startedMs', 'endedMs', 'lastWrong', 'points'),
+    ...jsonOutputFields('exerciseId', 'level', 'seed', 'startedMs', 'endedMs', 'lastWrong', 'points'),
     outcome: 'working, passed, failed, left',
   };
   return {
     current: {
-      ...fields('title', 'goal', 'shape', 'doing', 'allowedMs', 'usedMs', 'runningSinceMs'),
+      ...jsonOutputFields('title', 'goal', 'shape', 'doing', 'allowedMs', 'usedMs', 'runningSinceMs'),
       attempt,
       phase: 'preparing, working, no-lab, ended',
       steps: [
         {
-          ...fields('id', 'title', 'how', 'question', 'wrong', 'mayGiveUp'),
+          ...jsonOutputFields('id', 'title', 'how', 'question', 'wrong', 'mayGiveUp'),
           status: 'holds, given-up, not-yet, cannot-tell, later',
           findings,
-          hints: [fields('costs', 'words')],
+          hints: [jsonOutputFields('costs', 'words')],
         },
       ],
-      always: [{ ...fields('title', 'wrong'), status: 'holds, broken, cannot-tell', findings }],
+      always: [{ ...jsonOutputFields('title', 'wrong'), status: 'holds, broken, cannot-tell', findings }],
     },
     attempts: [attempt],
     isFrozen: '',
@@ -46,10 +46,11 @@ export function schoolStateJsonShape(): JsonShape<SchoolState> {
 }
 
 /** Words of a file cannot steer the terminal. */
-export const localiseExerciseText = (words: Wording): string => printableText(words[spokenLanguage()].trim());
+export const localiseExerciseText = (words: Wording): string =>
+  escapeMessageForTerminal(words[spokenLanguage()].trim());
 
 /** The same for a text of several lines, which `indented` parts again. */
-const safeLines = (text: string): string => text.trimEnd().split('\n').map(printableText).join('\n');
+const safeLines = (text: string): string => text.trimEnd().split('\n').map(escapeMessageForTerminal).join('\n');
 const spokenLines = (words: Wording): string => safeLines(words[spokenLanguage()]);
 
 const indented = (text: string, indent = '    '): readonly string[] => text.split('\n').map((line) => indent + line);
@@ -61,8 +62,8 @@ export function formatExerciseAttempt({ current, isFrozen }: SchoolState): reado
   const { attempt, title, goal, steps, always, doing, allowedMs, usedMs, runningSinceMs } = current;
   const spentMs = Math.round((usedMs + Date.now() - (runningSinceMs ?? Date.now())) / 1000) * 1000;
   return [
-    style('bold', localiseExerciseText(title)),
-    style('dim', t('about', { level: t(attempt.level), seed: attempt.seed, spentMs, allowedMs })),
+    styleTerminalText('bold', localiseExerciseText(title)),
+    styleTerminalText('dim', t('about', { level: t(attempt.level), seed: attempt.seed, spentMs, allowedMs })),
     ...['', ...indented(spokenLines(goal), ''), ''],
     ...steps.flatMap((step) => stepLines(step, current)),
     ...always.flatMap(({ status, title: what, findings, wrong }) => [
@@ -79,26 +80,30 @@ export function formatExerciseAttempt({ current, isFrozen }: SchoolState): reado
 function stepLines(step: StepView, { phase }: AttemptView): readonly string[] {
   const { status, title, how, link, question, findings, wrong, hints } = step;
   const head = `${MARKS[status]} ${localiseExerciseText(title)}`;
-  if (status === 'given-up') return [`${head} ${style('dim', t('givenUp'))}`];
+  if (status === 'given-up') return [`${head} ${styleTerminalText('dim', t('givenUp'))}`];
   if (status === 'holds' || status === 'later' || phase !== 'working') return [head];
   const next = hints.find(({ words }) => words === null);
   return [
-    style('bold', head),
+    styleTerminalText('bold', head),
     ...(how === null ? [] : indented(spokenLines(how))),
     ...(link?.screen === 'runbooks' && link.id ? indented(labCommand(link.id, link.parameters)) : []),
     ...(question === null ? [] : questionLines(question).flatMap((line) => indented(line))),
     ...findingLines(findings, wrong),
     ...(step.printed === '' ? [] : indented(safeLines(step.printed), '    > ')),
-    ...hints.flatMap(({ words }) => (words === null ? [] : indented(style('cyan', localiseExerciseText(words))))),
+    ...hints.flatMap(({ words }) =>
+      words === null ? [] : indented(styleTerminalText('cyan', localiseExerciseText(words))),
+    ),
     ...(next === undefined
       ? []
-      : indented(style('dim', t('nextHint', { costs: next.costs, command: 'marsad school hint' })))),
-    ...(step.mayGiveUp ? indented(style('dim', t('giveUp', { command: `marsad school give-up ${step.id}` }))) : []),
+      : indented(styleTerminalText('dim', t('nextHint', { costs: next.costs, command: 'marsad school hint' })))),
+    ...(step.mayGiveUp
+      ? indented(styleTerminalText('dim', t('giveUp', { command: `marsad school give-up ${step.id}` })))
+      : []),
   ];
 }
 
 function labCommand(runbookId: string, parameters: Readonly<Record<string, string>>): string {
-  return printableText(runCommand({ runbookId, parameters }, CLASS_LAB_PROFILE));
+  return escapeMessageForTerminal(formatMarsadRunCommand({ runbookId, parameters }, CLASS_LAB_PROFILE));
 }
 
 function questionLines(question: ExerciseQuestion): readonly string[] {
@@ -109,7 +114,7 @@ function questionLines(question: ExerciseQuestion): readonly string[] {
     ...(question.kind === 'place'
       ? question.places.map(({ label }, index) => `${index + 1}. ${localiseExerciseText(label)}`)
       : []),
-    ...parts.map(({ id, label }) => `${style('cyan', id)}  ${localiseExerciseText(label)}`),
+    ...parts.map(({ id, label }) => `${styleTerminalText('cyan', id)}  ${localiseExerciseText(label)}`),
     t(`answer.${question.kind}`, { command: `marsad school answer <id>${question.kind === 'choose' ? '' : '…'}` }),
   ];
 }
@@ -119,6 +124,6 @@ function findingLines(findings: readonly ExerciseFinding[], wrong: Wording | nul
     ...findings.flatMap(({ holds, words }) =>
       indented(`${holds === null ? '?' : holds ? '✓' : '✗'} ${spokenLines(words)}`),
     ),
-    ...(wrong === null ? [] : indented(style('yellow', localiseExerciseText(wrong)))),
+    ...(wrong === null ? [] : indented(styleTerminalText('yellow', localiseExerciseText(wrong)))),
   ];
 }

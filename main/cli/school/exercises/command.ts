@@ -4,11 +4,11 @@ import { InvalidArgumentError, type Command } from 'commander';
 import type { SchoolState } from '../../../../shared/model/school/exercise.ts';
 import { appError } from '../../../kit/app-error.ts';
 import { EXIT, type ExitCode } from '../../../terminal/exit-codes.ts';
-import { fields } from '../../../terminal/json-shape.ts';
+import { jsonOutputFields } from '../../../terminal/json-shape.ts';
 import { printFile } from '../../../terminal/printer.ts';
-import { runSession, type AppSession } from '../../../terminal/session.ts';
-import { table } from '../../../terminal/table.ts';
-import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { runCliSession, type AppSession } from '../../../terminal/session.ts';
+import { formatTable } from '../../../terminal/table.ts';
+import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { terminalWords } from '../../../terminal/words.ts';
 import { formatRunbookFileProblem, readSourceFileArgument } from '../../../features/runbooks/command.ts';
 import ar from './ar.json' with { type: 'json' };
@@ -19,7 +19,7 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface Options extends ViewOptions {
+interface Options extends ViewCommandOptions {
   readonly alone?: boolean;
   readonly seed?: number;
   readonly file?: string;
@@ -63,7 +63,7 @@ export function registerSchool(program: Command): void {
     .command('schema')
     .description(t('help.schema'))
     .action(() =>
-      runSession({}, async () => {
+      runCliSession({}, async () => {
         printFile((await import('../../../school/exercises/format.ts')).exerciseJsonSchemaText());
       }),
     );
@@ -94,8 +94,10 @@ function addList(school: Command): void {
     name: 'list',
     description: t('help.list'),
     json: {
-      exercises: [{ ...fields('id', 'session', 'title', 'minutes', 'shape', 'origin'), best: t('json.best') }],
-      broken: [{ fileName: '', problems: [fields('line', 'column', 'message', 'hint')] }],
+      exercises: [
+        { ...jsonOutputFields('id', 'session', 'title', 'minutes', 'shape', 'origin'), best: t('json.best') },
+      ],
+      broken: [{ fileName: '', problems: [jsonOutputFields('line', 'column', 'message', 'hint')] }],
       folder: '',
     },
     async read({ app }) {
@@ -107,7 +109,7 @@ function addList(school: Command): void {
       return { ...list, exercises };
     },
     lines: ({ exercises, broken, folder }) => [
-      ...table(
+      ...formatTable(
         (['session', 'id', 'minutes', 'best', 'title'] as const).map((name) => ({ title: t(`column.${name}`) })),
         exercises.map(({ session, id, minutes, best, title }) =>
           [session ?? '', id, minutes, best ?? '', localiseExerciseText(title)].map(String),
@@ -128,7 +130,7 @@ function addCheck(school: Command): void {
     description: t('help.check'),
     help: t('help.check.more'),
     json: {
-      files: [{ file: '', problems: [fields('line', 'column', 'message', 'hint')] }],
+      files: [{ file: '', problems: [jsonOutputFields('line', 'column', 'message', 'hint')] }],
       state: schoolStateJsonShape(),
     },
     async read({ app, signal }, _, paths) {

@@ -13,20 +13,20 @@ import {
   tallyFacts,
 } from '../../../../shared/views/load.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { Draw } from '../../../terminal/draw.ts';
+import type { TerminalRenderer } from '../../../terminal/draw.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields } from '../../../terminal/json-shape.ts';
-import { stateOf, type AppSession } from '../../../terminal/session.ts';
-import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../../terminal/json-shape.ts';
+import { awaitStreamState, type AppSession } from '../../../terminal/session.ts';
+import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { terminalWords } from '../../../terminal/words.ts';
 import { parseIn, parseWhole } from '../../../../shared/input/numbers.ts';
-import { typedAmount } from '../../../terminal/parameters.ts';
+import { parseNumberOption } from '../../../terminal/parameters.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface RunOptions extends ViewOptions {
+interface RunOptions extends ViewCommandOptions {
   readonly users: string;
   readonly seconds: string;
   readonly guardRails: boolean;
@@ -51,13 +51,23 @@ const REPORT = {
     passed: 'errors, latency, generator, in-flight',
     lateSeconds: '',
     stages: [
-      fields('users', 'perSecond', 'reachedPerSecond', 'p50Ms', 'p95Ms', 'p99Ms', 'failed', 'unsent', 'meetsGoal'),
+      jsonOutputFields(
+        'users',
+        'perSecond',
+        'reachedPerSecond',
+        'p50Ms',
+        'p95Ms',
+        'p99Ms',
+        'failed',
+        'unsent',
+        'meetsGoal',
+      ),
     ],
-    histogram: [fields('upToMs', 'count')],
-    failures: [fields('reason', 'count')],
-    clients: fields('requests', 'errors', 'acknowledgedWrites', 'lostWrites'),
+    histogram: [jsonOutputFields('upToMs', 'count')],
+    failures: [jsonOutputFields('reason', 'count')],
+    clients: jsonOutputFields('requests', 'errors', 'acknowledgedWrites', 'lostWrites'),
   },
-  lines: ({ load, stages, histogram, clients }: View, draw: Draw) =>
+  lines: ({ load, stages, histogram, clients }: View, draw: TerminalRenderer) =>
     load === null
       ? [t('none')]
       : [
@@ -94,7 +104,7 @@ export function registerLoad(program: Command): void {
       read: async (session) => viewOf(session, await act(session)),
       ...((name === 'start' || name === 'reset') && { lines: () => [t(name)] }),
     });
-  const now = async (session: AppSession) => (await stateOf(session, 'classLab.watch', {})).load;
+  const now = async (session: AppSession) => (await awaitStreamState(session, 'classLab.watch', {})).load;
   report('start', ({ app }) => app.call('load.start', {}));
   report('show', now);
   report('stop', ({ app }) => app.call('load.stop', {}));
@@ -118,8 +128,8 @@ async function run(session: AppSession, options: RunOptions): Promise<LoadState 
     guardRails: guardRails ? USUAL_GUARD_RAILS : null,
     ...(direct && { clients: 'direct' }),
     mix,
-    skew: skew === undefined ? undefined : typedAmount('--skew', skew),
-    seed: seed === undefined ? undefined : typedAmount('--seed', seed),
+    skew: skew === undefined ? undefined : parseNumberOption('--skew', skew),
+    seed: seed === undefined ? undefined : parseNumberOption('--seed', seed),
   });
   const isOver = ({ load }: { readonly load: LoadState | null }): boolean => {
     const last = load?.seconds.at(-1);
@@ -127,7 +137,13 @@ async function run(session: AppSession, options: RunOptions): Promise<LoadState 
     return load?.startedMs !== startedMs || load.status !== 'running';
   };
   try {
-    const { load } = await stateOf(session, 'classLab.watch', {}, isOver, (2 * users.length * seconds + 120) * 1000);
+    const { load } = await awaitStreamState(
+      session,
+      'classLab.watch',
+      {},
+      isOver,
+      (2 * users.length * seconds + 120) * 1000,
+    );
     if (load?.startedMs === startedMs) return load;
     throw appError('cancelled', 'load.lab-gone');
   } catch (error) {

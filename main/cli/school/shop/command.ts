@@ -5,16 +5,16 @@ import { SHOP_SWITCH_GROUPS, SHOP_SWITCHES, type ShopSwitchGroup } from '../../.
 import type { ShopComparison, ShopState, ShopSwitch } from '../../../../shared/model/school/shop.ts';
 import { comparedRows, conditionsOf, figureText, LIVE_FIGURES, shopWords } from '../../../../shared/shop/shop-words.ts';
 import { appError } from '../../../kit/app-error.ts';
-import type { Draw } from '../../../terminal/draw.ts';
+import type { TerminalRenderer } from '../../../terminal/draw.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields } from '../../../terminal/json-shape.ts';
-import { printableText } from '../../../terminal/printable.ts';
-import { stateOf, type AppSession } from '../../../terminal/session.ts';
-import { section, table } from '../../../terminal/table.ts';
-import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { jsonOutputFields } from '../../../terminal/json-shape.ts';
+import { escapeMessageForTerminal } from '../../../terminal/printable.ts';
+import { awaitStreamState, type AppSession } from '../../../terminal/session.ts';
+import { formatSection, formatTable } from '../../../terminal/table.ts';
+import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
 import { readArgumentText } from '../../../kit/files/user-file.ts';
-import { typedAmount } from '../../../terminal/parameters.ts';
+import { parseNumberOption } from '../../../terminal/parameters.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -29,8 +29,8 @@ export function registerShop(program: Command): void {
     name: 'status',
     description: t('help.status'),
     json: {
-      ...fields('url', 'switches', 'ttlSeconds', 'recent', 'counters', 'cacheRulesFile', 'withoutNginx'),
-      instances: [fields('name', 'address', 'version', 'health')],
+      ...jsonOutputFields('url', 'switches', 'ttlSeconds', 'recent', 'counters', 'cacheRulesFile', 'withoutNginx'),
+      instances: [jsonOutputFields('name', 'address', 'version', 'health')],
     },
     read: shopOf,
     lines: statusLines,
@@ -39,7 +39,7 @@ export function registerShop(program: Command): void {
     name: 'switch <name> <state>',
     description: t('help.switch'),
     help: names(),
-    json: fields('name', 'on'),
+    json: jsonOutputFields('name', 'on'),
     async read({ app }, _, [word = '', state]) {
       const [name, on] = [switchOf(word), state === 'on'];
       await app.call('shop.change', { switches: { [name]: on } });
@@ -53,9 +53,9 @@ export function registerShop(program: Command): void {
   addView<{ readonly ttlSeconds: number }>(shop, {
     name: 'ttl <seconds>',
     description: t('help.ttl'),
-    json: fields('ttlSeconds'),
+    json: jsonOutputFields('ttlSeconds'),
     async read({ app }, _, [seconds = '']) {
-      const ttlSeconds = typedAmount('<seconds>', seconds, 's');
+      const ttlSeconds = parseNumberOption('<seconds>', seconds, 's');
       await app.call('shop.change', { ttlSeconds });
       return { ttlSeconds };
     },
@@ -64,7 +64,7 @@ export function registerShop(program: Command): void {
   addView<{ readonly emptied: true }>(shop, {
     name: 'empty',
     description: t('help.empty'),
-    json: fields('emptied'),
+    json: jsonOutputFields('emptied'),
     read: ({ app }) => app.call('shop.emptyCaches', {}).then(() => ({ emptied: true })),
     lines: () => [t('emptied')],
   });
@@ -73,7 +73,7 @@ export function registerShop(program: Command): void {
 }
 
 async function shopOf(session: AppSession): Promise<ShopState> {
-  const { status, shape, shop } = await stateOf(session, 'classLab.watch', {});
+  const { status, shape, shop } = await awaitStreamState(session, 'classLab.watch', {});
   if (status === 'off') throw appError('not_found', 'class-lab.not-running');
   if (status !== 'ready') throw appError('blocked', 'class-lab.not-ready');
   if (shop === null) throw appError('not_found', 'shop.not-in-shape', { shape: shape ?? undefined });
@@ -86,9 +86,9 @@ function switchOf(word: string): ShopSwitch {
   throw appError('bad_request', 'shop.no-switch', { name: word, names: SHOP_SWITCHES.join(', ') });
 }
 
-function statusLines(shop: ShopState, { language, health, cell }: Draw): readonly string[] {
+function statusLines(shop: ShopState, { language, health, cell }: TerminalRenderer): readonly string[] {
   const plain = (rows: readonly (readonly string[])[]) =>
-    table(
+    formatTable(
       rows[0]!.map(() => ({ title: '' })),
       rows,
     ).slice(1);
@@ -97,14 +97,14 @@ function statusLines(shop: ShopState, { language, health, cell }: Draw): readonl
     t('address', { url: shop.url }),
     ...(shop.withoutNginx === null ? [] : [shop.withoutNginx[language]]),
     t('ttl', { ttlMs: shop.ttlSeconds * 1000 }),
-    ...table(
+    ...formatTable(
       (['instance', 'where', 'version', 'health'] as const).map((key) => ({ title: t(key) })),
       shop.instances.map((one) => [
         ...[one.name, one.address, one.version],
         health(HEALTHS[one.health], shopWords(`health.${one.health}`)[language]),
       ]),
     ),
-    ...section(
+    ...formatSection(
       t('recent'),
       plain(
         LIVE_FIGURES.map((name) => [
@@ -114,7 +114,7 @@ function statusLines(shop: ShopState, { language, health, cell }: Draw): readonl
       ),
     ),
     ...Object.entries(SHOP_SWITCH_GROUPS).flatMap(([group, switches]) =>
-      section(
+      formatSection(
         shopWords(`group.${group as ShopSwitchGroup}`)[language],
         plain(switches.map((name) => [name, say(shop.switches[name] ? 'on' : 'off'), say(`switch.${name}`)])),
       ),
@@ -123,12 +123,12 @@ function statusLines(shop: ShopState, { language, health, cell }: Draw): readonl
 }
 
 function registerCompare(shop: Command): void {
-  type Options = ViewOptions & Readonly<Record<'seconds' | 'rounds' | 'seed', string>>;
+  type Options = ViewCommandOptions & Readonly<Record<'seconds' | 'rounds' | 'seed', string>>;
   addView<ShopComparison, Options>(shop, {
     name: 'compare <name>',
     description: t('help.compare'),
     help: names(),
-    json: fields(
+    json: jsonOutputFields(
       'name',
       'status',
       'failure',
@@ -146,9 +146,9 @@ function registerCompare(shop: Command): void {
     read({ app, printer, signal }, { seconds, rounds, seed }, [word = '']) {
       const order = {
         name: switchOf(word),
-        seconds: typedAmount('--seconds', seconds, 's'),
-        rounds: typedAmount('--rounds', rounds),
-        seed: typedAmount('--seed', seed),
+        seconds: parseNumberOption('--seconds', seconds, 's'),
+        rounds: parseNumberOption('--rounds', rounds),
+        seed: parseNumberOption('--seed', seed),
       };
       const tell = ({ status, turnsDone, turns }: ShopComparison): void =>
         printer.progress(
@@ -165,7 +165,7 @@ function registerCompare(shop: Command): void {
     },
     lines: (comparison, { language, cell }) => [
       shopWords(`switch.${comparison.name}`)[language],
-      ...table(
+      ...formatTable(
         (['figure', 'off', 'on', 'change'] as const).map((key) => ({
           title: cell({ value: shopWords(key)[language].toUpperCase() }),
           ...(key !== 'figure' && { align: 'right' as const }),
@@ -187,11 +187,15 @@ function registerCompare(shop: Command): void {
 }
 
 function registerRules(shop: Command): void {
-  type Options = ViewOptions & { readonly from?: string; readonly set?: 'seed' | 'none'; readonly reload?: true };
+  type Options = ViewCommandOptions & {
+    readonly from?: string;
+    readonly set?: 'seed' | 'none';
+    readonly reload?: true;
+  };
   addView<{ readonly file: string; readonly text: string }, Options>(shop, {
     name: 'rules',
     description: t('help.rules'),
-    json: fields('file', 'text'),
+    json: jsonOutputFields('file', 'text'),
     async read(session, { from, set, reload }) {
       const { app } = session;
       const { cacheRulesFile } = await shopOf(session);
@@ -200,7 +204,10 @@ function registerRules(shop: Command): void {
       if (reload) await app.call('shop.reloadNginx', {});
       return { ...(await app.call('shop.cacheRules', {})), file: cacheRulesFile ?? '' };
     },
-    lines: ({ file, text }) => [`# ${t('file', { file })}`, ...text.trimEnd().split(/\r?\n/).map(printableText)],
+    lines: ({ file, text }) => [
+      `# ${t('file', { file })}`,
+      ...text.trimEnd().split(/\r?\n/).map(escapeMessageForTerminal),
+    ],
   })
     .addOption(new Option('--from <file>', t('help.from')).conflicts(['set', 'reload']))
     .addOption(new Option('--set <rules>', t('help.set')).choices(['seed', 'none']).conflicts('reload'))

@@ -9,11 +9,11 @@ import { sayServer } from '../../../../shared/texts/say-server.ts';
 import { CONNECTION_COLUMNS, connectionRow, type ConnectionRow } from '../../../../shared/views/connections.ts';
 import { viewText, type NamedColumn } from '../../../../shared/views/view.ts';
 import { errorWording } from '../../../kit/app-error.ts';
-import { hasProblems, readConnected } from '../../../terminal/choose-profile.ts';
-import { drawIn } from '../../../terminal/draw.ts';
+import { isProblemListComplete, readConnectedFleet } from '../../../terminal/choose-profile.ts';
+import { createTerminalRenderer } from '../../../terminal/draw.ts';
 import { EXIT, type ExitCode } from '../../../terminal/exit-codes.ts';
-import { secretsOf } from '../../../terminal/passwords.ts';
-import { requireReadable, stateOf, type AppSession } from '../../../terminal/session.ts';
+import { profileSecretsFromEnv } from '../../../terminal/passwords.ts';
+import { requireReadableSettings, awaitStreamState, type AppSession } from '../../../terminal/session.ts';
 import { spokenLanguage, terminalWords } from '../../../terminal/words.ts';
 import { awaitNextFleetState, formatLastReadTime, repeatUntilInterrupted } from './watch.ts';
 import ar from '../ar.json' with { type: 'json' };
@@ -53,8 +53,8 @@ export function isCriticalOrUnread({ problems, trouble }: FleetState): boolean {
 }
 
 export async function showAllConnections(session: AppSession, keepsWatching: boolean): Promise<ExitCode> {
-  await requireReadable(session, 'profiles.json');
-  const { profiles } = await stateOf(session, 'profiles.watch', {});
+  await requireReadableSettings(session, 'profiles.json');
+  const { profiles } = await awaitStreamState(session, 'profiles.watch', {});
   const rows = Object.values(profiles).toSorted((a, b) => a.profile.name.localeCompare(b.profile.name));
   let readings = await Promise.all(rows.map((row) => read(row, () => firstReading(session, row))));
   session.signal.throwIfAborted();
@@ -82,16 +82,18 @@ async function read(row: ProfileRow, reading: () => Promise<FleetState>): Promis
 }
 
 async function firstReading(session: AppSession, { profile, fromLab }: ProfileRow): Promise<FleetState> {
-  const secrets = fromLab ? {} : secretsOf(profile.id);
+  const secrets = fromLab ? {} : profileSecretsFromEnv(profile.id);
   await session.app.call('profiles.connect', { profileId: profile.id, secrets }, { signal: session.signal });
-  return readConnected(session, profile.id, hasProblems);
+  return readConnectedFleet(session, profile.id, isProblemListComplete);
 }
 
 const rowsOf = (readings: readonly Reading[]): Row[] =>
   readings.map(({ row, fleet, error }) => ({ ...connectionRow(row.profile, fleet), error }));
 
 function linesOf(readings: readonly Reading[]): readonly string[] {
-  return readings.length === 0 ? [t('connections.none')] : drawIn(spokenLanguage()).table(COLUMNS, rowsOf(readings));
+  return readings.length === 0
+    ? [t('connections.none')]
+    : createTerminalRenderer(spokenLanguage()).table(COLUMNS, rowsOf(readings));
 }
 
 function jsonOf(readings: readonly Reading[]) {

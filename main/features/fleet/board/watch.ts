@@ -2,9 +2,9 @@
 
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { EXIT, type ExitCode } from '../../../terminal/exit-codes.ts';
-import { style } from '../../../terminal/printer.ts';
-import { stateOf, type AppSession } from '../../../terminal/session.ts';
-import { unread } from '../../../terminal/terminal.ts';
+import { styleTerminalText } from '../../../terminal/printer.ts';
+import { awaitStreamState, type AppSession } from '../../../terminal/session.ts';
+import { stdoutClosedSignal } from '../../../terminal/terminal.ts';
 import { terminalWords } from '../../../terminal/words.ts';
 import ar from '../ar.json' with { type: 'json' };
 import en from '../en.json' with { type: 'json' };
@@ -17,7 +17,7 @@ const NEXT_READING_MS = 300_000;
 /** Ctrl-C is how it is meant to end, and so is a reader that went away, as `head` does. */
 export async function repeatUntilInterrupted({ signal }: AppSession, frame: () => Promise<void>): Promise<ExitCode> {
   try {
-    while (!signal.aborted && !unread.aborted) await frame();
+    while (!signal.aborted && !stdoutClosedSignal.aborted) await frame();
   } catch (error) {
     if (!signal.aborted) throw error;
   }
@@ -25,7 +25,7 @@ export async function repeatUntilInterrupted({ signal }: AppSession, frame: () =
 }
 
 export function awaitNextFleetState(session: AppSession, { profile, clock }: FleetState): Promise<FleetState> {
-  return stateOf(
+  return awaitStreamState(
     session,
     'fleet.watch',
     { profileId: profile.id },
@@ -36,5 +36,5 @@ export function awaitNextFleetState(session: AppSession, { profile, clock }: Fle
 
 /** A frame that stands still must not pass for the present. */
 export function formatLastReadTime(atMs: number): string {
-  return style('dim', t('watch.readAt', { atMs }));
+  return styleTerminalText('dim', t('watch.readAt', { atMs }));
 }

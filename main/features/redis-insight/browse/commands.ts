@@ -15,25 +15,25 @@ import { viewText } from '../../../../shared/views/view.ts';
 import { appError, errorWording } from '../../../kit/app-error.ts';
 import { connectProfile } from '../../../terminal/choose-profile.ts';
 import {
-  chosenDatabase,
+  parseDatabaseOption,
   databaseOption,
   readFromOption,
   type DatabaseOption,
   type ReadFromOption,
 } from '../../../terminal/database-option.ts';
 import { EXIT } from '../../../terminal/exit-codes.ts';
-import { fields } from '../../../terminal/json-shape.ts';
-import { typedCount } from '../../../terminal/parameters.ts';
-import { printable } from '../../../terminal/printable.ts';
+import { jsonOutputFields } from '../../../terminal/json-shape.ts';
+import { parseIntegerOption } from '../../../terminal/parameters.ts';
+import { escapeForTerminal } from '../../../terminal/printable.ts';
 import type { AppSession } from '../../../terminal/session.ts';
-import { addView, type ViewOptions } from '../../../terminal/view-command.ts';
+import { addView, type ViewCommandOptions } from '../../../terminal/view-command.ts';
 import { terminalWords } from '../../../terminal/words.ts';
 import ar from '../ar.json' with { type: 'json' };
 import en from '../en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-interface ScanOptions extends ViewOptions, DatabaseOption, ReadFromOption {
+interface ScanOptions extends ViewCommandOptions, DatabaseOption, ReadFromOption {
   readonly type?: string;
   readonly slot?: string;
   readonly limit: string;
@@ -49,11 +49,11 @@ export function registerScan(program: Command): void {
       keys: [{ key: { text: t('json.printable'), base64: t('json.name') }, type: '' }],
       next: 'for --from',
       scanned: '',
-      unread: [{ server: '', error: fields('code', 'message', 'hint') }],
+      unread: [{ server: '', error: jsonOutputFields('code', 'message', 'hint') }],
     },
     async read(session, { type, readFrom, ...options }, [pattern]) {
-      const limit = typedCount('--limit', options.limit, [1, 1_000_000]);
-      const slot = options.slot === undefined ? null : typedCount('--slot', options.slot, [0, 16_383]);
+      const limit = parseIntegerOption('--limit', options.limit, [1, 1_000_000]);
+      const slot = options.slot === undefined ? null : parseIntegerOption('--slot', options.slot, [0, 16_383]);
       const search = { ...(await databaseOf(session, options)), pattern, type, slot, readFrom };
       const pages: KeyList[] = [];
       let next: string | null = options.from ?? '';
@@ -85,7 +85,7 @@ export function registerScan(program: Command): void {
     .addOption(databaseOption());
 }
 
-interface KeyOptions extends ViewOptions, DatabaseOption {
+interface KeyOptions extends ViewCommandOptions, DatabaseOption {
   readonly base64?: true;
 }
 
@@ -93,7 +93,7 @@ async function databaseOf(
   session: AppSession,
   options: DatabaseOption,
 ): Promise<{ profileId: string; database: number | undefined }> {
-  const database = chosenDatabase(options);
+  const database = parseDatabaseOption(options);
   return { profileId: (await connectProfile(session)).profile.id, database };
 }
 
@@ -107,7 +107,7 @@ export function registerValue(program: Command): void {
     json: {
       format: 'text, json, json-verbatim, msgpack, hex',
       compression: 'none, gzip, zstd',
-      ...fields('text', 'isEditable', 'isOverLimit'),
+      ...jsonOutputFields('text', 'isEditable', 'isOverLimit'),
       version: t('json.version'),
     },
     async read(session, { hex, readFrom, ...options }, [name = '', element]) {
@@ -119,7 +119,7 @@ export function registerValue(program: Command): void {
         element,
       });
     },
-    lines: ({ text }) => text.split('\n').map((line) => printable(line)),
+    lines: ({ text }) => text.split('\n').map((line) => escapeForTerminal(line)),
   })
     .option('--hex', t('help.value.hex'))
     .option('--base64', t('help.key.base64'))
@@ -135,9 +135,9 @@ export function registerConsumers(program: Command): void {
     json: {
       groups: [
         {
-          ...fields('name', 'lastDeliveredId', 'pending', 'lag', 'consumerCount'),
-          consumers: [fields('name', 'pending', 'idleMs')],
-          oldestPending: [fields('id', 'consumer', 'idleMs', 'deliveries')],
+          ...jsonOutputFields('name', 'lastDeliveredId', 'pending', 'lag', 'consumerCount'),
+          consumers: [jsonOutputFields('name', 'pending', 'idleMs')],
+          oldestPending: [jsonOutputFields('id', 'consumer', 'idleMs', 'deliveries')],
         },
       ],
     },
