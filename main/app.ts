@@ -16,7 +16,7 @@ import { createAuthorise, isRunExecutionCall } from './rpc/authorise.ts';
 import { createRpcDispatcher, type RpcDispatcherOptions } from './rpc/dispatcher.ts';
 import { serveRpcSession } from './rpc/session.ts';
 import { findRunbookInfo } from './runbook/runbook.ts';
-import type { Workers } from './worker/console/workers.ts';
+import type { WorkerManager } from './worker/console/workers.ts';
 
 export interface AppOptions extends Omit<EngineOptions, 'lifetime' | 'report' | 'managedLab' | 'self' | 'openConsole'> {
   readonly lifetime?: Lifetime;
@@ -64,7 +64,7 @@ function serveEngine(
   { fleet, library, runbooks, log, lifetime, contextOf, workers }: Engine,
   serviceOf: RpcDispatcherOptions['serviceOf'],
 ): App {
-  let ofWorkers: Workers | undefined;
+  let ofWorkers: WorkerManager | undefined;
   const authorise = createAuthorise({
     isReadOnly: fleet.isReadOnly,
     profileName: (profileId) => fleet.profile(profileId).name,

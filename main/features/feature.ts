@@ -25,7 +25,7 @@ import type { SettingsStore } from '../settings/settings-store.ts';
 import type { Alerts } from '../alerting/alerts/alerts.ts';
 import type { Approvals } from '../approvals/approvals.ts';
 import type { Notifier } from '../alerting/notifications/notifier.ts';
-import type { Workers } from '../worker/console/workers.ts';
+import type { WorkerManager } from '../worker/console/workers.ts';
 
 export interface Feature<Answered extends AnyContract, Base extends Engine = Engine> {
   /** Its part of the contract. */
@@ -63,7 +63,7 @@ export interface Engine {
   readonly library: RunbookSource;
   readonly runbooks: RunbookEngine;
   /** The runs on jump hosts and in Kubernetes. Loaded by the first question. */
-  workers(): Promise<Workers>;
+  workers(): Promise<WorkerManager>;
   /** What readings may reach of a profile that is connected. Nothing can be changed through it. */
   contextOf(profileId: string, signal: AbortSignal): Promise<RunbookContext>;
   readonly notifier: Notifier;

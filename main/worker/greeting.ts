@@ -5,12 +5,12 @@ import { z } from 'zod';
 import packageInfo from '../../package.json' with { type: 'json' };
 import type { ErrorData } from '../../shared/errors.ts';
 
-export const VERSION = packageInfo.version;
+export const MARSAD_VERSION = packageInfo.version;
 
 /** Every version must keep this frame as it is, so that a mismatch can be named. */
-export const Hello = z.object({ marsadWorker: z.string().max(100) });
+export const WorkerHelloFrame = z.object({ marsadWorker: z.string().max(100) });
 
-export const Ready = z.object({ ready: z.boolean(), error: z.custom<ErrorData>().optional() });
+export const WorkerReadyFrame = z.object({ ready: z.boolean(), error: z.custom<ErrorData>().optional() });
 
 /** The console that creates a worker's Job puts a random key into it. Whoever may read the pod can present it. */
-export const KEY_VARIABLE = 'MARSAD_WORKER_KEY';
+export const WORKER_KEY_ENV_VAR = 'MARSAD_WORKER_KEY';

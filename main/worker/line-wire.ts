@@ -43,7 +43,7 @@ export function lineWire(input: Readable, output: Writable): Wire {
 }
 
 /** The next frame that `pick` accepts, or null if the wire closes first. Others are skipped: a login script may print anything. */
-export function nextFrame<Frame>(wire: Wire, pick: (json: unknown) => Frame | undefined): Promise<Frame | null> {
+export function waitForWireFrame<Frame>(wire: Wire, pick: (json: unknown) => Frame | undefined): Promise<Frame | null> {
   return new Promise((resolve) => {
     wire.onClose(() => resolve(null));
     const stop = wire.onFrame((text) => {

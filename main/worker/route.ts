@@ -2,15 +2,15 @@
 
 import type { RunbookEngine } from '../runbook/runbook-engine.ts';
 import type { RpcCallContext } from '../kit/handlers.ts';
-import type { WorkerDestination, ForwardedInput, Forwarder } from './console/forward.ts';
+import type { WorkerDestination, ForwardedCallInput, WorkerForwardingContext } from './console/forward.ts';
 
-type Handler = (input: ForwardedInput, context: RpcCallContext) => unknown;
+type Handler = (input: ForwardedCallInput, context: RpcCallContext) => unknown;
 
 export function routeToWorkers<Handlers extends object>(
-  engine: Forwarder & { readonly runbooks: RunbookEngine },
+  engine: WorkerForwardingContext & { readonly runbooks: RunbookEngine },
   handlers: Handlers,
 ): Handlers {
-  async function destinationOf({ on, profileId, runId }: ForwardedInput): Promise<WorkerDestination | undefined> {
+  async function destinationOf({ on, profileId, runId }: ForwardedCallInput): Promise<WorkerDestination | undefined> {
     if (on && profileId !== undefined) return { on, profileId };
     if (runId === undefined || Object.hasOwn(engine.runbooks.runs.get().state.runs, runId)) return undefined;
     return (await engine.workers()).runOf(runId);

@@ -8,26 +8,30 @@ import { toClientSafeError } from '../kit/handlers.ts';
 import { parseInput } from '../kit/issue-wording.ts';
 import { unlessAborted } from '../kit/within-time.ts';
 import { openApp, type AppSession, type Session } from '../terminal/session.ts';
-import { VERSION } from './greeting.ts';
-import { nextFrame } from './line-wire.ts';
-import { applySetup, WorkerSetup } from './setup.ts';
+import { MARSAD_VERSION } from './greeting.ts';
+import { waitForWireFrame } from './line-wire.ts';
+import { applyWorkerSetup, WorkerSetup } from './setup.ts';
 
 /** Composes the engine that a console has asked for, or throws why not. */
-export type OpenEngine = (setup: WorkerSetup) => Promise<AppSession['app']>;
+export type WorkerEngineFactory = (setup: WorkerSetup) => Promise<AppSession['app']>;
 
 export const engineAsAsked =
-  (session: Session): OpenEngine =>
+  (session: Session): WorkerEngineFactory =>
   async (setup) =>
-    openApp({ ...session, host: await applySetup(session.host, setup) });
+    openApp({ ...session, host: await applyWorkerSetup(session.host, setup) });
 
-export async function serveConsole({ signal, log }: Session, wire: Wire, openEngine: OpenEngine): Promise<void> {
+export async function serveConsole(
+  { signal, log }: Session,
+  wire: Wire,
+  openEngine: WorkerEngineFactory,
+): Promise<void> {
   const isGone = new Promise<void>((resolve) => wire.onClose(resolve));
   let app: AppSession['app'] | undefined;
   try {
-    wire.send(`\n${JSON.stringify({ marsadWorker: VERSION })}`); // a login script may have left a line unfinished
+    wire.send(`\n${JSON.stringify({ marsadWorker: MARSAD_VERSION })}`); // a login script may have left a line unfinished
     const frame = await unlessAborted(
       signal,
-      nextFrame(wire, (json) => json),
+      waitForWireFrame(wire, (json) => json),
     );
     if (frame === null) throw appError('bad_request', 'worker.no-console');
     app = await openEngine(parseInput(WorkerSetup, frame, errorPart('thing.connection')));

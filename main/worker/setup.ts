@@ -27,16 +27,19 @@ export const WorkerSetup = z.strictObject({
 export type WorkerSetup = z.infer<typeof WorkerSetup>;
 
 /** Throws `bad_request` if the first connection has no bucket: a folder of the console's machine is out of a worker's reach. */
-export async function describeSetup(host: Host, connections: readonly [Profile, ...Profile[]]): Promise<WorkerSetup> {
+export async function buildWorkerSetup(
+  host: Host,
+  connections: readonly [Profile, ...Profile[]],
+): Promise<WorkerSetup> {
   const [own, ...others] = connections;
-  const profiles = [own, ...others.filter((other) => !signsInHere(other))].map(seenFromWorker);
+  const profiles = [own, ...others.filter((other) => !signsInHere(other))].map(profileForWorker);
   if (profiles[0]!.stores.length === 0) throw appError('bad_request', 'worker.needs-bucket', { name: own.name });
   // In Kubernetes the chart says how to sign in.
   if (!own.kubernetes && signsInHere(own)) throw appError('bad_request', 'worker.own-sign-in', { name: own.name });
   const paths = new Set<string>();
   for (const profile of profiles) withCaFiles(profile, (path) => (paths.add(path), path));
   const authorities = await Promise.all([...paths].map(async (path) => [path, await readPem(path)] as const));
-  const files = SETTINGS_FILES.map(async (name) => [name, await textIfThere(join(host.paths.settings, name))]);
+  const files = SETTINGS_FILES.map(async (name) => [name, await readTextIfExists(join(host.paths.settings, name))]);
   return {
     login: host.operator,
     files: Object.fromEntries(await Promise.all(files)),
@@ -49,7 +52,7 @@ function signsInHere({ redis, mongo }: Profile): boolean {
   return [redis?.signIn, mongo?.signIn].some((signIn) => signIn !== undefined && signIn.method !== 'certificate');
 }
 
-export async function textIfThere(path: string): Promise<string | null> {
+export async function readTextIfExists(path: string): Promise<string | null> {
   try {
     return unwrapParsedFile(await readUserFile(path, 'stored'), path);
   } catch (error) {
@@ -59,7 +62,7 @@ export async function textIfThere(path: string): Promise<string | null> {
 }
 
 /** Only what backups need. A connection's addresses are already those that its jump host or its cluster knows. */
-export function seenFromWorker({
+export function profileForWorker({
   id,
   name,
   environment,
@@ -95,7 +98,10 @@ const shortHash = (text: string): string => createHash('sha256').update(text).di
  * Writes the settings of a worker, apart from those of a console on the same machine. The operators of a connection share its journals and
  * its audit log, but not their settings: one's approval key must not pass for another's.
  */
-export async function applySetup(host: Host, { login, files, profiles, authorities }: WorkerSetup): Promise<Host> {
+export async function applyWorkerSetup(
+  host: Host,
+  { login, files, profiles, authorities }: WorkerSetup,
+): Promise<Host> {
   const own = (folder: string): string => join(folder, 'workers', profiles[0]!.id);
   const anchor = own(host.paths.settings);
   const settings = join(anchor, shortHash(JSON.stringify([login, files['approval-key.json']])));

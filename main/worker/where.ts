@@ -10,21 +10,21 @@ import en from './en.json' with { type: 'json' };
 
 const t = terminalWords(en, ar);
 
-export interface WhereOptions extends CommonCliOptions {
+export interface WorkerLocationOptions extends CommonCliOptions {
   readonly on?: WorkerLocation;
   readonly workerProgram?: string;
 }
 
 /** The common options, and those of a worker. */
-export function addWhereOptions(command: Command): Command {
+export function addWorkerLocationOptions(command: Command): Command {
   return addCommonCliOptions(command)
     .addOption(new Option('--on <place>', t('help.on')).choices(WORKER_LOCATIONS))
     .addOption(new Option('--worker-program <path>', t('help.worker-program')).env('MARSAD_WORKER_PROGRAM'));
 }
 
 /** As `runWithApp`, on the engine that `--on` names. */
-export function runWhere(
-  options: WhereOptions,
+export function runLocallyOrOnWorker(
+  options: WorkerLocationOptions,
   command: (session: AppSession) => Promise<ExitCode | void>,
 ): Promise<void> {
   const { on, workerProgram: program } = options;

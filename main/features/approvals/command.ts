@@ -10,7 +10,7 @@ import { readPassphrase } from '../../terminal/passwords.ts';
 import { addCommonCliOptions, runWithApp, type AppSession, type CommonCliOptions } from '../../terminal/session.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { addWhereOptions, runWhere } from '../../worker/where.ts';
+import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { keystoreWording } from '../../../shared/texts/say-server.ts';
@@ -54,12 +54,12 @@ export function registerApproval(program: Command): void {
     .description(t('help.approval.create-key'))
     .option('--replace', t('help.approval.create-key.replace'))
     .action((options: KeyOptions) => runWithApp(options, (session) => createKey(session, options)));
-  addWhereOptions(approval.command('request <runbook> [parameters...]'))
+  addWorkerLocationOptions(approval.command('request <runbook> [parameters...]'))
     .description(t('help.approval.request'))
     .requiredOption('--out <file>', t('help.approval.request.out'))
     .option('--reason <text>', t('help.approval.request.reason'))
     .action((runbook: string, parameters: readonly string[], options: FileOptions) =>
-      runWhere(options, (session) => request(session, runbook, parameters, options)),
+      runLocallyOrOnWorker(options, (session) => request(session, runbook, parameters, options)),
     );
   addCommonCliOptions(approval.command('show <request>'))
     .description(t('help.approval.show'))

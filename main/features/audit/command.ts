@@ -19,7 +19,7 @@ import { type AppSession, type CommonCliOptions } from '../../terminal/session.t
 import { formatTable } from '../../terminal/table.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { addWhereOptions, runWhere } from '../../worker/where.ts';
+import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import { serverWording } from '../../../shared/texts/say-server.ts';
@@ -46,7 +46,7 @@ verify: ok, entries, fault: null or {kind, number, reason}, head: null or {chain
   sealedNumber (${t('json.sealed')}), checkedMs, tookMs. ${t('json.exit')}`;
 
 export function registerAudit(program: Command): void {
-  const audit = addWhereOptions(program.command('audit'))
+  const audit = addWorkerLocationOptions(program.command('audit'))
     .description(t('help.audit'))
     .option('--search <words>', t('help.audit.search'))
     .option('--who <name>', t('help.audit.who'))
@@ -57,21 +57,21 @@ export function registerAudit(program: Command): void {
     .option('--export <file>', t('help.audit.export'))
     .addOption(new Option('--format <format>', t('help.audit.format')).choices(['json', 'csv', 'pdf']))
     .addHelpText('after', `\n${t('help.audit.more')}\n${auditJson()}`)
-    .action((options: AuditOptions) => runWhere(options, (session) => showOrExport(session, options)));
-  addWhereOptions(audit.command('verify'))
+    .action((options: AuditOptions) => runLocallyOrOnWorker(options, (session) => showOrExport(session, options)));
+  addWorkerLocationOptions(audit.command('verify'))
     .description(t('help.audit.verify'))
     .action((_options: CommonCliOptions, command: Command) =>
-      runWhere(command.optsWithGlobals<CommonCliOptions>(), async ({ app, printer, signal }) => {
+      runLocallyOrOnWorker(command.optsWithGlobals<CommonCliOptions>(), async ({ app, printer, signal }) => {
         const verdict = await app.call('audit.verify', {}, { signal });
         printer.result(verdict, () => verdictLines(verdict));
         return verdict.ok ? EXIT.done : EXIT.failed;
       }),
     );
-  addWhereOptions(audit.command('accept'))
+  addWorkerLocationOptions(audit.command('accept'))
     .description(t('help.audit.accept'))
     .requiredOption('--reason <text>', t('help.audit.accept.reason'))
     .action((_options: CommonCliOptions, command: Command) =>
-      runWhere(command.optsWithGlobals<CommonCliOptions>(), async ({ app, printer, signal }) => {
+      runLocallyOrOnWorker(command.optsWithGlobals<CommonCliOptions>(), async ({ app, printer, signal }) => {
         const { reason } = command.optsWithGlobals<{ readonly reason: string }>();
         const verdict = await app.call('audit.accept', { reason }, { signal });
         printer.result(verdict, () => [t('setAside'), ...verdictLines(verdict)]);

@@ -17,7 +17,7 @@ import type { AppSession, CommonCliOptions } from '../../terminal/session.ts';
 import { requireRunbookById } from '../runs/known-run.ts';
 import { planJsonHelp, formatPlanLines, planView, type PlanView } from './plan-view.ts';
 import { terminalWords } from '../../terminal/words.ts';
-import { addWhereOptions, runWhere } from '../../worker/where.ts';
+import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 import type { RevertPreview } from '../../../shared/model/revert.ts';
@@ -25,12 +25,12 @@ import type { RevertPreview } from '../../../shared/model/revert.ts';
 const t = terminalWords(en, ar);
 
 export function registerPlan(program: Command): void {
-  addWhereOptions(program.command('plan <runbook> [parameters...]'))
+  addWorkerLocationOptions(program.command('plan <runbook> [parameters...]'))
     .description(t('help.plan'))
     .option('--from <step>', t('help.plan.from'))
     .addHelpText('after', `\n${t('help.plan.more')}\n\nJSON (--json):${planJsonHelp()}`)
     .action((runbook: string, parameters: readonly string[], options: CommonCliOptions & { readonly from?: string }) =>
-      runWhere(options, async (session) => {
+      runLocallyOrOnWorker(options, async (session) => {
         const {
           view,
           plan,

@@ -15,7 +15,7 @@ import { registerRecovery } from './recovery-commands.ts';
 import { SERVER_TEXTS } from '../../../shared/texts/say-server.ts';
 import { appError } from '../../kit/app-error.ts';
 import { spokenLanguage, terminalWords } from '../../terminal/words.ts';
-import { addWhereOptions, runWhere } from '../../worker/where.ts';
+import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../../worker/where.ts';
 import { runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
 import { exitCodeOfRun, type ExitCode } from '../../terminal/exit-codes.ts';
@@ -35,27 +35,31 @@ JSON (--json):
 
 export function registerRuns(program: Command): void {
   const runs = program.command('runs').description(t('help.runs')).addHelpText('after', runsJson());
-  addWhereOptions(runs.command('list', { isDefault: true }))
+  addWorkerLocationOptions(runs.command('list', { isDefault: true }))
     .description(t('help.runs.list'))
     .option('--count <n>', t('help.runs.list.count'), '20')
     .action((options: CommonCliOptions & { readonly count: string }) =>
-      runWhere(options, (session) => listRuns(session, parseIntegerOption('--count', options.count, [1, 10_000]))),
+      runLocallyOrOnWorker(options, (session) =>
+        listRuns(session, parseIntegerOption('--count', options.count, [1, 10_000])),
+      ),
     );
-  addWhereOptions(runs.command('show <run>'))
+  addWorkerLocationOptions(runs.command('show <run>'))
     .description(t('help.runs.show'))
-    .action((runId: string, options: CommonCliOptions) => runWhere(options, (session) => showRun(session, runId)));
-  addJsonLinesOption(addWhereOptions(runs.command('follow <run>')))
+    .action((runId: string, options: CommonCliOptions) =>
+      runLocallyOrOnWorker(options, (session) => showRun(session, runId)),
+    );
+  addJsonLinesOption(addWorkerLocationOptions(runs.command('follow <run>')))
     .description(t('help.runs.follow'))
     .action((runId: string, options: JsonLinesOption) =>
-      runWhere(withImpliedJsonFlag(options), (session) => follow(session, runId, options)),
+      runLocallyOrOnWorker(withImpliedJsonFlag(options), (session) => follow(session, runId, options)),
     );
-  addWhereOptions(runs.command('report <run>'))
+  addWorkerLocationOptions(runs.command('report <run>'))
     .description(t('help.runs.report'))
     .option('--format <format>', t('help.runs.report.format'), 'markdown')
     .addOption(new Option('--language <language>', t('help.runs.report.language')).choices(['en', 'ar']))
     .option('--out <file>', t('help.runs.report.out'))
     .action((runId: string, options: CommonCliOptions & ReportOptions) =>
-      runWhere(options, (session) => report(session, runId, options)),
+      runLocallyOrOnWorker(options, (session) => report(session, runId, options)),
     );
   registerOperatorCommands(runs);
   registerRecovery(runs);
@@ -64,10 +68,10 @@ export function registerRuns(program: Command): void {
 /** A run is reached wherever on this machine it goes on: in the desktop, another terminal, a schedule. */
 function registerOperatorCommands(runs: Command): void {
   const simple = (name: 'cancel' | 'pause', done: 'stopping' | 'pausing'): void => {
-    addWhereOptions(runs.command(`${name} <run>`))
+    addWorkerLocationOptions(runs.command(`${name} <run>`))
       .description(t(`help.runs.${name}`))
       .action((runId: string, options: CommonCliOptions) =>
-        runWhere(options, async ({ app, printer, signal }) => {
+        runLocallyOrOnWorker(options, async ({ app, printer, signal }) => {
           await app.call(`runs.${name}`, { runId }, { signal });
           printer.result({ runId }, () => [t(done)]);
         }),
@@ -75,29 +79,29 @@ function registerOperatorCommands(runs: Command): void {
   };
   simple('cancel', 'stopping');
   simple('pause', 'pausing');
-  addWhereOptions(runs.command('continue <run>'))
+  addWorkerLocationOptions(runs.command('continue <run>'))
     .description(t('help.runs.continue'))
     .action((runId: string, options: CommonCliOptions) =>
-      runWhere(options, async (session) => {
+      runLocallyOrOnWorker(options, async (session) => {
         const { profileId } = await requireRunSummary(session, runId);
         await session.app.call('runs.continue', { profileId, runId }, { signal: session.signal });
         session.printer.result({ runId }, () => [t('continued')]);
       }),
     );
-  addWhereOptions(runs.command('note <run> <text>'))
+  addWorkerLocationOptions(runs.command('note <run> <text>'))
     .description(t('help.runs.note'))
     .option('--step <step>', t('help.runs.note.step'))
     .action((runId: string, text: string, options: CommonCliOptions & { readonly step?: string }) =>
-      runWhere(options, async ({ app, printer, signal }) => {
+      runLocallyOrOnWorker(options, async ({ app, printer, signal }) => {
         await app.call('runs.note', { runId, stepId: options.step ?? null, text }, { signal });
         printer.result({ runId }, () => [t('noted')]);
       }),
     );
-  addWhereOptions(runs.command('hand-over <run> <operator>'))
+  addWorkerLocationOptions(runs.command('hand-over <run> <operator>'))
     .description(t('help.runs.hand-over'))
     .option('--note <text>', t('help.runs.hand-over.note'), '')
     .action((runId: string, to: string, options: CommonCliOptions & { readonly note: string }) =>
-      runWhere(options, async ({ app, printer, signal }) => {
+      runLocallyOrOnWorker(options, async ({ app, printer, signal }) => {
         await app.call('runs.handOver', { runId, to, note: options.note }, { signal });
         printer.result({ runId }, () => [t('handedOver', { operator: to })]);
       }),

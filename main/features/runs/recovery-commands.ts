@@ -24,7 +24,7 @@ import type { AppSession, CommonCliOptions } from '../../terminal/session.ts';
 import { formatSection } from '../../terminal/table.ts';
 import { addLeaseTakeOverOption, parseLeaseTakeOver, type LeaseTakeOverOption } from './run-command.ts';
 import { runbookTranslator, terminalWords } from '../../terminal/words.ts';
-import { addWhereOptions, runWhere } from '../../worker/where.ts';
+import { addWorkerLocationOptions, runLocallyOrOnWorker } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -37,10 +37,10 @@ interface RecoveryFlags extends JsonLinesOption, LeaseTakeOverOption {
 }
 
 export function registerRecovery(runs: Command): void {
-  addWhereOptions(runs.command('ways <run>'))
+  addWorkerLocationOptions(runs.command('ways <run>'))
     .description(t('help.runs.ways'))
     .action((runId: string, options: CommonCliOptions) =>
-      runWhere(options, async (session) => {
+      runLocallyOrOnWorker(options, async (session) => {
         const { texts } = await connectRun(session, runId);
         const view = waysView(await session.app.call('runs.ways', { runId }, { signal: session.signal }), texts);
         session.printer.result(view, () => view.ways.flatMap(wayLines));
@@ -51,21 +51,21 @@ export function registerRecovery(runs: Command): void {
     (way === 'stop' ? command : addJsonLinesOption(addLeaseTakeOverOption(command)))
       .description(t(`help.runs.${way}`))
       .action((runId: string, options: RecoveryFlags) =>
-        runWhere(withImpliedJsonFlag(options), (session) => recover(session, runId, way, options)),
+        runLocallyOrOnWorker(withImpliedJsonFlag(options), (session) => recover(session, runId, way, options)),
       );
   }
   addJsonLinesOption(addLeaseTakeOverOption(withRecoveryOptions(runs.command('answer <run> <step> <answer>'))))
     .description(t('help.runs.answer'))
     .option('--note <text>', t('help.runs.answer.note'), '')
     .action((runId: string, stepId: string, answer: string, options: RecoveryFlags & { readonly note: string }) =>
-      runWhere(withImpliedJsonFlag(options), (session) =>
+      runLocallyOrOnWorker(withImpliedJsonFlag(options), (session) =>
         answerRun(session, runId, { stepId, answer, note: options.note }, options),
       ),
     );
 }
 
 function withRecoveryOptions(command: Command): Command {
-  return addWhereOptions(command)
+  return addWorkerLocationOptions(command)
     .option('--reason <text>', t('help.runs.answer.reason'), '')
     .option('--hash <hash>', t('help.runs.answer.hash'))
     .option('--confirm <target>', t('help.runs.answer.confirm'));

@@ -22,7 +22,7 @@ import { canPromptUser } from '../../terminal/terminal.ts';
 import { appError } from '../../kit/app-error.ts';
 import { terminalWords } from '../../terminal/words.ts';
 import { readArgumentText } from '../../kit/files/user-file.ts';
-import { addWhereOptions, runWhere, type WhereOptions } from '../../worker/where.ts';
+import { addWorkerLocationOptions, runLocallyOrOnWorker, type WorkerLocationOptions } from '../../worker/where.ts';
 import ar from './ar.json' with { type: 'json' };
 import en from './en.json' with { type: 'json' };
 
@@ -32,7 +32,7 @@ const resultJson = (): string => `
 JSON lines (--json-lines): ${t('json.lines')}
 JSON (--json):${runJsonHelp()}`;
 
-interface RunOptions extends JsonLinesOption, LeaseTakeOverOption, WhereOptions {
+interface RunOptions extends JsonLinesOption, LeaseTakeOverOption, WorkerLocationOptions {
   readonly confirm?: string;
   readonly reason: string;
   readonly planHash?: string;
@@ -44,7 +44,7 @@ interface RunOptions extends JsonLinesOption, LeaseTakeOverOption, WhereOptions 
 }
 
 export function registerRun(program: Command): void {
-  addJsonLinesOption(addLeaseTakeOverOption(addWhereOptions(program.command('run <runbook> [parameters...]'))))
+  addJsonLinesOption(addLeaseTakeOverOption(addWorkerLocationOptions(program.command('run <runbook> [parameters...]'))))
     .description(t('help.run'))
     .option('--confirm <target>', t('help.run.confirm'))
     .option('--reason <text>', t('help.run.reason'), '')
@@ -56,7 +56,7 @@ export function registerRun(program: Command): void {
     .option('--detach', t('help.run.detach'))
     .addHelpText('after', `\n${t('help.run.more')}\n${resultJson()}`)
     .action((runbookId: string, parameters: readonly string[], options: RunOptions) =>
-      runWhere(withImpliedJsonFlag(options), async (session) => {
+      runLocallyOrOnWorker(withImpliedJsonFlag(options), async (session) => {
         if (options.detach && options.on === undefined) requireNoMissingArguments('--detach', ['--on <place>']);
         const made = await planRunbookFromArgs(session, runbookId, parameters, {
           from: options.from ?? null,

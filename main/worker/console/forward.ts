@@ -14,14 +14,14 @@ import type { Host } from '../../kit/host.ts';
 import { loadPodAccess } from '../../kubernetes/pod-access.ts';
 import { findRunbookInfo, type RunbookSource } from '../../runbook/runbook.ts';
 import { connectionIdsInParameters } from '../../terminal/parameters.ts';
-import type { OpenWorker } from './open-worker.ts';
-import type { Workers } from './workers.ts';
+import type { WorkerClient } from './open-worker.ts';
+import type { WorkerManager } from './workers.ts';
 
-export interface Forwarder {
+export interface WorkerForwardingContext {
   readonly host: Host;
   readonly fleet: Fleet;
   readonly library: RunbookSource;
-  workers(): Promise<Workers>;
+  workers(): Promise<WorkerManager>;
 }
 
 export interface WorkerDestination {
@@ -30,7 +30,7 @@ export interface WorkerDestination {
 }
 
 /** The fields of inputs that matter here. */
-export interface ForwardedInput {
+export interface ForwardedCallInput {
   readonly on?: WorkerLocation | null;
   readonly profileId?: string;
   readonly runId?: string;
@@ -43,14 +43,14 @@ const READS_SERVERS = /^(?:runbooks\.|approvals\.|runs\.(?:ways|resume|undo|stop
 const STARTS_WORK = /^(?:runbooks\.start|runs\.(?:resume|undo|continue|answer))$/;
 
 export async function forwardCall(
-  engine: Forwarder,
+  engine: WorkerForwardingContext,
   { profileId, on }: WorkerDestination,
-  [name, { on: _on, ...input }]: readonly [string, ForwardedInput],
+  [name, { on: _on, ...input }]: readonly [string, ForwardedCallInput],
   signal: AbortSignal,
 ): Promise<unknown> {
   const workers = await engine.workers();
   const done = new AbortController();
-  let worker: OpenWorker | undefined;
+  let worker: WorkerClient | undefined;
   try {
     worker = await workers.borrow(profileId, on, AbortSignal.any([signal, done.signal]));
     if (READS_SERVERS.test(name)) await connectAll(engine, worker, { profileId, on }, input, signal);
@@ -65,10 +65,10 @@ export async function forwardCall(
 
 /** The run's own connection, and those that its parameters name. */
 async function connectAll(
-  engine: Forwarder,
+  engine: WorkerForwardingContext,
   worker: RpcClient,
   { profileId, on }: WorkerDestination,
-  { runId, runbookId = '', parameters = {} }: ForwardedInput,
+  { runId, runbookId = '', parameters = {} }: ForwardedCallInput,
   signal: AbortSignal,
 ): Promise<void> {
   const plan =
@@ -81,7 +81,7 @@ async function connectAll(
 }
 
 /** A worker has no keystore, and reads no Secret through the API. */
-async function secretsOf({ host, fleet }: Forwarder, profileId: string): Promise<Secrets> {
+async function secretsOf({ host, fleet }: WorkerForwardingContext, profileId: string): Promise<Secrets> {
   const profile = fleet.profile(profileId);
   const secrets = await fleet.secretsOf(profileId);
   return profile.kubernetes ? (await loadPodAccess(profile, host.paths.data)).withPasswords(secrets) : secrets;
@@ -106,7 +106,7 @@ const firstOf = (signal: AbortSignal) =>
   ({ holds: () => true, late: 'late.servers', timeoutMs: 30_000, signal }) as const;
 
 export async function forwardRun(
-  engine: Forwarder,
+  engine: WorkerForwardingContext,
   { profileId, on }: WorkerDestination,
   runId: string,
   signal: AbortSignal,

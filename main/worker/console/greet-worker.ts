@@ -6,8 +6,8 @@ import type { Wire } from '../../../shared/wire/wire.ts';
 import { appError } from '../../kit/app-error.ts';
 import { systemClock } from '../../kit/system-clock.ts';
 import { withTimeout } from '../../kit/within-time.ts';
-import { Hello, Ready, VERSION } from '../greeting.ts';
-import { nextFrame } from '../line-wire.ts';
+import { WorkerHelloFrame, WorkerReadyFrame, MARSAD_VERSION } from '../greeting.ts';
+import { waitForWireFrame } from '../line-wire.ts';
 import type { WorkerSetup } from '../setup.ts';
 
 export interface StartedWorker {
@@ -23,16 +23,20 @@ export interface StartedWorker {
 
 const GREETING_MS = 120_000;
 
-export async function greetWorker(worker: StartedWorker, setup: WorkerSetup, signal: AbortSignal): Promise<RpcClient> {
+export async function handshakeWithWorker(
+  worker: StartedWorker,
+  setup: WorkerSetup,
+  signal: AbortSignal,
+): Promise<RpcClient> {
   const { wire, place, key } = worker;
 
   async function greet(): Promise<void> {
-    const hello = await nextFrame(wire, (json) => Hello.safeParse(json).data);
+    const hello = await waitForWireFrame(wire, (json) => WorkerHelloFrame.safeParse(json).data);
     if (hello === null) throw await worker.whyClosed();
-    if (hello.marsadWorker !== VERSION)
-      throw appError('conflict', 'worker.other-version', { place, theirs: hello.marsadWorker, ours: VERSION });
+    if (hello.marsadWorker !== MARSAD_VERSION)
+      throw appError('conflict', 'worker.other-version', { place, theirs: hello.marsadWorker, ours: MARSAD_VERSION });
     wire.send(JSON.stringify({ ...setup, key }));
-    const ready = await nextFrame(wire, (json) => Ready.safeParse(json).data);
+    const ready = await waitForWireFrame(wire, (json) => WorkerReadyFrame.safeParse(json).data);
     if (ready === null) throw await worker.whyClosed();
     if (ready.error) throw AppError.from(ready.error);
   }

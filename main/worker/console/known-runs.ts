@@ -8,7 +8,7 @@ import { createJsonFileStore } from '../../settings/stored-file.ts';
 
 export type KnownWorkerRuns = Readonly<Record<string, WorkerRun>>;
 
-export interface KnownRuns {
+export interface WorkerRunCache {
   read(): Promise<KnownWorkerRuns>;
   /** `runs` are all that the worker of this connection has. Resolves with the runs of every connection. */
   replace(profileId: string, runs: readonly WorkerRun[]): Promise<KnownWorkerRuns>;
@@ -28,7 +28,7 @@ const Stored = z.looseObject({ runs: z.array(z.custom<WorkerRun>((run) => Summar
 
 const MAX_RUNS = 500;
 
-export function openKnownRuns(dataFolder: string, report: (error: unknown) => void): KnownRuns {
+export function openWorkerRunCache(dataFolder: string, report: (error: unknown) => void): WorkerRunCache {
   const file = createJsonFileStore({
     path: join(dataFolder, 'worker-runs.json'),
     schema: Stored,

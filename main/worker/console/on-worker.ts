@@ -9,7 +9,7 @@ import { appError } from '../../kit/app-error.ts';
 import { findProfile } from '../../terminal/choose-profile.ts';
 import { readSecrets, profileSecretsFromEnv } from '../../terminal/passwords.ts';
 import type { AppSession } from '../../terminal/session.ts';
-import type { OpenWorker } from './open-worker.ts';
+import type { WorkerClient } from './open-worker.ts';
 
 export async function onWorker<Result>(
   session: AppSession,
@@ -21,7 +21,7 @@ export async function onWorker<Result>(
   const source = { file: options.passwordFile, given: profileSecretsFromEnv(profile.id), signal };
   const { sshPassword } = missingSecrets.includes('sshPassword') ? await readSecrets(['sshPassword'], source) : {};
   const lifetime = new Lifetime('worker');
-  let worker: OpenWorker | undefined;
+  let worker: WorkerClient | undefined;
   try {
     const workers = await session.app.workers();
     worker = await workers.open({ profileId: profile.id, on, program, sshPassword, lifetime, signal });

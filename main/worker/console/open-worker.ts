@@ -11,18 +11,18 @@ import { runAudited } from '../../audit/audited.ts';
 import type { Fleet } from '../../fleet/fleet.ts';
 import { appError } from '../../kit/app-error.ts';
 import type { Host } from '../../kit/host.ts';
-import { describeSetup } from '../setup.ts';
-import { greetWorker } from './greet-worker.ts';
-import type { SshOptions } from './start-over-ssh.ts';
+import { buildWorkerSetup } from '../setup.ts';
+import { handshakeWithWorker } from './greet-worker.ts';
+import type { SshWorkerOptions } from './start-over-ssh.ts';
 
-export interface ConsoleParts {
+export interface WorkerClientContext {
   readonly host: Host;
   readonly fleet: Fleet;
   readonly audit: AuditLog;
   readonly operator: () => string;
 }
 
-export interface WorkerRequest extends SshOptions {
+export interface WorkerClientRequest extends SshWorkerOptions {
   readonly profileId: string;
   readonly on: WorkerLocation;
   /** Its end closes the wire, and leaves the worker's runs alone. */
@@ -30,7 +30,7 @@ export interface WorkerRequest extends SshOptions {
   readonly signal: AbortSignal;
 }
 
-export interface OpenWorker extends RpcClient {
+export interface WorkerClient extends RpcClient {
   /** A host or a pod, for messages. */
   readonly place: string;
 }
@@ -45,20 +45,23 @@ const Request = z.looseObject({
   secrets: Secrets.optional(),
 });
 
-export async function openWorker(parts: ConsoleParts, request: WorkerRequest): Promise<OpenWorker> {
+export async function openWorkerClient(
+  parts: WorkerClientContext,
+  request: WorkerClientRequest,
+): Promise<WorkerClient> {
   const { on, lifetime, signal } = request;
   const profile = parts.fleet.profile(request.profileId);
   if (workerLocationOf(profile) !== on) throw appError('bad_request', `worker.needs-${on}`, { name: profile.name });
-  const setup = await describeSetup(parts.host, [profile, ...neighboursOf(profile, parts.fleet)]);
+  const setup = await buildWorkerSetup(parts.host, [profile, ...neighboursOf(profile, parts.fleet)]);
   const started = profile.kubernetes
     ? await (
         await import('./start-as-job.ts')
-      ).startAsJob(profile.kubernetes, profile.id, { dataFolder: parts.host.paths.data, signal })
+      ).startKubernetesWorker(profile.kubernetes, profile.id, { dataFolder: parts.host.paths.data, signal })
     : await (await import('./start-over-ssh.ts')).startOverSsh(profile.ssh!, request, lifetime);
   const { wire, place } = started;
   if (lifetime.ended) wire.close();
   lifetime.add(() => wire.close());
-  const worker = await greetWorker(started, setup, signal);
+  const worker = await handshakeWithWorker(started, setup, signal);
 
   const call: RpcClient['call'] = async (name, input, options) => {
     const { profileId, runbookId, runId = '', reason = '', secrets } = Request.parse(input);

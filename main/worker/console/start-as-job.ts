@@ -11,8 +11,8 @@ import type { KubernetesTarget } from '../../../shared/model/places/kubernetes.t
 import { appError } from '../../kit/app-error.ts';
 import { KUBE_JOBS_RESOURCE, KubeClient, KUBE_PODS_RESOURCE, type KubeResource } from '../../kubernetes/client.ts';
 import type { KubeLoginOptions } from '../../kubernetes/login.ts';
-import { KEY_VARIABLE } from '../greeting.ts';
-import { endingOf } from '../kubernetes/indexed-jobs.ts';
+import { WORKER_KEY_ENV_VAR } from '../greeting.ts';
+import { finalJobCondition } from '../kubernetes/indexed-jobs.ts';
 import { lineWire } from '../line-wire.ts';
 import type { StartedWorker } from './greet-worker.ts';
 
@@ -26,7 +26,7 @@ const HELLO_MS = 15_000;
 /** Waiting does not help against these. */
 const HOPELESS = /^(?:ImagePullBackOff|InvalidImageName|ErrImageNeverPull|CreateContainer(?:Config)?Error)$/;
 
-export async function startAsJob(
+export async function startKubernetesWorker(
   place: KubernetesTarget,
   id: string,
   login: KubeLoginOptions & { readonly signal: AbortSignal },
@@ -51,7 +51,7 @@ export async function startAsJob(
     const pods = await client.list(KUBE_PODS_RESOURCE, {
       query: { labelSelector: `batch.kubernetes.io/controller-uid=${uid}` },
     });
-    const [pod, ending] = [pods[0], endingOf(job)];
+    const [pod, ending] = [pods[0], finalJobCondition(job)];
     const isLate = performance.now() > untilMs;
 
     if (ending !== undefined) {
@@ -97,7 +97,7 @@ function jobOf(template: V1CronJob): object {
   const { name, uid, labels } = template.metadata!;
   const spec = structuredClone(template.spec!.jobTemplate.spec!);
   const [container] = spec.template.spec!.containers;
-  container!.env = [...(container!.env ?? []), { name: KEY_VARIABLE, value: randomBytes(24).toString('hex') }];
+  container!.env = [...(container!.env ?? []), { name: WORKER_KEY_ENV_VAR, value: randomBytes(24).toString('hex') }];
   const ownerReferences = [{ apiVersion: 'batch/v1', kind: 'CronJob', name, uid }];
   return { apiVersion: 'batch/v1', kind: 'Job', metadata: { name, labels, ownerReferences }, spec };
 }
@@ -123,7 +123,7 @@ async function reach(client: KubeClient, pod: V1Pod): Promise<StartedWorker | nu
   return {
     wire,
     place,
-    key: env.find(({ name }) => name === KEY_VARIABLE)?.value ?? '',
+    key: env.find(({ name }) => name === WORKER_KEY_ENV_VAR)?.value ?? '',
     whyClosed: async () => appError('unreachable', 'worker.lost', { place, on: 'kubernetes' }),
   };
 }

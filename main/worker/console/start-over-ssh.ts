@@ -7,7 +7,7 @@ import { appError } from '../../kit/app-error.ts';
 import { lineWire } from '../line-wire.ts';
 import type { StartedWorker } from './greet-worker.ts';
 
-export interface SshOptions {
+export interface SshWorkerOptions {
   readonly sshPassword: string | undefined;
   /** The `marsad` of that machine. */
   readonly program?: string | undefined;
@@ -15,7 +15,11 @@ export interface SshOptions {
 
 const MAX_COMPLAINT_LENGTH = 500;
 
-export async function startOverSsh(target: SshHost, options: SshOptions, lifetime: Lifetime): Promise<StartedWorker> {
+export async function startOverSsh(
+  target: SshHost,
+  options: SshWorkerOptions,
+  lifetime: Lifetime,
+): Promise<StartedWorker> {
   const program = options.program || process.env['MARSAD_WORKER_PROGRAM'] || 'marsad';
   const machine = new SshTunnel({ target, password: options.sshPassword, lifetime });
   const { stdin, stdout, stderr, ended } = await machine.start([program, 'worker']);

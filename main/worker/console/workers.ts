@@ -18,30 +18,35 @@ import { toClientSafeError } from '../../kit/handlers.ts';
 import { createLiveState, type Live } from '../../kit/live.ts';
 import type { Log } from '../../kit/log.ts';
 import { unlessAborted } from '../../kit/within-time.ts';
-import { openKnownRuns } from './known-runs.ts';
-import { openWorker, type ConsoleParts, type OpenWorker, type WorkerRequest } from './open-worker.ts';
+import { openWorkerRunCache } from './known-runs.ts';
+import {
+  openWorkerClient,
+  type WorkerClientContext,
+  type WorkerClient,
+  type WorkerClientRequest,
+} from './open-worker.ts';
 
-export interface WorkersOptions extends ConsoleParts {
+export interface WorkerManagerOptions extends WorkerClientContext {
   readonly clock: Clock;
   readonly log: Log;
   readonly lifetime: Lifetime;
   readonly report: (error: unknown) => void;
 }
 
-export interface Workers {
+export interface WorkerManager {
   readonly state: Live<WorkersState>;
   /** Undefined where no worker has told of it. Other consoles of this machine count. */
   runOf(runId: string): Promise<WorkerRun | undefined>;
   /** A link of the caller's own. The runs that are seen on it are remembered. */
-  open(request: WorkerRequest): Promise<OpenWorker>;
+  open(request: WorkerClientRequest): Promise<WorkerClient>;
   /** The shared link, until `signal` aborts. */
-  borrow(profileId: string, on: WorkerLocation, signal: AbortSignal): Promise<OpenWorker>;
+  borrow(profileId: string, on: WorkerLocation, signal: AbortSignal): Promise<WorkerClient>;
   /** Reads what other consoles have remembered, and reaches the workers on which a run was going on. */
   catchUp(): Promise<void>;
 }
 
 interface Link {
-  readonly opening: Promise<OpenWorker>;
+  readonly opening: Promise<WorkerClient>;
   readonly lifetime: Lifetime;
   /** As it was sent to the worker. */
   readonly profile: Profile;
@@ -53,10 +58,10 @@ const IDLE_MS = 60_000;
 /** Screens ask again every few seconds, and a host may ban whoever fails to sign in that often. */
 const REST_AFTER_FAILURE_MS = 15_000;
 
-export async function createWorkers(options: WorkersOptions): Promise<Workers> {
+export async function createWorkers(options: WorkerManagerOptions): Promise<WorkerManager> {
   const { host, fleet, clock, log, report } = options;
   const lifetime = options.lifetime.child('workers');
-  const known = openKnownRuns(host.paths.data, report);
+  const known = openWorkerRunCache(host.paths.data, report);
   lifetime.add(known.idle);
   const state = createLiveState<WorkersState>({ runs: await known.read(), contacts: {} }, WORKERS_TABLES);
   const links = new Map<string, Link>();
@@ -72,7 +77,7 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
     state.update((before) => ({ ...before, runs: Object.fromEntries(all.map((run) => [run.id, run])) }));
   }
 
-  function remember({ profileId, on }: WorkerRequest, reported: RunsState): void {
+  function remember({ profileId, on }: WorkerClientRequest, reported: RunsState): void {
     const now = Object.values(reported.runs).map((run): WorkerRun => ({ ...run, profileId, on }));
     const before = state.get().state.runs;
     if (now.some(({ id, status }) => isOver(status) && before[id]?.status !== status))
@@ -81,8 +86,8 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
     known.replace(profileId, now).catch(report);
   }
 
-  async function open(request: WorkerRequest, onLost = (): void => {}): Promise<OpenWorker> {
-    const worker = await openWorker(options, request);
+  async function open(request: WorkerClientRequest, onLost = (): void => {}): Promise<WorkerClient> {
+    const worker = await openWorkerClient(options, request);
     await new Promise<void>((resolve, reject) => {
       const stop = worker.watch(
         'runs.watch',
@@ -106,7 +111,7 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
     const own = lifetime.child(profileId);
     const ending = new AbortController();
     const close = (): void => void own.dispose().catch(report);
-    const connect = async (): Promise<OpenWorker> => {
+    const connect = async (): Promise<WorkerClient> => {
       const sshPassword = await fleet.sshPassword(profileId);
       return open({ profileId, on, sshPassword, lifetime: own, signal: ending.signal }, close);
     };
@@ -141,7 +146,7 @@ export async function createWorkers(options: WorkersOptions): Promise<Workers> {
     return link;
   }
 
-  async function borrow(profileId: string, on: WorkerLocation, signal: AbortSignal): Promise<OpenWorker> {
+  async function borrow(profileId: string, on: WorkerLocation, signal: AbortSignal): Promise<WorkerClient> {
     signal.throwIfAborted();
     const profile = fleet.profile(profileId);
     if (workerLocationOf(profile) !== on) throw appError('bad_request', `worker.needs-${on}`, { name: profile.name });

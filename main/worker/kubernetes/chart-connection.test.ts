@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Profile, S3Store } from '../../../shared/model/profile.ts';
-import { withConsoleRules } from './chart-connection.ts';
+import { mergeHelmAndConsoleProfile } from './chart-connection.ts';
 
 const bucket: S3Store = {
   kind: 's3',
@@ -30,16 +30,16 @@ test('a console that means other servers, buckets or encryption than the chart i
     ['backup', { backup: { encryption: 'passphrase' } }],
   ];
   for (const [field, other] of others)
-    assert.throws(() => withConsoleRules(chart, { ...chart, ...other }), new RegExp(` in ${field}\\.$`));
+    assert.throws(() => mergeHelmAndConsoleProfile(chart, { ...chart, ...other }), new RegExp(` in ${field}\\.$`));
   const outside = { redis: { seeds: ['b:1'] }, stores: [{ ...bucket, endpoint: 'https://s3.example' }] };
-  assert.deepEqual(withConsoleRules(chart, { ...chart, ...outside }), chart);
+  assert.deepEqual(mergeHelmAndConsoleProfile(chart, { ...chart, ...outside }), chart);
 });
 
 test('the stricter rules count, whichever side has them', () => {
   const strict: Profile = { ...chart, environment: 'production', approval: { asks: 'changes', approvers: [] } };
   for (const lax of [chart, { ...chart, approval: { asks: 'destroy' as const, approvers: [] } }]) {
-    assert.throws(() => withConsoleRules(strict, lax), / in environment\.$/);
-    assert.deepEqual(withConsoleRules(strict, { ...lax, environment: 'production' }), strict);
-    assert.deepEqual(withConsoleRules(lax, strict), strict);
+    assert.throws(() => mergeHelmAndConsoleProfile(strict, lax), / in environment\.$/);
+    assert.deepEqual(mergeHelmAndConsoleProfile(strict, { ...lax, environment: 'production' }), strict);
+    assert.deepEqual(mergeHelmAndConsoleProfile(lax, strict), strict);
   }
 });

@@ -9,14 +9,14 @@ import { appError } from '../../kit/app-error.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
 import { readUserFile, unwrapParsedFile } from '../../kit/files/user-file.ts';
 
-export async function readChartConnection(settingsFolder: string): Promise<Profile> {
+export async function readHelmChartProfile(settingsFolder: string): Promise<Profile> {
   const path = join(settingsFolder, 'profiles.json');
   const text = unwrapParsedFile(await readUserFile(path, 'stored'), path);
   return unwrapParsedFile(parseCheckedJson(text, z.looseObject({ profiles: z.tuple([Profile]) })), path).profiles[0];
 }
 
 /** Throws `conflict` where the console means other servers, buckets or encryption than the chart, or does not know that it is production. */
-export function withConsoleRules(chart: Profile, asked: Profile): Profile {
+export function mergeHelmAndConsoleProfile(chart: Profile, asked: Profile): Profile {
   const field = differenceOf(chart, asked);
   if (field !== undefined) throw appError('conflict', 'worker.chart-differs', { field, id: asked.id });
   const strictness = ({ approval }: Profile): number =>

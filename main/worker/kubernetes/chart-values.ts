@@ -12,7 +12,7 @@ import { requireReadableSettings, awaitStreamState, type AppSession } from '../.
 import { terminalWords } from '../../terminal/words.ts';
 import ar from '../ar.json' with { type: 'json' };
 import en from '../en.json' with { type: 'json' };
-import { seenFromWorker } from '../setup.ts';
+import { profileForWorker } from '../setup.ts';
 
 const t = terminalWords(en, ar);
 
@@ -22,7 +22,7 @@ const MAX_NAME_LENGTH = 17;
 export async function printValues(session: AppSession): Promise<void> {
   const { printer, app } = session;
   const { profile } = await findProfile(session);
-  const connection = seenFromWorker(profile);
+  const connection = profileForWorker(profile);
   if (connection.stores.length === 0) throw appError('bad_request', 'worker.needs-bucket', { name: profile.name });
   const rows = Object.values((await awaitStreamState(session, 'schedules.watch', {})).schedules);
   await requireReadableSettings(session, 'schedules.json');

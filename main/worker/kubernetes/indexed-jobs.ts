@@ -6,7 +6,7 @@ import { AppError } from '../../../shared/errors.ts';
 import type { BackupPartRunner } from '../../backup/parts/exchange.ts';
 import { appError } from '../../kit/app-error.ts';
 import { KUBE_JOBS_RESOURCE, KubeClient } from '../../kubernetes/client.ts';
-import type { PartsFile } from './parts-file.ts';
+import type { BackupPartJobSettings } from './parts-file.ts';
 
 type Work = Parameters<BackupPartRunner['run']>[0];
 
@@ -14,7 +14,7 @@ const POLL_MS = 1000;
 /** Pods keep working while the API server is away. */
 const MAX_OUTAGE_MS = 10 * 60_000;
 
-export async function runJob(settings: PartsFile, work: Work, signal: AbortSignal): Promise<void> {
+export async function runJob(settings: BackupPartJobSettings, work: Work, signal: AbortSignal): Promise<void> {
   const client = new KubeClient(settings.place);
   const name = `${settings.namePrefix}-${work.name}`;
   let ending: Ending;
@@ -36,7 +36,7 @@ export async function runJob(settings: PartsFile, work: Work, signal: AbortSigna
 
 type Ending = NonNullable<NonNullable<V1Job['status']>['conditions']>[number];
 
-export function endingOf({ status }: V1Job): Ending | undefined {
+export function finalJobCondition({ status }: V1Job): Ending | undefined {
   return status?.conditions?.find((each) => each.status === 'True' && /^(?:Complete|Failed)$/.test(each.type));
 }
 
@@ -44,13 +44,13 @@ async function untilEnded(client: KubeClient, name: string, signal: AbortSignal)
   for (;;) {
     const job = await throughOutages(() => client.get(KUBE_JOBS_RESOURCE, name, { signal }), signal);
     if (job === null) throw appError('conflict', 'worker.job-deleted', { name });
-    const ending = endingOf(job);
+    const ending = finalJobCondition(job);
     if (ending) return ending;
     await sleep(POLL_MS, undefined, { signal });
   }
 }
 
-function jobOf({ count, job }: PartsFile, { ticket, indexes }: Work, name: string): object {
+function jobOf({ count, job }: BackupPartJobSettings, { ticket, indexes }: Work, name: string): object {
   const spec = structuredClone(job);
   spec.template.spec.containers[0].args.push(Buffer.from(JSON.stringify(ticket)).toString('base64url'));
   return {

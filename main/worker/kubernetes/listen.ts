@@ -11,19 +11,19 @@ import { appError } from '../../kit/app-error.ts';
 import { removePath, writeAtomically } from '../../kit/platform/files.ts';
 import { profileSecretsFromEnv } from '../../terminal/passwords.ts';
 import { openApp, type Session } from '../../terminal/session.ts';
-import { KEY_VARIABLE } from '../greeting.ts';
+import { WORKER_KEY_ENV_VAR } from '../greeting.ts';
 import { lineWire } from '../line-wire.ts';
-import { serveConsole, type OpenEngine } from '../serve-console.ts';
-import { applySetup, textIfThere } from '../setup.ts';
-import { readChartConnection, withConsoleRules } from './chart-connection.ts';
+import { serveConsole, type WorkerEngineFactory } from '../serve-console.ts';
+import { applyWorkerSetup, readTextIfExists } from '../setup.ts';
+import { readHelmChartProfile, mergeHelmAndConsoleProfile } from './chart-connection.ts';
 
 /** Long enough for the next command of the same person. */
 const IDLE_MS = 60_000;
 
 export async function listen(session: Session, address: string): Promise<void> {
   const [, host, port] = /^(127(?:\.\d{1,3}){3}):(\d{1,5})$/.exec(address) ?? [];
-  const key = process.env[KEY_VARIABLE];
-  delete process.env[KEY_VARIABLE];
+  const key = process.env[WORKER_KEY_ENV_VAR];
+  delete process.env[WORKER_KEY_ENV_VAR];
   if (host === undefined || Number(port) > 65_535 || !key) throw appError('bad_request', 'worker.no-job');
   const openEngine = await engineOfChart(session, key);
   const consoles = new Set<Promise<void>>();
@@ -44,15 +44,18 @@ export async function listen(session: Session, address: string): Promise<void> {
   await Promise.all(consoles);
 }
 
-async function engineOfChart(session: Session, key: string): Promise<OpenEngine> {
+async function engineOfChart(session: Session, key: string): Promise<WorkerEngineFactory> {
   const { settings } = session.host.paths;
-  const [ofChart, parts] = [await readChartConnection(settings), await textIfThere(join(settings, 'parts.json'))];
+  const [ofChart, parts] = [await readHelmChartProfile(settings), await readTextIfExists(join(settings, 'parts.json'))];
   const digest = (text: string): Buffer => hash('sha256', text, 'buffer');
   return async (setup) => {
     // A proxy in the pod may pass on connections from the network.
     if (!timingSafeEqual(digest(setup.key ?? ''), digest(key))) throw appError('denied', 'worker.no-job');
     const [asked, ...others] = setup.profiles;
-    const host = await applySetup(session.host, { ...setup, profiles: [withConsoleRules(ofChart, asked!), ...others] });
+    const host = await applyWorkerSetup(session.host, {
+      ...setup,
+      profiles: [mergeHelmAndConsoleProfile(ofChart, asked!), ...others],
+    });
     const partsFile = join(host.paths.settings, 'parts.json');
     await (parts === null ? removePath(partsFile) : writeAtomically(partsFile, parts));
     const app = await openApp({ ...session, host });

@@ -6,9 +6,9 @@ import { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
 import type { BackupPartRunner } from '../../backup/parts/exchange.ts';
 import { parseCheckedJson } from '../../kit/files/checked-json.ts';
 import { unwrapParsedFile } from '../../kit/files/user-file.ts';
-import { textIfThere } from '../setup.ts';
+import { readTextIfExists } from '../setup.ts';
 
-const PartsFile = z.strictObject({
+const BackupPartJobSettings = z.strictObject({
   count: z.int().min(1).max(256),
   place: KubernetesTarget,
   namePrefix: z.string().regex(/^[a-z0-9][a-z0-9-]{0,45}$/),
@@ -19,13 +19,13 @@ const PartsFile = z.strictObject({
     }),
   }),
 });
-export type PartsFile = z.infer<typeof PartsFile>;
+export type BackupPartJobSettings = z.infer<typeof BackupPartJobSettings>;
 
 export async function openPartRunner(settingsFolder: string): Promise<BackupPartRunner | null> {
   const path = join(settingsFolder, 'parts.json');
-  const text = await textIfThere(path);
+  const text = await readTextIfExists(path);
   if (text === null) return null;
-  const settings = unwrapParsedFile(parseCheckedJson(text, PartsFile), path);
+  const settings = unwrapParsedFile(parseCheckedJson(text, BackupPartJobSettings), path);
   const { runJob } = await import('./indexed-jobs.ts');
   return { count: settings.count, run: (work, signal) => runJob(settings, work, signal) };
 }
