@@ -8,7 +8,7 @@ import { formatTime } from '../words/format.ts';
 import { useWords } from '../words/words.ts';
 import commonEn from '../words/en.json';
 
-export interface ChartMark {
+export interface ChartReferenceLine {
   readonly value: number;
   readonly label: string;
   readonly colour: string;
@@ -22,7 +22,7 @@ export interface ChartFrameProps {
   /** Of the value axis, from 0 up, and what is written beside them. */
   readonly levels: readonly number[];
   readonly labels: readonly string[];
-  readonly mark: ChartMark | null;
+  readonly mark: ChartReferenceLine | null;
   /** How times are written below; a function that stays the same. */
   readonly formatAt?: (ms: number) => string;
 }

@@ -5,15 +5,15 @@ import type { HistoryState, HistoryWindow } from '../../shared/model/fleet.ts';
 import { useNow } from '../stores/now-store.ts';
 import {
   axisTicks,
-  linePath,
-  LINES_SIZE,
-  rowsOf,
-  steppedEnd,
-  WINDOW_MS,
+  seriesSvgPath,
+  CHART_VIEWBOX_SIZE,
+  historyToChartRows,
+  roundedChartEndMs,
+  HISTORY_WINDOW_MS,
   type ChartRow,
   type ChartSeries,
 } from './chart-series.ts';
-import { ChartFrame, type ChartMark } from './ChartFrame.tsx';
+import { ChartFrame, type ChartReferenceLine } from './ChartFrame.tsx';
 import { ChartReadout } from './ChartReadout.tsx';
 import { Segmented } from '../components/Field.tsx';
 import { useWords } from '../words/words.ts';
@@ -29,7 +29,7 @@ export interface LiveChartProps {
   readonly series: readonly ChartSeries[];
   readonly format: (value: number) => string;
   /** A line that means something: an alert, a goal. */
-  readonly mark?: ChartMark;
+  readonly mark?: ChartReferenceLine;
   /** The axis always reaches at least to here, so that small noise does not look like a storm. */
   readonly atLeast?: number;
   readonly highest?: number;
@@ -52,12 +52,12 @@ export function LiveChart({
   highest,
   height = 220,
 }: LiveChartProps) {
-  const nowMs = useNow((ms) => steppedEnd(ms, window));
-  const rows = rowsOf(history, series, window);
-  const endMs = span?.endMs ?? steppedEnd(Math.max(nowMs, rows.at(-1)?.atMs ?? 0), window);
-  const startMs = span?.startMs ?? endMs - WINDOW_MS[window];
+  const nowMs = useNow((ms) => roundedChartEndMs(ms, window));
+  const rows = historyToChartRows(history, series, window);
+  const endMs = span?.endMs ?? roundedChartEndMs(Math.max(nowMs, rows.at(-1)?.atMs ?? 0), window);
+  const startMs = span?.startMs ?? endMs - HISTORY_WINDOW_MS[window];
   const firstMs = rows[0]?.atMs ?? endMs;
-  const isYoung = span === undefined && firstMs - startMs > WINDOW_MS[window] * UNSEEN_SHARE;
+  const isYoung = span === undefined && firstMs - startMs > HISTORY_WINDOW_MS[window] * UNSEEN_SHARE;
   const levels = axisTicks(highest ?? Math.max(highestOf(rows, series.length), atLeast));
   const scale = { startMs, endMs, top: levels.at(-1) ?? 1 };
   return (
@@ -72,7 +72,7 @@ export function LiveChart({
       />
       <svg
         className="absolute top-14 left-68 w-[calc(100%-82px)] h-[calc(100%-44px)] overflow-visible [clip-path:inset(-2px_0)] pointer-events-none"
-        viewBox={`0 0 ${LINES_SIZE} ${LINES_SIZE}`}
+        viewBox={`0 0 ${CHART_VIEWBOX_SIZE} ${CHART_VIEWBOX_SIZE}`}
         preserveAspectRatio="none"
         fill="none"
         strokeWidth={1.6}
@@ -83,7 +83,7 @@ export function LiveChart({
         {series.map(({ subject, figure, colour, dashed }, index) => (
           <path
             key={`${subject} ${figure}`}
-            d={linePath(rows, index, scale)}
+            d={seriesSvgPath(rows, index, scale)}
             stroke={colour}
             {...(dashed ? { strokeDasharray: '5 3' } : {})}
             vectorEffect="non-scaling-stroke"
@@ -105,22 +105,22 @@ function highestOf(rows: readonly ChartRow[], seriesCount: number): number {
 // How far back a chart looks. The choice is the screen's, remembered while the page lives. Beyond two hours the recorder answers.
 
 const DAY_MS = 86_400_000;
-export const LONG_WINDOWS = { '1d': DAY_MS, '7d': 7 * DAY_MS, '30d': 30 * DAY_MS } as const;
-type LongWindow = keyof typeof LONG_WINDOWS;
-export type ShownWindow = HistoryWindow | LongWindow;
+export const LONG_CHART_WINDOWS_MS = { '1d': DAY_MS, '7d': 7 * DAY_MS, '30d': 30 * DAY_MS } as const;
+type LongWindow = keyof typeof LONG_CHART_WINDOWS_MS;
+export type ChartTimeWindow = HistoryWindow | LongWindow;
 
-const WINDOWS: readonly ShownWindow[] = ['5m', '30m', '2h', '1d', '7d', '30d'];
+const WINDOWS: readonly ChartTimeWindow[] = ['5m', '30m', '2h', '1d', '7d', '30d'];
 
-export function isLong(window: ShownWindow): window is LongWindow {
-  return window in LONG_WINDOWS;
+export function isLongChartWindow(window: ChartTimeWindow): window is LongWindow {
+  return window in LONG_CHART_WINDOWS_MS;
 }
 
-export interface WindowChoiceProps {
-  readonly value: ShownWindow;
-  readonly onChange: (value: ShownWindow) => void;
+export interface TimeWindowPickerProps {
+  readonly value: ChartTimeWindow;
+  readonly onChange: (value: ChartTimeWindow) => void;
 }
 
-export function WindowChoice({ value, onChange }: WindowChoiceProps) {
+export function TimeWindowPicker({ value, onChange }: TimeWindowPickerProps) {
   const t = useWords(lagEn);
   return (
     <Segmented

@@ -5,8 +5,16 @@ import { useMemo, type KeyboardEvent, type PointerEvent } from 'react';
 import type { Shard } from '../../shared/model/redis.ts';
 import { SLOT_COUNT, type SlotRange } from '../../shared/slots.ts';
 import { useWords } from '../words/words.ts';
-import { SlotPicture } from './SlotPicture.tsx';
-import { cellOf, MAP_SIDE, ownersOf, shardLabels, slotAfterKey, slotAt, type SlotStrengths } from './slot-raster.ts';
+import { SlotMapCanvas } from './SlotPicture.tsx';
+import {
+  slotMapCell,
+  SLOT_MAP_SIDE_PX,
+  slotOwnersFromShards,
+  shardLabels,
+  slotAfterArrowKey,
+  slotAtMapPoint,
+  type SlotColourIntensities,
+} from './slot-raster.ts';
 import slotsEn from '../features/slots/en.json';
 import styles from './SlotMap.module.css';
 
@@ -23,7 +31,7 @@ export interface SlotMapProps {
   /** Shard index that keeps its strength while the others fade; null: all keep it. */
   readonly emphasis?: number | null;
   /** How strongly each slot has its colour; null: all alike. */
-  readonly strengths?: SlotStrengths | null;
+  readonly strengths?: SlotColourIntensities | null;
   /** What the chosen slot is, in words: read aloud as the value. */
   readonly chosenText: string;
 }
@@ -39,11 +47,11 @@ export function SlotMap({
   chosenText,
 }: SlotMapProps) {
   const t = useWords(slotsEn);
-  const owners = useMemo(() => ownersOf(shards), [shards]);
+  const owners = useMemo(() => slotOwnersFromShards(shards), [shards]);
 
   const slotUnder = (event: PointerEvent<HTMLElement>): number => {
     const box = event.currentTarget.getBoundingClientRect();
-    return slotAt((event.clientX - box.left) / box.width, (event.clientY - box.top) / box.height);
+    return slotAtMapPoint((event.clientX - box.left) / box.width, (event.clientY - box.top) / box.height);
   };
   const onPointerMove = (event: PointerEvent<HTMLElement>): void => {
     const slot = slotUnder(event);
@@ -51,7 +59,7 @@ export function SlotMap({
     if (event.buttons === 1 && slot !== chosen) onChoose(slot, true);
   };
   const onKeyDown = (event: KeyboardEvent): void => {
-    const next = slotAfterKey(chosen ?? 0, event.key);
+    const next = slotAfterArrowKey(chosen ?? 0, event.key);
     if (next === null) return;
     event.preventDefault();
     onChoose(next, event.shiftKey);
@@ -76,10 +84,10 @@ export function SlotMap({
         onChoose(slotUnder(event), event.shiftKey);
       }}
     >
-      <SlotPicture owners={owners} emphasis={emphasis} strengths={strengths} />
+      <SlotMapCanvas owners={owners} emphasis={emphasis} strengths={strengths} />
       {selected && <Selection range={selected} />}
       {shardLabels(shards).map(({ index, port, row }) => (
-        <span key={index} className={styles.label} style={{ top: `${(row / MAP_SIDE) * 100}%` }} aria-hidden>
+        <span key={index} className={styles.label} style={{ top: `${(row / SLOT_MAP_SIDE_PX) * 100}%` }} aria-hidden>
           {index + 1} · :{port}
         </span>
       ))}
@@ -89,23 +97,23 @@ export function SlotMap({
 }
 
 function Cursor({ slot }: { readonly slot: number }) {
-  const { column, row } = cellOf(slot);
-  const percent = (cells: number): string => `${(cells / MAP_SIDE) * 100}%`;
+  const { column, row } = slotMapCell(slot);
+  const percent = (cells: number): string => `${(cells / SLOT_MAP_SIDE_PX) * 100}%`;
   return <div className={styles.cursor} style={{ left: percent(column + 0.5), top: percent(row + 0.5) }} aria-hidden />;
 }
 
 /** The outline of a range: it begins and ends within a row, and fills the rows between. */
 function Selection({ range }: { readonly range: SlotRange }) {
-  const first = cellOf(range.from);
-  const last = cellOf(range.to);
+  const first = slotMapCell(range.from);
+  const last = slotMapCell(range.to);
   const rows = Array.from({ length: last.row - first.row + 1 }, (_, index) => first.row + index);
   const cells = rows.map((row) => {
     const from = row === first.row ? first.column : 0;
-    const to = row === last.row ? last.column + 1 : MAP_SIDE;
+    const to = row === last.row ? last.column + 1 : SLOT_MAP_SIDE_PX;
     return `M${from} ${row}H${to}V${row + 1}H${from}Z`;
   });
   return (
-    <svg className={styles.selection} viewBox={`0 0 ${MAP_SIDE} ${MAP_SIDE}`} aria-hidden>
+    <svg className={styles.selection} viewBox={`0 0 ${SLOT_MAP_SIDE_PX} ${SLOT_MAP_SIDE_PX}`} aria-hidden>
       <path d={cells.join('')} />
     </svg>
   );

@@ -5,48 +5,48 @@ import { useEffect, useRef } from 'react';
 import { useUi } from '../stores/ui-store.ts';
 import { shardColoursOfTheme, themeColour } from './shard-colour.ts';
 import {
-  cellOf,
-  MAP_SIDE,
-  MOVING,
+  slotMapCell,
+  SLOT_MAP_SIDE_PX,
+  SLOT_MIGRATING_FLAG,
   paintSlots,
-  pixelOf,
+  hexColourToPixel,
   type SlotOwners,
   type SlotPalette,
-  type SlotStrengths,
+  type SlotColourIntensities,
 } from './slot-raster.ts';
 import styles from './SlotMap.module.css';
 
 /** Paints are marked under this name, for the benchmark and the browser's own profiler. */
-export const PAINT_MARK = 'marsad:slot-map';
+export const SLOT_MAP_PERFORMANCE_MARK = 'marsad:slot-map';
 
-export interface SlotPictureProps {
+export interface SlotMapCanvasProps {
   readonly owners: SlotOwners;
   /** Shard index that keeps its strength while the others fade; null: all keep it. */
   readonly emphasis?: number | null;
   /** Null: all slots alike. */
-  readonly strengths?: SlotStrengths | null;
+  readonly strengths?: SlotColourIntensities | null;
 }
 
 /** Fills the nearest positioned element. */
-export function SlotPicture({ owners, emphasis = null, strengths = null }: SlotPictureProps) {
+export function SlotMapCanvas({ owners, emphasis = null, strengths = null }: SlotMapCanvasProps) {
   const theme = useUi((state) => state.theme);
   const still = useRef<HTMLCanvasElement>(null);
   const shimmer = useRef<HTMLCanvasElement>(null);
   useEffect(() => {
-    performance.clearMeasures(PAINT_MARK);
+    performance.clearMeasures(SLOT_MAP_PERFORMANCE_MARK);
     const startMs = performance.now();
     paint(still.current, shimmer.current, owners, coloursOf(theme), { emphasis, strengths });
-    performance.measure(PAINT_MARK, { start: startMs, end: performance.now() });
+    performance.measure(SLOT_MAP_PERFORMANCE_MARK, { start: startMs, end: performance.now() });
     return shimmer.current?.hidden === false ? letShimmer(shimmer.current) : undefined;
   }, [owners, emphasis, strengths, theme]);
   return (
     <>
-      <canvas ref={still} className={styles.canvas} width={MAP_SIDE} height={MAP_SIDE} aria-hidden />
+      <canvas ref={still} className={styles.canvas} width={SLOT_MAP_SIDE_PX} height={SLOT_MAP_SIDE_PX} aria-hidden />
       <canvas
         ref={shimmer}
         className={`${styles.canvas} ${styles.shimmer}`}
-        width={MAP_SIDE}
-        height={MAP_SIDE}
+        width={SLOT_MAP_SIDE_PX}
+        height={SLOT_MAP_SIDE_PX}
         aria-hidden
       />
     </>
@@ -72,33 +72,33 @@ function paint(
   shimmer: HTMLCanvasElement | null,
   owners: SlotOwners,
   { palette, bright }: Colours,
-  { emphasis, strengths }: Required<Omit<SlotPictureProps, 'owners'>>,
+  { emphasis, strengths }: Required<Omit<SlotMapCanvasProps, 'owners'>>,
 ): void {
   const context = still?.getContext('2d');
   const over = shimmer?.getContext('2d');
   if (!context || !over) return;
-  const image = context.createImageData(MAP_SIDE, MAP_SIDE);
+  const image = context.createImageData(SLOT_MAP_SIDE_PX, SLOT_MAP_SIDE_PX);
   const pixels = new Uint32Array(image.data.buffer);
   paintSlots(pixels, owners, palette, emphasis, strengths);
   context.putImageData(image, 0, 0);
 
   // The shimmer is drawn many times a second, so it covers only the rows in which slots move.
-  const isMoving = (owner: number): boolean => (owner & MOVING) !== 0;
+  const isMoving = (owner: number): boolean => (owner & SLOT_MIGRATING_FLAG) !== 0;
   let [first, last] = [-1, -1];
   for (let slot = 0; slot < owners.length; slot += 1) {
-    if ((owners[slot]! & MOVING) === 0) continue;
+    if ((owners[slot]! & SLOT_MIGRATING_FLAG) === 0) continue;
     last = slot;
     if (first < 0) first = slot;
   }
   over.canvas.hidden = first < 0;
   if (first < 0) return;
-  const top = cellOf(first).row;
-  const rows = cellOf(last).row - top + 1;
-  for (let slot = top * MAP_SIDE; slot < (top + rows) * MAP_SIDE; slot += 1)
+  const top = slotMapCell(first).row;
+  const rows = slotMapCell(last).row - top + 1;
+  for (let slot = top * SLOT_MAP_SIDE_PX; slot < (top + rows) * SLOT_MAP_SIDE_PX; slot += 1)
     pixels[slot] = isMoving(owners[slot]!) ? bright : 0;
   over.canvas.height = rows;
-  over.canvas.style.top = `${(top / MAP_SIDE) * 100}%`;
-  over.canvas.style.height = `${(rows / MAP_SIDE) * 100}%`;
+  over.canvas.style.top = `${(top / SLOT_MAP_SIDE_PX) * 100}%`;
+  over.canvas.style.height = `${(rows / SLOT_MAP_SIDE_PX) * 100}%`;
   over.putImageData(image, 0, -top);
 }
 
@@ -113,13 +113,13 @@ const themes = new Map<string, Colours>();
 function coloursOf(theme: string): Colours {
   const colours = themes.get(theme) ?? {
     palette: {
-      shards: shardColoursOfTheme().map(pixelOf),
-      unowned: pixelOf(themeColour('line')),
-      moving: pixelOf(themeColour('attention')),
-      unserved: pixelOf(themeColour('critical')),
-      silent: pixelOf(themeColour('unknown')),
+      shards: shardColoursOfTheme().map(hexColourToPixel),
+      unowned: hexColourToPixel(themeColour('line')),
+      moving: hexColourToPixel(themeColour('attention')),
+      unserved: hexColourToPixel(themeColour('critical')),
+      silent: hexColourToPixel(themeColour('unknown')),
     },
-    bright: pixelOf(themeColour('text')),
+    bright: hexColourToPixel(themeColour('text')),
   };
   themes.set(theme, colours);
   return colours;

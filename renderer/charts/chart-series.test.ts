@@ -1,7 +1,13 @@
 import { deepEqual, equal } from 'node:assert/strict';
 import { test } from 'node:test';
 import type { HistoryState } from '../../shared/model/fleet.ts';
-import { highestSeries, latest, linePath, rowsOf, steppedEnd } from './chart-series.ts';
+import {
+  highestSeries,
+  latestSeriesValue,
+  seriesSvgPath,
+  historyToChartRows,
+  roundedChartEndMs,
+} from './chart-series.ts';
 
 const history: HistoryState = {
   columns: [
@@ -12,7 +18,7 @@ const history: HistoryState = {
 };
 
 test('rows come in time order, only what was asked for, and a pause breaks the line', () => {
-  deepEqual(rowsOf(history, [{ subject: 'b', figure: 'lagMs' }], '5m'), [
+  deepEqual(historyToChartRows(history, [{ subject: 'b', figure: 'lagMs' }], '5m'), [
     { atMs: 1000, s0: 6 },
     { atMs: 2000, s0: null },
     { atMs: 2001, s0: null },
@@ -22,15 +28,15 @@ test('rows come in time order, only what was asked for, and a pause breaks the l
 
 test('a series that is not there has no figures', () => {
   equal(
-    rowsOf(history, [{ subject: 'gone', figure: 'lagMs' }], '5m').every((row) => row.s0 === null),
+    historyToChartRows(history, [{ subject: 'gone', figure: 'lagMs' }], '5m').every((row) => row.s0 === null),
     true,
   );
 });
 
 test('the latest figure is the one of the newest point, not of the last row', () => {
-  equal(latest(history, { subject: 'a', figure: 'lagMs' }), 1);
-  equal(latest(history, { subject: 'a', figure: 'none' }), null);
-  equal(latest(undefined, { subject: 'a', figure: 'lagMs' }), null);
+  equal(latestSeriesValue(history, { subject: 'a', figure: 'lagMs' }), 1);
+  equal(latestSeriesValue(history, { subject: 'a', figure: 'none' }), null);
+  equal(latestSeriesValue(undefined, { subject: 'a', figure: 'lagMs' }), null);
 });
 
 test('a line breaks where there is no figure, a figure that stands alone is a dot, and what is older lies left of the chart', () => {
@@ -39,16 +45,16 @@ test('a line breaks where there is no figure, a figure that stands alone is a do
     s0: [4, 2, null, 0, 4][index] ?? null,
   }));
   equal(
-    linePath(rows, 0, { startMs: 10_000, endMs: 50_000, top: 4 }),
+    seriesSvgPath(rows, 0, { startMs: 10_000, endMs: 50_000, top: 4 }),
     'M-125.0 0.0h0L0.0 500.0M500.0 1000.0h0L1000.0 0.0',
   );
-  equal(linePath(rows.slice(2, 4), 0, { startMs: 10_000, endMs: 50_000, top: 4 }), 'M500.0 1000.0h0');
+  equal(seriesSvgPath(rows.slice(2, 4), 0, { startMs: 10_000, endMs: 50_000, top: 4 }), 'M500.0 1000.0h0');
 });
 
 test('the right edge of a chart stands still for a twentieth of its window, and is never in the past', () => {
-  equal(steppedEnd(900_000, '5m'), 900_000);
-  equal(steppedEnd(900_001, '5m'), 915_000);
-  equal(steppedEnd(915_000, '5m'), 915_000);
+  equal(roundedChartEndMs(900_000, '5m'), 900_000);
+  equal(roundedChartEndMs(900_001, '5m'), 915_000);
+  equal(roundedChartEndMs(915_000, '5m'), 915_000);
 });
 
 test('of many series those that reached highest are drawn, in their own order', () => {

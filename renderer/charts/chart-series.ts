@@ -5,12 +5,12 @@ import { HISTORY_WINDOWS, type HistoryState, type HistoryWindow } from '../../sh
 /** One point in time; `s0`, `s1`, … are the series in the order they were asked for. */
 export type ChartRow = { readonly atMs: number } & Readonly<Record<`s${number}`, number | null>>;
 
-export interface SeriesChoice {
+export interface ChartSeriesKey {
   readonly subject: string;
   readonly figure: string;
 }
 
-export interface ChartSeries extends SeriesChoice {
+export interface ChartSeries extends ChartSeriesKey {
   readonly label: string;
   readonly colour: string;
   /** A second cue beside colour. */
@@ -21,7 +21,11 @@ export interface ChartSeries extends SeriesChoice {
  * Rows in time order. A pause of more than three points' time becomes a row without figures, so that the line breaks there
  * instead of joining what nobody saw.
  */
-export function rowsOf(history: HistoryState, series: readonly SeriesChoice[], window: HistoryWindow): ChartRow[] {
+export function historyToChartRows(
+  history: HistoryState,
+  series: readonly ChartSeriesKey[],
+  window: HistoryWindow,
+): ChartRow[] {
   const places = series.map(({ subject, figure }) =>
     history.columns.findIndex((column) => column.subject === subject && column.figure === figure),
   );
@@ -54,7 +58,7 @@ function rowAt(atMs: number, values: readonly (number | null)[]): ChartRow {
 }
 
 /** Of many series those that reached highest, in their own order: more lines than these nobody can tell apart. */
-export function highestSeries<Series extends SeriesChoice>(
+export function highestSeries<Series extends ChartSeriesKey>(
   history: HistoryState,
   series: readonly Series[],
   most: number,
@@ -64,7 +68,7 @@ export function highestSeries<Series extends SeriesChoice>(
   for (const point of Object.values(history.points))
     for (let column = 0; column < peaks.length; column += 1)
       peaks[column] = Math.max(peaks[column]!, point[column + 1] ?? -1);
-  const nameOf = ({ subject, figure }: SeriesChoice): string => `${subject} ${figure}`;
+  const nameOf = ({ subject, figure }: ChartSeriesKey): string => `${subject} ${figure}`;
   const peakOf = new Map(history.columns.map((column, index) => [nameOf(column), peaks[index]!]));
   const own = series.map((each) => peakOf.get(nameOf(each)) ?? -1);
   const places = series.map((_, place) => place).sort((a, b) => own[b]! - own[a]!);
@@ -73,7 +77,10 @@ export function highestSeries<Series extends SeriesChoice>(
 }
 
 /** The newest figure of one column, or null. */
-export function latest(history: HistoryState | undefined, { subject, figure }: SeriesChoice): number | null {
+export function latestSeriesValue(
+  history: HistoryState | undefined,
+  { subject, figure }: ChartSeriesKey,
+): number | null {
   if (!history) return null;
   const place = history.columns.findIndex((column) => column.subject === subject && column.figure === figure);
   if (place < 0) return null;
@@ -82,19 +89,23 @@ export function latest(history: HistoryState | undefined, { subject, figure }: S
   return newest?.[place + 1] ?? null;
 }
 
-export const WINDOW_MS: Readonly<Record<HistoryWindow, number>> = { '5m': 300_000, '30m': 1_800_000, '2h': 7_200_000 };
+export const HISTORY_WINDOW_MS: Readonly<Record<HistoryWindow, number>> = {
+  '5m': 300_000,
+  '30m': 1_800_000,
+  '2h': 7_200_000,
+};
 
 /** How often the frame of a chart moves on, as a part of its window: seldom enough to be read in peace, and to cost nothing. */
 const STEPS = 20;
 
 /** The right edge of a chart now: it stands still for a step and then moves on by one. */
-export function steppedEnd(nowMs: number, window: HistoryWindow): number {
-  const stepMs = WINDOW_MS[window] / STEPS;
+export function roundedChartEndMs(nowMs: number, window: HistoryWindow): number {
+  const stepMs = HISTORY_WINDOW_MS[window] / STEPS;
   return Math.ceil(nowMs / stepMs) * stepMs;
 }
 
 /** The lines are drawn in a square of this size, and stretched to the place there is. */
-export const LINES_SIZE = 1000;
+export const CHART_VIEWBOX_SIZE = 1000;
 
 export interface ChartScale {
   readonly startMs: number;
@@ -103,9 +114,9 @@ export interface ChartScale {
 }
 
 /** One series as the path of an SVG. It breaks where there is no figure; a figure that stands alone is a dot. */
-export function linePath(rows: readonly ChartRow[], index: number, { startMs, endMs, top }: ChartScale): string {
-  const x = (atMs: number): string => (((atMs - startMs) / (endMs - startMs)) * LINES_SIZE).toFixed(1);
-  const y = (value: number): string => ((1 - value / top) * LINES_SIZE).toFixed(1);
+export function seriesSvgPath(rows: readonly ChartRow[], index: number, { startMs, endMs, top }: ChartScale): string {
+  const x = (atMs: number): string => (((atMs - startMs) / (endMs - startMs)) * CHART_VIEWBOX_SIZE).toFixed(1);
+  const y = (value: number): string => ((1 - value / top) * CHART_VIEWBOX_SIZE).toFixed(1);
   let path = '';
   let isDrawing = false;
   for (const row of rows) {

@@ -1,6 +1,11 @@
 // Runs inside the browser, beside nothing of the product but its raster.
 
-import { MAP_SIDE, ownersOf, paintSlots, pixelOf } from '../../renderer/charts/slot-raster.ts';
+import {
+  SLOT_MAP_SIDE_PX,
+  slotOwnersFromShards,
+  paintSlots,
+  hexColourToPixel,
+} from '../../renderer/charts/slot-raster.ts';
 import type { RedisNode, Shard } from '../../shared/model/redis.ts';
 import { SLOT_COUNT } from '../../shared/slots.ts';
 
@@ -27,18 +32,18 @@ async function measure(runs: number): Promise<{ ours: number[]; cells: number[] 
   const map = (document.querySelector('#map') as HTMLCanvasElement).getContext('2d')!;
   const peer = (document.querySelector('#peer') as HTMLCanvasElement).getContext('2d')!;
   const palette = {
-    shards: COLOURS.map(pixelOf),
-    unowned: pixelOf('#1e2833'),
-    moving: pixelOf('#e0a63a'),
-    unserved: pixelOf('#ef6461'),
-    silent: pixelOf('#8696a7'),
+    shards: COLOURS.map(hexColourToPixel),
+    unowned: hexColourToPixel('#1e2833'),
+    moving: hexColourToPixel('#e0a63a'),
+    unserved: hexColourToPixel('#ef6461'),
+    silent: hexColourToPixel('#8696a7'),
   };
   const figures = { ours: [] as number[], cells: [] as number[] };
   for (let turn = 0; turn < runs; turn += 1) {
     const shards = shardsOfTurn(turn);
     let startMs = performance.now();
-    const image = map.createImageData(MAP_SIDE, MAP_SIDE);
-    paintSlots(new Uint32Array(image.data.buffer), ownersOf(shards), palette);
+    const image = map.createImageData(SLOT_MAP_SIDE_PX, SLOT_MAP_SIDE_PX);
+    paintSlots(new Uint32Array(image.data.buffer), slotOwnersFromShards(shards), palette);
     map.putImageData(image, 0, 0);
     figures.ours.push(performance.now() - startMs);
 
@@ -47,7 +52,7 @@ async function measure(runs: number): Promise<{ ours: number[]; cells: number[] 
       peer.fillStyle = COLOURS[index]!;
       for (const { from, to } of primary.ranges) {
         for (let slot = from; slot <= to; slot += 1)
-          peer.fillRect((slot % MAP_SIDE) * 5, Math.floor(slot / MAP_SIDE) * 5, 5, 5);
+          peer.fillRect((slot % SLOT_MAP_SIDE_PX) * 5, Math.floor(slot / SLOT_MAP_SIDE_PX) * 5, 5, 5);
       }
     }
     peer.getImageData(0, 0, 1, 1); // the drawing is queued otherwise, and paid for later

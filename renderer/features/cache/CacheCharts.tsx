@@ -4,7 +4,7 @@ import { memo } from 'react';
 import type { HistoryState, HistoryWindow } from '../../../shared/model/fleet.ts';
 import type { RedisFigure } from '../../../shared/readings/redis.ts';
 import { HIT_RATIO_GOAL } from '../../../shared/readings/totals.ts';
-import { type ChartSeries, latest } from '../../charts/chart-series.ts';
+import { type ChartSeries, latestSeriesValue } from '../../charts/chart-series.ts';
 import { LiveChart, type LiveChartProps } from '../../charts/LiveChart.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { Skeleton, StreamGate } from '../../components/States.tsx';
@@ -25,7 +25,7 @@ export const CacheCharts = memo(function CacheCharts({ window }: { readonly wind
   const t = useWords(en);
   const stream = useStream('history.watch', { profileId: useShownProfileId(), chart: 'cache-cluster', window });
   const goal = t('goal', { goal: formatPercent(HIT_RATIO_GOAL) });
-  const maxBytes = latest(stream.data, { subject: 'cluster', figure: 'maxMemoryBytes' }) ?? 0;
+  const maxBytes = latestSeriesValue(stream.data, { subject: 'cluster', figure: 'maxMemoryBytes' }) ?? 0;
   const limit = { value: maxBytes, label: formatSize(maxBytes), colour: 'var(--attention)' };
   const chart = (title: string, props: Omit<LiveChartProps, 'history' | 'window' | 'height'>) => (
     <ChartPanel title={title} stream={stream} window={window} {...props} />

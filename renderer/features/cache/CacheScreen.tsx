@@ -8,7 +8,12 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { isUnwell } from '../../../shared/model/health.ts';
 import { CACHE_COLUMNS, cacheFacts, cacheSummary, cacheView } from '../../../shared/views/cache.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
-import { isLong, LONG_WINDOWS, WindowChoice, type ShownWindow } from '../../charts/LiveChart.tsx';
+import {
+  isLongChartWindow,
+  LONG_CHART_WINDOWS_MS,
+  TimeWindowPicker,
+  type ChartTimeWindow,
+} from '../../charts/LiveChart.tsx';
 import { HealthMark, Swatch } from '../../components/Health.tsx';
 import { goTo, useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
@@ -27,7 +32,7 @@ import styles from './CacheScreen.module.css';
 export function CacheScreen() {
   const t = useWords(en);
   const tab = useRoute().parameters['tab'] === 'advice' ? 'advice' : 'figures';
-  const [window, setWindow] = useState<ShownWindow>('5m');
+  const [window, setWindow] = useState<ChartTimeWindow>('5m');
   return (
     <ScreenBody>
       <RedisTabs here="cache" />
@@ -36,7 +41,7 @@ export function CacheScreen() {
         subtitle={<Summary />}
         actions={
           <>
-            {tab === 'figures' && <WindowChoice value={window} onChange={setWindow} />}
+            {tab === 'figures' && <TimeWindowPicker value={window} onChange={setWindow} />}
             <Segmented
               label={t('tabs')}
               value={tab}
@@ -59,7 +64,7 @@ function Summary() {
   return fleet?.redis ? cacheSummary(cacheView(fleet).cluster).map(say).join(' ') : '\u00a0';
 }
 
-function Body({ showsAdvice, window }: { readonly showsAdvice: boolean; readonly window: ShownWindow }) {
+function Body({ showsAdvice, window }: { readonly showsAdvice: boolean; readonly window: ChartTimeWindow }) {
   const stream = useFleet((state) => state);
   return (
     <StreamGate stream={stream}>
@@ -72,7 +77,7 @@ const RECORDED = ['redis.hitRatio', 'redis.opsPerSecond', 'redis.usedMemoryBytes
 
 interface CacheProps {
   readonly fleet: FleetState;
-  readonly window: ShownWindow;
+  readonly window: ChartTimeWindow;
 }
 
 function Cache({ fleet, window }: CacheProps) {
@@ -95,10 +100,10 @@ function Cache({ fleet, window }: CacheProps) {
           ))}
         </div>
       </Panel>
-      {isLong(window) ? (
+      {isLongChartWindow(window) ? (
         <LastCharts
           figures={RECORDED}
-          lastMs={LONG_WINDOWS[window]}
+          lastMs={LONG_CHART_WINDOWS_MS[window]}
           colours={new Map(servers.map(({ id, shard }) => [id, shardColour(shard)]))}
         />
       ) : (

@@ -15,8 +15,14 @@ import { redisLagRows } from '../../../shared/views/redis/nodes.ts';
 import { needsStandby, READINESS_COLUMNS, readinessRows } from '../../../shared/views/redis/readiness.ts';
 import type { NamedColumn } from '../../../shared/views/view.ts';
 import { isSame } from '../../../shared/wire/same.ts';
-import { highestSeries, steppedEnd, type ChartSeries } from '../../charts/chart-series.ts';
-import { LiveChart, isLong, LONG_WINDOWS, WindowChoice, type ShownWindow } from '../../charts/LiveChart.tsx';
+import { highestSeries, roundedChartEndMs, type ChartSeries } from '../../charts/chart-series.ts';
+import {
+  LiveChart,
+  isLongChartWindow,
+  LONG_CHART_WINDOWS_MS,
+  TimeWindowPicker,
+  type ChartTimeWindow,
+} from '../../charts/LiveChart.tsx';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { useNow } from '../../stores/now-store.ts';
@@ -38,12 +44,12 @@ export function LagScreen() {
   const say = useViewWords();
   const stream = useFleet((state) => state);
   const view = stream.data && viewOf(stream.data);
-  const [window, setWindow] = useState<ShownWindow>('5m');
+  const [window, setWindow] = useState<ChartTimeWindow>('5m');
   const actions = useMemo(
     () => (
       <>
         <HelpLink task="replica-behind" />
-        <WindowChoice value={window} onChange={setWindow} />
+        <TimeWindowPicker value={window} onChange={setWindow} />
       </>
     ),
     [window],
@@ -59,14 +65,14 @@ export function LagScreen() {
           const has = (kind: 'redis' | 'mongo'): boolean => kinds.length === 0 || kinds.includes(kind);
           return (
             <div className={kinds.length === 1 ? styles.panel : styles.panels}>
-              {isLong(window) && (
+              {isLongChartWindow(window) && (
                 <div className={styles.wide}>
                   <LastCharts
                     figures={[
                       ...(redis.length > 0 ? ['redis.lagMs' as const] : []),
                       ...(members.length > 0 ? ['mongo.lagMs' as const] : []),
                     ]}
-                    lastMs={LONG_WINDOWS[window]}
+                    lastMs={LONG_CHART_WINDOWS_MS[window]}
                     colours={new Map([...redis, ...members].map(({ id, shard }) => [id, shardColour(shard)]))}
                   />
                 </div>
@@ -125,7 +131,7 @@ function useFurthestBehind(
   history: HistoryState | undefined,
   window: HistoryWindow,
 ): readonly ChartSeries[] {
-  const step = useNow((ms) => steppedEnd(ms, window));
+  const step = useNow((ms) => roundedChartEndMs(ms, window));
   const isKnown = history !== undefined;
   const found = useMemo(
     () => (history ? highestSeries(history, series, MAX_LINES) : []),
@@ -143,7 +149,7 @@ interface LagPanelProps<Row> {
   readonly kind: 'redis' | 'mongo';
   readonly rows: readonly Row[];
   readonly columns: readonly NamedColumn<Row>[];
-  readonly window: ShownWindow;
+  readonly window: ChartTimeWindow;
 }
 
 /** One kind of server: its lag chart and the table that says the same in figures. */
@@ -151,7 +157,7 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
-  const shown = isLong(window) ? '2h' : window; // what is older is drawn above
+  const shown = isLongChartWindow(window) ? '2h' : window; // what is older is drawn above
   const stream = useStream('history.watch', { profileId, chart: `${kind}-lag`, window: shown });
   const series = rows
     .filter(hasLag)
@@ -168,7 +174,7 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
   const isMany = series.length > MAX_LINES;
   return (
     <Panel title={say(`lag.${kind}`)}>
-      {!isLong(window) && (
+      {!isLongChartWindow(window) && (
         <StreamGate stream={stream} waiting={<Skeleton lines={1} height={CHART_HEIGHT} />}>
           {(history) => (
             <SteadyChart
@@ -184,7 +190,7 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
           )}
         </StreamGate>
       )}
-      {isMany && !isLong(window) && (
+      {isMany && !isLongChartWindow(window) && (
         <p className="small mt-4 mb-10">{t('furthest', { lines: MAX_LINES, all: series.length })}</p>
       )}
       <ViewTable

@@ -6,7 +6,7 @@ import type { RecordedLine, RecordedLines } from '../../../shared/contract/recor
 import type { FleetEvent } from '../../../shared/model/health.ts';
 import { RECORDED, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { sharedText } from '../../../shared/texts/texts.ts';
-import { axisTicks, LINES_SIZE } from '../../charts/chart-series.ts';
+import { axisTicks, CHART_VIEWBOX_SIZE } from '../../charts/chart-series.ts';
 import { ChartFrame } from '../../charts/ChartFrame.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
@@ -138,10 +138,10 @@ function Drawing({
   const levels = axisTicks(highestOf([data, ...(earlier ? [earlier] : [])]));
   const top = levels.at(-1) ?? 1;
   const { fromMs, toMs } = span;
-  const x = (atMs: number): string => (((atMs - fromMs) / (toMs - fromMs)) * LINES_SIZE).toFixed(1);
+  const x = (atMs: number): string => (((atMs - fromMs) / (toMs - fromMs)) * CHART_VIEWBOX_SIZE).toFixed(1);
   const place = (lines: RecordedLines, laterMs = 0): Place => ({
     x: (step) => x(lines.fromMs + laterMs + (step + 0.5) * lines.stepMs),
-    y: (value) => ((1 - value / top) * LINES_SIZE).toFixed(1),
+    y: (value) => ((1 - value / top) * CHART_VIEWBOX_SIZE).toFixed(1),
   });
   return (
     <figure
@@ -162,7 +162,7 @@ function Drawing({
       />
       <svg
         className="absolute top-14 left-68 w-[calc(100%-82px)] h-[calc(100%-44px)] [clip-path:inset(-2px_0)] pointer-events-none"
-        viewBox={`0 0 ${LINES_SIZE} ${LINES_SIZE}`}
+        viewBox={`0 0 ${CHART_VIEWBOX_SIZE} ${CHART_VIEWBOX_SIZE}`}
         preserveAspectRatio="none"
         fill="none"
         aria-hidden
@@ -172,14 +172,14 @@ function Drawing({
             key={gap.fromMs}
             x={x(gap.fromMs)}
             width={Math.max(1, Number(x(gap.toMs)) - Number(x(gap.fromMs)))}
-            height={LINES_SIZE}
+            height={CHART_VIEWBOX_SIZE}
             fill="var(--raised)"
           />
         ))}
         {events.map(({ id, atMs, health }) => (
           <path
             key={id}
-            d={`M${x(atMs)} 0V${LINES_SIZE}`}
+            d={`M${x(atMs)} 0V${CHART_VIEWBOX_SIZE}`}
             stroke={`var(--${health})`}
             strokeOpacity={0.55}
             strokeDasharray="2 3"

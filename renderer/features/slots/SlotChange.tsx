@@ -3,8 +3,8 @@
 import type { PlannedChange } from '../../../shared/model/run.ts';
 import { type Shard, shardsOf } from '../../../shared/model/redis.ts';
 import type { SlotRange } from '../../../shared/slots.ts';
-import { ownersOf } from '../../charts/slot-raster.ts';
-import { SlotPicture } from '../../charts/SlotPicture.tsx';
+import { slotOwnersFromShards } from '../../charts/slot-raster.ts';
+import { SlotMapCanvas } from '../../charts/SlotPicture.tsx';
 import { useFleet } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
@@ -30,7 +30,7 @@ function Picture({ caption, shards }: { readonly caption: string; readonly shard
     <figure>
       <figcaption className="small mb-4">{caption}</figcaption>
       <div className="relative aspect-square overflow-hidden rounded-[8px]">
-        <SlotPicture owners={ownersOf(shards)} />
+        <SlotMapCanvas owners={slotOwnersFromShards(shards)} />
       </div>
     </figure>
   );

@@ -4,13 +4,13 @@ import { useEffect, useMemo, useState } from 'react';
 import type { HeavySlot, SlotWeights } from '../../../shared/contract/fleet.ts';
 import type { SlotWeight } from '../../../shared/slots.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import { strengthsOf, type SlotStrengths } from '../../charts/slot-raster.ts';
+import { slotColourIntensities, type SlotColourIntensities } from '../../charts/slot-raster.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 
 export interface SlotWeighing {
   readonly slots: SlotWeights['slots'] | null;
-  readonly strengths: SlotStrengths | null;
+  readonly strengths: SlotColourIntensities | null;
   /** Null: there is nothing in any slot. */
   readonly heaviest: HeavySlot | null;
   /** The owners of these slots cannot be read, or a scan saw no key of them. */
@@ -57,7 +57,7 @@ export function useSlotWeights(by: SlotWeight | null, { givesUp = false } = {}):
     const { slots, heaviest, scan } = current.weights;
     return {
       slots,
-      strengths: strengthsOf(slots),
+      strengths: slotColourIntensities(slots),
       heaviest: heaviest[0] ?? null,
       unread: slots.filter((weight) => weight === null).length,
       scan,

@@ -8,7 +8,7 @@ import {
   type Measurement,
   type Vital,
 } from '../../../../shared/model/ready/vitals.ts';
-import { axisTicks, linePath, LINES_SIZE, type ChartRow } from '../../../charts/chart-series.ts';
+import { axisTicks, seriesSvgPath, CHART_VIEWBOX_SIZE, type ChartRow } from '../../../charts/chart-series.ts';
 import { ChartFrame } from '../../../charts/ChartFrame.tsx';
 import { DataTable } from '../../../components/DataTable.tsx';
 import { Segmented } from '../../../components/Field.tsx';
@@ -31,7 +31,7 @@ export function OverTime({ measurements }: { readonly measurements: readonly Mea
   const marginMs = Math.max(MIN_MARGIN_MS, (lastMs - firstMs) / 30);
   const scale = { startMs: firstMs - marginMs, endMs: lastMs + marginMs, top: levels.at(-1)! };
   const path = (...rows: readonly (readonly [atMs: number, value: number])[]): string =>
-    linePath(
+    seriesSvgPath(
       rows.map(([atMs, s0]): ChartRow => ({ atMs, s0 })),
       0,
       scale,
@@ -65,7 +65,7 @@ export function OverTime({ measurements }: { readonly measurements: readonly Mea
         />
         <svg
           className="absolute top-14 left-68 w-[calc(100%-82px)] h-[calc(100%-44px)] overflow-visible pointer-events-none text-information *:[vector-effect:non-scaling-stroke]"
-          viewBox={`0 0 ${LINES_SIZE} ${LINES_SIZE}`}
+          viewBox={`0 0 ${CHART_VIEWBOX_SIZE} ${CHART_VIEWBOX_SIZE}`}
           preserveAspectRatio="none"
           fill="none"
           stroke="currentcolor"

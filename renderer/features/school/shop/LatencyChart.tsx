@@ -2,7 +2,7 @@
 
 import type { ShopComparison, ShopState } from '../../../../shared/model/school/shop.ts';
 import { shopWords } from '../../../../shared/shop/shop-words.ts';
-import { axisTicks, linePath, LINES_SIZE, type ChartRow } from '../../../charts/chart-series.ts';
+import { axisTicks, seriesSvgPath, CHART_VIEWBOX_SIZE, type ChartRow } from '../../../charts/chart-series.ts';
 import { ChartFrame } from '../../../charts/ChartFrame.tsx';
 import { Swatch } from '../../../components/Health.tsx';
 import { formatNumber } from '../../../words/format.ts';
@@ -51,7 +51,7 @@ export function LatencyChart({ seconds, marks }: LatencyChartProps) {
         />
         <svg
           className={`${PLOT} overflow-visible`}
-          viewBox={`0 0 ${LINES_SIZE} ${LINES_SIZE}`}
+          viewBox={`0 0 ${CHART_VIEWBOX_SIZE} ${CHART_VIEWBOX_SIZE}`}
           preserveAspectRatio="none"
           fill="none"
           strokeWidth={1.6}
@@ -61,7 +61,7 @@ export function LatencyChart({ seconds, marks }: LatencyChartProps) {
           {LINES.map(({ figure, colour, dashes }, index) => (
             <path
               key={figure}
-              d={linePath(rows, index, scale)}
+              d={seriesSvgPath(rows, index, scale)}
               stroke={colour}
               strokeDasharray={dashes}
               vectorEffect="non-scaling-stroke"
