@@ -15,7 +15,7 @@ import {
 } from './chart-series.ts';
 import { ChartFrame, type ChartReferenceLine } from './ChartFrame.tsx';
 import { ChartReadout } from './ChartReadout.tsx';
-import { Segmented } from '../components/Field.tsx';
+import { SegmentedControl } from '../components/Field.tsx';
 import { useWords } from '../words/words.ts';
 import lagEn from '../features/lag/en.json';
 
@@ -123,7 +123,7 @@ export interface TimeWindowPickerProps {
 export function TimeWindowPicker({ value, onChange }: TimeWindowPickerProps) {
   const t = useWords(lagEn);
   return (
-    <Segmented
+    <SegmentedControl
       label={t('window')}
       value={value}
       onChange={onChange}

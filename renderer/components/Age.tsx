@@ -8,7 +8,7 @@ import commonEn from '../words/en.json';
 
 const NOW_MS = 2_000;
 
-export interface AgeProps {
+export interface RelativeTimeProps {
   readonly atMs: number;
   /** A figure that is not live any more: "as of 12 s ago". */
   readonly stale?: boolean;
@@ -16,7 +16,7 @@ export interface AgeProps {
   readonly lasting?: boolean;
 }
 
-export function Age({ atMs, stale = false, lasting = false }: AgeProps) {
+export function RelativeTime({ atMs, stale = false, lasting = false }: RelativeTimeProps) {
   const t = useWords(commonEn);
   const nowMs = useNow();
   const ageMs = roundedAge(Math.max(0, nowMs - atMs));

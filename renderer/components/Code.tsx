@@ -32,7 +32,7 @@ export function CodeBlock({ children }: { readonly children: ReactNode }) {
 }
 
 /** A small text file: its name, its content as it is, and a button that copies it. */
-export function FileText({ name, content }: { readonly name: string; readonly content: string }) {
+export function TextFileViewer({ name, content }: { readonly name: string; readonly content: string }) {
   return (
     <section>
       <header className="row justify-between gap-12">

@@ -2,10 +2,10 @@
 // whatever direction the page has.
 
 import type { ReactNode } from 'react';
-import { InViewFirst, Scrollable } from './Screen.tsx';
+import { DeferOffscreen, Scrollable } from './Screen.tsx';
 import styles from './DataTable.module.css';
 
-export interface Column<Row> {
+export interface DataTableColumn<Row> {
   readonly id: string;
   readonly header: ReactNode;
   readonly cell: (row: Row) => ReactNode;
@@ -18,7 +18,7 @@ export interface Column<Row> {
 
 export interface DataTableProps<Row> {
   readonly caption: string;
-  readonly columns: readonly Column<Row>[];
+  readonly columns: readonly DataTableColumn<Row>[];
   readonly rows: readonly Row[];
   readonly rowKey: (row: Row) => string;
   /** The row that is looked at elsewhere. */
@@ -46,7 +46,7 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, selectedKey }: 
         </thead>
         <tbody>
           {rows.map((row) => (
-            <InViewFirst
+            <DeferOffscreen
               as="tr"
               key={rowKey(row)}
               rows={rows.length}
@@ -65,7 +65,7 @@ export function DataTable<Row>({ caption, columns, rows, rowKey, selectedKey }: 
                   ),
                 )
               }
-            </InViewFirst>
+            </DeferOffscreen>
           ))}
         </tbody>
       </table>

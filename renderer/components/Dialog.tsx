@@ -71,7 +71,7 @@ export function Dialog({
   );
 }
 
-export interface AskDialogProps extends Pick<DialogProps, 'title' | 'onClose' | 'children' | 'keepOpen'> {
+export interface ConfirmActionDialogProps extends Pick<DialogProps, 'title' | 'onClose' | 'children' | 'keepOpen'> {
   /** The words of the button that does it. */
   readonly action: string;
   readonly kind?: 'primary' | 'danger';
@@ -87,7 +87,7 @@ export interface AskDialogProps extends Pick<DialogProps, 'title' | 'onClose' | 
 }
 
 /** Asks before it does: some words, perhaps fields, and one button. It closes when that is done; what failed is said in it. */
-export function AskDialog({
+export function ConfirmActionDialog({
   action,
   kind = 'primary',
   isReady = true,
@@ -98,7 +98,7 @@ export function AskDialog({
   onDone = onClose,
   children,
   ...dialog
-}: AskDialogProps) {
+}: ConfirmActionDialogProps) {
   const t = useWords(commonEn);
   const [isPending, setIsPending] = useState(false);
   const [error, setError] = useState<AppError>();
@@ -148,9 +148,11 @@ export function AskDialog({
 }
 
 export interface ReasonDialogProps
-  extends Pick<AskDialogProps, 'title' | 'action' | 'kind' | 'onClose'>, Pick<TextFieldProps, 'label' | 'help'> {
+  extends
+    Pick<ConfirmActionDialogProps, 'title' | 'action' | 'kind' | 'onClose'>,
+    Pick<TextFieldProps, 'label' | 'help'> {
   readonly children?: ReactNode;
-  readonly onReason: (reason: string) => ReturnType<AskDialogProps['onAct']>;
+  readonly onReason: (reason: string) => ReturnType<ConfirmActionDialogProps['onAct']>;
 }
 
 /** Asks for a reason in a sentence or two, without which nothing is done. */
@@ -158,9 +160,9 @@ export function ReasonDialog({ label, help, children, onReason, ...dialog }: Rea
   const [typed, setTyped] = useState('');
   const reason = typed.trim();
   return (
-    <AskDialog {...dialog} keepOpen={typed !== ''} isReady={reason !== ''} onAct={() => onReason(reason)}>
+    <ConfirmActionDialog {...dialog} keepOpen={typed !== ''} isReady={reason !== ''} onAct={() => onReason(reason)}>
       {children}
       <TextField label={label} help={help} value={typed} onChange={setTyped} rows={2} autoFocus isRequired />
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }

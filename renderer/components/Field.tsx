@@ -23,7 +23,7 @@ import { Check, ChevronDown } from 'lucide-react';
 import { isSame } from '../../shared/wire/same.ts';
 
 /** How fields look, for those that are made elsewhere. */
-export const FIELD = {
+export const FORM_FIELD_CLASSES = {
   whole: 'stack gap-5 min-w-0',
   label: 'small font-medium',
   /** Two beside each other. */
@@ -68,7 +68,7 @@ export function TextField({
   ...props
 }: TextFieldProps) {
   const control = {
-    className: `${FIELD.control} ${code ? FIELD.code : ''}`,
+    className: `${FORM_FIELD_CLASSES.control} ${code ? FORM_FIELD_CLASSES.code : ''}`,
     // What is typed decides: a path keeps its first slash on its left, in Arabic too.
     ...(code ? { dir: 'ltr' } : props.value === '' ? {} : { dir: 'auto' }),
     ...(placeholder === undefined ? {} : { placeholder }),
@@ -81,18 +81,18 @@ export function TextField({
       {...(type === 'number' ? ({ type: 'text', inputMode: 'decimal' } as const) : { type })}
       isInvalid={error !== undefined}
       {...(autoFocus ? { autoFocus } : {})}
-      className={FIELD.whole}
+      className={FORM_FIELD_CLASSES.whole}
       spellCheck="false"
       autoComplete="off"
     >
-      <Label className={FIELD.label}>{label}</Label>
+      <Label className={FORM_FIELD_CLASSES.label}>{label}</Label>
       {rows === undefined ? <Input {...control} /> : <TextArea {...control} rows={rows} />}
       <Told help={help} error={error} />
     </AriaTextField>
   );
 }
 
-export interface Choice {
+export interface SelectOption {
   readonly value: string;
   readonly label: string;
   readonly description?: string;
@@ -101,7 +101,7 @@ export interface Choice {
 export interface SelectFieldProps extends FieldProps {
   readonly value: string | null;
   readonly onChange: (value: string) => void;
-  readonly choices: readonly Choice[];
+  readonly choices: readonly SelectOption[];
   readonly placeholder?: string;
 }
 
@@ -118,22 +118,22 @@ export function SelectField({
   return (
     <AriaSelect
       {...props}
-      className={FIELD.whole}
+      className={FORM_FIELD_CLASSES.whole}
       value={value}
       onChange={(key) => key !== null && onChange(String(key))}
       isInvalid={error !== undefined}
       placeholder={placeholder}
     >
-      <Label className={FIELD.label}>{label}</Label>
-      <AriaButton className={`${FIELD.control} row gap-8 text-start cursor-pointer`}>
+      <Label className={FORM_FIELD_CLASSES.label}>{label}</Label>
+      <AriaButton className={`${FORM_FIELD_CLASSES.control} row gap-8 text-start cursor-pointer`}>
         <SelectValue className="truncate flex-1 min-w-0 [&_[slot=description]]:hidden" />
         <ChevronDown size={14} aria-hidden />
       </AriaButton>
       <Told help={help} error={error} />
-      <Popover className={FIELD.popover}>
-        <ListBox className={FIELD.list} items={choices}>
+      <Popover className={FORM_FIELD_CLASSES.popover}>
+        <ListBox className={FORM_FIELD_CLASSES.list} items={choices}>
           {(choice) => (
-            <ListBoxItem id={choice.value} textValue={choice.label} className={FIELD.option}>
+            <ListBoxItem id={choice.value} textValue={choice.label} className={FORM_FIELD_CLASSES.option}>
               {({ isSelected }) => (
                 <>
                   <span className="stack">
@@ -168,14 +168,14 @@ function Told({ help, error }: Pick<FieldProps, 'help' | 'error'>) {
   );
 }
 
-export interface CheckFieldProps {
+export interface CheckboxFieldProps {
   readonly label: ReactNode;
   readonly isSelected: boolean;
   readonly onChange: (isSelected: boolean) => void;
   readonly isDisabled?: boolean;
 }
 
-export function CheckField({ label, ...props }: CheckFieldProps) {
+export function CheckboxField({ label, ...props }: CheckboxFieldProps) {
   return (
     <AriaCheckbox {...props} className="group row gap-8 cursor-pointer data-focus-visible:outline-none">
       {({ isSelected }) => (
@@ -193,20 +193,20 @@ export function CheckField({ label, ...props }: CheckFieldProps) {
   );
 }
 
-export interface SegmentedProps<Value extends string> {
+export interface SegmentedControlProps<Value extends string> {
   readonly label: string;
   readonly value: Value;
   readonly onChange: (value: Value) => void;
-  readonly choices: readonly (Choice & { readonly value: Value })[];
+  readonly choices: readonly (SelectOption & { readonly value: Value })[];
 }
 
 /** A choice of few, all visible: windows of a chart, shards or hosts. */
-export const Segmented = memo(function Segmented<Value extends string>({
+export const SegmentedControl = memo(function Segmented<Value extends string>({
   label,
   value,
   onChange,
   choices,
-}: SegmentedProps<Value>) {
+}: SegmentedControlProps<Value>) {
   return (
     <RadioGroup
       aria-label={label}
@@ -226,7 +226,7 @@ export const Segmented = memo(function Segmented<Value extends string>({
       ))}
     </RadioGroup>
   );
-}, isSame) as <Value extends string>(props: SegmentedProps<Value>) => ReactNode;
+}, isSame) as <Value extends string>(props: SegmentedControlProps<Value>) => ReactNode;
 
 export interface SearchBoxProps {
   readonly label: string;
@@ -248,14 +248,14 @@ export function SearchBox({ label, value, onChange, small = false }: SearchBoxPr
   );
 }
 
-export interface MomentBoxProps {
+export interface DateTimeInputProps {
   readonly label: string;
   /** Gets a whole date with its time, by the clock of this machine. */
   readonly onChoose: (atMs: number) => void;
 }
 
 /** A date and time in a line of small words. */
-export function MomentBox({ label, onChoose }: MomentBoxProps) {
+export function DateTimeInput({ label, onChoose }: DateTimeInputProps) {
   const choose = (typed: string): void => {
     const atMs = Date.parse(typed);
     if (atMs > 0) onChoose(atMs); // while a year is typed it is 0002, 0020 and 0202

@@ -3,28 +3,28 @@
 import { Fragment, useMemo, type ReactNode } from 'react';
 import type { FigureParts } from '../words/format.ts';
 import { useWords } from '../words/words.ts';
-import { TONES, type Tone } from './Health.tsx';
+import { COLOUR_TONE_CLASSES, type ColourTone } from './Health.tsx';
 import commonEn from '../words/en.json';
 
 const SPARK_WIDTH = 300;
 const SPARK_HEIGHT = 40;
 const SPARK_PADDING = 3;
 
-export interface FigureProps {
+export interface MetricTileProps {
   readonly parts: FigureParts | null;
   readonly label: ReactNode;
   /** Why there is no figure, where `parts` is null. */
   readonly reason?: string;
-  readonly tone?: Tone;
+  readonly tone?: ColourTone;
 }
 
 /** A number a decision hangs on: large, with its unit and what it is. `null` is a dash with the reason, never 0. */
-export function Figure({ parts, label, reason, tone = 'plain' }: FigureProps) {
+export function MetricTile({ parts, label, reason, tone = 'plain' }: MetricTileProps) {
   const t = useWords(commonEn);
   return (
     <div className="min-w-0">
       <div
-        className={`text-figure font-title tracking-[-0.02em] leading-[1.15] whitespace-nowrap ${tone === 'plain' ? '' : TONES[tone]}`}
+        className={`text-figure font-title tracking-[-0.02em] leading-[1.15] whitespace-nowrap ${tone === 'plain' ? '' : COLOUR_TONE_CLASSES[tone]}`}
         title={parts ? undefined : reason}
       >
         <span dir="ltr">
@@ -44,7 +44,7 @@ export function Figure({ parts, label, reason, tone = 'plain' }: FigureProps) {
   );
 }
 
-export interface FactsProps {
+export interface NameValueListProps {
   readonly title?: string;
   readonly facts: readonly (readonly [name: string, value: ReactNode])[];
   /** Said where there is no fact. */
@@ -52,7 +52,7 @@ export interface FactsProps {
 }
 
 /** Names and values in two columns, as in the cards of the fleet. */
-export function Facts({ title, facts, none }: FactsProps) {
+export function NameValueList({ title, facts, none }: NameValueListProps) {
   return (
     <section>
       {title !== undefined && <h3 className="mb-4 text-body font-semibold">{title}</h3>}

@@ -5,7 +5,7 @@ import { Menu, MenuItem, MenuTrigger, Popover } from 'react-aria-components';
 import { ChevronDown, Hourglass } from 'lucide-react';
 import { Button } from './Button.tsx';
 
-export const MENU = {
+export const MENU_CLASSES = {
   popover: 'border border-line-strong rounded-panel bg-panel shadow-raised',
   /** The list as a whole is no choice yet: no ring around all of it. */
   list: 'max-h-[60vh] p-6 overflow-auto focus-visible:outline-none',
@@ -49,14 +49,14 @@ export function MenuButton({ label, actions, icon }: MenuButtonProps) {
           {icon}
         </Button>
       )}
-      <Popover className={`${MENU.popover} min-w-200`} placement="bottom end">
-        <Menu className={MENU.list} onAction={act}>
+      <Popover className={`${MENU_CLASSES.popover} min-w-200`} placement="bottom end">
+        <Menu className={MENU_CLASSES.list} onAction={act}>
           {actions.map((action) => (
             <MenuItem
               key={action.id}
               id={action.id}
               textValue={action.label}
-              className={`${MENU.item} [&_svg]:text-muted`}
+              className={`${MENU_CLASSES.item} [&_svg]:text-muted`}
             >
               {action.icon}
               {action.label}

@@ -6,7 +6,7 @@ import { useWords } from '../words/words.ts';
 import commonEn from '../words/en.json';
 
 /** In words: how much of how much, how fast, how long still. Only what is known. */
-export function useProgressWords(): (progress: ProgressData) => string {
+export function useProgressFormatter(): (progress: ProgressData) => string {
   const t = useWords(commonEn);
   return ({ done, total, unit, perSecond, remainingMs }) => {
     const amount = (value: number): string => {
@@ -26,8 +26,8 @@ export function useProgressWords(): (progress: ProgressData) => string {
 }
 
 /** For anything that lasts over a second. */
-export function Progress({ progress, label }: { readonly progress: ProgressData; readonly label: string }) {
-  const words = useProgressWords()(progress);
+export function ProgressIndicator({ progress, label }: { readonly progress: ProgressData; readonly label: string }) {
+  const words = useProgressFormatter()(progress);
   const { done, total } = progress;
   return (
     <div className="stack gap-4">

@@ -39,14 +39,14 @@ export function ScreenHeader({ title, subtitle, trail, actions }: ScreenHeaderPr
   );
 }
 
-export interface PlaceTab {
+export interface NavigationTab {
   readonly name: string;
   readonly href: string;
   readonly isHere: boolean;
 }
 
 /** The rooms of a large place. They are links: each has an address, the back button works, and one can be another screen. */
-export function PlaceTabs({ label, tabs }: { readonly label: string; readonly tabs: readonly PlaceTab[] }) {
+export function NavigationTabs({ label, tabs }: { readonly label: string; readonly tabs: readonly NavigationTab[] }) {
   return (
     <nav aria-label={label} className="flex-none border-b border-line">
       <ul className="flex flex-wrap gap-x-4">
@@ -67,22 +67,22 @@ export function PlaceTabs({ label, tabs }: { readonly label: string; readonly ta
 }
 
 /** Rows inside a row: they take the height that is left. */
-export function Rows({ children }: { readonly children: ReactNode }) {
+export function LayoutRows({ children }: { readonly children: ReactNode }) {
   return <div className="stack flex-1 gap-14">{children}</div>;
 }
 
-export interface ColumnsProps {
-  /** Of `Columns`: says how wide each of them is, and when they go under each other. */
+export interface LayoutColumnsProps {
+  /** Of `LayoutColumns`: says how wide each of them is, and when they go under each other. */
   readonly className?: string | undefined;
   readonly children: ReactNode;
 }
 
-export function Columns({ className = '', children }: ColumnsProps) {
+export function LayoutColumns({ className = '', children }: LayoutColumnsProps) {
   return <div className={`grid flex-1 gap-14 ${className}`}>{children}</div>;
 }
 
 /** Panels under each other in one of the columns. */
-export function Column({ className = '', children }: ColumnsProps) {
+export function LayoutColumn({ className = '', children }: LayoutColumnsProps) {
   return <div className={`stack gap-14 min-w-0 ${className}`}>{children}</div>;
 }
 
@@ -188,7 +188,7 @@ const LATER_MS = 130;
 const BETWEEN_MS = 35;
 const FEW_ROWS = 20;
 
-export interface InViewFirstProps {
+export interface DeferOffscreenProps {
   readonly as: 'tr' | 'li' | 'div';
   /** How many the list has. A short one costs nothing, and is always drawn at once. */
   readonly rows: number;
@@ -197,7 +197,7 @@ export interface InViewFirstProps {
   readonly children: () => ReactNode;
 }
 
-export function InViewFirst({ as: Tag, rows, children: draw, ...props }: InViewFirstProps) {
+export function DeferOffscreen({ as: Tag, rows, children: draw, ...props }: DeferOffscreenProps) {
   const element = useRef<HTMLTableRowElement & HTMLLIElement & HTMLDivElement>(null);
   const isUnseen = useIsUnseen(element, rows > FEW_ROWS);
   const [due, setDue] = useState(() => draw);

@@ -7,7 +7,7 @@ import type { Health } from '../../shared/model/health.ts';
 import type { StreamState } from '../stores/stream-store.ts';
 import { sayError, useWords, type SaidError } from '../words/words.ts';
 import { Button } from './Button.tsx';
-import { HealthMark } from './Health.tsx';
+import { HealthIcon } from './Health.tsx';
 import commonEn from '../words/en.json';
 
 export interface SkeletonProps {
@@ -60,12 +60,12 @@ export function EmptyState({ title, text, icon, action, isError = false }: Empty
 }
 
 /** An AppError, or what crossed the wire of one. */
-export interface ShownError extends SaidError {
+export interface DisplayableError extends SaidError {
   readonly details?: ErrorData['details'] | undefined;
 }
 
 export interface ErrorStateProps {
-  readonly error: ShownError;
+  readonly error: DisplayableError;
   readonly onRetry?: (() => void) | undefined;
   /** A second button: what else can help. */
   readonly action?: ReactNode;
@@ -79,7 +79,7 @@ export function ErrorState({ error, onRetry, action }: ErrorStateProps) {
   return (
     <EmptyState
       isError
-      icon={<HealthMark health="critical" decorative />}
+      icon={<HealthIcon health="critical" decorative />}
       title={message}
       text={
         (hint || trace !== undefined) && (
@@ -102,14 +102,14 @@ export function ErrorState({ error, onRetry, action }: ErrorStateProps) {
 }
 
 /** The same inside a form or dialog: one block above the buttons. */
-export function ErrorNote({ error }: { readonly error: ShownError }) {
+export function ErrorNote({ error }: { readonly error: DisplayableError }) {
   const { message, hint } = sayError(error);
   return (
     <div
       className="flex gap-10 px-12 py-10 border border-danger-line rounded-small bg-critical/8 [&>svg]:mt-3"
       role="alert"
     >
-      <HealthMark health="critical" decorative />
+      <HealthIcon health="critical" decorative />
       <div>
         <p className="font-semibold">{message}</p>
         {hint && <p className="text-muted">{hint}</p>}
@@ -118,7 +118,7 @@ export function ErrorNote({ error }: { readonly error: ShownError }) {
   );
 }
 
-export interface StreamGateProps<State> {
+export interface StreamLoaderProps<State> {
   readonly stream: StreamState<State>;
   readonly children: (data: State) => ReactNode;
   readonly onRetry?: () => void;
@@ -130,7 +130,7 @@ export interface StreamGateProps<State> {
  * What a screen shows around a stream's data. Screens never test for `undefined` themselves. Stale data loses its colour but keeps its
  * contrast: in an outage the last figures are the ones that people read.
  */
-export function StreamGate<State>({ stream, children, onRetry, waiting }: StreamGateProps<State>) {
+export function StreamLoader<State>({ stream, children, onRetry, waiting }: StreamLoaderProps<State>) {
   if (stream.data === undefined) {
     if (stream.error) return <ErrorState error={stream.error} onRetry={onRetry} />;
     return waiting ?? <Skeleton lines={6} height={18} />;
@@ -169,7 +169,7 @@ export function Notice({ title, children, action, health, isUrgent = false }: No
       className={`row flex-wrap gap-x-14 gap-y-8 px-16 py-10 border border-line border-s-3 rounded-panel bg-panel ${health === undefined ? 'border-s-information' : EDGES[health]}`}
       role={isUrgent ? 'alert' : undefined}
     >
-      {health !== undefined && <HealthMark health={health} decorative />}
+      {health !== undefined && <HealthIcon health={health} decorative />}
       <div className="flex-[1_1_240px] min-w-0">
         <p className="font-semibold wrap-anywhere">{title}</p>
         {children !== undefined && <div className="text-muted">{children}</div>}

@@ -3,13 +3,13 @@
 
 import type { ReactNode } from 'react';
 import type { RunStep } from '../../shared/model/run.ts';
-import { TONES, type Tone } from './Health.tsx';
+import { COLOUR_TONE_CLASSES, type ColourTone } from './Health.tsx';
 import { ProgressBar } from './Progress.tsx';
 
 /** `waiting`: the run waits here for an answer. `unmet`: it only reports, and what it found is not well. */
-export type StepSign = RunStep['status'] | 'waiting' | 'unmet';
+export type StepDisplayStatus = RunStep['status'] | 'waiting' | 'unmet';
 
-const SIGNS: Readonly<Record<StepSign, { readonly tone: Tone; readonly path?: string }>> = {
+const SIGNS: Readonly<Record<StepDisplayStatus, { readonly tone: ColourTone; readonly path?: string }>> = {
   pending: { tone: 'plain' },
   running: { tone: 'information' },
   waiting: { tone: 'attention', path: 'M8 7v6m4-6v6' },
@@ -22,14 +22,14 @@ const SIGNS: Readonly<Record<StepSign, { readonly tone: Tone; readonly path?: st
 };
 
 /** The sign of a step: a shape of its own for every status, so that colour is never alone. The word stands beside it. */
-export function StepMark({ sign }: { readonly sign: StepSign }) {
+export function StepStatusIcon({ sign }: { readonly sign: StepDisplayStatus }) {
   const { tone, path } = SIGNS[sign];
   const ring =
     sign === 'pending'
       ? 'stroke-line-strong [stroke-dasharray:2.4_2.6]'
       : `stroke-current/60 ${tone === 'plain' ? '' : 'fill-current/14'}`;
   return (
-    <svg className={`flex-none w-20 h-20 ${TONES[tone]}`} viewBox="0 0 20 20" fill="none" aria-hidden>
+    <svg className={`flex-none w-20 h-20 ${COLOUR_TONE_CLASSES[tone]}`} viewBox="0 0 20 20" fill="none" aria-hidden>
       <circle className={ring} cx="10" cy="10" r="9" />
       {path !== undefined && (
         <path d={path} stroke="currentcolor" strokeWidth={1.8} strokeLinecap="round" strokeLinejoin="round" />
@@ -52,8 +52,8 @@ export function StepMark({ sign }: { readonly sign: StepSign }) {
   );
 }
 
-export interface StepLineProps {
-  readonly sign: StepSign;
+export interface RunbookStepRowProps {
+  readonly sign: StepDisplayStatus;
   readonly title: string;
   /** The reading, the command, or nothing yet. */
   readonly detail?: ReactNode;
@@ -68,7 +68,7 @@ export interface StepLineProps {
   readonly actions?: ReactNode;
 }
 
-export function StepLine({ sign, title, detail, kind, word, share, more, actions }: StepLineProps) {
+export function RunbookStepRow({ sign, title, detail, kind, word, share, more, actions }: RunbookStepRowProps) {
   const isRunning = sign === 'running';
   const isToCome = sign === 'pending' || sign === 'skipped';
   return (
@@ -76,7 +76,7 @@ export function StepLine({ sign, title, detail, kind, word, share, more, actions
       className="relative grid grid-cols-[auto_minmax(0,1fr)_auto] gap-x-15 items-start min-h-57 pt-9 pb-10 border-b border-line [&>svg]:mt-1"
       aria-current={isRunning || sign === 'waiting' ? 'step' : undefined}
     >
-      <StepMark sign={sign} />
+      <StepStatusIcon sign={sign} />
       <div>
         <div className={isToCome ? 'font-medium text-muted' : 'font-semibold'}>{title}</div>
         {/* Readings of a running step come and go: they keep to one line, so that nothing below moves. */}
@@ -91,7 +91,11 @@ export function StepLine({ sign, title, detail, kind, word, share, more, actions
         <div className="small leading-[19px] text-end whitespace-nowrap">
           <div>{kind}</div>
           <div
-            className={sign === 'done' ? '' : `${TONES[SIGNS[sign].tone]} ${sign === 'waiting' ? 'font-semibold' : ''}`}
+            className={
+              sign === 'done'
+                ? ''
+                : `${COLOUR_TONE_CLASSES[SIGNS[sign].tone]} ${sign === 'waiting' ? 'font-semibold' : ''}`
+            }
           >
             {word}
           </div>

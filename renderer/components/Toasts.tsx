@@ -4,7 +4,7 @@ import { useStore } from 'zustand';
 import { X } from 'lucide-react';
 import { useWords } from '../words/words.ts';
 import { Button } from './Button.tsx';
-import { HealthMark } from './Health.tsx';
+import { HealthIcon } from './Health.tsx';
 import { dismissToast, toastStore } from './toasts.ts';
 import commonEn from '../words/en.json';
 
@@ -18,7 +18,7 @@ export function Toasts() {
           key={id}
           className="flex items-start gap-10 ps-14 pe-8 py-8 border border-line-strong rounded-panel bg-raised shadow-raised pointer-events-auto animate-arrive [&>svg]:mt-9"
         >
-          <HealthMark health={health} />
+          <HealthIcon health={health} />
           <div className="flex-1 min-w-0 py-5 wrap-anywhere">
             <p>{text}</p>
             {hint !== undefined && <p className="text-muted">{hint}</p>}

@@ -4,7 +4,7 @@
 import type { Catalogue } from '../../shared/text.ts';
 import { useWords } from '../words/words.ts';
 
-export interface Form<Draft> {
+export interface FormDraftBinding<Draft> {
   readonly draft: Draft;
   readonly change: (part: Partial<Draft>) => void;
   /** What is wrong: the name of a field → a key under `problem`. */
@@ -16,10 +16,10 @@ type NamesOf<Draft, Value> = { [Name in keyof Draft]: Draft[Name] extends Value 
 type Label<Words, Usual extends string> = Usual extends keyof Words ? [key?: keyof Words] : [key: keyof Words];
 
 /** `scope`: where the words of the fields begin, for example `editor.s3`. */
-export function useFields<Draft extends object, Words extends Catalogue, Scope extends string>(
+export function useFormFieldProps<Draft extends object, Words extends Catalogue, Scope extends string>(
   words: Words,
   scope: Scope,
-  { draft, change, problems = {} as NonNullable<Form<Draft>['problems']> }: Form<Draft>,
+  { draft, change, problems = {} as NonNullable<FormDraftBinding<Draft>['problems']> }: FormDraftBinding<Draft>,
 ) {
   const say = useWords(words) as (key: string) => string;
   const about = (name: keyof Draft & string, key: keyof Words = `${scope}.${name}`) => {

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import type { ListOf } from '../../shared/contract/redis/insight.ts';
 import { missingIn, UNREAD_COLUMNS } from '../../shared/views/redis/load.ts';
 import type { NamedColumn, ViewKey } from '../../shared/views/view.ts';
-import { Age } from '../components/Age.tsx';
+import { RelativeTime } from '../components/Age.tsx';
 import { Button } from '../components/Button.tsx';
 import { Panel } from '../components/Screen.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../components/States.tsx';
@@ -50,7 +50,7 @@ export function ListPanel<Row>({ answer, title, columns, none, fill = true, ...t
           data && (
             <span className="row gap-10">
               {data.more > 0 && say(missingIn({ ...data, unread: [] })[0]!)}
-              <Age atMs={data.atMs} />
+              <RelativeTime atMs={data.atMs} />
               {again}
             </span>
           )

@@ -4,7 +4,7 @@
 import { memo, useState, type ReactNode } from 'react';
 import { ChevronLeft, ChevronRight } from 'lucide-react';
 import { Button } from '../components/Button.tsx';
-import { CheckField, SearchBox } from '../components/Field.tsx';
+import { CheckboxField, SearchBox } from '../components/Field.tsx';
 import { useWords } from '../words/words.ts';
 import commonEn from '../words/en.json';
 
@@ -73,7 +73,7 @@ const Controls = memo(function Controls({ wish, onWish, unwell, found, part, par
     <div className="row flex-wrap gap-x-14 gap-y-6 mb-8 small">
       <Search wish={wish} onWish={onWish} />
       {(unwell > 0 || isUnwellOnly) && (
-        <CheckField
+        <CheckboxField
           label={t('list.unwell', { unwell })}
           isSelected={isUnwellOnly}
           onChange={(next) => onWish({ ...wish, isUnwellOnly: next, turned: null })}

@@ -17,8 +17,8 @@ import { DataTable } from '../components/DataTable.tsx';
 import { useToday } from '../stores/now-store.ts';
 import { LongList } from './LongList.tsx';
 import { useViewWords, figureParts } from './view-words.ts';
-import { Figure } from '../components/Figure.tsx';
-import { HealthWord, Tag, TONES } from '../components/Health.tsx';
+import { MetricTile } from '../components/Figure.tsx';
+import { HealthLabel, Tag, COLOUR_TONE_CLASSES } from '../components/Health.tsx';
 import { Code } from '../components/Code.tsx';
 
 export interface ViewTableProps<Row> {
@@ -95,7 +95,7 @@ function capital(words: string): string {
 export function ViewFigure({ fact }: { readonly fact: Fact }) {
   const say = useViewWords();
   return (
-    <Figure
+    <MetricTile
       parts={figureParts(fact, say)}
       label={say(fact.title)}
       {...(fact.missing && { reason: say(fact.missing) })}
@@ -118,12 +118,13 @@ export function ViewCell({ cell, isHealth = false }: { readonly cell: Cell; read
     ));
   const words = wordsOf(cell, say);
   if (isHealth && tone !== undefined)
-    return <HealthWord health={tone === 'muted' ? 'unknown' : tone}>{words}</HealthWord>;
+    return <HealthLabel health={tone === 'muted' ? 'unknown' : tone}>{words}</HealthLabel>;
   // Words that stand in place of a figure are not written in the face of figures.
   const face = isFigure(cell) && !/\d/.test(words) && value !== null ? 'font-text text-body' : '';
   // The reason why one row has no figure must not push the figures of all others out of view.
   const lines =
     isFigure(cell) && tone === 'muted' && typeof value === 'object' && value !== null ? 'whitespace-normal' : '';
-  const looks = `${face} ${lines} ${tone === undefined ? '' : TONES[tone === 'muted' ? 'plain' : tone]}`.trim();
+  const looks =
+    `${face} ${lines} ${tone === undefined ? '' : COLOUR_TONE_CLASSES[tone === 'muted' ? 'plain' : tone]}`.trim();
   return looks === '' ? words : <span className={looks}>{words}</span>;
 }

@@ -1,7 +1,7 @@
 // Which console this is, where it keeps things, what is running, and its release notes.
 
 import { isGoingOn } from '../../../shared/model/run.ts';
-import { Facts } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/Figure.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { useAppInfo } from '../../stores/use-app-info.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -19,7 +19,7 @@ export function AboutScreen() {
     <ScreenBody>
       <ScreenHeader title={t('screen')} subtitle={t('subtitle')} />
       <Panel className="max-w-920">
-        <Facts
+        <NameValueList
           facts={[
             [t('version'), info?.version],
             [t('licence'), info?.licence],

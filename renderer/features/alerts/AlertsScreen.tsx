@@ -4,13 +4,13 @@ import { useState } from 'react';
 import type { OpenAlert } from '../../../shared/model/alerting/alert.ts';
 import { countOf, isNoun } from '../../../shared/text.ts';
 import { NOTIFIED_KINDS } from '../../../shared/texts/alert-level.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { Button } from '../../components/Button.tsx';
 import { DataTable } from '../../components/DataTable.tsx';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { EmptyState, StreamGate } from '../../components/States.tsx';
+import { EmptyState, StreamLoader } from '../../components/States.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { call } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
@@ -35,7 +35,7 @@ export function AlertsScreen() {
         subtitle={t('subtitle')}
         actions={<Button onPress={() => setIsTelling(true)}>{t('channels')}</Button>}
       />
-      <StreamGate stream={stream}>
+      <StreamLoader stream={stream}>
         {({ open, rules }) => (
           <>
             <Panel title={t('open.title')} aside={<HelpLink task="alerts" />}>
@@ -55,7 +55,7 @@ export function AlertsScreen() {
             </Panel>
           </>
         )}
-      </StreamGate>
+      </StreamLoader>
       {isTelling && <ChannelsDialog about="alerts" onClose={() => setIsTelling(false)} />}
     </ScreenBody>
   );
@@ -68,11 +68,11 @@ function OpenLine({ alert }: { readonly alert: OpenAlert }) {
   const answer = (): void => void call('alerts.answer', { profileId }).catch(showErrorToast);
   return (
     <li className="row flex-wrap gap-14 min-h-40 py-6 border-b border-line last:border-b-0">
-      <HealthMark health={isOver ? 'healthy' : cause.health} />
+      <HealthIcon health={isOver ? 'healthy' : cause.health} />
       <div className="flex-[1_1_320px] min-w-0">
         <p className="font-semibold wrap-anywhere">{sayText(cause.title)}</p>
         <p className="text-muted">
-          {connection} · {isOver ? t('open.over') : <Age atMs={sinceMs} lasting />}
+          {connection} · {isOver ? t('open.over') : <RelativeTime atMs={sinceMs} lasting />}
         </p>
       </div>
       {profileId === shownId && (

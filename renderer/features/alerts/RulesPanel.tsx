@@ -15,11 +15,11 @@ import { hasFigure, RECORDED, type RecordedFigure } from '../../../shared/readin
 import { sharedText } from '../../../shared/texts/texts.ts';
 import { isSame } from '../../../shared/wire/same.ts';
 import { Button } from '../../components/Button.tsx';
-import { CheckField, FIELD, SelectField, TextField } from '../../components/Field.tsx';
+import { CheckboxField, FORM_FIELD_CLASSES, SelectField, TextField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { ErrorNote } from '../../components/States.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
-import { useFields } from '../../components/use-fields.ts';
+import { useFormFieldProps } from '../../components/use-fields.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useFleet, useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
@@ -137,7 +137,7 @@ function RuleForm() {
     setTyped((now) => ({ ...now, ...part }));
     setError(undefined);
   };
-  const { text, choice, check } = useFields(en, 'form', { draft, change });
+  const { text, choice, check } = useFormFieldProps(en, 'form', { draft, change });
   const condition = conditionOf(draft);
   const { sign } = typedUnit(draft.figure);
   const save = (): void => {
@@ -166,7 +166,7 @@ function RuleForm() {
         onChange={(figure) => change(draftOf(presets.find((preset) => preset.figure === figure)!))}
         choices={presets.map((preset) => ({ value: preset.figure, label: sentence(preset) }))}
       />
-      <div className={FIELD.grid}>
+      <div className={FORM_FIELD_CLASSES.grid}>
         <SelectField
           label={t('form.figure')}
           help={<ValueNow figure={draft.figure} side={draft.side} />}
@@ -183,8 +183,8 @@ function RuleForm() {
           />
           <TextField {...text('minutes')} code />
         </div>
-        <CheckField {...check('isUrgent')} />
-        <CheckField {...check('isEverywhere')} />
+        <CheckboxField {...check('isUrgent')} />
+        <CheckboxField {...check('isEverywhere')} />
       </div>
       {condition === null ? (
         <p className="small">{t('form.incomplete')}</p>

@@ -9,7 +9,7 @@ import type { WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { Plan } from '../../../shared/model/run.ts';
 import { Button } from '../../components/Button.tsx';
 import { ErrorNote } from '../../components/States.tsx';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { formatDateTime } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -63,7 +63,7 @@ export function ApprovalPanel({ plan, on = null, reason = '', onApproval }: Appr
         <p className="text-muted">{t('panel.text')}</p>
       ) : (
         <p className="flex gap-8 items-baseline" role="status">
-          <HealthMark health="healthy" decorative />
+          <HealthIcon health="healthy" decorative />
           <span>
             {t('panel.good', { name: verdict.approvedBy, until: formatDateTime(verdict.expiresMs) })}
             {verdict.reason !== '' && <em> {verdict.reason}</em>}

@@ -6,7 +6,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import { Button } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { ErrorState } from '../../components/States.tsx';
-import { Column, Columns, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { LayoutColumn, LayoutColumns, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { FileChoice } from './FileChoice.tsx';
@@ -14,7 +14,7 @@ import { OwnKey } from './OwnKey.tsx';
 import { RequestReview } from './RequestReview.tsx';
 import en from './en.json';
 import { Code } from '../../components/Code.tsx';
-import { Facts } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/Figure.tsx';
 import { TextField } from '../../components/Field.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { useAppInfo } from '../../stores/use-app-info.ts';
@@ -60,9 +60,9 @@ export function ApprovalScreen() {
           aside={<OwnKey ownKey={key} onKey={takeKey} />}
         />
       ) : (
-        <Columns className="grid-cols-[minmax(0,1.6fr)_minmax(320px,1fr)] items-start @max-[960px]/screen:grid-cols-1">
+        <LayoutColumns className="grid-cols-[minmax(0,1.6fr)_minmax(320px,1fr)] items-start @max-[960px]/screen:grid-cols-1">
           <Panel title={t('choose.title')} aside={<HelpLink task="approval" />}>
-            <Column>
+            <LayoutColumn>
               {error && <ErrorState error={error} />}
               <FileChoice
                 kind="approvalRequest"
@@ -70,13 +70,13 @@ export function ApprovalScreen() {
                 label={t('choose.button')}
                 onText={(text) => void inspect(text)}
               />
-            </Column>
+            </LayoutColumn>
           </Panel>
           <div className="grid gap-16">
             {key && <OwnKey ownKey={key} onKey={takeKey} />}
             <OwnName />
           </div>
-        </Columns>
+        </LayoutColumns>
       )}
     </ScreenBody>
   );
@@ -94,15 +94,15 @@ function OwnName() {
   };
   return (
     <Panel title={t('name.title')}>
-      <Column>
-        <Facts facts={[[t('name.login'), <Code key="login">{login}</Code>]]} />
+      <LayoutColumn>
+        <NameValueList facts={[[t('name.login'), <Code key="login">{login}</Code>]]} />
         <TextField label={t('name.said')} help={t('name.help')} value={name} onChange={setTyped} />
         <div className="row flex-wrap gap-8">
           <Button onPress={save} isDisabled={name.trim() === said}>
             {t('name.save')}
           </Button>
         </div>
-      </Column>
+      </LayoutColumn>
     </Panel>
   );
 }

@@ -2,12 +2,12 @@
 
 import { useState } from 'react';
 import type { ApprovalKey } from '../../../shared/contract/approvals.ts';
-import { AskDialog } from '../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../components/Dialog.tsx';
 import { Button, CopyButton } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
-import { Facts } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/Figure.tsx';
 import { TextField } from '../../components/Field.tsx';
-import { Column, Panel } from '../../components/Screen.tsx';
+import { LayoutColumn, Panel } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import en from './en.json';
@@ -23,7 +23,7 @@ export function OwnKey({ ownKey, onKey }: OwnKeyProps) {
   const { publicKey, fingerprint, place, file, keystore } = ownKey;
   return (
     <Panel title={t('key.title')}>
-      <Column>
+      <LayoutColumn>
         {publicKey === null ? (
           <>
             <p className="text-muted">{t('key.none')}</p>
@@ -40,7 +40,7 @@ export function OwnKey({ ownKey, onKey }: OwnKeyProps) {
                 {t('key.replace')}
               </Button>
             </div>
-            <Facts
+            <NameValueList
               facts={[
                 [
                   t('key.fingerprint'),
@@ -65,7 +65,7 @@ export function OwnKey({ ownKey, onKey }: OwnKeyProps) {
           </>
         )}
         {!keystore.available && <p className="text-muted">{t('key.noKeystore')}</p>}
-      </Column>
+      </LayoutColumn>
       {isMaking && <MakeKey ownKey={ownKey} onKey={onKey} onClose={() => setIsMaking(false)} />}
     </Panel>
   );
@@ -86,7 +86,7 @@ export function MakeKey({
     onKey(await call('approvals.createKey', { passphrase: keystore.available ? null : passphrase, replace: !isNew }));
   };
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t(isNew ? 'key.create' : 'key.replace')}
       action={t('key.make')}
       kind={isNew ? 'primary' : 'danger'}
@@ -117,6 +117,6 @@ export function MakeKey({
           />
         </>
       )}
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }

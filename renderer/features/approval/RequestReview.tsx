@@ -3,14 +3,14 @@
 import { useState, type ReactNode } from 'react';
 import type { ApprovalKey, InspectedRequest } from '../../../shared/contract/approvals.ts';
 import type { AppError } from '../../../shared/errors.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { Button } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
-import { EffectWord, HealthMark } from '../../components/Health.tsx';
+import { RunbookEffectLabel, HealthIcon } from '../../components/Health.tsx';
 import { ErrorNote } from '../../components/States.tsx';
-import { Facts } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/Figure.tsx';
 import { SelectField, TextField } from '../../components/Field.tsx';
-import { Column, Columns, Panel } from '../../components/Screen.tsx';
+import { LayoutColumn, LayoutColumns, Panel } from '../../components/Screen.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -32,18 +32,18 @@ export function RequestReview({ text, request, ownKey, aside }: RequestReviewPro
   const t = useWords(en);
   const { plan, texts, profileName, requester, reason, createdMs } = request;
   return (
-    <Columns className="grid-cols-[minmax(0,1.6fr)_minmax(320px,1fr)] items-start @max-[960px]/screen:grid-cols-1">
-      <Column>
+    <LayoutColumns className="grid-cols-[minmax(0,1.6fr)_minmax(320px,1fr)] items-start @max-[960px]/screen:grid-cols-1">
+      <LayoutColumn>
         <Panel
           title={sayText(plan.title, texts)}
-          aside={<EffectWord effect={plan.effect} byHand={plan.steps.some(({ kind }) => kind === 'manual')} />}
+          aside={<RunbookEffectLabel effect={plan.effect} byHand={plan.steps.some(({ kind }) => kind === 'manual')} />}
         >
-          <Facts
+          <NameValueList
             facts={[
               [t('request.who'), requester],
               [t('request.where'), profileName],
               [t('request.why'), reason === '' ? t('request.noReason') : reason],
-              [t('request.when'), <Age key="age" atMs={createdMs} />],
+              [t('request.when'), <RelativeTime key="age" atMs={createdMs} />],
               [t('request.runbook'), <Code key="runbook">{plan.runbookId}</Code>],
               [t('request.hash'), <Code key="hash">{plan.hash.slice(0, 16)}</Code>],
             ]}
@@ -55,12 +55,12 @@ export function RequestReview({ text, request, ownKey, aside }: RequestReviewPro
         </Panel>
         <PlanWarnings fields={[]} plan={plan} texts={texts} />
         <WayBack plan={plan} texts={texts} />
-      </Column>
-      <Column>
+      </LayoutColumn>
+      <LayoutColumn>
         <SignPanel key={request.requestId} text={text} request={request} ownKey={ownKey} />
         {aside}
-      </Column>
-    </Columns>
+      </LayoutColumn>
+    </LayoutColumns>
   );
 }
 
@@ -93,12 +93,12 @@ function SignPanel({ text, request, ownKey }: Omit<RequestReviewProps, 'aside'>)
   };
   return (
     <Panel title={t('sign.title')}>
-      <Column>
+      <LayoutColumn>
         {request.problems.length > 0 && (
           <ul className="stack gap-6">
             {request.problems.map(({ kind, blocks }) => (
               <li key={kind} className="flex items-baseline gap-8">
-                <HealthMark health={blocks ? 'critical' : 'attention'} />
+                <HealthIcon health={blocks ? 'critical' : 'attention'} />
                 <span>{t(`problem.${kind}`)}</span>
               </li>
             ))}
@@ -126,7 +126,7 @@ function SignPanel({ text, request, ownKey }: Omit<RequestReviewProps, 'aside'>)
         <Button kind="primary" isDisabled={!isReady} onPress={sign}>
           {t('sign.button')}
         </Button>
-      </Column>
+      </LayoutColumn>
     </Panel>
   );
 }

@@ -3,7 +3,7 @@
 import type { AuditDetail, AuditEntry } from '../../../shared/model/audit.ts';
 import { ButtonLink, CopyButton } from '../../components/Button.tsx';
 import { Code, CodeBlock } from '../../components/Code.tsx';
-import { Facts } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/Figure.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
@@ -18,7 +18,7 @@ export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
   return (
     <Panel title={t('entry.title', { number })} aside={<ResultWord result={result} />}>
       <div className="stack gap-14">
-        <Facts
+        <NameValueList
           facts={[
             [t('column.when'), <Code key="at">{at.replace('T', ' ')}</Code>],
             [t('column.who'), who],
@@ -37,7 +37,7 @@ export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
             <Detail title={t('entry.after')} detail={after} />
           </div>
         )}
-        <Facts
+        <NameValueList
           title={t('entry.chain')}
           facts={[
             [

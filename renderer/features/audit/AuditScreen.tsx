@@ -4,13 +4,13 @@ import { useState } from 'react';
 import { Download, ScrollText, ShieldCheck } from 'lucide-react';
 import { type AuditFilter, type AuditState, EVERYTHING } from '../../../shared/model/audit.ts';
 import { Button } from '../../components/Button.tsx';
-import { EmptyState, ErrorState, Skeleton, StreamGate } from '../../components/States.tsx';
-import { Columns, Panel, Rows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { EmptyState, ErrorState, Skeleton, StreamLoader } from '../../components/States.tsx';
+import { LayoutColumns, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { goTo, useRoute } from '../../route.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { Age } from '../../components/Age.tsx';
-import { HealthMark } from '../../components/Health.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { call } from '../../rpc/connection.ts';
 import { ReasonDialog } from '../../components/Dialog.tsx';
@@ -29,15 +29,15 @@ export function AuditScreen() {
   return (
     <ScreenBody>
       <ScreenHeader title={t('title')} subtitle={t('subtitle')} actions={<ExportButtons filter={filter} />} />
-      <StreamGate stream={stream} onRetry={() => streamStore('audit.watch', {}).retry()}>
+      <StreamLoader stream={stream} onRetry={() => streamStore('audit.watch', {}).retry()}>
         {(state) => (
-          <Rows>
+          <LayoutRows>
             <VerdictStrip log={state.log} />
             <AuditFilters filter={filter} onChange={setFilter} />
             <Entries key={JSON.stringify(filter)} state={state} filter={filter} onAll={() => setFilter(EVERYTHING)} />
-          </Rows>
+          </LayoutRows>
         )}
-      </StreamGate>
+      </StreamLoader>
     </ScreenBody>
   );
 }
@@ -69,7 +69,7 @@ function Entries({ state, filter, onAll }: EntriesProps) {
     );
   }
   return (
-    <Columns className="grid-cols-[minmax(0,2.1fr)_minmax(320px,1fr)] @max-[960px]/screen:flex-none @max-[960px]/screen:grid-cols-1">
+    <LayoutColumns className="grid-cols-[minmax(0,2.1fr)_minmax(320px,1fr)] @max-[960px]/screen:flex-none @max-[960px]/screen:grid-cols-1">
       <Panel title={t('entries')} className="min-h-240 [&>button]:self-start [&>button]:mt-10">
         <AuditTable
           entries={entries}
@@ -85,7 +85,7 @@ function Entries({ state, filter, onAll }: EntriesProps) {
       <div className="sticky top-20 self-start min-w-0 @max-[960px]/screen:static">
         {selected && <AuditInspector entry={selected} />}
       </div>
-    </Columns>
+    </LayoutColumns>
   );
 }
 
@@ -111,7 +111,7 @@ function VerdictStrip({ log }: { readonly log: AuditState['log'] }) {
       aria-label={t('verdict.label')}
       role="status"
     >
-      <HealthMark health={health} decorative />
+      <HealthIcon health={health} decorative />
       <div className="flex flex-1 flex-wrap gap-x-16 gap-y-4 items-baseline min-w-260 text-muted">
         {log.status === 'checking' && <strong className="text-text">{t('verdict.checking')}</strong>}
         {log.status === 'whole' && (
@@ -122,7 +122,7 @@ function VerdictStrip({ log }: { readonly log: AuditState['log'] }) {
                 t('verdict.empty')
               ) : (
                 <>
-                  {t('verdict.anchored')} <Age atMs={log.anchoredMs} />
+                  {t('verdict.anchored')} <RelativeTime atMs={log.anchoredMs} />
                 </>
               )}
             </span>

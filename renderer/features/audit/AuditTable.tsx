@@ -5,7 +5,7 @@ import { Code } from '../../components/Code.tsx';
 import { DataTable } from '../../components/DataTable.tsx';
 import { formatDateTime, formatNumber } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
-import { Tag, type Tone } from '../../components/Health.tsx';
+import { Tag, type ColourTone } from '../../components/Health.tsx';
 import en from './en.json';
 
 export interface AuditTableProps {
@@ -76,7 +76,7 @@ const KNOWN = [
   'interrupted',
 ] as const;
 
-const TONES: Readonly<Partial<Record<(typeof KNOWN)[number], Tone>>> = {
+const TONES: Readonly<Partial<Record<(typeof KNOWN)[number], ColourTone>>> = {
   done: 'healthy',
   incomplete: 'attention',
   failed: 'critical',

@@ -2,7 +2,7 @@
 
 import { Archive } from 'lucide-react';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { EmptyState, StreamGate } from '../../components/States.tsx';
+import { EmptyState, StreamLoader } from '../../components/States.tsx';
 import { newestFirst, type BackupsState } from '../../../shared/model/backup.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { useViewWords } from '../../views/view-words.ts';
@@ -46,9 +46,9 @@ export function BackupsScreen() {
       />
       <RunningBackup />
       <RecentLoss isOnTimeline />
-      <StreamGate stream={stream} onRetry={() => streamStore('backups.watch', { profileId }).retry()}>
+      <StreamLoader stream={stream} onRetry={() => streamStore('backups.watch', { profileId }).retry()}>
         {(state) => <Backups state={state} />}
-      </StreamGate>
+      </StreamLoader>
     </ScreenBody>
   );
 }

@@ -7,7 +7,7 @@ import { backupsView, promiseWords } from '../../../shared/views/backups.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { SelectField } from '../../components/Field.tsx';
-import { HealthWord } from '../../components/Health.tsx';
+import { HealthLabel } from '../../components/Health.tsx';
 import { href } from '../../route.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
@@ -52,7 +52,7 @@ export function PromiseLine({ state }: { readonly state: BackupsState }) {
   const nowMs = useNow();
   const { proofDays } = useSettings() ?? DEFAULT_SETTINGS;
   const { health, words } = promiseWords(backupsView(state, nowMs, proofDays, useOwnSets(state)), nowMs);
-  return <HealthWord health={health}>{words.map(say).join(' ')}</HealthWord>;
+  return <HealthLabel health={health}>{words.map(say).join(' ')}</HealthLabel>;
 }
 
 export function useOwnSets(state: BackupsState): readonly BackupSet[] {

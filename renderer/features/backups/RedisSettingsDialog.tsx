@@ -8,7 +8,7 @@ import { formatRanges } from '../../../shared/slots.ts';
 import { Dialog } from '../../components/Dialog.tsx';
 import { Disclosure } from '../../components/Screen.tsx';
 import { ErrorNote, Skeleton } from '../../components/States.tsx';
-import { Code, FileText } from '../../components/Code.tsx';
+import { Code, TextFileViewer } from '../../components/Code.tsx';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
@@ -75,12 +75,12 @@ function Settings({ of: { settings } }: { readonly of: RedisSettingsInSet }) {
       {users === null ? (
         <p className={styles.quiet}>{t('settings.noUsers')}</p>
       ) : (
-        <FileText name="users.acl" content={aclFileText(users)} />
+        <TextFileViewer name="users.acl" content={aclFileText(users)} />
       )}
       {configuration === null ? (
         <p className={styles.quiet}>{t('settings.noConfiguration')}</p>
       ) : (
-        <FileText name="redis.conf" content={configurationText(configuration)} />
+        <TextFileViewer name="redis.conf" content={configurationText(configuration)} />
       )}
     </div>
   );

@@ -14,7 +14,7 @@ import {
   type AdvisedRunbook,
 } from '../../../shared/views/redis/cache-advice.ts';
 import { UNREAD_COLUMNS } from '../../../shared/views/redis/load.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { SelectField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
@@ -62,7 +62,7 @@ export function CacheAdvice() {
         title={t('advice')}
         aside={
           <span className="row gap-10">
-            <Age atMs={data.atMs} />
+            <RelativeTime atMs={data.atMs} />
             {isBrief && data.seen < data.total && <Button onPress={() => setIsBrief(false)}>{t('more')}</Button>}
             <Button isPending={isAsking} onPress={ask}>
               {t('again')}

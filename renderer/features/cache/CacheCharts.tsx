@@ -7,8 +7,8 @@ import { HIT_RATIO_GOAL } from '../../../shared/readings/totals.ts';
 import { type ChartSeries, latestSeriesValue } from '../../charts/chart-series.ts';
 import { LiveChart, type LiveChartProps } from '../../charts/LiveChart.tsx';
 import { Panel } from '../../components/Screen.tsx';
-import { Skeleton, StreamGate } from '../../components/States.tsx';
-import { Swatch } from '../../components/Health.tsx';
+import { Skeleton, StreamLoader } from '../../components/States.tsx';
+import { LegendSwatch } from '../../components/Health.tsx';
 import { formatPercent, formatRate, formatSize } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
@@ -76,9 +76,9 @@ interface ChartPanelProps extends Omit<LiveChartProps, 'history' | 'height'> {
 function ChartPanel({ title, stream, ...chart }: ChartPanelProps) {
   return (
     <Panel title={title} aside={chart.series.length > 1 && <Legend series={chart.series} />}>
-      <StreamGate stream={stream} waiting={<Skeleton lines={1} height={CHART_HEIGHT} />}>
+      <StreamLoader stream={stream} waiting={<Skeleton lines={1} height={CHART_HEIGHT} />}>
         {(history) => <LiveChart {...chart} history={history} height={CHART_HEIGHT} />}
-      </StreamGate>
+      </StreamLoader>
     </Panel>
   );
 }
@@ -87,9 +87,9 @@ function Legend({ series }: { readonly series: readonly ChartSeries[] }) {
   return (
     <span style={{ display: 'inline-flex', gap: 14 }}>
       {series.map(({ figure, label, colour }) => (
-        <Swatch key={figure} colour={colour}>
+        <LegendSwatch key={figure} colour={colour}>
           {label}
-        </Swatch>
+        </LegendSwatch>
       ))}
     </span>
   );

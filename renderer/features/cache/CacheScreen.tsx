@@ -1,9 +1,9 @@
 // Redis as a cache: does it hit, does it fit, what does it lose; the whole cluster first, then node by node.
 
 import { useState } from 'react';
-import { Segmented } from '../../components/Field.tsx';
+import { SegmentedControl } from '../../components/Field.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { StreamGate } from '../../components/States.tsx';
+import { StreamLoader } from '../../components/States.tsx';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import { isUnwell } from '../../../shared/model/health.ts';
 import { CACHE_COLUMNS, cacheFacts, cacheSummary, cacheView } from '../../../shared/views/cache.ts';
@@ -14,7 +14,7 @@ import {
   TimeWindowPicker,
   type ChartTimeWindow,
 } from '../../charts/LiveChart.tsx';
-import { HealthMark, Swatch } from '../../components/Health.tsx';
+import { HealthIcon, LegendSwatch } from '../../components/Health.tsx';
 import { goTo, useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { useViewWords } from '../../views/view-words.ts';
@@ -42,7 +42,7 @@ export function CacheScreen() {
         actions={
           <>
             {tab === 'figures' && <TimeWindowPicker value={window} onChange={setWindow} />}
-            <Segmented
+            <SegmentedControl
               label={t('tabs')}
               value={tab}
               onChange={(next) => goTo('cache', undefined, { tab: next })}
@@ -67,9 +67,9 @@ function Summary() {
 function Body({ showsAdvice, window }: { readonly showsAdvice: boolean; readonly window: ChartTimeWindow }) {
   const stream = useFleet((state) => state);
   return (
-    <StreamGate stream={stream}>
+    <StreamLoader stream={stream}>
       {(fleet) => (fleet.redis !== null && showsAdvice ? <CacheAdvice /> : <Cache fleet={fleet} window={window} />)}
-    </StreamGate>
+    </StreamLoader>
   );
 }
 
@@ -118,10 +118,10 @@ function Cache({ fleet, window }: CacheProps) {
           isUnwell={isUnwell}
           around={{
             server: ({ shard, health }, server) => (
-              <Swatch colour={shardColour(shard)}>
-                <HealthMark health={health} />
+              <LegendSwatch colour={shardColour(shard)}>
+                <HealthIcon health={health} />
                 {server}
-              </Swatch>
+              </LegendSwatch>
             ),
           }}
         />

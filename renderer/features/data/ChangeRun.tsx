@@ -3,7 +3,7 @@
 import { useEffect, useEffectEvent, type ReactNode } from 'react';
 import { isGoingOn, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
-import { Progress, ProgressBar } from '../../components/Progress.tsx';
+import { ProgressIndicator, ProgressBar } from '../../components/Progress.tsx';
 import { ErrorNote, Notice } from '../../components/States.tsx';
 import { showErrorToast, showToast } from '../../components/toasts.ts';
 import { href } from '../../route.ts';
@@ -42,7 +42,7 @@ export function ChangeRun({ runId, texts, extra, onDone, onBack }: ChangeRunProp
         <>
           <p role="status">{t('run.going')}</p>
           {act?.progress ? (
-            <Progress progress={act.progress} label={t('run.going')} />
+            <ProgressIndicator progress={act.progress} label={t('run.going')} />
           ) : (
             <ProgressBar share={null} label={t('run.going')} />
           )}

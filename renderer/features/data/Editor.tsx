@@ -2,7 +2,7 @@
 
 import type { EditorView } from '@codemirror/view';
 import { useEffect, useEffectEvent, useLayoutEffect, useRef } from 'react';
-import { FIELD } from '../../components/Field.tsx';
+import { FORM_FIELD_CLASSES } from '../../components/Field.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import type { EditorOptions } from './code-mirror.ts';
 
@@ -27,8 +27,8 @@ export function Editor({ minLines = 1, ...options }: EditorOptions & { readonly 
       view.current!.dispatch({ changes: { from: 0, to: text.length, insert: value } });
   }, [value]);
   return (
-    <div className={FIELD.whole}>
-      <span className={FIELD.label} aria-hidden>
+    <div className={FORM_FIELD_CLASSES.whole}>
+      <span className={FORM_FIELD_CLASSES.label} aria-hidden>
         {label}
       </span>
       <div

@@ -2,7 +2,7 @@
 // loaded when it is opened, and brings its own `ScreenHeader`.
 
 import { lazy, Suspense, type ComponentType } from 'react';
-import { PlaceTabs, ScreenBody } from '../../components/Screen.tsx';
+import { NavigationTabs, ScreenBody } from '../../components/Screen.tsx';
 import { Skeleton } from '../../components/States.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useWords } from '../../words/words.ts';
@@ -25,7 +25,7 @@ export function EdgeScreen() {
   const Shown = ROOMS[here];
   return (
     <ScreenBody>
-      <PlaceTabs
+      <NavigationTabs
         label={t('tabs')}
         tabs={TABS.map((tab) => ({
           name: t(`tab.${tab}`),

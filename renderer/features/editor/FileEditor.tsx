@@ -5,7 +5,7 @@ import { useEffect, useEffectEvent, useId, useRef, useState } from 'react';
 import { showToast } from '../../components/toasts.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, ErrorNote, ErrorState, Skeleton } from '../../components/States.tsx';
-import { Segmented, TextField } from '../../components/Field.tsx';
+import { SegmentedControl, TextField } from '../../components/Field.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { sayError, useWords } from '../../words/words.ts';
 import { goTo, href } from '../../route.ts';
@@ -126,7 +126,7 @@ export function FileEditor({ origin }: { readonly origin: FileOrigin }) {
             flush
             fill
             aside={
-              <Segmented
+              <SegmentedControl
                 label={t('previewLanguage')}
                 value={language}
                 onChange={setLanguage}

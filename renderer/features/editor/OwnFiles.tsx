@@ -8,7 +8,7 @@ import type { OwnFileRow } from '../../../shared/model/runbook-file.ts';
 import { TEMPLATE_NAMES } from '../../../shared/runbook-templates.ts';
 import { Button } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
-import { EmptyState, ErrorNote, Notice, StreamGate } from '../../components/States.tsx';
+import { EmptyState, ErrorNote, Notice, StreamLoader } from '../../components/States.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { Tag } from '../../components/Health.tsx';
@@ -62,7 +62,7 @@ export function OwnFiles() {
         />
       )}
       {error && <ErrorNote error={error} />}
-      <StreamGate stream={stream} onRetry={() => streamStore('runbookFiles.watch', {}).retry()}>
+      <StreamLoader stream={stream} onRetry={() => streamStore('runbookFiles.watch', {}).retry()}>
         {({ files }) =>
           Object.keys(files).length === 0 ? (
             <EmptyState
@@ -81,7 +81,7 @@ export function OwnFiles() {
             </Panel>
           )
         }
-      </StreamGate>
+      </StreamLoader>
     </ScreenBody>
   );
 }

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import type { CheckedRunbookFile, PreviewStep } from '../../../shared/model/runbook-file.ts';
 import { say, type Language, type Text } from '../../../shared/text.ts';
 import { Code, CodeBlock } from '../../components/Code.tsx';
-import { EffectWord, Tag } from '../../components/Health.tsx';
+import { RunbookEffectLabel, Tag } from '../../components/Health.tsx';
 import { Markdown } from '../../components/Markdown.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
@@ -23,7 +23,7 @@ export function Preview({ preview: { info, steps }, language }: PreviewProps) {
       <h3 className="text-[16px]">{words({ key: 'title' })}</h3>
       <p className="text-muted">{words({ key: 'summary' })}</p>
       <p className="row flex-wrap gap-6">
-        <EffectWord effect={info.effect} byHand={info.guided} />
+        <RunbookEffectLabel effect={info.effect} byHand={info.guided} />
         {info.guided && <Tag tone="information">{t('guided')}</Tag>}
         {info.asksApproval && <Tag tone="attention">{t('approval')}</Tag>}
       </p>

@@ -4,9 +4,9 @@ import { memo, useState } from 'react';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { Area, FleetEvent } from '../../../shared/model/health.ts';
 import { isSame } from '../../../shared/wire/same.ts';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
-import { Segmented } from '../../components/Field.tsx';
+import { SegmentedControl } from '../../components/Field.tsx';
 import { formatWhen } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useToday } from '../../stores/now-store.ts';
@@ -32,7 +32,7 @@ export const EventList = memo(function EventList({ events }: { readonly events: 
     <Panel
       title={t('events.title')}
       className={styles.panel}
-      aside={<Segmented label={t('events.filter')} value={filter} onChange={setFilter} choices={choices} />}
+      aside={<SegmentedControl label={t('events.filter')} value={filter} onChange={setFilter} choices={choices} />}
     >
       {shown.length === 0 && (
         <>
@@ -69,7 +69,7 @@ const Line = memo(function Line({ event }: { readonly event: FleetEvent }) {
           {formatWhen(atMs)}
         </time>
       </a>
-      <HealthMark health={health} />
+      <HealthIcon health={health} />
       <span className={styles.words}>{sayText(title)}</span>
       {runId !== undefined && (
         <a className={styles.link} href={href('runs', runId)}>

@@ -3,9 +3,9 @@
 import { memo } from 'react';
 import type { Problem } from '../../../shared/model/health.ts';
 import { shippedId } from '../../../shared/runbook-id.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { href, type Screen } from '../../route.ts';
 import { useNamedRunbook, useRunbook } from '../../stores/runbooks-store.ts';
@@ -28,7 +28,7 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst 
   if (isOver) {
     return (
       <li className={styles.problem} data-health="healthy">
-        <HealthMark health="healthy" />
+        <HealthIcon health="healthy" />
         <div className={styles.words}>
           <p className={styles.title}>{sayText(title)}</p> <p className={styles.cause}>{t('problemOver')}</p>
         </div>
@@ -37,12 +37,12 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst 
   }
   return (
     <li className={styles.problem} data-health={health}>
-      <HealthMark health={health} />
+      <HealthIcon health={health} />
       <div className={styles.words}>
         <p className={styles.title}>{sayText(title)}</p> <p className={styles.cause}>{sayText(cause)}</p>
       </div>
       <a className={`${styles.since} hover:underline`} href={recorderHref(around(sinceMs))} title={t('lookBack')}>
-        <Age atMs={sinceMs} lasting />
+        <RelativeTime atMs={sinceMs} lasting />
       </a>
       {runId !== undefined ? (
         <ButtonLink href={href('runs', runId)}>{t('events.run')}</ButtonLink>

@@ -6,7 +6,7 @@ import { ArrowLeft, X } from 'lucide-react';
 import { CHAPTERS, findTasks, tasksOfScreen, type Task } from '../../../shared/manual/tasks.ts';
 import { MANUAL_WORDS } from '../../../shared/manual/words.ts';
 import { Button } from '../../components/Button.tsx';
-import { FIELD } from '../../components/Field.tsx';
+import { FORM_FIELD_CLASSES } from '../../components/Field.tsx';
 import { Scrollable } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
 import { useRoute } from '../../route.ts';
@@ -60,7 +60,7 @@ export function HelpPanel({ taskId }: { readonly taskId: string | undefined }) {
         {tasks && !task && (
           <>
             <SearchField aria-label={t('search')} value={query} onChange={setQuery}>
-              <Input data-first className={FIELD.control} placeholder={t('search')} />
+              <Input data-first className={FORM_FIELD_CLASSES.control} placeholder={t('search')} />
             </SearchField>
             {query.trim() === '' ? <Contents tasks={tasks} /> : <Found tasks={tasks} query={query} />}
           </>

@@ -2,13 +2,13 @@
 
 import { useState } from 'react';
 import { SEVERITIES, type Severity, type IncidentSummary } from '../../../shared/model/alerting/incident.ts';
-import { AskDialog, ReasonDialog } from '../../components/Dialog.tsx';
+import { ConfirmActionDialog, ReasonDialog } from '../../components/Dialog.tsx';
 import { SelectField, TextField } from '../../components/Field.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import { goTo } from '../../route.ts';
 import { useFleet, useProfileRow } from '../../stores/profile-store.ts';
-import { Tag, type Tone } from '../../components/Health.tsx';
+import { Tag, type ColourTone } from '../../components/Health.tsx';
 import { sayProfile } from '../profiles/profile-name.ts';
 import en from './en.json';
 
@@ -30,7 +30,7 @@ export function DeclareDialog({ onClose }: { readonly onClose: () => void }) {
     goTo('incidents', incidentId);
   };
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t('declare.title', { name: sayProfile(profile) })}
       action={t('declare.confirm')}
       isReady={title.trim() !== ''}
@@ -60,7 +60,7 @@ export function DeclareDialog({ onClose }: { readonly onClose: () => void }) {
         onChange={setImpact}
         rows={3}
       />
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }
 
@@ -85,7 +85,7 @@ interface EndDialogProps {
 export function CloseDialog({ incidentId, onClose }: EndDialogProps) {
   const t = useWords(en);
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t('closeTitle')}
       action={t('close')}
       isQuestion
@@ -93,7 +93,7 @@ export function CloseDialog({ incidentId, onClose }: EndDialogProps) {
       onAct={() => call('incidents.close', { incidentId })}
     >
       <p>{t('closeText')}</p>
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }
 
@@ -112,7 +112,7 @@ export function ReopenDialog({ incidentId, onClose }: EndDialogProps) {
 
 // The severity as a small word; a closed incident has no colour any more.
 
-const TONES: Readonly<Record<Severity, Tone>> = {
+const TONES: Readonly<Record<Severity, ColourTone>> = {
   SEV1: 'critical',
   SEV2: 'critical',
   SEV3: 'attention',

@@ -2,7 +2,7 @@
 
 import { BookOpenCheck } from 'lucide-react';
 import type { IncidentSummary } from '../../../shared/model/alerting/incident.ts';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
@@ -55,7 +55,7 @@ function Links({
             {problem === null ? (
               <BookOpenCheck size={14} className="flex-none text-muted" aria-hidden />
             ) : (
-              <HealthMark health={problem.health} />
+              <HealthIcon health={problem.health} />
             )}
             <span>
               <span className="block font-semibold">{sayText({ key: 'title' }, runbook.texts)}</span>

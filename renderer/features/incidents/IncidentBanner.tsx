@@ -1,7 +1,7 @@
 // An open incident, seen from every screen, with its age and the way to it.
 
 import { Siren } from 'lucide-react';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Banner } from '../../components/States.tsx';
 import { sayText, useWords } from '../../words/words.ts';
@@ -25,7 +25,7 @@ export function IncidentBanner() {
       <span className="truncate flex-1 min-w-0">
         <strong>{t('banner.open', { severity, title })}</strong>{' '}
         <span className="text-muted">
-          <Age atMs={declaredMs} lasting /> ·{' '}
+          <RelativeTime atMs={declaredMs} lasting /> ·{' '}
           {t('banner.phase', { phase: sayText({ key: `incident.phase.${phase}` }) })}
         </span>
       </span>

@@ -4,16 +4,16 @@ import { useState } from 'react';
 import { Button as AriaButton } from 'react-aria-components';
 import { Check } from 'lucide-react';
 import { INCIDENT_PHASES, type IncidentState, type Severity } from '../../../shared/model/alerting/incident.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
-import { EmptyState, StreamGate } from '../../components/States.tsx';
-import { Column, Columns, Panel, Rows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { Segmented, SelectField, TextField } from '../../components/Field.tsx';
+import { EmptyState, StreamLoader } from '../../components/States.tsx';
+import { LayoutColumn, LayoutColumns, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { SegmentedControl, SelectField, TextField } from '../../components/Field.tsx';
 import { sayText, sayWording, useWords } from '../../words/words.ts';
 import type { OneProps } from '../../screens.ts';
 import { href } from '../../route.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { Facts } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/Figure.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { call } from '../../rpc/connection.ts';
 import { useNow } from '../../stores/now-store.ts';
@@ -43,9 +43,9 @@ export function IncidentScreen({ id: incidentId }: Pick<OneProps, 'id'>) {
     );
   return (
     <ScreenBody>
-      <StreamGate stream={stream} onRetry={() => streamStore('incident.watch', { incidentId }).retry()}>
+      <StreamLoader stream={stream} onRetry={() => streamStore('incident.watch', { incidentId }).retry()}>
         {(state) => <Incident state={state} />}
-      </StreamGate>
+      </StreamLoader>
     </ScreenBody>
   );
 }
@@ -57,14 +57,14 @@ function Incident({ state }: { readonly state: IncidentState }) {
   const { incident } = state;
   const [view, setView] = useState<View>(incident.phase === 'post-mortem' ? 'post-mortem' : 'timeline');
   return (
-    <Rows>
+    <LayoutRows>
       <ScreenHeader
         trail={<a href={href('incidents')}>{t('title')}</a>}
         title={incident.title}
         subtitle={<Subtitle state={state} />}
         actions={
           <>
-            <Segmented
+            <SegmentedControl
               label={t('view')}
               value={view}
               onChange={setView}
@@ -82,19 +82,19 @@ function Incident({ state }: { readonly state: IncidentState }) {
       {view === 'post-mortem' ? (
         <PostMortem state={state} />
       ) : (
-        <Columns className="grid-cols-[minmax(0,1.8fr)_minmax(300px,1fr)] items-start max-[900px]:grid-cols-1">
+        <LayoutColumns className="grid-cols-[minmax(0,1.8fr)_minmax(300px,1fr)] items-start max-[900px]:grid-cols-1">
           <div className="stack sticky top-14 h-[calc(100vh-250px)] min-h-420 min-w-0 max-[900px]:static max-[900px]:h-520">
             <Timeline state={state} />
           </div>
-          <Column>
+          <LayoutColumn>
             <Checklist state={state} />
             {incident.closedMs === null && <HelpfulRunbooks incident={incident} />}
             <Situation state={state} />
             <People state={state} />
-          </Column>
-        </Columns>
+          </LayoutColumn>
+        </LayoutColumns>
       )}
-    </Rows>
+    </LayoutRows>
   );
 }
 
@@ -115,11 +115,11 @@ function Subtitle({ state: { incident } }: { readonly state: IncidentState }) {
       <span>
         {incident.closedMs === null ? (
           <>
-            {t('open')} <Age atMs={incident.declaredMs} lasting />
+            {t('open')} <RelativeTime atMs={incident.declaredMs} lasting />
           </>
         ) : (
           <>
-            {t('closed')} <Age atMs={incident.closedMs} />
+            {t('closed')} <RelativeTime atMs={incident.closedMs} />
           </>
         )}
       </span>
@@ -229,7 +229,7 @@ function Situation({ state }: { readonly state: IncidentState }) {
           />
         </LeftGroup>
         <Started key={incident.startedMs} incidentId={incidentId} startedMs={incident.startedMs} />
-        <Facts
+        <NameValueList
           title={t('measures.title')}
           facts={[
             [t('measures.detect'), duration(measures.detectMs)],

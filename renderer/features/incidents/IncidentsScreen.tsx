@@ -6,7 +6,7 @@ import type { IncidentSummary } from '../../../shared/model/alerting/incident.ts
 import { Button } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { DataTable } from '../../components/DataTable.tsx';
-import { EmptyState, StreamGate } from '../../components/States.tsx';
+import { EmptyState, StreamLoader } from '../../components/States.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { formatDurationIn, formatWhen } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
@@ -39,7 +39,7 @@ export function IncidentsScreen() {
           </>
         }
       />
-      <StreamGate stream={stream} onRetry={() => streamStore('incidents.watch', {}).retry()}>
+      <StreamLoader stream={stream} onRetry={() => streamStore('incidents.watch', {}).retry()}>
         {({ incidents }) => {
           const newest = Object.values(incidents).sort((a, b) => b.declaredMs - a.declaredMs);
           return (
@@ -52,7 +52,7 @@ export function IncidentsScreen() {
             </Panel>
           );
         }}
-      </StreamGate>
+      </StreamLoader>
       {isDeclaring && <DeclareDialog onClose={() => setIsDeclaring(false)} />}
     </ScreenBody>
   );

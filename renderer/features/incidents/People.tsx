@@ -3,7 +3,7 @@
 import { Plus, X } from 'lucide-react';
 import { INCIDENT_PHASES, type IncidentPerson, type IncidentState } from '../../../shared/model/alerting/incident.ts';
 import { Button } from '../../components/Button.tsx';
-import { CheckField, TextField } from '../../components/Field.tsx';
+import { CheckboxField, TextField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
@@ -74,7 +74,7 @@ export function Checklist({ state }: { readonly state: IncidentState }) {
           .filter((task) => task.phase === phase)
           .map(({ id: task, done }) => (
             <li key={task}>
-              <CheckField
+              <CheckboxField
                 label={sayText({ key: `incident.task.${task}` })}
                 isSelected={done !== null}
                 onChange={(isDone) => void tell('incidents.tick', { incidentId, task, done: isDone })}

@@ -5,7 +5,7 @@ import { Download, Plus, Printer, X } from 'lucide-react';
 import type { IncidentAction, IncidentState, PostMortem as Written } from '../../../shared/model/alerting/incident.ts';
 import type { Language } from '../../../shared/text.ts';
 import { Button, CopyButton } from '../../components/Button.tsx';
-import { Segmented, TextField } from '../../components/Field.tsx';
+import { SegmentedControl, TextField } from '../../components/Field.tsx';
 import { Markdown } from '../../components/Markdown.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
 import { Skeleton } from '../../components/States.tsx';
@@ -80,7 +80,7 @@ function Document({ state }: { readonly state: IncidentState }) {
       title={t('postMortem.preview')}
       className="sticky top-14 max-[1100px]:static"
       aside={
-        <Segmented
+        <SegmentedControl
           label={t('postMortem.language')}
           value={language}
           onChange={setLanguage}

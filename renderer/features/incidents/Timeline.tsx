@@ -20,9 +20,9 @@ import {
   type TimelineEntry,
   type TimelineKind,
 } from '../../../shared/model/alerting/incident.ts';
-import { TONES } from '../../components/Health.tsx';
+import { COLOUR_TONE_CLASSES } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
-import { Segmented } from '../../components/Field.tsx';
+import { SegmentedControl } from '../../components/Field.tsx';
 import { formatWhen } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
@@ -66,7 +66,7 @@ export function Timeline({ state }: { readonly state: IncidentState }) {
       title={t('timeline.title')}
       className="flex-1 min-h-380"
       aside={
-        <Segmented
+        <SegmentedControl
           label={t('timeline.filter')}
           value={filter}
           onChange={setFilter}
@@ -112,7 +112,10 @@ function Line({ entry, isBefore }: { readonly entry: TimelineEntry; readonly isB
       >
         {formatWhen(atMs)}
       </time>
-      <span className={`inline-flex items-center h-20 ${TONES[health]}`} title={t(`timeline.kind.${kind}`)}>
+      <span
+        className={`inline-flex items-center h-20 ${COLOUR_TONE_CLASSES[health]}`}
+        title={t(`timeline.kind.${kind}`)}
+      >
         <Icon size={14} aria-hidden />
         <span className="sr-only">{t(`timeline.kind.${kind}`)}</span>
       </span>

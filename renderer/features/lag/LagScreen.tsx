@@ -1,10 +1,10 @@
 // How far every replica is behind, as it moves, with the alert line; and where there is no figure, the reason.
 
 import { memo, useMemo, useState } from 'react';
-import { Swatch } from '../../components/Health.tsx';
+import { LegendSwatch } from '../../components/Health.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
-import { InViewFirst, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { EmptyState, Skeleton, StreamGate } from '../../components/States.tsx';
+import { DeferOffscreen, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { EmptyState, Skeleton, StreamLoader } from '../../components/States.tsx';
 import type { FleetState, HistoryState, HistoryWindow } from '../../../shared/model/fleet.ts';
 import { isPresent, isUnwell, type Health } from '../../../shared/model/health.ts';
 import { shardsOf } from '../../../shared/model/redis.ts';
@@ -57,7 +57,7 @@ export function LagScreen() {
   return (
     <ScreenBody>
       <ScreenHeader title={t('title')} subtitle={view ? say(lagSummary(view)) : '\u00a0'} actions={actions} />
-      <StreamGate stream={{ ...stream, data: view }}>
+      <StreamLoader stream={{ ...stream, data: view }}>
         {({ fleet, redis, mongo }) => {
           const members = mongo.map((row, index) => ({ ...row, id: row.key, shard: index }));
           const kinds = (['redis', 'mongo'] as const).filter((kind) => (fleet[kind] ?? fleet.trouble[kind]) !== null);
@@ -80,14 +80,14 @@ export function LagScreen() {
               {has('redis') && <LagPanel kind="redis" rows={redis} columns={REDIS_LAG_COLUMNS} window={window} />}
               {has('mongo') && <LagPanel kind="mongo" rows={members} columns={MONGO_LAG_COLUMNS} window={window} />}
               {shardsOf(fleet.redisNodes).some(needsStandby) && (
-                <InViewFirst as="div" rows={redis.length} className={styles.wide}>
+                <DeferOffscreen as="div" rows={redis.length} className={styles.wide}>
                   {() => <Readiness fleet={fleet} />}
-                </InViewFirst>
+                </DeferOffscreen>
               )}
             </div>
           );
         }}
-      </StreamGate>
+      </StreamLoader>
     </ScreenBody>
   );
 }
@@ -107,7 +107,7 @@ function Readiness({ fleet }: { readonly fleet: FleetState }) {
         rows={readinessRows(fleet, Object.values(runs ?? {}))}
         rowKey={({ id }) => id}
         around={{
-          server: ({ shard }, server) => <Swatch colour={shardColour(shard)}>{server}</Swatch>,
+          server: ({ shard }, server) => <LegendSwatch colour={shardColour(shard)}>{server}</LegendSwatch>,
         }}
       />
     </Panel>
@@ -175,7 +175,7 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
   return (
     <Panel title={say(`lag.${kind}`)}>
       {!isLongChartWindow(window) && (
-        <StreamGate stream={stream} waiting={<Skeleton lines={1} height={CHART_HEIGHT} />}>
+        <StreamLoader stream={stream} waiting={<Skeleton lines={1} height={CHART_HEIGHT} />}>
           {(history) => (
             <SteadyChart
               label={t(`chart.${kind}`)}
@@ -188,7 +188,7 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
               height={CHART_HEIGHT}
             />
           )}
-        </StreamGate>
+        </StreamLoader>
       )}
       {isMany && !isLongChartWindow(window) && (
         <p className="small mt-4 mb-10">{t('furthest', { lines: MAX_LINES, all: series.length })}</p>
@@ -200,7 +200,9 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
         rowKey={({ id }) => id}
         isUnwell={isUnwell}
         around={{
-          server: (row, server) => <Swatch colour={shardColour(hasLag(row) ? row.shard : null)}>{server}</Swatch>,
+          server: (row, server) => (
+            <LegendSwatch colour={shardColour(hasLag(row) ? row.shard : null)}>{server}</LegendSwatch>
+          ),
         }}
       />
     </Panel>

@@ -10,7 +10,7 @@ import {
 } from '../../../shared/views/mongo/data.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
-import { Segmented } from '../../components/Field.tsx';
+import { SegmentedControl } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
 import { changeRoute, href, useRoute } from '../../route.ts';
@@ -107,7 +107,7 @@ function InsideCollection(address: { readonly profileId: string; readonly namesp
           <Code>{namespace}</Code>
         </h2>
         <div className="me-auto">
-          <Segmented
+          <SegmentedControl
             label={t('inside')}
             value={part}
             onChange={(next) => changeRoute({ part: next }, true)}

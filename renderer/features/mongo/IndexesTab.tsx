@@ -5,7 +5,7 @@ import type { IndexRow } from '../../../shared/contract/mongo/insight.ts';
 import { INDEX_COLUMNS, indexSummary } from '../../../shared/views/mongo/insight.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
-import { CheckField, SearchBox } from '../../components/Field.tsx';
+import { CheckboxField, SearchBox } from '../../components/Field.tsx';
 import { EmptyState } from '../../components/States.tsx';
 import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
@@ -40,7 +40,7 @@ export function IndexesTab() {
             <p className="small">{t('hideFirst')}</p>
           </div>
           <div className="row gap-12">
-            <CheckField label={t('onlyOdd')} isSelected={isOdd} onChange={setIsOdd} />
+            <CheckboxField label={t('onlyOdd')} isSelected={isOdd} onChange={setIsOdd} />
             <SearchBox label={t('search')} value={search} onChange={setSearch} />
             <ButtonLink href={href('runbooks', 'mongo.create-index')}>{t('newIndex')}</ButtonLink>
           </div>

@@ -1,7 +1,7 @@
 // MongoDB in one place, one tab for each question. The address knows the tab, so that it can be linked to.
 
-import { PlaceTabs, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { StreamGate } from '../../components/States.tsx';
+import { NavigationTabs, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { StreamLoader } from '../../components/States.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
@@ -36,7 +36,7 @@ export function MongoScreen() {
   }));
   return (
     <ScreenBody>
-      <PlaceTabs
+      <NavigationTabs
         label={t('tabs')}
         tabs={TABS.map((tab) => ({
           name: t(`tab.${tab}`),
@@ -45,7 +45,7 @@ export function MongoScreen() {
         }))}
       />
       <ScreenHeader title={t(`tab.${here}`)} subtitle={t(`about.${here}`)} />
-      <StreamGate stream={stream}>
+      <StreamLoader stream={stream}>
         {({ isThere, trouble }) =>
           isThere ? (
             <Shown />
@@ -55,7 +55,7 @@ export function MongoScreen() {
             </Panel>
           )
         }
-      </StreamGate>
+      </StreamLoader>
     </ScreenBody>
   );
 }

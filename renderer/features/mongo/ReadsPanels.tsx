@@ -1,7 +1,7 @@
 // Who answers an application by its read preference, and what one failure more would stop.
 
 import { READ_COLUMNS, WITHOUT_COLUMNS } from '../../../shared/views/mongo/insight.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
 import { Panel } from '../../components/Screen.tsx';
@@ -30,7 +30,7 @@ export function ReadsPanels() {
         title={say('mongo.reads')}
         aside={
           <span className="row gap-10">
-            {data && <Age atMs={data.atMs} />}
+            {data && <RelativeTime atMs={data.atMs} />}
             <Button kind="quiet" isPending={isAsking} onPress={ask}>
               {tc('list.readAgain')}
             </Button>

@@ -1,8 +1,8 @@
 // The part of the profile editor for application servers, and the nginx before them.
 
 import { Button } from '../../components/Button.tsx';
-import { CheckField, FIELD, FormSection, TextField } from '../../components/Field.tsx';
-import { useFields, type Form } from '../../components/use-fields.ts';
+import { CheckboxField, FORM_FIELD_CLASSES, FormSection, TextField } from '../../components/Field.tsx';
+import { useFormFieldProps, type FormDraftBinding } from '../../components/use-fields.ts';
 import { useWords } from '../../words/words.ts';
 import { MAX_INSTANCES, newInstance, type AppsDraft, type InstanceDraft } from './apps-form.ts';
 import type { SectionProps } from './profile-form.ts';
@@ -11,11 +11,11 @@ import en from './en.json';
 export function AppsSection({ draft: { apps, localCommands }, change: changeProfile, problems }: SectionProps) {
   const t = useWords(en);
   const change = (part: Partial<AppsDraft>): void => changeProfile({ apps: { ...apps, ...part } });
-  const { text, check } = useFields(en, 'editor.apps', { draft: apps, change, problems: problems.apps ?? {} });
+  const { text, check } = useFormFieldProps(en, 'editor.apps', { draft: apps, change, problems: problems.apps ?? {} });
   const { instances } = apps;
   return (
     <FormSection title={t('editor.apps.title')}>
-      <CheckField {...check('isOn')} />
+      <CheckboxField {...check('isOn')} />
       {apps.isOn && (
         <>
           <p className="small">{t('editor.apps.help')}</p>
@@ -40,14 +40,14 @@ export function AppsSection({ draft: { apps, localCommands }, change: changeProf
               </Button>
             </div>
           )}
-          <div className={FIELD.grid}>
+          <div className={FORM_FIELD_CLASSES.grid}>
             <TextField {...text('balancer')} placeholder="https://shop.example" code />
             <TextField {...text('upstreamFile')} placeholder="/etc/nginx/conf.d/shop.conf" code />
           </div>
           {apps.upstreamFile.trim() !== '' && (
             <>
               <TextField {...text('command')} rows={3} code />
-              <CheckField
+              <CheckboxField
                 label={t('editor.apps.allow')}
                 isSelected={localCommands === true}
                 onChange={(isAllowed) => changeProfile({ localCommands: isAllowed || undefined })}
@@ -60,21 +60,21 @@ export function AppsSection({ draft: { apps, localCommands }, change: changeProf
   );
 }
 
-interface InstanceProps extends Form<InstanceDraft> {
+interface InstanceProps extends FormDraftBinding<InstanceDraft> {
   readonly number: number;
   readonly onRemove: (() => void) | null;
 }
 
 function InstanceFields({ number, onRemove, ...form }: InstanceProps) {
   const t = useWords(en);
-  const { text } = useFields(en, 'editor.apps', form);
+  const { text } = useFormFieldProps(en, 'editor.apps', form);
   return (
     <div
       role="group"
       aria-label={t('editor.apps.server', { number })}
       className="stack gap-10 p-12 border border-line rounded-small"
     >
-      <div className={FIELD.grid}>
+      <div className={FORM_FIELD_CLASSES.grid}>
         <TextField {...text('name')} code />
         <TextField {...text('health')} placeholder="http://app-1:3001/health" code />
         <TextField {...text('upstream')} placeholder="app-1:3001" code />

@@ -8,7 +8,7 @@ import { ErrorNote } from '../../components/States.tsx';
 import { SelectField, TextField } from '../../components/Field.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
-import { AskDialog, Dialog } from '../../components/Dialog.tsx';
+import { ConfirmActionDialog, Dialog } from '../../components/Dialog.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { Code } from '../../components/Code.tsx';
 import type { SectionProps } from './profile-form.ts';
@@ -127,7 +127,7 @@ function BackupKeyDialog({ task, onClose, onKey }: BackupKeyDialogProps) {
     }
   };
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t(`key.title.${task.kind}`)}
       action={t(`key.do.${task.kind}`)}
       isReady={(!asksName || name.trim() !== '') && (!asksText || typed.trim() !== '')}
@@ -148,7 +148,7 @@ function BackupKeyDialog({ task, onClose, onKey }: BackupKeyDialogProps) {
           autoFocus={!asksName}
         />
       )}
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }
 

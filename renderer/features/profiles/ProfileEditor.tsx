@@ -7,7 +7,7 @@ import type { PasswordName, Profile, Secrets, StoreKeys } from '../../../shared/
 import { Button } from '../../components/Button.tsx';
 import { Dialog } from '../../components/Dialog.tsx';
 import { ErrorNote } from '../../components/States.tsx';
-import { CheckField, FormSections } from '../../components/Field.tsx';
+import { CheckboxField, FormSections } from '../../components/Field.tsx';
 import { showErrorToast, showToast } from '../../components/toasts.ts';
 import { useAppInfo } from '../../stores/use-app-info.ts';
 import { sayText, useWords } from '../../words/words.ts';
@@ -165,7 +165,7 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
           onChange={setConsent}
         />
         {storage?.available === true && (
-          <CheckField
+          <CheckboxField
             label={t('editor.keep', { backend: storage.backend })}
             isSelected={keepSecrets}
             onChange={setKeepSecrets}

@@ -5,7 +5,7 @@ import { Activity, Check, ChevronDown, Eye, Pencil, Plus } from 'lucide-react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import { fleetHealth } from '../../../shared/model/fleet.ts';
 import { Code } from '../../components/Code.tsx';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
@@ -49,7 +49,7 @@ export function ProfileMenu() {
           <>
             <span className="sr-only">{t('choose')}</span>
             {shown.connection === 'idle' ? (
-              <HealthMark health="unknown" decorative />
+              <HealthIcon health="unknown" decorative />
             ) : (
               <FleetMark profileId={shown.profile.id} />
             )}
@@ -134,7 +134,7 @@ function FleetMark({ profileId }: { readonly profileId: string }) {
   const health = useStream('fleet.watch', { profileId }, ({ data, status }) =>
     data === undefined || status !== 'live' ? 'unknown' : fleetHealth(data),
   );
-  return <HealthMark health={health} />;
+  return <HealthIcon health={health} />;
 }
 
 function Entry({ row, isShown }: { readonly row: ProfileRow; readonly isShown: boolean }) {

@@ -2,8 +2,8 @@
 
 import { Label, Radio, RadioGroup } from 'react-aria-components';
 import { ApprovalRule, Environment, type PasswordName } from '../../../shared/model/profile.ts';
-import { CheckField, FIELD, FormSection, SelectField, TextField } from '../../components/Field.tsx';
-import { type Form, useFields } from '../../components/use-fields.ts';
+import { CheckboxField, FORM_FIELD_CLASSES, FormSection, SelectField, TextField } from '../../components/Field.tsx';
+import { type FormDraftBinding, useFormFieldProps } from '../../components/use-fields.ts';
 import { useWords } from '../../words/words.ts';
 import { ENCRYPTIONS, PROFILE_COLOURS, type SectionProps } from './profile-form.ts';
 import type { TlsDraft } from './sign-in/tls-form.ts';
@@ -38,10 +38,10 @@ function ColourChoice({ draft, change }: Pick<SectionProps, 'draft' | 'change'>)
 }
 
 export function IdentitySection(form: SectionProps) {
-  const { text, choice } = useFields(en, 'editor', form);
+  const { text, choice } = useFormFieldProps(en, 'editor', form);
   const shell = useWords(shellEn);
   return (
-    <div className={FIELD.grid}>
+    <div className={FORM_FIELD_CLASSES.grid}>
       <TextField {...text('name')} autoFocus />
       <SelectField {...choice('environment', Environment.options, (value) => shell(`environment.${value}`))} />
       <ColourChoice {...form} />
@@ -52,27 +52,27 @@ export function IdentitySection(form: SectionProps) {
 export function RedisSection(form: SectionProps) {
   const t = useWords(en);
   const { draft, change } = form;
-  const { text, check } = useFields(en, 'editor', form);
+  const { text, check } = useFormFieldProps(en, 'editor', form);
   const hasPassword = draft.redisSignIn.method === 'password';
   return (
     <FormSection title={t('editor.redis')}>
-      <CheckField {...check('hasRedis')} />
+      <CheckboxField {...check('hasRedis')} />
       {draft.hasRedis && (
         <>
           <TextField {...text('redisSeeds')} placeholder="redis-1.example:7000" code />
           <SignInFields {...form} part="redis" />
           <Credentials {...form} username="redisUsername" password="redisPassword" hasPassword={hasPassword} />
           {hasPassword && draft.redisAsksPassword && draft.redisUsername.trim() === '' && (
-            <CheckField {...check('redisAsksPassword')} />
+            <CheckboxField {...check('redisAsksPassword')} />
           )}
-          {hasPassword && draft.redisUsername.trim() !== '' && <CheckField {...check('redisNoPassword')} />}
+          {hasPassword && draft.redisUsername.trim() !== '' && <CheckboxField {...check('redisNoPassword')} />}
           <TextField {...text('redisDatabase')} placeholder="0" code />
           <TextField {...text('sentinelMaster')} placeholder="mymaster" code />
           {draft.sentinelMaster.trim() !== '' && (
             <>
               <Credentials {...form} username="sentinelUsername" password="sentinelPassword" of="sentinel" />
               {draft.sentinelAsksPassword && draft.sentinelUsername.trim() === '' && (
-                <CheckField {...check('sentinelAsksPassword')} />
+                <CheckboxField {...check('sentinelAsksPassword')} />
               )}
             </>
           )}
@@ -90,14 +90,14 @@ const INDEXES = `shop.orders:
 export function MongoSection(form: SectionProps) {
   const t = useWords(en);
   const { draft, change } = form;
-  const { text, check } = useFields(en, 'editor', form);
+  const { text, check } = useFormFieldProps(en, 'editor', form);
   return (
     <FormSection title={t('editor.mongo')}>
-      <CheckField {...check('hasMongo')} />
+      <CheckboxField {...check('hasMongo')} />
       {draft.hasMongo && (
         <>
           <TextField {...text('mongoSeeds')} placeholder="db-1.example:27017" code />
-          <div className={FIELD.grid}>
+          <div className={FORM_FIELD_CLASSES.grid}>
             <TextField {...text('replicaSet')} code />
             <TextField {...text('authSource')} placeholder="admin" code />
           </div>
@@ -129,9 +129,9 @@ interface CredentialsProps extends SectionProps {
 
 function Credentials({ username, password, of, hasPassword = true, ...form }: CredentialsProps) {
   const t = useWords(en);
-  const { text } = useFields(en, 'editor', form);
+  const { text } = useFormFieldProps(en, 'editor', form);
   return (
-    <div className={FIELD.grid}>
+    <div className={FORM_FIELD_CLASSES.grid}>
       <TextField {...text(username, of === undefined ? 'editor.username' : 'editor.sentinelUsername')} code />
       {hasPassword && (
         <TextField
@@ -146,16 +146,16 @@ function Credentials({ username, password, of, hasPassword = true, ...form }: Cr
   );
 }
 
-function TlsFields(form: Form<TlsDraft>) {
+function TlsFields(form: FormDraftBinding<TlsDraft>) {
   const t = useWords(en);
-  const { text, check } = useFields(en, 'editor', form);
+  const { text, check } = useFormFieldProps(en, 'editor', form);
   return (
     <>
-      <CheckField {...check('isOn', 'editor.tls')} />
+      <CheckboxField {...check('isOn', 'editor.tls')} />
       {form.draft.isOn && (
         <>
           <p className="small">{t('editor.tlsHelp')}</p>
-          <div className={FIELD.grid}>
+          <div className={FORM_FIELD_CLASSES.grid}>
             <TextField {...text('caFile')} code />
             <TextField {...text('serverName')} code />
             <TextField {...text('certFile')} code />
@@ -171,7 +171,7 @@ function TlsFields(form: Form<TlsDraft>) {
 export function SshSection({ draft, change, problems, secrets, changeSecret, isNew }: SectionProps) {
   const t = useWords(en);
   const { ssh } = draft;
-  const { text, check } = useFields(en, 'editor.ssh', {
+  const { text, check } = useFormFieldProps(en, 'editor.ssh', {
     draft: ssh,
     change: (part) => change({ ssh: { ...ssh, ...part } }),
     problems: { host: problems.sshHost, username: problems.sshUser, hostKey: problems.sshHostKey },
@@ -179,11 +179,11 @@ export function SshSection({ draft, change, problems, secrets, changeSecret, isN
   if (draft.kubernetes && !ssh.isOn) return null; // pods are reached through the API server
   return (
     <FormSection title={t('editor.ssh.title')}>
-      <CheckField {...check('isOn')} />
+      <CheckboxField {...check('isOn')} />
       {ssh.isOn && (
         <>
           <p className="small">{t('editor.ssh.help')}</p>
-          <div className={FIELD.grid}>
+          <div className={FORM_FIELD_CLASSES.grid}>
             <TextField {...text('host')} placeholder="jump.example:22" code />
             <TextField {...text('username', 'editor.username')} help={undefined} code />
             <TextField {...text('keyFile')} code />
@@ -195,7 +195,7 @@ export function SshSection({ draft, change, problems, secrets, changeSecret, isN
               onChange={(value) => changeSecret('sshPassword', value)}
             />
           </div>
-          {ssh.asksPassword && <CheckField {...check('asksPassword')} />}
+          {ssh.asksPassword && <CheckboxField {...check('asksPassword')} />}
           <TextField {...text('hostKey')} placeholder="SHA256:…" code />
         </>
       )}
@@ -207,7 +207,7 @@ export function SshSection({ draft, change, problems, secrets, changeSecret, isN
 export function EncryptionSection(props: SectionProps) {
   const { draft, secrets, changeSecret, isNew } = props;
   const t = useWords(en);
-  const { choice } = useFields(en, 'editor', props);
+  const { choice } = useFormFieldProps(en, 'editor', props);
   return (
     <FormSection title={t('editor.encryption')}>
       <SelectField
@@ -237,7 +237,7 @@ const CHOICES = ApprovalRule.shape.asks.options;
 export function ApprovalSection({ draft: { approval }, change, problems }: SectionProps) {
   const t = useWords(approvalEn);
   const profiles = useWords(en);
-  const { text, choice } = useFields(approvalEn, 'rule', {
+  const { text, choice } = useFormFieldProps(approvalEn, 'rule', {
     draft: approval,
     change: (part) => change({ approval: { ...approval, ...part } }),
   });

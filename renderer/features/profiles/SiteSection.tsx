@@ -1,7 +1,7 @@
 // The part of the profile editor for the site, and the caches before it.
 
-import { CheckField, FIELD, FormSection, TextField } from '../../components/Field.tsx';
-import { useFields } from '../../components/use-fields.ts';
+import { CheckboxField, FORM_FIELD_CLASSES, FormSection, TextField } from '../../components/Field.tsx';
+import { useFormFieldProps } from '../../components/use-fields.ts';
 import { useWords } from '../../words/words.ts';
 import type { SectionProps } from './profile-form.ts';
 import { SAMPLE_ADDRESSES, type SiteDraft } from './site-form.ts';
@@ -11,13 +11,13 @@ export function SiteSection({ draft, change: changeProfile, problems, secrets, c
   const t = useWords(en);
   const { site, apps, localCommands } = draft;
   const change = (part: Partial<SiteDraft>): void => changeProfile({ site: { ...site, ...part } });
-  const { text } = useFields(en, 'editor.site', { draft: site, change, problems: problems.site ?? {} });
+  const { text } = useFormFieldProps(en, 'editor.site', { draft: site, change, problems: problems.site ?? {} });
   const isAskedAbove = apps.isOn && apps.upstreamFile.trim() !== '';
   return (
     <FormSection title={t('editor.site.title')}>
       <TextField {...text('addresses')} placeholder={SAMPLE_ADDRESSES} rows={3} code />
       {Object.values(site).some((typed) => typed.trim() !== '') && (
-        <div className={FIELD.grid}>
+        <div className={FORM_FIELD_CLASSES.grid}>
           <TextField {...text('nginxCache')} placeholder="/var/cache/nginx/site" code />
           <TextField {...text('accessLog')} placeholder="/var/log/nginx/cache.log" code />
           <TextField {...text('cloudflareZone')} code />
@@ -33,7 +33,7 @@ export function SiteSection({ draft, change: changeProfile, problems, secrets, c
         </div>
       )}
       {site.nginxCache.trim() !== '' && !isAskedAbove && (
-        <CheckField
+        <CheckboxField
           label={t('editor.apps.allow')}
           isSelected={localCommands === true}
           onChange={(isAllowed) => changeProfile({ localCommands: isAllowed || undefined })}

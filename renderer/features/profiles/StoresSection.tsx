@@ -6,10 +6,10 @@ import type { AppError } from '../../../shared/errors.ts';
 import { isArchiveClass, type StoreKeys } from '../../../shared/model/profile.ts';
 import { Button } from '../../components/Button.tsx';
 import { ErrorNote, Notice } from '../../components/States.tsx';
-import { CheckField, FIELD, FormSection, SelectField, TextField } from '../../components/Field.tsx';
+import { CheckboxField, FORM_FIELD_CLASSES, FormSection, SelectField, TextField } from '../../components/Field.tsx';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
-import { useFields } from '../../components/use-fields.ts';
+import { useFormFieldProps } from '../../components/use-fields.ts';
 import { type ProfileDraft, type SectionProps, takenStoreIds } from './profile-form.ts';
 import {
   completeSecrets,
@@ -153,29 +153,29 @@ const LOCKS = ['none', 'governance', 'compliance'] as const;
 function S3StoreFields(props: S3StoreFieldsProps) {
   const { draft, change, problems, keys, onKeys, isNew, onRemove, onTest, isTesting } = props;
   const t = useWords(en);
-  const { text, check, choice } = useFields(en, 'editor.s3', { draft, change, problems });
+  const { text, check, choice } = useFormFieldProps(en, 'editor.s3', { draft, change, problems });
   const typed = keys ?? { accessKeyId: '', secretAccessKey: '' };
-  const key = useFields(en, 'editor.s3', { draft: typed, change: (part) => onKeys({ ...typed, ...part }) });
+  const key = useFormFieldProps(en, 'editor.s3', { draft: typed, change: (part) => onKeys({ ...typed, ...part }) });
   const kept = isNew ? undefined : t('editor.passwordKept');
   return (
     <FormSection title={t('editor.s3.title', { id: draft.id })}>
-      <div className={FIELD.grid}>
+      <div className={FORM_FIELD_CLASSES.grid}>
         <TextField {...text('id')} isDisabled={!isNew} code />
         <TextField {...text('bucket')} placeholder="backups" code />
         <TextField {...text('prefix')} placeholder="marsad" code />
         <TextField {...text('region')} placeholder="eu-central-1" code />
       </div>
       <TextField {...text('endpoint')} placeholder="https://s3.example:9000" code />
-      <CheckField {...check('pathStyle')} />
+      <CheckboxField {...check('pathStyle')} />
       <SelectField {...choice('credentials', CREDENTIALS, (value) => t(`editor.s3.from.${value}`))} />
       {draft.credentials === 'environment' && <TextField {...text('awsProfile')} placeholder="default" code />}
       {draft.credentials === 'keystore' && (
-        <div className={FIELD.grid}>
+        <div className={FORM_FIELD_CLASSES.grid}>
           <TextField {...key.text('accessKeyId')} help={kept} code />
           <TextField {...key.text('secretAccessKey')} help={kept} type="password" />
         </div>
       )}
-      <div className={FIELD.grid}>
+      <div className={FORM_FIELD_CLASSES.grid}>
         <TextField {...text('caFile', 'editor.caFile')} help={t('editor.tlsHelp')} code />
         <TextField {...text('storageClass')} placeholder="STANDARD_IA" code />
         <SelectField {...choice('lock', LOCKS, (value) => t(`editor.s3.locks.${value}`))} />
@@ -211,13 +211,13 @@ export interface KeepFieldsProps {
  */
 function KeepFields({ draft, change, isWrong }: KeepFieldsProps) {
   const t = useWords(en);
-  const { text, check } = useFields(en, 'editor.keepSets', {
+  const { text, check } = useFormFieldProps(en, 'editor.keepSets', {
     draft,
     change: (part) => change({ ...draft, ...part }),
   });
   return (
     <>
-      <CheckField {...check('isOn')} />
+      <CheckboxField {...check('isOn')} />
       {draft.isOn && (
         <>
           <p className="small">{t('editor.keepSets.help')}</p>

@@ -2,7 +2,7 @@
 
 import type { ProfileTest, ServerTest } from '../../../shared/contract/fleet.ts';
 import { Button } from '../../components/Button.tsx';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { sayError, sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
 
@@ -68,7 +68,7 @@ function Line({ kind, test }: { readonly kind: string; readonly test: ServerTest
   const { message = '', hint } = found === null ? sayError(error) : { message: sayText(found) };
   return (
     <div className="flex gap-8 [&>svg]:mt-4">
-      <HealthMark health={ok ? 'healthy' : 'critical'} />
+      <HealthIcon health={ok ? 'healthy' : 'critical'} />
       <div>
         <p>
           {ok

@@ -2,7 +2,7 @@
 // opened, and brings its own `ScreenHeader`.
 
 import { lazy, Suspense, type ComponentType } from 'react';
-import { PlaceTabs, ScreenBody } from '../../components/Screen.tsx';
+import { NavigationTabs, ScreenBody } from '../../components/Screen.tsx';
 import { Skeleton } from '../../components/States.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useWords } from '../../words/words.ts';
@@ -26,7 +26,7 @@ export function ReadinessScreen() {
   const Shown = PARTS[here];
   return (
     <ScreenBody>
-      <PlaceTabs
+      <NavigationTabs
         label={t('tabs')}
         tabs={TABS.filter((tab) => tab in PARTS).map((tab) => ({
           name: t(`tab.${tab}`),

@@ -2,7 +2,7 @@
 
 import { useState, type ReactNode } from 'react';
 import type { LogLine } from '../../../shared/contract/recorder.ts';
-import { SearchBox, Segmented } from '../../components/Field.tsx';
+import { SearchBox, SegmentedControl } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
 import { call } from '../../rpc/connection.ts';
@@ -52,7 +52,7 @@ export function LogPanel({ profileId, span: { fromMs, toMs }, onLook, choice }: 
       aside={
         <div className="row flex-wrap gap-8">
           {choice}
-          <Segmented
+          <SegmentedControl
             label={t('logs.shown')}
             value={shown}
             onChange={setShown}

@@ -5,7 +5,7 @@ import { createStore } from 'zustand/vanilla';
 import { useStore } from 'zustand';
 import type { Health } from '../../../shared/model/health.ts';
 import { Button } from '../../components/Button.tsx';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { href } from '../../route.ts';
 import { formatWhen } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
@@ -37,7 +37,7 @@ export function Moment({ atMs, health, onLook, children }: MomentProps) {
           {when}
         </time>
       </Button>
-      <HealthMark health={health} />
+      <HealthIcon health={health} />
       {children}
     </li>
   );

@@ -4,8 +4,8 @@ import { useState } from 'react';
 import { ChevronLeft, ChevronRight, FileText, ZoomIn, ZoomOut } from 'lucide-react';
 import { hasFigure, RECORDED_FIGURES, type RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { Button } from '../../components/Button.tsx';
-import { MomentBox, Segmented, type SegmentedProps } from '../../components/Field.tsx';
-import { Swatch } from '../../components/Health.tsx';
+import { DateTimeInput, SegmentedControl, type SegmentedControlProps } from '../../components/Field.tsx';
+import { LegendSwatch } from '../../components/Health.tsx';
 import { ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { Notice } from '../../components/States.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
@@ -62,7 +62,7 @@ export function RecorderScreen() {
   const choice = CHOICES.find((each) => each === parameters['figures']) ?? 'usual';
   const [list, setList] = useState<'events' | 'logs'>('events');
   const listChoice = (
-    <Segmented
+    <SegmentedControl
       label={t('list')}
       value={list}
       onChange={setList}
@@ -107,7 +107,7 @@ export function RecorderScreen() {
             <Button icon aria-label={t('wider')} onPress={() => show(scaled(span, 2, nowMs))}>
               <ZoomOut size={15} aria-hidden />
             </Button>
-            <Segmented
+            <SegmentedControl
               label={t('range')}
               value={String(length ?? '')}
               onChange={(value) => show({ lastMs: Number(value) })}
@@ -135,16 +135,16 @@ export function RecorderScreen() {
           onChange={setCompareMs}
           choices={COMPARED.map((value) => ({ value, label: t(`compare.${value}`) }))}
         />
-        <MomentBox label={t('goTo')} onChoose={(atMs) => show(around(atMs))} />
+        <DateTimeInput label={t('goTo')} onChoose={(atMs) => show(around(atMs))} />
         <span>{t('hint')}</span>
       </div>
       <SlowPanel profileId={profileId} span={span} onLook={show} />
       {servers.length <= MAX_NAMED && (
         <div className="row flex-wrap gap-x-18 gap-y-4 small font-code">
           {servers.map(({ id, name }) => (
-            <Swatch key={id} colour={colourOf(id)}>
+            <LegendSwatch key={id} colour={colourOf(id)}>
               <LabName address={name} /> <bdi>{name}</bdi>
-            </Swatch>
+            </LegendSwatch>
           ))}
         </div>
       )}
@@ -167,11 +167,11 @@ export function RecorderScreen() {
 }
 
 /** A choice with its name before it. */
-function NamedChoice<Value extends string>(props: SegmentedProps<Value>) {
+function NamedChoice<Value extends string>(props: SegmentedControlProps<Value>) {
   return (
     <span className="row gap-8">
       {props.label}
-      <Segmented {...props} />
+      <SegmentedControl {...props} />
     </span>
   );
 }

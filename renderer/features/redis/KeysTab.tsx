@@ -14,12 +14,12 @@ import {
 } from '../../../shared/views/redis/keys.ts';
 import type { Text } from '../../../shared/text.ts';
 import { viewText, type NamedColumn, type ViewKey } from '../../../shared/views/view.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
 import { ProgressBar } from '../../components/Progress.tsx';
 import { Panel } from '../../components/Screen.tsx';
-import { EmptyState, ErrorNote, ErrorState, Notice, StreamGate } from '../../components/States.tsx';
+import { EmptyState, ErrorNote, ErrorState, Notice, StreamLoader } from '../../components/States.tsx';
 import type { AppError } from '../../../shared/errors.ts';
 import { changeRoute, href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -56,7 +56,7 @@ export function KeysTab() {
 
 function Analysis({ profileId, database }: { readonly profileId: string; readonly database: number }) {
   const stream = useStream('redis.keyScan', { profileId, database });
-  return <StreamGate stream={stream}>{(state) => <Keys state={state} profileId={profileId} />}</StreamGate>;
+  return <StreamLoader stream={stream}>{(state) => <Keys state={state} profileId={profileId} />}</StreamLoader>;
 }
 
 function Keys({ state, profileId }: { readonly state: KeyScanState; readonly profileId: string }) {
@@ -114,7 +114,7 @@ function Found({ view, start, profileId }: FoundProps) {
             <p className="font-semibold">{summary}</p>
             {view.endedMs !== null && (
               <p className="text-muted">
-                <Age atMs={view.endedMs} />
+                <RelativeTime atMs={view.endedMs} />
               </p>
             )}
             {more.map((words) => (

@@ -2,7 +2,7 @@
 
 import { useEffect } from 'react';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { StreamGate } from '../../components/States.tsx';
+import { StreamLoader } from '../../components/States.tsx';
 import { useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { WithoutServers } from '../../views/ListPanel.tsx';
@@ -42,7 +42,7 @@ export function RedisScreen() {
     <ScreenBody>
       <RedisTabs here={tab} />
       <ScreenHeader title={t(`tab.${tab}`)} subtitle={t(`about.${tab}`)} />
-      <StreamGate stream={stream}>
+      <StreamLoader stream={stream}>
         {(redis) =>
           redis === 'none' ? (
             <Panel fill>
@@ -52,7 +52,7 @@ export function RedisScreen() {
             <Shown />
           )
         }
-      </StreamGate>
+      </StreamLoader>
     </ScreenBody>
   );
 }

@@ -1,6 +1,6 @@
 // The rooms of Redis, side by side. The slot map and the cache are screens of their own folders, and stand among them.
 
-import { PlaceTabs } from '../../components/Screen.tsx';
+import { NavigationTabs } from '../../components/Screen.tsx';
 import { href } from '../../route.ts';
 import { useFleet, useProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
@@ -13,7 +13,7 @@ export function RedisTabs({ here }: { readonly here: RedisTab }) {
   const t = useWords(en);
   const shown = useRedisTabs();
   return (
-    <PlaceTabs
+    <NavigationTabs
       label={t('tabs')}
       tabs={shown.map((tab) => ({
         name: t(`tab.${tab}`),

@@ -9,7 +9,7 @@ import {
   sentinelsView,
 } from '../../../shared/views/redis/sentinels.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
-import { Facts } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/Figure.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/States.tsx';
 import { href } from '../../route.ts';
@@ -68,7 +68,7 @@ function Sentinels({ group }: { readonly group: SentinelGroup }) {
         }
       >
         <div className="max-w-[440px]">
-          <Facts
+          <NameValueList
             facts={sentinelFacts(view).map(({ title, missing, ...cell }) => [
               say(title),
               cell.value === null && missing ? say(missing) : <ViewCell key={title.key} cell={cell} />,

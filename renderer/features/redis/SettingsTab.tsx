@@ -18,9 +18,9 @@ import {
   usersSummary,
 } from '../../../shared/views/redis/settings.ts';
 import type { ViewKey } from '../../../shared/views/view.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
-import { CheckField } from '../../components/Field.tsx';
+import { CheckboxField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton } from '../../components/States.tsx';
 import { href } from '../../route.ts';
@@ -121,8 +121,8 @@ function Compared<List extends ListOf<unknown>>({ answer, title, summary, childr
       aside={
         data && (
           <span className="row gap-10">
-            <CheckField label={t('showAll')} isSelected={isAll} onChange={setIsAll} />
-            <Age atMs={data.atMs} />
+            <CheckboxField label={t('showAll')} isSelected={isAll} onChange={setIsAll} />
+            <RelativeTime atMs={data.atMs} />
             <Button kind="quiet" isPending={isAsking} onPress={ask}>
               {t('readAgain')}
             </Button>

@@ -3,7 +3,7 @@
 import type { PlanDifference, RehearsalState } from '../../../shared/model/rehearsal.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { Code } from '../../components/Code.tsx';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
 
@@ -20,7 +20,7 @@ export function PlanComparison({ state: { targetPlan, labPlan, differences }, te
   if (found.length === 0) {
     return (
       <p className="row gap-8">
-        <HealthMark health="healthy" decorative />
+        <HealthIcon health="healthy" decorative />
         {t('comparison.same', { count: targetPlan.steps.length })}
       </p>
     );
@@ -49,7 +49,7 @@ function Difference({ difference, name, texts }: DifferenceProps) {
   return (
     <>
       <p className="row gap-8 font-semibold">
-        <HealthMark health="attention" decorative />
+        <HealthIcon health="attention" decorative />
         {t(`comparison.${kind}`, { step, name })}
       </p>
       <div className="grid grid-cols-[repeat(auto-fit,minmax(260px,1fr))] gap-10 mt-6">

@@ -3,9 +3,9 @@
 import type { RehearsalState } from '../../../shared/model/rehearsal.ts';
 import { REHEARSAL_PHASES } from '../../../shared/model/rehearsal.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
-import { EmptyState, Notice, StreamGate } from '../../components/States.tsx';
-import { Facts } from '../../components/Figure.tsx';
-import { StepMark } from '../../components/StepLine.tsx';
+import { EmptyState, Notice, StreamLoader } from '../../components/States.tsx';
+import { NameValueList } from '../../components/Figure.tsx';
+import { StepStatusIcon } from '../../components/StepLine.tsx';
 import { text } from '../../../shared/text.ts';
 import { formatDurationIn, formatNumber, formatSize } from '../../words/format.ts';
 import { sayError, sayText, useWords } from '../../words/words.ts';
@@ -20,9 +20,9 @@ export function RehearsalPanel({ rehearsalId }: { readonly rehearsalId: string }
   const stream = useStream('rehearsal.watch', { rehearsalId });
   if (stream.error?.code === 'not_found' && stream.data === undefined) return <EmptyState title={t('lost')} />;
   return (
-    <StreamGate stream={stream} onRetry={() => streamStore('rehearsal.watch', { rehearsalId }).retry()}>
+    <StreamLoader stream={stream} onRetry={() => streamStore('rehearsal.watch', { rehearsalId }).retry()}>
       {(state) => <Rehearsed state={state} />}
-    </StreamGate>
+    </StreamLoader>
   );
 }
 
@@ -58,7 +58,7 @@ function Rehearsed({ state }: { readonly state: RehearsalState }) {
         </section>
       )}
       {measures.length > 0 && (
-        <Facts
+        <NameValueList
           title={t('measured')}
           facts={measures.map(([, { label, value, unit }]) => [
             sayText(label, texts),
@@ -129,7 +129,7 @@ function Phases({ state }: { readonly state: RehearsalState }) {
             className="flex gap-12 items-start min-h-36 py-7 border-b border-line last:border-b-0 [&>svg]:flex-none"
             aria-current={status === 'running' ? 'step' : undefined}
           >
-            <StepMark sign={status} />
+            <StepStatusIcon sign={status} />
             <span className="flex-1 min-w-0 wrap-anywhere">
               {t(`phases.${id}`)}
               {status === 'running' && detail !== null && (
@@ -168,7 +168,7 @@ function LabSteps({
               key={id}
               className="flex gap-12 items-start min-h-36 py-7 border-b border-line last:border-b-0 [&>svg]:flex-none"
             >
-              <StepMark sign={status} />
+              <StepStatusIcon sign={status} />
               <span className="flex-1 min-w-0 wrap-anywhere">
                 {title === undefined ? id : sayText(title, texts)}
                 {reading !== null && <span className="block text-muted text-[12px]">{sayText(reading, texts)}</span>}

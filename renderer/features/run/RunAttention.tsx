@@ -10,7 +10,7 @@ import { parseRoute, href, useRoute } from '../../route.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { newlyWaiting, standingRuns } from './run-list.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Banner } from '../../components/States.tsx';
 import en from './en.json';
@@ -64,7 +64,7 @@ export function AttentionBanner() {
       <span className="flex-1 min-w-200">
         <strong>{t(`attention.${run.status}`, { title: sayText(run.title, texts) })}</strong>{' '}
         <span className="text-muted">
-          <Age atMs={run.startedMs} />
+          <RelativeTime atMs={run.startedMs} />
         </span>
       </span>
       {others.length > 0 && (

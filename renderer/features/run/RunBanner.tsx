@@ -3,8 +3,8 @@
 import type { ReactNode } from 'react';
 import { isOver, nextOf, RUN_HEALTH, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { unmetSteps } from '../../../shared/unmet.ts';
-import { HealthMark } from '../../components/Health.tsx';
-import { StepMark } from '../../components/StepLine.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
+import { StepStatusIcon } from '../../components/StepLine.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { sayError, sayText, type Say, useWords } from '../../words/words.ts';
@@ -40,9 +40,9 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
       className={`row flex-wrap gap-x-14 gap-y-8 min-h-60 px-16 py-9 border border-line border-s-3 rounded-panel transition-colors duration-(--slow) [&>svg]:size-14 ${isStuck ? 'bg-attention/12' : 'bg-panel'} ${(hasDoubt ? undefined : EDGES[run.status]) ?? 'border-s-attention'}`}
     >
       {run.status === 'running' ? (
-        <StepMark sign="running" />
+        <StepStatusIcon sign="running" />
       ) : (
-        <HealthMark health={hasDoubt ? 'attention' : RUN_HEALTH[run.status]} decorative />
+        <HealthIcon health={hasDoubt ? 'attention' : RUN_HEALTH[run.status]} decorative />
       )}
       <div className="flex-1 min-w-240">
         <p className="font-semibold">{title}</p>

@@ -10,9 +10,9 @@ import {
 } from '../../../shared/model/run.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { ButtonLink } from '../../components/Button.tsx';
-import { EmptyState, Skeleton, StreamGate } from '../../components/States.tsx';
-import { Column, Columns, Panel, Rows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { Segmented } from '../../components/Field.tsx';
+import { EmptyState, Skeleton, StreamLoader } from '../../components/States.tsx';
+import { LayoutColumn, LayoutColumns, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { SegmentedControl } from '../../components/Field.tsx';
 import { Tag } from '../../components/Health.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import type { OneProps } from '../../screens.ts';
@@ -48,9 +48,9 @@ export function RunScreen({ id: runId }: Pick<OneProps, 'id'>) {
           action={<ButtonLink href={href('runs')}>{t('notFound.action')}</ButtonLink>}
         />
       ) : (
-        <StreamGate stream={stream} onRetry={() => streamStore('run.watch', { runId }).retry()} waiting={<Waiting />}>
+        <StreamLoader stream={stream} onRetry={() => streamStore('run.watch', { runId }).retry()} waiting={<Waiting />}>
           {(state) => <Run state={state} isLive={stream.status === 'live'} />}
-        </StreamGate>
+        </StreamLoader>
       )}
     </ScreenBody>
   );
@@ -68,7 +68,7 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
   const isGuided = plan.steps.some((step) => step.kind === 'manual');
   const isOneStep = isGuided && view === 'one';
   return (
-    <Rows>
+    <LayoutRows>
       <ScreenHeader
         trail={<Trail state={state} />}
         title={<Title state={state} texts={texts} />}
@@ -97,28 +97,28 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
           </div>
         </>
       ) : (
-        <Columns className="grid-cols-[minmax(0,1.6fr)_minmax(340px,1fr)] items-stretch max-[1100px]:grid-cols-[minmax(0,1fr)_minmax(300px,340px)]">
+        <LayoutColumns className="grid-cols-[minmax(0,1.6fr)_minmax(340px,1fr)] items-stretch max-[1100px]:grid-cols-[minmax(0,1fr)_minmax(300px,340px)]">
           {/* The steps take the height there is on one side, the plan on the other. */}
-          <Column className="first:*:flex-auto first:*:shrink-0">
+          <LayoutColumn className="first:*:flex-auto first:*:shrink-0">
             <RunSteps state={state} rows={rows} texts={texts} drafts={drafts} />
             <WayBack state={state} texts={texts} area={runbook?.area} />
-          </Column>
-          <Column className="last:*:flex-auto last:*:shrink-0">
+          </LayoutColumn>
+          <LayoutColumn className="last:*:flex-auto last:*:shrink-0">
             <Stopwatch state={state} nowMs={nowMs} texts={texts} />
             <RunNotes state={state} texts={texts} drafts={drafts} />
             <PlanExactly plan={plan} texts={texts} />
-          </Column>
-        </Columns>
+          </LayoutColumn>
+        </LayoutColumns>
       )}
       <RunAnnouncer status={run.status} rows={rows} texts={texts} />
-    </Rows>
+    </LayoutRows>
   );
 }
 
 function ViewSwitch({ view, onChange }: { readonly view: RunView; readonly onChange: (view: RunView) => void }) {
   const t = useWords(guidedEn);
   return (
-    <Segmented
+    <SegmentedControl
       label={t('view.label')}
       value={view}
       onChange={onChange}
@@ -189,13 +189,13 @@ function useRunNow(status: RunStatus | null, startedMs: number): number {
 
 function Waiting() {
   return (
-    <Rows>
+    <LayoutRows>
       <Skeleton lines={2} height={24} />
-      <Columns className="grid-cols-[minmax(0,1.6fr)_minmax(340px,1fr)] items-stretch max-[1100px]:grid-cols-[minmax(0,1fr)_minmax(300px,340px)]">
+      <LayoutColumns className="grid-cols-[minmax(0,1.6fr)_minmax(340px,1fr)] items-stretch max-[1100px]:grid-cols-[minmax(0,1fr)_minmax(300px,340px)]">
         <Skeleton lines={7} height={46} />
         <Skeleton lines={3} height={80} />
-      </Columns>
-    </Rows>
+      </LayoutColumns>
+    </LayoutRows>
   );
 }
 

@@ -7,8 +7,8 @@ import { isOver, type RunbookInfo, type RunState } from '../../../shared/model/r
 import { Panel, Disclosure } from '../../components/Screen.tsx';
 import { Code } from '../../components/Code.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
-import { useProgressWords } from '../../components/Progress.tsx';
-import { StepLine } from '../../components/StepLine.tsx';
+import { useProgressFormatter } from '../../components/Progress.tsx';
+import { RunbookStepRow } from '../../components/StepLine.tsx';
 import { formatDurationIn, formatWhen } from '../../words/format.ts';
 import { sayError, sayText, useWords } from '../../words/words.ts';
 import { againFromHref } from '../runbooks/plan-address.ts';
@@ -48,7 +48,7 @@ function Step({ row, state, texts, drafts }: RunStepsProps & { readonly row: Ste
   const tries = row.attempt > 1 ? t('steps.attempt', { attempt: row.attempt }) : null;
   const took = row.tookMs === null ? null : formatDurationIn(row.tookMs);
   return (
-    <StepLine
+    <RunbookStepRow
       sign={signOf(row)}
       title={sayText(row.title, texts)}
       detail={<Detail row={row} error={state.run.error} texts={texts} />}
@@ -143,7 +143,7 @@ interface DetailProps {
 
 function Detail({ row, error, texts }: DetailProps) {
   const t = useWords(guidedEn);
-  const progressWords = useProgressWords();
+  const progressWords = useProgressFormatter();
   if (row.status === 'running' && row.progress !== null) {
     const detail = row.progress.detail ?? row.reading;
     return [progressWords(row.progress), detail === null ? null : sayText(detail, texts)].filter(Boolean).join(' · ');

@@ -3,13 +3,13 @@
 import { isGoingOn, RUN_HEALTH, type RunStatus, type RunSummary } from '../../../shared/model/run.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { DataTable } from '../../components/DataTable.tsx';
-import { HealthWord, Tag } from '../../components/Health.tsx';
+import { HealthLabel, Tag } from '../../components/Health.tsx';
 import { formatDurationIn, formatWhen } from '../../words/format.ts';
 import { sayError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useRunbook, useRunbooks } from '../../stores/runbooks-store.ts';
-import { StepMark } from '../../components/StepLine.tsx';
-import { Age } from '../../components/Age.tsx';
+import { StepStatusIcon } from '../../components/StepLine.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Notice } from '../../components/States.tsx';
 import { useStream } from '../../stores/use-stream.ts';
@@ -81,7 +81,7 @@ export function RunTable({ caption, runs, hearsWorker = false }: RunTableProps) 
 function Result({ run, isCurrent }: { readonly run: RunSummary; readonly isCurrent: boolean }) {
   const [t, worker] = [useWords(en), useWords(workerEn)];
   if (!isCurrent && isGoingOn(run.status))
-    return <HealthWord health="unknown">{worker('lastSeen', { status: t(`status.${run.status}`) })}</HealthWord>;
+    return <HealthLabel health="unknown">{worker('lastSeen', { status: t(`status.${run.status}`) })}</HealthLabel>;
   return (
     <span title={run.error === null ? undefined : Object.values(sayError(run.error)).join(' ')}>
       <RunStatusWord status={run.status} />
@@ -95,12 +95,12 @@ export function RunStatusWord({ status }: { readonly status: RunStatus }) {
   if (status === 'running') {
     return (
       <span className="inline-flex items-center gap-6 [&>svg]:size-13">
-        <StepMark sign="running" />
+        <StepStatusIcon sign="running" />
         {t('status.running')}
       </span>
     );
   }
-  return <HealthWord health={RUN_HEALTH[status]}>{t(`status.${status}`)}</HealthWord>;
+  return <HealthLabel health={RUN_HEALTH[status]}>{t(`status.${status}`)}</HealthLabel>;
 }
 
 /** A run the console did not finish: what is known of it, and the way to where its end is decided. It stands above everything else. */
@@ -118,7 +118,7 @@ export function InterruptedRun({ run }: { readonly run: RunSummary }) {
         </ButtonLink>
       }
     >
-      <Age atMs={run.startedMs} />
+      <RelativeTime atMs={run.startedMs} />
       {' · '}
       {state === undefined
         ? t('list.interruptedAsking')

@@ -2,7 +2,7 @@
 
 import { Activity } from 'lucide-react';
 import { ButtonLink } from '../../components/Button.tsx';
-import { EmptyState, StreamGate } from '../../components/States.tsx';
+import { EmptyState, StreamLoader } from '../../components/States.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
@@ -28,7 +28,7 @@ export function RunsScreen() {
         actions={profile && <AskWorkerButton profile={profile} />}
       />
       <ContactNotice contact={contact} />
-      <StreamGate stream={stream} onRetry={() => streamStore('runs.watch', {}).retry()}>
+      <StreamLoader stream={stream} onRetry={() => streamStore('runs.watch', {}).retry()}>
         {(own) => {
           const runs = { ...workers?.runs, ...own.runs };
           const recent = recentRuns(runs, profileId);
@@ -53,7 +53,7 @@ export function RunsScreen() {
             </>
           );
         }}
-      </StreamGate>
+      </StreamLoader>
     </ScreenBody>
   );
 }

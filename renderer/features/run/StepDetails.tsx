@@ -5,7 +5,7 @@ import type { PlannedStep, Progress, ProgressPart, RunbookInfo, StepGuide } from
 import { sayText, useWords } from '../../words/words.ts';
 import { Markdown } from '../../components/Markdown.tsx';
 import { Code } from '../../components/Code.tsx';
-import { ProgressBar, useProgressWords } from '../../components/Progress.tsx';
+import { ProgressBar, useProgressFormatter } from '../../components/Progress.tsx';
 import { formatNumber } from '../../words/format.ts';
 import { byPhase, progressShare, signOf, type StepRow } from './step-rows.ts';
 import guidedEn from './guided/en.json';
@@ -99,7 +99,7 @@ const LINE_PX = 24;
 
 function Part({ part, progress }: { readonly part: ProgressPart; readonly progress: Progress }) {
   const t = useWords(en);
-  const progressWords = useProgressWords();
+  const progressWords = useProgressFormatter();
   const { name, items } = part;
   const amount = { ...part, unit: progress.unit, detail: null };
   const share = progressShare(amount);

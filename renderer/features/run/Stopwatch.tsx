@@ -1,7 +1,7 @@
 // The figures of a run, large, and the write probe of a failover drawn over time.
 
 import { isOver, type Measure, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
-import { Facts, Figure } from '../../components/Figure.tsx';
+import { NameValueList, MetricTile } from '../../components/Figure.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { durationParts, type FigureParts, formatDurationIn, formatNumber, sizeParts } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
@@ -38,13 +38,13 @@ export function Stopwatch({ state, nowMs, texts }: StopwatchProps) {
     <Panel title={t('stopwatch.title')}>
       <div className="grid grid-cols-3 gap-x-20 gap-y-12 min-h-54">
         {run.status !== 'interrupted' && (
-          <Figure
+          <MetricTile
             parts={durationParts(elapsedMs)}
             label={t(run.endedMs === null ? 'stopwatch.elapsed' : 'stopwatch.took')}
           />
         )}
         {large.map(({ name, measure }) => (
-          <Figure
+          <MetricTile
             key={name}
             parts={measure === null ? null : partsOf(measure)}
             label={labelOf(name, measure)}
@@ -55,7 +55,7 @@ export function Stopwatch({ state, nowMs, texts }: StopwatchProps) {
       {(chart !== null || isFailover) && <ProbeChartView chart={chart} isOver={isOver(run.status)} />}
       {(rows.length > 0 || (isFailover && !isOver(run.status))) && (
         <div className="min-h-140 mt-14">
-          <Facts facts={rows.map(({ name, measure }) => [labelOf(name, measure), inWords(partsOf(measure))])} />
+          <NameValueList facts={rows.map(({ name, measure }) => [labelOf(name, measure), inWords(partsOf(measure))])} />
         </div>
       )}
     </Panel>

@@ -4,7 +4,7 @@ import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
 import type { TextValue } from '../../../shared/text.ts';
 import { differenceSentence, planDifferences } from '../../../shared/plan-differences.ts';
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
@@ -26,7 +26,7 @@ export function PlanWarnings({ plan, fields, texts }: FormOfRunbook & { readonly
       <ul className="stack gap-6">
         {plan.warnings.map((warning, index) => (
           <li key={index} className="flex gap-10 [&>svg]:mt-4">
-            <HealthMark health="attention" />
+            <HealthIcon health="attention" />
             <span>
               {sayAdvice(warning, { fields, texts })} <RunLink runId={warning.values?.['runId']} />
             </span>
@@ -135,7 +135,7 @@ export function PlanChanged({ before, now, texts, onTake }: PlanChangedProps) {
       className="flex items-start gap-14 px-16 py-12 border border-line border-s-3 border-s-attention rounded-panel bg-panel [&>svg]:mt-4"
       role="alert"
     >
-      <HealthMark health="attention" />
+      <HealthIcon health="attention" />
       <div className="flex-1 min-w-0">
         <p className="font-semibold">{t('changed.title')}</p>
         <p className="text-muted">{t('changed.text')}</p>

@@ -7,13 +7,13 @@ import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
 import { displacedBy, findRunbook } from '../../../shared/runbook-id.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/States.tsx';
-import { Column, Panel, Rows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { LayoutColumn, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { sayError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { loadRunbooks, useRunbooks } from '../../stores/runbooks-store.ts';
 import type { OneProps } from '../../screens.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { useUi } from '../../stores/ui-store.ts';
 import { AllowDialog } from '../shell/ReadOnlyControl.tsx';
 import { unbroken } from '../run/PlanExactly.tsx';
@@ -86,7 +86,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
   useStartKey(desk.start);
   const title = sayText(plan === null ? { key: 'title' } : plan.title, texts);
   return (
-    <Rows>
+    <LayoutRows>
       <ScreenHeader
         trail={<a href={href('runbooks')}>{t('title')}</a>}
         title={title}
@@ -127,12 +127,12 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
         data-form={isFormOpen || undefined}
       >
         {isFormOpen && (
-          <Column>
+          <LayoutColumn>
             {desk.place && <PlaceChoice place={desk.place} on={desk.on} onChange={desk.setOn} />}
             <Form runbook={runbook} desk={desk} />
-          </Column>
+          </LayoutColumn>
         )}
-        <Column className="@min-[860px]/screen:sticky top-14">
+        <LayoutColumn className="@min-[860px]/screen:sticky top-14">
           <NoPlan desk={desk} runbook={runbook} />
           {plan !== null && (
             <div className="stack gap-14 transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
@@ -146,7 +146,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
             </div>
           )}
           <StartNotes desk={desk} running={running} />
-        </Column>
+        </LayoutColumn>
       </div>
       <ConfirmPanel
         desk={desk}
@@ -163,7 +163,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
           onAllowed={(reason) => desk.reason === '' && desk.setReason(reason)}
         />
       )}
-    </Rows>
+    </LayoutRows>
   );
 }
 
@@ -229,7 +229,7 @@ function ReadWhen({ desk: { live } }: { readonly desk: PlanDesk }) {
   return (
     <span className="row small gap-6">
       <span>
-        {t('plan.read')} <Age atMs={live.plan.createdMs} />
+        {t('plan.read')} <RelativeTime atMs={live.plan.createdMs} />
       </span>
       <Button kind="quiet" onPress={live.readAgain}>
         {t('plan.again')}

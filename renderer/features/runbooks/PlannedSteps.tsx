@@ -4,7 +4,7 @@
 import type { Plan, PlannedStep, RunbookInfo } from '../../../shared/model/run.ts';
 import { tellsUnmet } from '../../../shared/unmet.ts';
 import { Disclosure } from '../../components/Screen.tsx';
-import { StepLine } from '../../components/StepLine.tsx';
+import { RunbookStepRow } from '../../components/StepLine.tsx';
 import { Tag } from '../../components/Health.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
@@ -38,7 +38,7 @@ function Step({ step, fields, texts }: FormOfRunbook & { readonly step: PlannedS
   const guided = useWords(guidedEn);
   const kind = t(`kind.${step.kind}`);
   return (
-    <StepLine
+    <RunbookStepRow
       sign={signOf(step)}
       title={sayText(step.title, texts)}
       detail={

@@ -19,8 +19,8 @@ import { useStream } from '../../stores/use-stream.ts';
 import { useTasks } from '../../stores/use-tasks.ts';
 import { InterruptedRun, RunStatusWord, RunTable } from '../run/RunTable.tsx';
 import { interruptedRuns, lastRunOf, recentRuns } from '../run/run-list.ts';
-import { Age } from '../../components/Age.tsx';
-import { EffectWord, Tag } from '../../components/Health.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
+import { RunbookEffectLabel, Tag } from '../../components/Health.tsx';
 import { groupRunbooks, purposeOf, type RunbookGroup } from './runbook-list.ts';
 import { useUnavailable } from './use-unavailable.ts';
 import en from './en.json';
@@ -191,7 +191,7 @@ function RunbookCard({ runbook, last, refusal }: RunbookCardProps) {
     >
       <span className="flex items-baseline justify-between gap-12">
         <span className="font-semibold">{sayText({ key: 'title' }, runbook.texts)}</span>
-        <EffectWord effect={runbook.effect} byHand={runbook.guided} />
+        <RunbookEffectLabel effect={runbook.effect} byHand={runbook.guided} />
       </span>
       <span className="text-muted">{sayText({ key: 'summary' }, runbook.texts)}</span>
       {refusal && <span className="small text-attention">{sayError(refusal).message}</span>}
@@ -204,7 +204,7 @@ function RunbookCard({ runbook, last, refusal }: RunbookCardProps) {
         {last !== null && (
           <span className="row flex-wrap gap-x-8 gap-y-3">
             <span>
-              {t('lastRun')} <Age atMs={last.startedMs} />
+              {t('lastRun')} <RelativeTime atMs={last.startedMs} />
             </span>
             <RunStatusWord status={last.status} />
           </span>

@@ -3,11 +3,11 @@
 
 import { type ReactNode, useState } from 'react';
 import type { AppError } from '../../../shared/errors.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { ErrorNote } from '../../components/States.tsx';
-import { Facts } from '../../components/Figure.tsx';
-import { HealthMark } from '../../components/Health.tsx';
+import { NameValueList } from '../../components/Figure.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { ReasonDialog } from '../../components/Dialog.tsx';
 import { sayError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
@@ -52,7 +52,7 @@ function Held({ error, conflict, onRetry, onTakeOver }: StartRefusedProps & { re
   const facts: [string, ReactNode][] = [];
   if (conflict.owner !== null) facts.push([t('held.by'), conflict.owner]);
   if (what !== null) facts.push([t('held.runs'), what]);
-  if (run !== undefined) facts.push([t('held.since'), <Age key="age" atMs={run.startedMs} lasting />]);
+  if (run !== undefined) facts.push([t('held.since'), <RelativeTime key="age" atMs={run.startedMs} lasting />]);
   facts.push([
     t('held.lastSeen'),
     conflict.silentMs === null ? t('held.unseen') : t('held.ago', { ago: conflict.silentMs }),
@@ -60,14 +60,14 @@ function Held({ error, conflict, onRetry, onTakeOver }: StartRefusedProps & { re
   return (
     <section className="stack gap-10 px-12 py-10 border border-attention/45 rounded-small bg-attention/7" role="alert">
       <div className="flex gap-10 [&>svg]:flex-none [&>svg]:mt-4">
-        <HealthMark health="attention" decorative />
+        <HealthIcon health="attention" decorative />
         <div>
           <p className="font-semibold">{t('held.title')}</p>
           <p className="text-muted wrap-anywhere">{sayError(error).message}</p>
           {error.hint !== undefined && <p className="text-muted wrap-anywhere">{sayError(error).hint}</p>}
         </div>
       </div>
-      <Facts facts={facts} />
+      <NameValueList facts={facts} />
       <div className="flex flex-wrap justify-end gap-8">
         {run !== undefined && <ButtonLink href={href('runs', run.id)}>{t('confirm.runningOpen')}</ButtonLink>}
         <Button onPress={() => setIsAsking(true)}>{t('held.takeOver')}</Button>

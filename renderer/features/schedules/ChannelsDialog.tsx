@@ -13,9 +13,16 @@ import type { Channel } from '../../../shared/model/schedule.ts';
 import { Button } from '../../components/Button.tsx';
 import { Dialog } from '../../components/Dialog.tsx';
 import { ErrorNote, Skeleton } from '../../components/States.tsx';
-import { CheckField, FIELD, FormSection, FormSections, SelectField, TextField } from '../../components/Field.tsx';
-import { useFields } from '../../components/use-fields.ts';
-import { HealthWord } from '../../components/Health.tsx';
+import {
+  CheckboxField,
+  FORM_FIELD_CLASSES,
+  FormSection,
+  FormSections,
+  SelectField,
+  TextField,
+} from '../../components/Field.tsx';
+import { useFormFieldProps } from '../../components/use-fields.ts';
+import { HealthLabel } from '../../components/Health.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { formatWhen } from '../../words/format.ts';
 import { useAppInfo } from '../../stores/use-app-info.ts';
@@ -66,12 +73,12 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
     setChanged(true);
     setFailure(undefined);
   };
-  const fields = useFields(en, 'channels', { draft, change });
-  const hook = useFields(en, 'channels', {
+  const fields = useFormFieldProps(en, 'channels', { draft, change });
+  const hook = useFormFieldProps(en, 'channels', {
     draft: draft.webhook,
     change: (part) => change({ webhook: { ...draft.webhook, ...part } }),
   });
-  const monitoring = useFields(en, 'channels', {
+  const monitoring = useFormFieldProps(en, 'channels', {
     draft: draft.monitoring,
     change: (part) => change({ monitoring: { ...draft.monitoring, ...part } }),
   });
@@ -145,7 +152,7 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
           'desktop',
           draft.desktop,
           <>
-            <CheckField {...fields.check('desktop', 'channels.desktopUse')} />
+            <CheckboxField {...fields.check('desktop', 'channels.desktopUse')} />
             <p className="small">{t('channels.desktopText')}</p>
             {draft.desktop && <BrowserPermission />}
           </>,
@@ -154,9 +161,9 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
           'webhook',
           draft.webhook.isOn,
           <>
-            <CheckField {...hook.check('isOn', 'channels.webhookUse')} />
+            <CheckboxField {...hook.check('isOn', 'channels.webhookUse')} />
             {draft.webhook.isOn && (
-              <div className={FIELD.grid}>
+              <div className={FORM_FIELD_CLASSES.grid}>
                 <div className="col-span-full">
                   <TextField {...hook.text('url')} placeholder="https://" code isRequired />
                 </div>
@@ -187,7 +194,7 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
         )}
         {about === 'results' && alerts}
         <FormSection title={t('channels.reportsTitle')}>
-          <div className={FIELD.grid}>
+          <div className={FORM_FIELD_CLASSES.grid}>
             <SelectField
               {...fields.choice('reports', ['never', 'week', 'month'], (value) => t(`channels.reports.${value}`))}
             />
@@ -202,7 +209,7 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
         </FormSection>
         <FormSection title={t('channels.monitoring')}>
           <p className="small">{t('channels.monitoringText')}</p>
-          <div className={FIELD.grid}>
+          <div className={FORM_FIELD_CLASSES.grid}>
             <TextField {...monitoring.text('prometheus')} code placeholder="http://" />
             <TextField {...monitoring.text('alertmanager')} code placeholder="http://" />
           </div>
@@ -221,22 +228,22 @@ interface AlertSectionProps {
 /** Who is told of trouble of the servers, as against results of schedules. */
 function AlertSection({ draft, change }: AlertSectionProps) {
   const t = useWords(en);
-  const { text, check } = useFields(en, 'channels', { draft, change });
+  const { text, check } = useFormFieldProps(en, 'channels', { draft, change });
   return (
     <FormSection title={t('channels.alerts')}>
       <p className="small">{t('channels.alertsText')}</p>
-      <CheckField {...check('desktop')} />
-      <CheckField {...check('webhook')} />
-      <CheckField {...check('email')} />
-      <CheckField {...check('isQuiet')} />
+      <CheckboxField {...check('desktop')} />
+      <CheckboxField {...check('webhook')} />
+      <CheckboxField {...check('email')} />
+      <CheckboxField {...check('isQuiet')} />
       {draft.isQuiet && (
-        <div className={FIELD.grid}>
+        <div className={FORM_FIELD_CLASSES.grid}>
           <TextField {...text('from', 'channels.quietFrom')} code />
           <TextField {...text('until')} code />
         </div>
       )}
       <TextField {...text('unanswered')} code />
-      <div className={FIELD.grid}>
+      <div className={FORM_FIELD_CLASSES.grid}>
         <TextField {...text('heartbeat')} code placeholder="https://" help={t('channels.heartbeatText')} />
         <TextField {...text('minutes')} code />
       </div>
@@ -255,12 +262,12 @@ interface EmailFieldsProps {
 
 function EmailFields({ draft, change, state, kept }: EmailFieldsProps) {
   const t = useWords(en);
-  const { text, check } = useFields(en, 'channels', { draft, change });
+  const { text, check } = useFormFieldProps(en, 'channels', { draft, change });
   return (
     <>
-      <CheckField {...check('isOn', 'channels.emailUse')} />
+      <CheckboxField {...check('isOn', 'channels.emailUse')} />
       {draft.isOn && (
-        <div className={FIELD.grid}>
+        <div className={FORM_FIELD_CLASSES.grid}>
           <TextField {...text('host')} code isRequired />
           <div className="grid grid-cols-[90px_1fr] gap-12">
             <TextField {...text('port')} code isRequired />
@@ -311,9 +318,9 @@ function Section({ title, state, isOn, isTesting, onTest, error, children }: Sec
             {t(isTesting ? 'channels.testing' : 'channels.test')}
           </Button>
           {state !== undefined && state.lastMs !== null && (
-            <HealthWord health={state.error === null ? 'healthy' : 'critical'}>
+            <HealthLabel health={state.error === null ? 'healthy' : 'critical'}>
               {t(state.error === null ? 'channels.last' : 'channels.lastFailed', { when: formatWhen(state.lastMs) })}
-            </HealthWord>
+            </HealthLabel>
           )}
         </div>
       )}

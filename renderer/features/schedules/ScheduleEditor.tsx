@@ -16,7 +16,7 @@ import {
 import { Button } from '../../components/Button.tsx';
 import { Dialog } from '../../components/Dialog.tsx';
 import { ErrorNote, Skeleton } from '../../components/States.tsx';
-import { CheckField, FormSection, FormSections, SelectField, TextField } from '../../components/Field.tsx';
+import { CheckboxField, FormSection, FormSections, SelectField, TextField } from '../../components/Field.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -287,7 +287,7 @@ function TellSection({ draft, change, onSetUp }: SectionProps & { readonly onSet
         />
         <div role="group" aria-label={t('editor.channels')} className="stack gap-12 min-w-0">
           {CHANNELS.map((channel) => (
-            <CheckField
+            <CheckboxField
               key={channel}
               label={
                 <span>

@@ -2,10 +2,10 @@
 
 import { useState } from 'react';
 import type { ScheduleOutcome, ScheduleRow } from '../../../shared/model/schedule.ts';
-import { AskDialog } from '../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../components/Dialog.tsx';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
-import { Facts } from '../../components/Figure.tsx';
+import { NameValueList } from '../../components/Figure.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { showErrorToast, showToast } from '../../components/toasts.ts';
 import { formatDateTime, formatDurationIn, listWords } from '../../words/format.ts';
@@ -36,7 +36,7 @@ export function ScheduleInspector({ row, outcomes, onEdit }: ScheduleInspectorPr
     <Panel title={name}>
       <div className="stack gap-16">
         <Actions row={row} isReading={runbook?.effect === 'read'} onEdit={onEdit} />
-        <Facts
+        <NameValueList
           facts={[
             [
               t('one.runbook'),
@@ -175,7 +175,7 @@ function RemoveDialog({
 }) {
   const t = useWords(en);
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t('remove.title', { name })}
       action={t('remove.confirm')}
       kind="danger"
@@ -184,6 +184,6 @@ function RemoveDialog({
       onAct={() => call('schedules.remove', { id })}
     >
       <p>{t('remove.text')}</p>
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }

@@ -9,7 +9,7 @@ import { useUi } from '../../stores/ui-store.ts';
 import { href } from '../../route.ts';
 import { showErrorToast } from '../../components/toasts.ts';
 import { call } from '../../rpc/connection.ts';
-import { HealthWord } from '../../components/Health.tsx';
+import { HealthLabel } from '../../components/Health.tsx';
 import { RunStatusWord } from '../run/RunTable.tsx';
 import { formatDue } from './format-due.ts';
 import { localZone } from '../../../shared/input/time-zone.ts';
@@ -133,12 +133,12 @@ function EnabledSwitch({ schedule: { id, name, enabled } }: { readonly schedule:
 export function OutcomeWord({ outcome }: { readonly outcome: ScheduleOutcome }) {
   const t = useWords(en);
   const { result, skipped } = outcome;
-  if (result === 'claimed') return <HealthWord health="unknown">{t('result.claimed')}</HealthWord>;
+  if (result === 'claimed') return <HealthLabel health="unknown">{t('result.claimed')}</HealthLabel>;
   if (result === 'skipped') {
     return (
-      <HealthWord health={isTrouble(outcome) ? 'attention' : 'unknown'}>
+      <HealthLabel health={isTrouble(outcome) ? 'attention' : 'unknown'}>
         {t(`result.${skipped ?? 'missed'}`)}
-      </HealthWord>
+      </HealthLabel>
     );
   }
   return <RunStatusWord status={result} />;

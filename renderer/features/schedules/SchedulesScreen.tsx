@@ -6,8 +6,8 @@ import type { ScheduleChoices } from '../../../shared/contract/schedules.ts';
 import type { SchedulesState } from '../../../shared/model/schedule.ts';
 import { Button } from '../../components/Button.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
-import { EmptyState, StreamGate } from '../../components/States.tsx';
-import { Columns, Panel, Rows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { EmptyState, StreamLoader } from '../../components/States.tsx';
+import { LayoutColumns, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { goTo, useRoute } from '../../route.ts';
@@ -63,7 +63,7 @@ export function SchedulesScreen() {
           </>
         }
       />
-      <StreamGate stream={stream} onRetry={() => streamStore('schedules.watch', {}).retry()}>
+      <StreamLoader stream={stream} onRetry={() => streamStore('schedules.watch', {}).retry()}>
         {(state) => (
           <Schedules
             state={state}
@@ -73,7 +73,7 @@ export function SchedulesScreen() {
             onPreset={(presetId) => edit(null, presetId)}
           />
         )}
-      </StreamGate>
+      </StreamLoader>
       {open?.what === 'editor' && (
         <ScheduleEditor
           profileId={profileId}
@@ -116,13 +116,13 @@ function Schedules({ state, profileId, choices, onEdit, onPreset }: SchedulesPro
     .filter(({ scheduleId }) => scheduleId === selected?.id)
     .sort((a, b) => b.dueMs - a.dueMs);
   return (
-    <Rows>
+    <LayoutRows>
       {selected === undefined ? (
         <NothingYet choices={choices} onPreset={onPreset} />
       ) : (
         <>
           <Timeline rows={rows} selectedId={selected.id} onSelect={select} />
-          <Columns className="grid-cols-[minmax(0,2.2fr)_minmax(300px,1fr)] @max-[1000px]/screen:flex-none @max-[1000px]/screen:grid-cols-1">
+          <LayoutColumns className="grid-cols-[minmax(0,2.2fr)_minmax(300px,1fr)] @max-[1000px]/screen:flex-none @max-[1000px]/screen:grid-cols-1">
             <Panel title={t('table.title')} className="min-h-200">
               <ScheduleTable rows={rows} selectedId={selected.id} />
             </Panel>
@@ -134,11 +134,11 @@ function Schedules({ state, profileId, choices, onEdit, onPreset }: SchedulesPro
                 onEdit={() => onEdit(selected.id)}
               />
             </div>
-          </Columns>
+          </LayoutColumns>
         </>
       )}
       {elsewhere > 0 && <p className="small">{t('elsewhere', { count: elsewhere })}</p>}
-    </Rows>
+    </LayoutRows>
   );
 }
 

@@ -4,8 +4,8 @@ import { useState } from 'react';
 import type { ScheduleRow } from '../../../shared/model/schedule.ts';
 import { Code } from '../../components/Code.tsx';
 import { Panel } from '../../components/Screen.tsx';
-import { Segmented } from '../../components/Field.tsx';
-import { StepMark } from '../../components/StepLine.tsx';
+import { SegmentedControl } from '../../components/Field.tsx';
+import { StepStatusIcon } from '../../components/StepLine.tsx';
 import { useWords } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useNow } from '../../stores/now-store.ts';
@@ -35,7 +35,7 @@ export function Timeline({ rows, selectedId, onSelect }: TimelineProps) {
     <Panel
       title={t(`timeline.${span}`)}
       aside={
-        <Segmented
+        <SegmentedControl
           label={t('timeline.window')}
           value={span}
           onChange={setSpan}
@@ -140,7 +140,7 @@ function Strip({ track: { row, marks, band, nextMs, count }, fromMs, span, isRea
       ))}
       {row.current !== null && (
         <span className="absolute top-[calc(50%-9px)] -left-10 z-1 size-18 rounded-full bg-panel">
-          <StepMark sign="running" />
+          <StepStatusIcon sign="running" />
         </span>
       )}
       {band !== null && (

@@ -5,8 +5,8 @@ import type { SystemUnits, UnitKind } from '../../../shared/contract/schedules.t
 import type { AppError } from '../../../shared/errors.ts';
 import { Dialog } from '../../components/Dialog.tsx';
 import { ErrorNote, Skeleton } from '../../components/States.tsx';
-import { FileText } from '../../components/Code.tsx';
-import { Segmented } from '../../components/Field.tsx';
+import { TextFileViewer } from '../../components/Code.tsx';
+import { SegmentedControl } from '../../components/Field.tsx';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import en from './en.json';
@@ -34,7 +34,7 @@ export function UnitsDialog({ onClose }: { readonly onClose: () => void }) {
         <p>{t('systemUnits.text')}</p>
         {units !== undefined && units.kinds.length > 1 && (
           <div>
-            <Segmented
+            <SegmentedControl
               label={t('systemUnits.kind')}
               value={kind ?? units.kind}
               onChange={setKind}
@@ -46,11 +46,11 @@ export function UnitsDialog({ onClose }: { readonly onClose: () => void }) {
         {units === undefined && !error && <Skeleton lines={8} height={18} />}
         {units?.install.length === 0 && <p className="text-muted">{t('systemUnits.none')}</p>}
         {units?.files.map(({ name, content }) => (
-          <FileText key={name} name={name} content={content} />
+          <TextFileViewer key={name} name={name} content={content} />
         ))}
         {units !== undefined && units.install.length > 0 && (
           <>
-            <FileText name={t('systemUnits.install')} content={units.install.join('\n')} />
+            <TextFileViewer name={t('systemUnits.install')} content={units.install.join('\n')} />
             <ul className="stack gap-4 ps-18 text-muted list-disc">
               {units.notes.map((note) => (
                 <li key={note}>{t(`systemUnits.note.${note}`)}</li>

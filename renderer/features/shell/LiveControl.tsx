@@ -13,9 +13,9 @@ import {
 } from 'react-aria-components';
 import { Check } from 'lucide-react';
 import { Code } from '../../components/Code.tsx';
-import { FIELD } from '../../components/Field.tsx';
-import { HealthMark } from '../../components/Health.tsx';
-import { MENU } from '../../components/Menu.tsx';
+import { FORM_FIELD_CLASSES } from '../../components/Field.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
+import { MENU_CLASSES } from '../../components/Menu.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { useNow } from '../../stores/now-store.ts';
@@ -51,13 +51,13 @@ export function LiveControl({ profileId }: { readonly profileId: string }) {
         {status === 'connecting' && <span className="text-muted">{t('live.connecting')}</span>}
         {(status === 'stale' || status === 'failed') && (
           <>
-            <HealthMark health="attention" decorative />
+            <HealthIcon health="attention" decorative />
             <span>{t('live.stale')}</span>
             <StaleFor sinceMs={sinceMs} />
           </>
         )}
       </Chip>
-      <Popover className={`${MENU.popover} w-260 p-14`}>
+      <Popover className={`${MENU_CLASSES.popover} w-260 p-14`}>
         <Dialog className="outline-none">
           <Heading slot="title" className="mb-8 text-body font-semibold">
             {t('live.title')}
@@ -76,7 +76,12 @@ export function LiveControl({ profileId }: { readonly profileId: string }) {
             }}
           >
             {choices.map((each) => (
-              <ListBoxItem key={each} id={String(each)} className={FIELD.option} textValue={formatDurationIn(each)}>
+              <ListBoxItem
+                key={each}
+                id={String(each)}
+                className={FORM_FIELD_CLASSES.option}
+                textValue={formatDurationIn(each)}
+              >
                 {({ isSelected }) => (
                   <>
                     {t('live.every', { interval: each })}

@@ -3,8 +3,8 @@
 import { Button } from 'react-aria-components';
 import { CircleHelp } from 'lucide-react';
 import { worse, type Area, type Health } from '../../../shared/model/health.ts';
-import { TONES } from '../../components/Health.tsx';
-import { PlaceTabs } from '../../components/Screen.tsx';
+import { COLOUR_TONE_CLASSES } from '../../components/Health.tsx';
+import { NavigationTabs } from '../../components/Screen.tsx';
 import { GROUPS, placeOf, PLACES, type Place } from '../../places.ts';
 import { href, useRoute } from '../../route.ts';
 import { doorOf } from '../../screens.ts';
@@ -96,7 +96,7 @@ export function TabsOfPlace() {
   if (place.screens.length === 1 || place.hasOwnTabs || showsOne || !hasConnection) return null;
   return (
     <div className="flex-none px-20 pt-8 -mb-6">
-      <PlaceTabs
+      <NavigationTabs
         label={name}
         tabs={place.screens.map((each) => ({
           name: wordsOf(doorOf(each).words)('screen'),
@@ -120,7 +120,9 @@ function ProblemBadge({ profileId, area }: { readonly profileId: string; readonl
   });
   if (count === 0) return null;
   return (
-    <span className={`text-label font-medium max-narrow:absolute max-narrow:top-0 max-narrow:end-3 ${TONES[health]}`}>
+    <span
+      className={`text-label font-medium max-narrow:absolute max-narrow:top-0 max-narrow:end-3 ${COLOUR_TONE_CLASSES[health]}`}
+    >
       <span aria-hidden>{count}</span>
       <span className="sr-only">{t('problems', { count })}</span>
     </span>

@@ -18,8 +18,8 @@ import {
 } from 'react-aria-components';
 import { Search } from 'lucide-react';
 import { screenKeywords } from '../../../shared/manual/keywords.ts';
-import { FIELD } from '../../components/Field.tsx';
-import { MENU } from '../../components/Menu.tsx';
+import { FORM_FIELD_CLASSES } from '../../components/Field.tsx';
+import { MENU_CLASSES } from '../../components/Menu.tsx';
 import { formatWhen } from '../../words/format.ts';
 import { sayText, sayWording, useWords, wordsOf } from '../../words/words.ts';
 import { groupBy } from '../../group-by.ts';
@@ -153,7 +153,7 @@ function Finder({ items }: { readonly items: readonly PaletteItem[] }) {
         >
           {({ name, members }) => (
             <ListBoxSection id={name} className="pb-6">
-              <Header className={MENU.header}>{name}</Header>
+              <Header className={MENU_CLASSES.header}>{name}</Header>
               <Collection items={members}>{(item) => <Entry item={item} />}</Collection>
             </ListBoxSection>
           )}
@@ -165,11 +165,11 @@ function Finder({ items }: { readonly items: readonly PaletteItem[] }) {
 
 function Entry({ item }: { readonly item: PaletteItem }) {
   return (
-    <ListBoxItem id={item.id} textValue={item.label} className={`${MENU.item} items-baseline`}>
+    <ListBoxItem id={item.id} textValue={item.label} className={`${MENU_CLASSES.item} items-baseline`}>
       <Text
         slot="label"
         dir={item.isCode ? 'ltr' : 'auto'}
-        className={`truncate flex-none max-w-3/5 ${item.isCode ? FIELD.code : 'font-medium'}`}
+        className={`truncate flex-none max-w-3/5 ${item.isCode ? FORM_FIELD_CLASSES.code : 'font-medium'}`}
       >
         {item.label}
       </Text>

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { Lock, LockOpen } from 'lucide-react';
 import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import { LOCK_AFTER_MS } from '../../../shared/model/profile.ts';
-import { AskDialog } from '../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../components/Dialog.tsx';
 import { TextField } from '../../components/Field.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { useWords } from '../../words/words.ts';
@@ -52,7 +52,7 @@ export function AllowDialog({ row, onClose, onAllowed }: AllowDialogProps) {
   const [reason, setReason] = useState('');
   const { id, name, environment } = row.profile;
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t('readOnly.title', { name })}
       action={t('readOnly.allow')}
       kind="danger"
@@ -68,6 +68,6 @@ export function AllowDialog({ row, onClose, onAllowed }: AllowDialogProps) {
       </p>
       <TextField label={t('readOnly.typeName', { name })} value={typed} onChange={setTyped} autoFocus />
       <TextField label={audit('unlock.reason')} help={audit('unlock.reasonHelp')} value={reason} onChange={setReason} />
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }

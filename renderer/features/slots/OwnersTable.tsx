@@ -1,7 +1,7 @@
 // Shard by shard: how many slots and keys it holds. Pointing at a row shows the shard alone on the map.
 
 import type { FleetState } from '../../../shared/model/fleet.ts';
-import { Swatch } from '../../components/Health.tsx';
+import { LegendSwatch } from '../../components/Health.tsx';
 import { OWNER_COLUMNS, ownerRows } from '../../../shared/views/slots.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
@@ -24,7 +24,7 @@ export function OwnersTable({ fleet, onPoint }: OwnersTableProps) {
       rowKey={({ shard }) => shard?.primary.id ?? 'nobody'}
       around={{
         owner: ({ shard }, owner) => {
-          if (shard === null) return <Swatch colour="var(--line)">{owner}</Swatch>;
+          if (shard === null) return <LegendSwatch colour="var(--line)">{owner}</LegendSwatch>;
           const point = (): void => onPoint(shard.index);
           const leave = (): void => onPoint(null);
           return (
@@ -36,10 +36,10 @@ export function OwnersTable({ fleet, onPoint }: OwnersTableProps) {
               onFocus={point}
               onBlur={leave}
             >
-              <Swatch colour={shardColour(shard.index)}>
+              <LegendSwatch colour={shardColour(shard.index)}>
                 <span className={styles.number}>{shard.index + 1}</span>
                 {owner}
-              </Swatch>
+              </LegendSwatch>
               <span className="visually-hidden">{t('highlight')}</span>
             </button>
           );

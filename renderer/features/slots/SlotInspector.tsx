@@ -1,7 +1,7 @@
 // One slot: who serves it, in what state, and some of its keys, asked from the owner when the choice rests.
 
 import { useEffect, useState } from 'react';
-import { Swatch, Tag } from '../../components/Health.tsx';
+import { LegendSwatch, Tag } from '../../components/Health.tsx';
 import type { SlotKeys } from '../../../shared/contract/fleet.ts';
 import type { AppError } from '../../../shared/errors.ts';
 import type { Shard } from '../../../shared/model/redis.ts';
@@ -45,9 +45,9 @@ export function SlotInspector({ shards, slot }: { readonly shards: readonly Shar
       <dt>{say('slots.owner')}</dt>
       <dd>
         {owner ? (
-          <Swatch colour={shardColour(owner.index)}>
+          <LegendSwatch colour={shardColour(owner.index)}>
             <ViewCell cell={cellOf(OWNER, { shard: owner })} />
-          </Swatch>
+          </LegendSwatch>
         ) : (
           <Tag tone="critical">{t('unserved')}</Tag>
         )}

@@ -1,10 +1,10 @@
 // The slot map as a working surface: who serves what, where a key lives, what is on the move.
 
 import { type ReactNode, useCallback, useState } from 'react';
-import { Swatch } from '../../components/Health.tsx';
+import { LegendSwatch } from '../../components/Health.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
-import { InViewFirst, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { EmptyState, ErrorNote, Notice, StreamGate } from '../../components/States.tsx';
+import { DeferOffscreen, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
+import { EmptyState, ErrorNote, Notice, StreamLoader } from '../../components/States.tsx';
 import { shardsOf, type Shard } from '../../../shared/model/redis.ts';
 import { SLOT_COUNT, SLOT_WEIGHTS, slotOfKey, type SlotRange, type SlotWeight } from '../../../shared/slots.ts';
 import type { Problem } from '../../../shared/model/health.ts';
@@ -21,7 +21,7 @@ import { Button, ButtonLink } from '../../components/Button.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useNamedRunbook } from '../../stores/runbooks-store.ts';
 import { useFleet } from '../../stores/profile-store.ts';
-import { Segmented } from '../../components/Field.tsx';
+import { SegmentedControl } from '../../components/Field.tsx';
 import { useSlotWeights, type SlotWeighing } from './use-slot-weights.ts';
 import { RedisTabs } from '../redis/RedisTabs.tsx';
 import { KeyFinder } from './KeyFinder.tsx';
@@ -36,7 +36,7 @@ export function SlotsScreen() {
   return (
     <ScreenBody>
       <RedisTabs here="slots" />
-      <StreamGate stream={stream}>{(fleet) => <Slots fleet={fleet} />}</StreamGate>
+      <StreamLoader stream={stream}>{(fleet) => <Slots fleet={fleet} />}</StreamLoader>
     </ScreenBody>
   );
 }
@@ -119,7 +119,7 @@ function ClusterSlots({ shards, fleet, asked }: ClusterSlotsProps) {
         <Panel
           title={t('mapTitle')}
           aside={
-            <Segmented
+            <SegmentedControl
               label={t('mapHint')}
               value={colour}
               onChange={setColour}
@@ -152,7 +152,7 @@ function ClusterSlots({ shards, fleet, asked }: ClusterSlotsProps) {
           </div>
         </Panel>
         <Panel title={say('slots.list')} className={styles.ranges}>
-          <InViewFirst as="div" rows={shards.length} className="stack min-h-0">
+          <DeferOffscreen as="div" rows={shards.length} className="stack min-h-0">
             {() => (
               <ViewTable
                 title="slots.list"
@@ -160,11 +160,13 @@ function ClusterSlots({ shards, fleet, asked }: ClusterSlotsProps) {
                 rows={rangesInOrder(shards)}
                 rowKey={({ from }) => String(from)}
                 around={{
-                  owner: ({ shard }, owner) => <Swatch colour={shardColour(shard && shard.index)}>{owner}</Swatch>,
+                  owner: ({ shard }, owner) => (
+                    <LegendSwatch colour={shardColour(shard && shard.index)}>{owner}</LegendSwatch>
+                  ),
                 }}
               />
             )}
-          </InViewFirst>
+          </DeferOffscreen>
         </Panel>
         <div className={styles.side}>
           <Panel title={t('findKey')}>

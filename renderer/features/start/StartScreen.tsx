@@ -4,12 +4,12 @@ import type { ProfileRow } from '../../../shared/contract/fleet.ts';
 import { firstSteps, type FirstStep } from '../../../shared/manual/first-steps.ts';
 import { Button, ButtonLink, CopyButton } from '../../components/Button.tsx';
 import { Code } from '../../components/Code.tsx';
-import { CheckField } from '../../components/Field.tsx';
+import { CheckboxField } from '../../components/Field.tsx';
 import { HelpLink } from '../../components/HelpLink.tsx';
 import { ProgressBar } from '../../components/Progress.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { Notice } from '../../components/States.tsx';
-import { StepMark, type StepSign } from '../../components/StepLine.tsx';
+import { StepStatusIcon, type StepDisplayStatus } from '../../components/StepLine.tsx';
 import { href } from '../../route.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
@@ -19,7 +19,7 @@ import { openEditor } from '../profiles/use-chosen-profile.ts';
 import { progressOf, useFirstSteps, useReminder } from './StartReminder.tsx';
 import en from './en.json';
 
-const SIGNS: Readonly<Record<FirstStep['state'], StepSign>> = {
+const SIGNS: Readonly<Record<FirstStep['state'], StepDisplayStatus>> = {
   done: 'done',
   open: 'pending',
   failed: 'failed',
@@ -76,7 +76,7 @@ function Steps({ row, steps }: { readonly row: ProfileRow | undefined; readonly 
         </Panel>
         {row === undefined && <WithoutServers />}
         {row === undefined && <Recover />}
-        {row && next && <CheckField label={t('remind')} isSelected={isShown} onChange={show} />}
+        {row && next && <CheckboxField label={t('remind')} isSelected={isShown} onChange={show} />}
       </div>
     </ScreenBody>
   );
@@ -98,7 +98,7 @@ function Step({ step: { name, state, subject = '' }, row, isNext, set }: StepPro
       className="flex items-start gap-14 min-h-70 py-14 border-b border-line last:min-h-0 last:pb-0 last:border-b-0"
       aria-current={isNext ? 'step' : undefined}
     >
-      <StepMark sign={SIGNS[state]} />
+      <StepStatusIcon sign={SIGNS[state]} />
       <div className="flex-1 min-w-0">
         <p className="font-semibold">
           {t(`${name}.title`)} <span className="small ms-6 font-normal">{t(`state.${state}`)}</span>

@@ -3,14 +3,14 @@
 import type { ReactNode } from 'react';
 import type { AreaTrouble, FleetState } from '../../../shared/model/fleet.ts';
 import { isUnwell } from '../../../shared/model/health.ts';
-import { HealthMark } from '../../components/Health.tsx';
+import { HealthIcon } from '../../components/Health.tsx';
 import { sayError, sayWording, useWords } from '../../words/words.ts';
 import { Code } from '../../components/Code.tsx';
 import { href } from '../../route.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { AppActions, AppCards } from './AppCards.tsx';
 import { MemberCard, MemberSet } from './MemberSet.tsx';
-import { InViewFirst } from '../../components/Screen.tsx';
+import { DeferOffscreen } from '../../components/Screen.tsx';
 import { LongList } from '../../views/LongList.tsx';
 import { arrangementOf, hostsOf, isOneHost } from './node-facts.ts';
 import { ShardRows } from './ShardRows.tsx';
@@ -91,7 +91,7 @@ function Section({ title, aside, trouble, children }: SectionProps) {
       </div>
       {trouble && (
         <p className="text-critical mb-10">
-          <HealthMark health="critical" /> {sayError(trouble).message} {sayError(trouble).hint}
+          <HealthIcon health="critical" /> {sayError(trouble).message} {sayError(trouble).hint}
         </p>
       )}
       {children}
@@ -152,7 +152,7 @@ export function HostGroups({ fleet, selected }: HostGroupsProps) {
       {(part) => (
         <ul className="stack gap-18">
           {part.map(({ host, nodes, members }) => (
-            <InViewFirst as="li" key={host} rows={part.length}>
+            <DeferOffscreen as="li" key={host} rows={part.length}>
               {() => (
                 <>
                   <h2 className="small mb-7 font-medium">
@@ -182,7 +182,7 @@ export function HostGroups({ fleet, selected }: HostGroupsProps) {
                   </div>
                 </>
               )}
-            </InViewFirst>
+            </DeferOffscreen>
           ))}
         </ul>
       )}

@@ -4,7 +4,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { FiguresRow } from '../../../shared/model/redis.ts';
 import { mongoFigure, type MongoMember, standbyObstacle, standingOf } from '../../../shared/model/mongo.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { Code } from '../../components/Code.tsx';
 import { formatNumber, formatRate } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
@@ -106,7 +106,7 @@ function MemberWords({
   if (standing !== 'live') {
     return (
       <>
-        {t(`node.${standing}`)} · <Age atMs={member.lastSeenMs} />
+        {t(`node.${standing}`)} · <RelativeTime atMs={member.lastSeenMs} />
       </>
     );
   }

@@ -4,7 +4,7 @@ import { createContext, memo, use } from 'react';
 import { formatAddress } from '../../../shared/address.ts';
 import { holdsKeys, redisFigure, type FiguresRow, type RedisNode } from '../../../shared/model/redis.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
-import { Age } from '../../components/Age.tsx';
+import { RelativeTime } from '../../components/Age.tsx';
 import { formatNumber, formatRate, formatSize } from '../../words/format.ts';
 import { useWords, type Say } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';
@@ -73,7 +73,7 @@ const Card = memo(function Card({
             {node.presence !== 'live' && (
               <>
                 {' · '}
-                <Age atMs={node.lastSeenMs} />
+                <RelativeTime atMs={node.lastSeenMs} />
               </>
             )}
           </bdi>

@@ -5,7 +5,7 @@ import { formatAddress } from '../../../shared/address.ts';
 import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { RedisNode, Shard } from '../../../shared/model/redis.ts';
 import { rowsIn } from '../../../shared/wire/table.ts';
-import { InViewFirst } from '../../components/Screen.tsx';
+import { DeferOffscreen } from '../../components/Screen.tsx';
 import { LongList } from '../../views/LongList.tsx';
 import { useWords } from '../../words/words.ts';
 import { NodeCard } from './NodeCard.tsx';
@@ -43,9 +43,9 @@ export function ShardRows(props: ShardRowsProps) {
         {(part) => (
           <ul className="grid grid-cols-[repeat(auto-fit,minmax(190px,1fr))] gap-x-10 gap-y-18">
             {part.map((shard) => (
-              <InViewFirst as="li" key={shard.index} rows={part.length} className="min-w-0">
+              <DeferOffscreen as="li" key={shard.index} rows={part.length} className="min-w-0">
                 {() => <ShardColumn {...props} shard={shard} shards={shards} compact={compact} />}
-              </InViewFirst>
+              </DeferOffscreen>
             ))}
           </ul>
         )}

@@ -6,8 +6,8 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import { shardsOf } from '../../../shared/model/redis.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { Segmented } from '../../components/Field.tsx';
-import { StreamGate } from '../../components/States.tsx';
+import { SegmentedControl } from '../../components/Field.tsx';
+import { StreamLoader } from '../../components/States.tsx';
 import { listWords } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
@@ -28,9 +28,9 @@ export function TopologyScreen() {
   const stream = useFleet((state) => state);
   return (
     <ScreenBody>
-      <StreamGate stream={stream} onRetry={() => streamStore('fleet.watch', { profileId }).retry()}>
+      <StreamLoader stream={stream} onRetry={() => streamStore('fleet.watch', { profileId }).retry()}>
         {(fleet) => <Topology key={profileId} fleet={fleet} />}
-      </StreamGate>
+      </StreamLoader>
     </ScreenBody>
   );
 }
@@ -87,7 +87,7 @@ const Actions = memo(function Actions({ view, onView, isCluster, isQuiet }: Acti
   ] as const;
   return (
     <>
-      <Segmented label={t('view')} value={view} onChange={onView} choices={choices} />
+      <SegmentedControl label={t('view')} value={view} onChange={onView} choices={choices} />
       {isCluster && (
         <>
           <ButtonLink href={href('runbooks', 'redis.add-node')}>{t('addNode')}</ButtonLink>

@@ -6,7 +6,7 @@ import en from './en.json';
 import type { HistoryTarget } from '../../../../shared/contract/timeline.ts';
 import type { Database } from '../../../../shared/model/timeline.ts';
 import { Button } from '../../../components/Button.tsx';
-import { Segmented, TextField } from '../../../components/Field.tsx';
+import { SegmentedControl, TextField } from '../../../components/Field.tsx';
 import { Disclosure } from '../../../components/Screen.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
@@ -32,7 +32,7 @@ export function HistoryLookup({ databases }: { readonly databases: readonly Data
       <div className="stack gap-12">
         <div className="flex flex-wrap items-end gap-12">
           {databases.length > 1 && (
-            <Segmented
+            <SegmentedControl
               label={t('database')}
               value={database}
               onChange={setDatabase}

@@ -6,7 +6,7 @@ import type { RevertPreview } from '../../../../shared/model/revert.ts';
 import type { Plan } from '../../../../shared/model/run.ts';
 import { revertFacts, revertNotes } from '../../../../shared/timeline/revert-view.ts';
 import { Button } from '../../../components/Button.tsx';
-import { Segmented } from '../../../components/Field.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { ViewFigure } from '../../../views/ViewTable.tsx';
@@ -49,7 +49,7 @@ function OfDatabase({ preview }: { readonly preview: RevertPreview }) {
           ))}
           <div className="row gap-8 ms-auto">
             {preview.conflicts.length > 0 && (
-              <Segmented
+              <SegmentedControl
                 label={t('sample.rows')}
                 value={shown}
                 onChange={setShown}

@@ -1,9 +1,9 @@
 // Who checked a set, when, and what was found; every file at fault by name.
 
 import type { BackupSet } from '../../../../shared/model/backup.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { HealthMark } from '../../../components/Health.tsx';
+import { HealthIcon } from '../../../components/Health.tsx';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import en from '../en.json';
@@ -16,7 +16,7 @@ export function SetChecks({ set: { verified, proven, drill } }: { readonly set: 
       <h3 className={styles.title}>{t('set.verification')}</h3>
       <ul className={styles.checks}>
         <li>
-          <HealthMark health={verified === null ? 'unknown' : verified.ok ? 'healthy' : 'critical'} />
+          <HealthIcon health={verified === null ? 'unknown' : verified.ok ? 'healthy' : 'critical'} />
           {verified === null ? (
             <span>{t('set.never')}</span>
           ) : (
@@ -25,7 +25,7 @@ export function SetChecks({ set: { verified, proven, drill } }: { readonly set: 
                 ? t('set.ok', { by: operatorOf(verified.by) })
                 : t('set.failed', { count: verified.faults.length, by: operatorOf(verified.by) })}{' '}
               <span className={styles.age}>
-                <Age atMs={verified.atMs} />
+                <RelativeTime atMs={verified.atMs} />
               </span>
             </span>
           )}
@@ -37,21 +37,21 @@ export function SetChecks({ set: { verified, proven, drill } }: { readonly set: 
           </li>
         ))}
         <li>
-          <HealthMark health={proven === null ? 'unknown' : 'healthy'} />
+          <HealthIcon health={proven === null ? 'unknown' : 'healthy'} />
           {proven === null ? (
             <span>{t('set.notProven')}</span>
           ) : (
             <span>
               {t('set.proven', { took: proven.tookMs, by: operatorOf(proven.by) })}{' '}
               <span className={styles.age}>
-                <Age atMs={proven.atMs} />
+                <RelativeTime atMs={proven.atMs} />
               </span>
             </span>
           )}
         </li>
         {drill !== null && (
           <li>
-            <HealthMark health={drill.ok ? 'healthy' : 'critical'} />
+            <HealthIcon health={drill.ok ? 'healthy' : 'critical'} />
             <span>
               {drill.ok
                 ? t('set.drilled', { ...drill.compared, took: drill.restoredMs, by: drill.by })
@@ -59,7 +59,7 @@ export function SetChecks({ set: { verified, proven, drill } }: { readonly set: 
               {drill.into !== undefined && `${t('set.drilledInto', { name: drill.into })} `}
               <a href={href('runs', drill.runId)}>{t('set.drillRun')}</a>{' '}
               <span className={styles.age}>
-                <Age atMs={drill.endedMs} />
+                <RelativeTime atMs={drill.endedMs} />
               </span>
             </span>
           </li>

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import { isExpired, type StoreRetention } from '../../../../shared/backups/retention.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { EmptyState } from '../../../components/States.tsx';
@@ -11,7 +11,7 @@ import { Panel } from '../../../components/Screen.tsx';
 import { formatDateTime, formatDurationIn, formatNumber, formatSize, formatTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
-import { Facts } from '../../../components/Figure.tsx';
+import { NameValueList } from '../../../components/Figure.tsx';
 import { RedisSettingsDialog } from '../RedisSettingsDialog.tsx';
 import { SetChecks } from './SetChecks.tsx';
 import { SetMarks } from './SetMarks.tsx';
@@ -45,11 +45,11 @@ export function SetInspector({ set, retention }: SetInspectorProps) {
           <CopyButton kind="quiet" label={t('set.copyId')} text={set.id} />
         </div>
         <SetMarks set={set} />
-        <Facts
+        <NameValueList
           facts={[
             [t('set.id'), <Code key="id">{set.id}</Code>],
             [t('set.store'), set.copies.map(({ store }) => store).join(', ') || set.store],
-            [t('set.taken'), <Age key="age" atMs={set.finishedMs} />],
+            [t('set.taken'), <RelativeTime key="age" atMs={set.finishedMs} />],
             [t('set.took'), formatDurationIn(set.finishedMs - set.startedMs)],
             [t('set.checkpoint'), <Checkpoint key="checkpoint" set={set} />],
             [t('set.size'), formatSize(set.sizeBytes)],
@@ -80,9 +80,9 @@ function Checkpoint({ set: { checkpoint } }: { readonly set: BackupSet }) {
 
 function MongoPart({ set: { mongo, isEncrypted } }: { readonly set: BackupSet }) {
   const t = useWords(en);
-  if (mongo === null) return <Facts title={t('set.mongo')} facts={[]} none={t('set.notInside')} />;
+  if (mongo === null) return <NameValueList title={t('set.mongo')} facts={[]} none={t('set.notInside')} />;
   return (
-    <Facts
+    <NameValueList
       title={t('set.mongo')}
       facts={[
         [t('set.version'), mongo.version || '–'],
@@ -112,10 +112,10 @@ function MongoPart({ set: { mongo, isEncrypted } }: { readonly set: BackupSet })
 function RedisPart({ set: { id, redis } }: { readonly set: BackupSet }) {
   const t = useWords(en);
   const [showsSettings, setShowsSettings] = useState(false);
-  if (redis === null) return <Facts title={t('set.redis')} facts={[]} none={t('set.notInside')} />;
+  if (redis === null) return <NameValueList title={t('set.redis')} facts={[]} none={t('set.notInside')} />;
   return (
     <>
-      <Facts
+      <NameValueList
         title={t('set.redis')}
         facts={[
           [t('set.version'), redis.version],
@@ -146,7 +146,7 @@ function SetKeeping({ setId, retention }: SetKeepingProps) {
   });
   if (own.length === 0) return null;
   return (
-    <Facts
+    <NameValueList
       title={t('keep.title')}
       facts={own.map(({ store, fate }) => [
         store,

@@ -4,7 +4,7 @@ import { openShrinks } from '../../../../shared/backups/shrink.ts';
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import { markSections } from '../../../../shared/views/backups.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
-import { HealthMark } from '../../../components/Health.tsx';
+import { HealthIcon } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
@@ -19,7 +19,7 @@ export function SetMarks({ set }: { readonly set: BackupSet }) {
       <ul className={styles.checks}>
         {lines.map(say).map((line) => (
           <li key={line}>
-            {health !== 'unknown' && <HealthMark health={health} />}
+            {health !== 'unknown' && <HealthIcon health={health} />}
             <span>{line}</span>
           </li>
         ))}

@@ -3,7 +3,7 @@
 import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { StoreRetention } from '../../../../shared/backups/retention.ts';
 import { SET_COLUMNS, setRows, standingOf } from '../../../../shared/views/backups.ts';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useNow } from '../../../stores/now-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -61,5 +61,5 @@ export function SetTable({ sets, retention, selectedId, onSelect }: SetTableProp
 export function TrustWord({ set }: { readonly set: BackupSet }) {
   const say = useViewWords();
   const { health, words } = standingOf(set);
-  return <HealthWord health={health}>{words.map(say).join(' · ')}</HealthWord>;
+  return <HealthLabel health={health}>{words.map(say).join(' · ')}</HealthLabel>;
 }

@@ -8,7 +8,7 @@ import { isExpired, type StoreRetention } from '../../../../shared/backups/reten
 import { storeWords } from '../../../../shared/views/backups.ts';
 import { viewText, wordsOf } from '../../../../shared/views/view.ts';
 import { Code } from '../../../components/Code.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { AcceptLink } from '../sets/SetMarks.tsx';
@@ -58,9 +58,9 @@ function Store({ store, fates, onRemove }: StoreProps) {
     <div className={styles.store}>
       <div className={styles.head}>
         <span className={styles.name}>{store.id}</span>
-        <HealthWord health={store.trouble === null ? 'healthy' : 'critical'}>
+        <HealthLabel health={store.trouble === null ? 'healthy' : 'critical'}>
           {wordsOf({ value: storeWords(store) }, say)}
-        </HealthWord>
+        </HealthLabel>
       </div>
       <Code className={styles.place!}>{store.place}</Code>
       {fates && <StoreRule fates={fates} />}
@@ -82,7 +82,7 @@ function StoreRule({ fates: { store, rule, fates, holds } }: { readonly fates: S
       <p className={styles.muted}>{t('keep.rule', { parts: parts.join(' · ') })}</p>
       {holds[0] && (
         <div className={styles.folder}>
-          <HealthWord health="attention">{say('store.held')}</HealthWord>
+          <HealthLabel health="attention">{say('store.held')}</HealthLabel>
           <AcceptLink setId={holds[0].set.id} />
         </div>
       )}

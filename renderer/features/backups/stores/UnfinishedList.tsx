@@ -4,7 +4,7 @@ import type { BackupStoreState, UnfinishedSet } from '../../../../shared/model/b
 import { unfinishedWords } from '../../../../shared/views/backups.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
@@ -24,7 +24,7 @@ export function UnfinishedList({ store, onRemove }: UnfinishedListProps) {
   if (store.unfinished.length === 0) return null;
   return (
     <div className={styles.unfinished}>
-      <HealthWord health="attention">{t('unfinished.title', { count: store.unfinished.length })}</HealthWord>
+      <HealthLabel health="attention">{t('unfinished.title', { count: store.unfinished.length })}</HealthLabel>
       <p className={styles.muted}>{t(isWriting ? 'remove.running' : 'unfinished.text')}</p>
       <ul className={styles.sets}>
         {store.unfinished.map((unfinished) => (

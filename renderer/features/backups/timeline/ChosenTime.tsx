@@ -10,7 +10,7 @@ import { covers } from '../../../../shared/timeline/marks.ts';
 import { answerWords } from '../../../../shared/views/coverage.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { TextField } from '../../../components/Field.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { formatExactTime } from '../../../words/format.ts';
@@ -92,9 +92,9 @@ function Answers({ sets, lanes, chosen }: Pick<ChosenTimeProps, 'sets' | 'lanes'
         {redis && (
           <div className="row flex-wrap gap-x-16 gap-y-8">
             <span className="w-64 font-semibold">{say('timeline.redis')}</span>
-            <HealthWord health={isCovered.redis ? 'healthy' : 'attention'}>
+            <HealthLabel health={isCovered.redis ? 'healthy' : 'attention'}>
               {t(isCovered.redis ? 'redis.yes' : 'redis.no')}
-            </HealthWord>
+            </HealthLabel>
             {isCovered.redis && (
               <ButtonLink href={planOf({ what: 'redis', until: time, ...REPLACING })}>{t('redis.plan')}</ButtonLink>
             )}
@@ -121,7 +121,7 @@ function MongoAnswer({ coverage, moment }: { readonly coverage: Coverage; readon
   const { words, point, near, isLater } = answerWords(coverage, moment);
   return (
     <>
-      <HealthWord health={point ? 'healthy' : 'attention'}>{say(words)}</HealthWord>
+      <HealthLabel health={point ? 'healthy' : 'attention'}>{say(words)}</HealthLabel>
       {point && <PlanLink point={point}>{t('plan')}</PlanLink>}
       {isLater && <ButtonLink href={href('runbooks', 'backup.oplog-slice')}>{t('saveSince')}</ButtonLink>}
       {near.map((other) => (

@@ -3,10 +3,10 @@
 import { useState } from 'react';
 import { isRpoLate } from '../../../../shared/backups/rpo.ts';
 import type { DatabaseStatus } from '../../../../shared/model/continuous.ts';
-import { CheckField } from '../../../components/Field.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { CheckboxField } from '../../../components/Field.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
-import { ErrorNote, type ShownError } from '../../../components/States.tsx';
+import { ErrorNote, type DisplayableError } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useAskedAgain } from '../../../stores/use-asked-again.ts';
@@ -20,7 +20,7 @@ export function ContinuousSwitch() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const [changes, setChanges] = useState(0);
-  const [refusal, setRefusal] = useState<ShownError | null>(null);
+  const [refusal, setRefusal] = useState<DisplayableError | null>(null);
   const read = (signal: AbortSignal) => call('continuous.status', { profileId }, { signal });
   const status = useAskedAgain(profileId, String(changes), read, TIMELINE_PERIOD_MS);
   const set = (enabled: boolean): void => {
@@ -31,15 +31,20 @@ export function ContinuousSwitch() {
   return (
     <div className="stack flex-[1_1_320px] gap-8">
       <div className="row flex-wrap gap-x-20 gap-y-6 min-h-30">
-        <CheckField label={t('continuous')} isSelected={status?.enabled ?? false} isDisabled={!status} onChange={set} />
+        <CheckboxField
+          label={t('continuous')}
+          isSelected={status?.enabled ?? false}
+          isDisabled={!status}
+          onChange={set}
+        />
         {sides.map((side) => (
           <Rpo key={side.side} status={side} />
         ))}
         {status?.enabled &&
           status.leftOut.map((side) => (
-            <HealthWord key={side} health="attention">
+            <HealthLabel key={side} health="attention">
               {t(`leftOut.${side}`)}
-            </HealthWord>
+            </HealthLabel>
           ))}
         {status?.enabled === false && <HelpLink task="continuous-backup">{t('continuous.off')}</HelpLink>}
       </div>
@@ -54,10 +59,10 @@ function Rpo({ status: { side, phase, rpoMs, error } }: { readonly status: Datab
   const t = useWords(en);
   const name = useViewWords()(`timeline.${side}`);
   if (rpoMs === null || phase === 'base')
-    return <HealthWord health="unknown">{t(phase === 'base' ? 'rpo.base' : 'rpo.unknown', { name })}</HealthWord>;
+    return <HealthLabel health="unknown">{t(phase === 'base' ? 'rpo.base' : 'rpo.unknown', { name })}</HealthLabel>;
   return (
-    <HealthWord health={isRpoLate(rpoMs) || error ? 'attention' : 'healthy'}>
+    <HealthLabel health={isRpoLate(rpoMs) || error ? 'attention' : 'healthy'}>
       {t('rpo', { name, rpoMs: Math.ceil(rpoMs / 1000) * 1000 })}
-    </HealthWord>
+    </HealthLabel>
   );
 }

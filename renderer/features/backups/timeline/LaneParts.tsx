@@ -2,7 +2,7 @@
 
 import type { LaneCoverage } from '../../../../shared/model/timeline.ts';
 import { laneParts } from '../../../../shared/timeline/parts.ts';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 
 export function LaneParts({ lanes }: { readonly lanes: readonly LaneCoverage[] }) {
@@ -15,7 +15,7 @@ export function LaneParts({ lanes }: { readonly lanes: readonly LaneCoverage[] }
           <ul className="stack gap-4">
             {laneParts(lane).map(({ health, words }, index) => (
               <li key={index}>
-                <HealthWord health={health}>{say(words)}</HealthWord>
+                <HealthLabel health={health}>{say(words)}</HealthLabel>
               </li>
             ))}
           </ul>

@@ -3,7 +3,7 @@
 import type { TimelineMark, Timeline } from '../../../../shared/model/timeline.ts';
 import { canRevert, foremost, isBurst, markWords, restoreBefore, revertOf } from '../../../../shared/timeline/marks.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { Disclosure } from '../../../components/Screen.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -33,7 +33,7 @@ export function MarkList({ timeline: { marks, moreMarks }, onLook }: MarkListPro
         <li key={`${mark.database} ${mark.kind} ${mark.atMs}`} className="row flex-wrap gap-x-12 gap-y-4">
           <bdi className="text-muted">{formatExactTime(mark.atMs)}</bdi>
           <span className="flex-[1_1_240px] min-w-0 wrap-anywhere">
-            <HealthWord health="critical">{say(markWords(mark))}</HealthWord>
+            <HealthLabel health="critical">{say(markWords(mark))}</HealthLabel>
           </span>
           {dataHref(mark) && (
             <ButtonLink kind="quiet" href={dataHref(mark)!}>

@@ -7,7 +7,7 @@ import { changeWords } from '../../../../shared/timeline/parts.ts';
 import { restorePreviewed } from '../../../../shared/timeline/previewed.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
-import { Segmented, TextField } from '../../../components/Field.tsx';
+import { SegmentedControl, TextField } from '../../../components/Field.tsx';
 import { Scrollable } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
@@ -56,7 +56,7 @@ export function Preview({ databases, until, mark }: PreviewProps) {
       </p>
       <div className="flex flex-wrap items-end gap-12">
         {databases.length > 1 && (
-          <Segmented
+          <SegmentedControl
             label={t('preview.database')}
             value={database}
             onChange={setDatabase}

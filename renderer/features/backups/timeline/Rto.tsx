@@ -4,8 +4,8 @@ import { useState } from 'react';
 import type { RtoStatus } from '../../../../shared/model/continuous.ts';
 import { rtoView } from '../../../../shared/views/backups.ts';
 import { SelectField } from '../../../components/Field.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
-import { ErrorNote, type ShownError } from '../../../components/States.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
+import { ErrorNote, type DisplayableError } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useAskedAgain } from '../../../stores/use-asked-again.ts';
@@ -31,14 +31,14 @@ export function RtoLine() {
 function RtoWords({ rto }: { readonly rto: RtoStatus }) {
   const say = useViewWords();
   const { health, words } = rtoView(rto);
-  return health ? <HealthWord health={health}>{say(words)}</HealthWord> : <span>{say(words)}</span>;
+  return health ? <HealthLabel health={health}>{say(words)}</HealthLabel> : <span>{say(words)}</span>;
 }
 
 export function RtoSetting() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const [changes, setChanges] = useState(0);
-  const [refusal, setRefusal] = useState<ShownError | null>(null);
+  const [refusal, setRefusal] = useState<DisplayableError | null>(null);
   const rto = useRto(changes);
   const set = (chosen: string): void => {
     setRefusal(null);

@@ -5,7 +5,7 @@ import type { CSSProperties } from 'react';
 import type { TimelineLane, Period, Timeline } from '../../../../shared/model/timeline.ts';
 import { isBurst, markWords, restoreBefore, canRevert, revertOf } from '../../../../shared/timeline/marks.ts';
 import { abandonedWords, gapWords, proofWords } from '../../../../shared/timeline/parts.ts';
-import { Swatch } from '../../../components/Health.tsx';
+import { LegendSwatch } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { formatDateTime, formatDay, formatExactTime, formatMinute, formatRate } from '../../../words/format.ts';
@@ -60,8 +60,8 @@ export function TimelineChart({ timeline, isOfPast, chosenMs, onChoose }: Timeli
         ))}
       </div>
       <figcaption className="row flex-wrap gap-x-12 gap-y-4 small">
-        <Swatch colour={SAVED}>{t('legend.covered')}</Swatch>
-        <Swatch colour="var(--healthy)">{t('legend.proven')}</Swatch>
+        <LegendSwatch colour={SAVED}>{t('legend.covered')}</LegendSwatch>
+        <LegendSwatch colour="var(--healthy)">{t('legend.proven')}</LegendSwatch>
         {timeline.lanes.some(({ proofs }) => proofs?.some(({ outcome }) => outcome === 'failed')) && (
           <span className={styles.key}>
             <span className={styles.failed} />
@@ -75,14 +75,14 @@ export function TimelineChart({ timeline, isOfPast, chosenMs, onChoose }: Timeli
           </span>
         )}
         {timeline.lanes.some(({ gaps }) => gaps.length > 0) && (
-          <Swatch colour="var(--attention)">{t('legend.gap')}</Swatch>
+          <LegendSwatch colour="var(--attention)">{t('legend.gap')}</LegendSwatch>
         )}
         <span className={styles.key}>
           <span className={styles.backup} />
           {t('legend.backup')}
         </span>
-        <Swatch colour="var(--information)">{t('legend.writes')}</Swatch>
-        <Swatch colour="var(--critical)">{t('legend.deletes')}</Swatch>
+        <LegendSwatch colour="var(--information)">{t('legend.writes')}</LegendSwatch>
+        <LegendSwatch colour="var(--critical)">{t('legend.deletes')}</LegendSwatch>
         <span className={styles.key}>
           <span className={styles.unlisted} />
           {t('legend.mark')}

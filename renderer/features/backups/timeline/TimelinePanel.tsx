@@ -6,7 +6,7 @@ import type { BackupSet } from '../../../../shared/model/backup.ts';
 import type { TimelineMark } from '../../../../shared/model/timeline.ts';
 import { timeBefore } from '../../../../shared/timeline/marks.ts';
 import { Button } from '../../../components/Button.tsx';
-import { Segmented } from '../../../components/Field.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { Skeleton } from '../../../components/States.tsx';
@@ -89,7 +89,7 @@ export function TimelinePanel({ sets }: { readonly sets: readonly BackupSet[] })
               {view.toMs !== undefined && (
                 <Button onPress={() => setView({ zoom: view.zoom })}>{say('timeline.now')}</Button>
               )}
-              <Segmented
+              <SegmentedControl
                 label={t('zoom')}
                 value={view.zoom}
                 onChange={zoomTo}

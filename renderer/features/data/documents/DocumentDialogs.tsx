@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
-import { Segmented } from '../../../components/Field.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
 import { ErrorNote, Notice, Skeleton } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
@@ -53,7 +53,7 @@ export function DocumentDialog({ address, fields, id, onClose }: OfCollection & 
       }}
     >
       <div>
-        <Segmented
+        <SegmentedControl
           label={t('view')}
           value={tab}
           onChange={setTab}

@@ -5,7 +5,7 @@ import { Pencil } from 'lucide-react';
 import type { FieldNode, FoundDocument } from '../../../../shared/contract/mongo/data.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
-import { DataTable, type Column } from '../../../components/DataTable.tsx';
+import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
 import { useWords } from '../../../words/words.ts';
 import { Notation } from '../Notation.tsx';
 import { VirtualTree, type Branch } from '../VirtualTree.tsx';
@@ -42,7 +42,7 @@ function OneLine({ text, className = '' }: { readonly text: string; readonly cla
 export function DocumentTable({ documents, onOpen }: DocumentsProps) {
   const t = useWords(en);
   const names = [...new Set(documents.flatMap(({ tree }) => tree?.map(({ name }) => name) ?? '_id'))];
-  const columns = names.slice(0, MAX_COLUMNS).map((name): Column<FoundDocument> => ({
+  const columns = names.slice(0, MAX_COLUMNS).map((name): DataTableColumn<FoundDocument> => ({
     id: `field ${name}`,
     header: <bdi>{name || "''"}</bdi>,
     cell({ tree, shellId }) {
@@ -51,7 +51,7 @@ export function DocumentTable({ documents, onOpen }: DocumentsProps) {
       return field && <OneLine text={field.text} className={names.length > 3 ? 'max-w-290' : 'max-w-640'} />;
     },
   }));
-  const opener: Column<FoundDocument> = {
+  const opener: DataTableColumn<FoundDocument> = {
     id: 'open',
     header: <span className="sr-only">{t('actions')}</span>,
     width: '36px',

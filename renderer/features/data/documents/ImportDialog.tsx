@@ -8,8 +8,8 @@ import type { PlannedChange } from '../../../../shared/model/run.ts';
 import { findRunbook } from '../../../../shared/runbook-id.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { DataTable, type Column } from '../../../components/DataTable.tsx';
-import { FIELD, SelectField, TextField } from '../../../components/Field.tsx';
+import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
+import { FORM_FIELD_CLASSES, SelectField, TextField } from '../../../components/Field.tsx';
 import { ProgressBar } from '../../../components/Progress.tsx';
 import { Disclosure } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
@@ -35,7 +35,7 @@ export function ImportDialog({ namespace: initial, onClose }: Closing & { readon
   const [options, setOptions] = useState<Values>({});
   const upload = useUpload(file);
   const hasTypes = Object.keys(types).length > 0;
-  const columns: readonly Column<PlannedChange>[] = [
+  const columns: readonly DataTableColumn<PlannedChange>[] = [
     { id: 'name', header: t('import.field'), isRowHeader: true, cell: ({ where }) => <bdi>{where}</bdi> },
     { id: 'example', header: t('import.example'), cell: ({ now }) => <Code>{String(now.values?.['value'])}</Code> },
     {
@@ -47,7 +47,7 @@ export function ImportDialog({ namespace: initial, onClose }: Closing & { readon
         if (after.key !== 'type.column') return <Code>{type}</Code>;
         return (
           <select
-            className={`${FIELD.control} -my-4`}
+            className={`${FORM_FIELD_CLASSES.control} -my-4`}
             aria-label={t('import.typeOf', { name: where })}
             value={Object.hasOwn(types, where) ? types[where] : type}
             onChange={({ target }) => setTypes({ ...types, [where]: target.value })}
@@ -114,7 +114,7 @@ export function ImportDialog({ namespace: initial, onClose }: Closing & { readon
       )}
       <div className="flex items-start justify-between gap-10 [&>:first-child]:flex-1">
         <Disclosure summary={t('import.options')}>
-          <div className={FIELD.grid}>
+          <div className={FORM_FIELD_CLASSES.grid}>
             {runbook?.fields
               .filter(({ rare }) => rare)
               .map(({ name, label, help, choices, initial: usual = '' }) => {

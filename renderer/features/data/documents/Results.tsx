@@ -4,7 +4,7 @@ import { Square } from 'lucide-react';
 import { create } from 'zustand';
 import { pageSummary } from '../../../../shared/views/mongo/data.ts';
 import { Button } from '../../../components/Button.tsx';
-import { Segmented } from '../../../components/Field.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
 import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
@@ -51,7 +51,7 @@ export function Results({ documents: { answer, sent, query, change }, idle, onOp
           </Button>
         )}
         <span className="row flex-wrap gap-8 ms-auto">
-          <Segmented
+          <SegmentedControl
             label={t('view')}
             value={view}
             onChange={(next) => useView.setState({ view: next })}

@@ -14,8 +14,8 @@ import {
 } from '../../../../shared/views/redis/browse.ts';
 import type { NamedColumn, ViewKey } from '../../../../shared/views/view.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
-import { DataTable, type Column } from '../../../components/DataTable.tsx';
-import { CheckField } from '../../../components/Field.tsx';
+import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
+import { CheckboxField } from '../../../components/Field.tsx';
 import { ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
@@ -94,7 +94,7 @@ export function SingleValue({ address, readFrom, round, onEdit }: SingleValuePro
       <div className="row gap-10">
         <Button onPress={onEdit}>{t('value.edit')}</Button>
         <CopyButton text={data.text} kind="quiet" />
-        <CheckField label={t('value.hex')} isSelected={hex} onChange={setHex} />
+        <CheckboxField label={t('value.hex')} isSelected={hex} onChange={setHex} />
       </div>
     </>
   );
@@ -108,7 +108,7 @@ interface ElementsProps {
 export function Elements({ details: { type, elements, next }, onEdit }: ElementsProps) {
   const t = useWords(en);
   if (elements.length === 0) return <p className="text-muted">{t(next === null ? 'page.none' : 'page.noneYet')}</p>;
-  const columns = (['name', 'value'] as const).flatMap((id): Column<KeyElement>[] => {
+  const columns = (['name', 'value'] as const).flatMap((id): DataTableColumn<KeyElement>[] => {
     const word = ELEMENT_WORDS[type]?.[id];
     const cell = (row: KeyElement) => (
       <code

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { KeyDetails } from '../../../../shared/contract/redis/insight.ts';
 import { JSON_TYPE, KEY_TYPES, typeLabel } from '../../../../shared/model/data/key-types.ts';
-import { CheckField, Segmented, SelectField, TextField } from '../../../components/Field.tsx';
+import { CheckboxField, SegmentedControl, SelectField, TextField } from '../../../components/Field.tsx';
 import { ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
@@ -88,7 +88,7 @@ function ValueDialog({ address, details, action, element, onClose }: OfKey & Ele
     >
       {action === 'set' && (type === 'hash' || type === 'zset') ? (
         <div>
-          <Segmented
+          <SegmentedControl
             label={t('value.part')}
             value={part}
             onChange={setPart}
@@ -117,7 +117,7 @@ function ValueDialog({ address, details, action, element, onClose }: OfKey & Ele
           />
           {!data.isEditable && <p className="small">{t(type === 'stream' ? 'value.immutable' : 'value.onlyHex')}</p>}
           {!['stream', 'zset', JSON_TYPE].includes(type) && (
-            <CheckField label={t('value.hex')} isSelected={hex} isDisabled={isEdited} onChange={setHex} />
+            <CheckboxField label={t('value.hex')} isSelected={hex} isDisabled={isEdited} onChange={setHex} />
           )}
         </>
       )}
@@ -148,7 +148,7 @@ function ExpiryDialog({ details, onClose }: OfKey) {
         code
       />
       {details.ttlMs !== null && (
-        <CheckField label={t('ttl.never')} isSelected={isPersistent} onChange={setPersistent} />
+        <CheckboxField label={t('ttl.never')} isSelected={isPersistent} onChange={setPersistent} />
       )}
     </ChangeDialog>
   );
@@ -218,7 +218,7 @@ export function AddDialog({ database, details, onClose }: AddDialogProps) {
         placeholder={type === 'stream' ? 'status "paid" total 120' : ''}
       />
       {takesBytes && (
-        <CheckField
+        <CheckboxField
           label={t('value.hex')}
           isSelected={typed.format === 'hex'}
           onChange={(isHex) => bound('format').onChange(isHex ? 'hex' : 'auto')}

@@ -8,7 +8,7 @@ import { keyFacts } from '../../../../shared/views/redis/keys.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
-import { SearchBox, Segmented } from '../../../components/Field.tsx';
+import { SearchBox, SegmentedControl } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { changeRoute, href } from '../../../route.ts';
@@ -97,7 +97,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
         </dl>
       )}
       <div className="row flex-wrap justify-between gap-10 pt-12 border-t border-line">
-        <Segmented
+        <SegmentedControl
           label={t('key.tabs')}
           value={tab}
           onChange={setTab}

@@ -8,11 +8,11 @@ import {
   type CdnAudit,
   type Tally,
 } from '../../../../shared/model/ready/cdn.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { DataTable } from '../../../components/DataTable.tsx';
-import { Figure } from '../../../components/Figure.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { MetricTile } from '../../../components/Figure.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { formatNumber } from '../../../words/format.ts';
@@ -40,7 +40,7 @@ export function AuditResult({ audit }: { readonly audit: CdnAudit }) {
         title={t(`found.${worst === 'private' ? 'follows' : worst}`, { count, all: rows.length })}
         action={<ExportButton name="cdn-audit" data={audit} />}
       >
-        <Age atMs={atMs} />
+        <RelativeTime atMs={atMs} />
       </Notice>
       <Panel title={t('addresses')} className="max-h-600">
         <DataTable
@@ -57,7 +57,7 @@ export function AuditResult({ audit }: { readonly audit: CdnAudit }) {
       </Panel>
       <div className="grid grid-cols-2 gap-14">
         <Panel title={t('visitors')}>
-          <Figure
+          <MetricTile
             parts={partsOf(log)}
             tone={(log?.hitRate ?? 1) < HIT_RATE_AIM ? 'attention' : 'plain'}
             label={t('visitors.aim', { aim: HIT_RATE_AIM })}
@@ -72,7 +72,7 @@ export function AuditResult({ audit }: { readonly audit: CdnAudit }) {
           )}
         </Panel>
         <Panel title={t('own')}>
-          <Figure parts={partsOf(own)} label={t('own.label')} />
+          <MetricTile parts={partsOf(own)} label={t('own.label')} />
           <Counts tally={own} />
           <p className="small mt-8">{t(own.hitRate === null ? 'own.none' : 'own.text')}</p>
         </Panel>
@@ -121,7 +121,7 @@ function State({ state, why }: AuditedAddress) {
   const health = ADDRESS_HEALTH[state];
   return (
     <div className="min-w-180 whitespace-normal">
-      {health === null ? t(`state.${state}`) : <HealthWord health={health}>{t(`state.${state}`)}</HealthWord>}
+      {health === null ? t(`state.${state}`) : <HealthLabel health={health}>{t(`state.${state}`)}</HealthLabel>}
       {why !== null && <p className="small">{unbroken(sayWording(why))}</p>}
     </div>
   );

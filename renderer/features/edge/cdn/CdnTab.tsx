@@ -5,8 +5,8 @@ import type { AppError } from '../../../../shared/errors.ts';
 import { CDN_RULES, type CdnAudit } from '../../../../shared/model/ready/cdn.ts';
 import type { SiteTarget } from '../../../../shared/model/ready/site.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
-import { Code, FileText } from '../../../components/Code.tsx';
-import { Facts } from '../../../components/Figure.tsx';
+import { Code, TextFileViewer } from '../../../components/Code.tsx';
+import { NameValueList } from '../../../components/Figure.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { Disclosure, Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
@@ -87,7 +87,7 @@ function Rules({ profileId }: Pick<SiteProps, 'profileId'>) {
   return (
     <Panel title={t('rules')}>
       <div className="stack gap-10">
-        <Facts
+        <NameValueList
           facts={CDN_RULES.map(({ name, path, seconds }) => [
             t(`rule.${name}`),
             <Code key={name}>{`${path} → ${seconds === 0 ? 'no-cache' : `max-age=${seconds}`}`}</Code>,
@@ -99,7 +99,7 @@ function Rules({ profileId }: Pick<SiteProps, 'profileId'>) {
             <Disclosure key={kind} summary={t(`files.${kind}`)}>
               <div className="stack gap-10">
                 {data[kind].map((file) => (
-                  <FileText key={file.name} {...file} />
+                  <TextFileViewer key={file.name} {...file} />
                 ))}
               </div>
             </Disclosure>

@@ -14,9 +14,9 @@ import {
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { SelectField, TextField } from '../../../components/Field.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
-import { Progress } from '../../../components/Progress.tsx';
+import { ProgressIndicator } from '../../../components/Progress.tsx';
 import { Panel, ScreenHeader } from '../../../components/Screen.tsx';
-import { Notice, StreamGate } from '../../../components/States.tsx';
+import { Notice, StreamLoader } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useStream } from '../../../stores/use-stream.ts';
@@ -33,7 +33,7 @@ export function ImagesTab() {
   return (
     <>
       <ScreenHeader title={t('title')} subtitle={t('subtitle')} actions={<HelpLink task="web-images" />} />
-      <StreamGate stream={stream}>{(state) => <DropArea {...state} />}</StreamGate>
+      <StreamLoader stream={stream}>{(state) => <DropArea {...state} />}</StreamLoader>
     </>
   );
 }
@@ -121,7 +121,7 @@ function DropArea({ images, progress }: DropState) {
           ))}
         </Notice>
       )}
-      {progress !== null && <Progress progress={progress} label={t('working')} />}
+      {progress !== null && <ProgressIndicator progress={progress} label={t('working')} />}
       {report !== null && <SizePanels report={report} />}
       {rows.length > 0 && (
         <Panel

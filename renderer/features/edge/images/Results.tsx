@@ -16,9 +16,9 @@ import {
 } from '../../../../shared/model/ready/images.ts';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
-import { DataTable, type Column } from '../../../components/DataTable.tsx';
+import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
 import { Dialog } from '../../../components/Dialog.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { formatSize } from '../../../words/format.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
@@ -94,10 +94,10 @@ export function ImageList({ rows, base, onDownload }: ImageListProps) {
   const t = useWords(en);
   const [shown, setShown] = useState<MadeImage | null>(null);
   const ifMade =
-    (cell: (image: MadeImage, id: string) => ReturnType<Column<DroppedImage>['cell']>) =>
+    (cell: (image: MadeImage, id: string) => ReturnType<DataTableColumn<DroppedImage>['cell']>) =>
     ({ id, result }: DroppedImage) =>
       result !== null && isMade(result) ? cell(result, id) : null;
-  const columns: readonly Column<DroppedImage>[] = [
+  const columns: readonly DataTableColumn<DroppedImage>[] = [
     { id: 'image', header: t('image'), isRowHeader: true, cell: (row) => <Original {...row} /> },
     { id: 'original', header: t('original'), numeric: true, cell: ifMade(({ sizeBytes }) => formatSize(sizeBytes)) },
     ...IMAGE_FORMATS.map((format) => ({
@@ -164,9 +164,9 @@ function Original({ name, result, preview }: DroppedImage) {
               {result.isTransparent && ` · ${t('transparent')}`}
             </>
           ) : (
-            <HealthWord health={result.state === 'failed' ? 'critical' : 'attention'}>
+            <HealthLabel health={result.state === 'failed' ? 'critical' : 'attention'}>
               {sayWording(result.why)}
-            </HealthWord>
+            </HealthLabel>
           )}
         </span>
       </div>

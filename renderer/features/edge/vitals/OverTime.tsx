@@ -11,7 +11,7 @@ import {
 import { axisTicks, seriesSvgPath, CHART_VIEWBOX_SIZE, type ChartRow } from '../../../charts/chart-series.ts';
 import { ChartFrame } from '../../../charts/ChartFrame.tsx';
 import { DataTable } from '../../../components/DataTable.tsx';
-import { Segmented } from '../../../components/Field.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
 import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { formatDateTime, formatDay, formatMinute } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
@@ -43,7 +43,7 @@ export function OverTime({ measurements }: { readonly measurements: readonly Mea
       title={t('overTime')}
       aside={
         <div className="row gap-10">
-          <Segmented
+          <SegmentedControl
             label={t('figure')}
             value={vital}
             onChange={setVital}

@@ -13,13 +13,13 @@ import {
   type Measurement,
   type Vital,
 } from '../../../../shared/model/ready/vitals.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Button } from '../../../components/Button.tsx';
-import { Segmented, SelectField } from '../../../components/Field.tsx';
-import { Figure } from '../../../components/Figure.tsx';
-import { HealthWord, Tag } from '../../../components/Health.tsx';
+import { SegmentedControl, SelectField } from '../../../components/Field.tsx';
+import { MetricTile } from '../../../components/Figure.tsx';
+import { HealthLabel, Tag } from '../../../components/Health.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
-import { Progress } from '../../../components/Progress.tsx';
+import { ProgressIndicator } from '../../../components/Progress.tsx';
 import { Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
@@ -73,7 +73,7 @@ function Measuring({ profileId, site }: { readonly profileId: string; readonly s
             choices={addresses.map((value) => ({ value, label: `\u2066${value}\u2069` }))}
           />
         </div>
-        <Segmented
+        <SegmentedControl
           label={t('device')}
           value={device}
           onChange={(next) => setChosen({ address, device: next })}
@@ -85,7 +85,7 @@ function Measuring({ profileId, site }: { readonly profileId: string; readonly s
         {running && <Button onPress={() => void call('vitals.stop', {}).catch(showErrorToast)}>{t('stop')}</Button>}
       </div>
       {running && (
-        <Progress
+        <ProgressIndicator
           label={t('measuring')}
           progress={{
             done: (100 * running.done) / running.loads,
@@ -126,7 +126,7 @@ function Latest({ atMs, loads, browser, figures, advice }: Measurement) {
         title={t('latest', { loads })}
         aside={
           <>
-            <bdi>Chromium {browser}</bdi> · <Age atMs={atMs} />
+            <bdi>Chromium {browser}</bdi> · <RelativeTime atMs={atMs} />
           </>
         }
       >
@@ -157,10 +157,10 @@ function OneVital({ vital, spread }: { readonly vital: Vital; readonly spread: M
   return (
     <div role="group" aria-label={vital} className="stack items-start gap-4">
       <h3 className="text-body font-semibold">{vital}</h3>
-      <Figure parts={spread && { value, unit }} label={t(`vital.${vital}`)} />
+      <MetricTile parts={spread && { value, unit }} label={t(`vital.${vital}`)} />
       {spread !== null && (
         <>
-          <HealthWord health={RATING_HEALTH[spread.rating]}>{t(`rating.${spread.rating}`)}</HealthWord>
+          <HealthLabel health={RATING_HEALTH[spread.rating]}>{t(`rating.${spread.rating}`)}</HealthLabel>
           <span dir="ltr" className="small">
             {vitalText(vital, spread.least)} – {vitalText(vital, spread.most)}
           </span>

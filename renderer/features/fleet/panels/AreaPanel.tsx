@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import type { Area } from '../../../../shared/model/health.ts';
 import { areaView } from '../../../../shared/views/fleet.ts';
-import { HealthMark } from '../../../components/Health.tsx';
+import { HealthIcon } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { formatWhen } from '../../../words/format.ts';
@@ -29,7 +29,7 @@ export function AreaPanel({ fleet, area, aside, children }: AreaPanelProps) {
       aria-label={say(name)}
     >
       <header className="row flex-wrap gap-x-8">
-        <HealthMark health={health ?? 'unknown'} />
+        <HealthIcon health={health ?? 'unknown'} />
         <h2 className="flex-[1_0_auto] max-w-[calc(100%-20px)] text-[14px] font-semibold wrap-anywhere">
           <a className="hover:underline" href={href(area === 'backup' ? 'backups' : 'topology')}>
             {say(name)}

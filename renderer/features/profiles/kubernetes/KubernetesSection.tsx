@@ -10,7 +10,7 @@ import {
 } from '../../../../shared/model/places/found-servers.ts';
 import type { KubernetesTarget } from '../../../../shared/model/places/kubernetes.ts';
 import { Button } from '../../../components/Button.tsx';
-import { CheckField, FormSection, SelectField, TextField } from '../../../components/Field.tsx';
+import { CheckboxField, FormSection, SelectField, TextField } from '../../../components/Field.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
@@ -71,7 +71,7 @@ export function KubernetesSection({ draft, change, problems }: SectionProps) {
   const names = contexts.length > 0 ? contexts.map(({ name }) => name) : place?.context ? [place.context] : [];
   return (
     <FormSection title="Kubernetes">
-      <CheckField
+      <CheckboxField
         label={t('editor.kubernetes.isOn')}
         isSelected={place !== undefined}
         onChange={(isOn) => {
@@ -112,7 +112,7 @@ export function KubernetesSection({ draft, change, problems }: SectionProps) {
               code
             />
           </div>
-          <CheckField
+          <CheckboxField
             label={t('editor.kubernetes.secrets')}
             isSelected={readsSecrets}
             onChange={(reads) => {

@@ -1,8 +1,8 @@
 // The part of the profile editor that says where Marsad restarts the servers itself.
 
 import { Button } from '../../../components/Button.tsx';
-import { CheckField, FIELD, FormSection, SelectField, TextField } from '../../../components/Field.tsx';
-import { useFields } from '../../../components/use-fields.ts';
+import { CheckboxField, FORM_FIELD_CLASSES, FormSection, SelectField, TextField } from '../../../components/Field.tsx';
+import { useFormFieldProps } from '../../../components/use-fields.ts';
 import { useWords } from '../../../words/words.ts';
 import type { SectionProps } from '../profile-form.ts';
 import { MANAGERS, placeDraft, type PlaceDraft, type PlaceProblems } from './restarts-form.ts';
@@ -27,7 +27,7 @@ export function RestartsSection({ draft: { restarts, restartsPods, kubernetes },
       ))}
       {kubernetes ? (
         <>
-          <CheckField
+          <CheckboxField
             label={t('restarts.pods')}
             isSelected={restartsPods}
             onChange={(isOn) => change({ restartsPods: isOn })}
@@ -53,15 +53,15 @@ interface PlaceProps {
 
 function Place({ number, draft, problems, change, onRemove }: PlaceProps) {
   const t = useWords(en);
-  const { text, check, choice } = useFields(en, 'restarts', { draft, change, problems });
-  const ssh = useFields(en, 'restarts.ssh', {
+  const { text, check, choice } = useFormFieldProps(en, 'restarts', { draft, change, problems });
+  const ssh = useFormFieldProps(en, 'restarts.ssh', {
     draft: draft.ssh,
     change: (part) => change({ ssh: { ...draft.ssh, ...part } }),
     problems: { host: problems.sshHost, username: problems.sshUser, hostKey: problems.sshHostKey },
   });
   return (
     <FormSection title={t('restarts.place', { number })}>
-      <div className={FIELD.grid}>
+      <div className={FORM_FIELD_CLASSES.grid}>
         <SelectField {...choice('manager', MANAGERS, (value) => t(`restarts.manager.${value}`))} />
         {draft.manager === 'systemd' ? (
           <TextField {...text('units')} placeholder="mongod, redis-server@7001" code />
@@ -69,11 +69,11 @@ function Place({ number, draft, problems, change, onRemove }: PlaceProps) {
           <TextField {...text('project')} code />
         )}
       </div>
-      <CheckField {...check('sudo')} />
-      <CheckField {...ssh.check('isOn')} />
+      <CheckboxField {...check('sudo')} />
+      <CheckboxField {...ssh.check('isOn')} />
       {draft.ssh.isOn && (
         <>
-          <div className={FIELD.grid}>
+          <div className={FORM_FIELD_CLASSES.grid}>
             <TextField {...ssh.text('host')} placeholder="db-1.example:22" code />
             <TextField {...ssh.text('username')} code />
             <TextField {...ssh.text('keyFile')} code />

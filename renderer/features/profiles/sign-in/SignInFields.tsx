@@ -1,7 +1,7 @@
 // The choice of how Redis or MongoDB is authenticated to, with the fields of the chosen method.
 
-import { CheckField, FIELD, SelectField, TextField } from '../../../components/Field.tsx';
-import { useFields } from '../../../components/use-fields.ts';
+import { CheckboxField, FORM_FIELD_CLASSES, SelectField, TextField } from '../../../components/Field.tsx';
+import { useFormFieldProps } from '../../../components/use-fields.ts';
 import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
 import type { SectionProps } from '../profile-form.ts';
@@ -14,7 +14,7 @@ export function SignInFields({ part, draft, change, problems }: SectionProps & {
   const name = `${part}SignIn` as const;
   const signIn = draft[name];
   const { method } = signIn;
-  const { text, check, choice } = useFields(en, 'editor.signIn', {
+  const { text, check, choice } = useFormFieldProps(en, 'editor.signIn', {
     draft: signIn,
     change: (changed) => change({ [name]: { ...signIn, ...changed } }),
     problems: { method: problems[name] },
@@ -27,11 +27,11 @@ export function SignInFields({ part, draft, change, problems }: SectionProps & {
       {method === 'aws' && <TextField {...text('awsProfile')} placeholder="default" code />}
       {method === 'aws' && part === 'redis' && (
         <>
-          <div className={FIELD.grid}>
+          <div className={FORM_FIELD_CLASSES.grid}>
             <TextField {...text('cacheName')} code />
             <TextField {...text('region')} placeholder="eu-west-1" code />
           </div>
-          <CheckField {...check('serverless')} />
+          <CheckboxField {...check('serverless')} />
         </>
       )}
       {(method === 'command' || method === 'aws') && <p className="small">{t('editor.signIn.trust')}</p>}

@@ -6,7 +6,7 @@ import {
   type KitPreview,
   type TypedAnswers,
 } from '../../../../shared/model/ready/provisioning.ts';
-import { CheckField, SelectField, TextField } from '../../../components/Field.tsx';
+import { CheckboxField, SelectField, TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
@@ -66,7 +66,7 @@ export function AnswersForm({ answers, problems, onChange }: AnswersFormProps) {
     if (choices.includes('yes')) {
       return (
         <div key={name} className="col-span-full">
-          <CheckField
+          <CheckboxField
             label={field.label}
             isSelected={field.value === 'yes'}
             onChange={(is) => field.onChange(is ? 'yes' : 'no')}

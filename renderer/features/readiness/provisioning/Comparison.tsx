@@ -7,12 +7,12 @@ import {
   type ComparedServer,
   type TypedAnswers,
 } from '../../../../shared/model/ready/provisioning.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { DataTable } from '../../../components/DataTable.tsx';
-import { CheckField } from '../../../components/Field.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { CheckboxField } from '../../../components/Field.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
@@ -50,7 +50,7 @@ export function Comparison({ profileId, answers }: { readonly profileId: string;
         title={t('compare.result', counts)}
         action={
           <div className="row flex-wrap gap-10">
-            <CheckField label={t('compare.all')} isSelected={showsAll} onChange={setShowsAll} />
+            <CheckboxField label={t('compare.all')} isSelected={showsAll} onChange={setShowsAll} />
             <CopyButton text={asText.join('\n')} />
             <Button onPress={ask} isPending={isAsking}>
               {t('compare.again')}
@@ -58,7 +58,7 @@ export function Comparison({ profileId, answers }: { readonly profileId: string;
           </div>
         }
       >
-        {t('compare.read')} <Age atMs={data.atMs} />
+        {t('compare.read')} <RelativeTime atMs={data.atMs} />
       </Notice>
       {alike(shown).map((servers) => (
         <ServerLines key={`${servers[0]!.kind} ${servers[0]!.server} ${servers[0]!.file}`} servers={servers} />
@@ -117,7 +117,7 @@ function ServerLines({ servers }: { readonly servers: readonly ComparedServer[] 
             id: 'state',
             header: t('column.state'),
             width: '12%',
-            cell: ({ state }) => <HealthWord health={HEALTH[state]}>{t(`state.${state}`)}</HealthWord>,
+            cell: ({ state }) => <HealthLabel health={HEALTH[state]}>{t(`state.${state}`)}</HealthLabel>,
           },
           {
             id: 'next',

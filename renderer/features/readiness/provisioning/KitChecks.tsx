@@ -6,7 +6,7 @@ import type { KitCheck, TypedAnswers } from '../../../../shared/model/ready/prov
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { DataTable } from '../../../components/DataTable.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { EmptyState, ErrorState, Notice } from '../../../components/States.tsx';
 import { call, toAppError } from '../../../rpc/connection.ts';
@@ -96,7 +96,7 @@ export function KitChecks({ check }: { readonly check: ReturnType<typeof useKitC
             {
               id: 'state',
               header: t('column.state'),
-              cell: ({ state }) => <HealthWord health={HEALTH[state]}>{t(`state.${state}`)}</HealthWord>,
+              cell: ({ state }) => <HealthLabel health={HEALTH[state]}>{t(`state.${state}`)}</HealthLabel>,
             },
             { id: 'program', header: t('column.program'), cell: ({ program }) => <Code>{program}</Code> },
             {

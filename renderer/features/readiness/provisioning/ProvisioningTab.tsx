@@ -5,7 +5,7 @@ import { Download } from 'lucide-react';
 import { createStore, useStore } from 'zustand';
 import type { KitAnswers, TypedAnswers } from '../../../../shared/model/ready/provisioning.ts';
 import { Button } from '../../../components/Button.tsx';
-import { Segmented } from '../../../components/Field.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { ScreenHeader } from '../../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton } from '../../../components/States.tsx';
@@ -92,7 +92,7 @@ function Kit({ profileId, running }: { readonly profileId: string; readonly runn
         }
       />
       <div className="row flex-wrap justify-between gap-10 min-h-32">
-        <Segmented
+        <SegmentedControl
           label={t('views')}
           value={view}
           onChange={show}

@@ -4,12 +4,12 @@
 import { useReducer } from 'react';
 import type { Road, Station } from '../../../../shared/model/ready/road.ts';
 import { CLASS_LAB_PROFILE } from '../../../../shared/model/school/class-lab.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton } from '../../../components/States.tsx';
-import { StepLine, type StepSign } from '../../../components/StepLine.tsx';
+import { RunbookStepRow, type StepDisplayStatus } from '../../../components/StepLine.tsx';
 import { href } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
@@ -19,7 +19,7 @@ import { openEditor } from '../../profiles/use-chosen-profile.ts';
 import { Score, Visitors } from './Witnesses.tsx';
 import en from './en.json';
 
-const SIGNS: Readonly<Record<Station['state'], StepSign>> = {
+const SIGNS: Readonly<Record<Station['state'], StepDisplayStatus>> = {
   done: 'done',
   open: 'pending',
   unknown: 'unknown',
@@ -145,10 +145,10 @@ function Stations({ road: { stations, next, atMs } }: { readonly road: Road }) {
   const counted = stations.filter(({ state }) => state !== 'not-used');
   const done = counted.filter(({ state }) => state === 'done').length;
   return (
-    <Panel title={t('reached', { done, all: counted.length })} aside={<Age atMs={atMs} />}>
+    <Panel title={t('reached', { done, all: counted.length })} aside={<RelativeTime atMs={atMs} />}>
       <ol aria-label={t('stations')} className="[&>li:last-child]:border-b-0">
         {stations.map(({ id, state, title, seen }) => (
-          <StepLine
+          <RunbookStepRow
             key={id}
             sign={id === next && state === 'open' ? 'waiting' : SIGNS[state]}
             title={sayWording(title)}

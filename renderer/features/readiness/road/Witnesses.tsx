@@ -4,9 +4,9 @@ import { useState } from 'react';
 import type { AppError } from '../../../../shared/errors.ts';
 import { looksAround, type Road } from '../../../../shared/model/ready/road.ts';
 import { rangeWords } from '../../../../shared/views/ready/scorecard.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
@@ -46,7 +46,7 @@ export function Score({ profileId, road }: { readonly profileId: string; readonl
                 <dt className="small">{t(`score.${when}`)}</dt>
                 <dd className="font-semibold">{look ? sayWording(rangeWords(look)) : t('score.unread')}</dd>
                 <dd className="small" aria-live="off">
-                  {look && <Age atMs={look.atMs} />}
+                  {look && <RelativeTime atMs={look.atMs} />}
                 </dd>
               </div>
             );
@@ -75,9 +75,9 @@ export function Visitors() {
     <Panel title={t('load')} aside={total && t(isRunning ? 'load.running' : 'load.ended')}>
       <div className="stack items-start gap-10">
         {total ? (
-          <HealthWord health={total.failed + total.unsent > 0 ? 'attention' : 'healthy'}>
+          <HealthLabel health={total.failed + total.unsent > 0 ? 'attention' : 'healthy'}>
             {t('load.seen', { answered: total.answered, failed: total.failed + total.unsent })}
-          </HealthWord>
+          </HealthLabel>
         ) : (
           <p className="text-muted">{t('load.none')}</p>
         )}

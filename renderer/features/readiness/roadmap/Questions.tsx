@@ -6,8 +6,8 @@ import type { RoadmapChange } from '../../../../shared/contract/ready/roadmap.ts
 import { WEEKENDS, workingDay, type Roadmap, type Weekend } from '../../../../shared/model/ready/roadmap.ts';
 import type { RunbookFileProblem } from '../../../../shared/model/runbook-file.ts';
 import { Button } from '../../../components/Button.tsx';
-import { AskDialog, Dialog } from '../../../components/Dialog.tsx';
-import { Segmented, TextField } from '../../../components/Field.tsx';
+import { ConfirmActionDialog, Dialog } from '../../../components/Dialog.tsx';
+import { SegmentedControl, TextField } from '../../../components/Field.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
@@ -32,7 +32,7 @@ export function StartDialog({ roadmap, onChange, onClose }: Asking & { readonly 
   const days = roadmap.weeks.at(-1)?.stages.at(-1)?.lastDay ?? 1;
   const dateOf = (number: number): string => formatDate(workingDay({ startDay, weekend }, number));
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t('start.title')}
       action={t('start.save')}
       isReady={isDay}
@@ -44,7 +44,7 @@ export function StartDialog({ roadmap, onChange, onClose }: Asking & { readonly 
         <span className="small" aria-hidden>
           {t('weekend')}
         </span>
-        <Segmented
+        <SegmentedControl
           label={t('weekend')}
           value={weekend}
           onChange={setWeekend}
@@ -52,7 +52,7 @@ export function StartDialog({ roadmap, onChange, onClose }: Asking & { readonly 
         />
       </div>
       <p role="status">{isDay ? t('start.gives', { from: dateOf(1), due: dateOf(days) }) : t('start.enter')}</p>
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }
 
@@ -71,7 +71,7 @@ export function WordsDialog({ question, onChange, onClose }: Asking & { readonly
   const most = kind === 'owner' ? 80 : 1000;
   const isNeeded = kind === 'aside' || kind === 'obstacle';
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t(`ask.${kind}`)}
       action={t(`ask.${kind}.do`)}
       isReady={answer.length <= most && (!isNeeded || answer.trim() !== '')}
@@ -88,7 +88,7 @@ export function WordsDialog({ question, onChange, onClose }: Asking & { readonly
         value={answer}
         onChange={setAnswer}
       />
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }
 

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { RoadmapChange } from '../../../../shared/contract/ready/roadmap.ts';
 import { SHIPPED_PLAN, tasksOf, type Roadmap } from '../../../../shared/model/ready/roadmap.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
-import { AskDialog } from '../../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { MenuButton, type MenuAction } from '../../../components/Menu.tsx';
 import { Disclosure, Panel, ScreenHeader } from '../../../components/Screen.tsx';
@@ -137,7 +137,7 @@ function Plan(props: RoadmapInPage & { readonly roadmap: Roadmap; readonly profi
       {asked === 'start' && <StartDialog roadmap={roadmap} onChange={change} onClose={close} />}
       {asked === 'import' && <ImportDialog profileId={profileId} onImported={check} onClose={close} />}
       {asked === 'remove' && (
-        <AskDialog
+        <ConfirmActionDialog
           isQuestion
           kind="danger"
           title={t('remove.title')}
@@ -146,7 +146,7 @@ function Plan(props: RoadmapInPage & { readonly roadmap: Roadmap; readonly profi
           onClose={close}
         >
           <p>{t('remove.help', { title: sayWording(roadmap.title) })}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
       {typeof asked === 'object' && asked !== null && (
         <WordsDialog question={asked} onChange={change} onClose={close} />

@@ -12,8 +12,8 @@ import {
   type TaskState,
 } from '../../../../shared/model/ready/roadmap.ts';
 import { Button } from '../../../components/Button.tsx';
-import { CheckField } from '../../../components/Field.tsx';
-import { HealthMark, Tag, TONES, type Tone } from '../../../components/Health.tsx';
+import { CheckboxField } from '../../../components/Field.tsx';
+import { HealthIcon, Tag, COLOUR_TONE_CLASSES, type ColourTone } from '../../../components/Health.tsx';
 import { MenuButton, type MenuAction } from '../../../components/Menu.tsx';
 import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { href } from '../../../route.ts';
@@ -28,7 +28,7 @@ export interface Doing {
   readonly onAsk: (question: Question) => void;
 }
 
-const STATE_TONES: Readonly<Record<TaskState, Tone>> = {
+const STATE_TONES: Readonly<Record<TaskState, ColourTone>> = {
   proven: 'healthy',
   ticked: 'information',
   lost: 'critical',
@@ -98,7 +98,7 @@ function TaskRow({ task, obstacles, onChange, onAsk }: Doing & { readonly task: 
     <li className="grid grid-cols-[minmax(0,1fr)_110px_150px_auto] items-start gap-x-12 py-4 border-t border-line">
       <div className="stack gap-2 py-5">
         {kind === 'hand' && state !== 'aside' ? (
-          <CheckField
+          <CheckboxField
             label={<bdi>{title}</bdi>}
             isSelected={state === 'ticked'}
             onChange={(isTicked) => onChange(isTicked ? { do: 'tick', taskId, note: '' } : { do: 'reopen', taskId })}
@@ -108,7 +108,7 @@ function TaskRow({ task, obstacles, onChange, onAsk }: Doing & { readonly task: 
             <Activity
               size={16}
               aria-hidden
-              className={`flex-none ${state === 'aside' ? 'invisible' : TONES[STATE_TONES[state]]}`}
+              className={`flex-none ${state === 'aside' ? 'invisible' : COLOUR_TONE_CLASSES[STATE_TONES[state]]}`}
             />
             <bdi>{title}</bdi>
           </div>
@@ -155,7 +155,7 @@ function EvidenceLines({ task: { state, evidence, provenAtMs } }: { readonly tas
       <div className="stack gap-8">
         {evidence.map(({ state: found, says, place }, index) => (
           <div key={index} className="flex items-baseline gap-6">
-            <HealthMark health={EVIDENCE_HEALTH[found]} />
+            <HealthIcon health={EVIDENCE_HEALTH[found]} />
             <div className="stack items-start gap-2">
               {says.map((line, number) => (
                 <span key={number} className={number === 0 ? 'text-text' : ''}>

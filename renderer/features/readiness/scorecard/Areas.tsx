@@ -13,7 +13,7 @@ import {
   type AreaScore,
 } from '../../../../shared/views/ready/scorecard.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
-import { HealthMark, Tag } from '../../../components/Health.tsx';
+import { HealthIcon, Tag } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { href, parseRoute } from '../../../route.ts';
 import { doorOf } from '../../../screens.ts';
@@ -93,7 +93,7 @@ function PointRow({ point }: { readonly point: JudgedPoint }) {
   return (
     <li className="stack gap-3 py-12 border-t border-line last:pb-0">
       <div className="row gap-8">
-        <HealthMark health={HEALTHS[state]} decorative />
+        <HealthIcon health={HEALTHS[state]} decorative />
         <h3 className="flex-1 min-w-0 text-body font-semibold">{sayWording(title)}</h3>
         <Tag tone={HEALTHS[state] === 'unknown' ? 'plain' : HEALTHS[state]}>
           {sayWording(cardWords(`state.${state}`))}

@@ -14,7 +14,7 @@ import {
   trendWords,
 } from '../../../../shared/views/ready/scorecard.ts';
 import { SelectField } from '../../../components/Field.tsx';
-import { HealthMark } from '../../../components/Health.tsx';
+import { HealthIcon } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ErrorState, Skeleton } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
@@ -98,7 +98,7 @@ function Changes({ profileId, look, atMs }: HistoryProps & { readonly atMs: numb
     <ul className="stack gap-8">
       {changes.map((change) => (
         <li key={change.point.id} className="row gap-8">
-          <HealthMark health={HEALTHS[change.point.state]} decorative />
+          <HealthIcon health={HEALTHS[change.point.state]} decorative />
           <span className="flex-1 min-w-0">{sayWording(change.point.title)}</span>
           <span className="small">{sayWording(changeWords(change))}</span>
         </li>

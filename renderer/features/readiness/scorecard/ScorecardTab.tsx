@@ -16,7 +16,7 @@ import {
   scoreOf,
   sumWords,
 } from '../../../../shared/views/ready/scorecard.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { MenuButton } from '../../../components/Menu.tsx';
@@ -110,7 +110,7 @@ function Card({ profileId, look }: { readonly profileId: string; readonly look: 
   return (
     <>
       <div className="grid grid-cols-2 gap-14">
-        <Panel title={t('total')} aside={<Age atMs={look.atMs} />}>
+        <Panel title={t('total')} aside={<RelativeTime atMs={look.atMs} />}>
           <p className="flex items-baseline gap-8">
             <span className="text-figure font-title leading-[1.15]">{sayWording(rangeWords(score))}</span>
             <span className="text-muted">{sayWording(cardWords('outOf'))}</span>

@@ -4,8 +4,8 @@ import { ChevronDown } from 'lucide-react';
 import type { Health } from '../../../../shared/model/health.ts';
 import { isAtLeast, type Finding } from '../../../../shared/model/ready/security.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
-import { Code, CodeBlock, FileText } from '../../../components/Code.tsx';
-import { HealthMark, Tag } from '../../../components/Health.tsx';
+import { Code, CodeBlock, TextFileViewer } from '../../../components/Code.tsx';
+import { HealthIcon, Tag } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { formatDateTime } from '../../../words/format.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
@@ -33,7 +33,7 @@ export function FindingRow({ group }: { readonly group: readonly Finding[] }) {
     <li className="border-t border-line first:border-t-0">
       <details className="group">
         <summary className="row gap-12 py-10 list-none cursor-pointer">
-          <HealthMark health={health} decorative />
+          <HealthIcon health={health} decorative />
           <span className="stack flex-1 min-w-0">
             <span className="row flex-wrap gap-8 font-semibold">
               {t('row', { kind: t(`kind.${kind}`), title })}
@@ -66,7 +66,7 @@ export function FindingRow({ group }: { readonly group: readonly Finding[] }) {
               )}
             </div>
           )}
-          {fix?.lines !== undefined && <FileText name={FILES[kind]} content={fix.lines} />}
+          {fix?.lines !== undefined && <TextFileViewer name={FILES[kind]} content={fix.lines} />}
           <h3 className="text-body font-semibold">{t('evidence')}</h3>
           {byEvidence(group).map(([lines, same]) => (
             <div key={lines} className="stack gap-4">

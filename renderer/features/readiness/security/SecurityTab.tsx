@@ -5,7 +5,7 @@ import { useEffect, useRef, useState } from 'react';
 import type { RequestOf } from '../../../../shared/contract/index.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { countsOf, groupsOf, type SecurityReport } from '../../../../shared/model/ready/security.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Button, CopyButton } from '../../../components/Button.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { MenuButton } from '../../../components/Menu.tsx';
@@ -121,7 +121,7 @@ function Report({ report, text }: { readonly report: SecurityReport; readonly te
         title={headline}
         action={<CopyButton text={text} label={t('copy')} />}
       >
-        {t('counts', counts)} · <Age atMs={atMs} />
+        {t('counts', counts)} · <RelativeTime atMs={atMs} />
       </Notice>
       {(['failed', 'unknown', 'passed'] as const)
         .filter((state) => counts[state] > 0)

@@ -4,9 +4,9 @@ import { useState } from 'react';
 import type { SecurityState } from '../../../../shared/contract/ready/security.ts';
 import { BURST_REQUESTS, PROOF_PATH, SitePath } from '../../../../shared/model/ready/security.ts';
 import { Button } from '../../../components/Button.tsx';
-import { FileText } from '../../../components/Code.tsx';
+import { TextFileViewer } from '../../../components/Code.tsx';
 import { Dialog } from '../../../components/Dialog.tsx';
-import { CheckField, TextField } from '../../../components/Field.tsx';
+import { CheckboxField, TextField } from '../../../components/Field.tsx';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
 
@@ -65,7 +65,7 @@ export function SiteDialog({ state, onClose, onRun }: SiteDialogProps) {
           rows={3}
           code
         />
-        <CheckField label={t('site.burst')} isSelected={isBurst} onChange={setIsBurst} />
+        <CheckboxField label={t('site.burst')} isSelected={isBurst} onChange={setIsBurst} />
         {isBurst && (
           <TextField
             label={t('site.burst.path')}
@@ -77,7 +77,7 @@ export function SiteDialog({ state, onClose, onRun }: SiteDialogProps) {
           />
         )}
         <p className="text-muted">{t('site.proof')}</p>
-        <FileText name={PROOF_PATH} content={state.proofToken} />
+        <TextFileViewer name={PROOF_PATH} content={state.proofToken} />
       </div>
     </Dialog>
   );

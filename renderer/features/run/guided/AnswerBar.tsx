@@ -4,7 +4,7 @@
 import { useEffect, useEffectEvent, useState } from 'react';
 import { CornerDownLeft } from 'lucide-react';
 import type { ManualAnswer, RunbookInfo, RunState } from '../../../../shared/model/run.ts';
-import { AskDialog } from '../../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { Button } from '../../../components/Button.tsx';
 import { TextField } from '../../../components/Field.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
@@ -75,7 +75,7 @@ export function AnswerBar({ state: { run }, row, texts, drafts }: AnswerBarProps
         </Button>
       </div>
       {ending !== null && (
-        <AskDialog
+        <ConfirmActionDialog
           title={t('answer.endTitle')}
           action={sayText(ending.label, texts)}
           cancel={t('answer.endNot')}
@@ -85,7 +85,7 @@ export function AnswerBar({ state: { run }, row, texts, drafts }: AnswerBarProps
           onAct={() => send(ending)}
         >
           <p>{t('answer.endText')}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
     </section>
   );

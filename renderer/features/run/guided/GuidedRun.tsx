@@ -10,7 +10,7 @@ import type { NoteDrafts } from '../notes/RunNotes.tsx';
 import { byPhase, currentRow, signOf, type StepRow } from '../step-rows.ts';
 import { answerLabel } from './answer-label.ts';
 import { Panel } from '../../../components/Screen.tsx';
-import { StepMark } from '../../../components/StepLine.tsx';
+import { StepStatusIcon } from '../../../components/StepLine.tsx';
 import { formatDurationIn } from '../../../words/format.ts';
 import { GuidedStep } from './GuidedStep.tsx';
 import en from './en.json';
@@ -105,7 +105,7 @@ function StepRail({ rows, shownId, currentId, texts, onShow }: StepRailProps) {
                     aria-pressed={row.id === shownId}
                     onPress={() => onShow(row.id)}
                   >
-                    <StepMark sign={signOf(row)} />
+                    <StepStatusIcon sign={signOf(row)} />
                     <span className="stack min-w-0 wrap-anywhere">
                       <span className={row.id === currentId ? 'font-semibold' : row.wasReached ? '' : 'text-muted'}>
                         {row.position}. {sayText(row.title, texts)}

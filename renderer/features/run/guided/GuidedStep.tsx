@@ -5,8 +5,8 @@ import type { ReactNode } from 'react';
 import { isOver, type PlannedCommand, type RunbookInfo, type RunState } from '../../../../shared/model/run.ts';
 import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { Panel } from '../../../components/Screen.tsx';
-import { ProgressBar, useProgressWords } from '../../../components/Progress.tsx';
-import { StepMark } from '../../../components/StepLine.tsx';
+import { ProgressBar, useProgressFormatter } from '../../../components/Progress.tsx';
+import { StepStatusIcon } from '../../../components/StepLine.tsx';
 import { Tag } from '../../../components/Health.tsx';
 import { formatDurationIn } from '../../../words/format.ts';
 import { sayError, sayText, useWords } from '../../../words/words.ts';
@@ -46,7 +46,7 @@ export function GuidedStep({ state, row, rows, texts, drafts, nowMs }: GuidedSte
         <Timer label={t('runTime')} ms={Math.max(0, (state.run.endedMs ?? nowMs) - state.run.startedMs)} />
       </header>
       <div className="flex items-start gap-14 [&>svg]:w-28 [&>svg]:h-28">
-        <StepMark sign={signOf(row)} />
+        <StepStatusIcon sign={signOf(row)} />
         <h2 className="text-[22px] font-title leading-[1.28] wrap-anywhere focus:outline-none" tabIndex={-1}>
           {sayText(row.title, texts)}
         </h2>
@@ -96,7 +96,7 @@ interface StepReadingProps {
 /** What the servers say: live while the step runs, kept afterwards. */
 function StepReading({ row, error, texts }: StepReadingProps) {
   const t = useWords(en);
-  const progressWords = useProgressWords();
+  const progressWords = useProgressFormatter();
   const words = row.reading === null ? null : sayText(row.reading, texts);
   const failure = row.status === 'failed' && error !== null ? Object.values(sayError(error)) : [];
   if (words === null && failure.length === 0 && row.progress === null) return null;

@@ -1,7 +1,7 @@
 // The runbooks a step offers, as ways to their plans, with how the runs they led to stand.
 
 import type { RunbookOffer, RunState } from '../../../../shared/model/run.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import { useRunbooks } from '../../../stores/runbooks-store.ts';
@@ -34,7 +34,7 @@ export function OfferedRunbooks({ state: { run }, offers }: OfferedRunbooksProps
               {sayText(child.title, textsOf(child.runbookId))}
             </a>
             <span className="small">
-              <Age atMs={child.startedMs} />
+              <RelativeTime atMs={child.startedMs} />
             </span>
             <RunStatusWord status={child.status} />
           </li>

@@ -7,7 +7,7 @@ import { TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
 import { formatWhen } from '../../../words/format.ts';
-import { AskDialog } from '../../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { showToast, showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import guidedEn from '../guided/en.json';
@@ -99,7 +99,7 @@ export function HandOverDialog({ run, onClose }: { readonly run: RunSummary; rea
     showToast({ health: 'healthy', text: t('handOver.done', { to: name }) });
   };
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t('handOver.title')}
       action={t('handOver.button')}
       isReady={name !== '' && name.length <= LONGEST_NAME}
@@ -110,7 +110,7 @@ export function HandOverDialog({ run, onClose }: { readonly run: RunSummary; rea
       <p>{t('handOver.text', { operator: run.operator })}</p>
       <TextField label={t('handOver.to')} value={to} onChange={setTo} autoFocus isRequired />
       <TextField label={t('handOver.note')} help={t('handOver.noteHelp')} value={note} onChange={setNote} rows={4} />
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }
 

@@ -4,7 +4,7 @@ import { Ban, Check, CircleHelp, CircleMinus, Eraser, Play, Undo2, type LucideIc
 import type { RunbookInfo, RecoveryOption } from '../../../../shared/model/run.ts';
 import type { Text } from '../../../../shared/text.ts';
 import { Button } from '../../../components/Button.tsx';
-import { HealthMark, TONES, type Tone } from '../../../components/Health.tsx';
+import { HealthIcon, COLOUR_TONE_CLASSES, type ColourTone } from '../../../components/Health.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
@@ -18,7 +18,7 @@ export interface WayCardProps {
 
 const ICON_OF_WAY: Readonly<Record<RecoveryOption['way'], LucideIcon>> = { resume: Play, undo: Undo2, stop: Ban };
 const DOINGS: Readonly<
-  Record<RecoveryOption['steps'][number]['does'], { readonly Icon: LucideIcon; readonly tone?: Tone }>
+  Record<RecoveryOption['steps'][number]['does'], { readonly Icon: LucideIcon; readonly tone?: ColourTone }>
 > = {
   run: { Icon: Play },
   'is-done': { Icon: Check, tone: 'healthy' },
@@ -46,7 +46,7 @@ export function WayCard({ way, texts, isDisabled, isTaking, onTake }: WayCardPro
       <p className="text-muted">{way.possible && reason !== null ? reason : t(`${words}.text`)}</p>
       {!way.possible && reason !== null && (
         <p className="flex gap-8 [&>svg]:mt-4">
-          <HealthMark health="critical" decorative />
+          <HealthIcon health="critical" decorative />
           <span>{reason}</span>
         </p>
       )}
@@ -58,7 +58,7 @@ export function WayCard({ way, texts, isDisabled, isTaking, onTake }: WayCardPro
               key={step.stepId}
               className="grid grid-cols-[auto_minmax(0,1fr)_auto] gap-8 items-start py-5 border-t border-line"
             >
-              <Doing size={13} className={`mt-3 ${TONES[tone ?? 'plain']}`} aria-hidden />
+              <Doing size={13} className={`mt-3 ${COLOUR_TONE_CLASSES[tone ?? 'plain']}`} aria-hidden />
               <div>
                 <p className={`wrap-anywhere ${tone === undefined ? 'font-semibold' : 'text-muted'}`}>
                   {say(step.title)}

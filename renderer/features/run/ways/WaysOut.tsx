@@ -4,7 +4,7 @@
 import { useState } from 'react';
 import type { Profile } from '../../../../shared/model/profile.ts';
 import { isOver, type RunState, type RunbookInfo, type RecoveryOption } from '../../../../shared/model/run.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { HelpLink } from '../../../components/HelpLink.tsx';
 import { Button } from '../../../components/Button.tsx';
 import { ErrorState, Notice, Skeleton } from '../../../components/States.tsx';
@@ -151,7 +151,7 @@ function ReadWhen({ desk: { ways, isReading, readAgain } }: { readonly desk: Way
   if (ways === null) return null;
   return (
     <span className="row gap-6">
-      <span>{isReading ? t('asking') : <Age atMs={ways.readAtMs} />}</span>
+      <span>{isReading ? t('asking') : <RelativeTime atMs={ways.readAtMs} />}</span>
       <Button kind="quiet" isPending={isReading} onPress={readAgain}>
         {t('again')}
       </Button>

@@ -6,10 +6,10 @@ import { workerLocationOf, type WorkerLocation } from '../../../../shared/model/
 import type { Profile } from '../../../../shared/model/profile.ts';
 import type { RunSummary } from '../../../../shared/model/run.ts';
 import { Button } from '../../../components/Button.tsx';
-import { Segmented } from '../../../components/Field.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
 import { Tag } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
-import { Notice, type ShownError } from '../../../components/States.tsx';
+import { Notice, type DisplayableError } from '../../../components/States.tsx';
 import { showErrorToast, showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayError, useWords } from '../../../words/words.ts';
@@ -27,7 +27,7 @@ export function PlaceChoice({ place, on, onChange }: PlaceChoiceProps) {
   return (
     <Panel title={t('choice.title')}>
       <div className="stack items-start gap-8">
-        <Segmented<WorkerLocation | 'console'>
+        <SegmentedControl<WorkerLocation | 'console'>
           label={t('choice.title')}
           value={on ?? 'console'}
           onChange={(value) => onChange(value === 'console' ? null : value)}
@@ -67,7 +67,7 @@ export function ContactNotice({ contact }: { readonly contact: WorkerContact | u
   return contact?.status === 'failed' ? <OutOfReach error={contact.error} /> : null;
 }
 
-export function OutOfReach({ error }: { readonly error: ShownError }) {
+export function OutOfReach({ error }: { readonly error: DisplayableError }) {
   const t = useWords(en);
   const { message, hint } = sayError(error);
   return (

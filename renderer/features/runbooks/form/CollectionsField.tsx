@@ -1,7 +1,7 @@
 // Collections to tick, with what each holds: those of the backup or of the restore that the same form names.
 
 import { useEffect, useState } from 'react';
-import { CheckField, SearchBox, TextField } from '../../../components/Field.tsx';
+import { CheckboxField, SearchBox, TextField } from '../../../components/Field.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { Scrollable } from '../../../components/Screen.tsx';
 import { Skeleton } from '../../../components/States.tsx';
@@ -99,14 +99,14 @@ function Ticks({
       <Scrollable label={label} className="max-h-260 overflow-auto border border-line rounded-small">
         {[...groupBy(shown, ({ database }) => database)].map(([database, collections]) => (
           <div key={database} className="stack gap-7 px-12 py-9 not-first:border-t border-line">
-            <CheckField
+            <CheckboxField
               label={<Code>{database}</Code>}
               isSelected={collections.every(({ namespace }) => chosen.has(namespace))}
               onChange={(isTicked) => tick(collections, isTicked)}
             />
             {collections.map((each) => (
               <div key={each.namespace} className="row justify-between gap-12 ps-24">
-                <CheckField
+                <CheckboxField
                   label={<Code>{each.namespace.slice(database.length + 1)}</Code>}
                   isDisabled={!canBeTicked(each)}
                   isSelected={chosen.has(each.namespace)}
@@ -126,7 +126,7 @@ function Ticks({
         <TextField label={t('form.byName')} value={value} onChange={onChange} />
       ) : (
         unknown.map((word) => (
-          <CheckField
+          <CheckboxField
             key={word}
             label={t('form.gone', { value: word })}
             isSelected

@@ -4,12 +4,12 @@ import type { ComponentProps } from 'react';
 import { momentText, parseMoment } from '../../../../shared/backups/moment.ts';
 import { useFleet } from '../../../stores/profile-store.ts';
 import type { ParameterField, RunbookInfo } from '../../../../shared/model/run.ts';
-import { CheckField, SelectField, TextField } from '../../../components/Field.tsx';
+import { CheckboxField, SelectField, TextField } from '../../../components/Field.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
 import { Code } from '../../../components/Code.tsx';
-import { HealthMark } from '../../../components/Health.tsx';
+import { HealthIcon } from '../../../components/Health.tsx';
 import { Skeleton } from '../../../components/States.tsx';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useRestoresLeft } from '../../../stores/use-asked-again.ts';
 import { useStream } from '../../../stores/use-stream.ts';
@@ -128,7 +128,11 @@ export function FieldControl({ field, value, onChange, offers, values, texts }: 
     case 'boolean':
       return (
         <div>
-          <CheckField label={label} isSelected={value === 'true'} onChange={(on) => onChange(on ? 'true' : 'false')} />
+          <CheckboxField
+            label={label}
+            isSelected={value === 'true'}
+            onChange={(on) => onChange(on ? 'true' : 'false')}
+          />
           {help !== undefined && <p className="small ms-24">{help}</p>}
         </div>
       );
@@ -172,7 +176,7 @@ function StoreField({ offered, ...field }: TargetFieldProps<StoreOption>) {
     facts: [
       <Code key="place">{store.place}</Code>,
       store.freeBytes === null ? null : t('form.free', { bytes: store.freeBytes }),
-      store.isInTrouble ? <HealthMark key="health" health="critical" /> : null,
+      store.isInTrouble ? <HealthIcon key="health" health="critical" /> : null,
     ].filter((fact) => fact !== null),
   }));
   return <ChoiceRows {...field} groups={[{ id: 'stores', rows }]} empty={t('form.noStores')} />;
@@ -195,7 +199,7 @@ function StoresField({ label, help, value, onChange, offered }: TargetFieldProps
     <fieldset className="stack gap-8 min-w-0 m-0 p-0 border-0">
       <legend className="small mb-5 p-0 font-medium">{label}</legend>
       {offered.map((store) => (
-        <CheckField
+        <CheckboxField
           key={store.value}
           label={
             <>
@@ -210,7 +214,7 @@ function StoresField({ label, help, value, onChange, offered }: TargetFieldProps
         />
       ))}
       {unknown.map((id) => (
-        <CheckField key={id} label={t('form.gone', { value: id })} isSelected onChange={(on) => toggle(id, on)} />
+        <CheckboxField key={id} label={t('form.gone', { value: id })} isSelected onChange={(on) => toggle(id, on)} />
       ))}
       {help !== undefined && <p className="small ms-24">{help}</p>}
     </fieldset>
@@ -228,7 +232,7 @@ function RestoredField(field: Omit<TargetFieldProps<never>, 'offered'>) {
     search: `${id} ${databases.join(' ')}`,
     facts: [
       <Code key="databases">{databases.join(', ')}</Code>,
-      made === null ? null : <Age key="age" atMs={made.atMs} />,
+      made === null ? null : <RelativeTime key="age" atMs={made.atMs} />,
       beside.collections === 0 ? null : t('form.beside', { count: beside.collections, bytes: beside.sizeBytes }),
       kept.collections === 0 ? null : t('form.kept', { count: kept.collections, bytes: kept.sizeBytes }),
     ].filter((fact) => fact !== null),

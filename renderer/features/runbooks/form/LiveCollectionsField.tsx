@@ -3,7 +3,7 @@
 import type { TargetFieldProps } from './TargetFields.tsx';
 import type { CollectionOption } from './field-options.ts';
 import { Code } from '../../../components/Code.tsx';
-import { CheckField } from '../../../components/Field.tsx';
+import { CheckboxField } from '../../../components/Field.tsx';
 import { Scrollable } from '../../../components/Screen.tsx';
 import { Skeleton } from '../../../components/States.tsx';
 import { formatSize } from '../../../words/format.ts';
@@ -29,7 +29,7 @@ export function LiveCollectionsField({ label, help, value, onChange, offered }: 
       >
         {offered.map((option) => (
           <div key={option.value} className="row justify-between gap-12">
-            <CheckField
+            <CheckboxField
               label={<Code>{option.value}</Code>}
               isSelected={chosen.includes(option.value)}
               onChange={(isTicked) => tick(option.value, isTicked)}
@@ -38,7 +38,7 @@ export function LiveCollectionsField({ label, help, value, onChange, offered }: 
           </div>
         ))}
         {gone.map((name) => (
-          <CheckField
+          <CheckboxField
             key={name}
             label={t('form.gone', { value: name })}
             isSelected

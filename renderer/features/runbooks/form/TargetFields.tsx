@@ -1,10 +1,10 @@
 // The choices among real things: replicas, primaries, members, collections, backup sets. Each row says what the choice hangs on.
 
 import type { ReactNode } from 'react';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { HealthMark } from '../../../components/Health.tsx';
+import { HealthIcon } from '../../../components/Health.tsx';
 import { Skeleton } from '../../../components/States.tsx';
 import { formatDateTime, formatSize } from '../../../words/format.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -61,7 +61,7 @@ function replicaFacts(replica: ReplicaOption, t: Words): ReactNode[] {
     lagWords(replica.lagMs, replica.lagBytes, t),
     replica.link === null ? null : t(`form.link.${replica.link}`),
     replica.presence === 'live' ? null : t(`form.presence.${replica.presence}`),
-    <HealthMark key="health" health={replica.health} />,
+    <HealthIcon key="health" health={replica.health} />,
   ].filter((fact) => fact !== null);
 }
 
@@ -84,7 +84,7 @@ export function NodeField({ offered, ...field }: TargetFieldProps<NodeOption>) {
       node.role === 'primary' && node.keys !== null ? t('form.keys', { keys: node.keys }) : null,
       node.presence === 'live' ? null : t(`form.presence.${node.presence}`),
       node.role,
-      <HealthMark key="health" health={node.health} />,
+      <HealthIcon key="health" health={node.health} />,
     ].filter((fact) => fact !== null),
   }));
   return <ChoiceRows {...field} groups={[{ id: 'nodes', rows }]} empty={t('form.noNodes')} />;
@@ -103,7 +103,7 @@ export function MemberField({ offered, ...field }: TargetFieldProps<MemberOption
       member.electable && member.priority !== null ? t('form.priority', { priority: member.priority }) : null,
       member.hidden ? t('form.hidden') : null,
       member.state,
-      <HealthMark key="health" health={member.health} />,
+      <HealthIcon key="health" health={member.health} />,
     ].filter((fact) => fact !== null),
   }));
   return <ChoiceRows {...field} groups={[{ id: 'members', rows }]} empty={t('form.noMembers')} />;
@@ -156,13 +156,13 @@ export function SetField({ offered, ...field }: TargetFieldProps<SetOption>) {
     name: formatDateTime(set.finishedMs),
     search: `${set.value} ${formatDateTime(set.finishedMs)}`,
     facts: [
-      <Age key="age" atMs={set.finishedMs} />,
+      <RelativeTime key="age" atMs={set.finishedMs} />,
       formatSize(set.sizeBytes),
       t(`form.holds.${holds(set)}`),
       [isProven(set) ? t('form.proven') : t(`form.verification.${set.verification}`), ...set.marks.map(say)].join(
         ' · ',
       ),
-      <HealthMark key="health" health={healthOf(set)} />,
+      <HealthIcon key="health" health={healthOf(set)} />,
     ],
   }));
   const empty = (
@@ -183,7 +183,7 @@ export function UnfinishedField({ offered, ...field }: TargetFieldProps<Unfinish
     value,
     name: formatDateTime(startedMs),
     search: `${value} ${formatDateTime(startedMs)}`,
-    facts: [<Age key="age" atMs={startedMs} />, formatSize(sizeBytes), store],
+    facts: [<RelativeTime key="age" atMs={startedMs} />, formatSize(sizeBytes), store],
   }));
   return <ChoiceRows {...field} groups={[{ id: 'unfinished', rows }]} empty={t('form.noUnfinished')} />;
 }

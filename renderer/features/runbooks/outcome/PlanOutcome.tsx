@@ -2,8 +2,8 @@
 
 import type { Measure, Plan, RunbookInfo } from '../../../../shared/model/run.ts';
 import { tellsUnmet } from '../../../../shared/unmet.ts';
-import { Figure } from '../../../components/Figure.tsx';
-import { EffectWord } from '../../../components/Health.tsx';
+import { MetricTile } from '../../../components/Figure.tsx';
+import { RunbookEffectLabel } from '../../../components/Health.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
 import { durationParts, formatNumber, sizeParts, type FigureParts } from '../../../words/format.ts';
 import { sayText, useWords } from '../../../words/words.ts';
@@ -29,11 +29,11 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
         <p className="flex-[1_1_300px] text-[15px] wrap-anywhere">
           <Sentence plan={plan} texts={texts} />
         </p>
-        <EffectWord effect={plan.writesElsewhere ? 'write' : plan.effect} byHand={guided} />
+        <RunbookEffectLabel effect={plan.writesElsewhere ? 'write' : plan.effect} byHand={guided} />
       </div>
       <div className="flex flex-wrap gap-x-44 gap-y-10 empty:hidden [--size-figure:24px]">
         {figures.map((figure) => (
-          <Figure
+          <MetricTile
             key={figure.label.key}
             parts={partsOf(figure)}
             label={sayText(figure.label, texts)}
@@ -41,16 +41,16 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
           />
         ))}
         {figures.length === 0 && plan.changes.length > MAX_TOLD && (
-          <Figure parts={count(plan.changes.length)} label={t('outcome.changes')} />
+          <MetricTile parts={count(plan.changes.length)} label={t('outcome.changes')} />
         )}
         {all > 0 && (
-          <Figure
+          <MetricTile
             parts={{ value: formatNumber(passed), unit: `/ ${formatNumber(all)}` }}
             label={t('outcome.checks')}
             tone={plan.blocked ? 'critical' : passed < all ? 'attention' : 'healthy'}
           />
         )}
-        {tookMs !== null && <Figure parts={durationParts(tookMs)} label={t('outcome.lastTook')} />}
+        {tookMs !== null && <MetricTile parts={durationParts(tookMs)} label={t('outcome.lastTook')} />}
       </div>
       <WayBack plan={plan} texts={texts} />
     </section>

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { BoardState, SeatState } from '../../../../shared/model/school/classroom.ts';
 import { ScreenHeader } from '../../../components/Screen.tsx';
-import { StreamGate } from '../../../components/States.tsx';
+import { StreamLoader } from '../../../components/States.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useWords } from '../../../words/words.ts';
 import { Board } from './Board.tsx';
@@ -16,11 +16,13 @@ export function ClassTab() {
   const boards = useStream('classroom.board', classId === undefined ? {} : { classId });
   const seats = useStream('classroom.seat', {});
   return (
-    <StreamGate stream={boards}>
+    <StreamLoader stream={boards}>
       {(state) => (
-        <StreamGate stream={seats}>{(seat) => <Sides state={state} seat={seat} onChoose={setClassId} />}</StreamGate>
+        <StreamLoader stream={seats}>
+          {(seat) => <Sides state={state} seat={seat} onChoose={setClassId} />}
+        </StreamLoader>
       )}
-    </StreamGate>
+    </StreamLoader>
   );
 }
 

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { Button } from '../../../components/Button.tsx';
-import { AskDialog } from '../../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { SelectField, TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { call } from '../../../rpc/connection.ts';
@@ -39,7 +39,7 @@ export function OpenDialog({ addresses, known, onOpened, onClose }: OpenDialogPr
   const [name, setName] = useState(known?.name ?? '');
   const [address, setAddress] = useState(addresses.find((each) => each === known?.address) ?? addresses[0]!);
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t('open.title')}
       action={t('open.action')}
       isReady={name.trim() !== ''}
@@ -62,6 +62,6 @@ export function OpenDialog({ addresses, known, onOpened, onClose }: OpenDialogPr
         choices={addresses.map((value) => ({ value, label: value }))}
       />
       <p className="text-muted">{t('open.listens')}</p>
-    </AskDialog>
+    </ConfirmActionDialog>
   );
 }

@@ -3,8 +3,8 @@
 import { useState } from 'react';
 import type { TrainerOrder } from '../../../../shared/contract/school/classroom.ts';
 import type { ClassBoard, TraineeRow } from '../../../../shared/model/school/classroom.ts';
-import { AskDialog } from '../../../components/Dialog.tsx';
-import { Segmented, TextField } from '../../../components/Field.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
+import { SegmentedControl, TextField } from '../../../components/Field.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useWords, wordsOf } from '../../../words/words.ts';
@@ -32,7 +32,12 @@ export function OrderDialog({ kind, trainee, board, onClose }: Asking & { board:
   switch (kind) {
     case 'message':
       return (
-        <AskDialog {...common} keepOpen={text !== ''} isReady={text.trim() !== ''} onAct={send({ kind, text })}>
+        <ConfirmActionDialog
+          {...common}
+          keepOpen={text !== ''}
+          isReady={text.trim() !== ''}
+          onAct={send({ kind, text })}
+        >
           <TextField
             label={t('message.text')}
             value={text}
@@ -41,38 +46,38 @@ export function OrderDialog({ kind, trainee, board, onClose }: Asking & { board:
             autoFocus
             isRequired
           />
-        </AskDialog>
+        </ConfirmActionDialog>
       );
     case 'time':
       return (
-        <AskDialog {...common} onAct={send({ kind, minutes: Number(minutes) })}>
+        <ConfirmActionDialog {...common} onAct={send({ kind, minutes: Number(minutes) })}>
           <p>{t('time.text')}</p>
           <div>
-            <Segmented
+            <SegmentedControl
               label={t('time.text')}
               value={minutes}
               onChange={setMinutes}
               choices={MINUTES.map((value) => ({ value, label: value }))}
             />
           </div>
-        </AskDialog>
+        </ConfirmActionDialog>
       );
     case 'reset':
       return (
-        <AskDialog {...common} kind="danger" isQuestion onAct={send({ kind })}>
+        <ConfirmActionDialog {...common} kind="danger" isQuestion onAct={send({ kind })}>
           <p>{t('reset.text')}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       );
     case 'delete':
       return (
-        <AskDialog
+        <ConfirmActionDialog
           {...common}
           kind="danger"
           isQuestion
           onAct={() => call('classroom.delete', { classId: board.id, ...(trainee && { traineeId: trainee.id }) })}
         >
           <p>{t(trainee ? 'delete.one' : 'delete.all')}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       );
   }
 }

@@ -4,8 +4,8 @@ import { Download } from 'lucide-react';
 import type { Health } from '../../../../shared/model/health.ts';
 import type { ClassBoard, ClassResults } from '../../../../shared/model/school/classroom.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
-import { DataTable, type Column } from '../../../components/DataTable.tsx';
-import { HealthWord, Tag } from '../../../components/Health.tsx';
+import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
+import { HealthLabel, Tag } from '../../../components/Health.tsx';
 import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { ErrorState, Skeleton } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
@@ -43,7 +43,7 @@ export function Results({ board: { id: classId, trainees } }: { readonly board: 
     (signal) => call('classroom.results', { classId }, { signal }),
     ends.join(),
   );
-  const columns: readonly Column<Row>[] = [
+  const columns: readonly DataTableColumn<Row>[] = [
     {
       id: 'name',
       header: t('name'),
@@ -68,7 +68,7 @@ export function Results({ board: { id: classId, trainees } }: { readonly board: 
     {
       id: 'standing',
       header: t('standing'),
-      cell: ({ standing, why }) => <HealthWord health={HEALTHS[standing]}>{sayWording(why)}</HealthWord>,
+      cell: ({ standing, why }) => <HealthLabel health={HEALTHS[standing]}>{sayWording(why)}</HealthLabel>,
     },
     {
       id: 'grade',
@@ -102,7 +102,7 @@ export function Results({ board: { id: classId, trainees } }: { readonly board: 
 
 function Questions({ questions }: Pick<ClassResults, 'questions'>) {
   const t = useWords(en);
-  const columns: readonly Column<Question>[] = [
+  const columns: readonly DataTableColumn<Question>[] = [
     {
       id: 'stem',
       header: t('question'),

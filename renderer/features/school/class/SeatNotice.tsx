@@ -2,7 +2,7 @@
 
 import { Check, Hand } from 'lucide-react';
 import { SIGNALS, type SeatState } from '../../../../shared/model/school/classroom.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Button } from '../../../components/Button.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
@@ -60,7 +60,7 @@ export function Message({ atMs, text }: SeatState['messages'][number]) {
     <p className="text-text wrap-anywhere">
       {t('says')} <bdi>{text}</bdi>{' '}
       <span className="small" aria-live="off">
-        <Age atMs={atMs} />
+        <RelativeTime atMs={atMs} />
       </span>
     </p>
   );

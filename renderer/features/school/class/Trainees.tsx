@@ -3,9 +3,9 @@
 import { Ellipsis } from 'lucide-react';
 import type { Health } from '../../../../shared/model/health.ts';
 import { candidateId, type ClassBoard, type TraineeRow } from '../../../../shared/model/school/classroom.ts';
-import { Age } from '../../../components/Age.tsx';
-import { DataTable, type Column } from '../../../components/DataTable.tsx';
-import { HealthWord, Tag } from '../../../components/Health.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
+import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
+import { HealthLabel, Tag } from '../../../components/Health.tsx';
 import { MenuButton } from '../../../components/Menu.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
@@ -49,7 +49,7 @@ export function Trainees({ board, onAsk }: TraineesProps) {
     ];
   }
 
-  const columns: readonly Column<TraineeRow>[] = [
+  const columns: readonly DataTableColumn<TraineeRow>[] = [
     {
       id: 'name',
       header: t('name'),
@@ -79,10 +79,10 @@ export function Trainees({ board, onAsk }: TraineesProps) {
       width: '14%',
       cell: ({ presence, heardMs, waitingOrders }) => (
         <>
-          <HealthWord health={HEALTHS[presence]}>{t(`presence.${presence}`)}</HealthWord>
+          <HealthLabel health={HEALTHS[presence]}>{t(`presence.${presence}`)}</HealthLabel>
           {presence !== 'here' && (
             <p className="small">
-              <Age atMs={heardMs} />
+              <RelativeTime atMs={heardMs} />
             </p>
           )}
           {waitingOrders > 0 && <p className="small">{t('waiting', { orders: waitingOrders })}</p>}
@@ -117,7 +117,7 @@ function Work({ current, presence }: TraineeRow) {
         {outcome === 'working' && step && presence === 'here' && (
           <>
             {' · '}
-            <Age atMs={step.sinceMs} lasting />
+            <RelativeTime atMs={step.sinceMs} lasting />
           </>
         )}
       </p>

@@ -2,7 +2,7 @@
 
 import { allSections, STAGES } from '../../../../shared/model/school/course.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
-import { EmptyState, ErrorState, Skeleton, StreamGate } from '../../../components/States.tsx';
+import { EmptyState, ErrorState, Skeleton, StreamLoader } from '../../../components/States.tsx';
 import { useRoute } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
@@ -41,7 +41,7 @@ export function CourseTab() {
     return <EmptyState title={t('notFound')} action={<ButtonLink href={COURSE_HREF}>{t('toCourse')}</ButtonLink>} />;
 
   return (
-    <StreamGate stream={school}>
+    <StreamLoader stream={school}>
       {(state) => {
         const learning = { progress: known, exercises: list.exercises, attempts: state.attempts };
         if (exercise) {
@@ -57,6 +57,6 @@ export function CourseTab() {
           <SessionPage key={session.session} session={session} stage={stage} section={section} learning={learning} />
         );
       }}
-    </StreamGate>
+    </StreamLoader>
   );
 }

@@ -5,7 +5,7 @@ import type { AppError } from '../../../../shared/errors.ts';
 import type { AskedQuestion, Round } from '../../../../shared/model/school/course.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { HealthWord, Tag } from '../../../components/Health.tsx';
+import { HealthLabel, Tag } from '../../../components/Health.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ErrorNote, ErrorState, Skeleton } from '../../../components/States.tsx';
@@ -88,9 +88,9 @@ function OneQuestion({ asked, on }: { readonly asked: AskedQuestion; readonly on
         )}
         <output className="font-semibold">
           {verdict && (
-            <HealthWord health={isRight ? 'healthy' : 'attention'}>
+            <HealthLabel health={isRight ? 'healthy' : 'attention'}>
               {t(isRight ? 'quiz.right' : 'quiz.wrong')}
-            </HealthWord>
+            </HealthLabel>
           )}
         </output>
         {verdict && <Code className="small whitespace-normal! wrap-anywhere">{verdict.source.url}</Code>}

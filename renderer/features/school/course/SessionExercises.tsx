@@ -5,7 +5,7 @@ import type { Attempt } from '../../../../shared/model/school/progress.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { EmptyState } from '../../../components/States.tsx';
-import { StepMark } from '../../../components/StepLine.tsx';
+import { StepStatusIcon } from '../../../components/StepLine.tsx';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { exerciseHref } from './addresses.ts';
 import en from './en.json';
@@ -35,7 +35,7 @@ export function SessionExercises({ session, later, level, learning: { exercises,
           const standing = isWorking ? t('working') : best && t('passed', { points: best.points });
           return (
             <li key={id} className="row gap-14 py-12 border-t border-line last:pb-0">
-              <StepMark sign={isWorking ? 'running' : best ? 'done' : 'pending'} />
+              <StepStatusIcon sign={isWorking ? 'running' : best ? 'done' : 'pending'} />
               <div className="flex-1 min-w-0">
                 <h3 className="text-[14px] font-semibold">{sayWording(title)}</h3>
                 <p className="text-muted">

@@ -15,8 +15,8 @@ import {
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
-import { Column, Disclosure, Panel, ScreenHeader } from '../../../components/Screen.tsx';
-import { StepMark } from '../../../components/StepLine.tsx';
+import { LayoutColumn, Disclosure, Panel, ScreenHeader } from '../../../components/Screen.tsx';
+import { StepStatusIcon } from '../../../components/StepLine.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { LabDiagram } from '../diagram/LabDiagram.tsx';
@@ -82,7 +82,7 @@ export function SessionPage({ session: shown, stage, section, learning }: Sessio
       />
       <Stages session={session} here={stage} done={done} />
       <div className="grid grid-cols-[minmax(0,1fr)_minmax(410px,38%)] items-start gap-14 max-small:grid-cols-1">
-        <Column>
+        <LayoutColumn>
           {stage === 'text' && <SessionText session={shown} section={section} onward={onward} />}
           {isPractice && <SessionExercises session={session} later={shown.later} level={stage} learning={learning} />}
           {stage === 'review' && <Review session={shown} />}
@@ -94,11 +94,11 @@ export function SessionPage({ session: shown, stage, section, learning }: Sessio
               {onward}
             </div>
           )}
-        </Column>
-        <Column className="sticky top-0">
+        </LayoutColumn>
+        <LayoutColumn className="sticky top-0">
           <LabDiagram session={shown} lights={stage === 'text' ? allSections(shown)[section - 1]!.lights : []} />
           {stage !== 'text' && <Timetable session={shown} learning={learning} />}
-        </Column>
+        </LayoutColumn>
       </div>
       {isPresenting && (
         <Presenter
@@ -124,7 +124,7 @@ function Stages(props: { readonly session: number; readonly here: Stage; readonl
               href={sessionHref(session, stage)}
               aria-current={stage === here ? 'step' : undefined}
             >
-              <StepMark sign={done.includes(stage) ? 'done' : 'pending'} />
+              <StepStatusIcon sign={done.includes(stage) ? 'done' : 'pending'} />
               {t(`stage.${stage}`)}
               {done.includes(stage) && <span className="sr-only">{t('done')}</span>}
             </a>

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import type { Health } from '../../../../shared/model/health.ts';
 import type { DiagramPart } from '../../../../shared/model/school/course.ts';
 import { Code } from '../../../components/Code.tsx';
-import { HealthMark } from '../../../components/Health.tsx';
+import { HealthIcon } from '../../../components/Health.tsx';
 import { useWords } from '../../../words/words.ts';
 import { partOf, shardsOf, type DiagramNode } from './diagram-nodes.ts';
 import en from './en.json';
@@ -135,7 +135,7 @@ function Chip({ name, under, health, isLit, isDashed = false, server }: ChipProp
       data-server={server}
     >
       <span className="row gap-4 font-semibold">
-        {health && <HealthMark health={health} decorative={health !== 'healthy'} />}
+        {health && <HealthIcon health={health} decorative={health !== 'healthy'} />}
         {name}
       </span>
       {under !== undefined && <span className="small leading-[1.3]">{under}</span>}

@@ -10,10 +10,10 @@ import {
 } from '../../../../shared/model/school/class-lab.ts';
 import type { CourseSession, DiagramPart } from '../../../../shared/model/school/course.ts';
 import { Button } from '../../../components/Button.tsx';
-import { AskDialog } from '../../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { ProgressBar } from '../../../components/Progress.tsx';
 import { Panel } from '../../../components/Screen.tsx';
-import { ErrorNote, StreamGate } from '../../../components/States.tsx';
+import { ErrorNote, StreamLoader } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useStream } from '../../../stores/use-stream.ts';
@@ -41,7 +41,7 @@ export function LabDiagram({ session, lights = [] }: LabDiagramProps) {
         </a>
       }
     >
-      <StreamGate stream={stream}>
+      <StreamLoader stream={stream}>
         {(lab) => (
           <div className="stack gap-12">
             {isLive ? (
@@ -54,7 +54,7 @@ export function LabDiagram({ session, lights = [] }: LabDiagramProps) {
             )}
           </div>
         )}
-      </StreamGate>
+      </StreamLoader>
     </Panel>
   );
 }
@@ -109,7 +109,7 @@ function StartLab({ shape, replaces }: Pick<CourseSession, 'shape'> & { readonly
         </Button>
       </div>
       {isAsking && (
-        <AskDialog
+        <ConfirmActionDialog
           isQuestion
           title={t('replace.title')}
           action={t('start')}
@@ -117,7 +117,7 @@ function StartLab({ shape, replaces }: Pick<CourseSession, 'shape'> & { readonly
           onClose={() => setAsking(false)}
         >
           <p>{t('replace.text')}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
     </>
   );

@@ -8,8 +8,8 @@ import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { DataTable } from '../../../components/DataTable.tsx';
 import { SelectField, TextField } from '../../../components/Field.tsx';
-import { Figure } from '../../../components/Figure.tsx';
-import { Column, Columns, Panel } from '../../../components/Screen.tsx';
+import { MetricTile } from '../../../components/Figure.tsx';
+import { LayoutColumn, LayoutColumns, Panel } from '../../../components/Screen.tsx';
 import { ErrorState, Notice, Skeleton } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { goTo, href } from '../../../route.ts';
@@ -39,8 +39,8 @@ export function CertificatePart({ wanted = OWN }: { readonly wanted: string | un
   const candidate = candidates.find(({ id }) => id === wanted);
   const isEarned = candidate?.standing === 'passed' || candidate?.standing === 'close';
   return (
-    <Columns className="grid-cols-[minmax(0,3fr)_minmax(0,2fr)] items-start content-start">
-      <Column>
+    <LayoutColumns className="grid-cols-[minmax(0,3fr)_minmax(0,2fr)] items-start content-start">
+      <LayoutColumn>
         <SelectField
           label={t('candidate')}
           help={t(candidate ? 'candidate.help' : 'candidate.gone')}
@@ -66,11 +66,11 @@ export function CertificatePart({ wanted = OWN }: { readonly wanted: string | un
             <Grades key={candidate.id} candidate={candidate} onGraded={ask} />
           </>
         )}
-      </Column>
-      <Column>
+      </LayoutColumn>
+      <LayoutColumn>
         <TrainerKey ownKey={key} onKey={ask} />
         <Register certificates={register} />
-      </Column>
+      </LayoutColumn>
       {isIssuing && candidate && (
         <IssueDialog
           candidate={candidate}
@@ -80,7 +80,7 @@ export function CertificatePart({ wanted = OWN }: { readonly wanted: string | un
           onClose={() => setIsIssuing(false)}
         />
       )}
-    </Columns>
+    </LayoutColumns>
   );
 }
 
@@ -109,13 +109,17 @@ function Grades({ candidate, onGraded }: { readonly candidate: ExamCandidate; on
         }}
       >
         <div className="grid grid-cols-3 gap-16">
-          <Figure
+          <MetricTile
             parts={exam && { value: String(exam.percent), unit: '%' }}
             label={t('grades.exam')}
             reason={t('notYet')}
           />
-          <Figure parts={outOf(functional, WEIGHTS.functional)} label={t('grades.functional')} reason={t('notYet')} />
-          <Figure parts={outOf(practical, 100)} label={t('grades.practical')} reason={t('notYet')} />
+          <MetricTile
+            parts={outOf(functional, WEIGHTS.functional)}
+            label={t('grades.functional')}
+            reason={t('notYet')}
+          />
+          <MetricTile parts={outOf(practical, 100)} label={t('grades.practical')} reason={t('notYet')} />
         </div>
         <p className="text-muted">{t('practical')}</p>
         <div className="grid grid-cols-3 gap-16 items-start">

@@ -5,8 +5,8 @@ import { FileTrigger } from 'react-aria-components';
 import { MAX_CERTIFICATE_BYTES } from '../../../../shared/model/school/certificate.ts';
 import { Button } from '../../../components/Button.tsx';
 import { TextField } from '../../../components/Field.tsx';
-import { Facts } from '../../../components/Figure.tsx';
-import { Column, Panel } from '../../../components/Screen.tsx';
+import { NameValueList } from '../../../components/Figure.tsx';
+import { LayoutColumn, Panel } from '../../../components/Screen.tsx';
 import { ErrorNote, Notice, Skeleton } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
@@ -18,7 +18,7 @@ export function CheckPart() {
   const [key, setKey] = useState('');
   const [chosen, setChosen] = useState<{ readonly file: File; readonly turn: number }>();
   return (
-    <Column>
+    <LayoutColumn>
       <Panel>
         <div className="stack gap-14">
           <TextField code label={t('check.key')} help={t('check.key.help')} value={key} onChange={setKey} />
@@ -39,7 +39,7 @@ export function CheckPart() {
         ) : (
           <Checked key={chosen.turn} file={chosen.file} publicKey={key.trim()} />
         ))}
-    </Column>
+    </LayoutColumn>
   );
 }
 
@@ -60,7 +60,7 @@ function Checked({ file, publicKey }: { readonly file: File; readonly publicKey:
       <Notice health={health} isUrgent title={sayWording(words)} />
       {facts.length > 0 && (
         <Panel title={t('check.signed')}>
-          <Facts facts={facts.map(({ label, value }) => [sayWording(label), sayWording(value)])} />
+          <NameValueList facts={facts.map(({ label, value }) => [sayWording(label), sayWording(value)])} />
         </Panel>
       )}
     </>

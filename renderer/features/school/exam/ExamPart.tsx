@@ -4,10 +4,10 @@ import { useState } from 'react';
 import { DRAWN, EXAM_MS, PASS_MARK } from '../../../../shared/model/school/exam.ts';
 import { TOPICS } from '../../../../shared/model/school/questions.ts';
 import { Button } from '../../../components/Button.tsx';
-import { AskDialog } from '../../../components/Dialog.tsx';
-import { Segmented } from '../../../components/Field.tsx';
-import { Facts, Figure } from '../../../components/Figure.tsx';
-import { Columns, Panel } from '../../../components/Screen.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
+import { NameValueList, MetricTile } from '../../../components/Figure.tsx';
+import { LayoutColumns, Panel } from '../../../components/Screen.tsx';
 import { ErrorState, Skeleton } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
@@ -44,7 +44,7 @@ export function ExamPart() {
         <>
           <div className="row flex-wrap gap-10">
             {results.length > 1 && (
-              <Segmented
+              <SegmentedControl
                 label={t('sittings')}
                 value={shown}
                 onChange={setPicked}
@@ -63,7 +63,7 @@ export function ExamPart() {
         </>
       )}
       {asking && (
-        <AskDialog
+        <ConfirmActionDialog
           isQuestion
           title={t(`${asking}.title`)}
           action={t(`${asking}.action`)}
@@ -72,7 +72,7 @@ export function ExamPart() {
           onClose={() => setAsking(undefined)}
         >
           <p>{t(`${asking}.text`)}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
     </>
   );
@@ -82,13 +82,13 @@ function Rules({ onStart }: { readonly onStart: () => void }) {
   const t = useWords(en);
   const questions = TOPICS.reduce((sum, topic) => sum + DRAWN[topic], 0);
   return (
-    <Columns className="grid-cols-[minmax(0,2fr)_minmax(0,1fr)] items-start content-start">
+    <LayoutColumns className="grid-cols-[minmax(0,2fr)_minmax(0,1fr)] items-start content-start">
       <Panel title={t('rules')}>
         <div className="stack gap-16 items-start">
           <div className="flex gap-48">
-            <Figure parts={{ value: String(questions), unit: '' }} label={t('rules.questions')} />
-            <Figure parts={{ value: String(EXAM_MS / 60_000), unit: '' }} label={t('rules.minutes')} />
-            <Figure parts={{ value: String(PASS_MARK), unit: '%' }} label={t('rules.mark')} />
+            <MetricTile parts={{ value: String(questions), unit: '' }} label={t('rules.questions')} />
+            <MetricTile parts={{ value: String(EXAM_MS / 60_000), unit: '' }} label={t('rules.minutes')} />
+            <MetricTile parts={{ value: String(PASS_MARK), unit: '%' }} label={t('rules.mark')} />
           </div>
           <ul className="stack gap-6 ps-18 list-disc">
             {(['one', 'clock', 'after', 'again'] as const).map((rule) => (
@@ -101,8 +101,8 @@ function Rules({ onStart }: { readonly onStart: () => void }) {
         </div>
       </Panel>
       <Panel title={t('rules.topics')}>
-        <Facts facts={TOPICS.map((topic) => [t(`topic.${topic}`), DRAWN[topic]])} />
+        <NameValueList facts={TOPICS.map((topic) => [t(`topic.${topic}`), DRAWN[topic]])} />
       </Panel>
-    </Columns>
+    </LayoutColumns>
   );
 }

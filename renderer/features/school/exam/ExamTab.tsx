@@ -1,6 +1,6 @@
 // The end of the course: the exam, the practical with the certificate, and the check of a certificate. The address says which.
 
-import { Segmented } from '../../../components/Field.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
 import { ScreenHeader } from '../../../components/Screen.tsx';
 import { goTo, useRoute } from '../../../route.ts';
 import { useWords } from '../../../words/words.ts';
@@ -21,7 +21,7 @@ export function ExamTab() {
         title={t(`part.${part}`)}
         subtitle={t(`subtitle.${part}`)}
         actions={
-          <Segmented
+          <SegmentedControl
             label={t('parts')}
             value={part}
             onChange={(next) => goTo('school', undefined, { tab: 'exam', part: next })}

@@ -2,8 +2,8 @@
 
 import { useState } from 'react';
 import type { ExamCandidate } from '../../../../shared/model/school/exam.ts';
-import { AskDialog } from '../../../components/Dialog.tsx';
-import { CheckField, TextField } from '../../../components/Field.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
+import { CheckboxField, TextField } from '../../../components/Field.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useUi } from '../../../stores/ui-store.ts';
 import { useWords } from '../../../words/words.ts';
@@ -36,7 +36,7 @@ export function IssueDialog({ candidate, lastTrainer, needsPassphrase, onIssued,
     onIssued();
   };
   return (
-    <AskDialog
+    <ConfirmActionDialog
       title={t('issue.title')}
       action={t('issue.action')}
       isReady={!needed.includes('') && (practicalDecides || !isClose)}
@@ -52,7 +52,9 @@ export function IssueDialog({ candidate, lastTrainer, needsPassphrase, onIssued,
       {needsPassphrase && (
         <TextField type="password" label={t('issue.passphrase')} value={passphrase} onChange={setPassphrase} />
       )}
-      {isClose && <CheckField label={t('issue.close')} isSelected={practicalDecides} onChange={setPracticalDecides} />}
-    </AskDialog>
+      {isClose && (
+        <CheckboxField label={t('issue.close')} isSelected={practicalDecides} onChange={setPracticalDecides} />
+      )}
+    </ConfirmActionDialog>
   );
 }

@@ -2,7 +2,7 @@
 
 import { useEffect } from 'react';
 import type { AskedQuestion } from '../../../../shared/model/school/exam.ts';
-import { Figure } from '../../../components/Figure.tsx';
+import { MetricTile } from '../../../components/Figure.tsx';
 import { useNow } from '../../../stores/now-store.ts';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
@@ -22,7 +22,7 @@ export function TimeLeft({ endsMs, onOver }: { readonly endsMs: number; onOver()
   const isSoon = seconds < SOON_SECONDS;
   return (
     <div role="timer">
-      <Figure
+      <MetricTile
         parts={{ value: `${Math.floor(seconds / 60)}:${String(seconds % 60).padStart(2, '0')}`, unit: '' }}
         tone={isSoon ? 'attention' : 'plain'}
         label={<output>{t(isSoon ? 'time.soon' : 'time')}</output>}

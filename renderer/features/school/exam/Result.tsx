@@ -4,9 +4,9 @@ import { useState } from 'react';
 import { PASS_MARK, type ExamReview } from '../../../../shared/model/school/exam.ts';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { Segmented } from '../../../components/Field.tsx';
-import { Figure } from '../../../components/Figure.tsx';
-import { HealthWord, Tag } from '../../../components/Health.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
+import { MetricTile } from '../../../components/Figure.tsx';
+import { HealthLabel, Tag } from '../../../components/Health.tsx';
 import { ProgressBar } from '../../../components/Progress.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../../components/States.tsx';
@@ -51,7 +51,7 @@ export function Result({ sitting }: { readonly sitting: number }) {
       <Panel
         title={t('answers')}
         aside={
-          <Segmented
+          <SegmentedControl
             label={t('answers')}
             value={which}
             onChange={setWhich}
@@ -74,7 +74,7 @@ function Verdict({ review }: { readonly review: ExamReview }) {
   return (
     <Panel title={t('sitting', { number })} aside={<bdi>{formatDateTime(endedMs)}</bdi>}>
       <div className="stack gap-8">
-        <Figure
+        <MetricTile
           parts={{ value: String(percent), unit: '%' }}
           tone={isPassed ? 'healthy' : 'attention'}
           label={<strong className="text-body text-text">{sayWording(remarks[0]!)}</strong>}
@@ -114,9 +114,9 @@ function Reviewed({ question }: { readonly question: ExamReview['questions'][num
           {number}. <Said words={stem} />
         </h3>
         <span className="flex-none">
-          <HealthWord health={isRight ? 'healthy' : 'attention'}>
+          <HealthLabel health={isRight ? 'healthy' : 'attention'}>
             {t(isRight ? 'right' : chosen === null ? 'unanswered' : 'wrong')}
-          </HealthWord>
+          </HealthLabel>
         </span>
       </div>
       <ul className="stack gap-6">

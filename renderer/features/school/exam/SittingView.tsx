@@ -4,9 +4,9 @@ import { useEffect, useRef, useState } from 'react';
 import { Radio, RadioGroup } from 'react-aria-components';
 import type { AskedQuestion, ExamSitting } from '../../../../shared/model/school/exam.ts';
 import { Button } from '../../../components/Button.tsx';
-import { AskDialog } from '../../../components/Dialog.tsx';
-import { CheckField } from '../../../components/Field.tsx';
-import { Columns, Panel } from '../../../components/Screen.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
+import { CheckboxField } from '../../../components/Field.tsx';
+import { LayoutColumns, Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
@@ -50,11 +50,15 @@ export function SittingView({ sitting, endsMs, onStale }: SittingViewProps) {
   });
 
   return (
-    <Columns className="grid-cols-[minmax(0,1fr)_300px] items-start content-start">
+    <LayoutColumns className="grid-cols-[minmax(0,1fr)_300px] items-start content-start">
       <Panel title={t('question', { number, of: questions.length })} aside={sayWording(question.topic)}>
         <Asked key={number} question={question} onChoose={(chosen) => change({ chosen })} />
         <div className="row flex-wrap gap-10 pt-14 border-t border-line">
-          <CheckField label={t('mark')} isSelected={question.isMarked} onChange={(isMarked) => change({ isMarked })} />
+          <CheckboxField
+            label={t('mark')}
+            isSelected={question.isMarked}
+            onChange={(isMarked) => change({ isMarked })}
+          />
           <span className="flex-1" />
           <Button isDisabled={number === 1} onPress={() => go(-1)}>
             {t('previous')}
@@ -74,7 +78,7 @@ export function SittingView({ sitting, endsMs, onStale }: SittingViewProps) {
         </div>
       </Panel>
       {isHandingIn && (
-        <AskDialog
+        <ConfirmActionDialog
           isQuestion
           title={t('handIn.title')}
           action={t('handIn.action')}
@@ -84,9 +88,9 @@ export function SittingView({ sitting, endsMs, onStale }: SittingViewProps) {
         >
           <p>{t('progress', { open, marked })}</p>
           <p>{t('handIn.text')}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
-    </Columns>
+    </LayoutColumns>
   );
 }
 

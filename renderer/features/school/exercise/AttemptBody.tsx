@@ -2,10 +2,10 @@
 
 import type { AlwaysView, AttemptView } from '../../../../shared/model/school/exercise.ts';
 import { Button } from '../../../components/Button.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { ProgressBar } from '../../../components/Progress.tsx';
-import { Column, Panel } from '../../../components/Screen.tsx';
+import { LayoutColumn, Panel } from '../../../components/Screen.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
@@ -57,13 +57,13 @@ export function AttemptBody({ view, isFrozen, onRebuild }: AttemptBodyProps) {
             ))}
           </ol>
         </Panel>
-        <Column>
+        <LayoutColumn>
           <Panel title={t('goal')} aside={t('seed', { seed: String(attempt.seed) })}>
             <Markdown>{sayWording(goal)}</Markdown>
           </Panel>
           {always.length > 0 && <Always conditions={always} />}
           {shape !== null && (phase === 'working' || phase === 'ended') && <LabDiagram />}
-        </Column>
+        </LayoutColumn>
       </div>
     </>
   );
@@ -93,7 +93,7 @@ function Always({ conditions }: { readonly conditions: readonly AlwaysView[] }) 
             <div className="flex items-baseline justify-between gap-12">
               <span className="font-medium">{sayWording(title)}</span>
               <span className="flex-none">
-                <HealthWord health={HEALTH[status]}>{t(`always.${status}`)}</HealthWord>
+                <HealthLabel health={HEALTH[status]}>{t(`always.${status}`)}</HealthLabel>
               </span>
             </div>
             {status !== 'holds' && <Findings findings={findings} />}

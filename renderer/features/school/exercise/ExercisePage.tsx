@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { ExerciseSummary, SchoolState } from '../../../../shared/model/school/exercise.ts';
 import type { Attempt } from '../../../../shared/model/school/progress.ts';
 import { Button, ButtonLink } from '../../../components/Button.tsx';
-import { AskDialog } from '../../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { Panel, ScreenHeader } from '../../../components/Screen.tsx';
 import { ErrorNote, Notice } from '../../../components/States.tsx';
@@ -144,7 +144,7 @@ export function ExercisePage({ exercise, level, school: { current, attempts, isF
         </Panel>
       )}
       {asking && (
-        <AskDialog
+        <ConfirmActionDialog
           isQuestion
           title={t(`ask.${asking}`)}
           action={t(`do.${asking}`)}
@@ -152,7 +152,7 @@ export function ExercisePage({ exercise, level, school: { current, attempts, isF
           onClose={() => setAsking(undefined)}
         >
           <p>{t(`ask.${asking}.text`, { title: other?.title ?? exercise.title, points: view?.attempt.points ?? 0 })}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
     </>
   );

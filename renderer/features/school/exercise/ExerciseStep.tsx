@@ -5,10 +5,10 @@ import type { ExerciseFinding, StepAnswer, StepView } from '../../../../shared/m
 import type { Attempt } from '../../../../shared/model/school/progress.ts';
 import { Button } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
-import { HealthMark } from '../../../components/Health.tsx';
+import { HealthIcon } from '../../../components/Health.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
-import { StepMark, type StepSign } from '../../../components/StepLine.tsx';
+import { StepStatusIcon, type StepDisplayStatus } from '../../../components/StepLine.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { ChooseAnswer, OrderAnswer, PlaceAnswer } from './Answers.tsx';
@@ -27,7 +27,7 @@ export interface ExerciseStepProps {
   readonly hasLab: boolean;
 }
 
-const SIGNS: Readonly<Record<StepView['status'], StepSign>> = {
+const SIGNS: Readonly<Record<StepView['status'], StepDisplayStatus>> = {
   holds: 'done',
   'given-up': 'skipped',
   'not-yet': 'running',
@@ -43,7 +43,7 @@ export function ExerciseStep(props: ExerciseStepProps) {
   return (
     <li className="stack gap-10 py-12 border-t border-line last:pb-0" aria-current={isOpen ? 'step' : undefined}>
       <div className="flex items-start gap-12">
-        <StepMark sign={isMissed ? 'failed' : SIGNS[status]} />
+        <StepStatusIcon sign={isMissed ? 'failed' : SIGNS[status]} />
         <h3 className={`flex-1 text-[14px] ${status === 'later' ? 'font-medium text-muted' : 'font-semibold'}`}>
           {sayWording(step.title)}
         </h3>
@@ -102,7 +102,7 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
       <div role="status" className="empty:-mt-12">
         {wrong && (
           <div className="flex gap-10 px-12 py-10 border border-attention/40 rounded-small bg-attention/10 [&>svg]:mt-4">
-            <HealthMark health="attention" decorative />
+            <HealthIcon health="attention" decorative />
             <Markdown>{sayWording(wrong)}</Markdown>
           </div>
         )}
@@ -127,7 +127,7 @@ export function Findings({ findings }: { readonly findings: readonly ExerciseFin
     <ul className="stack gap-4 text-muted" aria-label={t('findings')}>
       {findings.map(({ holds, words }, index) => (
         <li key={index} className="flex gap-8 whitespace-pre-line [&>svg]:mt-4">
-          <HealthMark health={holds === null ? 'unknown' : holds ? 'healthy' : 'attention'} />
+          <HealthIcon health={holds === null ? 'unknown' : holds ? 'healthy' : 'attention'} />
           <Markdown>{sayWording(words)}</Markdown>
         </li>
       ))}

@@ -3,7 +3,7 @@
 import { useState } from 'react';
 import type { StepView } from '../../../../shared/model/school/exercise.ts';
 import { Button } from '../../../components/Button.tsx';
-import { AskDialog } from '../../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
@@ -21,7 +21,7 @@ export function GiveUp({ step: { id: stepId, title } }: { readonly step: StepVie
         {t('giveUp')}
       </Button>
       {isAsking && (
-        <AskDialog
+        <ConfirmActionDialog
           isQuestion
           title={t('ask.giveUp')}
           action={t('do.giveUp')}
@@ -29,7 +29,7 @@ export function GiveUp({ step: { id: stepId, title } }: { readonly step: StepVie
           onClose={() => setAsking(false)}
         >
           <p>{t('ask.giveUp.text', { title })}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
     </div>
   );

@@ -2,8 +2,8 @@
 
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
 import type { FaultInfo } from '../../../../shared/model/school/fault-catalogue.ts';
-import { Age } from '../../../components/Age.tsx';
-import { HealthMark } from '../../../components/Health.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
+import { HealthIcon } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
@@ -26,11 +26,11 @@ export function ActiveFaults({ lab, faults }: { readonly lab: ClassLabState; rea
           const title = info ? sayWording(info.title) : fault;
           return (
             <li key={id} className="flex items-start gap-10 [&>svg]:mt-4">
-              <HealthMark health="attention" decorative />
+              <HealthIcon health="attention" decorative />
               <div className="flex-1 min-w-0">
                 <p className="wrap-anywhere">{sayWording(words)}</p>
                 <p className="small">
-                  {title} · <Age atMs={sinceMs} />
+                  {title} · <RelativeTime atMs={sinceMs} />
                 </p>
               </div>
               <ActButton aria-label={t('undo.named', { title })} act={() => call('classLab.undo', { id })}>

@@ -3,7 +3,7 @@
 import { useEffect, useRef, useState } from 'react';
 import type { Health } from '../../../../shared/model/health.ts';
 import type { ReadinessRow } from '../../../../shared/model/school/class-lab.ts';
-import { HealthMark } from '../../../components/Health.tsx';
+import { HealthIcon } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { useRoute } from '../../../route.ts';
@@ -44,7 +44,7 @@ export function BeforeClass() {
       <ul ref={list} className="stack gap-8" aria-live="polite">
         {lines.map(({ id, verdict, words }) => (
           <li key={id} className="flex items-start gap-10 [&>svg]:mt-4">
-            <HealthMark health={HEALTH[verdict]} />
+            <HealthIcon health={HEALTH[verdict]} />
             <span className="min-w-0 wrap-anywhere">{sayWording(words)}</span>
           </li>
         ))}

@@ -3,10 +3,10 @@
 import { useState } from 'react';
 import { CLASS_LAB_PROFILE, type ClassLabState } from '../../../../shared/model/school/class-lab.ts';
 import { Button } from '../../../components/Button.tsx';
-import { AskDialog } from '../../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { ProgressBar } from '../../../components/Progress.tsx';
-import { Column, Columns, Panel, ScreenHeader } from '../../../components/Screen.tsx';
-import { ErrorState, Notice, Skeleton, StreamGate } from '../../../components/States.tsx';
+import { LayoutColumn, LayoutColumns, Panel, ScreenHeader } from '../../../components/Screen.tsx';
+import { ErrorState, Notice, Skeleton, StreamLoader } from '../../../components/States.tsx';
 import { goTo } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
@@ -29,9 +29,9 @@ export function LabTab() {
   return (
     <>
       <ScreenHeader title={t('title')} subtitle={t('subtitle')} actions={lab && <Actions lab={lab} />} />
-      <StreamGate stream={stream}>
+      <StreamLoader stream={stream}>
         {(state) => (state.status === 'ready' ? <ReadyLab lab={state} /> : <NoLab lab={state} />)}
-      </StreamGate>
+      </StreamLoader>
     </>
   );
 }
@@ -56,7 +56,7 @@ function Actions({ lab }: { readonly lab: ClassLabState }) {
         </Button>
       )}
       {isStopping && (
-        <AskDialog
+        <ConfirmActionDialog
           isQuestion
           kind="danger"
           title={t('stop.title')}
@@ -65,7 +65,7 @@ function Actions({ lab }: { readonly lab: ClassLabState }) {
           onClose={() => setIsStopping(false)}
         >
           <p>{t('stop.text')}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
     </>
   );
@@ -91,10 +91,10 @@ function NoLab({ lab }: { readonly lab: ClassLabState }) {
         </Notice>
       )}
       <Shapes lab={lab} />
-      <Columns className="flex-none grid-cols-2 items-start">
+      <LayoutColumns className="flex-none grid-cols-2 items-start">
         <BeforeClass />
         <Snapshots lab={lab} />
-      </Columns>
+      </LayoutColumns>
     </>
   );
 }
@@ -105,18 +105,18 @@ function ReadyLab({ lab }: { readonly lab: ClassLabState }) {
   if (!data) return <Skeleton lines={6} height={18} />;
   return (
     <>
-      <Columns className="flex-none grid-cols-1 min-[1200px]:grid-cols-2 items-start">
+      <LayoutColumns className="flex-none grid-cols-1 min-[1200px]:grid-cols-2 items-start">
         <Servers lab={lab} />
-        <Column>
+        <LayoutColumn>
           <ActiveFaults lab={lab} faults={data.faults} />
           <Scenarios lab={lab} scenarios={data.scenarios} />
-        </Column>
-      </Columns>
+        </LayoutColumn>
+      </LayoutColumns>
       <FaultList lab={lab} faults={data.faults} />
-      <Columns className="flex-none grid-cols-2 items-start">
+      <LayoutColumns className="flex-none grid-cols-2 items-start">
         <Snapshots lab={lab} />
         <BeforeClass />
-      </Columns>
+      </LayoutColumns>
       <Shapes lab={lab} />
     </>
   );

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
 import type { ScenarioInfo } from '../../../../shared/model/school/fault-catalogue.ts';
 import type { RevealedFault } from '../../../../shared/model/school/faults.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Dialog } from '../../../components/Dialog.tsx';
 import { SelectField, TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
@@ -35,7 +35,7 @@ export function Scenarios({ lab, scenarios }: ScenariosProps) {
           <p className="font-semibold">{sayWording(running.title)}</p>
           <p>{sayWording(running.complaint)}</p>
           <p className="small">
-            {t('scenario.seed', { seed: String(lab.scenario.seed) })} · <Age atMs={lab.scenario.startedMs} />
+            {t('scenario.seed', { seed: String(lab.scenario.seed) })} · <RelativeTime atMs={lab.scenario.startedMs} />
           </p>
           <p className="small">{t('scenario.running')}</p>
         </div>
@@ -102,7 +102,7 @@ function Story({ revealed, onClose }: { readonly revealed: RevealedFault; readon
           {faults.map(({ id, words, repair, sinceMs }) => (
             <li key={id} className="ps-10 border-s-2 border-line-strong">
               <p className="small">
-                <Age atMs={sinceMs} />
+                <RelativeTime atMs={sinceMs} />
               </p>
               <p className="font-semibold">{sayWording(words)}</p>
               <p className="text-muted">{sayWording(repair)}</p>

@@ -4,7 +4,7 @@ import type { Health } from '../../../../shared/model/health.ts';
 import type { ClassLabState, ClassServer } from '../../../../shared/model/school/class-lab.ts';
 import { Code } from '../../../components/Code.tsx';
 import { DataTable } from '../../../components/DataTable.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
@@ -31,7 +31,7 @@ export function Servers({ lab }: { readonly lab: ClassLabState }) {
           {
             id: 'process',
             header: t('process'),
-            cell: ({ process }) => <HealthWord health={HEALTH[process]}>{t(`process.${process}`)}</HealthWord>,
+            cell: ({ process }) => <HealthLabel health={HEALTH[process]}>{t(`process.${process}`)}</HealthLabel>,
           },
           {
             id: 'actions',

@@ -4,7 +4,7 @@ import { useState } from 'react';
 import { SHAPE_NAMES, type ClassLabState, type ShapeName } from '../../../../shared/model/school/class-lab.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { AskDialog } from '../../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
@@ -46,7 +46,7 @@ export function Shapes({ lab }: { readonly lab: ClassLabState }) {
         })}
       </ul>
       {asked !== undefined && (
-        <AskDialog
+        <ConfirmActionDialog
           isQuestion
           kind="danger"
           title={t('build.named', { shape: t(`shape.${asked}`) })}
@@ -55,7 +55,7 @@ export function Shapes({ lab }: { readonly lab: ClassLabState }) {
           onClose={() => setAsked(undefined)}
         >
           <p>{t('replaces')}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
     </Panel>
   );

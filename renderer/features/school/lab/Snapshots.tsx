@@ -2,10 +2,10 @@
 
 import { useState } from 'react';
 import type { ClassLabState } from '../../../../shared/model/school/class-lab.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { AskDialog } from '../../../components/Dialog.tsx';
+import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
@@ -41,7 +41,7 @@ export function Snapshots({ lab }: { readonly lab: ClassLabState }) {
             <div className="flex-[1_1_160px] min-w-0">
               <Code className="whitespace-normal! wrap-anywhere">{name}</Code>
               <p className="small">
-                {t('snapshot.facts', { shape: t(`shape.${shape}`), sizeBytes })} · <Age atMs={takenMs} />
+                {t('snapshot.facts', { shape: t(`shape.${shape}`), sizeBytes })} · <RelativeTime atMs={takenMs} />
               </p>
             </div>
             <Button
@@ -61,7 +61,7 @@ export function Snapshots({ lab }: { readonly lab: ClassLabState }) {
         ))}
       </ul>
       {asked?.what === 'save' && (
-        <AskDialog
+        <ConfirmActionDialog
           title={t('snapshot.save.title')}
           action={t('snapshot.save')}
           isReady={asked.name.trim() !== ''}
@@ -76,10 +76,10 @@ export function Snapshots({ lab }: { readonly lab: ClassLabState }) {
             value={asked.name}
             onChange={(name) => setAsked({ what: 'save', name })}
           />
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
       {asked !== undefined && asked.what !== 'save' && (
-        <AskDialog
+        <ConfirmActionDialog
           isQuestion
           kind="danger"
           title={t(`snapshot.${asked.what}.named`, { name: asked.name })}
@@ -90,7 +90,7 @@ export function Snapshots({ lab }: { readonly lab: ClassLabState }) {
           onClose={close}
         >
           <p>{t(asked.what === 'restore' ? 'replaces' : 'snapshot.delete.text')}</p>
-        </AskDialog>
+        </ConfirmActionDialog>
       )}
     </Panel>
   );

@@ -4,7 +4,7 @@ import type { ShopComparison, ShopState } from '../../../../shared/model/school/
 import { shopWords } from '../../../../shared/shop/shop-words.ts';
 import { axisTicks, seriesSvgPath, CHART_VIEWBOX_SIZE, type ChartRow } from '../../../charts/chart-series.ts';
 import { ChartFrame } from '../../../charts/ChartFrame.tsx';
-import { Swatch } from '../../../components/Health.tsx';
+import { LegendSwatch } from '../../../components/Health.tsx';
 import { formatNumber } from '../../../words/format.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
@@ -82,9 +82,9 @@ export function LatencyChart({ seconds, marks }: LatencyChartProps) {
       </figure>
       <div className="small row flex-wrap gap-x-16 gap-y-4">
         {LINES.map(({ figure, colour }) => (
-          <Swatch key={figure} colour={colour}>
+          <LegendSwatch key={figure} colour={colour}>
             {sayWording(shopWords(`figure.${figure}`))}
-          </Swatch>
+          </LegendSwatch>
         ))}
         {shownMarks.length > 0 && (
           <ol className="row flex-wrap gap-x-16 gap-y-4" aria-label={t('chart.marks')}>

@@ -4,9 +4,9 @@ import type { ShopComparison, ShopSwitch } from '../../../../shared/model/school
 import { comparedRows, conditionsOf, shopWords, type ComparedRow } from '../../../../shared/shop/shop-words.ts';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { DataTable, type Column as TableColumn } from '../../../components/DataTable.tsx';
+import { DataTable, type DataTableColumn as TableColumn } from '../../../components/DataTable.tsx';
 import { ProgressBar } from '../../../components/Progress.tsx';
-import { Column, Panel } from '../../../components/Screen.tsx';
+import { LayoutColumn, Panel } from '../../../components/Screen.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
@@ -26,7 +26,7 @@ export function Lesson({
   const press = (): void =>
     void (isRunning ? call('shop.stopComparing', {}) : call('shop.compare', { name })).catch(showErrorToast);
   return (
-    <Column>
+    <LayoutColumn>
       <Panel title={sayWording(shopWords(`switch.${name}`))} aside={<Code>{name}</Code>}>
         <div className="stack items-start gap-10">
           <p aria-live="polite">{sayWording(shopWords(`lesson.${name}`))}</p>
@@ -37,7 +37,7 @@ export function Lesson({
         </div>
       </Panel>
       {comparison && (isRunning || comparison.name === name) && <Comparison comparison={comparison} />}
-    </Column>
+    </LayoutColumn>
   );
 }
 

@@ -6,10 +6,10 @@ import type { ShopState, ShopSwitch } from '../../../../shared/model/school/shop
 import { figureText, LIVE_FIGURES, shopWords } from '../../../../shared/shop/shop-words.ts';
 import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { Figure } from '../../../components/Figure.tsx';
-import { HealthWord } from '../../../components/Health.tsx';
-import { Columns, Panel, ScreenHeader } from '../../../components/Screen.tsx';
-import { EmptyState, Notice, StreamGate } from '../../../components/States.tsx';
+import { MetricTile } from '../../../components/Figure.tsx';
+import { HealthLabel } from '../../../components/Health.tsx';
+import { LayoutColumns, Panel, ScreenHeader } from '../../../components/Screen.tsx';
+import { EmptyState, Notice, StreamLoader } from '../../../components/States.tsx';
 import { href, useRoute } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useUi } from '../../../stores/ui-store.ts';
@@ -49,9 +49,9 @@ export function ShopTab() {
     <>
       <ScreenHeader title={t('title')} subtitle={t('subtitle')} actions={actions} />
       {isAboutRules && rules}
-      <StreamGate stream={stream}>
+      <StreamLoader stream={stream}>
         {(lab) => (shop ? <RunningShop shop={shop} load={lab.load} /> : <NoShop lab={lab} />)}
-      </StreamGate>
+      </StreamLoader>
       <LoadPanel />
       {!isAboutRules && rules}
       <Source />
@@ -79,7 +79,7 @@ function RunningShop({ shop, load }: { readonly shop: ShopState; readonly load: 
       {shop.instances.map(({ name, version, health }) => (
         <li key={name} className="row gap-6">
           <Code>{`${name} ${version}`}</Code>
-          <HealthWord health={HEALTHS[health]}>{sayWording(shopWords(`health.${health}`))}</HealthWord>
+          <HealthLabel health={HEALTHS[health]}>{sayWording(shopWords(`health.${health}`))}</HealthLabel>
         </li>
       ))}
     </ul>
@@ -97,7 +97,7 @@ function RunningShop({ shop, load }: { readonly shop: ShopState; readonly load: 
             const [value = '', unit = ''] = figureText(name, shop.recent[name], language).split(' ');
             const parts = shop.recent[name] === null ? null : { value, unit };
             return (
-              <Figure
+              <MetricTile
                 key={name}
                 parts={parts}
                 reason={t('noRequests')}
@@ -108,10 +108,10 @@ function RunningShop({ shop, load }: { readonly shop: ShopState; readonly load: 
         </div>
         <LatencyChart seconds={[...(load?.seconds ?? []), ...(shop.comparison?.seconds ?? [])]} marks={shop.marks} />
       </Panel>
-      <Columns className="flex-none grid-cols-[minmax(0,6fr)_minmax(0,5fr)] items-start">
+      <LayoutColumns className="flex-none grid-cols-[minmax(0,6fr)_minmax(0,5fr)] items-start">
         <Switches shop={shop} chosen={chosen} onChoose={choose} />
         <Lesson name={chosen} comparison={shop.comparison} />
-      </Columns>
+      </LayoutColumns>
     </>
   );
 }

@@ -2,7 +2,7 @@
 
 import { useState } from 'react';
 import { CodeBlock } from '../../../components/Code.tsx';
-import { Segmented } from '../../../components/Field.tsx';
+import { SegmentedControl } from '../../../components/Field.tsx';
 import { Disclosure } from '../../../components/Screen.tsx';
 import { ErrorState, Skeleton } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
@@ -23,7 +23,7 @@ export function Source() {
         <div className="stack gap-10">
           <p className="small">{t('source.about')}</p>
           <div className="row">
-            <Segmented
+            <SegmentedControl
               label={t('source.file')}
               value={shown.name}
               onChange={choose}

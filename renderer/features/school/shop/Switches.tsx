@@ -5,7 +5,7 @@ import { BookOpen } from 'lucide-react';
 import { SHOP_SWITCH_GROUPS, type ShopState } from '../../../../shared/model/school/shop.ts';
 import type { ShopSwitch, ShopSwitchGroup } from '../../../../shared/model/school/shop.ts';
 import { shopWords } from '../../../../shared/shop/shop-words.ts';
-import { CheckField, SelectField } from '../../../components/Field.tsx';
+import { CheckboxField, SelectField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
@@ -44,7 +44,7 @@ export function Switches({ shop, chosen, onChoose }: SwitchesProps) {
                   key={name}
                   className={`row justify-between gap-4 ps-6 rounded-small ${name === chosen ? 'bg-hover' : ''}`}
                 >
-                  <CheckField
+                  <CheckboxField
                     label={label}
                     isSelected={shop.switches[name]}
                     isDisabled={isComparing}

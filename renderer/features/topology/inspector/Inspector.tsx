@@ -4,7 +4,7 @@ import { useEffect, type ReactNode } from 'react';
 import { X } from 'lucide-react';
 import { Button } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
-import { HealthWord, Tag } from '../../../components/Health.tsx';
+import { HealthLabel, Tag } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import type { Health } from '../../../../shared/model/health.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
@@ -52,7 +52,7 @@ export function Inspector({ kind, address, tag, health, trouble, actions, childr
     >
       <div className="stack flex-1 gap-14 min-h-0 overflow-auto">
         <p>
-          <HealthWord health={health} />
+          <HealthLabel health={health} />
         </p>
         {trouble !== null && <p className="text-critical wrap-anywhere">{sayWording(trouble)}</p>}
         <div className="flex flex-wrap gap-8">{actions}</div>

@@ -4,7 +4,7 @@ import { formatAddress } from '../../../../shared/address.ts';
 import type { FleetState } from '../../../../shared/model/fleet.ts';
 import { isElectable, mongoFigure, type MongoMember, standingOf } from '../../../../shared/model/mongo.ts';
 import { MONGO_READINGS, type MongoFigure } from '../../../../shared/readings/mongo.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { formatDateTime, formatDurationIn, formatNumber, formatSize } from '../../../words/format.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -57,7 +57,10 @@ function useStateFacts(member: MongoMember, fleet: FleetState): Fact[] {
   const source = member.syncSource === null ? undefined : fleet.mongoMembers[member.syncSource];
   return [
     [t('inspector.field.presence'), t(`inspector.presence.${standingOf(member)}`)],
-    [t('inspector.field.lastSeen'), member.presence === 'live' ? null : <Age key="age" atMs={member.lastSeenMs} />],
+    [
+      t('inspector.field.lastSeen'),
+      member.presence === 'live' ? null : <RelativeTime key="age" atMs={member.lastSeenMs} />,
+    ],
     [t('inspector.field.syncSource'), source ? formatAddress(source) : null],
     [t('inspector.field.priority'), member.priority === null ? null : formatNumber(member.priority, 2)],
     [t('inspector.field.votes'), member.votes === null ? null : formatNumber(member.votes)],

@@ -8,7 +8,7 @@ import { REDIS_READINGS, type RedisFigure } from '../../../../shared/readings/re
 import { countSlots, formatRanges } from '../../../../shared/slots.ts';
 import { lagOf } from '../../../../shared/views/redis/nodes.ts';
 import { viewText } from '../../../../shared/views/view.ts';
-import { Age } from '../../../components/Age.tsx';
+import { RelativeTime } from '../../../components/Age.tsx';
 import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { formatDurationIn, formatNumber, formatPercent, formatSize, listWords } from '../../../words/format.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -80,7 +80,10 @@ function useStateFacts(node: RedisNode, fleet: FleetState): Fact[] {
   const open = listWords(node.open.map(({ slot, kind }) => t(`inspector.open.${kind}`, { slot })));
   return [
     [t('inspector.field.presence'), t(`inspector.presence.${node.presence}`)],
-    [t('inspector.field.lastSeen'), node.presence === 'live' ? null : <Age key="age" atMs={node.lastSeenMs} />],
+    [
+      t('inspector.field.lastSeen'),
+      node.presence === 'live' ? null : <RelativeTime key="age" atMs={node.lastSeenMs} />,
+    ],
     [t('inspector.field.follows'), follows],
     [
       t('inspector.field.replicationLink'),

@@ -13,7 +13,7 @@ import {
 import { SHOP_MIXES, type ShopMix } from '../../../../../shared/model/school/shop.ts';
 import { tallyFacts } from '../../../../../shared/views/load.ts';
 import { Button } from '../../../../components/Button.tsx';
-import { CheckField, SelectField } from '../../../../components/Field.tsx';
+import { CheckboxField, SelectField } from '../../../../components/Field.tsx';
 import { Panel } from '../../../../components/Screen.tsx';
 import { ErrorNote } from '../../../../components/States.tsx';
 import { call, toAppError } from '../../../../rpc/connection.ts';
@@ -100,7 +100,7 @@ export function LoadPanel() {
             {t(isRunning ? 'stop' : 'start')}
           </Button>
           {!isLight && !isRunning && (
-            <CheckField
+            <CheckboxField
               label={t('guarded')}
               isSelected={form.isGuarded}
               onChange={(isGuarded) => setForm({ ...form, isGuarded })}

@@ -13,7 +13,7 @@ import {
 } from '../../../../../shared/views/load.ts';
 import { LiveChart } from '../../../../charts/LiveChart.tsx';
 import { CopyButton } from '../../../../components/Button.tsx';
-import { HealthWord, Swatch } from '../../../../components/Health.tsx';
+import { HealthLabel, LegendSwatch } from '../../../../components/Health.tsx';
 import { useViewWords } from '../../../../views/view-words.ts';
 import { ViewTable } from '../../../../views/ViewTable.tsx';
 import { formatDurationIn, formatPercent, formatRate } from '../../../../words/format.ts';
@@ -37,7 +37,7 @@ export function LoadResult({ load }: { readonly load: LoadState }) {
     <>
       <div className="row flex-wrap justify-between gap-10 pt-14 border-t border-line">
         <span role="status">
-          <HealthWord health={health}>{say(loadStatus(load))}</HealthWord>
+          <HealthLabel health={health}>{say(loadStatus(load))}</HealthLabel>
         </span>
         <CopyButton text={async () => loadReport(load, say)} label={t('copy')} />
       </div>
@@ -82,9 +82,9 @@ function Chart({ load, title, lines, isLatency = false }: ChartProps) {
       <div className="row flex-wrap gap-x-14 small">
         <h3 className="text-body font-semibold text-text">{title}</h3>
         {series.map(({ figure, colour, label }) => (
-          <Swatch key={figure} colour={colour}>
+          <LegendSwatch key={figure} colour={colour}>
             {label}
-          </Swatch>
+          </LegendSwatch>
         ))}
       </div>
       <LiveChart
