@@ -9,8 +9,8 @@ import { createCliProgram } from '../main/cli/program.ts';
 import { loadManualTasks } from '../main/features/manual/tasks.ts';
 import { placeOf } from '../renderer/places.ts';
 import { groupRunbooks } from '../renderer/features/runbooks/runbook-list.ts';
-import { paletteItems, type PaletteWords } from '../renderer/features/shell/palette-items.ts';
-import { searchItems } from '../renderer/features/shell/palette-search.ts';
+import { commandPaletteItems, type CommandPaletteLabels } from '../renderer/features/shell/palette-items.ts';
+import { searchCommandPalette } from '../renderer/features/shell/palette-search.ts';
 import { SCREENS } from '../renderer/route.ts';
 import keywords from '../shared/manual/keywords.json' with { type: 'json' };
 import { releasesOf } from '../shared/manual/releases.ts';
@@ -184,21 +184,21 @@ const TERMS: readonly (readonly [term: string, task: string, runbook?: string])[
 for (const language of ['en', 'ar'] as const) {
   test(`the field's terms find their task and runbook in the manual, the list of runbooks and the palette (${language})`, () => {
     const all = [...runbooks.values()] as unknown as RunbookInfo[];
-    const say: PaletteWords['say'] = ({ key }, runbook) => runbook?.texts[language]?.[key] ?? '';
+    const say: CommandPaletteLabels['say'] = ({ key }, runbook) => runbook?.texts[language]?.[key] ?? '';
     const shown = (runbook: RunbookInfo): string =>
       `${say({ key: 'title' }, runbook)} ${say({ key: 'summary' }, runbook)}`;
-    const items = paletteItems({ fleet: undefined, backups: undefined, runs: undefined, runbooks: all }, {
+    const items = commandPaletteItems({ fleet: undefined, backups: undefined, runs: undefined, runbooks: all }, {
       say,
       group: String,
-    } as unknown as PaletteWords);
+    } as unknown as CommandPaletteLabels);
     const taskItems = tasks.map((task) => ({ ...task, group: '', label: task.title[language] }));
     for (const [term, task, runbook] of TERMS) {
       assert.equal(findTasks(tasks, term, language)[0]?.id, task, `manual: ${term}`);
-      assert.equal(searchItems(taskItems, term)[0]?.id, task, `palette: ${term}`);
+      assert.equal(searchCommandPalette(taskItems, term)[0]?.id, task, `palette: ${term}`);
       if (runbook === undefined) continue;
       const listed = groupRunbooks(all, term, shown).flatMap((group) => group.runbooks.map(({ id }) => id));
       assert.ok(listed.includes(runbook), `list: ${term}`);
-      const firstThree = searchItems(items, term).slice(0, 3);
+      const firstThree = searchCommandPalette(items, term).slice(0, 3);
       assert.ok(
         firstThree.some(({ id }) => id === `runbook ${runbook}`),
         `palette: ${term}`,

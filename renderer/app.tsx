@@ -4,7 +4,7 @@ import { lazy, Suspense, type ComponentType } from 'react';
 import { I18nProvider } from 'react-aria-components';
 import { ScreenBody } from './components/Screen.tsx';
 import { Skeleton } from './components/States.tsx';
-import { Shell } from './features/shell/Shell.tsx';
+import { AppShell } from './features/shell/Shell.tsx';
 import { useRoute, type Route } from './route.ts';
 import { SCREEN_DOORS } from './screens.ts';
 import { useUi } from './stores/ui-store.ts';
@@ -25,11 +25,11 @@ export function App() {
   const language = useUi((state) => state.language);
   return (
     <I18nProvider locale={LOCALES[language]}>
-      <Shell>
+      <AppShell>
         <Suspense fallback={<Waiting />}>
           <ScreenOf {...route} />
         </Suspense>
-      </Shell>
+      </AppShell>
     </I18nProvider>
   );
 }

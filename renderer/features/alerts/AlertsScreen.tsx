@@ -18,10 +18,10 @@ import { uiStore } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { formatDurationIn } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
-import { around, recorderHref } from '../recorder/range.ts';
-import { ChannelsDialog } from '../schedules/ChannelsDialog.tsx';
+import { timeRangeAround, recorderHref } from '../recorder/range.ts';
+import { NotificationsDialog } from '../schedules/ChannelsDialog.tsx';
 import en from './en.json';
-import { RulesPanel } from './RulesPanel.tsx';
+import { AlertRulesPanel } from './RulesPanel.tsx';
 
 export function AlertsScreen() {
   const t = useWords(en);
@@ -48,7 +48,7 @@ export function AlertsScreen() {
                 ))}
               </ul>
             </Panel>
-            <RulesPanel rules={Object.values(rules)} />
+            <AlertRulesPanel rules={Object.values(rules)} />
             <Panel title={t('shipped.title')}>
               <p className="small mb-8">{t('shipped.text')}</p>
               <ShippedRules />
@@ -56,7 +56,7 @@ export function AlertsScreen() {
           </>
         )}
       </StreamLoader>
-      {isTelling && <ChannelsDialog about="alerts" onClose={() => setIsTelling(false)} />}
+      {isTelling && <NotificationsDialog about="alerts" onClose={() => setIsTelling(false)} />}
     </ScreenBody>
   );
 }
@@ -76,7 +76,7 @@ function OpenLine({ alert }: { readonly alert: OpenAlert }) {
         </p>
       </div>
       {profileId === shownId && (
-        <a className="text-information font-medium hover:underline" href={recorderHref(around(sinceMs))}>
+        <a className="text-information font-medium hover:underline" href={recorderHref(timeRangeAround(sinceMs))}>
           {t('open.look')}
         </a>
       )}

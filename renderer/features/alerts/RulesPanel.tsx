@@ -26,9 +26,9 @@ import { useFleet, useProfileRow, useShownProfileId } from '../../stores/profile
 import { formatDay, formatDurationIn, formatWhen } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
-import { conditionOf, draftOf, ruleOf, type RuleDraft } from './rule-form.ts';
+import { draftToAlertCondition, alertConditionToDraft, draftToAlertRule, type AlertRuleDraft } from './rule-form.ts';
 
-export function RulesPanel({ rules }: { readonly rules: readonly AlertRule[] }) {
+export function AlertRulesPanel({ rules }: { readonly rules: readonly AlertRule[] }) {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const shown = rules.filter((rule) => rule.profileId === null || rule.profileId === profileId);
@@ -130,19 +130,19 @@ function RuleForm() {
   const sentence = useSentence();
   const has = (figure: RecordedFigure): boolean => hasFigure(profile, figure);
   const presets = ALERT_PRESETS.filter(({ figure }) => has(figure));
-  const [typed, setTyped] = useState<Partial<RuleDraft>>({});
-  const draft: RuleDraft = { ...draftOf(presets[0] ?? ALERT_PRESETS[0]!), ...typed };
+  const [typed, setTyped] = useState<Partial<AlertRuleDraft>>({});
+  const draft: AlertRuleDraft = { ...alertConditionToDraft(presets[0] ?? ALERT_PRESETS[0]!), ...typed };
   const [error, setError] = useState<ReturnType<typeof toAppError>>();
-  const change = (part: Partial<RuleDraft>): void => {
+  const change = (part: Partial<AlertRuleDraft>): void => {
     setTyped((now) => ({ ...now, ...part }));
     setError(undefined);
   };
   const { text, choice, check } = useFormFieldProps(en, 'form', { draft, change });
-  const condition = conditionOf(draft);
+  const condition = draftToAlertCondition(draft);
   const { sign } = typedUnit(draft.figure);
   const save = (): void => {
     if (condition === null) return;
-    const rule = ruleOf(draft, condition, profileId);
+    const rule = draftToAlertRule(draft, condition, profileId);
     call('alerts.saveRule', { rule }).then(
       () => setError(undefined),
       (thrown: unknown) => setError(toAppError(thrown)),
@@ -160,10 +160,11 @@ function RuleForm() {
         label={t('form.presets')}
         placeholder={t('form.presetNone')}
         value={
-          presets.find((preset) => isSame(draftOf(preset), { ...draft, isUrgent: false, isEverywhere: false }))
-            ?.figure ?? null
+          presets.find((preset) =>
+            isSame(alertConditionToDraft(preset), { ...draft, isUrgent: false, isEverywhere: false }),
+          )?.figure ?? null
         }
-        onChange={(figure) => change(draftOf(presets.find((preset) => preset.figure === figure)!))}
+        onChange={(figure) => change(alertConditionToDraft(presets.find((preset) => preset.figure === figure)!))}
         choices={presets.map((preset) => ({ value: preset.figure, label: sentence(preset) }))}
       />
       <div className={FORM_FIELD_CLASSES.grid}>

@@ -4,7 +4,7 @@ import { typedUnit, type AlertCondition, type AlertRule } from '../../../shared/
 import type { RecordedFigure } from '../../../shared/readings/recorded.ts';
 import { parseNumber, parseWhole } from '../../../shared/input/numbers.ts';
 
-export interface RuleDraft {
+export interface AlertRuleDraft {
   readonly figure: RecordedFigure;
   readonly side: AlertRule['side'];
   /** In the unit that people type. */
@@ -14,19 +14,23 @@ export interface RuleDraft {
   readonly isEverywhere: boolean;
 }
 
-export function draftOf({ figure, side, limit, minutes }: AlertCondition): RuleDraft {
+export function alertConditionToDraft({ figure, side, limit, minutes }: AlertCondition): AlertRuleDraft {
   const typed = Number((limit / typedUnit(figure).size).toPrecision(12));
   return { figure, side, limit: String(typed), minutes: String(minutes), isUrgent: false, isEverywhere: false };
 }
 
 /** Null while something is missing or is no number. */
-export function conditionOf({ figure, side, limit, minutes }: RuleDraft): AlertCondition | null {
+export function draftToAlertCondition({ figure, side, limit, minutes }: AlertRuleDraft): AlertCondition | null {
   const [typed, lasting] = [parseNumber(limit), parseWhole(minutes, 0, 1440)];
   if (typed === undefined || lasting === undefined) return null;
   return { figure, side, limit: Number((typed * typedUnit(figure).size).toPrecision(12)), minutes: lasting };
 }
 
-export function ruleOf({ isUrgent, isEverywhere }: RuleDraft, condition: AlertCondition, profileId: string): AlertRule {
+export function draftToAlertRule(
+  { isUrgent, isEverywhere }: AlertRuleDraft,
+  condition: AlertCondition,
+  profileId: string,
+): AlertRule {
   return {
     ...condition,
     id: crypto.randomUUID(),

@@ -13,8 +13,8 @@ import { HealthIcon } from '../../components/Health.tsx';
 import { formatDateTime } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
-import { saveDocument } from '../run/save-document.ts';
-import { FileChoice } from './FileChoice.tsx';
+import { downloadDocument } from '../run/save-document.ts';
+import { TextFilePicker } from './FileChoice.tsx';
 import en from './en.json';
 
 export interface ApprovalPanelProps {
@@ -43,7 +43,7 @@ export function ApprovalPanel({ plan, on = null, reason = '', onApproval }: Appr
     setIsBusy(false);
   };
   const saveRequest = (): Promise<void> =>
-    doing(async () => saveDocument(await call('approvals.request', { ...choice, reason })));
+    doing(async () => downloadDocument(await call('approvals.request', { ...choice, reason })));
   const load = (approval: string): Promise<void> => {
     setVerdict(undefined);
     onApproval(null);
@@ -75,7 +75,7 @@ export function ApprovalPanel({ plan, on = null, reason = '', onApproval }: Appr
         <Button isPending={isBusy} onPress={() => void saveRequest()}>
           <Send size={14} aria-hidden /> {t('panel.save')}
         </Button>
-        <FileChoice
+        <TextFilePicker
           kind="approval"
           label={t(verdict === undefined ? 'panel.load' : 'panel.loadOther')}
           onText={(text) => void load(text)}

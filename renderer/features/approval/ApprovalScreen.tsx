@@ -9,9 +9,9 @@ import { ErrorState } from '../../components/States.tsx';
 import { LayoutColumn, LayoutColumns, Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
-import { FileChoice } from './FileChoice.tsx';
-import { OwnKey } from './OwnKey.tsx';
-import { RequestReview } from './RequestReview.tsx';
+import { TextFilePicker } from './FileChoice.tsx';
+import { ApprovalKeyPanel } from './OwnKey.tsx';
+import { ApprovalRequestReview } from './RequestReview.tsx';
 import en from './en.json';
 import { Code } from '../../components/Code.tsx';
 import { NameValueList } from '../../components/Figure.tsx';
@@ -53,18 +53,18 @@ export function ApprovalScreen() {
         actions={open && <Button onPress={() => setOpen(undefined)}>{t('other')}</Button>}
       />
       {open && key ? (
-        <RequestReview
+        <ApprovalRequestReview
           text={open.text}
           request={open.request}
           ownKey={key}
-          aside={<OwnKey ownKey={key} onKey={takeKey} />}
+          aside={<ApprovalKeyPanel ownKey={key} onKey={takeKey} />}
         />
       ) : (
         <LayoutColumns className="grid-cols-[minmax(0,1.6fr)_minmax(320px,1fr)] items-start @max-[960px]/screen:grid-cols-1">
           <Panel title={t('choose.title')} aside={<HelpLink task="approval" />}>
             <LayoutColumn>
               {error && <ErrorState error={error} />}
-              <FileChoice
+              <TextFilePicker
                 kind="approvalRequest"
                 large
                 label={t('choose.button')}
@@ -73,7 +73,7 @@ export function ApprovalScreen() {
             </LayoutColumn>
           </Panel>
           <div className="grid gap-16">
-            {key && <OwnKey ownKey={key} onKey={takeKey} />}
+            {key && <ApprovalKeyPanel ownKey={key} onKey={takeKey} />}
             <OwnName />
           </div>
         </LayoutColumns>

@@ -11,7 +11,7 @@ import type { FileKind } from '../../../shared/input/file-limits.ts';
 import { readChosenFile } from '../../rpc/chosen-file.ts';
 import en from './en.json';
 
-export interface FileChoiceProps {
+export interface TextFilePickerProps {
   readonly label: string;
   readonly kind: FileKind;
   readonly onText: (text: string) => void;
@@ -21,7 +21,7 @@ export interface FileChoiceProps {
 
 type DroppedFiles = Parameters<NonNullable<DropZoneProps['onDrop']>>[0];
 
-export function FileChoice({ label, kind, onText, large = false }: FileChoiceProps) {
+export function TextFilePicker({ label, kind, onText, large = false }: TextFilePickerProps) {
   const t = useWords(en);
   const [isOver, setIsOver] = useState(false);
   const take = async (file: File | undefined): Promise<void> => {

@@ -12,12 +12,12 @@ import { useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import en from './en.json';
 
-export interface OwnKeyProps {
+export interface ApprovalKeyPanelProps {
   readonly ownKey: ApprovalKey;
   readonly onKey: (key: ApprovalKey) => void;
 }
 
-export function OwnKey({ ownKey, onKey }: OwnKeyProps) {
+export function ApprovalKeyPanel({ ownKey, onKey }: ApprovalKeyPanelProps) {
   const t = useWords(en);
   const [isMaking, setIsMaking] = useState(false);
   const { publicKey, fingerprint, place, file, keystore } = ownKey;
@@ -66,18 +66,18 @@ export function OwnKey({ ownKey, onKey }: OwnKeyProps) {
         )}
         {!keystore.available && <p className="text-muted">{t('key.noKeystore')}</p>}
       </LayoutColumn>
-      {isMaking && <MakeKey ownKey={ownKey} onKey={onKey} onClose={() => setIsMaking(false)} />}
+      {isMaking && <CreateApprovalKeyDialog ownKey={ownKey} onKey={onKey} onClose={() => setIsMaking(false)} />}
     </Panel>
   );
 }
 
 const MIN_PASSPHRASE = 10;
 
-export function MakeKey({
+export function CreateApprovalKeyDialog({
   ownKey: { publicKey, keystore },
   onKey,
   onClose,
-}: OwnKeyProps & { readonly onClose: () => void }) {
+}: ApprovalKeyPanelProps & { readonly onClose: () => void }) {
   const t = useWords(en);
   const [passphrase, setPassphrase] = useState('');
   const [again, setAgain] = useState('');

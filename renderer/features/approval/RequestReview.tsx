@@ -14,13 +14,13 @@ import { LayoutColumn, LayoutColumns, Panel } from '../../components/Screen.tsx'
 import { showToast } from '../../components/toasts.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
-import { PlanExactly } from '../run/PlanExactly.tsx';
-import { saveDocument } from '../run/save-document.ts';
-import { PlanWarnings, WayBack } from '../runbooks/PlanNotes.tsx';
+import { PlanChangesPanel } from '../run/PlanExactly.tsx';
+import { downloadDocument } from '../run/save-document.ts';
+import { PlanWarnings, PlanRollbackNote } from '../runbooks/PlanNotes.tsx';
 import { PlannedSteps } from '../runbooks/PlannedSteps.tsx';
 import en from './en.json';
 
-export interface RequestReviewProps {
+export interface ApprovalRequestReviewProps {
   /** The file as it came: what is signed is what is in it. */
   readonly text: string;
   readonly request: InspectedRequest;
@@ -28,7 +28,7 @@ export interface RequestReviewProps {
   readonly aside: ReactNode;
 }
 
-export function RequestReview({ text, request, ownKey, aside }: RequestReviewProps) {
+export function ApprovalRequestReview({ text, request, ownKey, aside }: ApprovalRequestReviewProps) {
   const t = useWords(en);
   const { plan, texts, profileName, requester, reason, createdMs } = request;
   return (
@@ -49,12 +49,12 @@ export function RequestReview({ text, request, ownKey, aside }: RequestReviewPro
             ]}
           />
         </Panel>
-        <PlanExactly plan={plan} texts={texts} />
+        <PlanChangesPanel plan={plan} texts={texts} />
         <Panel title={t('request.steps')}>
           <PlannedSteps plan={plan} texts={texts} />
         </Panel>
         <PlanWarnings fields={[]} plan={plan} texts={texts} />
-        <WayBack plan={plan} texts={texts} />
+        <PlanRollbackNote plan={plan} texts={texts} />
       </LayoutColumn>
       <LayoutColumn>
         <SignPanel key={request.requestId} text={text} request={request} ownKey={ownKey} />
@@ -66,7 +66,7 @@ export function RequestReview({ text, request, ownKey, aside }: RequestReviewPro
 
 const HOURS = ['1', '8', '24', '168'] as const;
 
-function SignPanel({ text, request, ownKey }: Omit<RequestReviewProps, 'aside'>) {
+function SignPanel({ text, request, ownKey }: Omit<ApprovalRequestReviewProps, 'aside'>) {
   const t = useWords(en);
   const [reason, setReason] = useState('');
   const [hours, setHours] = useState<string>('8');
@@ -84,7 +84,7 @@ function SignPanel({ text, request, ownKey }: Omit<RequestReviewProps, 'aside'>)
       passphrase: isFile ? passphrase : null,
     }).then(
       (approval) => {
-        saveDocument(approval);
+        downloadDocument(approval);
         setPassphrase('');
         showToast({ health: 'healthy', text: t('sign.done', { name: request.requester }) });
       },

@@ -5,7 +5,7 @@ import type { AuditFilter } from '../../../shared/model/audit.ts';
 import { SelectField, TextField } from '../../components/Field.tsx';
 import { useWords } from '../../words/words.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { sayProfile } from '../profiles/profile-name.ts';
+import { profileDisplayName } from '../profiles/profile-name.ts';
 import en from './en.json';
 
 export interface AuditFiltersProps {
@@ -48,7 +48,7 @@ export function AuditFilters({ filter, onChange }: AuditFiltersProps) {
         onChange={(profileId) => onChange({ ...filter, profileId })}
         choices={[
           { value: '', label: t('filter.allProfiles') },
-          ...Object.values(profiles).map(({ profile }) => ({ value: profile.id, label: sayProfile(profile) })),
+          ...Object.values(profiles).map(({ profile }) => ({ value: profile.id, label: profileDisplayName(profile) })),
         ]}
       />
       <SelectField

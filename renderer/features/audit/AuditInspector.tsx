@@ -7,7 +7,7 @@ import { NameValueList } from '../../components/Figure.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
-import { ResultWord } from './AuditTable.tsx';
+import { AuditResultTag } from './AuditTable.tsx';
 import en from './en.json';
 
 export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
@@ -16,7 +16,7 @@ export function AuditInspector({ entry }: { readonly entry: AuditEntry }) {
     entry;
   const { approvedBy = null, about = null } = entry;
   return (
-    <Panel title={t('entry.title', { number })} aside={<ResultWord result={result} />}>
+    <Panel title={t('entry.title', { number })} aside={<AuditResultTag result={result} />}>
       <div className="stack gap-14">
         <NameValueList
           facts={[

@@ -15,11 +15,11 @@ import { showErrorToast } from '../../components/toasts.ts';
 import { call } from '../../rpc/connection.ts';
 import { ReasonDialog } from '../../components/Dialog.tsx';
 import { useUi } from '../../stores/ui-store.ts';
-import { saveDocument } from '../run/save-document.ts';
+import { downloadDocument } from '../run/save-document.ts';
 import { AuditFilters } from './AuditFilters.tsx';
 import { AuditInspector } from './AuditInspector.tsx';
 import { AuditTable } from './AuditTable.tsx';
-import { useEntries } from './use-entries.ts';
+import { useAuditEntries } from './use-entries.ts';
 import en from './en.json';
 
 export function AuditScreen() {
@@ -51,7 +51,7 @@ interface EntriesProps {
 function Entries({ state, filter, onAll }: EntriesProps) {
   const t = useWords(en);
   const { id } = useRoute();
-  const { entries, hasMore, isLoading, error, more, retry } = useEntries(state.entries, filter);
+  const { entries, hasMore, isLoading, error, more, retry } = useAuditEntries(state.entries, filter);
   const selected = entries.find(({ number }) => String(number) === id) ?? entries[0];
   if (error !== undefined && entries.length === 0) return <ErrorState error={error} onRetry={retry} />;
   if (entries.length === 0 && isLoading) return <Skeleton lines={8} height={20} />;
@@ -175,7 +175,7 @@ function ExportButtons({ filter }: { readonly filter: AuditFilter }) {
   const save = (format: (typeof FORMATS)[number]): void => {
     setBusy(format);
     call('audit.export', { ...filter, format, language })
-      .then(saveDocument)
+      .then(downloadDocument)
       .catch(showErrorToast)
       .finally(() => setBusy(undefined));
   };

@@ -57,7 +57,7 @@ export function AuditTable({ entries, selected, onSelect }: AuditTableProps) {
           header: t('column.why'),
           cell: ({ why }) => <bdi className="line-clamp-2 max-w-[34ch]">{why}</bdi>,
         },
-        { id: 'result', header: t('column.result'), cell: ({ result }) => <ResultWord result={result} /> },
+        { id: 'result', header: t('column.result'), cell: ({ result }) => <AuditResultTag result={result} /> },
       ]}
     />
   );
@@ -87,7 +87,7 @@ const TONES: Readonly<Partial<Record<(typeof KNOWN)[number], ColourTone>>> = {
 };
 
 /** How it ended, as a word on a ground. Results are the log's own words; what is not known here is shown as it stands. */
-export function ResultWord({ result }: { readonly result: string }) {
+export function AuditResultTag({ result }: { readonly result: string }) {
   const t = useWords(en);
   const [first = ''] = result.split(':', 1);
   const known = KNOWN.find((each) => each === first);

@@ -5,7 +5,7 @@ import type { AppError } from '../../../shared/errors.ts';
 import { type AuditEntry, type AuditFilter, type AuditPage, EVERYTHING } from '../../../shared/model/audit.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 
-export interface Entries {
+export interface PagedAuditEntries {
   readonly entries: readonly AuditEntry[];
   readonly hasMore: boolean;
   readonly isLoading: boolean;
@@ -24,7 +24,7 @@ interface Found {
 }
 
 /** For one filter: give the component that uses it a new key for another. */
-export function useEntries(newest: Readonly<Record<string, AuditEntry>>, filter: AuditFilter): Entries {
+export function useAuditEntries(newest: Readonly<Record<string, AuditEntry>>, filter: AuditFilter): PagedAuditEntries {
   const [found, setFound] = useState<Found>({ entries: [], cursor: null });
   const [isLoading, setIsLoading] = useState(true);
   const [error, setError] = useState<AppError>();
@@ -41,7 +41,7 @@ export function useEntries(newest: Readonly<Record<string, AuditEntry>>, filter:
         (page) => {
           setError(undefined);
           setIsLoading(false);
-          setFound((before) => mergeEntries(before, page));
+          setFound((before) => mergeAuditEntries(before, page));
         },
         (failure: unknown) => {
           if (over.signal.aborted) return;
@@ -84,7 +84,7 @@ export function useEntries(newest: Readonly<Record<string, AuditEntry>>, filter:
   };
 }
 
-export function mergeEntries(
+export function mergeAuditEntries(
   before: { readonly entries: readonly AuditEntry[]; readonly cursor: number | null },
   page: AuditPage,
 ): { readonly entries: readonly AuditEntry[]; readonly cursor: number | null } {

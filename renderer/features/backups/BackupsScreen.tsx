@@ -10,19 +10,19 @@ import { useWords } from '../../words/words.ts';
 import { goTo, href, useRoute } from '../../route.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { Glance } from './sets/Glance.tsx';
-import { PromisePanel } from './PromisePanel.tsx';
-import { RestoresLeftPanel } from './RestoresLeftPanel.tsx';
+import { BackupSummaryPanel } from './sets/Glance.tsx';
+import { BackupReliabilityPanel } from './PromisePanel.tsx';
+import { RestoreLeftoversPanel } from './RestoresLeftPanel.tsx';
 import { RunningBackup } from './RunningBackup.tsx';
-import { SetInspector } from './sets/SetInspector.tsx';
-import { SetTable } from './sets/SetTable.tsx';
-import { StoreList } from './stores/StoreList.tsx';
-import { RecentLoss } from './timeline/RecentLoss.tsx';
-import { TimelinePanel } from './timeline/TimelinePanel.tsx';
-import { useRetention } from './use-retention.ts';
+import { BackupInspector } from './sets/SetInspector.tsx';
+import { BackupTable } from './sets/SetTable.tsx';
+import { BackupStoreList } from './stores/StoreList.tsx';
+import { RecentDataLossNotice } from './timeline/RecentLoss.tsx';
+import { BackupTimelinePanel } from './timeline/TimelinePanel.tsx';
+import { useBackupRetention } from './use-retention.ts';
 import en from './en.json';
 import styles from './BackupsScreen.module.css';
-import { RecoverPanel } from './RecoverPanel.tsx';
+import { OtherConnectionBackupsPanel } from './RecoverPanel.tsx';
 
 export function BackupsScreen() {
   const t = useWords(en);
@@ -45,7 +45,7 @@ export function BackupsScreen() {
         }
       />
       <RunningBackup />
-      <RecentLoss isOnTimeline />
+      <RecentDataLossNotice isOnTimeline />
       <StreamLoader stream={stream} onRetry={() => streamStore('backups.watch', { profileId }).retry()}>
         {(state) => <Backups state={state} />}
       </StreamLoader>
@@ -58,7 +58,7 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const say = useViewWords();
   const { parameters } = useRoute();
   const sets = newestFirst(Object.values(state.sets));
-  const retention = useRetention(sets);
+  const retention = useBackupRetention(sets);
   const profileId = useShownProfileId();
   const hasOwn = sets.some((set) => set.profileId === profileId);
   const asked = parameters['set'];
@@ -67,12 +67,12 @@ function Backups({ state }: { readonly state: BackupsState }) {
   const select = (id: string): void => goTo('backups', undefined, { set: id });
   return (
     <div className={styles.screen}>
-      {!hasOwn && <RecoverPanel sets={sets} />}
-      <PromisePanel state={state} />
-      <TimelinePanel sets={sets} />
+      {!hasOwn && <OtherConnectionBackupsPanel sets={sets} />}
+      <BackupReliabilityPanel state={state} />
+      <BackupTimelinePanel sets={sets} />
       <div className={styles.top}>
-        <Glance state={state} sets={sets} selectedId={selected?.id} onSelect={select} />
-        <StoreList stores={Object.values(state.stores)} retention={retention} />
+        <BackupSummaryPanel state={state} sets={sets} selectedId={selected?.id} onSelect={select} />
+        <BackupStoreList stores={Object.values(state.stores)} retention={retention} />
       </div>
       {sets.length === 0 ? (
         <Panel fill>
@@ -91,15 +91,15 @@ function Backups({ state }: { readonly state: BackupsState }) {
       ) : (
         <div className={styles.sets}>
           <Panel title={say('backup.sets')} aside={<ImportLinks />} className={styles.table}>
-            <SetTable sets={sets} retention={retention} selectedId={selected?.id} onSelect={select} />
+            <BackupTable sets={sets} retention={retention} selectedId={selected?.id} onSelect={select} />
           </Panel>
           <div className={styles.inspector}>
-            <SetInspector set={selected} retention={retention} />
+            <BackupInspector set={selected} retention={retention} />
           </div>
         </div>
       )}
-      {hasOwn && <RecoverPanel sets={sets} />}
-      <RestoresLeftPanel />
+      {hasOwn && <OtherConnectionBackupsPanel sets={sets} />}
+      <RestoreLeftoversPanel />
     </div>
   );
 }

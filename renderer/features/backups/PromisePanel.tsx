@@ -19,15 +19,15 @@ import styles from './PromisePanel.module.css';
 
 const DAYS = [1, 3, 7, 14, 30, 90];
 
-export function PromisePanel({ state }: { readonly state: BackupsState }) {
+export function BackupReliabilityPanel({ state }: { readonly state: BackupsState }) {
   const t = useWords(en);
   const { proofDays } = useSettings() ?? DEFAULT_SETTINGS;
-  const [newest] = newestFirst(useOwnSets(state));
+  const [newest] = newestFirst(useConnectionBackups(state));
   const choices = DAYS.includes(proofDays) ? DAYS : [...DAYS, proofDays].sort((a, b) => a - b);
   return (
     <section className={styles.promise} aria-label={t('promise.title')}>
       <p className={styles.sentence}>
-        <PromiseLine state={state} />
+        <BackupReliabilityLine state={state} />
       </p>
       <HelpLink task="prove-backup">{t('promise.help')}</HelpLink>
       {newest !== undefined && (
@@ -47,15 +47,15 @@ export function PromisePanel({ state }: { readonly state: BackupsState }) {
   );
 }
 
-export function PromiseLine({ state }: { readonly state: BackupsState }) {
+export function BackupReliabilityLine({ state }: { readonly state: BackupsState }) {
   const say = useViewWords();
   const nowMs = useNow();
   const { proofDays } = useSettings() ?? DEFAULT_SETTINGS;
-  const { health, words } = promiseWords(backupsView(state, nowMs, proofDays, useOwnSets(state)), nowMs);
+  const { health, words } = promiseWords(backupsView(state, nowMs, proofDays, useConnectionBackups(state)), nowMs);
   return <HealthLabel health={health}>{words.map(say).join(' ')}</HealthLabel>;
 }
 
-export function useOwnSets(state: BackupsState): readonly BackupSet[] {
+export function useConnectionBackups(state: BackupsState): readonly BackupSet[] {
   const row = useProfileRow();
   return row === undefined ? [] : setsOfConnection(state, row.profile);
 }

@@ -12,10 +12,10 @@ import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useAskedAgain } from '../../stores/use-asked-again.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
-import { LaneParts } from './timeline/LaneParts.tsx';
+import { TimelineCoverageText } from './timeline/LaneParts.tsx';
 import en from './en.json';
 
-export function RecoverPanel({ sets }: { readonly sets: readonly BackupSet[] }) {
+export function OtherConnectionBackupsPanel({ sets }: { readonly sets: readonly BackupSet[] }) {
   const say = useViewWords();
   const profileId = useShownProfileId();
   const foreign = sets.filter((set) => set.profileId !== profileId).map(({ id }) => id);
@@ -54,7 +54,7 @@ function Deployment({ deployment }: { readonly deployment: SavedDeployment }) {
         </div>
         <ButtonLink href={href('runbooks', 'backup.restore', restore)}>{t('recover.restore')}</ButtonLink>
       </div>
-      <LaneParts lanes={lanes} />
+      <TimelineCoverageText lanes={lanes} />
     </li>
   );
 }

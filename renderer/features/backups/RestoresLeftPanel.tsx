@@ -15,7 +15,7 @@ import { useRestoresLeft } from '../../stores/use-asked-again.ts';
 import en from './en.json';
 import styles from './RestoresLeftPanel.module.css';
 
-export function RestoresLeftPanel() {
+export function RestoreLeftoversPanel() {
   const t = useWords(en);
   const say = useViewWords();
   const left = useRestoresLeft(useShownProfileId());

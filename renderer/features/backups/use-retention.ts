@@ -9,7 +9,7 @@ import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts'
 import { useAskedAgain } from '../../stores/use-asked-again.ts';
 
 /** Undefined until that is known, and where there is no backup. A new `stamp` asks again. */
-export function useCoverage(sets: readonly { readonly id: string }[], stamp = ''): Coverage | undefined {
+export function useOplogCoverage(sets: readonly { readonly id: string }[], stamp = ''): Coverage | undefined {
   const profileId = useShownProfileId();
   const about = [stamp, ...sets.map(({ id }) => id)].join(' ');
   return useAskedAgain(sets.length === 0 ? null : profileId, about, (signal) =>
@@ -18,9 +18,9 @@ export function useCoverage(sets: readonly { readonly id: string }[], stamp = ''
 }
 
 /** Of the stores that have a rule; none until it is known which sets the oplog's slices need. */
-export function useRetention(sets: readonly BackupSet[]): readonly StoreRetention[] {
+export function useBackupRetention(sets: readonly BackupSet[]): readonly StoreRetention[] {
   const profile = useProfileRow()?.profile;
-  const coverage = useCoverage(sets);
+  const coverage = useOplogCoverage(sets);
   const nowMs = useNow();
   if (profile === undefined || coverage === undefined) return [];
   const slices = coverage.spans.flatMap((span) => span.slices);

@@ -27,14 +27,14 @@ import { ViewTable } from '../../views/ViewTable.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
-import { useDatabase } from '../redis/DatabaseChoice.tsx';
+import { useSelectedRedisDatabase } from '../redis/DatabaseChoice.tsx';
 import en from './en.json';
 
 export function CacheAdvice() {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
-  const database = useDatabase();
+  const database = useSelectedRedisDatabase();
   const [isBrief, setIsBrief] = useState(true);
   const { data, error, isAsking, ask } = useAnswer(
     `${profileId} ${database}`,

@@ -21,8 +21,8 @@ import { useViewWords } from '../../views/view-words.ts';
 import { ViewFigure, ViewTable } from '../../views/ViewTable.tsx';
 import { WithoutServers } from '../../views/ListPanel.tsx';
 import { useWords } from '../../words/words.ts';
-import { LastCharts } from '../recorder/RecordedCharts.tsx';
-import { DatabaseChoice } from '../redis/DatabaseChoice.tsx';
+import { RecentRecordedCharts } from '../recorder/RecordedCharts.tsx';
+import { RedisDatabasePicker } from '../redis/DatabaseChoice.tsx';
 import { RedisTabs } from '../redis/RedisTabs.tsx';
 import { CacheAdvice } from './CacheAdvice.tsx';
 import { CacheCharts } from './CacheCharts.tsx';
@@ -51,7 +51,7 @@ export function CacheScreen() {
           </>
         }
       />
-      {tab === 'advice' && <DatabaseChoice />}
+      {tab === 'advice' && <RedisDatabasePicker />}
       <Body showsAdvice={tab === 'advice'} window={window} />
     </ScreenBody>
   );
@@ -101,7 +101,7 @@ function Cache({ fleet, window }: CacheProps) {
         </div>
       </Panel>
       {isLongChartWindow(window) ? (
-        <LastCharts
+        <RecentRecordedCharts
           figures={RECORDED}
           lastMs={LONG_CHART_WINDOWS_MS[window]}
           colours={new Map(servers.map(({ id, shard }) => [id, shardColour(shard)]))}

@@ -13,8 +13,8 @@ import { useStream } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewCell } from '../../views/ViewTable.tsx';
 import { sayError, sayText, useWords } from '../../words/words.ts';
-import { sayProfile } from '../profiles/profile-name.ts';
-import { chooseProfile } from '../profiles/use-chosen-profile.ts';
+import { profileDisplayName } from '../profiles/profile-name.ts';
+import { selectAndRememberProfile } from '../profiles/use-chosen-profile.ts';
 import en from './en.json';
 import shellEn from '../shell/en.json';
 
@@ -99,8 +99,12 @@ function Line({ row: { profile }, fleet, why }: LineProps) {
   return (
     <tr className="border-t border-line">
       <th scope="row" className="font-normal wrap-anywhere">
-        <a className="font-semibold underline" href={href('fleet')} onClick={() => chooseProfile(profile.id)}>
-          <bdi>{sayProfile(profile)}</bdi>
+        <a
+          className="font-semibold underline"
+          href={href('fleet')}
+          onClick={() => selectAndRememberProfile(profile.id)}
+        >
+          <bdi>{profileDisplayName(profile)}</bdi>
         </a>{' '}
         <span className="small">{shell(`environment.${profile.environment}`)}</span>
       </th>

@@ -16,23 +16,23 @@ import { useProfileRow } from '../../stores/profile-store.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { ApprovalPanel } from '../approval/ApprovalPanel.tsx';
-import { sayProfile } from '../profiles/profile-name.ts';
-import { PlanBlocks, PlanChanged, PlanWarnings, WayBack } from '../runbooks/PlanNotes.tsx';
-import { needsConfirmation, startObstacle } from '../runbooks/start-conditions.ts';
-import { StartRefused } from '../runbooks/StartRefused.tsx';
+import { profileDisplayName } from '../profiles/profile-name.ts';
+import { PlanBlockingChecks, PlanChangedNotice, PlanWarnings, PlanRollbackNote } from '../runbooks/PlanNotes.tsx';
+import { needsConfirmation, findRunStartBlocker } from '../runbooks/start-conditions.ts';
+import { RunRefusedNotice } from '../runbooks/StartRefused.tsx';
 import { usePlan } from '../runbooks/use-plan.ts';
-import { AllowDialog } from '../shell/ReadOnlyControl.tsx';
-import { ChangeRun } from './ChangeRun.tsx';
-import { Differences } from './Differences.tsx';
+import { AllowChangesDialog } from '../shell/ReadOnlyControl.tsx';
+import { DataChangeProgress } from './ChangeRun.tsx';
+import { PlannedValueDiff } from './Differences.tsx';
 import en from './en.json';
 import planEn from '../runbooks/en.json';
 
-export interface Closing {
+export interface ChangeDialogCloseProps {
   /** `hasRun`: the data may have changed. */
   readonly onClose: (hasRun: boolean) => void;
 }
 
-export interface ChangeDialogProps extends Closing {
+export interface ChangeDialogProps extends ChangeDialogCloseProps {
   readonly title: string;
   readonly runbookId: string;
   /** Null while there is nothing to plan. */
@@ -77,7 +77,7 @@ export function ChangeDialog({
   const error = parameters && live.error;
   const plan = parameters && !error && live.plan?.runbookId === runbookId ? live.plan : null;
   const approval = approved && approved.hash === plan?.hash ? approved.text : null;
-  const obstacle = startObstacle({
+  const obstacle = findRunStartBlocker({
     plan,
     planIsCurrent: live.isCurrent,
     hasNewer: live.newer !== null,
@@ -162,7 +162,7 @@ export function ChangeDialog({
       footer={run.id === undefined ? footer : undefined}
     >
       {run.id !== undefined ? (
-        <ChangeRun runId={run.id} texts={texts} extra={afterRun} onDone={close} onBack={() => setRun({})} />
+        <DataChangeProgress runId={run.id} texts={texts} extra={afterRun} onDone={close} onBack={() => setRun({})} />
       ) : (
         <div className="stack gap-14">
           {children}
@@ -178,22 +178,22 @@ export function ChangeDialog({
               className="stack gap-12 transition-opacity data-old:opacity-50"
               data-old={!live.isCurrent || undefined}
             >
-              {live.newer && <PlanChanged before={plan} now={live.newer} texts={texts} onTake={live.takeNewer} />}
+              {live.newer && <PlanChangedNotice before={plan} now={live.newer} texts={texts} onTake={live.takeNewer} />}
               {plan.outcome && <p className="font-semibold wrap-anywhere">{sayText(plan.outcome.sentence, texts)}</p>}
-              <PlanBlocks plan={plan} fields={fields} texts={texts} />
+              <PlanBlockingChecks plan={plan} fields={fields} texts={texts} />
               <PlanWarnings plan={plan} fields={fields} texts={texts} />
-              {preview ? preview(plan) : <Differences plan={plan} texts={texts} />}
+              {preview ? preview(plan) : <PlannedValueDiff plan={plan} texts={texts} />}
               <Disclosure summary={t('commands')}>
                 <div className="stack gap-10 wrap-anywhere">
                   <CodeBlock>
                     {plan.steps.flatMap(({ commands }) => commands.map(({ command }) => command)).join('\n')}
                   </CodeBlock>
-                  <WayBack plan={plan} texts={texts} />
+                  <PlanRollbackNote plan={plan} texts={texts} />
                 </div>
               </Disclosure>
               {row.readOnly && (
                 <Notice
-                  title={planWords('confirm.readOnly', { name: sayProfile(row.profile) })}
+                  title={planWords('confirm.readOnly', { name: profileDisplayName(row.profile) })}
                   action={<Button onPress={() => setIsAllowing(true)}>{planWords('confirm.allow')}</Button>}
                 />
               )}
@@ -207,7 +207,7 @@ export function ChangeDialog({
                 />
               )}
               {run.refusal && (
-                <StartRefused
+                <RunRefusedNotice
                   error={run.refusal}
                   onRetry={() => start()}
                   onTakeOver={(why) => start({ reason: why })}
@@ -217,7 +217,7 @@ export function ChangeDialog({
           )}
         </div>
       )}
-      {isAllowing && <AllowDialog row={row} onClose={() => setIsAllowing(false)} onAllowed={setReason} />}
+      {isAllowing && <AllowChangesDialog row={row} onClose={() => setIsAllowing(false)} onAllowed={setReason} />}
     </Dialog>
   );
 }

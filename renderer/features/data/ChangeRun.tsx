@@ -22,7 +22,7 @@ interface ChangeRunProps {
   readonly onBack: () => void;
 }
 
-export function ChangeRun({ runId, texts, extra, onDone, onBack }: ChangeRunProps) {
+export function DataChangeProgress({ runId, texts, extra, onDone, onBack }: ChangeRunProps) {
   const t = useWords(en);
   const { data: state, error } = useStream('run.watch', { runId });
   const status = state?.run.status ?? 'running';

@@ -3,17 +3,17 @@
 import type { Plan, RunbookInfo } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
 import { sayText, useWords } from '../../words/words.ts';
-import { Notation } from './Notation.tsx';
+import { HighlightedMongoshValue } from './Notation.tsx';
 import en from './en.json';
 
 const LINE = 'flex gap-10 px-10 py-4 no-underline whitespace-pre-wrap wrap-anywhere';
 
-export function Differences({ plan, texts }: { readonly plan: Plan; readonly texts: RunbookInfo['texts'] }) {
+export function PlannedValueDiff({ plan, texts }: { readonly plan: Plan; readonly texts: RunbookInfo['texts'] }) {
   const t = useWords(en);
   const shown = (text: Text, value = text.values?.['value']) =>
     typeof value === 'string' ? (
       <code dir="ltr" className="min-w-0 **:text-inherit">
-        <Notation text={value} />
+        <HighlightedMongoshValue text={value} />
       </code>
     ) : (
       <span>{sayText(text, texts)}</span>

@@ -4,17 +4,17 @@ import type { EditorView } from '@codemirror/view';
 import { useEffect, useEffectEvent, useLayoutEffect, useRef } from 'react';
 import { FORM_FIELD_CLASSES } from '../../components/Field.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
-import type { EditorOptions } from './code-mirror.ts';
+import type { CodeEditorOptions } from './code-mirror.ts';
 
-export function Editor({ minLines = 1, ...options }: EditorOptions & { readonly minLines?: number }) {
+export function CodeEditor({ minLines = 1, ...options }: CodeEditorOptions & { readonly minLines?: number }) {
   const frame = useRef<HTMLDivElement>(null);
   const view = useRef<EditorView>(null);
   const current = useEffectEvent(() => options);
   const { label, value } = options;
   useEffect(() => {
     let isMounted = true;
-    import('./code-mirror.ts').then(({ createEditor }) => {
-      if (isMounted) view.current = createEditor(frame.current!, () => ({ ...current(), label }));
+    import('./code-mirror.ts').then(({ createCodeEditor }) => {
+      if (isMounted) view.current = createCodeEditor(frame.current!, () => ({ ...current(), label }));
     }, showErrorToast);
     return () => {
       isMounted = false;

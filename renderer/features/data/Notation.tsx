@@ -11,7 +11,7 @@ const COLOURS: Readonly<Record<TokenKind, string>> = {
   type: 'text-information',
 };
 
-export function Notation({ text }: { readonly text: string }) {
+export function HighlightedMongoshValue({ text }: { readonly text: string }) {
   return tokensOf(text).map(({ kind, text: part }, index) =>
     kind === null ? (
       part

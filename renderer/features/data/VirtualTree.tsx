@@ -13,7 +13,7 @@ import {
 } from 'react-aria-components';
 import { ChevronRight } from 'lucide-react';
 
-export interface Branch<Own> {
+export interface VirtualTreeNode<Own> {
   readonly id: string;
   readonly label: string;
   readonly children?: readonly Own[] | undefined;
@@ -32,7 +32,7 @@ interface VirtualTreeProps<Node> {
 
 const LAYOUT = { rowHeight: 30 };
 
-export function VirtualTree<Node extends Branch<Node>>({
+export function VirtualTree<Node extends VirtualTreeNode<Node>>({
   label,
   nodes,
   initiallyOpen,

@@ -24,9 +24,9 @@ import {
   type ViewUpdate,
 } from '@codemirror/view';
 import { tags } from '@lezer/highlight';
-import { completionsFor, type FieldName } from './completions.ts';
+import { mongoQueryCompletions, type AutocompleteField } from './completions.ts';
 
-export interface EditorOptions {
+export interface CodeEditorOptions {
   readonly label: string;
   readonly value: string;
   /** Without it, the text is read-only. */
@@ -39,7 +39,7 @@ export interface EditorOptions {
   readonly placeholder?: string;
   readonly autoFocus?: boolean;
   /** With them, MongoDB's operators are completed, too. */
-  readonly fields?: readonly FieldName[] | undefined;
+  readonly fields?: readonly AutocompleteField[] | undefined;
 }
 
 /** The page's CSP forbids `<style>`. In a root without a head, CodeMirror adopts a constructed style sheet instead. */
@@ -107,14 +107,14 @@ const ISOLATED_STRINGS = ViewPlugin.define(
 );
 
 /** `current`: the newest options. Only the callbacks and the fields may change. */
-export function createEditor(parent: HTMLElement, current: () => EditorOptions): EditorView {
+export function createCodeEditor(parent: HTMLElement, current: () => CodeEditorOptions): EditorView {
   const options = current();
   const submit = (): boolean => (current().onSubmit?.(), true);
   const complete = (context: CompletionContext): CompletionResult | null => {
     const { fields } = current();
     const word = context.matchBefore(/[\p{L}\p{N}_$.]*/u)!;
     if (fields === undefined || (word.text === '' && !context.explicit)) return null;
-    return { from: word.from, options: completionsFor(context.state.sliceDoc(0, word.from), word.text, fields) };
+    return { from: word.from, options: mongoQueryCompletions(context.state.sliceDoc(0, word.from), word.text, fields) };
   };
   const view = new EditorView({
     parent,

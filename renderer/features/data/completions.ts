@@ -1,6 +1,6 @@
 // What is offered while a filter, an update or a pipeline is typed.
 
-export interface FieldName {
+export interface AutocompleteField {
   readonly name: string;
   readonly type: string;
 }
@@ -21,7 +21,11 @@ const OPERATORS =
 const CONSTRUCTORS = ['ObjectId', 'ISODate', 'Long', 'Double', 'Decimal128', 'UUID'];
 
 /** `before`: the text in front of the word that is being typed. */
-export function completionsFor(before: string, word: string, fields: readonly FieldName[]): readonly Completion[] {
+export function mongoQueryCompletions(
+  before: string,
+  word: string,
+  fields: readonly AutocompleteField[],
+): readonly Completion[] {
   const isQuoted = /['"]$/.test(before);
   const quoted = (text: string): string => (isQuoted ? text : `'${text.replaceAll(/['\\]/g, '\\$&')}'`);
   if (!isAtName(isQuoted ? before.slice(0, -1) : before)) {

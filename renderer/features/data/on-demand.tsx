@@ -5,7 +5,7 @@ import { ErrorState } from '../../components/States.tsx';
 import { useAnswer } from '../../rpc/use-answer.ts';
 
 /** `preload` fetches the code beforehand. If that fails, it is tried again when the component is shown. */
-export function onDemand<Props extends object>(
+export function lazyComponent<Props extends object>(
   load: () => Promise<ComponentType<Props>>,
 ): ComponentType<Props> & { readonly preload: () => void } {
   let known: ComponentType<Props> | undefined;

@@ -2,13 +2,13 @@
 
 import { Button } from '../../components/Button.tsx';
 import { useWords } from '../../words/words.ts';
-import { saveDocument } from '../run/save-document.ts';
+import { downloadDocument } from '../run/save-document.ts';
 import en from './en.json';
 
-export function ExportButton({ name, data }: { readonly name: string; readonly data: object }) {
+export function ExportJsonButton({ name, data }: { readonly name: string; readonly data: object }) {
   const t = useWords(en);
   const save = (): void =>
-    saveDocument({
+    downloadDocument({
       fileName: `${name}.json`,
       mediaType: 'application/json',
       encoding: 'utf8',

@@ -13,20 +13,20 @@ import { call, toAppError } from '../../rpc/connection.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
-import { draftOf, profileOf } from '../profiles/profile-form.ts';
-import { addressesOf, SAMPLE_ADDRESSES, siteDraft } from '../profiles/site-form.ts';
-import { chooseProfile } from '../profiles/use-chosen-profile.ts';
-import { sayProfile } from '../profiles/profile-name.ts';
+import { profileToDraft, parseProfileDraft } from '../profiles/profile-form.ts';
+import { parseSiteUrls, EXAMPLE_SITE_URLS, siteToDraft } from '../profiles/site-form.ts';
+import { selectAndRememberProfile } from '../profiles/use-chosen-profile.ts';
+import { profileDisplayName } from '../profiles/profile-name.ts';
 import profilesEn from '../profiles/en.json';
 import en from './en.json';
 
-export interface SiteGateProps {
+export interface RequireSiteUrlsProps {
   /** Stands above the field, where `children` bring their own. */
   readonly header?: ReactNode;
   readonly children: (site: SiteTarget) => ReactNode;
 }
 
-export function SiteGate({ header, children }: SiteGateProps) {
+export function RequireSiteUrls({ header, children }: RequireSiteUrlsProps) {
   const row = useProfileRow();
   if (row?.profile.site !== undefined) return children(row.profile.site);
   return (
@@ -40,8 +40,8 @@ export function SiteGate({ header, children }: SiteGateProps) {
 /** The connection of a lab is not the user's to change, so the site gets one of its own. */
 function siteAlone(addresses: string[], takenIds: readonly string[]) {
   const name = new URL(addresses[0]!).hostname;
-  const made = profileOf(
-    { ...draftOf(null), name, hasRedis: false, hasMongo: false, site: siteDraft({ addresses }) },
+  const made = parseProfileDraft(
+    { ...profileToDraft(null), name, hasRedis: false, hasMongo: false, site: siteToDraft({ addresses }) },
     takenIds,
   );
   return 'profile' in made ? made.profile : undefined;
@@ -55,7 +55,7 @@ function FirstAddresses({ row: { profile, fromLab } }: { readonly row: ProfileRo
   const [error, setError] = useState<AppError>();
   const takenIds = useStream('profiles.watch', {}, ({ data }) => Object.keys(data?.profiles ?? {}));
   const save = (): void => {
-    const addresses = addressesOf(typed);
+    const addresses = parseSiteUrls(typed);
     setWrong(addresses === undefined);
     if (addresses === undefined) return;
     const changed = fromLab ? siteAlone(addresses, takenIds) : { ...profile, site: { addresses } };
@@ -66,12 +66,12 @@ function FirstAddresses({ row: { profile, fromLab } }: { readonly row: ProfileRo
       keepSecrets: false,
       madeFrom: fromLab ? null : profile,
     }).then(
-      () => fromLab && chooseProfile(changed.id),
+      () => fromLab && selectAndRememberProfile(changed.id),
       (failure: unknown) => setError(toAppError(failure)),
     );
   };
   return (
-    <Panel title={t('site.none', { name: sayProfile(profile) })} className="max-w-720">
+    <Panel title={t('site.none', { name: profileDisplayName(profile) })} className="max-w-720">
       <div className="stack gap-12">
         {fromLab && <p className="text-muted">{t('site.lab')}</p>}
         <TextField
@@ -80,7 +80,7 @@ function FirstAddresses({ row: { profile, fromLab } }: { readonly row: ProfileRo
           error={isWrong ? form('editor.problem.siteAddresses') : undefined}
           value={typed}
           onChange={(value) => (setTyped(value), setWrong(false))}
-          placeholder={SAMPLE_ADDRESSES}
+          placeholder={EXAMPLE_SITE_URLS}
           rows={5}
           code
         />

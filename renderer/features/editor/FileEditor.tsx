@@ -11,26 +11,26 @@ import { sayError, useWords } from '../../words/words.ts';
 import { goTo, href } from '../../route.ts';
 import { loadRunbooks } from '../../stores/runbooks-store.ts';
 import { useUi } from '../../stores/ui-store.ts';
-import { isChanged } from './drafts.ts';
-import { Preview } from './Preview.tsx';
-import { goToProblem, SourceArea } from './SourceArea.tsx';
-import { useFile, type FileOrigin } from './use-file.ts';
+import { isDraftModified } from './drafts.ts';
+import { RunbookFilePreview } from './Preview.tsx';
+import { moveCursorToProblem, SourceTextArea } from './SourceArea.tsx';
+import { useRunbookFile, type RunbookFileOrigin } from './use-file.ts';
 import en from './en.json';
 import type { OneProps } from '../../screens.ts';
 
-export function FileEditor({ origin }: { readonly origin: FileOrigin }) {
+export function RunbookFileEditor({ origin }: { readonly origin: RunbookFileOrigin }) {
   const t = useWords(en);
   const ownLanguage = useUi((state) => state.language);
   const [language, setLanguage] = useState(ownLanguage);
   const [givenName, setGivenName] = useState<string>();
   const area = useRef<HTMLTextAreaElement>(null);
   const problemsId = useId();
-  const { draft, checked, error, change, discard, save } = useFile(origin);
+  const { draft, checked, error, change, discard, save } = useRunbookFile(origin);
   const problems = checked?.problems ?? [];
   const runbookId = /^runbook: *([a-z0-9.-]+) *$/m.exec(draft?.source ?? '')?.[1];
   const suggested = `${runbookId ?? 'own.first'}.yaml`;
   const name = origin.fileName ?? givenName ?? suggested;
-  const isUnsaved = draft !== undefined && (isChanged(draft) || draft.hash === null);
+  const isUnsaved = draft !== undefined && (isDraftModified(draft) || draft.hash === null);
 
   const saveNow = async (): Promise<void> => {
     if (!(await save(name))) return;
@@ -85,7 +85,7 @@ export function FileEditor({ origin }: { readonly origin: FileOrigin }) {
                 <ErrorNote error={error} />
               </div>
             )}
-            <SourceArea
+            <SourceTextArea
               label={t('text')}
               source={draft.source}
               onChange={change}
@@ -106,7 +106,7 @@ export function FileEditor({ origin }: { readonly origin: FileOrigin }) {
                     <button
                       type="button"
                       className="flex gap-12 w-full px-8 py-5 border-0 rounded-small bg-transparent text-start cursor-pointer hover:bg-hover"
-                      onClick={() => area.current && goToProblem(area.current, problem)}
+                      onClick={() => area.current && moveCursorToProblem(area.current, problem)}
                     >
                       <span className="flex-none min-w-[6ch] text-muted font-code" dir="ltr">
                         {problem.line}:{problem.column}
@@ -138,7 +138,7 @@ export function FileEditor({ origin }: { readonly origin: FileOrigin }) {
             }
           >
             {checked?.preview ? (
-              <Preview preview={checked.preview} language={language} />
+              <RunbookFilePreview preview={checked.preview} language={language} />
             ) : (
               <EmptyState title={t(checked === undefined ? 'checking' : 'noPreview')} />
             )}
@@ -171,5 +171,5 @@ export function EditorScreen({ id, parameters }: OneProps) {
     template: parameters['template'],
     copy: parameters['copy'],
   };
-  return <FileEditor key={JSON.stringify(origin)} origin={origin} />;
+  return <RunbookFileEditor key={JSON.stringify(origin)} origin={origin} />;
 }

@@ -17,7 +17,7 @@ import { goTo, href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { loadRunbooks, useRunbooks } from '../../stores/runbooks-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { dropDraft, isChanged, useDrafts } from './drafts.ts';
+import { discardRunbookDraft, isDraftModified, useRunbookDrafts } from './drafts.ts';
 import en from './en.json';
 
 export function OwnFiles() {
@@ -35,7 +35,7 @@ export function OwnFiles() {
   const remove = ({ fileName, hash }: OwnFileRow): void =>
     doing(async () => {
       const { trashed } = await call('runbookFiles.remove', { fileName, hash });
-      dropDraft(fileName);
+      discardRunbookDraft(fileName);
       setRemoved({ trashed, fileName });
     });
   const bringBack = (trashed: string): void =>
@@ -88,7 +88,7 @@ export function OwnFiles() {
 
 function FileRow({ file, onRemove }: { readonly file: OwnFileRow; readonly onRemove: () => void }) {
   const t = useWords(en);
-  const draft = useDrafts()[file.fileName];
+  const draft = useRunbookDrafts()[file.fileName];
   const [first] = file.problems;
   return (
     <li className="row gap-12 ps-16 pe-10 border-b border-line last:border-b-0 hover:bg-hover">
@@ -109,7 +109,7 @@ function FileRow({ file, onRemove }: { readonly file: OwnFileRow; readonly onRem
           </span>
         )}
       </a>
-      {draft && isChanged(draft) && <Tag tone="attention">{t('unsaved')}</Tag>}
+      {draft && isDraftModified(draft) && <Tag tone="attention">{t('unsaved')}</Tag>}
       <Tag tone={first ? 'critical' : 'healthy'}>
         {first ? t('faults', { count: file.problems.length }) : t('ready')}
       </Tag>

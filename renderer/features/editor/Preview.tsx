@@ -9,12 +9,12 @@ import { Markdown } from '../../components/Markdown.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
-export interface PreviewProps {
+export interface RunbookFilePreviewProps {
   readonly preview: NonNullable<CheckedRunbookFile['preview']>;
   readonly language: Language;
 }
 
-export function Preview({ preview: { info, steps }, language }: PreviewProps) {
+export function RunbookFilePreview({ preview: { info, steps }, language }: RunbookFilePreviewProps) {
   const t = useWords(en);
   const catalogue = info.texts[language] ?? info.texts.en;
   const words = (text: Text): string => say(catalogue, text, language);

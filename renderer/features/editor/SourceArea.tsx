@@ -4,7 +4,7 @@
 import { useRef, type KeyboardEvent, type RefObject } from 'react';
 import type { RunbookFileProblem } from '../../../shared/model/runbook-file.ts';
 
-export interface SourceAreaProps {
+export interface SourceTextAreaProps {
   readonly label: string;
   readonly source: string;
   readonly onChange: (source: string) => void;
@@ -13,7 +13,7 @@ export interface SourceAreaProps {
   readonly describedBy: string;
 }
 
-export function SourceArea({ label, source, onChange, problems, area, describedBy }: SourceAreaProps) {
+export function SourceTextArea({ label, source, onChange, problems, area, describedBy }: SourceTextAreaProps) {
   const gutter = useRef<HTMLDivElement>(null);
   const faulty = new Set(problems.map(({ line }) => line));
   const count = source.split('\n').length;
@@ -65,7 +65,7 @@ function keepIndent(event: KeyboardEvent<HTMLTextAreaElement>): void {
 }
 
 /** Puts the cursor where a problem is, and brings it into sight. */
-export function goToProblem(area: HTMLTextAreaElement, { line, column }: RunbookFileProblem): void {
+export function moveCursorToProblem(area: HTMLTextAreaElement, { line, column }: RunbookFileProblem): void {
   const lines = area.value.split('\n');
   const before = lines.slice(0, line - 1).reduce((sum, each) => sum + each.length + 1, 0);
   const at = before + column - 1;

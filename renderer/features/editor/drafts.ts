@@ -4,7 +4,7 @@
 import { createStore } from 'zustand/vanilla';
 import { useStore } from 'zustand';
 
-export interface Draft {
+export interface RunbookFileDraft {
   readonly source: string;
   /** The text it began from: what is on disk, or the template. */
   readonly base: string;
@@ -13,29 +13,29 @@ export interface Draft {
 }
 
 interface Drafts {
-  readonly drafts: Readonly<Record<string, Draft>>;
+  readonly drafts: Readonly<Record<string, RunbookFileDraft>>;
 }
 
 const store = createStore<Drafts>(() => ({ drafts: {} }));
 
-export function useDrafts(): Drafts['drafts'] {
+export function useRunbookDrafts(): Drafts['drafts'] {
   return useStore(store, (state) => state.drafts);
 }
 
-export function keepDraft(key: string, draft: Draft): void {
+export function storeRunbookDraft(key: string, draft: RunbookFileDraft): void {
   store.setState(({ drafts }) => ({ drafts: { ...drafts, [key]: draft } }));
 }
 
-export function dropDraft(key: string): void {
+export function discardRunbookDraft(key: string): void {
   store.setState(({ drafts }) => ({
     drafts: Object.fromEntries(Object.entries(drafts).filter(([name]) => name !== key)),
   }));
 }
 
-export function isChanged({ source, base }: Draft): boolean {
+export function isDraftModified({ source, base }: RunbookFileDraft): boolean {
   return source !== base;
 }
 
 window.addEventListener('beforeunload', (event) => {
-  if (Object.values(store.getState().drafts).some(isChanged)) event.preventDefault();
+  if (Object.values(store.getState().drafts).some(isDraftModified)) event.preventDefault();
 });

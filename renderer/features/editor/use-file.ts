@@ -5,11 +5,11 @@ import type { AppError } from '../../../shared/errors.ts';
 import type { CheckedRunbookFile } from '../../../shared/model/runbook-file.ts';
 import { runbookTemplate, TEMPLATE_NAMES } from '../../../shared/runbook-templates.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
-import { dropDraft, keepDraft, useDrafts, type Draft } from './drafts.ts';
+import { discardRunbookDraft, storeRunbookDraft, useRunbookDrafts, type RunbookFileDraft } from './drafts.ts';
 
 const PAUSE_MS = 300;
 
-export interface FileOrigin {
+export interface RunbookFileOrigin {
   /** Null: a new file. */
   readonly fileName: string | null;
   readonly template: string | undefined;
@@ -17,10 +17,10 @@ export interface FileOrigin {
   readonly copy: string | undefined;
 }
 
-export function useFile(origin: FileOrigin) {
+export function useRunbookFile(origin: RunbookFileOrigin) {
   const { fileName, template, copy } = origin;
   const key = fileName ?? `new ${template ?? ''} ${copy ?? ''}`;
-  const draft = useDrafts()[key];
+  const draft = useRunbookDrafts()[key];
   const [checked, setChecked] = useState<CheckedRunbookFile>();
   const [error, setError] = useState<AppError>();
   const isLoaded = draft !== undefined;
@@ -29,7 +29,7 @@ export function useFile(origin: FileOrigin) {
   useEffect(() => {
     if (isLoaded) return;
     void load({ fileName, template, copy }).then(
-      (loaded) => keepDraft(key, loaded),
+      (loaded) => storeRunbookDraft(key, loaded),
       (failure: unknown) => setError(toAppError(failure)),
     );
   }, [isLoaded, key, fileName, template, copy]);
@@ -53,10 +53,10 @@ export function useFile(origin: FileOrigin) {
     draft,
     checked,
     error,
-    change: (text: string) => draft && keepDraft(key, { ...draft, source: text }),
+    change: (text: string) => draft && storeRunbookDraft(key, { ...draft, source: text }),
     discard: () => {
       setError(undefined);
-      dropDraft(key);
+      discardRunbookDraft(key);
     },
     /** True when it is on disk. */
     async save(name: string): Promise<boolean> {
@@ -64,8 +64,8 @@ export function useFile(origin: FileOrigin) {
       try {
         const saved = await call('runbookFiles.save', { fileName: name, source: draft.source, replaces: draft.hash });
         setError(undefined);
-        if (fileName === null) dropDraft(key);
-        keepDraft(name, { source: saved.source, base: saved.source, hash: saved.hash });
+        if (fileName === null) discardRunbookDraft(key);
+        storeRunbookDraft(name, { source: saved.source, base: saved.source, hash: saved.hash });
         return true;
       } catch (failure) {
         setError(toAppError(failure));
@@ -75,7 +75,7 @@ export function useFile(origin: FileOrigin) {
   };
 }
 
-async function load({ fileName, template, copy }: FileOrigin): Promise<Draft> {
+async function load({ fileName, template, copy }: RunbookFileOrigin): Promise<RunbookFileDraft> {
   if (fileName !== null) {
     const { source, hash } = await call('runbookFiles.read', { id: fileName });
     return { source, base: source, hash };

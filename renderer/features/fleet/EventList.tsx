@@ -13,20 +13,22 @@ import { useToday } from '../../stores/now-store.ts';
 import { href } from '../../route.ts';
 import { useNamedRunbook, useRunbooks, withNamedRunbook } from '../../stores/runbooks-store.ts';
 import { LongList } from '../../views/LongList.tsx';
-import { around, recorderHref } from '../recorder/range.ts';
-import { eventLines } from './event-lines.ts';
+import { timeRangeAround, recorderHref } from '../recorder/range.ts';
+import { mergeSlotMigrationEvents } from './event-lines.ts';
 import en from './en.json';
 import styles from './EventList.module.css';
 
 type Filter = Area | 'all';
 const FILTERS: readonly Filter[] = ['all', 'redis', 'mongo', 'backup'];
 
-export const EventList = memo(function EventList({ events }: { readonly events: FleetState['events'] }) {
+export const FleetEventList = memo(function EventList({ events }: { readonly events: FleetState['events'] }) {
   const t = useWords(en);
   const today = useToday();
   const { runbooks } = useRunbooks();
   const [filter, setFilter] = useState<Filter>('all');
-  const shown = eventLines(Object.values(events)).filter(({ area }) => filter === 'all' || area === filter);
+  const shown = mergeSlotMigrationEvents(Object.values(events)).filter(
+    ({ area }) => filter === 'all' || area === filter,
+  );
   const choices = FILTERS.map((value) => ({ value, label: t(`events.${value}`) }));
   return (
     <Panel
@@ -64,7 +66,7 @@ const Line = memo(function Line({ event }: { readonly event: FleetEvent }) {
   const title = useNamedRunbook(event.title);
   return (
     <li className={styles.event}>
-      <a className={`${styles.time} hover:underline`} href={recorderHref(around(atMs))} title={t('lookBack')}>
+      <a className={`${styles.time} hover:underline`} href={recorderHref(timeRangeAround(atMs))} title={t('lookBack')}>
         <time dir="ltr" dateTime={new Date(atMs).toISOString()}>
           {formatWhen(atMs)}
         </time>

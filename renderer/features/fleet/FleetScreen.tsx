@@ -12,18 +12,18 @@ import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { streamStore } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
-import { RecentLoss } from '../backups/timeline/RecentLoss.tsx';
-import { StartReminder } from '../start/StartReminder.tsx';
+import { RecentDataLossNotice } from '../backups/timeline/RecentLoss.tsx';
+import { OnboardingReminder } from '../start/StartReminder.tsx';
 import { MemberInspector } from '../topology/inspector/MemberInspector.tsx';
-import { isOneHost } from '../topology/node-facts.ts';
+import { isSingleHostFleet } from '../topology/node-facts.ts';
 import { NodeInspector } from '../topology/inspector/NodeInspector.tsx';
 import { useChosenServer } from '../topology/use-chosen-server.ts';
-import { useMoves } from '../topology/use-moves.ts';
-import { EventList } from './EventList.tsx';
-import { Operations } from './Operations.tsx';
-import { MongoPanel } from './panels/MongoPanel.tsx';
-import { RecoveryPanel } from './panels/RecoveryPanel.tsx';
-import { RedisPanel } from './panels/RedisPanel.tsx';
+import { useTopologyAnimations } from '../topology/use-moves.ts';
+import { FleetEventList } from './EventList.tsx';
+import { FleetQuickActions } from './Operations.tsx';
+import { MongoOverviewPanel } from './panels/MongoPanel.tsx';
+import { BackupOverviewPanel } from './panels/RecoveryPanel.tsx';
+import { RedisOverviewPanel } from './panels/RedisPanel.tsx';
 import { ProblemList } from './ProblemList.tsx';
 import en from './en.json';
 import styles from './FleetScreen.module.css';
@@ -43,12 +43,12 @@ export function FleetScreen() {
           {fleet ? <Summary fleet={fleet} staleSinceMs={isStale ? sinceMs : null} /> : t('reading')}
         </p>
         <div className={styles.reminder}>
-          <StartReminder />
+          <OnboardingReminder />
         </div>
-        {fleet && <Operations fleet={fleet} />}
+        {fleet && <FleetQuickActions fleet={fleet} />}
       </header>
       <div className={styles.loss}>
-        <RecentLoss />
+        <RecentDataLossNotice />
       </div>
       {fleet && <ProblemList problems={problemsInOrder(fleet.problems)} />}
       {fleet ? (
@@ -80,22 +80,22 @@ function Summary({ fleet, staleSinceMs }: SummaryProps) {
 
 function Board({ fleet, isStale }: { readonly fleet: FleetState; readonly isStale: boolean }) {
   const board = useRef<HTMLDivElement>(null);
-  useMoves(board);
+  useTopologyAnimations(board);
   const events = useDeferredValue(fleet.events); // the servers are drawn first
   const { node, member } = useChosenServer(fleet);
-  const servers = { fleet, selected: node?.id ?? member?.key, isPortEnough: isOneHost(fleet) };
+  const servers = { fleet, selected: node?.id ?? member?.key, isPortEnough: isSingleHostFleet(fleet) };
   const hasRedis = fleet.redis !== null || fleet.trouble.redis !== null;
   const hasMongo = fleet.mongo !== null || fleet.trouble.mongo !== null;
   return (
     <div ref={board} className={styles.board} data-stale={isStale || undefined}>
       <div className={styles.servers} data-both={(hasRedis && hasMongo) || undefined}>
-        {hasRedis && <RedisPanel {...servers} />}
+        {hasRedis && <RedisOverviewPanel {...servers} />}
         {node && (
           <div className={styles.inspector} data-side="end">
             <NodeInspector key={node.id} node={node} fleet={fleet} />
           </div>
         )}
-        {hasMongo && <MongoPanel {...servers} />}
+        {hasMongo && <MongoOverviewPanel {...servers} />}
         {member && (
           <div className={styles.inspector} data-side={hasRedis ? 'start' : 'end'}>
             <MemberInspector key={member.key} member={member} fleet={fleet} />
@@ -103,8 +103,8 @@ function Board({ fleet, isStale }: { readonly fleet: FleetState; readonly isStal
         )}
       </div>
       <div className={styles.past}>
-        <RecoveryPanel fleet={fleet} />
-        <EventList events={events} />
+        <BackupOverviewPanel fleet={fleet} />
+        <FleetEventList events={events} />
       </div>
     </div>
   );

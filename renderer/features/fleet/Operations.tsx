@@ -15,7 +15,7 @@ import { href } from '../../route.ts';
 import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useWords, type Say } from '../../words/words.ts';
-import { exceptionsOf } from './panels/shard-picture.ts';
+import { unhealthyShards } from './panels/shard-picture.ts';
 import en from './en.json';
 
 /** Of more shards or collections, the plan's form has the rest. */
@@ -26,7 +26,7 @@ interface Choice {
   readonly href: string;
 }
 
-export function Operations({ fleet }: { readonly fleet: FleetState }) {
+export function FleetQuickActions({ fleet }: { readonly fleet: FleetState }) {
   const t = useWords(en);
   return (
     <div className="flex flex-wrap gap-8" role="group" aria-label={t('operations')}>
@@ -66,14 +66,16 @@ function redisFailovers({ redis, redisNodes, redisFigures }: FleetState, t: Say<
   if (redis?.mode !== 'cluster') return [];
   const shards = shardsOf(redisNodes).filter(({ replicas }) => replicas.length > 0);
   const isMany = shards.length > LISTED;
-  const listed = (isMany ? exceptionsOf(shards).slice(0, LISTED) : shards).flatMap(({ index, primary, replicas }) => {
-    const successor = successorOf(replicas, redisFigures);
-    if (successor === undefined) return [];
-    const values = { shard: String(index + 1), from: formatAddress(primary), to: formatAddress(successor) };
-    return [
-      { label: t('failOver.shard', values), href: href('runbooks', 'redis.failover', { replica: successor.id }) },
-    ];
-  });
+  const listed = (isMany ? unhealthyShards(shards).slice(0, LISTED) : shards).flatMap(
+    ({ index, primary, replicas }) => {
+      const successor = successorOf(replicas, redisFigures);
+      if (successor === undefined) return [];
+      const values = { shard: String(index + 1), from: formatAddress(primary), to: formatAddress(successor) };
+      return [
+        { label: t('failOver.shard', values), href: href('runbooks', 'redis.failover', { replica: successor.id }) },
+      ];
+    },
+  );
   const other = { label: t('failOver.other'), href: href('runbooks', 'redis.failover') };
   return listed.length < shards.length ? [...listed, other] : listed;
 }

@@ -9,7 +9,7 @@ import { HealthIcon } from '../../components/Health.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { href, type Screen } from '../../route.ts';
 import { useNamedRunbook, useRunbook } from '../../stores/runbooks-store.ts';
-import { around, recorderHref } from '../recorder/range.ts';
+import { timeRangeAround, recorderHref } from '../recorder/range.ts';
 import en from './en.json';
 import styles from './ProblemList.module.css';
 
@@ -41,7 +41,11 @@ export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst 
       <div className={styles.words}>
         <p className={styles.title}>{sayText(title)}</p> <p className={styles.cause}>{sayText(cause)}</p>
       </div>
-      <a className={`${styles.since} hover:underline`} href={recorderHref(around(sinceMs))} title={t('lookBack')}>
+      <a
+        className={`${styles.since} hover:underline`}
+        href={recorderHref(timeRangeAround(sinceMs))}
+        title={t('lookBack')}
+      >
         <RelativeTime atMs={sinceMs} lasting />
       </a>
       {runId !== undefined ? (

@@ -6,12 +6,12 @@ import { LongList } from '../../views/LongList.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { sayText } from '../../words/words.ts';
 import { ProblemCard } from './ProblemCard.tsx';
-import { useSteadyOrder } from './steady-order.ts';
+import { useStableProblemOrder } from './steady-order.ts';
 import styles from './ProblemList.module.css';
 
 export function ProblemList({ problems }: { readonly problems: readonly Problem[] }) {
   const say = useViewWords();
-  const { shown, reading } = useSteadyOrder(problems);
+  const { shown, reading } = useStableProblemOrder(problems);
   const firstWithRunbook = shown.find(({ problem, isOver }) => !isOver && problem.runbook)?.problem.id;
   if (shown.length === 0) return null;
   return (

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { FleetEvent } from '../../../shared/model/health.ts';
-import { eventLines } from './event-lines.ts';
+import { mergeSlotMigrationEvents } from './event-lines.ts';
 
 const event = (second: number, title: FleetEvent['title']): FleetEvent => ({
   id: String(second),
@@ -13,7 +13,7 @@ const event = (second: number, title: FleetEvent['title']): FleetEvent => ({
 const moved = (second: number, to: string, count: number): FleetEvent =>
   event(second, { key: 'event.redis.slots-moved', values: { from: 'a', to, count } });
 const listed = (...events: FleetEvent[]): string[] =>
-  eventLines(events).map(({ atMs, title }) => `${atMs / 1000}: ${Number(title.values?.['count'] ?? 0)}`);
+  mergeSlotMigrationEvents(events).map(({ atMs, title }) => `${atMs / 1000}: ${Number(title.values?.['count'] ?? 0)}`);
 
 test('a resharding is one line for each pair of nodes, at the time of its last slots', () => {
   assert.deepEqual(listed(moved(1, 'b', 10), moved(2, 'c', 5), moved(50, 'b', 20), moved(100, 'b', 1)), [

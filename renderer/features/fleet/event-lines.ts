@@ -7,7 +7,7 @@ const SLOTS_MOVED = 'event.redis.slots-moved';
 const PAUSE_MS = 60_000;
 
 /** Newest first. Slots that moved between the same nodes, with no other kind of event in between, are added up. */
-export function eventLines(events: readonly FleetEvent[]): readonly FleetEvent[] {
+export function mergeSlotMigrationEvents(events: readonly FleetEvent[]): readonly FleetEvent[] {
   const lines: FleetEvent[] = [];
   const migrations = new Map<string, { readonly line: number; readonly sinceMs: number; readonly count: number }>();
   for (const event of [...events].sort((a, b) => b.atMs - a.atMs || (a.id < b.id ? 1 : -1))) {

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { Problem } from '../../../shared/model/health.ts';
-import { keepPlaces } from './steady-order.ts';
+import { preserveProblemOrder } from './steady-order.ts';
 
 const problem = (id: string, sinceMs = 1): Problem => ({
   id,
@@ -14,7 +14,7 @@ const problem = (id: string, sinceMs = 1): Problem => ({
 const shown = (...ids: readonly string[]) => ids.map((id) => ({ problem: problem(id), isOver: false }));
 
 test('while a list is read, new problems come below and nothing changes its place', () => {
-  assert.deepEqual(keepPlaces(shown('b', 'c'), [problem('a'), problem('b', 7), problem('c')]), [
+  assert.deepEqual(preserveProblemOrder(shown('b', 'c'), [problem('a'), problem('b', 7), problem('c')]), [
     { problem: problem('b', 7), isOver: false },
     { problem: problem('c'), isOver: false },
     { problem: problem('a'), isOver: false },
@@ -22,7 +22,7 @@ test('while a list is read, new problems come below and nothing changes its plac
 });
 
 test('the place of a problem that is over is kept', () => {
-  assert.deepEqual(keepPlaces(shown('a', 'b'), [problem('b')]), [
+  assert.deepEqual(preserveProblemOrder(shown('a', 'b'), [problem('b')]), [
     { problem: problem('a'), isOver: true },
     { problem: problem('b'), isOver: false },
   ]);

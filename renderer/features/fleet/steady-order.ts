@@ -3,14 +3,17 @@
 import { useState, type FocusEvent, type PointerEvent } from 'react';
 import type { Problem } from '../../../shared/model/health.ts';
 
-export interface ShownProblem {
+export interface ProblemListEntry {
   readonly problem: Problem;
   /** It is over; its place is kept until the reader leaves. */
   readonly isOver: boolean;
 }
 
 /** What was shown stays where it was, with its newest words; what is new comes below. */
-export function keepPlaces(before: readonly ShownProblem[], now: readonly Problem[]): readonly ShownProblem[] {
+export function preserveProblemOrder(
+  before: readonly ProblemListEntry[],
+  now: readonly Problem[],
+): readonly ProblemListEntry[] {
   const stayed = before.map(({ problem }) => {
     const current = now.find(({ id }) => id === problem.id);
     return { problem: current ?? problem, isOver: current === undefined };
@@ -20,9 +23,9 @@ export function keepPlaces(before: readonly ShownProblem[], now: readonly Proble
 }
 
 /** `reading` belongs on the element that holds the list: the order waits while a pointer or the focus is inside. */
-export function useSteadyOrder(problems: readonly Problem[]) {
-  const [held, setHeld] = useState<readonly ShownProblem[] | null>(null);
-  const shown = held ? keepPlaces(held, problems) : problems.map((problem) => ({ problem, isOver: false }));
+export function useStableProblemOrder(problems: readonly Problem[]) {
+  const [held, setHeld] = useState<readonly ProblemListEntry[] | null>(null);
+  const shown = held ? preserveProblemOrder(held, problems) : problems.map((problem) => ({ problem, isOver: false }));
   const hold = (): void => setHeld((before) => before ?? shown);
   const reading = {
     onPointerEnter: hold,

@@ -12,7 +12,7 @@ import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
 import { useRoute } from '../../route.ts';
 import { closeHelp, openHelp, uiStore, useUi } from '../../stores/ui-store.ts';
 import { sayWording, useWords } from '../../words/words.ts';
-import { HEADING, TaskPage } from './TaskPage.tsx';
+import { HELP_HEADING_CLASSES, HelpTaskPage } from './TaskPage.tsx';
 import { useTasks } from '../../stores/use-tasks.ts';
 import en from './en.json';
 
@@ -56,7 +56,7 @@ export function HelpPanel({ taskId }: { readonly taskId: string | undefined }) {
       <Scrollable key={task?.id} label={t('text')} className="stack flex-1 gap-18 min-h-0 p-18 overflow-auto">
         {error && <ErrorState error={error} onRetry={ask} />}
         {!error && !tasks && <Skeleton lines={6} height={18} />}
-        {tasks && task && <TaskPage task={task} tasks={tasks} />}
+        {tasks && task && <HelpTaskPage task={task} tasks={tasks} />}
         {tasks && !task && (
           <>
             <SearchField aria-label={t('search')} value={query} onChange={setQuery}>
@@ -106,7 +106,7 @@ function TaskList({ title, tasks, withWhen = false }: TaskListProps) {
   if (tasks.length === 0) return null;
   return (
     <section>
-      <h3 className={HEADING}>{title}</h3>
+      <h3 className={HELP_HEADING_CLASSES}>{title}</h3>
       <ul aria-label={title} className="-mx-8">
         {tasks.map((task) => (
           <li key={task.id}>

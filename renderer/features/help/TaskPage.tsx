@@ -10,9 +10,9 @@ import { HelpLink } from '../../components/HelpLink.tsx';
 import { sayWording, useWords } from '../../words/words.ts';
 import en from './en.json';
 
-export const HEADING = 'small mb-6 font-semibold';
+export const HELP_HEADING_CLASSES = 'small mb-6 font-semibold';
 
-export function TaskPage({ task, tasks }: { readonly task: Task; readonly tasks: readonly Task[] }) {
+export function HelpTaskPage({ task, tasks }: { readonly task: Task; readonly tasks: readonly Task[] }) {
   const t = useWords(en);
   return (
     <>
@@ -101,7 +101,7 @@ interface SectionProps {
 function Section({ name, children }: SectionProps) {
   return (
     <section>
-      <h3 className={HEADING}>{sayWording(MANUAL_WORDS(name))}</h3>
+      <h3 className={HELP_HEADING_CLASSES}>{sayWording(MANUAL_WORDS(name))}</h3>
       {children}
     </section>
   );

@@ -9,10 +9,10 @@ import { call } from '../../rpc/connection.ts';
 import { goTo } from '../../route.ts';
 import { useFleet, useProfileRow } from '../../stores/profile-store.ts';
 import { Tag, type ColourTone } from '../../components/Health.tsx';
-import { sayProfile } from '../profiles/profile-name.ts';
+import { profileDisplayName } from '../profiles/profile-name.ts';
 import en from './en.json';
 
-export function DeclareDialog({ onClose }: { readonly onClose: () => void }) {
+export function DeclareIncidentDialog({ onClose }: { readonly onClose: () => void }) {
   const t = useWords(en);
   const profile = useProfileRow()?.profile;
   const worst = useFleet(({ data }) =>
@@ -31,14 +31,14 @@ export function DeclareDialog({ onClose }: { readonly onClose: () => void }) {
   };
   return (
     <ConfirmActionDialog
-      title={t('declare.title', { name: sayProfile(profile) })}
+      title={t('declare.title', { name: profileDisplayName(profile) })}
       action={t('declare.confirm')}
       isReady={title.trim() !== ''}
       keepOpen={impact !== ''}
       onClose={onClose}
       onAct={declare}
     >
-      <p className="text-muted">{t('declare.text', { name: sayProfile(profile) })}</p>
+      <p className="text-muted">{t('declare.text', { name: profileDisplayName(profile) })}</p>
       <TextField
         label={t('declare.name')}
         help={t('declare.nameHelp')}
@@ -82,7 +82,7 @@ interface EndDialogProps {
 }
 
 /** Closing an incident, and opening it again with a reason. */
-export function CloseDialog({ incidentId, onClose }: EndDialogProps) {
+export function CloseIncidentDialog({ incidentId, onClose }: EndDialogProps) {
   const t = useWords(en);
   return (
     <ConfirmActionDialog
@@ -97,7 +97,7 @@ export function CloseDialog({ incidentId, onClose }: EndDialogProps) {
   );
 }
 
-export function ReopenDialog({ incidentId, onClose }: EndDialogProps) {
+export function ReopenIncidentDialog({ incidentId, onClose }: EndDialogProps) {
   const t = useWords(en);
   return (
     <ReasonDialog

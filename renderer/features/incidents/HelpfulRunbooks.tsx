@@ -10,10 +10,10 @@ import { useProfileId } from '../../stores/profile-store.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { planHref } from '../runbooks/plan-address.ts';
-import { emergencyRunbooks, runbooksForProblems, type Suggestion } from './suggestions.ts';
+import { emergencyRunbooks, runbooksForProblems, type RunbookSuggestion } from './suggestions.ts';
 import en from './en.json';
 
-export function HelpfulRunbooks({ incident }: { readonly incident: IncidentSummary }) {
+export function SuggestedRunbooks({ incident }: { readonly incident: IncidentSummary }) {
   const t = useWords(en);
   const { runbooks } = useRunbooks();
   const problems = useStream('fleet.watch', { profileId: incident.profileId }, ({ data }) => data?.problems);
@@ -41,7 +41,7 @@ function Links({
   suggestions,
   incidentId,
 }: {
-  readonly suggestions: readonly Suggestion[];
+  readonly suggestions: readonly RunbookSuggestion[];
   readonly incidentId: string;
 }) {
   return (

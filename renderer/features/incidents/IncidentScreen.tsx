@@ -17,15 +17,15 @@ import { NameValueList } from '../../components/Figure.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { call } from '../../rpc/connection.ts';
 import { useNow } from '../../stores/now-store.ts';
-import { Checklist, People } from './People.tsx';
-import { CloseDialog, ReopenDialog, severityChoices, SeverityTag } from './DeclareDialog.tsx';
-import { HelpfulRunbooks } from './HelpfulRunbooks.tsx';
+import { IncidentPhaseChecklist, IncidentRolesPanel } from './People.tsx';
+import { CloseIncidentDialog, ReopenIncidentDialog, severityChoices, SeverityTag } from './DeclareDialog.tsx';
+import { SuggestedRunbooks } from './HelpfulRunbooks.tsx';
 import { PostMortem } from './PostMortem.tsx';
-import { Timeline } from './Timeline.tsx';
-import { tell, LeftGroup, useDraft } from './editing.tsx';
-import { recorderHref, type Range } from '../recorder/range.ts';
+import { IncidentTimeline } from './Timeline.tsx';
+import { callWithErrorToast, SaveOnBlurGroup, useSaveOnBlurDraft } from './editing.tsx';
+import { recorderHref, type RecorderTimeRange } from '../recorder/range.ts';
 import { dateTimeText, parseDateTime } from '../../../shared/input/date-time.ts';
-import { sayProfile } from '../profiles/profile-name.ts';
+import { profileDisplayName } from '../profiles/profile-name.ts';
 import en from './en.json';
 
 export function IncidentScreen({ id: incidentId }: Pick<OneProps, 'id'>) {
@@ -84,13 +84,13 @@ function Incident({ state }: { readonly state: IncidentState }) {
       ) : (
         <LayoutColumns className="grid-cols-[minmax(0,1.8fr)_minmax(300px,1fr)] items-start max-[900px]:grid-cols-1">
           <div className="stack sticky top-14 h-[calc(100vh-250px)] min-h-420 min-w-0 max-[900px]:static max-[900px]:h-520">
-            <Timeline state={state} />
+            <IncidentTimeline state={state} />
           </div>
           <LayoutColumn>
-            <Checklist state={state} />
-            {incident.closedMs === null && <HelpfulRunbooks incident={incident} />}
+            <IncidentPhaseChecklist state={state} />
+            {incident.closedMs === null && <SuggestedRunbooks incident={incident} />}
             <Situation state={state} />
-            <People state={state} />
+            <IncidentRolesPanel state={state} />
           </LayoutColumn>
         </LayoutColumns>
       )}
@@ -101,7 +101,7 @@ function Incident({ state }: { readonly state: IncidentState }) {
 const BEFORE_MS = 10 * 60_000;
 
 /** The time begins ten minutes before the incident did, which may have been declared long after. */
-function timeOf({ incident: { startedMs, closedMs } }: IncidentState): Range {
+function timeOf({ incident: { startedMs, closedMs } }: IncidentState): RecorderTimeRange {
   const fromMs = startedMs - BEFORE_MS;
   return closedMs === null ? { lastMs: Date.now() - fromMs } : { fromMs, toMs: closedMs };
 }
@@ -111,7 +111,7 @@ function Subtitle({ state: { incident } }: { readonly state: IncidentState }) {
   return (
     <span className="row flex-wrap gap-x-14 gap-y-4">
       <SeverityTag incident={incident} />
-      <span>{sayProfile({ id: incident.profileId, name: incident.profileName })}</span>
+      <span>{profileDisplayName({ id: incident.profileId, name: incident.profileName })}</span>
       <span>
         {incident.closedMs === null ? (
           <>
@@ -137,8 +137,8 @@ function EndButton({ state: { incident } }: { readonly state: IncidentState }) {
   return (
     <>
       <Button onPress={() => setAsked(end)}>{t(end)}</Button>
-      {asked === 'close' && <CloseDialog incidentId={incident.id} onClose={stop} />}
-      {asked === 'reopen' && <ReopenDialog incidentId={incident.id} onClose={stop} />}
+      {asked === 'close' && <CloseIncidentDialog incidentId={incident.id} onClose={stop} />}
+      {asked === 'reopen' && <ReopenIncidentDialog incidentId={incident.id} onClose={stop} />}
     </>
   );
 }
@@ -169,7 +169,7 @@ function PhaseStepper({ state }: { readonly state: IncidentState }) {
             <AriaButton
               className="row gap-10 w-full min-h-52 px-14 py-8 border-0 bg-transparent text-start cursor-pointer -outline-offset-3 data-hovered:bg-hover data-disabled:cursor-default max-[900px]:flex-col max-[900px]:gap-4 max-[900px]:px-6"
               isDisabled={closedMs !== null || index === position}
-              onPress={() => void tell('incidents.advance', { incidentId, to: phase })}
+              onPress={() => void callWithErrorToast('incidents.advance', { incidentId, to: phase })}
             >
               <span
                 className="inline-flex flex-none items-center justify-center w-22 h-22 border-1.5 border-line-strong rounded-full text-muted text-[11px] font-semibold data-[state=now]:border-information data-[state=now]:text-information data-[state=done]:border-healthy data-[state=done]:text-healthy"
@@ -208,7 +208,7 @@ function Situation({ state }: { readonly state: IncidentState }) {
   const t = useWords(en);
   const { incident, measures } = state;
   const incidentId = incident.id;
-  const impact = useDraft(state.impact, (value) => call('incidents.update', { incidentId, impact: value }));
+  const impact = useSaveOnBlurDraft(state.impact, (value) => call('incidents.update', { incidentId, impact: value }));
   const duration = (ms: number | null): string => (ms === null ? t('measures.notYet') : formatDurationIn(ms));
   return (
     <Panel title={t('facts.title')}>
@@ -216,10 +216,10 @@ function Situation({ state }: { readonly state: IncidentState }) {
         <SelectField
           label={t('facts.severity')}
           value={incident.severity}
-          onChange={(value) => void tell('incidents.update', { incidentId, severity: value as Severity })}
+          onChange={(value) => void callWithErrorToast('incidents.update', { incidentId, severity: value as Severity })}
           choices={severityChoices()}
         />
-        <LeftGroup onLeave={impact.leave}>
+        <SaveOnBlurGroup onLeave={impact.leave}>
           <TextField
             label={t('facts.impact')}
             help={t('facts.impactHelp')}
@@ -227,7 +227,7 @@ function Situation({ state }: { readonly state: IncidentState }) {
             onChange={impact.change}
             rows={3}
           />
-        </LeftGroup>
+        </SaveOnBlurGroup>
         <Started key={incident.startedMs} incidentId={incidentId} startedMs={incident.startedMs} />
         <NameValueList
           title={t('measures.title')}
@@ -250,10 +250,10 @@ function Started({ incidentId, startedMs }: { readonly incidentId: string; reado
   const isWrong = parsedMs === undefined || parsedMs > nowMs;
   const leave = (): void => {
     if (isWrong || typed === dateTimeText(startedMs)) return;
-    void tell('incidents.update', { incidentId, startedMs: parsedMs });
+    void callWithErrorToast('incidents.update', { incidentId, startedMs: parsedMs });
   };
   return (
-    <LeftGroup onLeave={leave}>
+    <SaveOnBlurGroup onLeave={leave}>
       <TextField
         label={t('facts.started')}
         help={t('facts.startedHelp')}
@@ -262,6 +262,6 @@ function Started({ incidentId, startedMs }: { readonly incidentId: string; reado
         code
         error={fault ? sayWording(fault.cause) : isWrong ? t('facts.startedWrong') : undefined}
       />
-    </LeftGroup>
+    </SaveOnBlurGroup>
   );
 }

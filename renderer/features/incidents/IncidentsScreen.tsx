@@ -13,8 +13,8 @@ import { sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { DeclareDialog, SeverityTag } from './DeclareDialog.tsx';
-import { sayProfile } from '../profiles/profile-name.ts';
+import { DeclareIncidentDialog, SeverityTag } from './DeclareDialog.tsx';
+import { profileDisplayName } from '../profiles/profile-name.ts';
 import en from './en.json';
 
 export function IncidentsScreen() {
@@ -53,7 +53,7 @@ export function IncidentsScreen() {
           );
         }}
       </StreamLoader>
-      {isDeclaring && <DeclareDialog onClose={() => setIsDeclaring(false)} />}
+      {isDeclaring && <DeclareIncidentDialog onClose={() => setIsDeclaring(false)} />}
     </ScreenBody>
   );
 }
@@ -101,7 +101,7 @@ function IncidentTable({ incidents }: { readonly incidents: readonly IncidentSum
           id: 'profile',
           header: t('list.profile'),
           width: '150px',
-          cell: ({ profileId, profileName }) => sayProfile({ id: profileId, name: profileName }),
+          cell: ({ profileId, profileName }) => profileDisplayName({ id: profileId, name: profileName }),
         },
       ]}
     />

@@ -8,15 +8,15 @@ import { Panel } from '../../components/Screen.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import { formatWhen } from '../../words/format.ts';
-import { LeftGroup, useDraft, tell } from './editing.tsx';
+import { SaveOnBlurGroup, useSaveOnBlurDraft, callWithErrorToast } from './editing.tsx';
 import en from './en.json';
 
-export function People({ state }: { readonly state: IncidentState }) {
+export function IncidentRolesPanel({ state }: { readonly state: IncidentState }) {
   const t = useWords(en);
   const incidentId = state.incident.id;
   const save = (people: readonly IncidentPerson[]): Promise<unknown> =>
     call('incidents.update', { incidentId, people: people.filter(({ role, name }) => role !== '' || name !== '') });
-  const { value: people, change, leave, set } = useDraft(state.people, save);
+  const { value: people, change, leave, set } = useSaveOnBlurDraft(state.people, save);
   const edit = (index: number, fields: Partial<IncidentPerson>): void =>
     change(people.map((person, position) => (position === index ? { ...person, ...fields } : person)));
   return (
@@ -34,7 +34,7 @@ export function People({ state }: { readonly state: IncidentState }) {
       }
     >
       {people.length === 0 && <p className="text-muted text-[12px]">{t('people.none')}</p>}
-      <LeftGroup onLeave={leave}>
+      <SaveOnBlurGroup onLeave={leave}>
         <ul className="stack gap-10">
           {people.map(({ role, name }, index) => (
             <li key={index} className="grid grid-cols-[minmax(0,1fr)_minmax(0,1fr)_auto] gap-8 items-end">
@@ -56,13 +56,13 @@ export function People({ state }: { readonly state: IncidentState }) {
             </li>
           ))}
         </ul>
-      </LeftGroup>
+      </SaveOnBlurGroup>
     </Panel>
   );
 }
 
 /** What is to be thought of in the present phase, ticked by whom and when, and the way to the next phase. */
-export function Checklist({ state }: { readonly state: IncidentState }) {
+export function IncidentPhaseChecklist({ state }: { readonly state: IncidentState }) {
   const t = useWords(en);
   const { id: incidentId, phase, closedMs } = state.incident;
   const next = INCIDENT_PHASES[INCIDENT_PHASES.indexOf(phase) + 1];
@@ -77,7 +77,7 @@ export function Checklist({ state }: { readonly state: IncidentState }) {
               <CheckboxField
                 label={sayText({ key: `incident.task.${task}` })}
                 isSelected={done !== null}
-                onChange={(isDone) => void tell('incidents.tick', { incidentId, task, done: isDone })}
+                onChange={(isDone) => void callWithErrorToast('incidents.tick', { incidentId, task, done: isDone })}
               />
               {done !== null && (
                 <p className="small ms-24">{t('checklist.doneBy', { name: done.by, when: formatWhen(done.atMs) })}</p>
@@ -86,7 +86,7 @@ export function Checklist({ state }: { readonly state: IncidentState }) {
           ))}
       </ul>
       {next !== undefined && closedMs === null && (
-        <Button onPress={() => void tell('incidents.advance', { incidentId, to: next })}>
+        <Button onPress={() => void callWithErrorToast('incidents.advance', { incidentId, to: next })}>
           {t('checklist.next', { phase: nameOf(next) })}
         </Button>
       )}

@@ -13,8 +13,8 @@ import { showErrorToast } from '../../components/toasts.ts';
 import { useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import { useUi } from '../../stores/ui-store.ts';
-import { saveDocument } from '../run/save-document.ts';
-import { LeftGroup, useDraft } from './editing.tsx';
+import { downloadDocument } from '../run/save-document.ts';
+import { SaveOnBlurGroup, useSaveOnBlurDraft } from './editing.tsx';
 import en from './en.json';
 
 type TextName = Exclude<keyof Written, 'actions'>;
@@ -47,11 +47,11 @@ interface WrittenTextProps {
 function WrittenText({ state, name, rows, help }: WrittenTextProps) {
   const t = useWords(en);
   const incidentId = state.incident.id;
-  const draft = useDraft(state.postMortem[name], (value) =>
+  const draft = useSaveOnBlurDraft(state.postMortem[name], (value) =>
     call('incidents.update', { incidentId, postMortem: { [name]: value } }),
   );
   return (
-    <LeftGroup onLeave={draft.leave}>
+    <SaveOnBlurGroup onLeave={draft.leave}>
       <TextField
         label={t(`postMortem.${name}`)}
         {...(help === undefined ? {} : { help })}
@@ -59,7 +59,7 @@ function WrittenText({ state, name, rows, help }: WrittenTextProps) {
         onChange={draft.change}
         rows={rows}
       />
-    </LeftGroup>
+    </SaveOnBlurGroup>
   );
 }
 
@@ -70,7 +70,7 @@ function Document({ state }: { readonly state: IncidentState }) {
   const markdown = useMarkdown(state, language);
   const take = async (format: 'markdown' | 'pdf'): Promise<void> => {
     try {
-      saveDocument(await call('incidents.report', { incidentId, format, language }));
+      downloadDocument(await call('incidents.report', { incidentId, format, language }));
     } catch (failure) {
       showErrorToast(failure);
     }
@@ -145,13 +145,13 @@ function ActionItems({ state }: { readonly state: IncidentState }) {
     change,
     leave,
     set,
-  } = useDraft(state.postMortem.actions, (written): Promise<unknown> =>
+  } = useSaveOnBlurDraft(state.postMortem.actions, (written): Promise<unknown> =>
     call('incidents.update', { incidentId, postMortem: { actions: written.filter(({ what }) => what !== '') } }),
   );
   const edit = (index: number, fields: Partial<IncidentAction>): void =>
     change(actions.map((action, position) => (position === index ? { ...action, ...fields } : action)));
   return (
-    <LeftGroup onLeave={leave}>
+    <SaveOnBlurGroup onLeave={leave}>
       <h3 className="small mt-4 mb-6 font-semibold">{t('postMortem.actions')}</h3>
       <ol className="stack gap-10">
         {actions.map(({ what, owner, due }, index) => (
@@ -178,6 +178,6 @@ function ActionItems({ state }: { readonly state: IncidentState }) {
         <Plus size={14} aria-hidden />
         {t('postMortem.add')}
       </Button>
-    </LeftGroup>
+    </SaveOnBlurGroup>
   );
 }

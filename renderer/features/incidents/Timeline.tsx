@@ -28,7 +28,7 @@ import { sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { Button } from '../../components/Button.tsx';
-import { tell } from './editing.tsx';
+import { callWithErrorToast } from './editing.tsx';
 import en from './en.json';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
@@ -54,7 +54,7 @@ const FILTERS = {
 } as const satisfies Record<string, readonly TimelineKind[] | null>;
 type Filter = keyof typeof FILTERS;
 
-export function Timeline({ state }: { readonly state: IncidentState }) {
+export function IncidentTimeline({ state }: { readonly state: IncidentState }) {
   const t = useWords(en);
   const [filter, setFilter] = useState<Filter>('all');
   const kinds: readonly TimelineKind[] | null = FILTERS[filter];
@@ -168,7 +168,7 @@ function NoteBox({ incidentId }: { readonly incidentId: string }) {
   const add = async (): Promise<void> => {
     if (text.trim() === '' || isBusy) return;
     setIsBusy(true);
-    if (await tell('incidents.note', { incidentId, text })) setText('');
+    if (await callWithErrorToast('incidents.note', { incidentId, text })) setText('');
     setIsBusy(false);
   };
   const onKeyDown = (event: KeyboardEvent): void => {

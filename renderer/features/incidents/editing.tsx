@@ -5,7 +5,7 @@ import { showErrorToast } from '../../components/toasts.ts';
 import type { CallName, RequestOf } from '../../../shared/contract/index.ts';
 import { call } from '../../rpc/connection.ts';
 
-export interface Draft<Value> {
+export interface SaveOnBlurDraft<Value> {
   readonly value: Value;
   readonly change: (value: Value) => void;
   /** Saves what was changed. Where that fails, what was typed stays. */
@@ -14,7 +14,10 @@ export interface Draft<Value> {
   readonly set: (value: Value) => void;
 }
 
-export function useDraft<Value>(known: Value, save: (value: Value) => Promise<unknown>): Draft<Value> {
+export function useSaveOnBlurDraft<Value>(
+  known: Value,
+  save: (value: Value) => Promise<unknown>,
+): SaveOnBlurDraft<Value> {
   const [typed, setTyped] = useState<{ readonly value: Value } | null>(null);
   const keep = (value: Value): void => {
     save(value).then(() => setTyped((now) => (now?.value === value ? null : now)), showErrorToast);
@@ -33,7 +36,7 @@ export function useDraft<Value>(known: Value, save: (value: Value) => Promise<un
 }
 
 /** Fields that are saved together, when the focus has left all of them. */
-export function LeftGroup({ onLeave, children }: { readonly onLeave: () => void; readonly children: ReactNode }) {
+export function SaveOnBlurGroup({ onLeave, children }: { readonly onLeave: () => void; readonly children: ReactNode }) {
   const onBlur = (event: FocusEvent<HTMLDivElement>): void => {
     if (!event.currentTarget.contains(event.relatedTarget)) onLeave();
   };
@@ -43,7 +46,7 @@ export function LeftGroup({ onLeave, children }: { readonly onLeave: () => void;
 // What a press does: the call, and where it fails, the reason as a toast.
 
 /** True when it was done. */
-export async function tell<K extends CallName>(name: K, input: RequestOf<K>): Promise<boolean> {
+export async function callWithErrorToast<K extends CallName>(name: K, input: RequestOf<K>): Promise<boolean> {
   try {
     await call(name, input);
     return true;

@@ -4,7 +4,7 @@ import type { Problem } from '../../../shared/model/health.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import { findRunbook, shippedId } from '../../../shared/runbook-id.ts';
 
-export interface Suggestion {
+export interface RunbookSuggestion {
   readonly runbook: RunbookInfo;
   readonly parameters: Readonly<Record<string, string>>;
   /** What it would help against; null for emergencies. */
@@ -14,8 +14,11 @@ export interface Suggestion {
 const RANK: Readonly<Record<Problem['health'], number>> = { critical: 0, attention: 1, unknown: 2 };
 
 /** The worst problem first; one line per runbook and parameters. */
-export function runbooksForProblems(problems: readonly Problem[], runbooks: readonly RunbookInfo[]): Suggestion[] {
-  const found = new Map<string, Suggestion>();
+export function runbooksForProblems(
+  problems: readonly Problem[],
+  runbooks: readonly RunbookInfo[],
+): RunbookSuggestion[] {
+  const found = new Map<string, RunbookSuggestion>();
   for (const problem of [...problems].sort((a, b) => RANK[a.health] - RANK[b.health])) {
     const runbook = problem.runbook && findRunbook(runbooks, shippedId(problem.runbook.id));
     if (runbook === undefined || problem.runbook === undefined) continue;
@@ -26,7 +29,7 @@ export function runbooksForProblems(problems: readonly Problem[], runbooks: read
   return [...found.values()];
 }
 
-export function emergencyRunbooks(runbooks: readonly RunbookInfo[]): Suggestion[] {
+export function emergencyRunbooks(runbooks: readonly RunbookInfo[]): RunbookSuggestion[] {
   return runbooks
     .filter(({ id }) => id.startsWith('emergency.'))
     .map((runbook) => ({ runbook, parameters: {}, problem: null }));

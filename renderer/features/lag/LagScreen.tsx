@@ -31,7 +31,7 @@ import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
-import { LastCharts } from '../recorder/RecordedCharts.tsx';
+import { RecentRecordedCharts } from '../recorder/RecordedCharts.tsx';
 import en from './en.json';
 import styles from './LagScreen.module.css';
 
@@ -67,7 +67,7 @@ export function LagScreen() {
             <div className={kinds.length === 1 ? styles.panel : styles.panels}>
               {isLongChartWindow(window) && (
                 <div className={styles.wide}>
-                  <LastCharts
+                  <RecentRecordedCharts
                     figures={[
                       ...(redis.length > 0 ? ['redis.lagMs' as const] : []),
                       ...(members.length > 0 ? ['mongo.lagMs' as const] : []),

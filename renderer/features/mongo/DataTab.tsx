@@ -21,11 +21,11 @@ import { ListPanel } from '../../views/ListPanel.tsx';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
-import { Aggregation } from '../data/documents/Aggregation.tsx';
+import { AggregationEditor } from '../data/documents/Aggregation.tsx';
 import { DocumentFinder } from '../data/documents/DocumentFinder.tsx';
-import { ImportDialog } from '../data/documents/ImportDialog.tsx';
+import { ImportDocumentsDialog } from '../data/documents/ImportDialog.tsx';
 import en from './en.json';
-import { Namespace } from './Namespace.tsx';
+import { MongoNamespaceLabel } from './Namespace.tsx';
 
 export function DataTab() {
   const { collection } = useRoute().parameters;
@@ -52,7 +52,7 @@ function Collections() {
         <Button onPress={() => setIsImporting(true)}>{t('import')}</Button>
       </div>
       {isImporting && (
-        <ImportDialog
+        <ImportDocumentsDialog
           namespace=""
           onClose={(hasRun) => {
             setIsImporting(false);
@@ -68,7 +68,7 @@ function Collections() {
         around={{
           namespace: ({ namespace }) => (
             <a className="hover:underline" href={href('mongo', undefined, { tab: 'data', collection: namespace })}>
-              <Namespace name={namespace} />
+              <MongoNamespaceLabel name={namespace} />
             </a>
           ),
         }}
@@ -128,7 +128,7 @@ function InsideCollection(address: { readonly profileId: string; readonly namesp
         <DocumentFinder address={address} fields={fields} />
       </div>
       <div hidden={part !== 'aggregation'}>
-        <Aggregation address={address} fields={fields} />
+        <AggregationEditor address={address} fields={fields} />
       </div>
       {part === 'fields' && <Fields namespace={namespace} />}
     </>

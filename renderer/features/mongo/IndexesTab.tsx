@@ -15,7 +15,7 @@ import { ListPanel } from '../../views/ListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
-import { Namespace } from './Namespace.tsx';
+import { MongoNamespaceLabel } from './Namespace.tsx';
 
 export function IndexesTab() {
   const t = useWords(en);
@@ -51,7 +51,10 @@ export function IndexesTab() {
         title="mongo.indexes"
         columns={INDEX_COLUMNS}
         rowKey={({ id }) => id}
-        around={{ namespace: ({ namespace }) => <Namespace name={namespace} />, keys: (row) => <Keys {...row} /> }}
+        around={{
+          namespace: ({ namespace }) => <MongoNamespaceLabel name={namespace} />,
+          keys: (row) => <Keys {...row} />,
+        }}
         none={<EmptyState title={t(search === '' && !isOdd ? 'noIndexes' : 'nothingFound')} />}
         actions={{ title: t('actions'), of: (row) => <IndexActions row={row} /> }}
       />

@@ -15,9 +15,9 @@ import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
-import { ReadsPanels } from './ReadsPanels.tsx';
+import { ReadPreferencePanels } from './ReadsPanels.tsx';
 
-export function MembersTab() {
+export function MongoMembersTab() {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
@@ -52,7 +52,7 @@ export function MembersTab() {
         />
         {summary && <p className="small mt-10">{say(summary)}</p>}
       </Panel>
-      <ReadsPanels />
+      <ReadPreferencePanels />
       <ListPanel
         answer={events}
         title="mongo.events"

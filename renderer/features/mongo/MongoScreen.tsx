@@ -6,21 +6,21 @@ import { href, useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import { WithoutServers } from '../../views/ListPanel.tsx';
-import { onDemand } from '../data/on-demand.tsx';
+import { lazyComponent } from '../data/on-demand.tsx';
 import en from './en.json';
-import { UsersTab } from './UsersTab.tsx';
+import { MongoUsersTab } from './UsersTab.tsx';
 import { IndexesTab } from './IndexesTab.tsx';
-import { MembersTab } from './MembersTab.tsx';
-import { OperationsTab } from './OperationsTab.tsx';
-import { QueriesTab } from './QueriesTab.tsx';
+import { MongoMembersTab } from './MembersTab.tsx';
+import { MongoCurrentOpsTab } from './OperationsTab.tsx';
+import { SlowQueriesTab } from './QueriesTab.tsx';
 
 const ROOMS = {
-  members: MembersTab,
-  queries: QueriesTab,
+  members: MongoMembersTab,
+  queries: SlowQueriesTab,
   indexes: IndexesTab,
-  data: onDemand(async () => (await import('./DataTab.tsx')).DataTab),
-  users: UsersTab,
-  operations: OperationsTab,
+  data: lazyComponent(async () => (await import('./DataTab.tsx')).DataTab),
+  users: MongoUsersTab,
+  operations: MongoCurrentOpsTab,
 } as const;
 type Tab = keyof typeof ROOMS;
 const TABS = Object.keys(ROOMS) as readonly Tab[];

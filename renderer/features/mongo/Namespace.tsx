@@ -6,7 +6,7 @@ const LONG = 28;
 /** Longer ones would push what stands beside them out of sight: they break anywhere. */
 const LONGEST = 48;
 
-export function Namespace({ name }: { readonly name: string }) {
+export function MongoNamespaceLabel({ name }: { readonly name: string }) {
   if (name.length <= LONG || name.length > LONGEST) return <Code>{name}</Code>;
   const dot = name.indexOf('.') + 1;
   return (

@@ -12,9 +12,9 @@ import { ListPanel } from '../../views/ListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
-import { PoolSettings } from './PoolSettings.tsx';
+import { DriverPoolSettings } from './PoolSettings.tsx';
 
-export function OperationsTab() {
+export function MongoCurrentOpsTab() {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
@@ -48,7 +48,7 @@ export function OperationsTab() {
         none={<EmptyState title={t('noPools')} />}
       />
       <p className="small">{say('mongo.poolsUntold')}</p>
-      <PoolSettings />
+      <DriverPoolSettings />
     </>
   );
 }

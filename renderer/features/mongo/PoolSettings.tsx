@@ -15,7 +15,7 @@ import { Panel } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
-export function PoolSettings() {
+export function DriverPoolSettings() {
   const t = useWords(en);
   const [driver, setDriver] = useState<Driver>('node');
   const [size, setSize] = useState<PoolSize>('usual');

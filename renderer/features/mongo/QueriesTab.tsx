@@ -26,7 +26,7 @@ import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
-export function QueriesTab() {
+export function SlowQueriesTab() {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();

@@ -16,7 +16,7 @@ import common from '../../words/en.json';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
-export function ReadsPanels() {
+export function ReadPreferencePanels() {
   const t = useWords(en);
   const tc = useWords(common);
   const say = useViewWords();

@@ -14,7 +14,7 @@ import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { ExposedSecrets } from './ExposedSecrets.tsx';
 
-export function UsersTab() {
+export function MongoUsersTab() {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();

@@ -12,7 +12,7 @@ import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import en from './en.json';
 
-export interface AddressReader {
+export interface ConnectionUriParser {
   readonly answer: ReadAddress | AppError | undefined;
   read(address: string): void;
   take(found: ReadAddress): void;
@@ -20,7 +20,7 @@ export interface AddressReader {
   onPaste(event: ClipboardEvent): void;
 }
 
-export function useAddress(onRead: (found: ReadAddress) => void): AddressReader {
+export function useConnectionUriParser(onRead: (found: ReadAddress) => void): ConnectionUriParser {
   const [answer, setAnswer] = useState<ReadAddress | AppError>();
   const take = (found: ReadAddress): void => {
     setAnswer({ ...found, password: null, sentinelPassword: '' });
@@ -46,7 +46,7 @@ export function useAddress(onRead: (found: ReadAddress) => void): AddressReader 
   };
 }
 
-export function AddressField({ answer, read, take }: AddressReader) {
+export function ConnectionUriField({ answer, read, take }: ConnectionUriParser) {
   const t = useWords(en);
   const [typed, setTyped] = useState('');
   return (
@@ -84,7 +84,7 @@ export function AddressField({ answer, read, take }: AddressReader) {
 }
 
 /** A user name is shown and stored in the clear, so the form is filled only after the answer. */
-function BareLogin({ found, take }: { readonly found: ReadAddress } & Pick<AddressReader, 'take'>) {
+function BareLogin({ found, take }: { readonly found: ReadAddress } & Pick<ConnectionUriParser, 'take'>) {
   const t = useWords(en);
   const { hasBareLogin: _bare, ...asUser } = found;
   const { username = '', ...redis } = found.redis!;

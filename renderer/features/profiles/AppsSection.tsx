@@ -4,13 +4,17 @@ import { Button } from '../../components/Button.tsx';
 import { CheckboxField, FORM_FIELD_CLASSES, FormSection, TextField } from '../../components/Field.tsx';
 import { useFormFieldProps, type FormDraftBinding } from '../../components/use-fields.ts';
 import { useWords } from '../../words/words.ts';
-import { MAX_INSTANCES, newInstance, type AppsDraft, type InstanceDraft } from './apps-form.ts';
-import type { SectionProps } from './profile-form.ts';
+import { MAX_APP_INSTANCES, newAppInstanceDraft, type AppServersDraft, type AppInstanceDraft } from './apps-form.ts';
+import type { ProfileSectionProps } from './profile-form.ts';
 import en from './en.json';
 
-export function AppsSection({ draft: { apps, localCommands }, change: changeProfile, problems }: SectionProps) {
+export function AppServersSection({
+  draft: { apps, localCommands },
+  change: changeProfile,
+  problems,
+}: ProfileSectionProps) {
   const t = useWords(en);
-  const change = (part: Partial<AppsDraft>): void => changeProfile({ apps: { ...apps, ...part } });
+  const change = (part: Partial<AppServersDraft>): void => changeProfile({ apps: { ...apps, ...part } });
   const { text, check } = useFormFieldProps(en, 'editor.apps', { draft: apps, change, problems: problems.apps ?? {} });
   const { instances } = apps;
   return (
@@ -33,9 +37,9 @@ export function AppsSection({ draft: { apps, localCommands }, change: changeProf
               }
             />
           ))}
-          {instances.length < MAX_INSTANCES && (
+          {instances.length < MAX_APP_INSTANCES && (
             <div>
-              <Button onPress={() => change({ instances: [...instances, newInstance(instances)] })}>
+              <Button onPress={() => change({ instances: [...instances, newAppInstanceDraft(instances)] })}>
                 {t('editor.apps.add')}
               </Button>
             </div>
@@ -60,7 +64,7 @@ export function AppsSection({ draft: { apps, localCommands }, change: changeProf
   );
 }
 
-interface InstanceProps extends FormDraftBinding<InstanceDraft> {
+interface InstanceProps extends FormDraftBinding<AppInstanceDraft> {
   readonly number: number;
   readonly onRemove: (() => void) | null;
 }

@@ -11,14 +11,14 @@ import { call, toAppError } from '../../rpc/connection.ts';
 import { ConfirmActionDialog, Dialog } from '../../components/Dialog.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { Code } from '../../components/Code.tsx';
-import type { SectionProps } from './profile-form.ts';
+import type { ProfileSectionProps } from './profile-form.ts';
 import en from './en.json';
 
-export function BackupKeyChoice({ draft, change, problems, secrets, changeSecret }: SectionProps) {
+export function BackupKeyPicker({ draft, change, problems, secrets, changeSecret }: ProfileSectionProps) {
   const t = useWords(en);
   const [here, setHere] = useState<BackupKeysHere>();
   const [error, setError] = useState<AppError>();
-  const [task, setTask] = useState<KeyTask>();
+  const [task, setTask] = useState<BackupKeyAction>();
 
   const read = (): void => {
     call('backupKeys.list', {}).then(setHere, (failure: unknown) => setError(toAppError(failure)));
@@ -87,12 +87,12 @@ export function BackupKeyChoice({ draft, change, problems, secrets, changeSecret
   );
 }
 
-export type KeyTask =
+export type BackupKeyAction =
   | { readonly kind: 'create' | 'import' }
   | { readonly kind: 'export' | 'check'; readonly key: BackupKeyInfo };
 
 export interface BackupKeyDialogProps {
-  readonly task: KeyTask;
+  readonly task: BackupKeyAction;
   readonly onClose: () => void;
   /** There is such a key now. `recoveryText`: of one that no keystore holds, for this session. */
   readonly onKey: (keyId: string, recoveryText: string | null) => void;

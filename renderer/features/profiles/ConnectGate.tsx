@@ -15,7 +15,7 @@ import { doorOf } from '../../screens.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { TextField } from '../../components/Field.tsx';
-import { openEditor } from './use-chosen-profile.ts';
+import { openProfileEditor } from './use-chosen-profile.ts';
 import en from './en.json';
 
 const TRY_AGAIN_MS = 1_000;
@@ -31,7 +31,7 @@ function FirstStart() {
   );
 }
 
-export function ConnectGate({ children }: { readonly children: ReactNode }) {
+export function RequireConnection({ children }: { readonly children: ReactNode }) {
   const t = useWords(en);
   const route = useRoute();
   const row = useProfileRow();
@@ -97,7 +97,9 @@ function Connect({ row }: { readonly row: ProfileRow }) {
       {error ? (
         <ErrorState
           error={error}
-          action={row.fromLab ? undefined : <Button onPress={() => openEditor(profile)}>{t('connect.edit')}</Button>}
+          action={
+            row.fromLab ? undefined : <Button onPress={() => openProfileEditor(profile)}>{t('connect.edit')}</Button>
+          }
         />
       ) : (
         <EmptyState title={t('connect.connecting', { name })} />

@@ -13,14 +13,14 @@ import { FormSection, TextField } from '../../components/Field.tsx';
 import { useStream } from '../../stores/use-stream.ts';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
-import { FileChoice } from '../approval/FileChoice.tsx';
-import { saveDocument } from '../run/save-document.ts';
+import { TextFilePicker } from '../approval/FileChoice.tsx';
+import { downloadDocument } from '../run/save-document.ts';
 import en from './en.json';
 import approvalEn from '../approval/en.json';
 
-export const NO_CONSENT: LooseningConsent = { confirmation: '', reason: '', approval: null };
+export const EMPTY_LOOSENING_CONSENT: LooseningConsent = { confirmation: '', reason: '', approval: null };
 
-export interface LooseningSectionProps {
+export interface LoosenRulesConsentProps {
   readonly before: Profile | null;
   /** Null: it is removed. Undefined: what is typed is no connection yet. */
   readonly after: Profile | null | undefined;
@@ -28,7 +28,7 @@ export interface LooseningSectionProps {
   readonly onChange: (consent: LooseningConsent) => void;
 }
 
-export function LooseningSection({ before, after, consent, onChange }: LooseningSectionProps) {
+export function LoosenRulesConsent({ before, after, consent, onChange }: LoosenRulesConsentProps) {
   const t = useWords(en);
   const approval = useWords(approvalEn);
   const [error, setError] = useState<AppError>();
@@ -41,7 +41,7 @@ export function LooseningSection({ before, after, consent, onChange }: Loosening
   const { confirmation, reason } = consent;
   const saveRequest = (): void => {
     setError(undefined);
-    call('profiles.requestApproval', { id: of.id, profile: after, reason }).then(saveDocument, (failure: unknown) =>
+    call('profiles.requestApproval', { id: of.id, profile: after, reason }).then(downloadDocument, (failure: unknown) =>
       setError(toAppError(failure)),
     );
   };
@@ -66,7 +66,7 @@ export function LooseningSection({ before, after, consent, onChange }: Loosening
             <Button onPress={saveRequest}>
               <Send size={14} aria-hidden /> {approval('panel.save')}
             </Button>{' '}
-            <FileChoice
+            <TextFilePicker
               kind="approval"
               label={approval('panel.load')}
               onText={(text) => onChange({ ...consent, approval: text })}

@@ -13,35 +13,35 @@ import { useAppInfo } from '../../stores/use-app-info.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { closeEditor, chooseProfile } from './use-chosen-profile.ts';
+import { closeProfileEditor, selectAndRememberProfile } from './use-chosen-profile.ts';
 import {
   ApprovalSection,
   EncryptionSection,
-  IdentitySection,
-  MongoSection,
-  RedisSection,
+  ProfileIdentitySection,
+  ProfileMongoSection,
+  ProfileRedisSection,
   SshSection,
 } from './ProfileSections.tsx';
-import { AddressField, useAddress } from './AddressField.tsx';
-import { AppsSection } from './AppsSection.tsx';
+import { ConnectionUriField, useConnectionUriParser } from './AddressField.tsx';
+import { AppServersSection } from './AppsSection.tsx';
 import { KubernetesSection } from './kubernetes/KubernetesSection.tsx';
-import { LooseningSection, NO_CONSENT } from './LooseningSection.tsx';
-import { RestartsSection } from './restarts/RestartsSection.tsx';
-import { completeSecrets } from './s3-form.ts';
-import { SiteSection } from './SiteSection.tsx';
-import { StoresSection } from './StoresSection.tsx';
-import { draftOf, type DraftProblems, profileOf, withAddress } from './profile-form.ts';
-import { TestResult } from './TestResult.tsx';
+import { LoosenRulesConsent, EMPTY_LOOSENING_CONSENT } from './LooseningSection.tsx';
+import { RestartTargetsSection } from './restarts/RestartsSection.tsx';
+import { dropIncompleteS3Keys } from './s3-form.ts';
+import { ProfileWebsiteSection } from './SiteSection.tsx';
+import { BackupStoresSection } from './StoresSection.tsx';
+import { profileToDraft, type ProfileFormErrors, parseProfileDraft, applyUriToProfileDraft } from './profile-form.ts';
+import { ConnectionTestResult } from './TestResult.tsx';
 import en from './en.json';
 import commonEn from '../../words/en.json';
 
-const NO_PROBLEMS: DraftProblems = {};
+const NO_PROBLEMS: ProfileFormErrors = {};
 
 export function ProfileEditor({ profile }: { readonly profile: Profile | null }) {
   const t = useWords(en);
   const common = useWords(commonEn);
   const takenIds = useStream('profiles.watch', {}, ({ data }) => Object.keys(data?.profiles ?? {}));
-  const [draft, setDraft] = useState(() => draftOf(profile));
+  const [draft, setDraft] = useState(() => profileToDraft(profile));
   const [secrets, setSecrets] = useState<Secrets>({});
   const [keepSecrets, setKeepSecrets] = useState(true);
   const storage = useAppInfo()?.secretStorage;
@@ -49,7 +49,7 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
   const [test, setTest] = useState<ProfileTest | 'running'>();
   const [error, setError] = useState<AppError>();
   const [isChanged, setChanged] = useState(false);
-  const [consent, setConsent] = useState(NO_CONSENT);
+  const [consent, setConsent] = useState(EMPTY_LOOSENING_CONSENT);
 
   // The form is longer than most screens: what it answers, and the field it complains about, come into sight.
   const sections = useRef<HTMLDivElement>(null);
@@ -76,16 +76,16 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
     setChanged(true);
     setTest(undefined);
   };
-  const address = useAddress(({ redis, mongo, password, sentinelPassword = '' }) => {
+  const address = useConnectionUriParser(({ redis, mongo, password, sentinelPassword = '' }) => {
     change({});
-    setDraft((now) => withAddress(now, { redis, mongo }));
+    setDraft((now) => applyUriToProfileDraft(now, { redis, mongo }));
     // A password that belonged to another address must not stay.
     const given = mongo ? { mongoPassword: password ?? '' } : { redisPassword: password ?? '', sentinelPassword };
     setSecrets((now) => ({ ...now, ...given }));
   });
-  const wanted = profileOf(draft, takenIds);
+  const wanted = parseProfileDraft(draft, takenIds);
   const checked = (): Profile | undefined => {
-    const result = profileOf(draft, takenIds);
+    const result = parseProfileDraft(draft, takenIds);
     if ('problems' in result) setProblems(result.problems);
     return 'profile' in result ? result.profile : undefined;
   };
@@ -94,7 +94,7 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
     if (!candidate) return;
     setTest('running');
     setError(undefined);
-    call('profiles.test', { profile: candidate, secrets: completeSecrets(secrets) }).then(
+    call('profiles.test', { profile: candidate, secrets: dropIncompleteS3Keys(secrets) }).then(
       setTest,
       (failure: unknown) => {
         setTest(undefined);
@@ -107,15 +107,15 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
     if (!candidate) return;
     call('profiles.save', {
       profile: candidate,
-      secrets: completeSecrets(secrets),
+      secrets: dropIncompleteS3Keys(secrets),
       keepSecrets: keepSecrets && (storage?.available ?? false),
       consent,
       madeFrom: profile,
     }).then(
       (saved) => {
         showToast({ health: 'healthy', text: t('editor.saved', { name: saved.name }) });
-        chooseProfile(saved.id);
-        closeEditor();
+        selectAndRememberProfile(saved.id);
+        closeProfileEditor();
       },
       (failure: unknown) => setError(toAppError(failure)),
     );
@@ -126,14 +126,14 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
     <Dialog
       title={profile ? t('editor.edit', { name: profile.name }) : t('editor.create')}
       isOpen
-      onClose={closeEditor}
+      onClose={closeProfileEditor}
       keepOpen={isChanged}
       size="large"
       footer={
         <>
-          {profile && <RemoveProfile profile={profile} onRemoved={closeEditor} />}
+          {profile && <RemoveProfile profile={profile} onRemoved={closeProfileEditor} />}
           <span className="flex-1" />
-          <Button kind="quiet" onPress={closeEditor}>
+          <Button kind="quiet" onPress={closeProfileEditor}>
             {isChanged ? t('editor.discard') : common('cancel')}
           </Button>
           <Button onPress={runTest} isPending={test === 'running'}>
@@ -146,19 +146,23 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
       }
     >
       <FormSections ref={sections} onPaste={address.onPaste}>
-        <AddressField {...address} />
-        <IdentitySection {...section} />
+        <ConnectionUriField {...address} />
+        <ProfileIdentitySection {...section} />
         <KubernetesSection {...section} />
-        <RedisSection {...section} />
-        <MongoSection {...section} />
-        <AppsSection {...section} />
-        <SiteSection {...section} />
+        <ProfileRedisSection {...section} />
+        <ProfileMongoSection {...section} />
+        <AppServersSection {...section} />
+        <ProfileWebsiteSection {...section} />
         <SshSection {...section} />
-        <RestartsSection {...section} />
-        <StoresSection {...section} changeKeys={changeKeys} storedIds={profile?.stores.map(({ id }) => id) ?? []} />
+        <RestartTargetsSection {...section} />
+        <BackupStoresSection
+          {...section}
+          changeKeys={changeKeys}
+          storedIds={profile?.stores.map(({ id }) => id) ?? []}
+        />
         <EncryptionSection {...section} />
         <ApprovalSection {...section} />
-        <LooseningSection
+        <LoosenRulesConsent
           before={profile}
           after={'profile' in wanted ? wanted.profile : undefined}
           consent={consent}
@@ -176,7 +180,7 @@ export function ProfileEditor({ profile }: { readonly profile: Profile | null })
         )}
         <div ref={answer} className="empty:hidden">
           {test !== undefined && test !== 'running' && (
-            <TestResult
+            <ConnectionTestResult
               test={test}
               onTrust={(hostKey) => change({ ssh: { ...draft.ssh, hostKey } })}
               onShard={({ name, seeds }) => change({ mongoSeeds: seeds.join(' '), replicaSet: name })}
@@ -195,7 +199,7 @@ function RemoveProfile({ profile, onRemoved }: { readonly profile: Profile; read
   const t = useWords(en);
   const common = useWords(commonEn);
   const [isAsking, setAsking] = useState(false);
-  const [consent, setConsent] = useState(NO_CONSENT);
+  const [consent, setConsent] = useState(EMPTY_LOOSENING_CONSENT);
   const remove = (): void => {
     call('profiles.remove', { id: profile.id, consent }).then(onRemoved, showErrorToast);
   };
@@ -222,7 +226,7 @@ function RemoveProfile({ profile, onRemoved }: { readonly profile: Profile; read
         }
       >
         {t('editor.removeText')}
-        <LooseningSection before={profile} after={null} consent={consent} onChange={setConsent} />
+        <LoosenRulesConsent before={profile} after={null} consent={consent} onChange={setConsent} />
       </Dialog>
     </>
   );

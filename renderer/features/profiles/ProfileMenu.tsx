@@ -11,10 +11,10 @@ import { useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { openEditor, chooseProfile } from './use-chosen-profile.ts';
+import { openProfileEditor, selectAndRememberProfile } from './use-chosen-profile.ts';
 import type { StateOf } from '../../../shared/contract/index.ts';
 import { CLASS_LAB_PROFILE } from '../../../shared/model/school/class-lab.ts';
-import { sayProfile } from './profile-name.ts';
+import { profileDisplayName } from './profile-name.ts';
 import en from './en.json';
 import shellEn from '../shell/en.json';
 
@@ -53,9 +53,9 @@ export function ProfileMenu() {
             ) : (
               <FleetMark profileId={shown.profile.id} />
             )}
-            <span className="truncate min-w-0 font-semibold">{sayProfile(shown.profile)}</span>
+            <span className="truncate min-w-0 font-semibold">{profileDisplayName(shown.profile)}</span>
             <span className="flex-none text-muted">
-              {sayProfile(shown.profile).toLowerCase() === environment.toLowerCase() ? (
+              {profileDisplayName(shown.profile).toLowerCase() === environment.toLowerCase() ? (
                 <Code>{hostOf(shown)}</Code>
               ) : (
                 environment
@@ -83,11 +83,11 @@ export function ProfileMenu() {
             <MenuItem
               id="edit"
               className="row gap-10 px-10 py-7 rounded-small cursor-pointer outline-none data-focused:bg-hover"
-              textValue={t('edit', { name: sayProfile(shown.profile) })}
-              onAction={() => openEditor(shown.profile)}
+              textValue={t('edit', { name: profileDisplayName(shown.profile) })}
+              onAction={() => openProfileEditor(shown.profile)}
             >
               <Pencil size={14} aria-hidden />
-              {t('edit', { name: sayProfile(shown.profile) })}
+              {t('edit', { name: profileDisplayName(shown.profile) })}
             </MenuItem>
           )}
           {isDemo && load !== undefined && (
@@ -118,7 +118,7 @@ export function ProfileMenu() {
             id="add"
             className="row gap-10 px-10 py-7 rounded-small cursor-pointer outline-none data-focused:bg-hover"
             textValue={t('add')}
-            onAction={() => openEditor(null)}
+            onAction={() => openProfileEditor(null)}
           >
             <Plus size={14} aria-hidden />
             {t('add')}
@@ -146,11 +146,11 @@ function Entry({ row, isShown }: { readonly row: ProfileRow; readonly isShown: b
     <MenuItem
       id={`profile ${profile.id}`}
       className="row gap-10 px-10 py-7 rounded-small cursor-pointer outline-none data-focused:bg-hover"
-      textValue={sayProfile(profile)}
+      textValue={profileDisplayName(profile)}
     >
       <span className="flex-none w-10 h-10 rounded-[3px]" style={{ background: profile.colour }} aria-hidden />
       <span className="stack flex-1 min-w-0">
-        <span className="truncate min-w-0 font-semibold">{sayProfile(profile)}</span>
+        <span className="truncate min-w-0 font-semibold">{profileDisplayName(profile)}</span>
         <span className="truncate small">
           {shell(`environment.${profile.environment}`)}
           {row.fromLab && ` · ${t('fromLab')}`}
@@ -174,7 +174,7 @@ function hostOf({ profile }: ProfileRow): string {
 
 function act(key: string, rows: readonly ProfileRow[]): void {
   const row = rows.find(({ profile }) => key === `profile ${profile.id}`);
-  if (row) chooseProfile(row.profile.id);
+  if (row) selectAndRememberProfile(row.profile.id);
 }
 
 function setLoad(load: 'on' | 'off'): void {

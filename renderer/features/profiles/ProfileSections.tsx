@@ -5,16 +5,16 @@ import { ApprovalRule, Environment, type PasswordName } from '../../../shared/mo
 import { CheckboxField, FORM_FIELD_CLASSES, FormSection, SelectField, TextField } from '../../components/Field.tsx';
 import { type FormDraftBinding, useFormFieldProps } from '../../components/use-fields.ts';
 import { useWords } from '../../words/words.ts';
-import { ENCRYPTIONS, PROFILE_COLOURS, type SectionProps } from './profile-form.ts';
+import { BACKUP_ENCRYPTION_MODES, PROFILE_COLOURS, type ProfileSectionProps } from './profile-form.ts';
 import type { TlsDraft } from './sign-in/tls-form.ts';
-import { BackupKeyChoice } from './BackupKeyChoice.tsx';
+import { BackupKeyPicker } from './BackupKeyChoice.tsx';
 import { SignInFields } from './sign-in/SignInFields.tsx';
 import en from './en.json';
 import shellEn from '../shell/en.json';
 import approvalEn from '../approval/en.json';
 
 /** A colour the profile came with stays to choose. */
-function ColourChoice({ draft, change }: Pick<SectionProps, 'draft' | 'change'>) {
+function ColourChoice({ draft, change }: Pick<ProfileSectionProps, 'draft' | 'change'>) {
   const t = useWords(en);
   return (
     <RadioGroup
@@ -37,7 +37,7 @@ function ColourChoice({ draft, change }: Pick<SectionProps, 'draft' | 'change'>)
   );
 }
 
-export function IdentitySection(form: SectionProps) {
+export function ProfileIdentitySection(form: ProfileSectionProps) {
   const { text, choice } = useFormFieldProps(en, 'editor', form);
   const shell = useWords(shellEn);
   return (
@@ -49,7 +49,7 @@ export function IdentitySection(form: SectionProps) {
   );
 }
 
-export function RedisSection(form: SectionProps) {
+export function ProfileRedisSection(form: ProfileSectionProps) {
   const t = useWords(en);
   const { draft, change } = form;
   const { text, check } = useFormFieldProps(en, 'editor', form);
@@ -87,7 +87,7 @@ export function RedisSection(form: SectionProps) {
 const INDEXES = `shop.orders:
   - keys: { user: 1, created: -1 }`;
 
-export function MongoSection(form: SectionProps) {
+export function ProfileMongoSection(form: ProfileSectionProps) {
   const t = useWords(en);
   const { draft, change } = form;
   const { text, check } = useFormFieldProps(en, 'editor', form);
@@ -119,7 +119,7 @@ export function MongoSection(form: SectionProps) {
   );
 }
 
-interface CredentialsProps extends SectionProps {
+interface CredentialsProps extends ProfileSectionProps {
   readonly username: 'redisUsername' | 'sentinelUsername' | 'mongoUsername';
   /** The words are those of a server, unless this says otherwise. */
   readonly of?: 'sentinel';
@@ -168,7 +168,7 @@ function TlsFields(form: FormDraftBinding<TlsDraft>) {
 }
 
 /** The part of the profile editor that names an SSH host on the way to the servers. */
-export function SshSection({ draft, change, problems, secrets, changeSecret, isNew }: SectionProps) {
+export function SshSection({ draft, change, problems, secrets, changeSecret, isNew }: ProfileSectionProps) {
   const t = useWords(en);
   const { ssh } = draft;
   const { text, check } = useFormFieldProps(en, 'editor.ssh', {
@@ -204,14 +204,19 @@ export function SshSection({ draft, change, problems, secrets, changeSecret, isN
 }
 
 /** The part of the profile editor that says what backup sets are encrypted by: a passphrase, or a named key. */
-export function EncryptionSection(props: SectionProps) {
+export function EncryptionSection(props: ProfileSectionProps) {
   const { draft, secrets, changeSecret, isNew } = props;
   const t = useWords(en);
   const { choice } = useFormFieldProps(en, 'editor', props);
   return (
     <FormSection title={t('editor.encryption')}>
       <SelectField
-        {...choice('encryption', ENCRYPTIONS, (value) => t(`editor.encryptsBy.${value}`), 'editor.encrypts')}
+        {...choice(
+          'encryption',
+          BACKUP_ENCRYPTION_MODES,
+          (value) => t(`editor.encryptsBy.${value}`),
+          'editor.encrypts',
+        )}
         help={undefined}
       />
       {draft.encryption === 'passphrase' && (
@@ -226,7 +231,7 @@ export function EncryptionSection(props: SectionProps) {
           />
         </>
       )}
-      {draft.encryption === 'key' && <BackupKeyChoice {...props} />}
+      {draft.encryption === 'key' && <BackupKeyPicker {...props} />}
     </FormSection>
   );
 }
@@ -234,7 +239,7 @@ export function EncryptionSection(props: SectionProps) {
 const CHOICES = ApprovalRule.shape.asks.options;
 
 /** Which runs on this profile need a second person, and who that can be. */
-export function ApprovalSection({ draft: { approval }, change, problems }: SectionProps) {
+export function ApprovalSection({ draft: { approval }, change, problems }: ProfileSectionProps) {
   const t = useWords(approvalEn);
   const profiles = useWords(en);
   const { text, choice } = useFormFieldProps(approvalEn, 'rule', {

@@ -3,11 +3,17 @@
 import { CheckboxField, FORM_FIELD_CLASSES, FormSection, TextField } from '../../components/Field.tsx';
 import { useFormFieldProps } from '../../components/use-fields.ts';
 import { useWords } from '../../words/words.ts';
-import type { SectionProps } from './profile-form.ts';
-import { SAMPLE_ADDRESSES, type SiteDraft } from './site-form.ts';
+import type { ProfileSectionProps } from './profile-form.ts';
+import { EXAMPLE_SITE_URLS, type SiteDraft } from './site-form.ts';
 import en from './en.json';
 
-export function SiteSection({ draft, change: changeProfile, problems, secrets, changeSecret }: SectionProps) {
+export function ProfileWebsiteSection({
+  draft,
+  change: changeProfile,
+  problems,
+  secrets,
+  changeSecret,
+}: ProfileSectionProps) {
   const t = useWords(en);
   const { site, apps, localCommands } = draft;
   const change = (part: Partial<SiteDraft>): void => changeProfile({ site: { ...site, ...part } });
@@ -15,7 +21,7 @@ export function SiteSection({ draft, change: changeProfile, problems, secrets, c
   const isAskedAbove = apps.isOn && apps.upstreamFile.trim() !== '';
   return (
     <FormSection title={t('editor.site.title')}>
-      <TextField {...text('addresses')} placeholder={SAMPLE_ADDRESSES} rows={3} code />
+      <TextField {...text('addresses')} placeholder={EXAMPLE_SITE_URLS} rows={3} code />
       {Object.values(site).some((typed) => typed.trim() !== '') && (
         <div className={FORM_FIELD_CLASSES.grid}>
           <TextField {...text('nginxCache')} placeholder="/var/cache/nginx/site" code />

@@ -10,26 +10,33 @@ import { CheckboxField, FORM_FIELD_CLASSES, FormSection, SelectField, TextField 
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useFormFieldProps } from '../../components/use-fields.ts';
-import { type ProfileDraft, type SectionProps, takenStoreIds } from './profile-form.ts';
+import { type ProfileDraft, type ProfileSectionProps, takenStoreIds } from './profile-form.ts';
 import {
-  completeSecrets,
-  KEEP_PARTS,
-  type KeepDraft,
+  dropIncompleteS3Keys,
+  RETENTION_FIELDS,
+  type RetentionDraft,
   newS3Draft,
   type S3Draft,
-  type S3Problems,
-  s3StoreOf,
+  type S3FormErrors,
+  parseS3Draft,
 } from './s3-form.ts';
-import { TestResult } from './TestResult.tsx';
+import { ConnectionTestResult } from './TestResult.tsx';
 import en from './en.json';
 
-export interface StoresSectionProps extends SectionProps {
+export interface BackupStoresSectionProps extends ProfileSectionProps {
   readonly changeKeys: (storeId: string, keys: StoreKeys) => void;
   /** Ids of the stores the profile was opened with: their ids stay, since sets and keys are known by them. */
   readonly storedIds: readonly string[];
 }
 
-export function StoresSection({ draft, change, problems, secrets, changeKeys, storedIds }: StoresSectionProps) {
+export function BackupStoresSection({
+  draft,
+  change,
+  problems,
+  secrets,
+  changeKeys,
+  storedIds,
+}: BackupStoresSectionProps) {
   const t = useWords(en);
   const changeStore = (index: number, part: Partial<S3Draft>): void => {
     const typed = secrets.stores?.[draft.s3[index]!.id];
@@ -78,7 +85,7 @@ interface TestedStoreProps {
   readonly profile: ProfileDraft;
   readonly store: S3Draft;
   readonly keys: StoreKeys | undefined;
-  readonly problems: S3Problems;
+  readonly problems: S3FormErrors;
   readonly isNew: boolean;
   readonly change: (part: Partial<S3Draft>) => void;
   readonly onKeys: (keys: StoreKeys) => void;
@@ -89,14 +96,14 @@ interface TestedStoreProps {
 function TestedStore({ profile, store, ...fields }: TestedStoreProps) {
   const [test, setTest] = useState<ProfileTest | 'running'>();
   const [error, setError] = useState<AppError>();
-  const [own, setOwn] = useState<S3Problems>({});
+  const [own, setOwn] = useState<S3FormErrors>({});
   const clear = (): void => {
     setTest(undefined);
     setError(undefined);
     setOwn({});
   };
   const run = (): void => {
-    const checked = s3StoreOf(store, []);
+    const checked = parseS3Draft(store, []);
     clear();
     if ('problems' in checked) {
       setOwn(checked.problems);
@@ -105,7 +112,7 @@ function TestedStore({ profile, store, ...fields }: TestedStoreProps) {
     setTest('running');
     const { environment, colour } = profile;
     const alone = { id: profile.id || 'new', name: profile.name || '?', environment, colour, stores: [checked.store] };
-    const secrets = completeSecrets(fields.keys ? { stores: { [store.id]: fields.keys } } : {});
+    const secrets = dropIncompleteS3Keys(fields.keys ? { stores: { [store.id]: fields.keys } } : {});
     call('profiles.test', { profile: alone, secrets }).then(setTest, (failure: unknown) => {
       setTest(undefined);
       setError(toAppError(failure));
@@ -124,7 +131,7 @@ function TestedStore({ profile, store, ...fields }: TestedStoreProps) {
         onTest={run}
         isTesting={test === 'running'}
       />
-      {test !== undefined && test !== 'running' && <TestResult test={test} />}
+      {test !== undefined && test !== 'running' && <ConnectionTestResult test={test} />}
       {error && <ErrorNote error={error} />}
     </>
   );
@@ -133,7 +140,7 @@ function TestedStore({ profile, store, ...fields }: TestedStoreProps) {
 export interface S3StoreFieldsProps {
   readonly draft: S3Draft;
   readonly change: (part: Partial<S3Draft>) => void;
-  readonly problems: S3Problems;
+  readonly problems: S3FormErrors;
   /** As far as they are typed. */
   readonly keys: StoreKeys | undefined;
   readonly onKeys: (keys: StoreKeys) => void;
@@ -199,9 +206,9 @@ function S3StoreFields(props: S3StoreFieldsProps) {
   );
 }
 
-export interface KeepFieldsProps {
-  readonly draft: KeepDraft;
-  readonly change: (draft: KeepDraft) => void;
+export interface RetentionFieldsProps {
+  readonly draft: RetentionDraft;
+  readonly change: (draft: RetentionDraft) => void;
   readonly isWrong: boolean;
 }
 
@@ -209,7 +216,7 @@ export interface KeepFieldsProps {
  * How long one store keeps its sets. Nothing is removed by it alone: the runbook "Delete old backups" does, by hand or on a
  * schedule.
  */
-function KeepFields({ draft, change, isWrong }: KeepFieldsProps) {
+function KeepFields({ draft, change, isWrong }: RetentionFieldsProps) {
   const t = useWords(en);
   const { text, check } = useFormFieldProps(en, 'editor.keepSets', {
     draft,
@@ -222,7 +229,7 @@ function KeepFields({ draft, change, isWrong }: KeepFieldsProps) {
         <>
           <p className="small">{t('editor.keepSets.help')}</p>
           <div className="grid grid-cols-3 gap-x-16 gap-y-12 items-start">
-            {KEEP_PARTS.map((part, index) => (
+            {RETENTION_FIELDS.map((part, index) => (
               <TextField
                 key={part}
                 {...text(part)}

@@ -6,7 +6,7 @@ import { HealthIcon } from '../../components/Health.tsx';
 import { sayError, sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
 
-export interface TestResultProps {
+export interface ConnectionTestResultProps {
   readonly test: ProfileTest;
   /** Given what an SSH host shows whose key nobody confirmed yet. */
   readonly onTrust?: (hostKey: string) => void;
@@ -19,7 +19,7 @@ interface Shard {
   readonly seeds: readonly string[];
 }
 
-export function TestResult({ test, onTrust, onShard }: TestResultProps) {
+export function ConnectionTestResult({ test, onTrust, onShard }: ConnectionTestResultProps) {
   const t = useWords(en);
   const shards = shardsIn(test.mongo?.error?.details?.['shards']);
   return (

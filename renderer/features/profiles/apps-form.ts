@@ -2,11 +2,11 @@
 
 import { AppInstance, AppsTarget, NginxTarget } from '../../../shared/model/app-tier.ts';
 
-export type InstanceDraft = Readonly<Record<keyof AppInstance, string>>;
+export type AppInstanceDraft = Readonly<Record<keyof AppInstance, string>>;
 
-export interface AppsDraft {
+export interface AppServersDraft {
   readonly isOn: boolean;
-  readonly instances: readonly InstanceDraft[];
+  readonly instances: readonly AppInstanceDraft[];
   readonly balancer: string;
   readonly upstreamFile: string;
   /** A word on each line, so that a path may hold blanks. */
@@ -15,7 +15,7 @@ export interface AppsDraft {
 
 type InstanceProblems = Partial<Record<keyof AppInstance, 'appName' | 'appAddress' | 'appUpstream'>>;
 
-export interface AppsProblems {
+export interface AppServersFormErrors {
   /** For each server, in their order. */
   readonly instances: readonly InstanceProblems[];
   readonly balancer?: 'appAddress';
@@ -23,15 +23,15 @@ export interface AppsProblems {
   readonly command?: 'appCommand';
 }
 
-export const MAX_INSTANCES = 64;
+export const MAX_APP_INSTANCES = 64;
 
-export function newInstance(others: readonly InstanceDraft[]): InstanceDraft {
+export function newAppInstanceDraft(others: readonly AppInstanceDraft[]): AppInstanceDraft {
   let number = others.length + 1;
   while (others.some(({ name }) => name === `app-${number}`)) number += 1;
   return { name: `app-${number}`, health: '', upstream: '', deploy: '' };
 }
 
-export function appsDraft(apps: AppsTarget | undefined): AppsDraft {
+export function appServersToDraft(apps: AppsTarget | undefined): AppServersDraft {
   return {
     isOn: apps !== undefined,
     instances: apps?.instances.map(({ name, health, upstream = '', deploy = '' }) => ({
@@ -39,7 +39,7 @@ export function appsDraft(apps: AppsTarget | undefined): AppsDraft {
       health,
       upstream,
       deploy,
-    })) ?? [newInstance([])],
+    })) ?? [newAppInstanceDraft([])],
     balancer: apps?.balancer ?? '',
     upstreamFile: apps?.nginx?.upstreamFile ?? '',
     command: apps?.nginx?.command.join('\n') ?? 'nginx',
@@ -53,7 +53,9 @@ function filled(fields: Readonly<Record<string, string>>): Readonly<Record<strin
   );
 }
 
-export function appsOf(draft: AppsDraft): { readonly apps?: AppsTarget } | { readonly problems: AppsProblems } {
+export function parseAppServersDraft(
+  draft: AppServersDraft,
+): { readonly apps?: AppsTarget } | { readonly problems: AppServersFormErrors } {
   if (!draft.isOn) return {};
   const instances = draft.instances.map(filled);
   const upstreamFile = draft.upstreamFile.trim();

@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { completeSecrets } from './s3-form.ts';
-import { draftOf, profileOf, seedsOf, withAddress } from './profile-form.ts';
+import { dropIncompleteS3Keys } from './s3-form.ts';
+import { profileToDraft, parseProfileDraft, parseSeedAddresses, applyUriToProfileDraft } from './profile-form.ts';
 import { z } from 'zod';
 import { freeId, Profile, type S3Store } from '../../../shared/model/profile.ts';
 
@@ -58,39 +58,41 @@ const FULL: Profile = {
 };
 
 test('a profile comes back from the form as it went in', () => {
-  assert.deepEqual(profileOf(draftOf(FULL), ['shop']), { profile: FULL });
+  assert.deepEqual(parseProfileDraft(profileToDraft(FULL), ['shop']), { profile: FULL });
 });
 
 test('an address fills the form, and leaves out what nothing was said of', () => {
   const mongo = { seeds: ['db-1:27017'], replicaSet: 'rs0', username: 'u', authSource: 'admin', tls: {} };
-  const draft = withAddress(draftOf(null), { mongo });
-  const { profile } = profileOf(draft, []) as { profile: Profile };
+  const draft = applyUriToProfileDraft(profileToDraft(null), { mongo });
+  const { profile } = parseProfileDraft(draft, []) as { profile: Profile };
   assert.deepEqual([profile.name, profile.redis, profile.mongo], ['rs0', undefined, mongo]);
-  const both = profileOf(withAddress(draft, { redis: { seeds: ['r:6379'] } }), []) as { profile: Profile };
+  const both = parseProfileDraft(applyUriToProfileDraft(draft, { redis: { seeds: ['r:6379'] } }), []) as {
+    profile: Profile;
+  };
   assert.deepEqual([both.profile.redis, both.profile.mongo], [{ seeds: ['r:6379'] }, mongo]);
 });
 
 test('that a server asks for a password alone is kept, until a user is named', () => {
   const profile: Profile = { ...FULL, redis: { seeds: ['a:1'], asksPassword: true } };
-  assert.deepEqual(profileOf(draftOf(profile), ['shop']), { profile });
-  const named = profileOf({ ...draftOf(profile), redisUsername: 'console' }, ['shop']);
+  assert.deepEqual(parseProfileDraft(profileToDraft(profile), ['shop']), { profile });
+  const named = parseProfileDraft({ ...profileToDraft(profile), redisUsername: 'console' }, ['shop']);
   assert.deepEqual('profile' in named && named.profile.redis, { seeds: ['a:1'], username: 'console' });
 });
 
 test('the database of an address fills the form, and one that is no number is refused', () => {
-  const draft = withAddress(draftOf(FULL), { redis: { seeds: ['r:6379'], database: 3 } });
+  const draft = applyUriToProfileDraft(profileToDraft(FULL), { redis: { seeds: ['r:6379'], database: 3 } });
   assert.deepEqual(
-    [draft.redisDatabase, withAddress(draft, { redis: { seeds: ['r:6379'] } }).redisDatabase],
+    [draft.redisDatabase, applyUriToProfileDraft(draft, { redis: { seeds: ['r:6379'] } }).redisDatabase],
     ['3', ''],
   );
   for (const redisDatabase of ['-1', '1.5', '0x2', 'db2', '9'.repeat(12)])
-    assert.deepEqual(profileOf({ ...draft, redisDatabase }, []), { problems: { redisDatabase: 'database' } });
+    assert.deepEqual(parseProfileDraft({ ...draft, redisDatabase }, []), { problems: { redisDatabase: 'database' } });
 });
 
 test('an SSH host is one field with or without its port; what is wrong is said beside it', () => {
-  const { ssh } = draftOf(FULL);
+  const { ssh } = profileToDraft(FULL);
   const hostOf = (host: string) => {
-    const result = profileOf({ ...draftOf(FULL), ssh: { ...ssh, host } }, ['shop']);
+    const result = parseProfileDraft({ ...profileToDraft(FULL), ssh: { ...ssh, host } }, ['shop']);
     return 'profile' in result ? [result.profile.ssh?.host, result.profile.ssh?.port] : result.problems;
   };
   assert.deepEqual(hostOf('jump'), ['jump', undefined]);
@@ -98,20 +100,22 @@ test('an SSH host is one field with or without its port; what is wrong is said b
   assert.deepEqual(hostOf('::1'), ['::1', undefined]);
   assert.deepEqual(hostOf('jump:99999'), { sshHost: 'sshHost' });
   assert.deepEqual(hostOf('dba@jump'), { sshHost: 'sshHost' });
-  const unknown = profileOf({ ...draftOf(FULL), ssh: { ...ssh, username: ' ', hostKey: 'aa:bb' } }, ['shop']);
+  const unknown = parseProfileDraft({ ...profileToDraft(FULL), ssh: { ...ssh, username: ' ', hostKey: 'aa:bb' } }, [
+    'shop',
+  ]);
   assert.deepEqual(unknown, { problems: { sshUser: 'sshUser', sshHostKey: 'sshHostKey' } });
 });
 
 test('a new draft says what is missing, field by field', () => {
-  assert.deepEqual(profileOf(draftOf(null), []), {
+  assert.deepEqual(parseProfileDraft(profileToDraft(null), []), {
     problems: { name: 'name', redisSeeds: 'seeds', mongoSeeds: 'members' },
   });
 });
 
 test('how long sets are kept begins with a week here; nonsense and a rule of nothing are refused', () => {
-  const draft = draftOf({ ...FULL, stores: [{ kind: 'local', id: 'local', folder: '/b' }] });
+  const draft = profileToDraft({ ...FULL, stores: [{ kind: 'local', id: 'local', folder: '/b' }] });
   const kept = (change: Partial<typeof draft.folderKeep>) =>
-    profileOf({ ...draft, folderKeep: { ...draft.folderKeep, isOn: true, ...change } }, ['shop']);
+    parseProfileDraft({ ...draft, folderKeep: { ...draft.folderKeep, isOn: true, ...change } }, ['shop']);
   const usual = kept({});
   assert.deepEqual('profile' in usual && usual.profile.stores[0]?.keep, { days: 7 });
   for (const change of [{ days: '' }, { days: '0' }, { daily: 'x' }, { count: '1.5' }])
@@ -119,25 +123,25 @@ test('how long sets are kept begins with a week here; nonsense and a rule of not
 });
 
 test('a profile of nothing is refused', () => {
-  const draft = { ...draftOf(null), name: 'Empty', hasRedis: false, hasMongo: false };
-  assert.deepEqual(profileOf(draft, []), { problems: { nothing: 'nothing' } });
+  const draft = { ...profileToDraft(null), name: 'Empty', hasRedis: false, hasMongo: false };
+  assert.deepEqual(parseProfileDraft(draft, []), { problems: { nothing: 'nothing' } });
 });
 
 test('seeds are separated by spaces, commas or lines, and all have to be host:port', () => {
-  assert.deepEqual(seedsOf(' a:1, b:2\nc:3 '), ['a:1', 'b:2', 'c:3']);
-  assert.equal(seedsOf('a:1 b'), undefined);
-  assert.equal(seedsOf(''), undefined);
+  assert.deepEqual(parseSeedAddresses(' a:1, b:2\nc:3 '), ['a:1', 'b:2', 'c:3']);
+  assert.equal(parseSeedAddresses('a:1 b'), undefined);
+  assert.equal(parseSeedAddresses(''), undefined);
 });
 
 test('a bad address map is refused, whatever arrow is typed', () => {
-  const draft = draftOf(FULL);
-  assert.ok('profile' in profileOf({ ...draft, addressMap: '10.0.0.1:7000 -> 127.0.0.1:7000' }, []));
-  assert.deepEqual(profileOf({ ...draft, addressMap: 'nonsense' }, []), { problems: { addressMap: 'map' } });
+  const draft = profileToDraft(FULL);
+  assert.ok('profile' in parseProfileDraft({ ...draft, addressMap: '10.0.0.1:7000 -> 127.0.0.1:7000' }, []));
+  assert.deepEqual(parseProfileDraft({ ...draft, addressMap: 'nonsense' }, []), { problems: { addressMap: 'map' } });
 });
 
 test('an approver is a name and a public key', () => {
   const withApprovers = (approvers: string) =>
-    profileOf({ ...draftOf(FULL), approval: { asks: 'changes', approvers } }, ['shop']);
+    parseProfileDraft({ ...profileToDraft(FULL), approval: { asks: 'changes', approvers } }, ['shop']);
   assert.deepEqual(withApprovers('Second Shift'), { problems: { approvers: 'approvers' } });
   assert.ok('profile' in withApprovers(`\n  أحمد ${KEY}  \n`));
 });
@@ -226,7 +230,7 @@ test('no field of a connection is lost by saving the form unchanged', () => {
       mongo: { seeds: ['a:2'], signIn: { method: 'command', argv: ['vault'] } },
     },
   ];
-  for (const profile of profiles) assert.deepEqual(profileOf(draftOf(profile), ['shop']), { profile });
+  for (const profile of profiles) assert.deepEqual(parseProfileDraft(profileToDraft(profile), ['shop']), { profile });
   const tried = new Set(profiles.flatMap((profile) => filledIn(profile)));
   assert.deepEqual(
     fieldsOf(Profile).filter((field) => !tried.has(field)),
@@ -240,13 +244,13 @@ test('stores come back from the form as they went in, with their ids', () => {
     ...FULL,
     stores: [{ kind: 'local', id: 'disk', folder: '/a' }, { kind: 'local', id: 'nas', folder: '/b' }, BUCKET],
   };
-  assert.deepEqual(profileOf(draftOf(profile), ['shop']), { profile });
+  assert.deepEqual(parseProfileDraft(profileToDraft(profile), ['shop']), { profile });
 });
 
 test('an S3 store says what is wrong with it, field by field', () => {
-  const draft = draftOf({ ...FULL, stores: [BUCKET] });
+  const draft = profileToDraft({ ...FULL, stores: [BUCKET] });
   const wrong = { id: 'local', endpoint: 's3.example', bucket: 'No Bucket', prefix: '/x', lockDays: '0' };
-  assert.deepEqual(profileOf({ ...draft, s3: [{ ...draft.s3[0]!, ...wrong }] }, []), {
+  assert.deepEqual(parseProfileDraft({ ...draft, s3: [{ ...draft.s3[0]!, ...wrong }] }, []), {
     problems: {
       s3: [{ id: 'storeId', endpoint: 'endpoint', bucket: 'bucket', prefix: 'prefix', lockDays: 'lockDays' }],
     },
@@ -255,5 +259,5 @@ test('an S3 store says what is wrong with it, field by field', () => {
 
 test('keys that are typed by half are not sent', () => {
   const half = { accessKeyId: 'a', secretAccessKey: '' };
-  assert.deepEqual(completeSecrets({ redisPassword: 'x', stores: { offsite: half } }), { redisPassword: 'x' });
+  assert.deepEqual(dropIncompleteS3Keys({ redisPassword: 'x', stores: { offsite: half } }), { redisPassword: 'x' });
 });

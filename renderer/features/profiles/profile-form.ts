@@ -1,21 +1,31 @@
 // A profile as a form holds it (texts) and back, with what is wrong said per field. Pure; the contract's schema has the last word.
 
 import { cleanAddress, isSocketPath } from '../../../shared/address.ts';
-import { type AppsDraft, appsDraft, appsOf, type AppsProblems } from './apps-form.ts';
 import {
-  databaseIn,
-  isMasterName,
+  type AppServersDraft,
+  appServersToDraft,
+  parseAppServersDraft,
+  type AppServersFormErrors,
+} from './apps-form.ts';
+import {
+  parseRedisDatabaseField,
+  isValidSentinelMasterName,
   type RedisLoginDraft,
-  redisLoginOf,
+  parseRedisLoginDraft,
   type SentinelDraft,
-  sentinelOf,
+  parseSentinelDraft,
 } from './redis-form.ts';
-import { type SignInDraft, signInDraft, signInOf } from './sign-in/sign-in-form.ts';
-import { placeDraft, restartsOf, type PlaceDraft, type PlaceProblems } from './restarts/restarts-form.ts';
-import { optional, type TlsDraft, tlsDraft, tlsOf } from './sign-in/tls-form.ts';
-import { type SiteDraft, siteDraft, siteOf, type SiteProblems } from './site-form.ts';
+import { type SignInDraft, signInToDraft, parseSignInDraft } from './sign-in/sign-in-form.ts';
+import {
+  restartTargetToDraft,
+  parseRestartTargetDrafts,
+  type RestartTargetDraft,
+  type RestartTargetFormErrors,
+} from './restarts/restarts-form.ts';
+import { propertyUnlessBlank, type TlsDraft, tlsToDraft, parseTlsDraft } from './sign-in/tls-form.ts';
+import { type SiteDraft, siteToDraft, parseSiteDraft, type SiteFormErrors } from './site-form.ts';
 import { KubernetesTarget } from '../../../shared/model/places/kubernetes.ts';
-import { type SshDraft, type SshProblems, sshDraft, sshOf } from './ssh-form.ts';
+import { type SshDraft, type SshFormErrors, sshHostToDraft, parseSshDraft } from './ssh-form.ts';
 import {
   HostPort,
   Seed,
@@ -29,14 +39,14 @@ import {
   type Secrets,
 } from '../../../shared/model/profile.ts';
 import {
-  type KeepDraft,
-  keepDraftOf,
-  keepOf,
+  type RetentionDraft,
+  retentionToDraft,
+  parseRetentionDraft,
   type S3Draft,
-  s3DraftOf,
-  type S3Problems,
-  s3StoreOf,
-  USUAL_DAYS,
+  s3StoreToDraft,
+  type S3FormErrors,
+  parseS3Draft,
+  DEFAULT_RETENTION_DAYS,
 } from './s3-form.ts';
 import { plainTyped } from '../../../shared/input/typed-text.ts';
 
@@ -67,15 +77,15 @@ export interface ProfileDraft extends SentinelDraft, RedisLoginDraft {
   /** Id of the store in that folder. */
   readonly folderId: string;
   readonly folder: string;
-  readonly folderKeep: KeepDraft;
+  readonly folderKeep: RetentionDraft;
   readonly s3: readonly S3Draft[];
-  readonly encryption: (typeof ENCRYPTIONS)[number];
+  readonly encryption: (typeof BACKUP_ENCRYPTION_MODES)[number];
   /** Of the key that encrypts, where one does. */
   readonly keyId: string;
-  readonly approval: ApprovalDraft;
-  readonly apps: AppsDraft;
+  readonly approval: ApprovalRuleDraft;
+  readonly apps: AppServersDraft;
   readonly site: SiteDraft;
-  readonly restarts: readonly PlaceDraft[];
+  readonly restarts: readonly RestartTargetDraft[];
   readonly restartsPods: boolean;
   readonly localCommands: boolean | undefined;
   /** Folders beyond the first: kept as they are. */
@@ -83,7 +93,7 @@ export interface ProfileDraft extends SentinelDraft, RedisLoginDraft {
 }
 
 /** Fields with something wrong; a key of the words under `editor.problem`. */
-export type DraftProblems = Readonly<
+export type ProfileFormErrors = Readonly<
   Partial<
     Record<
       | 'name'
@@ -111,23 +121,23 @@ export type DraftProblems = Readonly<
       | 'nothing'
     >
   > &
-    SshProblems & {
+    SshFormErrors & {
       readonly kubernetes?: 'kubernetes';
       readonly redisSignIn?: 'signIn';
       readonly mongoSignIn?: 'signIn';
-      readonly apps?: AppsProblems;
-      readonly site?: SiteProblems;
-      readonly restarts?: readonly PlaceProblems[];
+      readonly apps?: AppServersFormErrors;
+      readonly site?: SiteFormErrors;
+      readonly restarts?: readonly RestartTargetFormErrors[];
       /** Per S3 store, in their order. */
-      readonly s3?: readonly S3Problems[];
+      readonly s3?: readonly S3FormErrors[];
     }
 >;
 
-export const ENCRYPTIONS = ['none', 'passphrase', 'key'] as const;
+export const BACKUP_ENCRYPTION_MODES = ['none', 'passphrase', 'key'] as const;
 
 export const PROFILE_COLOURS = ['#3fb68b', '#4f9cf0', '#b48cf2', '#e0a63a', '#ef6461', '#8696a7'] as const;
 
-export function draftOf(profile: Profile | null): ProfileDraft {
+export function profileToDraft(profile: Profile | null): ProfileDraft {
   const [local, ...otherLocals] = profile?.stores.filter(({ kind }) => kind === 'local') ?? [];
   const folder = local?.kind === 'local' ? local.folder : '';
   return {
@@ -144,9 +154,9 @@ export function draftOf(profile: Profile | null): ProfileDraft {
     sentinelMaster: profile?.redis?.sentinel?.master ?? '',
     sentinelUsername: profile?.redis?.sentinel?.username ?? '',
     sentinelAsksPassword: profile?.redis?.sentinel?.asksPassword ?? false,
-    redisTls: tlsDraft(profile?.redis?.tls),
-    redisSignIn: signInDraft(profile?.redis?.signIn),
-    mongoSignIn: signInDraft(profile?.mongo?.signIn),
+    redisTls: tlsToDraft(profile?.redis?.tls),
+    redisSignIn: signInToDraft(profile?.redis?.signIn),
+    mongoSignIn: signInToDraft(profile?.mongo?.signIn),
     addressMap: addressMapText(profile?.redis?.addressMap),
     mongoAddressMap: addressMapText(profile?.mongo?.addressMap),
     hasMongo: profile ? profile.mongo !== undefined : true,
@@ -154,20 +164,20 @@ export function draftOf(profile: Profile | null): ProfileDraft {
     replicaSet: profile?.mongo?.replicaSet ?? '',
     mongoUsername: profile?.mongo?.username ?? '',
     authSource: profile?.mongo?.authSource ?? '',
-    mongoTls: tlsDraft(profile?.mongo?.tls),
+    mongoTls: tlsToDraft(profile?.mongo?.tls),
     mongoIndexes: profile?.mongo?.indexes ?? '',
-    ssh: sshDraft(profile?.ssh),
+    ssh: sshHostToDraft(profile?.ssh),
     kubernetes: profile?.kubernetes,
     folderId: local?.id ?? 'local',
     folder,
-    folderKeep: keepDraftOf(local?.keep, USUAL_DAYS.local),
-    s3: profile?.stores.flatMap((store) => (store.kind === 's3' ? [s3DraftOf(store)] : [])) ?? [],
+    folderKeep: retentionToDraft(local?.keep, DEFAULT_RETENTION_DAYS.local),
+    s3: profile?.stores.flatMap((store) => (store.kind === 's3' ? [s3StoreToDraft(store)] : [])) ?? [],
     encryption: profile?.backup?.encryption ?? 'none',
     keyId: profile?.backup?.keyId ?? '',
     approval: approvalDraft(profile?.approval),
-    apps: appsDraft(profile?.apps),
-    site: siteDraft(profile?.site),
-    restarts: profile?.restarts?.filter((place) => place.manager !== 'kubernetes').map(placeDraft) ?? [],
+    apps: appServersToDraft(profile?.apps),
+    site: siteToDraft(profile?.site),
+    restarts: profile?.restarts?.filter((place) => place.manager !== 'kubernetes').map(restartTargetToDraft) ?? [],
     restartsPods: profile?.restarts?.some(({ manager }) => manager === 'kubernetes') ?? false,
     localCommands: profile?.localCommands,
     otherStores: otherLocals,
@@ -175,10 +185,13 @@ export function draftOf(profile: Profile | null): ProfileDraft {
 }
 
 /** The draft with what an address says. A kind of server that nothing was said of yet is left out. */
-export function withAddress(draft: ProfileDraft, { redis, mongo }: Pick<Profile, 'redis' | 'mongo'>): ProfileDraft {
+export function applyUriToProfileDraft(
+  draft: ProfileDraft,
+  { redis, mongo }: Pick<Profile, 'redis' | 'mongo'>,
+): ProfileDraft {
   const named =
     draft.name.trim() === '' ? (mongo?.replicaSet ?? (redis ?? mongo)?.seeds[0]?.replace(/:\d+$/, '')) : draft.name;
-  const read = draftOf({
+  const read = profileToDraft({
     id: draft.id,
     name: named ?? '',
     environment: draft.environment,
@@ -203,30 +216,35 @@ export function withAddress(draft: ProfileDraft, { redis, mongo }: Pick<Profile,
 }
 
 /** The profile, or what has to be put right first. `takenIds` keeps a new profile from replacing another. */
-export function profileOf(
+export function parseProfileDraft(
   draft: ProfileDraft,
   takenIds: readonly string[],
-): { profile: Profile } | { problems: DraftProblems } {
-  const redisSeeds = seedsOf(draft.redisSeeds);
-  const database = databaseIn(draft.redisDatabase);
-  const mongoSeeds = seedsOf(draft.mongoSeeds);
+): { profile: Profile } | { problems: ProfileFormErrors } {
+  const redisSeeds = parseSeedAddresses(draft.redisSeeds);
+  const database = parseRedisDatabaseField(draft.redisDatabase);
+  const mongoSeeds = parseSeedAddresses(draft.mongoSeeds);
   const addressMap = addressMapOf(draft.addressMap);
   const mongoAddressMap = addressMapOf(draft.mongoAddressMap);
-  const s3 = draft.s3.map((store, index) => s3StoreOf(store, takenStoreIds(draft, index)));
-  const [redisSignIn, mongoSignIn] = [signInOf('redis', draft.redisSignIn), signInOf('mongo', draft.mongoSignIn)];
-  const ssh = sshOf(draft.ssh);
-  const apps = appsOf(draft.apps);
-  const site = siteOf(draft.site);
-  const restarts = restartsOf(draft.restarts, draft.restartsPods && draft.kubernetes !== undefined);
+  const s3 = draft.s3.map((store, index) => parseS3Draft(store, takenStoreIds(draft, index)));
+  const [redisSignIn, mongoSignIn] = [
+    parseSignInDraft('redis', draft.redisSignIn),
+    parseSignInDraft('mongo', draft.mongoSignIn),
+  ];
+  const ssh = parseSshDraft(draft.ssh);
+  const apps = parseAppServersDraft(draft.apps);
+  const site = parseSiteDraft(draft.site);
+  const restarts = parseRestartTargetDrafts(draft.restarts, draft.restartsPods && draft.kubernetes !== undefined);
   const hasFolder = draft.folder.trim() !== '';
-  const folderKeep = hasFolder ? keepOf(draft.folderKeep) : {};
+  const folderKeep = hasFolder ? parseRetentionDraft(draft.folderKeep) : {};
   const hasServers = draft.hasRedis || draft.hasMongo || draft.apps.isOn;
   const hasNothing = !hasServers && draft.site.addresses.trim() === '' && !hasFolder && s3.length === 0;
-  const problems: DraftProblems = {
+  const problems: ProfileFormErrors = {
     ...(draft.name.trim() === '' ? { name: 'name' as const } : {}),
     ...(draft.hasRedis && !redisSeeds ? { redisSeeds: 'seeds' as const } : {}),
     ...(draft.hasRedis && !database ? { redisDatabase: 'database' as const } : {}),
-    ...(draft.hasRedis && !isMasterName(draft.sentinelMaster) ? { sentinelMaster: 'sentinelMaster' as const } : {}),
+    ...(draft.hasRedis && !isValidSentinelMasterName(draft.sentinelMaster)
+      ? { sentinelMaster: 'sentinelMaster' as const }
+      : {}),
     ...(draft.hasRedis && !redisSignIn ? { redisSignIn: 'signIn' as const } : {}),
     ...(draft.hasMongo && !mongoSignIn ? { mongoSignIn: 'signIn' as const } : {}),
     ...(draft.hasMongo && !mongoSeeds ? { mongoSeeds: 'members' as const } : {}),
@@ -258,11 +276,11 @@ export function profileOf(
       ? {
           redis: {
             seeds: redisSeeds,
-            ...redisLoginOf(draft),
+            ...parseRedisLoginDraft(draft),
             ...redisSignIn,
             ...database,
-            ...sentinelOf(draft),
-            ...tlsOf(draft.redisTls),
+            ...parseSentinelDraft(draft),
+            ...parseTlsDraft(draft.redisTls),
             ...(addressMap && Object.keys(addressMap).length > 0 ? { addressMap } : {}),
           },
         }
@@ -271,11 +289,11 @@ export function profileOf(
       ? {
           mongo: {
             seeds: mongoSeeds,
-            ...optional('replicaSet', draft.replicaSet),
-            ...optional('username', draft.mongoUsername),
-            ...optional('authSource', draft.authSource),
+            ...propertyUnlessBlank('replicaSet', draft.replicaSet),
+            ...propertyUnlessBlank('username', draft.mongoUsername),
+            ...propertyUnlessBlank('authSource', draft.authSource),
             ...mongoSignIn,
-            ...tlsOf(draft.mongoTls),
+            ...parseTlsDraft(draft.mongoTls),
             ...(mongoAddressMap && Object.keys(mongoAddressMap).length > 0 ? { addressMap: mongoAddressMap } : {}),
             ...(draft.mongoIndexes.trim() === '' ? {} : { indexes: draft.mongoIndexes }),
           },
@@ -293,7 +311,7 @@ export function profileOf(
     ],
     ...(draft.encryption === 'passphrase' ? { backup: { encryption: 'passphrase' } } : {}),
     ...(draft.encryption === 'key' ? { backup: { encryption: 'key', keyId: draft.keyId } } : {}),
-    ...approvalOf(draft.approval),
+    ...parseApprovalRuleDraft(draft.approval),
     ...(draft.localCommands === undefined ? {} : { localCommands: draft.localCommands }),
   });
   return { profile };
@@ -309,7 +327,7 @@ export function takenStoreIds({ folderId, otherStores, s3 }: ProfileDraft, excep
 }
 
 /** `a:1, b:2 c:3` → three seeds; undefined where one is no host:port, or there is none. */
-export function seedsOf(typed: string): string[] | undefined {
+export function parseSeedAddresses(typed: string): string[] | undefined {
   const seeds = (cleanAddress(typed).match(/\/[^,]*|[^\s,]+/g) ?? []).map((seed) => seed.trim());
   return seeds.length > 0 && seeds.every((seed) => Seed.safeParse(seed).success) ? seeds : undefined;
 }
@@ -338,7 +356,7 @@ function addressMapOf(typed: string): Record<string, string> | undefined {
   return map;
 }
 
-export interface ApprovalDraft {
+export interface ApprovalRuleDraft {
   readonly asks: ApprovalRule['asks'];
   readonly approvers: string;
 }
@@ -347,7 +365,7 @@ export interface ApprovalDraft {
 const LINE = /^(.+?)\s+(MCowBQYDK2VwAyEA[A-Za-z0-9+/]{43}=)$/;
 
 /** The approval rule of a profile as a form holds it: one approver a line, name and public key. Pure. */
-function approvalDraft(rule: ApprovalRule | undefined): ApprovalDraft {
+function approvalDraft(rule: ApprovalRule | undefined): ApprovalRuleDraft {
   return {
     asks: rule?.asks ?? 'never',
     approvers: (rule?.approvers ?? []).map(({ name, publicKey }) => `${name} ${publicKey}`).join('\n'),
@@ -366,16 +384,16 @@ function approversOf(typed: string): readonly Approver[] | undefined {
 }
 
 /** Nothing where the rule asks for nothing and names nobody. */
-export function approvalOf({ asks, approvers }: ApprovalDraft): Pick<Profile, 'approval'> {
+export function parseApprovalRuleDraft({ asks, approvers }: ApprovalRuleDraft): Pick<Profile, 'approval'> {
   const named = approversOf(approvers) ?? [];
   return asks === 'never' && named.length === 0 ? {} : { approval: { asks, approvers: [...named] } };
 }
 
 /** What every part of the form gets. */
-export interface SectionProps {
+export interface ProfileSectionProps {
   readonly draft: ProfileDraft;
   readonly change: (part: Partial<ProfileDraft>) => void;
-  readonly problems: DraftProblems;
+  readonly problems: ProfileFormErrors;
   readonly secrets: Secrets;
   readonly changeSecret: (name: PasswordName, value: string) => void;
   readonly isNew: boolean;

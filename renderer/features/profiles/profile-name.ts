@@ -6,7 +6,7 @@ import en from './en.json';
 
 const LABS = ['lab', 'lab-sentinel', 'lab-secure', 'class-lab'] as const;
 
-export function sayProfile({ id, name }: Pick<Profile, 'id' | 'name'>): string {
+export function profileDisplayName({ id, name }: Pick<Profile, 'id' | 'name'>): string {
   const lab = LABS.find((each) => each === id && en[`name.${each}`] === name);
   return lab === undefined ? name : wordsOf(en)(`name.${lab}`);
 }

@@ -18,11 +18,11 @@ export interface SentinelDraft {
 }
 
 /** An empty one is right, too. */
-export function isMasterName(typed: string): boolean {
+export function isValidSentinelMasterName(typed: string): boolean {
   return typed.trim() === '' || SentinelTarget.shape.master.safeParse(typed.trim()).success;
 }
 
-export function sentinelOf(draft: SentinelDraft): { sentinel?: SentinelTarget } {
+export function parseSentinelDraft(draft: SentinelDraft): { sentinel?: SentinelTarget } {
   const master = draft.sentinelMaster.trim();
   if (master === '') return {};
   const username = draft.sentinelUsername.trim();
@@ -31,13 +31,13 @@ export function sentinelOf(draft: SentinelDraft): { sentinel?: SentinelTarget } 
 }
 
 /** Nothing for an empty field; undefined where it is no number of a database. */
-export function databaseIn(typed: string): Pick<RedisTarget, 'database'> | undefined {
+export function parseRedisDatabaseField(typed: string): Pick<RedisTarget, 'database'> | undefined {
   if (typed.trim() === '') return {};
   const database = parseWhole(typed);
   return database !== undefined && RedisDatabase.safeParse(database).success ? { database } : undefined;
 }
 
-export function redisLoginOf(draft: RedisLoginDraft): Pick<RedisTarget, 'username' | 'asksPassword'> {
+export function parseRedisLoginDraft(draft: RedisLoginDraft): Pick<RedisTarget, 'username' | 'asksPassword'> {
   const username = draft.redisUsername.trim();
   if (username === '') return draft.redisAsksPassword ? { asksPassword: true } : {};
   return { username, ...(draft.redisNoPassword && { asksPassword: false }) };

@@ -16,12 +16,12 @@ export interface S3Draft {
   readonly lockDays: string;
   readonly credentials: Exclude<S3Store['credentials'], 'instance'>;
   readonly awsProfile: string;
-  readonly keep: KeepDraft;
+  readonly keep: RetentionDraft;
 }
 
-export type S3Problem = 'storeId' | 'endpoint' | 'region' | 'bucket' | 'prefix' | 'lockDays' | 'keep';
-export type S3Problems = Readonly<
-  Partial<Record<'id' | 'endpoint' | 'region' | 'bucket' | 'prefix' | 'lockDays' | 'keep', S3Problem>>
+export type S3FormErrorKey = 'storeId' | 'endpoint' | 'region' | 'bucket' | 'prefix' | 'lockDays' | 'keep';
+export type S3FormErrors = Readonly<
+  Partial<Record<'id' | 'endpoint' | 'region' | 'bucket' | 'prefix' | 'lockDays' | 'keep', S3FormErrorKey>>
 >;
 
 export function newS3Draft(takenIds: readonly string[]): S3Draft {
@@ -40,11 +40,11 @@ export function newS3Draft(takenIds: readonly string[]): S3Draft {
     lockDays: '30',
     credentials: 'keystore',
     awsProfile: '',
-    keep: keepDraftOf(undefined, USUAL_DAYS.s3),
+    keep: retentionToDraft(undefined, DEFAULT_RETENTION_DAYS.s3),
   };
 }
 
-export function s3DraftOf(store: S3Store): S3Draft {
+export function s3StoreToDraft(store: S3Store): S3Draft {
   return {
     id: store.id,
     endpoint: store.endpoint ?? '',
@@ -58,14 +58,17 @@ export function s3DraftOf(store: S3Store): S3Draft {
     lockDays: String(store.objectLock?.days ?? 30),
     credentials: store.credentials === 'instance' ? 'environment' : store.credentials,
     awsProfile: store.awsProfile ?? '',
-    keep: keepDraftOf(store.keep, USUAL_DAYS.s3),
+    keep: retentionToDraft(store.keep, DEFAULT_RETENTION_DAYS.s3),
   };
 }
 
 /** The store, or what has to be put right first. `otherIds`: of the profile's other stores. */
-export function s3StoreOf(draft: S3Draft, otherIds: readonly string[]): { store: S3Store } | { problems: S3Problems } {
+export function parseS3Draft(
+  draft: S3Draft,
+  otherIds: readonly string[],
+): { store: S3Store } | { problems: S3FormErrors } {
   const id = draft.id.trim();
-  const keep = keepOf(draft.keep);
+  const keep = parseRetentionDraft(draft.keep);
   const parsed = S3Store.safeParse({
     kind: 's3',
     id,
@@ -85,7 +88,7 @@ export function s3StoreOf(draft: S3Draft, otherIds: readonly string[]): { store:
   });
   const wrong = new Set(parsed.error?.issues.map(({ path }) => path[0]));
   const isTaken = id === '' || otherIds.includes(id) || /[,\s]/.test(id);
-  const problems: S3Problems = {
+  const problems: S3FormErrors = {
     ...(isTaken ? { id: 'storeId' as const } : {}),
     ...(wrong.has('endpoint') ? { endpoint: 'endpoint' as const } : {}),
     ...(wrong.has('region') ? { region: 'region' as const } : {}),
@@ -98,7 +101,7 @@ export function s3StoreOf(draft: S3Draft, otherIds: readonly string[]): { store:
 }
 
 /** Without keys that are typed by half: what is empty is kept as it was. */
-export function completeSecrets(secrets: Secrets): Secrets {
+export function dropIncompleteS3Keys(secrets: Secrets): Secrets {
   const { stores, ...passwords } = secrets;
   const complete = Object.entries(stores ?? {}).filter(
     ([, keys]) => keys.accessKeyId !== '' && keys.secretAccessKey !== '',
@@ -111,16 +114,16 @@ function given(name: string, typed: string): Readonly<Record<string, string>> {
 }
 
 /** How long a store keeps its sets, as a form holds it (texts) and back. Pure; the contract's schema has the last word. */
-export const KEEP_PARTS = ['days', 'count', 'daily', 'weekly', 'monthly', 'yearly'] as const;
-export type KeepPart = (typeof KEEP_PARTS)[number];
+export const RETENTION_FIELDS = ['days', 'count', 'daily', 'weekly', 'monthly', 'yearly'] as const;
+export type RetentionField = (typeof RETENTION_FIELDS)[number];
 
-export type KeepDraft = { readonly isOn: boolean } & Readonly<Record<KeepPart, string>>;
+export type RetentionDraft = { readonly isOn: boolean } & Readonly<Record<RetentionField, string>>;
 
 /** What a rule begins with: a week on this machine, a month in a bucket. */
-export const USUAL_DAYS = { local: '7', s3: '30' } as const;
+export const DEFAULT_RETENTION_DAYS = { local: '7', s3: '30' } as const;
 
-export function keepDraftOf(keep: Retention | undefined, usualDays: string): KeepDraft {
-  const typed = (part: KeepPart): string => (keep?.[part] === undefined ? '' : String(keep[part]));
+export function retentionToDraft(keep: Retention | undefined, usualDays: string): RetentionDraft {
+  const typed = (part: RetentionField): string => (keep?.[part] === undefined ? '' : String(keep[part]));
   return {
     isOn: keep !== undefined,
     days: keep === undefined ? usualDays : typed('days'),
@@ -133,7 +136,7 @@ export function keepDraftOf(keep: Retention | undefined, usualDays: string): Kee
 }
 
 /** The rule as part of a store; null where a number is none, or no part is filled in. */
-export function keepOf({ isOn, ...parts }: KeepDraft): { readonly keep?: Retention } | null {
+export function parseRetentionDraft({ isOn, ...parts }: RetentionDraft): { readonly keep?: Retention } | null {
   if (!isOn) return {};
   const typed = Object.entries(parts).filter(([, value]) => value.trim() !== '');
   const parsed = Retention.safeParse(

@@ -6,27 +6,29 @@ const DETAILS = ['cloudflareZone', 'nginxCache', 'accessLog'] as const;
 
 export type SiteDraft = Readonly<Record<'addresses' | (typeof DETAILS)[number], string>>;
 /** Field → a key of the words under `editor.problem`. */
-export type SiteProblems = Partial<Record<keyof SiteDraft, 'siteAddresses' | 'siteZone' | 'sitePath'>>;
+export type SiteFormErrors = Partial<Record<keyof SiteDraft, 'siteAddresses' | 'siteZone' | 'sitePath'>>;
 
-export const SAMPLE_ADDRESSES = ['/', '/assets/app.js', '/api/products']
+export const EXAMPLE_SITE_URLS = ['/', '/assets/app.js', '/api/products']
   .map((path) => `https://shop.example${path}`)
   .join('\n');
 
-export function siteDraft(site: SiteTarget | undefined): SiteDraft {
+export function siteToDraft(site: SiteTarget | undefined): SiteDraft {
   const { addresses = [], cloudflareZone = '', nginxCache = '', accessLog = '' } = site ?? {};
   return { addresses: addresses.join('\n'), cloudflareZone, nginxCache, accessLog };
 }
 
 /** Undefined where one is no address, or there is none. */
-export function addressesOf(typed: string): string[] | undefined {
+export function parseSiteUrls(typed: string): string[] | undefined {
   return SiteTarget.shape.addresses.safeParse([...new Set(typed.split(/\s+/).filter(Boolean))]).data;
 }
 
-export function siteOf(draft: SiteDraft): { readonly site?: SiteTarget } | { readonly problems: SiteProblems } {
+export function parseSiteDraft(
+  draft: SiteDraft,
+): { readonly site?: SiteTarget } | { readonly problems: SiteFormErrors } {
   const given = DETAILS.filter((name) => draft[name].trim() !== '');
   if (draft.addresses.trim() === '' && given.length === 0) return {};
-  const addresses = addressesOf(draft.addresses);
-  const problems: SiteProblems = addresses === undefined ? { addresses: 'siteAddresses' } : {};
+  const addresses = parseSiteUrls(draft.addresses);
+  const problems: SiteFormErrors = addresses === undefined ? { addresses: 'siteAddresses' } : {};
   for (const name of given) {
     if (!SiteTarget.shape[name].safeParse(draft[name].trim()).success)
       problems[name] = name === 'cloudflareZone' ? 'siteZone' : 'sitePath';

@@ -14,13 +14,13 @@ export interface SshDraft {
   readonly hostKey: string;
 }
 
-export interface SshProblems {
+export interface SshFormErrors {
   readonly sshHost?: 'sshHost';
   readonly sshUser?: 'sshUser';
   readonly sshHostKey?: 'sshHostKey';
 }
 
-export function sshDraft(ssh: SshHost | undefined): SshDraft {
+export function sshHostToDraft(ssh: SshHost | undefined): SshDraft {
   return {
     isOn: ssh !== undefined,
     host: ssh?.port === undefined ? (ssh?.host ?? '') : formatAddress({ host: ssh.host, port: ssh.port }),
@@ -31,7 +31,7 @@ export function sshDraft(ssh: SshHost | undefined): SshDraft {
   };
 }
 
-export function sshOf(draft: SshDraft): { readonly ssh?: SshHost } | { readonly problems: SshProblems } {
+export function parseSshDraft(draft: SshDraft): { readonly ssh?: SshHost } | { readonly problems: SshFormErrors } {
   if (!draft.isOn) return {};
   const typed = draft.host.trim();
   const [, bracketed, plain, port] = /^(?:\[([^\]]+)\]|([^:]+))(?::(\d+))?$/.exec(plainTyped(typed)) ?? [];

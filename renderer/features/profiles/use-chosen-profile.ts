@@ -9,7 +9,7 @@ import { selectProfile, useProfileId } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import type { Profile } from '../../../shared/model/profile.ts';
 
-export function useChosenProfile(): void {
+export function useAutoSelectProfile(): void {
   const profiles = useStream('profiles.watch', {}, ({ data }) => data?.profiles);
   const awaited = useStream('profiles.watch', {}, ({ data }) => data?.awaited);
   const lastProfile = useSettings()?.lastProfile;
@@ -23,7 +23,7 @@ export function useChosenProfile(): void {
 }
 
 /** Shows another profile, now and at the next start. */
-export function chooseProfile(profileId: string): void {
+export function selectAndRememberProfile(profileId: string): void {
   selectProfile(profileId);
   saveSettings({ lastProfile: profileId });
 }
@@ -36,17 +36,17 @@ function firstChoice(profiles: Readonly<Record<string, ProfileRow>>, lastProfile
 
 // Which profile the editor shows, if any. The editor lies above every screen.
 
-export interface EditorState {
+export interface ProfileEditorState {
   readonly editing: { readonly profile: Profile | null } | null;
 }
 
-export const editorStore = createStore<EditorState>(() => ({ editing: null }));
+export const profileEditorStore = createStore<ProfileEditorState>(() => ({ editing: null }));
 
 /** `null` makes a new one. */
-export function openEditor(profile: Profile | null): void {
-  editorStore.setState({ editing: { profile } });
+export function openProfileEditor(profile: Profile | null): void {
+  profileEditorStore.setState({ editing: { profile } });
 }
 
-export function closeEditor(): void {
-  editorStore.setState({ editing: null });
+export function closeProfileEditor(): void {
+  profileEditorStore.setState({ editing: null });
 }

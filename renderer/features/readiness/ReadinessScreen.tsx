@@ -7,11 +7,11 @@ import { Skeleton } from '../../components/States.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
-import { TABS } from './tabs.ts';
+import { READINESS_TABS } from './tabs.ts';
 
 const part = (load: () => Promise<ComponentType>) => lazy(async () => ({ default: await load() }));
 
-const PARTS: Readonly<Partial<Record<(typeof TABS)[number], ComponentType>>> = {
+const PARTS: Readonly<Partial<Record<(typeof READINESS_TABS)[number], ComponentType>>> = {
   scorecard: part(() => import('./scorecard/ScorecardTab.tsx').then((file) => file.ScorecardTab)),
   security: part(() => import('./security/SecurityTab.tsx').then((file) => file.SecurityTab)),
   road: part(() => import('./road/RoadTab.tsx').then((file) => file.RoadTab)),
@@ -22,13 +22,13 @@ const PARTS: Readonly<Partial<Record<(typeof TABS)[number], ComponentType>>> = {
 export function ReadinessScreen() {
   const t = useWords(en);
   const { parameters } = useRoute();
-  const here = TABS.find((name) => name === parameters['tab']) ?? 'scorecard';
+  const here = READINESS_TABS.find((name) => name === parameters['tab']) ?? 'scorecard';
   const Shown = PARTS[here];
   return (
     <ScreenBody>
       <NavigationTabs
         label={t('tabs')}
-        tabs={TABS.filter((tab) => tab in PARTS).map((tab) => ({
+        tabs={READINESS_TABS.filter((tab) => tab in PARTS).map((tab) => ({
           name: t(`tab.${tab}`),
           href: href('readiness', undefined, { tab }),
           isHere: tab === here,

@@ -1,3 +1,3 @@
 // The tabs of the Readiness screen, as its address names them.
 
-export const TABS = ['scorecard', 'security', 'roadmap', 'provisioning', 'road'] as const;
+export const READINESS_TABS = ['scorecard', 'security', 'roadmap', 'provisioning', 'road'] as const;

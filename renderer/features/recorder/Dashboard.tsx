@@ -20,7 +20,7 @@ const READ_EVERY_MS = 10_000;
 
 const nameOf = (figure: RecordedFigure): string => sayText(sharedText(`figure.${figure}`));
 
-export function Dashboard(props: Omit<RecordedChartsProps, 'figures' | 'toolsOf'>) {
+export function RecorderDashboard(props: Omit<RecordedChartsProps, 'figures' | 'toolsOf'>) {
   const t = useWords(en);
   const { profileId } = props;
   const profile = useProfileRow()?.profile;

@@ -15,8 +15,8 @@ import { useNamedRunbook } from '../../stores/runbooks-store.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useNow } from '../../stores/now-store.ts';
 import en from './en.json';
-import { CauseLink, isStillWanted, Moment } from './Moment.tsx';
-import { editionOf, type Span } from './range.ts';
+import { EventCauseLink, debounceTyping, TimestampedRow } from './Moment.tsx';
+import { timeRangeRefreshKey, type AbsoluteTimeRange } from './range.ts';
 
 interface Row {
   readonly id: string;
@@ -26,16 +26,22 @@ interface Row {
   readonly runId?: string;
 }
 
-export interface EventPanelProps {
+export interface RecordedEventsPanelProps {
   readonly profileId: string;
-  readonly span: Span;
+  readonly span: AbsoluteTimeRange;
   readonly told: Answer<RecordedEvents>;
-  readonly onLook: (span: Span) => void;
+  readonly onLook: (span: AbsoluteTimeRange) => void;
   /** It switches between this list and the other one. */
   readonly choice: ReactNode;
 }
 
-export function EventPanel({ profileId, span, told: { data, error, ask }, onLook, choice }: EventPanelProps) {
+export function RecordedEventsPanel({
+  profileId,
+  span,
+  told: { data, error, ask },
+  onLook,
+  choice,
+}: RecordedEventsPanelProps) {
   const t = useWords(en);
   const [searched, setSearched] = useState('');
   const gaps = (data?.gaps ?? []).map((gap): Row => ({
@@ -49,10 +55,10 @@ export function EventPanel({ profileId, span, told: { data, error, ask }, onLook
   const deep = useAnswer(
     `${profileId} ${isDeep}`,
     async (signal) =>
-      isDeep && (await isStillWanted(signal))
+      isDeep && (await debounceTyping(signal))
         ? call('recorder.events', { profileId, ...span, search: searched }, { signal })
         : undefined,
-    `${useNow((ms) => editionOf(span, ms))} ${searched}`,
+    `${useNow((ms) => timeRangeRefreshKey(span, ms))} ${searched}`,
   );
   const found = [...(data?.events ?? []), ...((isDeep && deep.data?.events) || [])];
   const rows = [...new Map(found.map((event) => [event.id, event])).values(), ...gaps]
@@ -84,18 +90,18 @@ export function EventPanel({ profileId, span, told: { data, error, ask }, onLook
   );
 }
 
-function Line({ row, onLook }: { readonly row: Row; readonly onLook: (span: Span) => void }) {
+function Line({ row, onLook }: { readonly row: Row; readonly onLook: (span: AbsoluteTimeRange) => void }) {
   const t = useWords(en);
   const title = useNamedRunbook(row.title);
   return (
-    <Moment atMs={row.atMs} health={row.health} onLook={onLook}>
+    <TimestampedRow atMs={row.atMs} health={row.health} onLook={onLook}>
       <span className="flex-1 min-w-0 wrap-anywhere">{sayText(title)}</span>
-      <CauseLink kind={row.title.key} />
+      <EventCauseLink kind={row.title.key} />
       {row.runId !== undefined && (
         <a className="text-information font-medium hover:underline" href={href('runs', row.runId)}>
           {t('events.run')}
         </a>
       )}
-    </Moment>
+    </TimestampedRow>
   );
 }

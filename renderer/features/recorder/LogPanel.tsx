@@ -12,32 +12,34 @@ import { useNow } from '../../stores/now-store.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
-import { isStillWanted, Moment } from './Moment.tsx';
-import { editionOf, type Span } from './range.ts';
+import { debounceTyping, TimestampedRow } from './Moment.tsx';
+import { timeRangeRefreshKey, type AbsoluteTimeRange } from './range.ts';
 
 /** Reading a log costs the servers more than a figure: the newest time moves on in such steps here. */
 const STEP_MS = 30_000;
 const MAX_LINES = 300;
 
-export interface LogPanelProps {
+export interface ServerLogPanelProps {
   readonly profileId: string;
-  readonly span: Span;
-  readonly onLook: (span: Span) => void;
+  readonly span: AbsoluteTimeRange;
+  readonly onLook: (span: AbsoluteTimeRange) => void;
   /** It switches between this list and the other one. */
   readonly choice: ReactNode;
 }
 
-export function LogPanel({ profileId, span: { fromMs, toMs }, onLook, choice }: LogPanelProps) {
+export function ServerLogPanel({ profileId, span: { fromMs, toMs }, onLook, choice }: ServerLogPanelProps) {
   const t = useWords(en);
   const language = useUi((ui) => ui.language);
   const [search, setSearch] = useState('');
   const [shown, setShown] = useState<'trouble' | 'all'>('trouble');
   const asked = { sinceMs: Math.floor(fromMs / STEP_MS) * STEP_MS, untilMs: Math.ceil(toMs / STEP_MS) * STEP_MS };
-  const edition = useNow((ms) => editionOf({ fromMs: asked.sinceMs, toMs: asked.untilMs }, ms - (ms % STEP_MS)));
+  const edition = useNow((ms) =>
+    timeRangeRefreshKey({ fromMs: asked.sinceMs, toMs: asked.untilMs }, ms - (ms % STEP_MS)),
+  );
   const { data, error, isAsking, ask } = useAnswer(
     profileId,
     async (signal) =>
-      (await isStillWanted(signal))
+      (await debounceTyping(signal))
         ? call(
             'logs.read',
             { profileId, ...asked, search, isTrouble: shown === 'trouble', most: MAX_LINES },
@@ -83,17 +85,17 @@ export function LogPanel({ profileId, span: { fromMs, toMs }, onLook, choice }: 
   );
 }
 
-function Line({ line, onLook }: { readonly line: LogLine; readonly onLook: (span: Span) => void }) {
+function Line({ line, onLook }: { readonly line: LogLine; readonly onLook: (span: AbsoluteTimeRange) => void }) {
   const t = useWords(en);
   const { atMs, untilMs, health, server, text, count, tookMs } = line;
   return (
-    <Moment atMs={atMs} health={health} onLook={onLook}>
+    <TimestampedRow atMs={atMs} health={health} onLook={onLook}>
       <bdi className="w-160 shrink-0 text-muted font-code text-[12px] wrap-anywhere">{server}</bdi>
       <span className="flex-1 min-w-0 wrap-anywhere text-start font-code text-[12px]" dir="ltr">
         {text}
       </span>
       {untilMs !== null && <span className="small">{t('logs.times', { count, until: formatWhen(untilMs) })}</span>}
       {tookMs !== null && <span className="small">{formatDurationIn(tookMs)}</span>}
-    </Moment>
+    </TimestampedRow>
   );
 }

@@ -9,26 +9,26 @@ import { HealthIcon } from '../../components/Health.tsx';
 import { href } from '../../route.ts';
 import { formatWhen } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
-import { around, type Span } from './range.ts';
+import { timeRangeAround, type AbsoluteTimeRange } from './range.ts';
 import en from './en.json';
 
-export interface MomentProps {
+export interface TimestampedRowProps {
   readonly atMs: number;
   readonly health: Health;
-  readonly onLook: (span: Span) => void;
+  readonly onLook: (span: AbsoluteTimeRange) => void;
   readonly children: ReactNode;
 }
 
-export function Moment({ atMs, health, onLook, children }: MomentProps) {
+export function TimestampedRow({ atMs, health, onLook, children }: TimestampedRowProps) {
   const t = useWords(en);
   const when = formatWhen(atMs);
   return (
     <li
       className="row gap-14 min-h-34 py-4 border-b border-line last:border-b-0"
-      onPointerEnter={() => pointAt(atMs)}
-      onPointerLeave={() => pointAt(null)}
+      onPointerEnter={() => setChartCursor(atMs)}
+      onPointerLeave={() => setChartCursor(null)}
     >
-      <Button kind="quiet" aria-label={t('events.look', { when })} onPress={() => onLook(around(atMs))}>
+      <Button kind="quiet" aria-label={t('events.look', { when })} onPress={() => onLook(timeRangeAround(atMs))}>
         <time
           className="w-104 text-start text-muted font-code text-[12px]"
           dir="auto"
@@ -49,7 +49,7 @@ const CAUSES: Readonly<Record<string, string>> = {
   'event.log.slow': href('redis', undefined, { tab: 'slowlog' }),
 };
 
-export function CauseLink({ kind }: { readonly kind: string }) {
+export function EventCauseLink({ kind }: { readonly kind: string }) {
   const t = useWords(en);
   if (CAUSES[kind] === undefined) return null;
   return (
@@ -62,7 +62,7 @@ export function CauseLink({ kind }: { readonly kind: string }) {
 const TYPING_MS = 300;
 
 /** People type on: only what they stop at is asked for. */
-export async function isStillWanted(signal: AbortSignal): Promise<boolean> {
+export async function debounceTyping(signal: AbortSignal): Promise<boolean> {
   await new Promise((resolve) => setTimeout(resolve, TYPING_MS));
   return !signal.aborted;
 }
@@ -71,10 +71,10 @@ export async function isStillWanted(signal: AbortSignal): Promise<boolean> {
 
 const cursorStore = createStore<{ readonly atMs: number | null }>(() => ({ atMs: null }));
 
-export function pointAt(atMs: number | null): void {
+export function setChartCursor(atMs: number | null): void {
   cursorStore.setState({ atMs });
 }
 
-export function useCursor(): number | null {
+export function useChartCursor(): number | null {
   return useStore(cursorStore, ({ atMs }) => atMs);
 }

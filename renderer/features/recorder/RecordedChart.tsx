@@ -25,10 +25,10 @@ import {
   formatTime,
 } from '../../words/format.ts';
 import { sayText, useWords, type Say } from '../../words/words.ts';
-import { pointAt, useCursor } from './Moment.tsx';
+import { setChartCursor, useChartCursor } from './Moment.tsx';
 import { useNow } from '../../stores/now-store.ts';
 import en from './en.json';
-import { editionOf, type Span } from './range.ts';
+import { timeRangeRefreshKey, type AbsoluteTimeRange } from './range.ts';
 
 const HEIGHT = 150;
 const POINTS = 320;
@@ -52,16 +52,16 @@ const FORMATS: Readonly<Record<string, (value: number) => string>> = {
 export interface RecordedChartProps {
   readonly profileId: string;
   readonly figure: RecordedFigure;
-  readonly span: Span;
+  readonly span: AbsoluteTimeRange;
   /** So much earlier is drawn beside it; 0: nothing. */
   readonly compareMs: number;
   readonly colourOf: (subject: string) => string;
   /** Each is a mark on the time axis. */
   readonly events: readonly FleetEvent[];
-  readonly gaps: readonly Span[];
+  readonly gaps: readonly AbsoluteTimeRange[];
   /** Before this nobody watched. */
   readonly sinceMs: number | null;
-  readonly onZoom: (span: Span) => void;
+  readonly onZoom: (span: AbsoluteTimeRange) => void;
   /** Buttons at the end of its title's line. */
   readonly tools?: ReactNode;
 }
@@ -103,14 +103,14 @@ function asideOf({ left, lines, prometheus }: RecordedLines, t: Say<typeof en>):
   ].join(' · ');
 }
 
-function useLines(profileId: string, figure: RecordedFigure, { fromMs, toMs }: Span, isWanted = true) {
+function useLines(profileId: string, figure: RecordedFigure, { fromMs, toMs }: AbsoluteTimeRange, isWanted = true) {
   return useAnswer(
     `${profileId} ${figure} ${isWanted}`,
     async (signal) =>
       isWanted
         ? call('recorder.lines', { profileId, figure, fromMs, toMs, points: POINTS, most: MAX_LINES }, { signal })
         : undefined,
-    useNow((ms) => editionOf({ fromMs, toMs }, ms)),
+    useNow((ms) => timeRangeRefreshKey({ fromMs, toMs }, ms)),
   );
 }
 
@@ -260,10 +260,10 @@ function highestOf(all: readonly RecordedLines[]): number {
 
 interface PointerProps {
   readonly data: RecordedLines;
-  readonly span: Span;
+  readonly span: AbsoluteTimeRange;
   readonly colourOf: (subject: string) => string;
   readonly format: (value: number) => string;
-  readonly onZoom: (span: Span) => void;
+  readonly onZoom: (span: AbsoluteTimeRange) => void;
 }
 
 /** A click that trembles is no choice of time. */
@@ -271,7 +271,7 @@ const MIN_DRAWN = 0.01;
 
 /** Its own component: moving the pointer draws no line again. */
 function Pointer({ data, span, colourOf, format, onZoom }: PointerProps) {
-  const cursorMs = useCursor();
+  const cursorMs = useChartCursor();
   const [isOver, setIsOver] = useState(false);
   const [fromMs, setFromMs] = useState<number | null>(null);
   const lengthMs = span.toMs - span.fromMs;
@@ -293,12 +293,12 @@ function Pointer({ data, span, colourOf, format, onZoom }: PointerProps) {
       className="absolute inset-[14px_14px_30px_68px] cursor-crosshair touch-pan-y"
       onPointerMove={(event) => {
         setIsOver(true);
-        pointAt(timeAt(event));
+        setChartCursor(timeAt(event));
       }}
       onPointerLeave={() => {
         setIsOver(false);
         setFromMs(null);
-        pointAt(null);
+        setChartCursor(null);
       }}
       onPointerDown={(event) => setFromMs(timeAt(event))}
       onPointerUp={onUp}
@@ -334,6 +334,6 @@ function Pointer({ data, span, colourOf, format, onZoom }: PointerProps) {
   );
 }
 
-function shiftedBy({ fromMs, toMs }: Span, byMs: number): Span {
+function shiftedBy({ fromMs, toMs }: AbsoluteTimeRange, byMs: number): AbsoluteTimeRange {
   return { fromMs: fromMs + byMs, toMs: toMs + byMs };
 }

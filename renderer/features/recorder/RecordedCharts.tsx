@@ -8,7 +8,7 @@ import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { useShownProfileId, useFleet } from '../../stores/profile-store.ts';
-import { editionOf, parametersOf, spanOf, type Span } from './range.ts';
+import { timeRangeRefreshKey, timeRangeToParams, resolveTimeRange, type AbsoluteTimeRange } from './range.ts';
 import { RecordedChart, type RecordedChartProps } from './RecordedChart.tsx';
 import { isPresent } from '../../../shared/model/health.ts';
 import { formatAddress, type Address } from '../../../shared/address.ts';
@@ -46,7 +46,7 @@ export function RecordedCharts({ figures, told: reported, toolsOf, ...props }: R
   );
 }
 
-export interface LastChartsProps {
+export interface RecentRecordedChartsProps {
   readonly figures: readonly RecordedFigure[];
   readonly lastMs: number;
   /** Server → the colour that it has elsewhere on that screen. */
@@ -54,18 +54,18 @@ export interface LastChartsProps {
 }
 
 /** The newest time of that length. Drawing over a chart leads to the recorder. */
-export function LastCharts({ figures, lastMs, colours }: LastChartsProps) {
+export function RecentRecordedCharts({ figures, lastMs, colours }: RecentRecordedChartsProps) {
   const profileId = useShownProfileId();
-  const servers = useServers();
+  const servers = useChartServers();
   const colourOf = (subject: string): string => colours.get(subject) ?? servers.colourOf(subject);
-  const span = spanOf({ lastMs }, useNow());
+  const span = resolveTimeRange({ lastMs }, useNow());
   const { fromMs, toMs } = span;
   const { data } = useAnswer(
     profileId,
     (signal) => call('recorder.events', { profileId, fromMs, toMs }, { signal }),
-    useNow((ms) => editionOf({ fromMs, toMs }, ms)),
+    useNow((ms) => timeRangeRefreshKey({ fromMs, toMs }, ms)),
   );
-  const onZoom = (closer: Span): void => goTo('recorder', undefined, parametersOf(closer));
+  const onZoom = (closer: AbsoluteTimeRange): void => goTo('recorder', undefined, timeRangeToParams(closer));
   return (
     <RecordedCharts
       profileId={profileId}
@@ -82,7 +82,7 @@ export function LastCharts({ figures, lastMs, colours }: LastChartsProps) {
 // The servers of the connection on screen, and their colours.
 
 /** A server has one colour in all charts, and no other server of its kind has the same as long as there are enough colours. */
-export function useServers() {
+export function useChartServers() {
   const nodes = useFleet(({ data }) => data?.redisNodes) ?? {};
   const members = useFleet(({ data }) => data?.mongoMembers) ?? {};
   const [redis, mongo] = [inOrder(nodes), inOrder(members)];

@@ -19,14 +19,24 @@ import { useStream } from '../../stores/use-stream.ts';
 import { formatWhen } from '../../words/format.ts';
 import { sayError, useWords } from '../../words/words.ts';
 import en from './en.json';
-import { saveDocument } from '../run/save-document.ts';
-import { LabName } from '../topology/LabName.tsx';
-import { Dashboard } from './Dashboard.tsx';
-import { EventPanel } from './EventPanel.tsx';
-import { LogPanel } from './LogPanel.tsx';
-import { around, editionOf, LENGTHS, moved, parametersOf, rangeOf, scaled, spanOf, type Range } from './range.ts';
-import { RecordedCharts, useServers } from './RecordedCharts.tsx';
-import { SlowPanel } from './SlowPanel.tsx';
+import { downloadDocument } from '../run/save-document.ts';
+import { LabServerName } from '../topology/LabName.tsx';
+import { RecorderDashboard } from './Dashboard.tsx';
+import { RecordedEventsPanel } from './EventPanel.tsx';
+import { ServerLogPanel } from './LogPanel.tsx';
+import {
+  timeRangeAround,
+  timeRangeRefreshKey,
+  TIME_RANGE_PRESETS_MS,
+  panTimeRange,
+  timeRangeToParams,
+  parseTimeRangeParams,
+  zoomTimeRange,
+  resolveTimeRange,
+  type RecorderTimeRange,
+} from './range.ts';
+import { RecordedCharts, useChartServers } from './RecordedCharts.tsx';
+import { SlowOperationsPanel } from './SlowPanel.tsx';
 
 const USUAL: readonly RecordedFigure[] = [
   'redis.opsPerSecond',
@@ -55,8 +65,8 @@ export function RecorderScreen() {
   const state = useStream('recorder.watch', {}, ({ data }) => data);
   const nowMs = useNow();
   const { parameters } = useRoute();
-  const range = rangeOf(parameters);
-  const { fromMs, toMs } = spanOf(range, nowMs);
+  const range = parseTimeRangeParams(parameters);
+  const { fromMs, toMs } = resolveTimeRange(range, nowMs);
   const span = { fromMs, toMs };
   const [compareMs, setCompareMs] = useState<(typeof COMPARED)[number]>('0');
   const choice = CHOICES.find((each) => each === parameters['figures']) ?? 'usual';
@@ -69,21 +79,21 @@ export function RecorderScreen() {
       choices={(['events', 'logs'] as const).map((value) => ({ value, label: t(`${value}.title`) }))}
     />
   );
-  const { colourOf, servers } = useServers();
+  const { colourOf, servers } = useChartServers();
   const reported = useAnswer(
     profileId,
     (signal) => call('recorder.events', { profileId, fromMs, toMs }, { signal }),
-    editionOf(span, nowMs),
+    timeRangeRefreshKey(span, nowMs),
   );
-  const go = (next: Range, figures: typeof choice): void =>
-    goTo('recorder', undefined, { ...parametersOf(next), ...(figures !== 'usual' && { figures }) });
-  const show = (next: Range): void => go(next, choice);
+  const go = (next: RecorderTimeRange, figures: typeof choice): void =>
+    goTo('recorder', undefined, { ...timeRangeToParams(next), ...(figures !== 'usual' && { figures }) });
+  const show = (next: RecorderTimeRange): void => go(next, choice);
   const charts = { profileId, span, colourOf, told: reported.data, onZoom: show, compareMs: Number(compareMs) };
   const language = useUi((ui) => ui.language);
   const takeReport = (): Promise<void> =>
-    call('reports.make', { profileId, fromMs, toMs, format: 'pdf', language }).then(saveDocument, showErrorToast);
+    call('reports.make', { profileId, fromMs, toMs, format: 'pdf', language }).then(downloadDocument, showErrorToast);
   const isNewest = 'lastMs' in range;
-  const length = LENGTHS.find((each) => isNewest && each === range.lastMs);
+  const length = TIME_RANGE_PRESETS_MS.find((each) => isNewest && each === range.lastMs);
   return (
     <ScreenBody>
       <ScreenHeader
@@ -95,23 +105,28 @@ export function RecorderScreen() {
               <FileText size={15} aria-hidden />
               {t('report')}
             </Button>
-            <Button icon aria-label={t('earlier')} onPress={() => show(moved(span, -1, nowMs))}>
+            <Button icon aria-label={t('earlier')} onPress={() => show(panTimeRange(span, -1, nowMs))}>
               <ChevronLeft size={15} aria-hidden className="rtl:rotate-180" />
             </Button>
-            <Button icon aria-label={t('later')} isDisabled={isNewest} onPress={() => show(moved(span, 1, nowMs))}>
+            <Button
+              icon
+              aria-label={t('later')}
+              isDisabled={isNewest}
+              onPress={() => show(panTimeRange(span, 1, nowMs))}
+            >
               <ChevronRight size={15} aria-hidden className="rtl:rotate-180" />
             </Button>
-            <Button icon aria-label={t('closer')} onPress={() => show(scaled(span, 0.5, nowMs))}>
+            <Button icon aria-label={t('closer')} onPress={() => show(zoomTimeRange(span, 0.5, nowMs))}>
               <ZoomIn size={15} aria-hidden />
             </Button>
-            <Button icon aria-label={t('wider')} onPress={() => show(scaled(span, 2, nowMs))}>
+            <Button icon aria-label={t('wider')} onPress={() => show(zoomTimeRange(span, 2, nowMs))}>
               <ZoomOut size={15} aria-hidden />
             </Button>
             <SegmentedControl
               label={t('range')}
               value={String(length ?? '')}
               onChange={(value) => show({ lastMs: Number(value) })}
-              choices={LENGTHS.map((each) => ({ value: String(each), label: t(`range.${each}`) }))}
+              choices={TIME_RANGE_PRESETS_MS.map((each) => ({ value: String(each), label: t(`range.${each}`) }))}
             />
           </>
         }
@@ -135,21 +150,21 @@ export function RecorderScreen() {
           onChange={setCompareMs}
           choices={COMPARED.map((value) => ({ value, label: t(`compare.${value}`) }))}
         />
-        <DateTimeInput label={t('goTo')} onChoose={(atMs) => show(around(atMs))} />
+        <DateTimeInput label={t('goTo')} onChoose={(atMs) => show(timeRangeAround(atMs))} />
         <span>{t('hint')}</span>
       </div>
-      <SlowPanel profileId={profileId} span={span} onLook={show} />
+      <SlowOperationsPanel profileId={profileId} span={span} onLook={show} />
       {servers.length <= MAX_NAMED && (
         <div className="row flex-wrap gap-x-18 gap-y-4 small font-code">
           {servers.map(({ id, name }) => (
             <LegendSwatch key={id} colour={colourOf(id)}>
-              <LabName address={name} /> <bdi>{name}</bdi>
+              <LabServerName address={name} /> <bdi>{name}</bdi>
             </LegendSwatch>
           ))}
         </div>
       )}
       {choice === 'own' ? (
-        <Dashboard {...charts} />
+        <RecorderDashboard {...charts} />
       ) : (
         <RecordedCharts
           {...charts}
@@ -157,9 +172,9 @@ export function RecorderScreen() {
         />
       )}
       {list === 'events' ? (
-        <EventPanel profileId={profileId} span={span} told={reported} choice={listChoice} onLook={show} />
+        <RecordedEventsPanel profileId={profileId} span={span} told={reported} choice={listChoice} onLook={show} />
       ) : (
-        <LogPanel profileId={profileId} span={span} choice={listChoice} onLook={show} />
+        <ServerLogPanel profileId={profileId} span={span} choice={listChoice} onLook={show} />
       )}
       {state && <p className="small">{t('size', { bytes: state.bytes, most: state.mostBytes })}</p>}
     </ScreenBody>

@@ -7,22 +7,22 @@ import { formatWhen } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useNow } from '../../stores/now-store.ts';
 import en from './en.json';
-import { CauseLink, Moment } from './Moment.tsx';
-import { editionOf, type Span } from './range.ts';
+import { EventCauseLink, TimestampedRow } from './Moment.tsx';
+import { timeRangeRefreshKey, type AbsoluteTimeRange } from './range.ts';
 
-export interface SlowPanelProps {
+export interface SlowOperationsPanelProps {
   readonly profileId: string;
-  readonly span: Span;
-  readonly onLook: (span: Span) => void;
+  readonly span: AbsoluteTimeRange;
+  readonly onLook: (span: AbsoluteTimeRange) => void;
 }
 
-export function SlowPanel({ profileId, span, onLook }: SlowPanelProps) {
+export function SlowOperationsPanel({ profileId, span, onLook }: SlowOperationsPanelProps) {
   const t = useWords(en);
   // Where the history cannot be read, every chart says so.
   const { data } = useAnswer(
     profileId,
     (signal) => call('recorder.slow', { profileId, ...span }, { signal }),
-    useNow((ms) => editionOf(span, ms)),
+    useNow((ms) => timeRangeRefreshKey(span, ms)),
   );
   if (data === undefined || data.kinds.length === 0) return null;
   return (
@@ -32,7 +32,7 @@ export function SlowPanel({ profileId, span, onLook }: SlowPanelProps) {
     >
       <ol>
         {data.kinds.map(({ worst, why, count, totalMs }) => (
-          <Moment key={`${worst.id} ${worst.atMs}`} atMs={worst.atMs} health={worst.health} onLook={onLook}>
+          <TimestampedRow key={`${worst.id} ${worst.atMs}`} atMs={worst.atMs} health={worst.health} onLook={onLook}>
             <div className="flex-1 min-w-0 wrap-anywhere">
               <p>{sayText(worst.title)}</p>
               <p className="small">
@@ -40,8 +40,8 @@ export function SlowPanel({ profileId, span, onLook }: SlowPanelProps) {
                 {count > 1 && t('slow.times', { times: count, totalMs })}
               </p>
             </div>
-            <CauseLink kind={worst.title.key} />
-          </Moment>
+            <EventCauseLink kind={worst.title.key} />
+          </TimestampedRow>
         ))}
       </ol>
     </Panel>

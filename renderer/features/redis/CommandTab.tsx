@@ -14,7 +14,7 @@ import { href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
-import { chooseDatabase, DatabaseChoice, useDatabase } from './DatabaseChoice.tsx';
+import { selectRedisDatabase, RedisDatabasePicker, useSelectedRedisDatabase } from './DatabaseChoice.tsx';
 import en from './en.json';
 
 interface Asked {
@@ -32,10 +32,10 @@ const MAX_KEPT = 50;
 const useHistory = create<readonly Asked[]>()(() => []);
 const keep = (next: readonly Asked[]): void => useHistory.setState(next.slice(0, MAX_KEPT), true);
 
-export function CommandTab() {
+export function RedisCommandLineTab() {
   const t = useWords(en);
   const profileId = useShownProfileId();
-  const database = useDatabase();
+  const database = useSelectedRedisDatabase();
   const [node, setNode] = useState('');
   const [command, setCommand] = useState('');
   /** How far back the arrow keys went; -1: not at all. */
@@ -54,7 +54,7 @@ export function CommandTab() {
         settle({ answer });
         // Every command has a connection of its own, so the page has to remember a SELECT.
         const selected = /^\s*select\s+["']?(\d+)["']?\s*$/i.exec(command)?.[1];
-        if (selected !== undefined) chooseDatabase(profileId, Number(selected));
+        if (selected !== undefined) selectRedisDatabase(profileId, Number(selected));
       },
       (error: unknown) => settle({ error: toAppError(error) }),
     );
@@ -72,7 +72,7 @@ export function CommandTab() {
   };
   return (
     <>
-      <DatabaseChoice />
+      <RedisDatabasePicker />
       <Panel>
         <div
           className="grid grid-cols-[minmax(0,1fr)_minmax(180px,260px)_auto] gap-12 items-end"

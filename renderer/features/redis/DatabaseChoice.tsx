@@ -15,12 +15,12 @@ import en from './en.json';
 
 const useChoices = create<Readonly<Record<string, number>>>()(() => ({}));
 
-export function chooseDatabase(profileId: string, database: number): void {
+export function selectRedisDatabase(profileId: string, database: number): void {
   useChoices.setState({ [profileId]: database });
   changeRoute({ database: String(database), key: undefined }, true);
 }
 
-export function useDatabase(): number {
+export function useSelectedRedisDatabase(): number {
   const profileId = useShownProfileId();
   const chosen = useChoices((choices) => choices[profileId]);
   const linked = parseWhole(useRoute().parameters['database'] ?? '');
@@ -31,10 +31,10 @@ export function useDatabase(): number {
 }
 
 /** Offers the databases that hold keys. Shows nothing where database 0 is the only one in use. */
-export function DatabaseChoice() {
+export function RedisDatabasePicker() {
   const t = useWords(en);
   const profileId = useShownProfileId();
-  const database = useDatabase();
+  const database = useSelectedRedisDatabase();
   const own = databaseOf(useProfileRow()?.profile ?? {});
   const { data, ask } = useAnswer(profileId, (signal) => call('redis.databases', { profileId }, { signal }));
   const keys = new Map(data?.map((each) => [each.database, each.keys]));
@@ -47,7 +47,7 @@ export function DatabaseChoice() {
         <SelectField
           label={t('database')}
           value={String(database)}
-          onChange={(next) => chooseDatabase(profileId, Number(next))}
+          onChange={(next) => selectRedisDatabase(profileId, Number(next))}
           choices={offered.map((each) => ({
             value: String(each),
             label: t('databaseNumber', { database: String(each) }),

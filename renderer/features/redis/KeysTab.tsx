@@ -28,21 +28,21 @@ import { useStream } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewFigure, ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
-import { onDemand } from '../data/on-demand.tsx';
-import { DatabaseChoice, useDatabase } from './DatabaseChoice.tsx';
+import { lazyComponent } from '../data/on-demand.tsx';
+import { RedisDatabasePicker, useSelectedRedisDatabase } from './DatabaseChoice.tsx';
 import en from './en.json';
 
-export const KeyBrowser = onDemand(async () => (await import('../data/keys/KeyBrowser.tsx')).KeyBrowser);
+export const KeyBrowser = lazyComponent(async () => (await import('../data/keys/KeyBrowser.tsx')).KeyBrowser);
 
 /** Enough to know the families of nearly every Redis, in a tenth of the time. */
 const SAMPLE = 0.1;
 
 export function KeysTab() {
   const profileId = useShownProfileId();
-  const database = useDatabase();
+  const database = useSelectedRedisDatabase();
   return (
     <>
-      <DatabaseChoice />
+      <RedisDatabasePicker />
 
       <KeyBrowser
         key={`${profileId} ${database}`}

@@ -52,7 +52,7 @@ export function SlowLogTab() {
   );
 }
 
-export function ClientsTab() {
+export function RedisClientsTab() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const answer = useAnswer(profileId, (signal) => call('redis.clients', { profileId }, { signal }));
@@ -77,7 +77,7 @@ export function ClientsTab() {
   );
 }
 
-export function CommandsTab() {
+export function RedisCommandStatsTab() {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();

@@ -9,20 +9,20 @@ import { WithoutServers } from '../../views/ListPanel.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { KeyBrowser, KeysTab } from './KeysTab.tsx';
-import { CommandTab } from './CommandTab.tsx';
+import { RedisCommandLineTab } from './CommandTab.tsx';
 import { RedisTabs, useRedisTabs } from './RedisTabs.tsx';
 import { SlotsScreen } from '../slots/SlotsScreen.tsx';
 import { SentinelTab } from './SentinelTab.tsx';
-import { SettingsTab } from './SettingsTab.tsx';
-import { ClientsTab, CommandsTab, SlowLogTab } from './LoadTabs.tsx';
+import { RedisConfigTab } from './SettingsTab.tsx';
+import { RedisClientsTab, RedisCommandStatsTab, SlowLogTab } from './LoadTabs.tsx';
 
 const ROOMS = {
   keys: KeysTab,
   slowlog: SlowLogTab,
-  clients: ClientsTab,
-  commands: CommandsTab,
-  settings: SettingsTab,
-  ask: CommandTab,
+  clients: RedisClientsTab,
+  commands: RedisCommandStatsTab,
+  settings: RedisConfigTab,
+  ask: RedisCommandLineTab,
   sentinel: SentinelTab,
 } as const;
 

@@ -32,7 +32,7 @@ import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { useAnswer, type Answer } from '../../rpc/use-answer.ts';
 
-export function SettingsTab() {
+export function RedisConfigTab() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const settings = useAnswer(profileId, (signal) => call('redis.settings', { profileId }, { signal }));

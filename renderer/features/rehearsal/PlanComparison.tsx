@@ -7,12 +7,12 @@ import { HealthIcon } from '../../components/Health.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
 
-export interface PlanComparisonProps {
+export interface RehearsalPlanDiffProps {
   readonly state: RehearsalState;
   readonly texts: RunbookInfo['texts'] | undefined;
 }
 
-export function PlanComparison({ state: { targetPlan, labPlan, differences }, texts }: PlanComparisonProps) {
+export function RehearsalPlanDiff({ state: { targetPlan, labPlan, differences }, texts }: RehearsalPlanDiffProps) {
   const t = useWords(en);
   const found = Object.values(differences);
   if (labPlan === null || targetPlan === null)
@@ -39,7 +39,7 @@ export function PlanComparison({ state: { targetPlan, labPlan, differences }, te
 interface DifferenceProps {
   readonly difference: PlanDifference;
   readonly name: string;
-  readonly texts: PlanComparisonProps['texts'];
+  readonly texts: RehearsalPlanDiffProps['texts'];
 }
 
 function Difference({ difference, name, texts }: DifferenceProps) {

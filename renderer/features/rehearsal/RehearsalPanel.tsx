@@ -11,7 +11,7 @@ import { formatDurationIn, formatNumber, formatSize } from '../../words/format.t
 import { sayError, sayText, useWords } from '../../words/words.ts';
 import { useRunbook } from '../../stores/runbooks-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { PlanComparison } from './PlanComparison.tsx';
+import { RehearsalPlanDiff } from './PlanComparison.tsx';
 import en from './en.json';
 import runEn from '../run/en.json';
 
@@ -49,7 +49,7 @@ function Rehearsed({ state }: { readonly state: RehearsalState }) {
       </div>
       <section>
         <h3 className="small mb-6 font-semibold">{t('comparison.title')}</h3>
-        <PlanComparison state={state} texts={texts} />
+        <RehearsalPlanDiff state={state} texts={texts} />
       </section>
       {Object.keys(state.steps).length > 0 && (
         <section>

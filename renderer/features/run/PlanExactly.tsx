@@ -7,15 +7,15 @@ import { Panel } from '../../components/Screen.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { Code } from '../../components/Code.tsx';
 import { DataTable } from '../../components/DataTable.tsx';
-import { SlotChange } from '../slots/SlotChange.tsx';
+import { SlotMapBeforeAfter } from '../slots/SlotChange.tsx';
 import en from './en.json';
 
-export interface PlanExactlyProps {
+export interface PlanChangesPanelProps {
   readonly plan: Plan;
   readonly texts: RunbookInfo['texts'] | undefined;
 }
 
-export function PlanExactly({ plan, texts }: PlanExactlyProps) {
+export function PlanChangesPanel({ plan, texts }: PlanChangesPanelProps) {
   const t = useWords(en);
   return (
     <Panel title={t('plan.title')}>
@@ -28,21 +28,21 @@ export function PlanExactly({ plan, texts }: PlanExactlyProps) {
   );
 }
 
-export function PlanTarget({ plan: { target: name, database } }: Pick<PlanExactlyProps, 'plan'>) {
+export function PlanTarget({ plan: { target: name, database } }: Pick<PlanChangesPanelProps, 'plan'>) {
   const t = useWords(en);
   if (database === undefined) return t('plan.connection', { name });
   return t(database === 'all' ? 'plan.connectionAll' : 'plan.connectionDatabase', { name, database });
 }
 
-export function PlanChanges({ plan, texts }: PlanExactlyProps) {
+export function PlanChanges({ plan, texts }: PlanChangesPanelProps) {
   const t = useWords(en);
   return (
     <>
-      <SlotChange changes={plan.changes} />
+      <SlotMapBeforeAfter changes={plan.changes} />
       {plan.changes.length === 0 ? (
         plan.effect === 'read' && <p className="text-muted">{t('plan.noChanges')}</p>
       ) : (
-        <ChangeTable caption={t('plan.title')} changes={plan.changes} texts={texts} />
+        <PlannedChangeTable caption={t('plan.title')} changes={plan.changes} texts={texts} />
       )}
     </>
   );
@@ -51,8 +51,8 @@ export function PlanChanges({ plan, texts }: PlanExactlyProps) {
 const SHOWN_AT_FIRST = 8;
 const SHORT_NAME = 10;
 
-export function PlanCommands({ plan }: Pick<PlanExactlyProps, 'plan'>) {
-  const commands = commandsOf(plan);
+export function PlanCommands({ plan }: Pick<PlanChangesPanelProps, 'plan'>) {
+  const commands = plannedWriteCommands(plan);
   const onlyReads = plan.effect === 'read' && !plan.writesElsewhere;
   const t = useWords(en);
   const [showsAll, setShowsAll] = useState(false);
@@ -88,7 +88,7 @@ export function PlanCommands({ plan }: Pick<PlanExactlyProps, 'plan'>) {
 }
 
 /** The commands of the steps that act, in the order they will run. Checks and verifications only read. */
-export function commandsOf(plan: Plan): PlannedCommand[] {
+export function plannedWriteCommands(plan: Plan): PlannedCommand[] {
   return plan.steps.filter((step) => step.kind === 'act').flatMap((step) => step.commands);
 }
 
@@ -96,14 +96,14 @@ function asText(commands: readonly PlannedCommand[]): string {
   return commands.map(({ where, command }) => `# ${where}\n${command}`).join('\n');
 }
 
-export interface ChangeTableProps {
+export interface PlannedChangeTableProps {
   readonly caption: string;
   readonly changes: readonly PlannedChange[];
   readonly texts: RunbookInfo['texts'] | undefined;
 }
 
 /** Place by place what it is and what it will be: of a plan, and of a dry run's step. */
-export function ChangeTable({ caption, changes, texts }: ChangeTableProps) {
+export function PlannedChangeTable({ caption, changes, texts }: PlannedChangeTableProps) {
   const t = useWords(en);
   return (
     <DataTable
@@ -125,15 +125,15 @@ export function ChangeTable({ caption, changes, texts }: ChangeTableProps) {
           width: changes.every(({ now, seen }) => !seen && sayText(now, texts).length <= SHORT_NAME) ? '20%' : '29%',
           cell: (row) => (
             <>
-              {unbroken(sayText(row.now, texts))}
-              {row.seen && <div className="text-muted">{unbroken(sayText(row.seen, texts))}</div>}
+              {nonBreakingRanges(sayText(row.now, texts))}
+              {row.seen && <div className="text-muted">{nonBreakingRanges(sayText(row.seen, texts))}</div>}
             </>
           ),
         },
         {
           id: 'after',
           header: t('plan.after'),
-          cell: (row) => <strong className="wrap-anywhere">{unbroken(sayText(row.after, texts))}</strong>,
+          cell: (row) => <strong className="wrap-anywhere">{nonBreakingRanges(sayText(row.after, texts))}</strong>,
         },
       ]}
     />
@@ -141,7 +141,7 @@ export function ChangeTable({ caption, changes, texts }: ChangeTableProps) {
 }
 
 /** The commands of one step in one line: the first in full, the others counted. */
-export function CommandLine({ commands }: { readonly commands: readonly PlannedCommand[] }) {
+export function StepCommandSummary({ commands }: { readonly commands: readonly PlannedCommand[] }) {
   const t = useWords(en);
   const [first, ...others] = commands;
   if (first === undefined) return null;
@@ -161,6 +161,6 @@ export function CommandLine({ commands }: { readonly commands: readonly PlannedC
 }
 
 /** Word joiners around the dash between two numbers: `5461–10922` stays on one line. */
-export function unbroken(words: string): string {
+export function nonBreakingRanges(words: string): string {
   return words.replaceAll(/(\d)–(\d)/g, '$1\u2060–\u2060$2');
 }

@@ -9,11 +9,11 @@ import { sayText, useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { MenuButton } from '../../components/Menu.tsx';
-import { HandOverDialog } from './notes/RunNotes.tsx';
+import { HandOverRunDialog } from './notes/RunNotes.tsx';
 import type { StepRow } from './step-rows.ts';
 import { checklistText } from './paper/checklist.ts';
-import { Paper, useChecklist } from './paper/Paper.tsx';
-import { saveDocument } from './save-document.ts';
+import { PrintableChecklist, useRunChecklist } from './paper/Paper.tsx';
+import { downloadDocument } from './save-document.ts';
 import en from './en.json';
 
 export interface RunActionsProps {
@@ -37,7 +37,7 @@ export function RunActions({ state, rows, texts }: RunActionsProps) {
         goesOn && <PauseButton key={run.status} state={state} />
       )}
       {goesOn && <CancelButton state={state} rows={rows} />}
-      {isHandingOver && <HandOverDialog run={run} onClose={() => setIsHandingOver(false)} />}
+      {isHandingOver && <HandOverRunDialog run={run} onClose={() => setIsHandingOver(false)} />}
     </>
   );
 }
@@ -113,11 +113,11 @@ const ICON = { size: 14, 'aria-hidden': true } as const;
 function RunMenu({ state, rows, texts }: RunMenuProps) {
   const t = useWords(en);
   const { run } = state;
-  const checklist = useChecklist(state, rows, texts);
+  const checklist = useRunChecklist(state, rows, texts);
   const language = useUi((ui) => ui.language);
   const attempt = (work: () => Promise<void>): void => void work().catch(showErrorToast);
   const save = (format: 'markdown' | 'pdf'): void =>
-    attempt(async () => saveDocument(await call('runs.report', { runId: run.id, format, language })));
+    attempt(async () => downloadDocument(await call('runs.report', { runId: run.id, format, language })));
   const copy = (text: () => Promise<string>): void =>
     attempt(async () => {
       await navigator.clipboard.writeText(await text());
@@ -151,7 +151,7 @@ function RunMenu({ state, rows, texts }: RunMenuProps) {
           { id: 'print', label: t('report.print'), icon: <Printer {...ICON} />, onAction: () => window.print() },
         ]}
       />
-      <Paper plan={state.plan} rows={checklist.rows} texts={texts} facts={checklist.facts} />
+      <PrintableChecklist plan={state.plan} rows={checklist.rows} texts={texts} facts={checklist.facts} />
     </>
   );
 }

@@ -9,34 +9,34 @@ import { sayText, useWords } from '../../words/words.ts';
 import { parseRoute, href, useRoute } from '../../route.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { newlyWaiting, standingRuns } from './run-list.ts';
+import { newlyWaitingRuns, runsNeedingAttention } from './run-list.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { Banner } from '../../components/States.tsx';
 import en from './en.json';
 
-export function useStandingRuns(): readonly RunSummary[] {
-  return standingRuns(useStream('runs.watch', {}, ({ data }) => data?.runs) ?? {});
+export function useRunsNeedingAttention(): readonly RunSummary[] {
+  return runsNeedingAttention(useStream('runs.watch', {}, ({ data }) => data?.runs) ?? {});
 }
 
 /** What stands before the page's title while a run waits for an answer; empty otherwise. */
-export function useWaitingTitle(): string {
+export function useWaitingRunTitlePrefix(): string {
   const t = useWords(en);
-  return useStandingRuns().some((run) => run.status === 'waiting') ? `${t('attention.title')} · ` : '';
+  return useRunsNeedingAttention().some((run) => run.status === 'waiting') ? `${t('attention.title')} · ` : '';
 }
 
 /** Whoever starts a run is led to its screen meanwhile. */
 const MESSAGE_AFTER_MS = 1_000;
 
 /** Says once that a run began to wait, unless its screen is open. */
-export function useWaitingMessage(): void {
+export function useWaitingRunToast(): void {
   const t = useWords(en);
   const { runbooks } = useRunbooks();
   const runs = useStream('runs.watch', {}, ({ data }) => data?.runs);
   const before = useRef<Readonly<Record<string, RunSummary>> | null>(null);
   useEffect(() => {
     if (runs === undefined) return;
-    for (const run of newlyWaiting(before.current, runs)) {
+    for (const run of newlyWaitingRuns(before.current, runs)) {
       const texts = findRunbook(runbooks, runbookIdOfRun(run))?.texts;
       setTimeout(() => {
         const { screen, id } = parseRoute(window.location.hash);
@@ -49,12 +49,12 @@ export function useWaitingMessage(): void {
 }
 
 /** A run that waits, was interrupted or is paused, seen from every screen, with the way to it. */
-export function AttentionBanner() {
+export function RunAttentionBanner() {
   const t = useWords(en);
   const route = useRoute();
   const { runbooks } = useRunbooks();
   // Its own screen says it larger.
-  const standing = useStandingRuns().filter((run) => !(route.screen === 'runs' && route.id === run.id));
+  const standing = useRunsNeedingAttention().filter((run) => !(route.screen === 'runs' && route.id === run.id));
   const [run, ...others] = standing;
   if (run === undefined || (run.status !== 'waiting' && run.status !== 'interrupted' && run.status !== 'paused'))
     return null;

@@ -8,8 +8,8 @@ import { StepStatusIcon } from '../../components/StepLine.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { sayError, sayText, type Say, useWords } from '../../words/words.ts';
-import { OfferLinks } from '../runbooks/OfferLinks.tsx';
-import { againHref } from '../runbooks/plan-address.ts';
+import { OfferedRunbookLinks } from '../runbooks/OfferLinks.tsx';
+import { rerunHref } from '../runbooks/plan-address.ts';
 import { countSteps, type StepRow } from './step-rows.ts';
 import en from './en.json';
 
@@ -48,8 +48,8 @@ export function RunBanner({ state, rows, texts, nowMs }: RunBannerProps) {
         <p className="font-semibold">{title}</p>
         <p className="min-h-19 text-muted line-clamp-4">{text}</p>
       </div>
-      <OfferLinks offers={nextOf(state)} texts={texts} belongs={{ incidentId: run.incidentId }} />
-      {mayPlanAgain && <ButtonLink href={againHref(state)}>{t('banner.runAgain')}</ButtonLink>}
+      <OfferedRunbookLinks offers={nextOf(state)} texts={texts} belongs={{ incidentId: run.incidentId }} />
+      {mayPlanAgain && <ButtonLink href={rerunHref(state)}>{t('banner.runAgain')}</ButtonLink>}
     </div>
   );
 }

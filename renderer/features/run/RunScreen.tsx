@@ -20,16 +20,16 @@ import { href } from '../../route.ts';
 import { useRunbook, useRunbooks, useRunTexts } from '../../stores/runbooks-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { GuidedRun } from './guided/GuidedRun.tsx';
-import { RunNotes, useNoteDrafts } from './notes/RunNotes.tsx';
-import { PlanExactly } from './PlanExactly.tsx';
+import { RunNotes, useRunNoteDrafts } from './notes/RunNotes.tsx';
+import { PlanChangesPanel } from './PlanExactly.tsx';
 import { RunActions } from './RunActions.tsx';
 import { RunAftermath } from './RunAftermath.tsx';
 import { RunBanner } from './RunBanner.tsx';
 import { RunSteps } from './RunSteps.tsx';
-import { Stopwatch } from './Stopwatch.tsx';
-import { WaysOut } from './ways/WaysOut.tsx';
-import { OutOfReach, PlaceTag } from './worker/WorkerParts.tsx';
-import { type RunMoment, stepChanges, type StepRow, stepRows } from './step-rows.ts';
+import { RunMetricsPanel } from './Stopwatch.tsx';
+import { RunRecoveryPanel } from './ways/WaysOut.tsx';
+import { WorkerUnreachableNotice, WorkerLocationTag } from './worker/WorkerParts.tsx';
+import { type RunStatusSnapshot, stepStatusChanges, type StepRow, stepRows } from './step-rows.ts';
 import en from './en.json';
 import guidedEn from './guided/en.json';
 import { RevertResult } from '../backups/revert/RevertResult.tsx';
@@ -40,7 +40,7 @@ export function RunScreen({ id: runId }: Pick<OneProps, 'id'>) {
   const missing = stream.error?.code === 'not_found' && stream.data === undefined;
   return (
     <ScreenBody>
-      {stream.data?.run.on && stream.error && <OutOfReach error={stream.error} />}
+      {stream.data?.run.on && stream.error && <WorkerUnreachableNotice error={stream.error} />}
       {missing ? (
         <EmptyState
           title={t('notFound.title')}
@@ -63,7 +63,7 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
   const texts = useRunTexts(runbookIdOfRun(run));
   const nowMs = useRunNow(isLive ? run.status : null, run.startedMs);
   const rows = stepRows(state, nowMs);
-  const drafts = useNoteDrafts(run.id);
+  const drafts = useRunNoteDrafts(run.id);
   const [view, setView] = useRunView();
   const isGuided = plan.steps.some((step) => step.kind === 'manual');
   const isOneStep = isGuided && view === 'one';
@@ -87,7 +87,7 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
       <RunBanner state={state} rows={rows} texts={texts} nowMs={nowMs} />
       {state.outputs['revert'] === state.run.id && state.run.endedMs !== null && <RevertResult run={state.run} />}
       <RunAftermath state={state} texts={texts} />
-      <WaysOut state={state} texts={texts} />
+      <RunRecoveryPanel state={state} texts={texts} />
       {isOneStep ? (
         <>
           <GuidedRun state={state} rows={rows} texts={texts} drafts={drafts} nowMs={nowMs} />
@@ -104,9 +104,9 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
             <WayBack state={state} texts={texts} area={runbook?.area} />
           </LayoutColumn>
           <LayoutColumn className="last:*:flex-auto last:*:shrink-0">
-            <Stopwatch state={state} nowMs={nowMs} texts={texts} />
+            <RunMetricsPanel state={state} nowMs={nowMs} texts={texts} />
             <RunNotes state={state} texts={texts} drafts={drafts} />
-            <PlanExactly plan={plan} texts={texts} />
+            <PlanChangesPanel plan={plan} texts={texts} />
           </LayoutColumn>
         </LayoutColumns>
       )}
@@ -115,7 +115,13 @@ function Run({ state, isLive }: { readonly state: RunState; readonly isLive: boo
   );
 }
 
-function ViewSwitch({ view, onChange }: { readonly view: RunView; readonly onChange: (view: RunView) => void }) {
+function ViewSwitch({
+  view,
+  onChange,
+}: {
+  readonly view: RunStepsViewMode;
+  readonly onChange: (view: RunStepsViewMode) => void;
+}) {
   const t = useWords(guidedEn);
   return (
     <SegmentedControl
@@ -164,7 +170,8 @@ function Title({ state: { run }, texts }: HeadProps): ReactNode {
   const t = useWords(en);
   return (
     <>
-      {sayText(run.title, texts)} {run.dryRun && <Tag tone="information">{t('dryRun')}</Tag>} <PlaceTag run={run} />
+      {sayText(run.title, texts)} {run.dryRun && <Tag tone="information">{t('dryRun')}</Tag>}{' '}
+      <WorkerLocationTag run={run} />
     </>
   );
 }
@@ -199,14 +206,14 @@ function Waiting() {
   );
 }
 
-export interface WayBackProps {
+export interface RollbackAdviceProps {
   readonly state: Pick<RunState, 'plan'>;
   readonly texts: RunbookInfo['texts'] | undefined;
   readonly area: RunbookArea | undefined;
 }
 
 /** What to do if it goes wrong: on screen from the plan to the report, never only afterwards. */
-function WayBack({ state: { plan }, texts, area }: WayBackProps) {
+function WayBack({ state: { plan }, texts, area }: RollbackAdviceProps) {
   const t = useWords(en);
   return (
     <Panel title={t('wayBack.title')}>
@@ -233,11 +240,11 @@ export interface RunAnnouncerProps {
 /** Tells listeners what changed, politely: steps that begin, end or fail, and how the run ends. Nothing is visible. */
 function RunAnnouncer({ status, rows, texts }: RunAnnouncerProps) {
   const t = useWords(en);
-  const before = useRef<RunMoment | null>(null);
+  const before = useRef<RunStatusSnapshot | null>(null);
   const [words, setWords] = useState('');
   useEffect(() => {
-    const now: RunMoment = { status, rows };
-    const changes = stepChanges(before.current, now);
+    const now: RunStatusSnapshot = { status, rows };
+    const changes = stepStatusChanges(before.current, now);
     before.current = now;
     if (changes.length === 0) return;
     const sentences = changes.map((change) =>
@@ -257,13 +264,15 @@ function RunAnnouncer({ status, rows, texts }: RunAnnouncerProps) {
   );
 }
 
-export type RunView = 'one' | 'all';
+export type RunStepsViewMode = 'one' | 'all';
 
 const REMEMBERED = 'marsad.runView';
 
 /** One step at a time or all of them: remembered for the next run. */
-function useRunView(): readonly [view: RunView, setView: (view: RunView) => void] {
-  const [view, setView] = useState<RunView>(() => (localStorage.getItem(REMEMBERED) === 'all' ? 'all' : 'one'));
+function useRunView(): readonly [view: RunStepsViewMode, setView: (view: RunStepsViewMode) => void] {
+  const [view, setView] = useState<RunStepsViewMode>(() =>
+    localStorage.getItem(REMEMBERED) === 'all' ? 'all' : 'one',
+  );
   return [
     view,
     (next) => {

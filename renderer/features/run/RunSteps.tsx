@@ -11,14 +11,14 @@ import { useProgressFormatter } from '../../components/Progress.tsx';
 import { RunbookStepRow } from '../../components/StepLine.tsx';
 import { formatDurationIn, formatWhen } from '../../words/format.ts';
 import { sayError, sayText, useWords } from '../../words/words.ts';
-import { againFromHref } from '../runbooks/plan-address.ts';
-import { progressShare, signOf, type StepRow } from './step-rows.ts';
-import { answerLabel } from './guided/answer-label.ts';
-import { AnswerBar } from './guided/AnswerBar.tsx';
+import { rerunFromStepHref } from '../runbooks/plan-address.ts';
+import { progressFraction, stepDisplayStatus, type StepRow } from './step-rows.ts';
+import { manualStepAnswerLabel } from './guided/answer-label.ts';
+import { ManualStepAnswerBar } from './guided/AnswerBar.tsx';
 import { OfferedRunbooks } from './guided/OfferedRunbooks.tsx';
-import { NoteLines, type NoteDrafts } from './notes/RunNotes.tsx';
-import { PhasedSteps, ProgressParts, StepGuideView, useStepWord } from './StepDetails.tsx';
-import { ChangeTable, CommandLine } from './PlanExactly.tsx';
+import { RunNoteList, type RunNoteDrafts } from './notes/RunNotes.tsx';
+import { StepsByPhase, StepProgressBreakdown, StepGuideView, useStepStatusLabel } from './StepDetails.tsx';
+import { PlannedChangeTable, StepCommandSummary } from './PlanExactly.tsx';
 import en from './en.json';
 import guidedEn from './guided/en.json';
 
@@ -26,7 +26,7 @@ export interface RunStepsProps {
   readonly state: RunState;
   readonly rows: readonly StepRow[];
   readonly texts: RunbookInfo['texts'] | undefined;
-  readonly drafts: NoteDrafts;
+  readonly drafts: RunNoteDrafts;
 }
 
 export function RunSteps(props: RunStepsProps) {
@@ -35,26 +35,26 @@ export function RunSteps(props: RunStepsProps) {
   const list = useFollowed(rows.find((row) => row.status === 'waiting' || row.status === 'running')?.id);
   return (
     <Panel title={t('steps.title')} aside={<Origin state={state} />}>
-      <PhasedSteps steps={rows} texts={texts} list={list}>
+      <StepsByPhase steps={rows} texts={texts} list={list}>
         {(row) => <Step key={row.id} row={row} {...props} />}
-      </PhasedSteps>
+      </StepsByPhase>
     </Panel>
   );
 }
 
 function Step({ row, state, texts, drafts }: RunStepsProps & { readonly row: StepRow }) {
   const t = useWords(en);
-  const wordOf = useStepWord();
+  const wordOf = useStepStatusLabel();
   const tries = row.attempt > 1 ? t('steps.attempt', { attempt: row.attempt }) : null;
   const took = row.tookMs === null ? null : formatDurationIn(row.tookMs);
   return (
     <RunbookStepRow
-      sign={signOf(row)}
+      sign={stepDisplayStatus(row)}
       title={sayText(row.title, texts)}
       detail={<Detail row={row} error={state.run.error} texts={texts} />}
       kind={t(`kind.${row.kind}`)}
       word={[wordOf(row), tries, took].filter(Boolean).join(' · ')}
-      share={row.status === 'running' && row.progress !== null ? progressShare(row.progress) : undefined}
+      share={row.status === 'running' && row.progress !== null ? progressFraction(row.progress) : undefined}
       more={<More row={row} state={state} texts={texts} drafts={drafts} />}
       actions={isOver(state.run.status) ? <StepMenu row={row} state={state} /> : undefined}
     />
@@ -68,7 +68,7 @@ function More({ row, state, texts, drafts }: Omit<RunStepsProps, 'rows'> & { rea
   const notes = Object.values(state.notes).filter((note) => note.stepId === row.id);
   return (
     <>
-      {row.status === 'running' && row.progress !== null && <ProgressParts progress={row.progress} />}
+      {row.status === 'running' && row.progress !== null && <StepProgressBreakdown progress={row.progress} />}
       {row.planned.guide !== undefined && (
         <Disclosure summary={t('guide.title')} isOpen={isWaiting}>
           <StepGuideView guide={row.planned.guide} texts={texts} />
@@ -79,14 +79,14 @@ function More({ row, state, texts, drafts }: Omit<RunStepsProps, 'rows'> & { rea
       )}
       {row.foreseen.length > 0 && (
         <Disclosure summary={tr('steps.foreseen')} isOpen>
-          <ChangeTable caption={tr('steps.foreseen')} changes={row.foreseen} texts={texts} />
+          <PlannedChangeTable caption={tr('steps.foreseen')} changes={row.foreseen} texts={texts} />
         </Disclosure>
       )}
-      <NoteLines notes={notes} />
+      <RunNoteList notes={notes} />
       {row.wasReached && <OfferedRunbooks state={state} offers={row.planned.offers ?? []} />}
       {isWaiting && (
         <div className="mt-6 px-24">
-          <AnswerBar state={state} row={row} texts={texts} drafts={drafts} />
+          <ManualStepAnswerBar state={state} row={row} texts={texts} drafts={drafts} />
         </div>
       )}
     </>
@@ -104,7 +104,7 @@ function StepMenu({ row, state }: { readonly row: StepRow; readonly state: RunSt
         {
           id: 'again',
           label: t('steps.runFrom'),
-          onAction: () => (window.location.hash = againFromHref(state, row.id)),
+          onAction: () => (window.location.hash = rerunFromStepHref(state, row.id)),
         },
       ]}
     />
@@ -148,11 +148,11 @@ function Detail({ row, error, texts }: DetailProps) {
     const detail = row.progress.detail ?? row.reading;
     return [progressWords(row.progress), detail === null ? null : sayText(detail, texts)].filter(Boolean).join(' · ');
   }
-  const answer = answerLabel(row, texts);
+  const answer = manualStepAnswerLabel(row, texts);
   if (answer !== null && row.answer !== null) return `${answer} · ${t('answered', { by: row.answer.by })}`;
   if (row.reading !== null) return sayText(row.reading, texts);
   if (row.status === 'failed' && error !== null) return sayError(error).message;
-  return row.kind === 'act' || row.kind === 'manual' ? <CommandLine commands={row.commands} /> : null;
+  return row.kind === 'act' || row.kind === 'manual' ? <StepCommandSummary commands={row.commands} /> : null;
 }
 
 function shortHash(hash: string): string {

@@ -14,7 +14,7 @@ import { ButtonLink } from '../../components/Button.tsx';
 import { Notice } from '../../components/States.tsx';
 import { useStream } from '../../stores/use-stream.ts';
 import { countSteps, stepRows } from './step-rows.ts';
-import { PlaceTag } from './worker/WorkerParts.tsx';
+import { WorkerLocationTag } from './worker/WorkerParts.tsx';
 import en from './en.json';
 import workerEn from './worker/en.json';
 
@@ -50,7 +50,7 @@ export function RunTable({ caption, runs, hearsWorker = false }: RunTableProps) 
               <a className="font-medium hover:underline" href={href('runs', run.id)}>
                 {sayText(run.title, textsOf(run))}
               </a>{' '}
-              {run.dryRun && <Tag tone="information">{t('dryRun')}</Tag>} <PlaceTag run={run} />
+              {run.dryRun && <Tag tone="information">{t('dryRun')}</Tag>} <WorkerLocationTag run={run} />
             </>
           ),
         },
@@ -84,13 +84,13 @@ function Result({ run, isCurrent }: { readonly run: RunSummary; readonly isCurre
     return <HealthLabel health="unknown">{worker('lastSeen', { status: t(`status.${run.status}`) })}</HealthLabel>;
   return (
     <span title={run.error === null ? undefined : Object.values(sayError(run.error)).join(' ')}>
-      <RunStatusWord status={run.status} />
+      <RunStatusLabel status={run.status} />
     </span>
   );
 }
 
 /** The result of a run in the one health grammar: shape and word. A run that goes on is neither well nor unwell: it moves. */
-export function RunStatusWord({ status }: { readonly status: RunStatus }) {
+export function RunStatusLabel({ status }: { readonly status: RunStatus }) {
   const t = useWords(en);
   if (status === 'running') {
     return (

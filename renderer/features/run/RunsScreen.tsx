@@ -10,7 +10,7 @@ import { useProfileId, useProfileRow } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { interruptedRuns, recentRuns } from './run-list.ts';
 import { InterruptedRun, RunTable } from './RunTable.tsx';
-import { AskWorkerButton, ContactNotice } from './worker/WorkerParts.tsx';
+import { RefreshWorkerRunsButton, WorkerConnectionNotice } from './worker/WorkerParts.tsx';
 import en from './en.json';
 
 export function RunsScreen() {
@@ -25,9 +25,9 @@ export function RunsScreen() {
       <ScreenHeader
         title={t('list.title')}
         subtitle={t('list.subtitle')}
-        actions={profile && <AskWorkerButton profile={profile} />}
+        actions={profile && <RefreshWorkerRunsButton profile={profile} />}
       />
-      <ContactNotice contact={contact} />
+      <WorkerConnectionNotice contact={contact} />
       <StreamLoader stream={stream} onRetry={() => streamStore('runs.watch', {}).retry()}>
         {(own) => {
           const runs = { ...workers?.runs, ...own.runs };

@@ -7,11 +7,11 @@ import { Markdown } from '../../components/Markdown.tsx';
 import { Code } from '../../components/Code.tsx';
 import { ProgressBar, useProgressFormatter } from '../../components/Progress.tsx';
 import { formatNumber } from '../../words/format.ts';
-import { byPhase, progressShare, signOf, type StepRow } from './step-rows.ts';
+import { groupStepsByPhase, progressFraction, stepDisplayStatus, type StepRow } from './step-rows.ts';
 import guidedEn from './guided/en.json';
 import en from './en.json';
 
-export interface PhasedStepsProps<Row> {
+export interface StepsByPhaseProps<Row> {
   readonly steps: readonly Row[];
   readonly texts: RunbookInfo['texts'] | undefined;
   readonly list?: Ref<HTMLDivElement>;
@@ -19,15 +19,15 @@ export interface PhasedStepsProps<Row> {
   readonly children: (row: Row) => ReactNode;
 }
 
-export function PhasedSteps<Row extends Pick<PlannedStep, 'phase'>>({
+export function StepsByPhase<Row extends Pick<PlannedStep, 'phase'>>({
   steps,
   texts,
   list,
   children,
-}: PhasedStepsProps<Row>) {
+}: StepsByPhaseProps<Row>) {
   return (
     <div ref={list}>
-      {byPhase(steps).map(({ phase, rows }, index) => (
+      {groupStepsByPhase(steps).map(({ phase, rows }, index) => (
         <section key={index} className="group">
           {phase !== null && (
             <h3 className="small pt-14 pb-6 border-b border-line font-semibold group-first:pt-0">
@@ -80,7 +80,7 @@ export function StepGuideView({ guide, texts, parts = GUIDE_PARTS }: StepGuideVi
  * What a running step works on just now, one line each: a collection, a shard, with its own amount, rate and remaining time. Room
  * that was taken stays taken while the step runs, so that nothing jumps when one ends before the next begins.
  */
-export function ProgressParts({ progress }: { readonly progress: Progress }) {
+export function StepProgressBreakdown({ progress }: { readonly progress: Progress }) {
   const t = useWords(en);
   const parts = progress.parts ?? [];
   const [most, setMost] = useState(0);
@@ -102,7 +102,7 @@ function Part({ part, progress }: { readonly part: ProgressPart; readonly progre
   const progressWords = useProgressFormatter();
   const { name, items } = part;
   const amount = { ...part, unit: progress.unit, detail: null };
-  const share = progressShare(amount);
+  const share = progressFraction(amount);
   const count =
     items === null ? null : t(`steps.${items.unit}`, { count: items.done, shown: formatNumber(items.done, 0) });
   const words = [progressWords(amount), count].filter(Boolean).join(' · ');
@@ -120,7 +120,7 @@ function Part({ part, progress }: { readonly part: ProgressPart; readonly progre
 }
 
 /** A step's state in a word. */
-export function useStepWord(): (row: Pick<StepRow, 'status' | 'wasReached' | 'reading'>) => string {
+export function useStepStatusLabel(): (row: Pick<StepRow, 'status' | 'wasReached' | 'reading'>) => string {
   const t = useWords(en);
-  return (row) => t(row.status === 'skipped' && !row.wasReached ? 'step.notReached' : `step.${signOf(row)}`);
+  return (row) => t(row.status === 'skipped' && !row.wasReached ? 'step.notReached' : `step.${stepDisplayStatus(row)}`);
 }

@@ -6,29 +6,29 @@ import { Panel } from '../../components/Screen.tsx';
 import { durationParts, type FigureParts, formatDurationIn, formatNumber, sizeParts } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import {
-  handOverOf,
-  heightOf,
-  inOrder,
-  type ProbeBar,
-  probeChart,
-  type ProbeChart,
-  splitMeasures,
+  failoverStartOffsetMs,
+  latencyBarHeight,
+  sortedProbePoints,
+  type WriteProbeBar,
+  buildWriteProbeChart,
+  type WriteProbeChart,
+  layOutRunMeasures,
 } from './probe-chart.ts';
 import en from './en.json';
 
-export interface StopwatchProps {
+export interface RunMetricsPanelProps {
   readonly state: RunState;
   readonly nowMs: number;
   readonly texts: RunbookInfo['texts'] | undefined;
 }
 
-export function Stopwatch({ state, nowMs, texts }: StopwatchProps) {
+export function RunMetricsPanel({ state, nowMs, texts }: RunMetricsPanelProps) {
   const t = useWords(en);
   const { run } = state;
   const isFailover = run.runbookId.endsWith('.failover') && !run.dryRun;
   const elapsedMs = Math.max(0, (run.endedMs ?? nowMs) - run.startedMs);
-  const { large, rows } = splitMeasures(state.measures, isFailover);
-  const chart = probeChart(inOrder(state.probe), handOverOf(state));
+  const { large, rows } = layOutRunMeasures(state.measures, isFailover);
+  const chart = buildWriteProbeChart(sortedProbePoints(state.probe), failoverStartOffsetMs(state));
   const labelOf = (name: string, measure: Measure | null): string => {
     if (measure !== null) return sayText(measure.label, texts);
     return texts?.en[`measure.${name}`] === undefined ? '' : sayText({ key: `measure.${name}` }, texts);
@@ -76,7 +76,7 @@ const HEIGHT = 96;
 const FAILED_HEIGHT = 14;
 
 export interface ProbeChartViewProps {
-  readonly chart: ProbeChart | null;
+  readonly chart: WriteProbeChart | null;
   /** No probe will come any more. */
   readonly isOver: boolean;
 }
@@ -102,7 +102,7 @@ function ProbeChartView({ chart, isOver }: ProbeChartViewProps) {
           <div
             key={lineMs}
             className="absolute inset-x-0 border-t border-dotted border-t-line"
-            style={{ insetBlockEnd: heightOf(lineMs, chart.scale) * HEIGHT }}
+            style={{ insetBlockEnd: latencyBarHeight(lineMs, chart.scale) * HEIGHT }}
           >
             <span className="absolute end-0 bottom-0 ps-4 bg-panel text-[10px] leading-[12px] text-muted">
               {formatDurationIn(lineMs)}
@@ -154,8 +154,8 @@ function ProbeChartView({ chart, isOver }: ProbeChartViewProps) {
   );
 }
 
-function Bar({ bar, chart }: { readonly bar: ProbeBar; readonly chart: ProbeChart }) {
-  const answered = bar.latencyMs === null ? 0 : Math.max(3, heightOf(bar.latencyMs, chart.scale) * HEIGHT);
+function Bar({ bar, chart }: { readonly bar: WriteProbeBar; readonly chart: WriteProbeChart }) {
+  const answered = bar.latencyMs === null ? 0 : Math.max(3, latencyBarHeight(bar.latencyMs, chart.scale) * HEIGHT);
   return (
     <>
       {bar.latencyMs !== null && (
@@ -174,7 +174,7 @@ function Bar({ bar, chart }: { readonly bar: ProbeBar; readonly chart: ProbeChar
   );
 }
 
-function useSummary(): (chart: ProbeChart) => string {
+function useSummary(): (chart: WriteProbeChart) => string {
   const t = useWords(en);
   return ({ readings, failed, slowestMs }) =>
     slowestMs === null

@@ -3,7 +3,7 @@
 
 import type { Measure, ProbePoint, RunState } from '../../../shared/model/run.ts';
 
-export interface ProbeBar {
+export interface WriteProbeBar {
   /** Place of the bar, 0 … barCount − 1. */
   readonly index: number;
   /** Slowest write that was answered in this stretch; null when none was. */
@@ -11,14 +11,14 @@ export interface ProbeBar {
   readonly failed: number;
 }
 
-export interface ProbeChart {
+export interface WriteProbeChart {
   /** Ends of the time axis in ms, counted from the hand-over; from the run's start while there was none. */
   readonly fromMs: number;
   readonly toMs: number;
   /** Where the hand-over stands, as a share of the axis; null while there was none. */
   readonly handOverShare: number | null;
   readonly barCount: number;
-  readonly bars: readonly ProbeBar[];
+  readonly bars: readonly WriteProbeBar[];
   readonly scale: LatencyScale;
   /** The engine keeps the worst write of each 20 ms; these count what it kept. */
   readonly readings: number;
@@ -45,12 +45,12 @@ const MAX_BARS = 100;
 const FOOT_MS = 0.1;
 
 /** The chart of a run's probe, or null where nothing was probed yet. */
-export function probeChart(points: readonly ProbePoint[], handOver: number | null): ProbeChart | null {
+export function buildWriteProbeChart(points: readonly ProbePoint[], handOver: number | null): WriteProbeChart | null {
   if (points.length === 0) return null;
   const axis = timeAxis(points, handOver);
   const barCount = Math.min(MAX_BARS, Math.max(FEWEST_BARS, Math.round((axis.to - axis.from) / READING_MS)));
   const width = (axis.to - axis.from) / barCount;
-  const bars = new Map<number, ProbeBar>();
+  const bars = new Map<number, WriteProbeBar>();
   let readings = 0;
   let failed = 0;
   let slowestMs: number | null = null;
@@ -78,20 +78,20 @@ export function probeChart(points: readonly ProbePoint[], handOver: number | nul
 }
 
 /** Height of a latency on the scale, 0 … 1. */
-export function heightOf(latencyMs: number, scale: LatencyScale): number {
+export function latencyBarHeight(latencyMs: number, scale: LatencyScale): number {
   const logarithm = (ms: number): number => Math.log1p(Math.max(0, ms) / FOOT_MS);
   return Math.min(1, logarithm(latencyMs) / logarithm(scale.topMs));
 }
 
 /** When the first changing step began, in ms since the run started: where the hand-over is marked. */
-export function handOverOf({ run, plan, steps }: Pick<RunState, 'run' | 'plan' | 'steps'>): number | null {
+export function failoverStartOffsetMs({ run, plan, steps }: Pick<RunState, 'run' | 'plan' | 'steps'>): number | null {
   const act = plan.steps.find((step) => step.kind === 'act');
   const startedMs = act === undefined ? null : (steps[act.id]?.startedMs ?? null);
   return startedMs === null ? null : Math.max(0, startedMs - run.startedMs);
 }
 
 /** The probe's points in the order they were taken; the table's keys say nothing. */
-export function inOrder(probe: RunState['probe']): ProbePoint[] {
+export function sortedProbePoints(probe: RunState['probe']): ProbePoint[] {
   return Object.values(probe).sort((a, b) => a[0] - b[0]);
 }
 
@@ -126,7 +126,7 @@ function medianLatency(points: readonly ProbePoint[]): number {
   return latencies[Math.floor(latencies.length / 2)] ?? 0;
 }
 
-function withPoint(bar: ProbeBar, latencyMs: number | null): ProbeBar {
+function withPoint(bar: WriteProbeBar, latencyMs: number | null): WriteProbeBar {
   return latencyMs === null
     ? { ...bar, failed: bar.failed + 1 }
     : { ...bar, latencyMs: Math.max(bar.latencyMs ?? 0, latencyMs) };
@@ -140,14 +140,14 @@ function latencyScale(slowestMs: number): LatencyScale {
   return { topMs, linesMs };
 }
 
-export interface NamedMeasure {
+export interface NamedRunMeasure {
   readonly name: string;
   /** Null: not measured yet, its place is kept. */
   readonly measure: Measure | null;
 }
 
-export interface SplitMeasures {
-  readonly large: readonly NamedMeasure[];
+export interface RunMeasureLayout {
+  readonly large: readonly NamedRunMeasure[];
   readonly rows: readonly { readonly name: string; readonly measure: Measure }[];
 }
 
@@ -157,7 +157,7 @@ const FAILOVER_HEADLINES = ['writeGap', 'lost'] as const;
  * Which measures stand large and which in rows. A failover's decision hangs on two figures; their places are kept from the start,
  * so that nothing moves when they come at the end.
  */
-export function splitMeasures(measures: Readonly<Record<string, Measure>>, isFailover: boolean): SplitMeasures {
+export function layOutRunMeasures(measures: Readonly<Record<string, Measure>>, isFailover: boolean): RunMeasureLayout {
   const all = Object.entries(measures).map(([name, measure]) => ({ name, measure }));
   if (!isFailover) return { large: all, rows: [] };
   const isHeadline = (name: string): boolean => FAILOVER_HEADLINES.some((headline) => headline === name);

@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import type { RunStatus, RunSummary } from '../../../shared/model/run.ts';
-import { interruptedRuns, lastRunOf, newlyWaiting, recentRuns, standingRuns } from './run-list.ts';
+import { interruptedRuns, lastRunOf, newlyWaitingRuns, recentRuns, runsNeedingAttention } from './run-list.ts';
 
 const run = (id: string, startedMs: number, more: object = {}) => ({
   id,
@@ -37,15 +37,17 @@ const runs = (...statuses: RunStatus[]): Record<string, RunSummary> =>
   );
 
 test('what waits for an answer comes before what was interrupted, and that before what is paused', () => {
-  const ids = standingRuns(runs('paused', 'done', 'interrupted', 'running', 'waiting', 'waiting')).map(({ id }) => id);
+  const ids = runsNeedingAttention(runs('paused', 'done', 'interrupted', 'running', 'waiting', 'waiting')).map(
+    ({ id }) => id,
+  );
   assert.deepEqual(ids, ['r5', 'r4', 'r2', 'r0']);
 });
 
 test('a run is news once, when it begins to wait', () => {
-  assert.deepEqual(newlyWaiting(null, runs('waiting')), []);
+  assert.deepEqual(newlyWaitingRuns(null, runs('waiting')), []);
   assert.deepEqual(
-    newlyWaiting(runs('running'), runs('waiting', 'waiting')).map(({ id }) => id),
+    newlyWaitingRuns(runs('running'), runs('waiting', 'waiting')).map(({ id }) => id),
     ['r0', 'r1'],
   );
-  assert.deepEqual(newlyWaiting(runs('waiting'), runs('waiting')), []);
+  assert.deepEqual(newlyWaitingRuns(runs('waiting'), runs('waiting')), []);
 });

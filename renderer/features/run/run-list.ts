@@ -31,14 +31,14 @@ function ofProfile(runs: Runs, profileId: string | null): RunSummary[] {
 const STANDING: readonly RunStatus[] = ['waiting', 'interrupted', 'paused'];
 
 /** Runs that stand still until a person does something, and the moment one begins to: for whatever is seen from every screen. */
-export function standingRuns(runs: Runs): RunSummary[] {
+export function runsNeedingAttention(runs: Runs): RunSummary[] {
   return Object.values(runs)
     .filter((run) => STANDING.includes(run.status))
     .sort((a, b) => STANDING.indexOf(a.status) - STANDING.indexOf(b.status) || b.startedMs - a.startedMs);
 }
 
 /** Runs that wait now and did not before. Nothing is news at the first look. */
-export function newlyWaiting(before: Runs | null, after: Runs): RunSummary[] {
+export function newlyWaitingRuns(before: Runs | null, after: Runs): RunSummary[] {
   if (before === null) return [];
   return Object.values(after).filter((run) => run.status === 'waiting' && before[run.id]?.status !== 'waiting');
 }

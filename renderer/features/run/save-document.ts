@@ -2,12 +2,12 @@
 
 import type { ExportedDocument } from '../../../shared/model/run.ts';
 
-export function saveDocument({ fileName, mediaType, encoding, content }: ExportedDocument): void {
-  const data = encoding === 'base64' ? bytesOf(content) : content;
-  saveBlob(new Blob([data], { type: mediaType }), fileName);
+export function downloadDocument({ fileName, mediaType, encoding, content }: ExportedDocument): void {
+  const data = encoding === 'base64' ? base64ToBytes(content) : content;
+  downloadBlob(new Blob([data], { type: mediaType }), fileName);
 }
 
-export function saveBlob(blob: Blob, fileName: string): void {
+export function downloadBlob(blob: Blob, fileName: string): void {
   const address = URL.createObjectURL(blob);
   const link = document.createElement('a');
   link.href = address;
@@ -17,6 +17,6 @@ export function saveBlob(blob: Blob, fileName: string): void {
   setTimeout(() => URL.revokeObjectURL(address), 60_000);
 }
 
-export function bytesOf(base64: string): Uint8Array<ArrayBuffer> {
+export function base64ToBytes(base64: string): Uint8Array<ArrayBuffer> {
   return Uint8Array.from(atob(base64), (character) => character.charCodeAt(0));
 }

@@ -2,12 +2,12 @@ import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import type { PlannedStep, RunStep } from '../../../shared/model/run.ts';
 import {
-  byPhase,
+  groupStepsByPhase,
   countSteps,
-  currentRow,
-  progressShare,
-  signOf,
-  stepChanges,
+  currentStepRow,
+  progressFraction,
+  stepDisplayStatus,
+  stepStatusChanges,
   type StepRow,
   stepRows,
 } from './step-rows.ts';
@@ -42,8 +42,8 @@ const rowsOf = (steps: readonly RunStep[], nowMs = 0): StepRow[] =>
   );
 
 test('a restore that could not prove its data is not shown as well', () => {
-  assert.equal(signOf({ status: 'done', reading: { key: 'prove.differs' } }), 'unmet');
-  assert.equal(signOf({ status: 'done', reading: { key: 'prove.done' } }), 'done');
+  assert.equal(stepDisplayStatus({ status: 'done', reading: { key: 'prove.differs' } }), 'unmet');
+  assert.equal(stepDisplayStatus({ status: 'done', reading: { key: 'prove.done' } }), 'done');
 });
 
 test('rows keep the order of the plan, and a step nothing is known of is pending', () => {
@@ -69,11 +69,11 @@ test('a step of an interrupted run has no duration that nobody measured', () => 
 
 test('a share needs a known end', () => {
   const progress = { done: 30, total: 40, unit: 'keys', perSecond: null, remainingMs: null, detail: null } as const;
-  assert.equal(progressShare(progress), 0.75);
-  assert.equal(progressShare({ ...progress, total: null }), null);
-  assert.equal(progressShare({ ...progress, total: 0 }), null);
-  assert.equal(progressShare({ ...progress, unit: 'percent', total: null }), 0.3);
-  assert.equal(progressShare({ ...progress, done: 90 }), 1);
+  assert.equal(progressFraction(progress), 0.75);
+  assert.equal(progressFraction({ ...progress, total: null }), null);
+  assert.equal(progressFraction({ ...progress, total: 0 }), null);
+  assert.equal(progressFraction({ ...progress, unit: 'percent', total: null }), 0.3);
+  assert.equal(progressFraction({ ...progress, done: 90 }), 1);
 });
 
 test('steps of an interrupted run are counted by what is known of them', () => {
@@ -87,7 +87,7 @@ test('steps of an interrupted run are counted by what is known of them', () => {
 
 test('a change is told once, and readings are not told', () => {
   const first = { status: 'running', rows: rowsOf([step('in-sync', { status: 'running', startedMs: 0 })]) } as const;
-  const told = stepChanges(null, first);
+  const told = stepStatusChanges(null, first);
   assert.deepEqual(
     told.map((change) => change.kind === 'step' && change.row.id),
     ['in-sync'],
@@ -97,14 +97,14 @@ test('a change is told once, and readings are not told', () => {
     status: 'running',
     rows: rowsOf([step('in-sync', { status: 'running', startedMs: 0, reading: { key: 'x' } })]),
   } as const;
-  assert.deepEqual(stepChanges(first, reading), []);
+  assert.deepEqual(stepStatusChanges(first, reading), []);
 
   const over = {
     status: 'failed',
     rows: rowsOf([step('in-sync', { status: 'failed', startedMs: 0, endedMs: 3 })]),
   } as const;
   assert.deepEqual(
-    stepChanges(reading, over).map((change) => (change.kind === 'step' ? change.row.status : change.status)),
+    stepStatusChanges(reading, over).map((change) => (change.kind === 'step' ? change.row.status : change.status)),
     ['failed', 'failed'],
   );
 });
@@ -118,18 +118,18 @@ test('the step a run waits at is told apart, and is where the run is', () => {
     },
     400,
   );
-  assert.deepEqual([rows[1]!.status, rows[1]!.tookMs, currentRow(rows)?.id], ['waiting', 300, 'by-hand']);
+  assert.deepEqual([rows[1]!.status, rows[1]!.tookMs, currentStepRow(rows)?.id], ['waiting', 300, 'by-hand']);
 });
 
 test('a run that is over stands at what failed, else at the last step it came to', () => {
   const failed = rowsOf([step('in-sync', { status: 'done' }), step('hand-over', { status: 'failed' })]);
-  assert.equal(currentRow(failed)?.id, 'hand-over');
+  assert.equal(currentStepRow(failed)?.id, 'hand-over');
   const stoppedShort = rowsOf([
     step('in-sync', { status: 'done', startedMs: 1 }),
     step('hand-over', { status: 'skipped' }),
     step('agreed', { status: 'skipped' }),
   ]);
-  assert.equal(currentRow(stoppedShort)?.id, 'in-sync');
+  assert.equal(currentStepRow(stoppedShort)?.id, 'in-sync');
   assert.deepEqual(
     stoppedShort.map((row) => row.wasReached),
     [true, false, false],
@@ -158,7 +158,7 @@ test('steps stand under their phase, in order; a phase that comes again is anoth
     { id: 5, phase: before },
   ];
   assert.deepEqual(
-    byPhase(rows).map(({ phase, rows: own }) => [phase?.key ?? null, own.map(({ id }) => id)]),
+    groupStepsByPhase(rows).map(({ phase, rows: own }) => [phase?.key ?? null, own.map(({ id }) => id)]),
     [
       [null, [1]],
       ['before', [2, 3]],
@@ -169,6 +169,7 @@ test('steps stand under their phase, in order; a phase that comes again is anoth
 });
 
 test('a report whose tests do not hold does not look well', () => {
-  const signAt = (en: string) => signOf({ status: 'done', reading: { key: 'words', values: { en, ar: en } } });
+  const signAt = (en: string) =>
+    stepDisplayStatus({ status: 'done', reading: { key: 'words', values: { en, ar: en } } });
   assert.deepEqual(['State: ok', 'State: ok\n✗ Nodes down: 1'].map(signAt), ['done', 'unmet']);
 });

@@ -57,12 +57,15 @@ export function stepRows(
 }
 
 /** Its status, but a report whose tests do not hold is not shown as well. */
-export function signOf({ status, reading }: Pick<StepRow, 'status' | 'reading'>): StepRow['status'] | 'unmet' {
+export function stepDisplayStatus({
+  status,
+  reading,
+}: Pick<StepRow, 'status' | 'reading'>): StepRow['status'] | 'unmet' {
   return status === 'done' && tellsUnmet(reading) ? 'unmet' : status;
 }
 
 /** Where the run is: what it waits for or does, else what comes next, what failed, or its last step that was reached. */
-export function currentRow(rows: readonly StepRow[]): StepRow | undefined {
+export function currentStepRow(rows: readonly StepRow[]): StepRow | undefined {
   const first = (...statuses: StepRow['status'][]): StepRow | undefined =>
     rows.find((row) => statuses.includes(row.status));
   return (
@@ -76,7 +79,7 @@ export function currentRow(rows: readonly StepRow[]): StepRow | undefined {
 }
 
 /** Done ÷ total, 0 … 1; null where the end is not known. */
-export function progressShare({ done, total, unit }: Progress): number | null {
+export function progressFraction({ done, total, unit }: Progress): number | null {
   const end = unit === 'percent' ? 100 : total;
   if (end === null || end <= 0) return null;
   return Math.min(1, Math.max(0, done / end));
@@ -114,14 +117,14 @@ function tookMs(step: RunStep | undefined, status: StepRow['status'], nowMs: num
   return status === 'running' || status === 'waiting' ? Math.max(0, nowMs - step.startedMs) : null;
 }
 
-export interface PhaseOf<Row> {
+export interface StepPhaseGroup<Row> {
   /** Null: these steps stand under no heading. */
   readonly phase: Text | null;
   readonly rows: readonly Row[];
 }
 
 /** Steps under the headings of their phases, in the plan's order. A phase that comes again later is another heading. */
-export function byPhase<Row extends Pick<PlannedStep, 'phase'>>(rows: readonly Row[]): PhaseOf<Row>[] {
+export function groupStepsByPhase<Row extends Pick<PlannedStep, 'phase'>>(rows: readonly Row[]): StepPhaseGroup<Row>[] {
   const phases: { phase: Text | null; rows: Row[] }[] = [];
   for (const row of rows) {
     const phase = row.phase ?? null;
@@ -136,18 +139,18 @@ function same(a: Text | null, b: Text | null): boolean {
   return a?.key === b?.key && JSON.stringify(a?.values) === JSON.stringify(b?.values);
 }
 
-export interface RunMoment {
+export interface RunStatusSnapshot {
   readonly status: RunStatus;
   readonly rows: readonly StepRow[];
 }
 
-export type StepChange =
+export type StepStatusChange =
   | { readonly kind: 'step'; readonly row: StepRow; readonly position: number; readonly total: number }
   | { readonly kind: 'run'; readonly status: RunStatus };
 
 /** Changes from one moment to the next. The first moment tells where the run stands and no history. */
-export function stepChanges(before: RunMoment | null, after: RunMoment): StepChange[] {
-  const changes: StepChange[] = [];
+export function stepStatusChanges(before: RunStatusSnapshot | null, after: RunStatusSnapshot): StepStatusChange[] {
+  const changes: StepStatusChange[] = [];
   after.rows.forEach((row, index) => {
     const was = before?.rows.find((other) => other.id === row.id)?.status;
     const worthSaying =

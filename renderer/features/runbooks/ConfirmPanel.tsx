@@ -11,18 +11,18 @@ import { href } from '../../route.ts';
 import { ApprovalPanel } from '../approval/ApprovalPanel.tsx';
 import { RehearseButton } from '../rehearsal/RehearseButton.tsx';
 import { needsConfirmation } from './start-conditions.ts';
-import { StartRefused } from './StartRefused.tsx';
-import type { PlanDesk } from './use-plan-desk.ts';
-import { sayProfile } from '../profiles/profile-name.ts';
+import { RunRefusedNotice } from './StartRefused.tsx';
+import type { PlanScreenState } from './use-plan-desk.ts';
+import { profileDisplayName } from '../profiles/profile-name.ts';
 import en from './en.json';
 
-export interface StartNotesProps {
-  readonly desk: PlanDesk;
+export interface RunStartNoticesProps {
+  readonly desk: PlanScreenState;
   readonly running: { readonly run: RunSummary; readonly title: string } | null;
 }
 
 /** What else stands before the start: an approval, a refusal, another run. */
-export function StartNotes({ desk, running }: StartNotesProps) {
+export function RunStartNotices({ desk, running }: RunStartNoticesProps) {
   const { plan, starter } = desk;
   const t = useWords(en);
   const refusal = useRef<HTMLDivElement>(null);
@@ -44,7 +44,7 @@ export function StartNotes({ desk, running }: StartNotesProps) {
       )}
       {starter.error && (
         <div ref={refusal}>
-          <StartRefused
+          <RunRefusedNotice
             error={starter.error}
             onRetry={() => desk.start()}
             onTakeOver={(reason) => desk.start({ reason })}
@@ -61,8 +61,8 @@ export function StartNotes({ desk, running }: StartNotesProps) {
   );
 }
 
-export interface ConfirmPanelProps {
-  readonly desk: PlanDesk;
+export interface ConfirmRunPanelProps {
+  readonly desk: PlanScreenState;
   readonly profile: ProfileRow;
   /** The act in words, as the button names it. */
   readonly act: string;
@@ -72,7 +72,7 @@ export interface ConfirmPanelProps {
 }
 
 /** It stays in sight however long the plan is, and it is low, so that it hides little of it. */
-export function ConfirmPanel({ desk, profile, act, isGuided, onAllowChanges }: ConfirmPanelProps) {
+export function ConfirmRunPanel({ desk, profile, act, isGuided, onAllowChanges }: ConfirmRunPanelProps) {
   const t = useWords(en);
   const explanationId = useId();
   const explanation = useExplanation(desk, profile, isGuided);
@@ -140,7 +140,11 @@ export function ConfirmPanel({ desk, profile, act, isGuided, onAllowChanges }: C
   );
 }
 
-function useExplanation({ plan, live, obstacle, starter }: PlanDesk, profile: ProfileRow, isGuided: boolean): string {
+function useExplanation(
+  { plan, live, obstacle, starter }: PlanScreenState,
+  profile: ProfileRow,
+  isGuided: boolean,
+): string {
   const t = useWords(en);
   switch (obstacle) {
     case 'no-plan':
@@ -150,7 +154,7 @@ function useExplanation({ plan, live, obstacle, starter }: PlanDesk, profile: Pr
     case 'blocked':
       return t('confirm.blocked', { count: (plan?.steps ?? []).filter(({ reading }) => reading?.ok === false).length });
     case 'read-only':
-      return t('confirm.readOnly', { name: sayProfile(profile.profile) });
+      return t('confirm.readOnly', { name: profileDisplayName(profile.profile) });
     case 'approval':
       return t('confirm.approval');
     case 'reason':

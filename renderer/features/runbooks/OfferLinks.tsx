@@ -4,16 +4,16 @@ import type { RunbookInfo, RunbookOffer } from '../../../shared/model/run.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { sayText } from '../../words/words.ts';
-import { planHref, type PlanAddress } from './plan-address.ts';
+import { planHref, type PlanRouteParams } from './plan-address.ts';
 
-export interface OfferLinksProps {
+export interface OfferedRunbookLinksProps {
   readonly offers: readonly RunbookOffer[];
   /** These belong to the runbook that offers them. */
   readonly texts?: RunbookInfo['texts'] | undefined;
-  readonly belongs?: Partial<Pick<PlanAddress, 'parentRunId' | 'incidentId'>>;
+  readonly belongs?: Partial<Pick<PlanRouteParams, 'parentRunId' | 'incidentId'>>;
 }
 
-export function OfferLinks({ offers, texts, belongs }: OfferLinksProps) {
+export function OfferedRunbookLinks({ offers, texts, belongs }: OfferedRunbookLinksProps) {
   const { runbooks } = useRunbooks();
   if (offers.length === 0) return null;
   const nameOf = ({ runbookId, label }: RunbookOffer): string => {

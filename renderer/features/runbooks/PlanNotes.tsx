@@ -12,13 +12,13 @@ import { Button, ButtonLink } from '../../components/Button.tsx';
 import { Notice } from '../../components/States.tsx';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { sayAdvice, type FormOfRunbook } from './form/advice.ts';
-import type { Parameters } from './form/form.ts';
-import { OfferLinks } from './OfferLinks.tsx';
-import { type PlanAddress, planHref } from './plan-address.ts';
+import { translateWithFieldLabels, type RunbookFormInfo } from './form/advice.ts';
+import type { RunbookFormValues } from './form/form.ts';
+import { OfferedRunbookLinks } from './OfferLinks.tsx';
+import { type PlanRouteParams, planHref } from './plan-address.ts';
 import en from './en.json';
 
-export function PlanWarnings({ plan, fields, texts }: FormOfRunbook & { readonly plan: Plan }) {
+export function PlanWarnings({ plan, fields, texts }: RunbookFormInfo & { readonly plan: Plan }) {
   const t = useWords(en);
   if (plan.warnings.length === 0) return null;
   return (
@@ -28,7 +28,7 @@ export function PlanWarnings({ plan, fields, texts }: FormOfRunbook & { readonly
           <li key={index} className="flex gap-10 [&>svg]:mt-4">
             <HealthIcon health="attention" />
             <span>
-              {sayAdvice(warning, { fields, texts })} <RunLink runId={warning.values?.['runId']} />
+              {translateWithFieldLabels(warning, { fields, texts })} <RunLink runId={warning.values?.['runId']} />
             </span>
           </li>
         ))}
@@ -37,7 +37,10 @@ export function PlanWarnings({ plan, fields, texts }: FormOfRunbook & { readonly
   );
 }
 
-export function WayBack({ plan: { wayBack }, texts }: Pick<FormOfRunbook, 'texts'> & { readonly plan: Plan }) {
+export function PlanRollbackNote({
+  plan: { wayBack },
+  texts,
+}: Pick<RunbookFormInfo, 'texts'> & { readonly plan: Plan }) {
   const t = useWords(en);
   if (wayBack === null) return null;
   return (
@@ -48,7 +51,7 @@ export function WayBack({ plan: { wayBack }, texts }: Pick<FormOfRunbook, 'texts
 }
 
 /** Each check that blocks, with what it read and what clears the way. */
-export function PlanBlocks({ plan, fields, texts }: FormOfRunbook & { readonly plan: Plan }) {
+export function PlanBlockingChecks({ plan, fields, texts }: RunbookFormInfo & { readonly plan: Plan }) {
   return plan.steps.map(
     ({ id, title, reading }) =>
       reading?.ok === false && (
@@ -56,9 +59,11 @@ export function PlanBlocks({ plan, fields, texts }: FormOfRunbook & { readonly p
           key={id}
           health="critical"
           title={sayText(title, texts)}
-          action={<OfferLinks offers={reading.offers ?? []} texts={texts} />}
+          action={<OfferedRunbookLinks offers={reading.offers ?? []} texts={texts} />}
         >
-          <p className="whitespace-pre-line wrap-anywhere">{sayAdvice(reading.text, { fields, texts })}</p>
+          <p className="whitespace-pre-line wrap-anywhere">
+            {translateWithFieldLabels(reading.text, { fields, texts })}
+          </p>
         </Notice>
       ),
   );
@@ -75,15 +80,15 @@ function RunLink({ runId }: { readonly runId: TextValue | undefined }) {
   );
 }
 
-export interface PlanBelongingProps {
+export interface PlanParentRunNoteProps {
   readonly runbook: RunbookInfo;
-  readonly asked: PlanAddress;
+  readonly asked: PlanRouteParams;
   readonly plan: Plan | null;
-  readonly parameters: Parameters;
+  readonly parameters: RunbookFormValues;
 }
 
 /** Where the run would belong, said above the plan: to another run whose step offered it, or to a run it takes up again. */
-export function PlanBelonging({ runbook, asked, plan, parameters }: PlanBelongingProps) {
+export function PlanParentRunNote({ runbook, asked, plan, parameters }: PlanParentRunNoteProps) {
   const t = useWords(en);
   const from = plan?.steps.find((step) => step.id === asked.from);
   return (
@@ -119,7 +124,7 @@ function Parent({ runId }: { readonly runId: string }) {
   );
 }
 
-export interface PlanChangedProps {
+export interface PlanChangedNoticeProps {
   readonly before: Plan;
   readonly now: Plan;
   readonly texts: RunbookInfo['texts'];
@@ -127,7 +132,7 @@ export interface PlanChangedProps {
 }
 
 /** What changed since the plan was read, on the servers or in the connection, in sentences, with the button that takes the new plan. */
-export function PlanChanged({ before, now, texts, onTake }: PlanChangedProps) {
+export function PlanChangedNotice({ before, now, texts, onTake }: PlanChangedNoticeProps) {
   const t = useWords(en);
   const differences = planDifferences(before, now);
   return (

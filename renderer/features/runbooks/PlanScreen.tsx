@@ -15,22 +15,22 @@ import { loadRunbooks, useRunbooks } from '../../stores/runbooks-store.ts';
 import type { OneProps } from '../../screens.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { useUi } from '../../stores/ui-store.ts';
-import { AllowDialog } from '../shell/ReadOnlyControl.tsx';
-import { unbroken } from '../run/PlanExactly.tsx';
-import { PlaceChoice } from '../run/worker/WorkerParts.tsx';
+import { AllowChangesDialog } from '../shell/ReadOnlyControl.tsx';
+import { nonBreakingRanges } from '../run/PlanExactly.tsx';
+import { WorkerLocationPicker } from '../run/worker/WorkerParts.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
 import { showToast } from '../../components/toasts.ts';
-import { checklistText, plannedRows } from '../run/paper/checklist.ts';
-import { Paper, useChecklistWords } from '../run/paper/Paper.tsx';
-import { parsePlanAddress, planHref, type PlanAddress } from './plan-address.ts';
-import { ConfirmPanel, StartNotes } from './ConfirmPanel.tsx';
-import { withAdvice } from './form/advice.ts';
-import { faultyField, FieldList } from './form/FieldList.tsx';
+import { checklistText, planChecklistRows } from '../run/paper/checklist.ts';
+import { PrintableChecklist, useChecklistLabels } from '../run/paper/Paper.tsx';
+import { parsePlanRouteParams, planHref, type PlanRouteParams } from './plan-address.ts';
+import { ConfirmRunPanel, RunStartNotices } from './ConfirmPanel.tsx';
+import { errorWithFieldLabels } from './form/advice.ts';
+import { findInvalidField, RunbookFieldList } from './form/FieldList.tsx';
 import { PlanDetails } from './outcome/PlanDetails.tsx';
 import { PlanOutcome } from './outcome/PlanOutcome.tsx';
-import { PlanBelonging, PlanBlocks, PlanChanged, PlanWarnings } from './PlanNotes.tsx';
-import { type PlanDesk, usePlanDesk, useRunningRun, useStartKey } from './use-plan-desk.ts';
-import { useUnavailable } from './use-unavailable.ts';
+import { PlanParentRunNote, PlanBlockingChecks, PlanChangedNotice, PlanWarnings } from './PlanNotes.tsx';
+import { type PlanScreenState, usePlanScreenState, useRunningRun, useStartRunShortcut } from './use-plan-desk.ts';
+import { useUnavailableRunbooks } from './use-unavailable.ts';
 import en from './en.json';
 import runEn from '../run/en.json';
 import commonEn from '../../words/en.json';
@@ -49,7 +49,7 @@ export function PlanScreen({ id: runbookId, parameters }: OneProps) {
           key={`${profile.profile.id} ${JSON.stringify(parameters)}`}
           runbook={runbook}
           profile={profile}
-          asked={parsePlanAddress(parameters)}
+          asked={parsePlanRouteParams(parameters)}
         />
       ) : error !== undefined ? (
         <ErrorState error={error} onRetry={() => void loadRunbooks()} />
@@ -69,7 +69,7 @@ export interface PlanWorkspaceProps {
   readonly runbook: RunbookInfo;
   readonly profile: ProfileRow;
   /** What the address asks for. */
-  readonly asked: PlanAddress;
+  readonly asked: PlanRouteParams;
 }
 
 /** Form, plan and confirmation of one runbook on one profile, in the order they are read. */
@@ -77,13 +77,13 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
   const t = useWords(en);
   const { texts } = runbook;
   const displaced = displacedBy(useRunbooks().runbooks, runbook);
-  const desk = usePlanDesk(runbook, profile, asked);
+  const desk = usePlanScreenState(runbook, profile, asked);
   const { live, plan } = desk;
   const running = useRunningRun(profile.profile.id);
   const [isAllowing, setIsAllowing] = useState(false);
-  const refusal = useUnavailable(profile.profile.id)[runbook.id];
+  const refusal = useUnavailableRunbooks(profile.profile.id)[runbook.id];
   const { hasForm, isFormOpen, isNeeded, toggleForm } = useFormOpen(runbook, desk, asked);
-  useStartKey(desk.start);
+  useStartRunShortcut(desk.start);
   const title = sayText(plan === null ? { key: 'title' } : plan.title, texts);
   return (
     <LayoutRows>
@@ -118,9 +118,9 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
           {t('displaced.text', { title: sayText({ key: 'title' }, displaced.texts) })}
         </Notice>
       )}
-      <PlanBelonging runbook={runbook} asked={asked} plan={plan} parameters={desk.values} />
+      <PlanParentRunNote runbook={runbook} asked={asked} plan={plan} parameters={desk.values} />
       {plan !== null && live.newer !== null && (
-        <PlanChanged before={plan} now={live.newer} texts={texts} onTake={desk.takeNewer} />
+        <PlanChangedNotice before={plan} now={live.newer} texts={texts} onTake={desk.takeNewer} />
       )}
       <div
         className="grid flex-1 items-start gap-14 grid-cols-[minmax(0,1fr)] @min-[860px]/screen:data-form:grid-cols-[minmax(340px,1fr)_minmax(0,1.4fr)]"
@@ -128,7 +128,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
       >
         {isFormOpen && (
           <LayoutColumn>
-            {desk.place && <PlaceChoice place={desk.place} on={desk.on} onChange={desk.setOn} />}
+            {desk.place && <WorkerLocationPicker place={desk.place} on={desk.on} onChange={desk.setOn} />}
             <Form runbook={runbook} desk={desk} />
           </LayoutColumn>
         )}
@@ -137,7 +137,7 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
           {plan !== null && (
             <div className="stack gap-14 transition-opacity data-old:opacity-50" data-old={isOld(desk) || undefined}>
               <PlanOutcome plan={plan} runbook={runbook} />
-              <PlanBlocks plan={plan} fields={runbook.fields} texts={texts} />
+              <PlanBlockingChecks plan={plan} fields={runbook.fields} texts={texts} />
               {runbook.id === 'backup.revert' && runbook.origin === 'code' && !plan.blocked && (
                 <RevertSample plan={plan} />
               )}
@@ -145,18 +145,22 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
               <PlanDetails plan={plan} runbook={runbook} />
             </div>
           )}
-          <StartNotes desk={desk} running={running} />
+          <RunStartNotices desk={desk} running={running} />
         </LayoutColumn>
       </div>
-      <ConfirmPanel
+      <ConfirmRunPanel
         desk={desk}
         profile={profile}
-        act={runbook.origin === 'code' ? unbroken(title) : t('confirm.startOf', { title: unbroken(title) })}
+        act={
+          runbook.origin === 'code'
+            ? nonBreakingRanges(title)
+            : t('confirm.startOf', { title: nonBreakingRanges(title) })
+        }
         isGuided={runbook.guided}
         onAllowChanges={() => setIsAllowing(true)}
       />
       {isAllowing && (
-        <AllowDialog
+        <AllowChangesDialog
           row={profile}
           onClose={() => setIsAllowing(false)}
           // Why changes are allowed is why this is run: nobody types it twice.
@@ -167,16 +171,16 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
   );
 }
 
-function isOld({ live }: PlanDesk): boolean {
+function isOld({ live }: PlanScreenState): boolean {
   return !live.isCurrent || live.error !== null;
 }
 
-function Form({ runbook, desk }: { readonly runbook: RunbookInfo; readonly desk: PlanDesk }) {
+function Form({ runbook, desk }: { readonly runbook: RunbookInfo; readonly desk: PlanScreenState }) {
   const t = useWords(en);
   if (runbook.fields.length === 0) return null;
   return (
     <Panel title={t('form.title')}>
-      <FieldList
+      <RunbookFieldList
         runbook={runbook}
         values={desk.values}
         onChange={desk.change}
@@ -188,20 +192,26 @@ function Form({ runbook, desk }: { readonly runbook: RunbookInfo; readonly desk:
 }
 
 /** Why there is no plan, or its place while it comes. */
-function NoPlan({ desk, runbook: { fields, texts } }: { readonly desk: PlanDesk; readonly runbook: RunbookInfo }) {
+function NoPlan({
+  desk,
+  runbook: { fields, texts },
+}: {
+  readonly desk: PlanScreenState;
+  readonly runbook: RunbookInfo;
+}) {
   const t = useWords(en);
   const language = useUi((ui) => ui.language);
   const list = useMemo(() => new Intl.ListFormat(language, { type: 'conjunction' }), [language]);
   const { live, missing, plan } = desk;
   if (plan !== null && live.error === null) return null;
-  const faulty = faultyField(fields, desk.values, live.error);
+  const faulty = findInvalidField(fields, desk.values, live.error);
   const why = (): ReactNode => {
     if (missing.length > 0)
       return t('plan.incomplete', { fields: list.format(missing.map((field) => sayText(field.label, texts))) });
     if (live.error === null) return <Skeleton lines={4} height={36} />;
     if (live.error.details?.['isUnanswered']) return sayError(live.error).message;
     if (faulty) return t('plan.faulty', { field: sayText(faulty.label, texts) });
-    return <ErrorState error={withAdvice(live.error, { fields, texts })} onRetry={live.readAgain} />;
+    return <ErrorState error={errorWithFieldLabels(live.error, { fields, texts })} onRetry={live.readAgain} />;
   };
   return (
     <Panel>
@@ -212,18 +222,18 @@ function NoPlan({ desk, runbook: { fields, texts } }: { readonly desk: PlanDesk;
 }
 
 /** An address that fills the form in, as those of problems and marks do, opens it closed. It opens when a field needs the reader, or may clear a check that blocks. */
-function useFormOpen({ fields }: RunbookInfo, desk: PlanDesk, asked: PlanAddress) {
+function useFormOpen({ fields }: RunbookInfo, desk: PlanScreenState, asked: PlanRouteParams) {
   const [isOpen, setOpen] = useState(Object.keys(asked.parameters).length === 0);
   const isNeeded =
     desk.missing.length > 0 ||
     desk.plan?.blocked === true ||
-    faultyField(fields, desk.values, desk.live.error) !== undefined;
+    findInvalidField(fields, desk.values, desk.live.error) !== undefined;
   if (isNeeded && !isOpen) setOpen(true);
   const hasForm = fields.length > 0 || desk.place !== null;
   return { hasForm, isFormOpen: hasForm && isOpen, isNeeded, toggleForm: () => setOpen(!isOpen) };
 }
 
-function ReadWhen({ desk: { live } }: { readonly desk: PlanDesk }) {
+function ReadWhen({ desk: { live } }: { readonly desk: PlanScreenState }) {
   const t = useWords(en);
   if (live.plan === null) return null;
   return (
@@ -238,18 +248,18 @@ function ReadWhen({ desk: { live } }: { readonly desk: PlanDesk }) {
   );
 }
 
-export interface PlanPaperProps {
+export interface PrintablePlanProps {
   readonly plan: Plan;
   readonly texts: RunbookInfo['texts'];
 }
 
 /** The plan on paper, and as text: for whoever works where no screen is. */
-function PlanPaper({ plan, texts }: PlanPaperProps) {
+function PlanPaper({ plan, texts }: PrintablePlanProps) {
   const t = useWords(runEn);
   const common = useWords(commonEn);
   const guided = useWords(guidedEn);
-  const words = useChecklistWords(texts);
-  const rows = plannedRows(plan.steps);
+  const words = useChecklistLabels(texts);
+  const rows = planChecklistRows(plan.steps);
   const copy = (): void => {
     navigator.clipboard.writeText(checklistText(sayText(plan.title, texts), rows, words)).then(
       () => showToast({ health: 'healthy', text: t('report.copied') }),
@@ -270,7 +280,7 @@ function PlanPaper({ plan, texts }: PlanPaperProps) {
           },
         ]}
       />
-      <Paper plan={plan} rows={rows} texts={texts} />
+      <PrintableChecklist plan={plan} rows={rows} texts={texts} />
     </>
   );
 }

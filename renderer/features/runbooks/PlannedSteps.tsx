@@ -9,10 +9,10 @@ import { Tag } from '../../components/Health.tsx';
 import { formatDurationIn } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
-import { CommandLine } from '../run/PlanExactly.tsx';
-import { PhasedSteps, StepGuideView } from '../run/StepDetails.tsx';
-import { sayAdvice, type FormOfRunbook } from './form/advice.ts';
-import { OfferLinks } from './OfferLinks.tsx';
+import { StepCommandSummary } from '../run/PlanExactly.tsx';
+import { StepsByPhase, StepGuideView } from '../run/StepDetails.tsx';
+import { translateWithFieldLabels, type RunbookFormInfo } from './form/advice.ts';
+import { OfferedRunbookLinks } from './OfferLinks.tsx';
 import runEn from '../run/en.json';
 import en from './en.json';
 import guidedEn from '../run/guided/en.json';
@@ -26,13 +26,13 @@ export interface PlannedStepsProps {
 
 export function PlannedSteps({ plan, texts, fields = [] }: PlannedStepsProps) {
   return (
-    <PhasedSteps steps={plan.steps} texts={texts}>
+    <StepsByPhase steps={plan.steps} texts={texts}>
       {(step) => <Step key={step.id} step={step} fields={fields} texts={texts} />}
-    </PhasedSteps>
+    </StepsByPhase>
   );
 }
 
-function Step({ step, fields, texts }: FormOfRunbook & { readonly step: PlannedStep }) {
+function Step({ step, fields, texts }: RunbookFormInfo & { readonly step: PlannedStep }) {
   const t = useWords(runEn);
   const words = useWords(en);
   const guided = useWords(guidedEn);
@@ -43,16 +43,16 @@ function Step({ step, fields, texts }: FormOfRunbook & { readonly step: PlannedS
       title={sayText(step.title, texts)}
       detail={
         step.reading === undefined ? (
-          <CommandLine commands={step.commands} />
+          <StepCommandSummary commands={step.commands} />
         ) : (
-          sayAdvice(step.reading.text, { fields, texts })
+          translateWithFieldLabels(step.reading.text, { fields, texts })
         )
       }
       kind={step.limitMs === undefined ? kind : words('plan.atMost', { kind, limit: formatDurationIn(step.limitMs) })}
       word={words(`plan.${wordOf(step)}`)}
       more={
         <>
-          <OfferLinks offers={step.reading?.offers ?? []} texts={texts} />
+          <OfferedRunbookLinks offers={step.reading?.offers ?? []} texts={texts} />
           <Answers step={step} texts={texts} />
           {step.guide !== undefined && (
             <Disclosure summary={guided('guide.title')}>

@@ -17,12 +17,12 @@ import { loadRunbooks, runbooksStore, useRunbooks } from '../../stores/runbooks-
 import { useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useTasks } from '../../stores/use-tasks.ts';
-import { InterruptedRun, RunStatusWord, RunTable } from '../run/RunTable.tsx';
+import { InterruptedRun, RunStatusLabel, RunTable } from '../run/RunTable.tsx';
 import { interruptedRuns, lastRunOf, recentRuns } from '../run/run-list.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { RunbookEffectLabel, Tag } from '../../components/Health.tsx';
-import { groupRunbooks, purposeOf, type RunbookGroup } from './runbook-list.ts';
-import { useUnavailable } from './use-unavailable.ts';
+import { groupRunbooks, runbookCategory, type RunbookGroup } from './runbook-list.ts';
+import { useUnavailableRunbooks } from './use-unavailable.ts';
 import en from './en.json';
 import runEn from '../run/en.json';
 
@@ -97,7 +97,7 @@ function Groups({ query, runs, profileId, onClear }: GroupsProps) {
   useEffect(() => {
     if (ownFiles !== undefined && runbooksStore.getState().status === 'ready') void loadRunbooks();
   }, [ownFiles]);
-  const unavailable = useUnavailable(profileId);
+  const unavailable = useUnavailableRunbooks(profileId);
   if (error !== undefined) return <ErrorState error={error} onRetry={() => void loadRunbooks()} />;
   if (runbooks.length === 0 && status !== 'ready') return <Skeleton lines={6} height={56} />;
   const groups = groupRunbooks(runbooks, query, wordsOf);
@@ -165,7 +165,7 @@ function useWordsOf(): (runbook: RunbookInfo) => string {
     [
       sayText({ key: 'title' }, runbook.texts),
       sayText({ key: 'summary' }, runbook.texts),
-      t(`purpose.${purposeOf(runbook)}`),
+      t(`purpose.${runbookCategory(runbook)}`),
       t(`area.${runbook.area}`),
       t(`effect.${runbook.effect}`),
       runbook.guided ? t('badge.guided') : '',
@@ -206,7 +206,7 @@ function RunbookCard({ runbook, last, refusal }: RunbookCardProps) {
             <span>
               {t('lastRun')} <RelativeTime atMs={last.startedMs} />
             </span>
-            <RunStatusWord status={last.status} />
+            <RunStatusLabel status={last.status} />
           </span>
         )}
       </span>

@@ -18,13 +18,13 @@ import { differencesIn } from '../../../shared/plan-differences.ts';
 import { type LeaseConflict, leaseConflictOf } from './start-conditions.ts';
 import en from './en.json';
 
-export interface StartRefusedProps {
+export interface RunRefusedNoticeProps {
   readonly error: AppError;
   readonly onRetry: () => void;
   readonly onTakeOver: (reason: string) => void;
 }
 
-export function StartRefused({ error, onRetry, onTakeOver }: StartRefusedProps) {
+export function RunRefusedNotice({ error, onRetry, onTakeOver }: RunRefusedNoticeProps) {
   const conflict = leaseConflictOf(error);
   const language = useUi((state) => state.language);
   const differences = differencesIn(error.details, language);
@@ -43,7 +43,7 @@ export function StartRefused({ error, onRetry, onTakeOver }: StartRefusedProps) 
   );
 }
 
-function Held({ error, conflict, onRetry, onTakeOver }: StartRefusedProps & { readonly conflict: LeaseConflict }) {
+function Held({ error, conflict, onRetry, onTakeOver }: RunRefusedNoticeProps & { readonly conflict: LeaseConflict }) {
   const t = useWords(en);
   const [isAsking, setIsAsking] = useState(false);
   const run = useStream('runs.watch', {}, ({ data }) => data?.runs[conflict.runId ?? '']);

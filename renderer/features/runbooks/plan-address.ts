@@ -2,13 +2,13 @@
 // parameter's name may.
 
 import { href } from '../../route.ts';
-import type { Parameters } from './form/form.ts';
+import type { RunbookFormValues } from './form/form.ts';
 import { WORKER_LOCATIONS, type WorkerLocation } from '../../../shared/model/places/worker.ts';
 import type { RunState } from '../../../shared/model/run.ts';
 import { ownId } from '../../../shared/runbook-id.ts';
 
-export interface PlanAddress {
-  readonly parameters: Parameters;
+export interface PlanRouteParams {
+  readonly parameters: RunbookFormValues;
   /** Run again from that step. */
   readonly from: string | null;
   /** The run whose manual step offered this one, and the incident it belongs to. */
@@ -20,7 +20,7 @@ export interface PlanAddress {
 
 const RESERVED = { from: 'run.from', parentRunId: 'run.parent', incidentId: 'run.incident', on: 'run.on' } as const;
 
-export function planHref(runbookId: string, address: Partial<PlanAddress> = {}): string {
+export function planHref(runbookId: string, address: Partial<PlanRouteParams> = {}): string {
   const query: Record<string, string> = { ...address.parameters };
   for (const [field, name] of Object.entries(RESERVED)) {
     const value = address[field as keyof typeof RESERVED];
@@ -29,7 +29,7 @@ export function planHref(runbookId: string, address: Partial<PlanAddress> = {}):
   return href('runbooks', runbookId, query);
 }
 
-export function parsePlanAddress(query: Readonly<Record<string, string>>): PlanAddress {
+export function parsePlanRouteParams(query: Readonly<Record<string, string>>): PlanRouteParams {
   const names: readonly string[] = Object.values(RESERVED);
   const on = WORKER_LOCATIONS.find((place) => place === query[RESERVED.on]);
   return {
@@ -42,12 +42,12 @@ export function parsePlanAddress(query: Readonly<Record<string, string>>): PlanA
 }
 
 /** The plan of the same runbook on the same things, for the same run and incident: whole, or from one of its steps on. */
-export function againHref({ run, plan }: RunState): string {
+export function rerunHref({ run, plan }: RunState): string {
   return hrefFrom({ run, plan }, plan.from);
 }
 
 /** From the first step on is the whole runbook. */
-export function againFromHref({ run, plan }: Pick<RunState, 'run' | 'plan'>, stepId: string): string {
+export function rerunFromStepHref({ run, plan }: Pick<RunState, 'run' | 'plan'>, stepId: string): string {
   return hrefFrom({ run, plan }, plan.steps[0]?.id === stepId ? plan.from : stepId);
 }
 

@@ -15,14 +15,14 @@ export interface PlanView {
   readonly error: AppError | null;
 }
 
-export const NO_PLAN: PlanView = { plan: null, planFor: null, newer: null, isPlanning: false, error: null };
+export const EMPTY_PLAN_VIEW: PlanView = { plan: null, planFor: null, newer: null, isPlanning: false, error: null };
 
-export function planAsked(view: PlanView): PlanView {
+export function markPlanRequested(view: PlanView): PlanView {
   return { ...view, isPlanning: true };
 }
 
 /** Shown at once when nobody can have confirmed what it replaces; else kept aside. */
-export function planReceived(view: PlanView, plan: Plan, madeFor: string): PlanView {
+export function applyReceivedPlan(view: PlanView, plan: Plan, madeFor: string): PlanView {
   const mayReplace =
     view.plan === null || view.planFor !== madeFor || view.plan.hash === plan.hash || view.plan.blocked;
   return mayReplace
@@ -31,11 +31,11 @@ export function planReceived(view: PlanView, plan: Plan, madeFor: string): PlanV
 }
 
 /** The plan of other parameters is nothing to look at beside an error. */
-export function planFailed(view: PlanView, error: AppError, madeFor: string): PlanView {
+export function applyPlanError(view: PlanView, error: AppError, madeFor: string): PlanView {
   const keeps = view.planFor === madeFor;
-  return { ...NO_PLAN, plan: keeps ? view.plan : null, planFor: keeps ? madeFor : null, error };
+  return { ...EMPTY_PLAN_VIEW, plan: keeps ? view.plan : null, planFor: keeps ? madeFor : null, error };
 }
 
-export function newerTaken(view: PlanView): PlanView {
+export function acceptNewerPlan(view: PlanView): PlanView {
   return view.newer === null ? view : { ...view, plan: view.newer, newer: null };
 }

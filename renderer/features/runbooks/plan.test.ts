@@ -4,11 +4,11 @@ import type { Plan, PlannedStep } from '../../../shared/model/run.ts';
 import { planDifferences } from '../../../shared/plan-differences.ts';
 import { AppError } from '../../../shared/errors.ts';
 import {
-  dryRunObstacle,
+  findDryRunBlocker,
   leaseConflictOf,
   needsConfirmation,
-  startObstacle,
-  type StartSituation,
+  findRunStartBlocker,
+  type RunStartContext,
 } from './start-conditions.ts';
 
 const check = (ok: boolean, key = ok ? 'in-sync' : 'behind'): PlannedStep => ({
@@ -44,7 +44,7 @@ const plan = (more: Partial<Plan> = {}): Plan => ({
   hash: 'h',
   ...more,
 });
-const situation = (more: Partial<StartSituation> = {}): StartSituation => ({
+const situation = (more: Partial<RunStartContext> = {}): RunStartContext => ({
   plan: plan(),
   planIsCurrent: true,
   hasNewer: false,
@@ -57,32 +57,35 @@ const situation = (more: Partial<StartSituation> = {}): StartSituation => ({
 });
 
 test('obstacles come in the order an operator would settle them', () => {
-  assert.equal(startObstacle(situation()), null);
-  assert.equal(startObstacle(situation({ plan: null })), 'no-plan');
-  assert.equal(startObstacle(situation({ planIsCurrent: false })), 'no-plan');
-  assert.equal(startObstacle(situation({ hasNewer: true, readOnly: true })), 'changed');
-  assert.equal(startObstacle(situation({ plan: plan({ blocked: true }), readOnly: true })), 'blocked');
-  assert.equal(startObstacle(situation({ readOnly: true, environment: 'production' })), 'read-only');
+  assert.equal(findRunStartBlocker(situation()), null);
+  assert.equal(findRunStartBlocker(situation({ plan: null })), 'no-plan');
+  assert.equal(findRunStartBlocker(situation({ planIsCurrent: false })), 'no-plan');
+  assert.equal(findRunStartBlocker(situation({ hasNewer: true, readOnly: true })), 'changed');
+  assert.equal(findRunStartBlocker(situation({ plan: plan({ blocked: true }), readOnly: true })), 'blocked');
+  assert.equal(findRunStartBlocker(situation({ readOnly: true, environment: 'production' })), 'read-only');
   const asks = plan({ needsApproval: true });
-  assert.equal(startObstacle(situation({ plan: asks, readOnly: true })), 'read-only');
-  assert.equal(startObstacle(situation({ plan: asks, environment: 'production' })), 'approval');
-  assert.equal(startObstacle(situation({ plan: asks, isApproved: true })), null);
-  assert.equal(startObstacle(situation({ environment: 'production', confirmation: 'Lab', reason: ' ' })), 'reason');
+  assert.equal(findRunStartBlocker(situation({ plan: asks, readOnly: true })), 'read-only');
+  assert.equal(findRunStartBlocker(situation({ plan: asks, environment: 'production' })), 'approval');
+  assert.equal(findRunStartBlocker(situation({ plan: asks, isApproved: true })), null);
+  assert.equal(
+    findRunStartBlocker(situation({ environment: 'production', confirmation: 'Lab', reason: ' ' })),
+    'reason',
+  );
   const why = { environment: 'production', reason: 'why' } as const;
-  assert.equal(startObstacle(situation(why)), 'confirmation');
-  assert.equal(startObstacle(situation({ ...why, confirmation: ' Lab ' })), null);
+  assert.equal(findRunStartBlocker(situation(why)), 'confirmation');
+  assert.equal(findRunStartBlocker(situation({ ...why, confirmation: ' Lab ' })), null);
 });
 
 test('a dry run asks for a plan that could run, and for nothing else', () => {
-  assert.equal(dryRunObstacle(situation({ plan: plan({ needsApproval: true }), readOnly: true })), null);
-  assert.equal(dryRunObstacle(situation({ plan: plan({ blocked: true }) })), 'blocked');
-  assert.equal(dryRunObstacle(situation({ hasNewer: true })), 'changed');
+  assert.equal(findDryRunBlocker(situation({ plan: plan({ needsApproval: true }), readOnly: true })), null);
+  assert.equal(findDryRunBlocker(situation({ plan: plan({ blocked: true }) })), 'blocked');
+  assert.equal(findDryRunBlocker(situation({ hasNewer: true })), 'changed');
 });
 
 test('a runbook that changes no server starts on a read-only production profile without a typed name', () => {
   const verify = situation({ plan: plan({ effect: 'read' }), environment: 'production', readOnly: true });
   assert.equal(needsConfirmation(verify), false);
-  assert.equal(startObstacle(verify), null);
+  assert.equal(findRunStartBlocker(verify), null);
 });
 
 test('plans that mean the same differ in nothing, whatever their readings say', () => {

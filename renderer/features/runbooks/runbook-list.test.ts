@@ -1,6 +1,6 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { groupRunbooks, purposeOf } from './runbook-list.ts';
+import { groupRunbooks, runbookCategory } from './runbook-list.ts';
 
 const runbooks = [
   { id: 'backup.take', area: 'backup', words: 'Take a backup' },
@@ -18,7 +18,7 @@ test('groups keep their order, and every word of the search must be found', () =
 });
 
 test('a runbook stands where somebody would look for it', () => {
-  const purpose = (id: string, area: 'redis' | 'mongo' | 'backup' | 'operations') => purposeOf({ id, area });
+  const purpose = (id: string, area: 'redis' | 'mongo' | 'backup' | 'operations') => runbookCategory({ id, area });
   assert.equal(purpose('health.daily', 'operations'), 'daily');
   assert.equal(purpose('backup.check-daily', 'backup'), 'daily');
   assert.equal(purpose('backup.restore', 'backup'), 'backup');

@@ -15,15 +15,15 @@ const PURPOSES = [
   'maintenance',
   'operations',
 ] as const;
-export type Purpose = (typeof PURPOSES)[number];
+export type RunbookCategory = (typeof PURPOSES)[number];
 
 export interface RunbookGroup {
-  readonly purpose: Purpose;
+  readonly purpose: RunbookCategory;
   readonly runbooks: readonly RunbookInfo[];
 }
 
 /** A runbook's name begins with its purpose (`emergency.…`) or its area; own runbooks follow the same names. */
-export function purposeOf({ id, area }: Pick<RunbookInfo, 'id' | 'area'>): Purpose {
+export function runbookCategory({ id, area }: Pick<RunbookInfo, 'id' | 'area'>): RunbookCategory {
   if (/^(health|performance)\.|^backup\.check/.test(id)) return 'daily';
   if (/\.failover$/.test(id)) return 'failover';
   if (id.startsWith('apps.') || id.startsWith('cdn.')) return 'deploy';
@@ -47,6 +47,6 @@ export function groupRunbooks(
   };
   return PURPOSES.map((purpose) => ({
     purpose,
-    runbooks: runbooks.filter((runbook) => purposeOf(runbook) === purpose && matches(runbook)),
+    runbooks: runbooks.filter((runbook) => runbookCategory(runbook) === purpose && matches(runbook)),
   })).filter((group) => group.runbooks.length > 0);
 }

@@ -4,7 +4,7 @@ import type { Environment } from '../../../shared/model/profile.ts';
 import type { Plan } from '../../../shared/model/run.ts';
 import type { AppError } from '../../../shared/errors.ts';
 
-export type StartObstacle =
+export type RunStartBlocker =
   | 'no-plan' // fields missing, planning, or planning failed
   | 'changed' // the servers give another plan than the one on screen
   | 'blocked' // a check blocks
@@ -13,7 +13,7 @@ export type StartObstacle =
   | 'reason' // on production it is asked why
   | 'confirmation'; // the profile's name is not typed yet
 
-export interface StartSituation {
+export interface RunStartContext {
   readonly plan: Plan | null;
   /** The plan on screen belongs to the values on screen. */
   readonly planIsCurrent: boolean;
@@ -28,9 +28,9 @@ export interface StartSituation {
 }
 
 /** The first obstacle, or null when the button may be pressed. */
-export function startObstacle(situation: StartSituation): StartObstacle | null {
+export function findRunStartBlocker(situation: RunStartContext): RunStartBlocker | null {
   const { plan, readOnly, reason, confirmation } = situation;
-  const obstacle = dryRunObstacle(situation);
+  const obstacle = findDryRunBlocker(situation);
   if (obstacle !== null || plan === null) return obstacle;
   if (readOnly && plan.effect !== 'read') return 'read-only';
   if (plan.needsApproval && !situation.isApproved) return 'approval';
@@ -40,18 +40,18 @@ export function startObstacle(situation: StartSituation): StartObstacle | null {
 }
 
 /** A dry run changes nothing, so it asks for nothing but a plan that could run. */
-export function dryRunObstacle({
+export function findDryRunBlocker({
   plan,
   planIsCurrent,
   hasNewer,
-}: Pick<StartSituation, 'plan' | 'planIsCurrent' | 'hasNewer'>): StartObstacle | null {
+}: Pick<RunStartContext, 'plan' | 'planIsCurrent' | 'hasNewer'>): RunStartBlocker | null {
   if (plan === null || !planIsCurrent) return 'no-plan';
   if (hasNewer) return 'changed';
   return plan.blocked ? 'blocked' : null;
 }
 
 /** Production profiles ask for a reason and the profile's name before anything that changes a server. */
-export function needsConfirmation({ plan, environment }: Pick<StartSituation, 'plan' | 'environment'>): boolean {
+export function needsConfirmation({ plan, environment }: Pick<RunStartContext, 'plan' | 'environment'>): boolean {
   return environment === 'production' && plan !== null && plan.effect !== 'read';
 }
 

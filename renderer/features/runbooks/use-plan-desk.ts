@@ -18,15 +18,21 @@ import { goTo } from '../../route.ts';
 import { sayText } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { initialParameters, missingFields, type Parameters, sentParameters } from './form/form.ts';
-import { type PlanAddress, planHref } from './plan-address.ts';
-import { dryRunObstacle, startObstacle, type StartObstacle } from './start-conditions.ts';
-import { offeredValue, inBuckets, type Offers, useOffers, valuesOf } from './form/use-offers.ts';
+import { initialParameters, missingFields, type RunbookFormValues, parametersToSubmit } from './form/form.ts';
+import { type PlanRouteParams, planHref } from './plan-address.ts';
+import { findDryRunBlocker, findRunStartBlocker, type RunStartBlocker } from './start-conditions.ts';
+import {
+  resolveFieldChoice,
+  limitChoicesToBuckets,
+  type RunbookFieldChoices,
+  useRunbookFieldChoices,
+  allowedFieldValues,
+} from './form/use-offers.ts';
 import { type LivePlan, usePlan } from './use-plan.ts';
 
-export interface PlanDesk {
-  readonly offers: Offers;
-  readonly values: Parameters;
+export interface PlanScreenState {
+  readonly offers: RunbookFieldChoices;
+  readonly values: RunbookFormValues;
   readonly change: (name: string, value: string) => void;
   /** Where else this runbook can run on this connection, and where it will; null: in this console. */
   readonly place: WorkerLocation | null;
@@ -44,38 +50,40 @@ export interface PlanDesk {
   /** The approval file's text; good for the plan on screen only. */
   readonly approval: string | null;
   readonly setApproval: (approval: string | null) => void;
-  readonly obstacle: StartObstacle | null;
-  readonly starter: Starter;
+  readonly obstacle: RunStartBlocker | null;
+  readonly starter: RunStarter;
   /** Does nothing while there is an obstacle. */
   readonly start: (takeOver?: { readonly reason: string }) => void;
   readonly dryRun: (() => void) | null;
 }
 
-export function usePlanDesk(runbook: RunbookInfo, profile: ProfileRow, asked: PlanAddress): PlanDesk {
+export function usePlanScreenState(runbook: RunbookInfo, profile: ProfileRow, asked: PlanRouteParams): PlanScreenState {
   const { fields } = runbook;
   const profileId = profile.profile.id;
   const place = runbook.origin !== 'own' && runsOnWorker(runbook.id) ? workerLocationOf(profile.profile) : null;
   const [wanted, setOn] = useState(asked.on ?? null);
   const on = wanted === place ? place : null;
-  const allOffers = useOffers(profileId);
-  const offers = on === null ? allOffers : inBuckets(allOffers, profile.profile);
-  const [touched, setTouched] = useState<Parameters>({});
+  const allOffers = useRunbookFieldChoices(profileId);
+  const offers = on === null ? allOffers : limitChoicesToBuckets(allOffers, profile.profile);
+  const [touched, setTouched] = useState<RunbookFormValues>({});
   const [reason, setReason] = useState('');
   const [confirmation, setConfirmation] = useState('');
   const [given, setGiven] = useState<{ readonly planHash: string; readonly approval: string } | null>(null);
 
   const offered = Object.fromEntries(
-    fields.flatMap((field) => (valuesOf(field, offers) ? [[field.name, valuesOf(field, offers)!]] : [])),
+    fields.flatMap((field) =>
+      allowedFieldValues(field, offers) ? [[field.name, allowedFieldValues(field, offers)!]] : [],
+    ),
   );
   const named = Object.fromEntries(
     fields.flatMap((field) => {
       const value = asked.parameters[field.name];
-      return value === undefined ? [] : [[field.name, offeredValue(field, value, offers)]];
+      return value === undefined ? [] : [[field.name, resolveFieldChoice(field, value, offers)]];
     }),
   );
   const values = { ...initialParameters(fields, named, offered), ...touched };
   const missing = missingFields(fields, values);
-  const parameters = sentParameters(fields, values);
+  const parameters = parametersToSubmit(fields, values);
   const live = usePlan(profileId, runbook.id, missing.length === 0 ? parameters : null, asked.from, on);
   const starter = useStart(live.readAgain);
   const address = { ...asked, parameters, on };
@@ -93,7 +101,7 @@ export function usePlanDesk(runbook: RunbookInfo, profile: ProfileRow, asked: Pl
     confirmation,
     isApproved: approval !== null,
   };
-  const obstacle = startObstacle(situation);
+  const obstacle = findRunStartBlocker(situation);
   const common = { address, confirmation, reason, approval };
   return {
     offers,
@@ -129,7 +137,7 @@ export function usePlanDesk(runbook: RunbookInfo, profile: ProfileRow, asked: Pl
         starter.start({ ...common, plan, dryRun: false, takeOver: takeOver ?? null });
     },
     dryRun:
-      plan === null || plan.effect === 'read' || dryRunObstacle(situation) !== null
+      plan === null || plan.effect === 'read' || findDryRunBlocker(situation) !== null
         ? null
         : () => starter.start({ ...common, plan, dryRun: true, takeOver: null }),
   };
@@ -142,9 +150,9 @@ function useAddress(address: string): void {
   }, [address]);
 }
 
-export interface StartRequest {
+export interface RunStartRequest {
   readonly plan: Plan;
-  readonly address: PlanAddress;
+  readonly address: PlanRouteParams;
   readonly confirmation: string;
   readonly reason: string;
   /** The approval file's text, where the plan asks for one. */
@@ -154,10 +162,10 @@ export interface StartRequest {
   readonly takeOver: { readonly reason: string } | null;
 }
 
-export interface Starter {
+export interface RunStarter {
   readonly isStarting: boolean;
   readonly error: AppError | null;
-  readonly start: (request: StartRequest) => void;
+  readonly start: (request: RunStartRequest) => void;
   readonly forgetError: () => void;
 }
 
@@ -165,13 +173,13 @@ export interface Starter {
  * Starts exactly the plan on screen. A refusal is shown; when the servers moved on, they are read again at once so that the new
  * plan can be offered.
  */
-function useStart(onConflict: () => void): Starter {
+function useStart(onConflict: () => void): RunStarter {
   const [isStarting, setIsStarting] = useState(false);
   const [error, setError] = useState<AppError | null>(null);
   // A second press before the button is drawn as busy must not start a second run.
   const isUnderWay = useRef(false);
   const start = useCallback(
-    ({ plan, address, confirmation, reason, ...options }: StartRequest): void => {
+    ({ plan, address, confirmation, reason, ...options }: RunStartRequest): void => {
       if (isUnderWay.current) return;
       isUnderWay.current = true;
       setIsStarting(true);
@@ -204,7 +212,7 @@ function useStart(onConflict: () => void): Starter {
 }
 
 /** Ctrl+Enter (Cmd+Enter) starts, from anywhere on the plan screen; the caller decides whether it may. */
-export function useStartKey(start: () => void): void {
+export function useStartRunShortcut(start: () => void): void {
   const onStart = useEffectEvent(start);
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {

@@ -5,8 +5,15 @@ import { useCallback, useEffect, useRef, useState } from 'react';
 import { isCancelled } from '../../../shared/errors.ts';
 import type { WorkerLocation } from '../../../shared/model/places/worker.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
-import type { Parameters } from './form/form.ts';
-import { newerTaken, NO_PLAN, planAsked, planFailed, planReceived, type PlanView } from './plan-view.ts';
+import type { RunbookFormValues } from './form/form.ts';
+import {
+  acceptNewerPlan,
+  EMPTY_PLAN_VIEW,
+  markPlanRequested,
+  applyPlanError,
+  applyReceivedPlan,
+  type PlanView,
+} from './plan-view.ts';
 
 const DEBOUNCE_MS = 250;
 const READ_AGAIN_MS = 10_000;
@@ -22,11 +29,11 @@ export interface LivePlan extends PlanView {
 export function usePlan(
   profileId: string,
   runbookId: string,
-  parameters: Parameters | null,
+  parameters: RunbookFormValues | null,
   from: string | null,
   on: WorkerLocation | null,
 ): LivePlan {
-  const [view, setView] = useState<PlanView>(NO_PLAN);
+  const [view, setView] = useState<PlanView>(EMPTY_PLAN_VIEW);
   const [asked, setAsked] = useState(0);
   const answered = useRef(0);
   const wanted = parameters === null ? null : JSON.stringify([parameters, on]);
@@ -40,14 +47,14 @@ export function usePlan(
       if (!controller.signal.aborted) timer = setTimeout(() => void plan(), READ_AGAIN_MS);
     };
     const planOnce = async (): Promise<void> => {
-      setView(planAsked);
+      setView(markPlanRequested);
       try {
-        const input = { profileId, runbookId, parameters: (JSON.parse(wanted) as [Parameters])[0], from, on };
+        const input = { profileId, runbookId, parameters: (JSON.parse(wanted) as [RunbookFormValues])[0], from, on };
         const answer = await call('runbooks.plan', input, { signal: controller.signal });
-        if (!controller.signal.aborted) setView((before) => planReceived(before, answer, wanted));
+        if (!controller.signal.aborted) setView((before) => applyReceivedPlan(before, answer, wanted));
       } catch (error) {
         if (!controller.signal.aborted && !isCancelled(error)) {
-          setView((before) => planFailed(before, toAppError(error), wanted));
+          setView((before) => applyPlanError(before, toAppError(error), wanted));
         }
       }
     };
@@ -61,6 +68,6 @@ export function usePlan(
   }, [profileId, runbookId, wanted, from, on, asked]);
 
   const readAgain = useCallback(() => setAsked((times) => times + 1), []);
-  const takeNewer = useCallback(() => setView(newerTaken), []);
+  const takeNewer = useCallback(() => setView(acceptNewerPlan), []);
   return { ...view, isCurrent: wanted !== null && view.planFor === wanted, readAgain, takeNewer };
 }

@@ -4,7 +4,7 @@ import type { ErrorData } from '../../../shared/errors.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAskedAgain } from '../../stores/use-asked-again.ts';
 
-export function useUnavailable(profileId: string | null): Readonly<Record<string, ErrorData>> {
+export function useUnavailableRunbooks(profileId: string | null): Readonly<Record<string, ErrorData>> {
   const ask = (signal: AbortSignal) => call('runbooks.unavailable', { profileId: profileId! }, { signal });
   return useAskedAgain(profileId, '', ask) ?? {};
 }

@@ -29,19 +29,25 @@ import { useAppInfo } from '../../stores/use-app-info.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { type ChannelDraft, channelDraftOf, settingsOf, typedSecrets, withSecurity } from './channel-form.ts';
+import {
+  type NotificationDraft,
+  notificationSettingsToDraft,
+  draftToNotificationSettings,
+  enteredNotificationSecrets,
+  withSmtpSecurity,
+} from './channel-form.ts';
 import en from './en.json';
 import commonEn from '../../words/en.json';
 
 const FORMATS = ['auto', 'json', ...CHAT_FORMATS] as const;
 
-export interface ChannelsDialogProps {
+export interface NotificationsDialogProps {
   /** What people came for stands first. */
   readonly about?: 'results' | 'alerts';
   readonly onClose: () => void;
 }
 
-export function ChannelsDialog({ about = 'results', onClose }: ChannelsDialogProps) {
+export function NotificationsDialog({ about = 'results', onClose }: NotificationsDialogProps) {
   const t = useWords(en);
   const state = useStream('notifications.watch', {}, ({ data }) => data);
   const storage = useAppInfo()?.secretStorage;
@@ -55,7 +61,7 @@ export function ChannelsDialog({ about = 'results', onClose }: ChannelsDialogPro
   return <LoadedDialog about={about} state={state} storage={storage} onClose={onClose} />;
 }
 
-interface LoadedDialogProps extends Required<ChannelsDialogProps> {
+interface LoadedDialogProps extends Required<NotificationsDialogProps> {
   readonly state: NotificationsState;
   readonly storage: AppInfo['secretStorage'] | undefined;
 }
@@ -63,12 +69,12 @@ interface LoadedDialogProps extends Required<ChannelsDialogProps> {
 function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
   const t = useWords(en);
   const common = useWords(commonEn);
-  const [draft, setDraft] = useState(() => channelDraftOf(state.settings));
+  const [draft, setDraft] = useState(() => notificationSettingsToDraft(state.settings));
   const [isChanged, setChanged] = useState(false);
   const [testing, setTesting] = useState<Channel>();
   const [failure, setFailure] = useState<{ readonly channel: Channel | null; readonly error: AppError }>();
 
-  const change = (part: Partial<ChannelDraft>): void => {
+  const change = (part: Partial<NotificationDraft>): void => {
     setDraft({ ...draft, ...part });
     setChanged(true);
     setFailure(undefined);
@@ -83,7 +89,10 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
     change: (part) => change({ monitoring: { ...draft.monitoring, ...part } }),
   });
   const store = async (): Promise<void> => {
-    await call('notifications.save', { settings: settingsOf(draft), secrets: typedSecrets(draft) });
+    await call('notifications.save', {
+      settings: draftToNotificationSettings(draft),
+      secrets: enteredNotificationSecrets(draft),
+    });
     setChanged(false);
     setDraft((now) => ({ ...now, webhook: { ...now.webhook, secret: '' }, email: { ...now.email, password: '' } }));
   };
@@ -221,8 +230,8 @@ function LoadedDialog({ about, state, storage, onClose }: LoadedDialogProps) {
 }
 
 interface AlertSectionProps {
-  readonly draft: ChannelDraft['alerts'];
-  readonly change: (part: Partial<ChannelDraft['alerts']>) => void;
+  readonly draft: NotificationDraft['alerts'];
+  readonly change: (part: Partial<NotificationDraft['alerts']>) => void;
 }
 
 /** Who is told of trouble of the servers, as against results of schedules. */
@@ -254,8 +263,8 @@ function AlertSection({ draft, change }: AlertSectionProps) {
 const SECURITIES = ['starttls', 'tls', 'none'] as const;
 
 interface EmailFieldsProps {
-  readonly draft: ChannelDraft['email'];
-  readonly change: (part: Partial<ChannelDraft['email']>) => void;
+  readonly draft: NotificationDraft['email'];
+  readonly change: (part: Partial<NotificationDraft['email']>) => void;
   readonly state: ChannelState | undefined;
   readonly kept: string;
 }
@@ -274,7 +283,7 @@ function EmailFields({ draft, change, state, kept }: EmailFieldsProps) {
             <SelectField
               label={t('channels.security')}
               value={draft.security}
-              onChange={(security) => change(withSecurity(draft, security as EmailSettings['security']))}
+              onChange={(security) => change(withSmtpSecurity(draft, security as EmailSettings['security']))}
               choices={SECURITIES.map((value) => ({ value, label: t(`channels.${value}`) }))}
             />
           </div>

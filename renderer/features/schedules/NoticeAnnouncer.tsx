@@ -15,7 +15,7 @@ import en from './en.json';
 const openedMs = Date.now();
 const reported = new Set<string>();
 
-export function NoticeAnnouncer() {
+export function ScheduleResultNotifier() {
   const t = useWords(en);
   const status = useStore(connectionStore, (connection) => connection.status);
   useEffect(() => {

@@ -22,12 +22,19 @@ import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
-import { faultyField, FieldList } from '../runbooks/form/FieldList.tsx';
-import { useOffers } from '../runbooks/form/use-offers.ts';
+import { findInvalidField, RunbookFieldList } from '../runbooks/form/FieldList.tsx';
+import { useRunbookFieldChoices } from '../runbooks/form/use-offers.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { presetName } from './format-due.ts';
-import { draftOf, isComplete, newDraft, sentDraft, withPreset, withRunbook } from './schedule-form.ts';
-import { type SectionProps, useCronPreview, WhenSection } from './WhenSection.tsx';
+import { schedulePresetName } from './format-due.ts';
+import {
+  scheduleToDraft,
+  isScheduleDraftComplete,
+  newScheduleDraft,
+  scheduleDraftToSubmit,
+  applySchedulePreset,
+  setScheduleRunbook,
+} from './schedule-form.ts';
+import { type ScheduleSectionProps, useCronPreview, ScheduleCronSection } from './WhenSection.tsx';
 import en from './en.json';
 import commonEn from '../../words/en.json';
 
@@ -69,10 +76,10 @@ function LoadedEditor({
   const t = useWords(en);
   const common = useWords(commonEn);
   const row = useProfileRow();
-  const offers = useOffers(profileId);
+  const offers = useRunbookFieldChoices(profileId);
   const [draft, setDraft] = useState<ScheduleDraft>(() => {
-    if (schedule !== null) return draftOf(schedule);
-    return presetDraft(newDraft(profileId, choices.timeZone), choices, runbooks, presetId ?? '');
+    if (schedule !== null) return scheduleToDraft(schedule);
+    return presetDraft(newScheduleDraft(profileId, choices.timeZone), choices, runbooks, presetId ?? '');
   });
   const [confirmation, setConfirmation] = useState('');
   const [isChanged, setChanged] = useState(false);
@@ -90,7 +97,7 @@ function LoadedEditor({
     setError(undefined);
   };
   const canSave =
-    isComplete(draft, runbook) &&
+    isScheduleDraftComplete(draft, runbook) &&
     chosen?.refusal === null &&
     preview?.problem === null &&
     (!asksName || confirmation === profileName) &&
@@ -98,7 +105,11 @@ function LoadedEditor({
   const save = (): void => {
     if (!runbook || !canSave) return;
     setSaving(true);
-    call('schedules.save', { id: schedule?.id ?? null, schedule: sentDraft(draft, runbook), confirmation }).then(
+    call('schedules.save', {
+      id: schedule?.id ?? null,
+      schedule: scheduleDraftToSubmit(draft, runbook),
+      confirmation,
+    }).then(
       (saved) => {
         showToast({ health: 'healthy', text: t('editor.saved', { name: saved.name }) });
         onSaved(saved);
@@ -139,7 +150,7 @@ function LoadedEditor({
             schedule={schedule}
           />
           {runbook !== undefined && (
-            <FieldList
+            <RunbookFieldList
               key={runbook.id}
               runbook={runbook}
               values={draft.parameters}
@@ -149,7 +160,7 @@ function LoadedEditor({
             />
           )}
         </FormSection>
-        <WhenSection draft={draft} change={change} preview={preview} />
+        <ScheduleCronSection draft={draft} change={change} preview={preview} />
         <TellSection draft={draft} change={change} onSetUp={onSetUpChannels} />
         {asksName && (
           <TextField
@@ -160,7 +171,7 @@ function LoadedEditor({
             isRequired
           />
         )}
-        {error && !faultyField(runbook?.fields ?? [], draft.parameters, error) && <ErrorNote error={error} />}
+        {error && !findInvalidField(runbook?.fields ?? [], draft.parameters, error) && <ErrorNote error={error} />}
       </FormSections>
     </Dialog>
   );
@@ -192,7 +203,7 @@ function RunbookFields({ draft, change, setDraft, choices, runbooks, schedule }:
   const chooseRunbook = (id: string): void => {
     const runbook = runbooks.find((each) => each.id === id);
     if (!runbook) return;
-    setDraft(withRunbook(draft, runbook, isNamed ? draft.name : titleOf(id)));
+    setDraft(setScheduleRunbook(draft, runbook, isNamed ? draft.name : titleOf(id)));
   };
   return (
     <div className="grid grid-cols-[repeat(auto-fit,minmax(240px,1fr))] gap-x-20 gap-y-14 items-start">
@@ -208,7 +219,7 @@ function RunbookFields({ draft, change, setDraft, choices, runbooks, schedule }:
           }}
           choices={choices.presets.map((preset) => ({
             value: preset.id,
-            label: presetName(preset, titleOf(preset.runbookId)),
+            label: schedulePresetName(preset, titleOf(preset.runbookId)),
             description: preset.cron,
           }))}
         />
@@ -247,7 +258,7 @@ function hasTypedName(
   const texts = runbooks.find(({ id }) => id === runbookId)?.texts;
   const titles = [texts?.en['title'], texts?.ar?.['title']].filter((title) => title !== undefined);
   const own = presets.filter((preset) => preset.runbookId === runbookId);
-  return !titles.some((title) => name === title || own.some((preset) => name === presetName(preset, title)));
+  return !titles.some((title) => name === title || own.some((preset) => name === schedulePresetName(preset, title)));
 }
 
 function presetDraft(
@@ -259,11 +270,16 @@ function presetDraft(
   const preset = presets.find(({ id }) => id === presetId);
   const runbook = runbooks.find(({ id }) => id === preset?.runbookId);
   if (!preset || !runbook) return draft;
-  return withPreset(draft, preset, runbook, presetName(preset, sayText({ key: 'title' }, runbook.texts)));
+  return applySchedulePreset(
+    draft,
+    preset,
+    runbook,
+    schedulePresetName(preset, sayText({ key: 'title' }, runbook.texts)),
+  );
 }
 
 /** Who hears of a schedule's results, and by which channels. */
-function TellSection({ draft, change, onSetUp }: SectionProps & { readonly onSetUp: () => void }) {
+function TellSection({ draft, change, onSetUp }: ScheduleSectionProps & { readonly onSetUp: () => void }) {
   const t = useWords(en);
   const states = useStream('notifications.watch', {}, ({ data }) => data?.channels);
   const { on, channels } = draft.notify;

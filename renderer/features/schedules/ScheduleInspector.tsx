@@ -13,8 +13,8 @@ import { sayError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useRunbook } from '../../stores/runbooks-store.ts';
-import { formatDue } from './format-due.ts';
-import { OutcomeWord } from './ScheduleTable.tsx';
+import { formatDueTime } from './format-due.ts';
+import { ScheduleOutcomeLabel } from './ScheduleTable.tsx';
 import en from './en.json';
 
 const NEXT_SHOWN = 5;
@@ -74,7 +74,7 @@ export function ScheduleInspector({ row, outcomes, onEdit }: ScheduleInspectorPr
             <h3 className="small mb-6 font-medium">{t('one.nextTimes')}</h3>
             <ul className="stack gap-3">
               {row.nextMs.slice(0, NEXT_SHOWN).map((ms) => (
-                <li key={ms}>{formatDue(ms)}</li>
+                <li key={ms}>{formatDueTime(ms)}</li>
               ))}
             </ul>
           </section>
@@ -102,9 +102,9 @@ function HistoryLine({ outcome }: { readonly outcome: ScheduleOutcome }) {
   return (
     <li className="py-7 border-t border-line">
       <div className="flex items-baseline justify-between gap-12">
-        <OutcomeWord outcome={outcome} />
+        <ScheduleOutcomeLabel outcome={outcome} />
         <time className="small" dateTime={new Date(dueMs).toISOString()}>
-          {formatDue(dueMs)}
+          {formatDueTime(dueMs)}
         </time>
       </div>
       {error !== null && <p className="my-2">{sayError(error).message}</p>}

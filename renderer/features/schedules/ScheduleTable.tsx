@@ -10,8 +10,8 @@ import { href } from '../../route.ts';
 import { showErrorToast } from '../../components/toasts.ts';
 import { call } from '../../rpc/connection.ts';
 import { HealthLabel } from '../../components/Health.tsx';
-import { RunStatusWord } from '../run/RunTable.tsx';
-import { formatDue } from './format-due.ts';
+import { RunStatusLabel } from '../run/RunTable.tsx';
+import { formatDueTime } from './format-due.ts';
 import { localZone } from '../../../shared/input/time-zone.ts';
 import en from './en.json';
 
@@ -75,7 +75,7 @@ export function ScheduleTable({ rows, selectedId }: ScheduleTableProps) {
           width: '148px',
           cell: ({ schedule, nextMs }) =>
             schedule.enabled && nextMs[0] !== undefined ? (
-              <time dateTime={new Date(nextMs[0]).toISOString()}>{formatDue(nextMs[0])}</time>
+              <time dateTime={new Date(nextMs[0]).toISOString()}>{formatDueTime(nextMs[0])}</time>
             ) : (
               <span className="text-muted">{t('table.off')}</span>
             ),
@@ -90,7 +90,7 @@ export function ScheduleTable({ rows, selectedId }: ScheduleTableProps) {
               <span className="text-muted">{t('table.never')}</span>
             ) : (
               <span title={sayError(shown.error).message}>
-                <OutcomeWord outcome={shown} />
+                <ScheduleOutcomeLabel outcome={shown} />
               </span>
             );
           },
@@ -130,7 +130,7 @@ function EnabledSwitch({ schedule: { id, name, enabled } }: { readonly schedule:
 }
 
 /** What became of a due time: a run's own word, or why there was no run. */
-export function OutcomeWord({ outcome }: { readonly outcome: ScheduleOutcome }) {
+export function ScheduleOutcomeLabel({ outcome }: { readonly outcome: ScheduleOutcome }) {
   const t = useWords(en);
   const { result, skipped } = outcome;
   if (result === 'claimed') return <HealthLabel health="unknown">{t('result.claimed')}</HealthLabel>;
@@ -141,5 +141,5 @@ export function OutcomeWord({ outcome }: { readonly outcome: ScheduleOutcome }) 
       </HealthLabel>
     );
   }
-  return <RunStatusWord status={result} />;
+  return <RunStatusLabel status={result} />;
 }

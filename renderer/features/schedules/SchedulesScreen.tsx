@@ -15,13 +15,13 @@ import { call } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
-import { ChannelsDialog } from './ChannelsDialog.tsx';
-import { presetName } from './format-due.ts';
+import { NotificationsDialog } from './ChannelsDialog.tsx';
+import { schedulePresetName } from './format-due.ts';
 import { ScheduleEditor } from './ScheduleEditor.tsx';
 import { ScheduleInspector } from './ScheduleInspector.tsx';
 import { ScheduleTable } from './ScheduleTable.tsx';
-import { Timeline } from './Timeline.tsx';
-import { UnitsDialog } from './UnitsDialog.tsx';
+import { ScheduleTimeline } from './Timeline.tsx';
+import { SchedulerUnitFilesDialog } from './UnitsDialog.tsx';
 import en from './en.json';
 
 type Open =
@@ -88,8 +88,8 @@ export function SchedulesScreen() {
           onSetUpChannels={() => setOpen({ what: 'channels' })}
         />
       )}
-      {open?.what === 'channels' && <ChannelsDialog onClose={close} />}
-      {open?.what === 'units' && <UnitsDialog onClose={close} />}
+      {open?.what === 'channels' && <NotificationsDialog onClose={close} />}
+      {open?.what === 'units' && <SchedulerUnitFilesDialog onClose={close} />}
     </ScreenBody>
   );
 }
@@ -121,7 +121,7 @@ function Schedules({ state, profileId, choices, onEdit, onPreset }: SchedulesPro
         <NothingYet choices={choices} onPreset={onPreset} />
       ) : (
         <>
-          <Timeline rows={rows} selectedId={selected.id} onSelect={select} />
+          <ScheduleTimeline rows={rows} selectedId={selected.id} onSelect={select} />
           <LayoutColumns className="grid-cols-[minmax(0,2.2fr)_minmax(300px,1fr)] @max-[1000px]/screen:flex-none @max-[1000px]/screen:grid-cols-1">
             <Panel title={t('table.title')} className="min-h-200">
               <ScheduleTable rows={rows} selectedId={selected.id} />
@@ -159,7 +159,7 @@ function NothingYet({ choices, onPreset }: Pick<SchedulesProps, 'choices' | 'onP
           <div className="flex flex-wrap justify-center gap-8 max-w-640" role="group" aria-label={t('empty.presets')}>
             {choices?.presets.map((preset) => (
               <Button key={preset.id} onPress={() => onPreset(preset.id)}>
-                {presetName(preset, titleOf(preset.runbookId))}
+                {schedulePresetName(preset, titleOf(preset.runbookId))}
               </Button>
             ))}
           </div>

@@ -9,14 +9,19 @@ import { StepStatusIcon } from '../../components/StepLine.tsx';
 import { useWords } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useNow } from '../../stores/now-store.ts';
-import { formatDue, formatTick } from './format-due.ts';
-import { ticksOf, tracksOf, type Span, type Track } from './timeline.ts';
+import { formatDueTime, formatScheduleAxisTick } from './format-due.ts';
+import {
+  scheduleAxisTicks,
+  scheduleTimelineTracks,
+  type ScheduleTimelineSpan,
+  type ScheduleTimelineTrack,
+} from './timeline.ts';
 import { localZone } from '../../../shared/input/time-zone.ts';
 import en from './en.json';
 
 const MINUTE_MS = 60_000;
 
-export interface TimelineProps {
+export interface ScheduleTimelineProps {
   readonly rows: readonly ScheduleRow[];
   readonly selectedId: string | undefined;
   readonly onSelect: (id: string) => void;
@@ -24,13 +29,14 @@ export interface TimelineProps {
 
 const ROW = 'grid grid-cols-[minmax(120px,200px)_minmax(0,1fr)] items-center gap-14 ps-8 pe-14 rounded-small';
 
-export function Timeline({ rows, selectedId, onSelect }: TimelineProps) {
+export function ScheduleTimeline({ rows, selectedId, onSelect }: ScheduleTimelineProps) {
   const t = useWords(en);
-  const [span, setSpan] = useState<Span>('day');
+  const [span, setSpan] = useState<ScheduleTimelineSpan>('day');
   const { runbooks } = useRunbooks();
   const fromMs = Math.floor(useNow() / MINUTE_MS) * MINUTE_MS;
-  const tracks = tracksOf(rows, fromMs, span);
-  const isReading = ({ row }: Track): boolean => runbooks.find(({ id }) => id === row.runbookId)?.effect === 'read';
+  const tracks = scheduleTimelineTracks(rows, fromMs, span);
+  const isReading = ({ row }: ScheduleTimelineTrack): boolean =>
+    runbooks.find(({ id }) => id === row.runbookId)?.effect === 'read';
   return (
     <Panel
       title={t(`timeline.${span}`)}
@@ -96,14 +102,14 @@ function Mark({ isReading = false, isNext = false }: { readonly isReading?: bool
   );
 }
 
-function Axis({ fromMs, span }: { readonly fromMs: number; readonly span: Span }) {
+function Axis({ fromMs, span }: { readonly fromMs: number; readonly span: ScheduleTimelineSpan }) {
   const t = useWords(en);
   return (
     <div className={ROW} aria-hidden>
       <span />
       <div className="relative h-18" dir="ltr">
         <span className="small absolute left-0 whitespace-nowrap">{t('timeline.now')}</span>
-        {ticksOf(fromMs, span)
+        {scheduleAxisTicks(fromMs, span)
           .filter(({ share }) => share > 0.08 && share < 0.97)
           .map(({ atMs, share }) => (
             <span
@@ -111,7 +117,7 @@ function Axis({ fromMs, span }: { readonly fromMs: number; readonly span: Span }
               className="small absolute whitespace-nowrap -translate-x-1/2"
               style={{ left: `${share * 100}%` }}
             >
-              {formatTick(atMs, span)}
+              {formatScheduleAxisTick(atMs, span)}
             </span>
           ))}
       </div>
@@ -120,9 +126,9 @@ function Axis({ fromMs, span }: { readonly fromMs: number; readonly span: Span }
 }
 
 interface StripProps {
-  readonly track: Track;
+  readonly track: ScheduleTimelineTrack;
   readonly fromMs: number;
-  readonly span: Span;
+  readonly span: ScheduleTimelineSpan;
   readonly isReading: boolean;
 }
 
@@ -130,12 +136,12 @@ interface StripProps {
 function Strip({ track: { row, marks, band, nextMs, count }, fromMs, span, isReading }: StripProps) {
   const t = useWords(en);
   const name = row.schedule.name;
-  const when = nextMs === null ? '' : formatDue(nextMs);
+  const when = nextMs === null ? '' : formatDueTime(nextMs);
   const summary = count === 0 ? t('timeline.summaryNone', { name }) : t('timeline.summary', { name, count, when });
   return (
     <div className="relative h-30 border-l-2 border-line-strong" dir="ltr" role="img" aria-label={summary}>
       <span className="absolute inset-x-0 top-1/2 border-t border-line" />
-      {ticksOf(fromMs, span).map(({ atMs, share }) => (
+      {scheduleAxisTicks(fromMs, span).map(({ atMs, share }) => (
         <span key={atMs} className="absolute inset-y-0 border-l border-line" style={{ left: `${share * 100}%` }} />
       ))}
       {row.current !== null && (
@@ -154,7 +160,7 @@ function Strip({ track: { row, marks, band, nextMs, count }, fromMs, span, isRea
         <span
           key={row.nextMs[index]}
           className="absolute top-1/2 -translate-1/2"
-          title={formatDue(row.nextMs[index] ?? 0)}
+          title={formatDueTime(row.nextMs[index] ?? 0)}
           style={{ left: `${share * 100}%` }}
         >
           <Mark isReading={isReading} isNext={index === 0} />

@@ -11,7 +11,7 @@ import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import en from './en.json';
 
-export function UnitsDialog({ onClose }: { readonly onClose: () => void }) {
+export function SchedulerUnitFilesDialog({ onClose }: { readonly onClose: () => void }) {
   const t = useWords(en);
   const [kind, setKind] = useState<UnitKind | null>(null);
   const [units, setUnits] = useState<SystemUnits>();

@@ -10,7 +10,7 @@ import { FormSection, SelectField, TextField } from '../../components/Field.tsx'
 import { useWords } from '../../words/words.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { call } from '../../rpc/connection.ts';
-import { formatDue } from './format-due.ts';
+import { formatDueTime } from './format-due.ts';
 import { allZones, localZone } from '../../../shared/input/time-zone.ts';
 import { plainTyped } from '../../../shared/input/typed-text.ts';
 import en from './en.json';
@@ -23,12 +23,16 @@ const OFTEN = {
   monthly: '0 3 1 * *',
 } as const;
 
-export interface SectionProps {
+export interface ScheduleSectionProps {
   readonly draft: ScheduleDraft;
   readonly change: (part: Partial<ScheduleDraft>) => void;
 }
 
-export function WhenSection({ draft, change, preview }: SectionProps & { readonly preview: CronPreview | undefined }) {
+export function ScheduleCronSection({
+  draft,
+  change,
+  preview,
+}: ScheduleSectionProps & { readonly preview: CronPreview | undefined }) {
   const t = useWords(en);
   return (
     <FormSection title={t('editor.when')}>
@@ -85,9 +89,9 @@ function Meaning({ preview, timeZone }: { readonly preview: CronPreview | undefi
       <ol className="stack gap-4 mt-6">
         {preview?.nextMs.map((ms) => (
           <li key={ms}>
-            {formatDue(ms, timeZone)}
+            {formatDueTime(ms, timeZone)}
             {isElsewhere && (
-              <span className="small"> {t('editor.nextIn', { zone: timeZone, when: formatDue(ms) })}</span>
+              <span className="small"> {t('editor.nextIn', { zone: timeZone, when: formatDueTime(ms) })}</span>
             )}
           </li>
         ))}

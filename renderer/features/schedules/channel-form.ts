@@ -9,7 +9,7 @@ import { CHANNELS } from '../../../shared/model/schedule.ts';
 import { parseIn, parseWhole } from '../../../shared/input/numbers.ts';
 import { parseTimeOfDay } from '../../../shared/input/date-time.ts';
 
-export interface AlertDraft {
+export interface AlertDeliveryDraft {
   readonly desktop: boolean;
   readonly webhook: boolean;
   readonly email: boolean;
@@ -21,12 +21,12 @@ export interface AlertDraft {
   readonly minutes: string;
 }
 
-export interface ChannelDraft {
+export interface NotificationDraft {
   readonly reports: NotificationSettings['reports'];
   readonly reportsIn: NotificationSettings['reportsIn'];
   readonly monitoring: { readonly prometheus: string; readonly alertmanager: string };
   readonly desktop: boolean;
-  readonly alerts: AlertDraft;
+  readonly alerts: AlertDeliveryDraft;
   readonly webhook: {
     readonly isOn: boolean;
     readonly url: string;
@@ -49,7 +49,7 @@ export interface ChannelDraft {
 
 const USUAL_PORTS: Readonly<Record<EmailSettings['security'], string>> = { tls: '465', starttls: '587', none: '25' };
 
-export function channelDraftOf({
+export function notificationSettingsToDraft({
   desktop,
   webhook,
   email,
@@ -57,7 +57,7 @@ export function channelDraftOf({
   monitoring,
   reports,
   reportsIn,
-}: NotificationSettings): ChannelDraft {
+}: NotificationSettings): NotificationDraft {
   const { channels, quiet, heartbeat, unansweredMinutes } = alerts;
   return {
     desktop,
@@ -97,12 +97,15 @@ export function channelDraftOf({
 }
 
 /** The port follows the security, unless another than the usual one was typed. */
-export function withSecurity(email: ChannelDraft['email'], security: EmailSettings['security']): ChannelDraft['email'] {
+export function withSmtpSecurity(
+  email: NotificationDraft['email'],
+  security: EmailSettings['security'],
+): NotificationDraft['email'] {
   return { ...email, security, port: email.port === USUAL_PORTS[email.security] ? USUAL_PORTS[security] : email.port };
 }
 
 /** The engine answers whether it is right. What is no number becomes 0, which it refuses; a missing one would mean "never". */
-export function settingsOf({
+export function draftToNotificationSettings({
   desktop,
   webhook,
   email,
@@ -110,7 +113,7 @@ export function settingsOf({
   monitoring,
   reports,
   reportsIn,
-}: ChannelDraft): NotificationSettings {
+}: NotificationDraft): NotificationSettings {
   const { isOn, password: _secret, port, to, caFile, username, ...rest } = email;
   const typed = (url: string): string | null => (url.trim() === '' ? null : url.trim());
   return {
@@ -152,7 +155,10 @@ export function settingsOf({
 }
 
 /** Only what was typed: an empty field keeps what is known. */
-export function typedSecrets({ webhook, email }: ChannelDraft): { webhookSecret?: string; smtpPassword?: string } {
+export function enteredNotificationSecrets({ webhook, email }: NotificationDraft): {
+  webhookSecret?: string;
+  smtpPassword?: string;
+} {
   return {
     ...(webhook.secret === '' ? {} : { webhookSecret: webhook.secret }),
     ...(email.password === '' ? {} : { smtpPassword: email.password }),

@@ -8,7 +8,7 @@ function locale(): string {
 }
 
 /** `Sun 22 Nov, 01:00`, in the given zone or that of this machine. */
-export function formatDue(ms: number, timeZone?: string): string {
+export function formatDueTime(ms: number, timeZone?: string): string {
   return new Intl.DateTimeFormat(locale(), {
     weekday: 'short',
     day: 'numeric',
@@ -21,7 +21,7 @@ export function formatDue(ms: number, timeZone?: string): string {
 }
 
 /** `15:00`, or `Sun 22` on the axis of days. */
-export function formatTick(ms: number, span: 'day' | 'week'): string {
+export function formatScheduleAxisTick(ms: number, span: 'day' | 'week'): string {
   const options =
     span === 'day'
       ? ({ hour: '2-digit', minute: '2-digit' } as const)
@@ -30,7 +30,7 @@ export function formatTick(ms: number, span: 'day' | 'week'): string {
 }
 
 /** What a preset is called: its runbook, and what it is for where several have the same. */
-export function presetName({ id, parameters }: SchedulePreset, runbookTitle: string): string {
+export function schedulePresetName({ id, parameters }: SchedulePreset, runbookTitle: string): string {
   const subject = parameters['namespace'] || (id.startsWith('reindex-') ? id.slice('reindex-'.length) : '');
   return subject === '' ? runbookTitle : `${runbookTitle}: ${subject}`;
 }

@@ -3,10 +3,10 @@
 import type { SchedulePreset } from '../../../shared/contract/schedules.ts';
 import type { RunbookInfo } from '../../../shared/model/run.ts';
 import type { Schedule, ScheduleDraft } from '../../../shared/model/schedule.ts';
-import { initialParameters, missingFields, sentParameters } from '../runbooks/form/form.ts';
+import { initialParameters, missingFields, parametersToSubmit } from '../runbooks/form/form.ts';
 
 /** `runbookId` is empty until one is chosen. */
-export function newDraft(profileId: string, timeZone: string): ScheduleDraft {
+export function newScheduleDraft(profileId: string, timeZone: string): ScheduleDraft {
   return {
     name: '',
     profileId,
@@ -20,23 +20,28 @@ export function newDraft(profileId: string, timeZone: string): ScheduleDraft {
   };
 }
 
-export function draftOf({ id: _id, sinceMs: _since, confirmed: _confirmed, ...draft }: Schedule): ScheduleDraft {
+export function scheduleToDraft({
+  id: _id,
+  sinceMs: _since,
+  confirmed: _confirmed,
+  ...draft
+}: Schedule): ScheduleDraft {
   return draft;
 }
 
 /** `name`: what the schedule is called when nobody types another name. */
-export function withRunbook(draft: ScheduleDraft, runbook: RunbookInfo, name: string): ScheduleDraft {
+export function setScheduleRunbook(draft: ScheduleDraft, runbook: RunbookInfo, name: string): ScheduleDraft {
   return { ...draft, runbookId: runbook.id, name, parameters: initialParameters(runbook.fields, {}) };
 }
 
-export function withPreset(
+export function applySchedulePreset(
   draft: ScheduleDraft,
   { parameters, cron, missed }: SchedulePreset,
   runbook: RunbookInfo,
   name: string,
 ): ScheduleDraft {
   return {
-    ...withRunbook(draft, runbook, name),
+    ...setScheduleRunbook(draft, runbook, name),
     parameters: initialParameters(runbook.fields, parameters),
     cron,
     missed,
@@ -44,11 +49,11 @@ export function withPreset(
 }
 
 /** What is sent: empty optional fields are left out. */
-export function sentDraft(draft: ScheduleDraft, runbook: RunbookInfo): ScheduleDraft {
-  return { ...draft, name: draft.name.trim(), parameters: sentParameters(runbook.fields, draft.parameters) };
+export function scheduleDraftToSubmit(draft: ScheduleDraft, runbook: RunbookInfo): ScheduleDraft {
+  return { ...draft, name: draft.name.trim(), parameters: parametersToSubmit(runbook.fields, draft.parameters) };
 }
 
-export function isComplete(draft: ScheduleDraft, runbook: RunbookInfo | undefined): boolean {
+export function isScheduleDraftComplete(draft: ScheduleDraft, runbook: RunbookInfo | undefined): boolean {
   return (
     runbook !== undefined && draft.name.trim() !== '' && missingFields(runbook.fields, draft.parameters).length === 0
   );

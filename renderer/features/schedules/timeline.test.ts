@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import type { Schedule, ScheduleRow } from '../../../shared/model/schedule.ts';
-import { SPAN_MS, ticksOf, tracksOf } from './timeline.ts';
+import { SCHEDULE_TIMELINE_SPAN_MS, scheduleAxisTicks, scheduleTimelineTracks } from './timeline.ts';
 
 const NOW = new Date(2026, 10, 20, 10, 20).getTime();
 const HOUR_MS = 3_600_000;
@@ -25,7 +25,7 @@ function row(id: string, nextMs: readonly number[], enabled = true): ScheduleRow
 }
 
 test('due times stand where they are on the strip, the next schedule first', () => {
-  const tracks = tracksOf(
+  const tracks = scheduleTimelineTracks(
     [row('late', [NOW + 12 * HOUR_MS, NOW + 36 * HOUR_MS]), row('soon', [NOW + 6 * HOUR_MS])],
     NOW,
     'day',
@@ -40,7 +40,7 @@ test('due times stand where they are on the strip, the next schedule first', () 
 });
 
 test('what is switched off has no track, what is beyond the strip has one without marks', () => {
-  const tracks = tracksOf([row('off', [], false), row('sunday', [NOW + 60 * HOUR_MS])], NOW, 'day');
+  const tracks = scheduleTimelineTracks([row('off', [], false), row('sunday', [NOW + 60 * HOUR_MS])], NOW, 'day');
   assert.deepEqual(
     tracks.map(({ row: { id }, marks, nextMs }) => [id, marks, nextMs]),
     [['sunday', [], NOW + 60 * HOUR_MS]],
@@ -49,10 +49,10 @@ test('what is switched off has no track, what is beyond the strip has one withou
 
 test('marks too close to be told apart are one band, to the end where more are to come', () => {
   const everyMinute = Array.from({ length: 200 }, (_, minute) => NOW + (minute + 1) * 60_000);
-  const [track] = tracksOf([row('minutely', everyMinute)], NOW, 'day');
+  const [track] = scheduleTimelineTracks([row('minutely', everyMinute)], NOW, 'day');
   assert.deepEqual(track?.marks, []);
   assert.equal(track?.band?.[1], 1);
-  const [hourly] = tracksOf(
+  const [hourly] = scheduleTimelineTracks(
     [
       row(
         'hourly',
@@ -66,12 +66,16 @@ test('marks too close to be told apart are one band, to the end where more are t
 });
 
 test('the axis has every third hour, or every midnight', () => {
-  const hours = ticksOf(NOW, 'day');
+  const hours = scheduleAxisTicks(NOW, 'day');
   assert.deepEqual(
     hours.map(({ atMs }) => new Date(atMs).getHours()),
     [12, 15, 18, 21, 0, 3, 6, 9],
   );
-  const days = ticksOf(NOW, 'week');
+  const days = scheduleAxisTicks(NOW, 'week');
   assert.equal(days.length, 7);
-  assert.ok(days.every(({ atMs, share }) => new Date(atMs).getHours() === 0 && share < 1 && atMs < NOW + SPAN_MS.week));
+  assert.ok(
+    days.every(
+      ({ atMs, share }) => new Date(atMs).getHours() === 0 && share < 1 && atMs < NOW + SCHEDULE_TIMELINE_SPAN_MS.week,
+    ),
+  );
 });

@@ -2,10 +2,13 @@
 
 import type { ScheduleRow } from '../../../shared/model/schedule.ts';
 
-export type Span = 'day' | 'week';
-export const SPAN_MS: Readonly<Record<Span, number>> = { day: 86_400_000, week: 7 * 86_400_000 };
+export type ScheduleTimelineSpan = 'day' | 'week';
+export const SCHEDULE_TIMELINE_SPAN_MS: Readonly<Record<ScheduleTimelineSpan, number>> = {
+  day: 86_400_000,
+  week: 7 * 86_400_000,
+};
 
-export interface Track {
+export interface ScheduleTimelineTrack {
   readonly row: ScheduleRow;
   /** Due times within the strip. */
   readonly count: number;
@@ -19,14 +22,18 @@ export interface Track {
 const TELLABLE = 60;
 
 /** One track for each schedule that is switched on, the next due first. */
-export function tracksOf(rows: readonly ScheduleRow[], fromMs: number, span: Span): Track[] {
+export function scheduleTimelineTracks(
+  rows: readonly ScheduleRow[],
+  fromMs: number,
+  span: ScheduleTimelineSpan,
+): ScheduleTimelineTrack[] {
   return rows
     .filter(({ schedule, current }) => schedule.enabled || current !== null)
-    .map((row) => trackOf(row, fromMs, SPAN_MS[span]))
+    .map((row) => trackOf(row, fromMs, SCHEDULE_TIMELINE_SPAN_MS[span]))
     .sort((a, b) => (a.nextMs ?? Infinity) - (b.nextMs ?? Infinity) || (a.row.id < b.row.id ? -1 : 1));
 }
 
-function trackOf(row: ScheduleRow, fromMs: number, spanMs: number): Track {
+function trackOf(row: ScheduleRow, fromMs: number, spanMs: number): ScheduleTimelineTrack {
   const ahead = row.nextMs.filter((ms) => ms >= fromMs);
   const within = ahead.filter((ms) => ms <= fromMs + spanMs);
   const shares = within.map((ms) => (ms - fromMs) / spanMs);
@@ -41,19 +48,19 @@ function trackOf(row: ScheduleRow, fromMs: number, spanMs: number): Track {
   };
 }
 
-export interface Tick {
+export interface ScheduleAxisTick {
   readonly atMs: number;
   readonly share: number;
 }
 
 /** Every third hour of the day, or every midnight, as the clock of this machine has them. */
-export function ticksOf(fromMs: number, span: Span): Tick[] {
+export function scheduleAxisTicks(fromMs: number, span: ScheduleTimelineSpan): ScheduleAxisTick[] {
   const date = new Date(fromMs);
   if (span === 'day') date.setHours(Math.ceil((date.getHours() + 1) / 3) * 3, 0, 0, 0);
   else date.setHours(24, 0, 0, 0);
-  const ticks: Tick[] = [];
-  while (date.getTime() < fromMs + SPAN_MS[span]) {
-    ticks.push({ atMs: date.getTime(), share: (date.getTime() - fromMs) / SPAN_MS[span] });
+  const ticks: ScheduleAxisTick[] = [];
+  while (date.getTime() < fromMs + SCHEDULE_TIMELINE_SPAN_MS[span]) {
+    ticks.push({ atMs: date.getTime(), share: (date.getTime() - fromMs) / SCHEDULE_TIMELINE_SPAN_MS[span] });
     date.setHours(date.getHours() + (span === 'day' ? 3 : 24));
   }
   return ticks;

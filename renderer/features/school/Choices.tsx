@@ -6,7 +6,7 @@ import { Markdown } from '../../components/Markdown.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
-export interface ChoicesProps {
+export interface QuestionChoicesProps {
   readonly label: string;
   readonly value: string | null;
   readonly onChange: (value: string) => void;
@@ -20,7 +20,7 @@ export interface ChoicesProps {
   }[];
 }
 
-export function Choices({ label, choices, ...props }: ChoicesProps) {
+export function QuestionChoices({ label, choices, ...props }: QuestionChoicesProps) {
   const t = useWords(en);
   return (
     <RadioGroup {...props} aria-label={label.replaceAll('`', '')} className="stack gap-6">

@@ -6,7 +6,7 @@ import { NavigationTabs, ScreenBody } from '../../components/Screen.tsx';
 import { Skeleton } from '../../components/States.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useWords } from '../../words/words.ts';
-import { SeatNotice } from './class/SeatNotice.tsx';
+import { TraineeClassNotice } from './class/SeatNotice.tsx';
 import en from './en.json';
 
 const TABS = ['course', 'lab', 'shop', 'exam', 'class'] as const;
@@ -36,7 +36,7 @@ export function SchoolScreen() {
           isHere: tab === here,
         }))}
       />
-      {here !== 'class' && <SeatNotice />}
+      {here !== 'class' && <TraineeClassNotice />}
       <Suspense key={here} fallback={<Skeleton lines={3} height={22} />}>
         <Shown />
       </Suspense>

@@ -11,20 +11,20 @@ import { useProfileRow } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { IncidentBanner } from '../incidents/IncidentBanner.tsx';
 import { AuditBanner } from '../audit/AuditBanner.tsx';
-import { AttentionBanner } from '../run/RunAttention.tsx';
-import { StripHost } from '../school/exercise/StripHost.tsx';
+import { RunAttentionBanner } from '../run/RunAttention.tsx';
+import { SchoolBannerHost } from '../school/exercise/StripHost.tsx';
 import en from './en.json';
 
-export function Banners() {
+export function GlobalBanners() {
   return (
     <>
       <LostBanner />
       <IncidentBanner />
-      <AttentionBanner />
+      <RunAttentionBanner />
       <AuditBanner />
       <DamagedFilesBanner />
       <ProductionBanner />
-      <StripHost />
+      <SchoolBannerHost />
     </>
   );
 }

@@ -7,7 +7,7 @@ import { uiStore, useUi } from '../../stores/ui-store.ts';
 import { SCREEN_DOORS } from '../../screens.ts';
 import en from './en.json';
 
-export function KeysDialog() {
+export function KeyboardShortcutsDialog() {
   const t = useWords(en);
   const isOpen = useUi((state) => state.isKeysOpen);
   return (

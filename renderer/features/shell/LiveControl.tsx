@@ -25,7 +25,7 @@ import en from './en.json';
 
 const INTERVALS_MS = [250, 500, 1_000, 2_000, 5_000, 10_000, 30_000, 60_000];
 
-export function LiveControl({ profileId }: { readonly profileId: string }) {
+export function PollIntervalControl({ profileId }: { readonly profileId: string }) {
   const t = useWords(en);
   const [isOpen, setOpen] = useState(false);
   const settings = useSettings();
@@ -40,7 +40,7 @@ export function LiveControl({ profileId }: { readonly profileId: string }) {
     : [...INTERVALS_MS, intervalMs].sort((a, b) => a - b);
   return (
     <DialogTrigger isOpen={isOpen} onOpenChange={setOpen}>
-      <Chip>
+      <TopBarChip>
         <span className="sr-only">{t('live.label')}</span>
         {status === 'live' && (
           <>
@@ -56,7 +56,7 @@ export function LiveControl({ profileId }: { readonly profileId: string }) {
             <StaleFor sinceMs={sinceMs} />
           </>
         )}
-      </Chip>
+      </TopBarChip>
       <Popover className={`${MENU_CLASSES.popover} w-260 p-14`}>
         <Dialog className="outline-none">
           <Heading slot="title" className="mb-8 text-body font-semibold">
@@ -105,7 +105,7 @@ function StaleFor({ sinceMs }: { readonly sinceMs: number }) {
 }
 
 /** The small controls of the top bar. */
-export function Chip({
+export function TopBarChip({
   className = 'px-10 border-line-strong',
   ...props
 }: ButtonProps & { readonly className?: string }) {

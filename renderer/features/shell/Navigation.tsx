@@ -86,7 +86,7 @@ function useNameOf({ name, screens }: Place): string {
 }
 
 /** The screens of the place that is open. They stand outside of the screen, so that the focus stays on them when it changes. */
-export function TabsOfPlace() {
+export function NavigationItemTabs() {
   const { screen, id } = useRoute();
   const place = placeOf(screen);
   const name = useNameOf(place);

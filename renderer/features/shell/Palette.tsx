@@ -30,15 +30,20 @@ import { openHelp, uiStore, useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useTasks } from '../../stores/use-tasks.ts';
-import { dataItems, paletteItems, slotItems, type PaletteWords } from './palette-items.ts';
-import { searchItems, type PaletteItem } from './palette-search.ts';
+import {
+  dataLookupPaletteItems,
+  commandPaletteItems,
+  slotPaletteItems,
+  type CommandPaletteLabels,
+} from './palette-items.ts';
+import { searchCommandPalette, type CommandPaletteItem } from './palette-search.ts';
 import { chooseTheme, switchLanguage, THEMES } from './use-settings.ts';
 import { SCREEN_DOORS } from '../../screens.ts';
 import en from './en.json';
 
 const close = (): void => uiStore.setState({ isPaletteOpen: false });
 
-export function Palette() {
+export function CommandPalette() {
   const t = useWords(en);
   const isOpen = useUi((state) => state.isPaletteOpen);
   const row = useProfileRow();
@@ -66,7 +71,7 @@ export function Palette() {
 const COMBOBOX = { role: 'combobox', 'aria-expanded': true } as const;
 
 const SHOWN_TASKS = 6;
-const NO_ITEMS: readonly PaletteItem[] = [];
+const NO_ITEMS: readonly CommandPaletteItem[] = [];
 
 function ProfileFinder({ profileId }: { readonly profileId: string }) {
   const words = usePaletteWords();
@@ -74,10 +79,10 @@ function ProfileFinder({ profileId }: { readonly profileId: string }) {
   const backups = useStream('backups.watch', { profileId }, ({ data }) => data);
   const runs = useStream('runs.watch', {}, ({ data }) => data);
   const { runbooks } = useRunbooks();
-  return <Finder items={paletteItems({ fleet, backups, runs, runbooks }, words)} />;
+  return <Finder items={commandPaletteItems({ fleet, backups, runs, runbooks }, words)} />;
 }
 
-function Finder({ items }: { readonly items: readonly PaletteItem[] }) {
+function Finder({ items }: { readonly items: readonly CommandPaletteItem[] }) {
   const t = useWords(en);
   const words = usePaletteWords();
   const [query, setQuery] = useState('');
@@ -114,10 +119,10 @@ function Finder({ items }: { readonly items: readonly PaletteItem[] }) {
   }));
   // Who types the name of a thing wants the thing: its help stands below it.
   const found = [
-    ...searchItems([...screens, language, ...themes, ...items], query),
-    ...(query.trim() === '' ? [] : searchItems(tasks, query).slice(0, SHOWN_TASKS)),
-    ...slotItems(query, words),
-    ...dataItems(query, words),
+    ...searchCommandPalette([...screens, language, ...themes, ...items], query),
+    ...(query.trim() === '' ? [] : searchCommandPalette(tasks, query).slice(0, SHOWN_TASKS)),
+    ...slotPaletteItems(query, words),
+    ...dataLookupPaletteItems(query, words),
   ];
   const groups = [...groupBy(found, ({ group }) => group)].map(([name, members]) => ({ id: name, name, members }));
   const choose = (id: string): void => {
@@ -163,7 +168,7 @@ function Finder({ items }: { readonly items: readonly PaletteItem[] }) {
   );
 }
 
-function Entry({ item }: { readonly item: PaletteItem }) {
+function Entry({ item }: { readonly item: CommandPaletteItem }) {
   return (
     <ListBoxItem id={item.id} textValue={item.label} className={`${MENU_CLASSES.item} items-baseline`}>
       <Text
@@ -182,7 +187,7 @@ function Entry({ item }: { readonly item: PaletteItem }) {
   );
 }
 
-function usePaletteWords(): PaletteWords {
+function usePaletteWords(): CommandPaletteLabels {
   const t = useWords(en);
   return useMemo(
     () => ({

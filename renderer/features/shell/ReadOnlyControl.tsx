@@ -9,7 +9,7 @@ import { TextField } from '../../components/Field.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
-import { Chip } from './LiveControl.tsx';
+import { TopBarChip } from './LiveControl.tsx';
 import en from './en.json';
 import auditEn from '../audit/en.json';
 
@@ -24,7 +24,7 @@ export function ReadOnlyControl({ row }: { readonly row: ProfileRow }) {
   const Icon = row.readOnly ? Lock : LockOpen;
   return (
     <>
-      <Chip
+      <TopBarChip
         className={`px-10 ${row.readOnly ? 'border-line-strong' : 'border-attention/55 [&>svg]:text-attention'}`}
         aria-pressed={row.readOnly}
         onPress={row.readOnly ? () => setAsking(true) : lock}
@@ -32,20 +32,20 @@ export function ReadOnlyControl({ row }: { readonly row: ProfileRow }) {
         <Icon size={14} aria-hidden />
         <span className="max-medium:sr-only">{row.readOnly ? t('readOnly.on') : t('readOnly.off')}</span>
         {!row.readOnly && <span className="sr-only">{t('readOnly.turnOn')}</span>}
-      </Chip>
-      {isAsking && <AllowDialog row={row} onClose={close} />}
+      </TopBarChip>
+      {isAsking && <AllowChangesDialog row={row} onClose={close} />}
     </>
   );
 }
 
-export interface AllowDialogProps {
+export interface AllowChangesDialogProps {
   readonly row: ProfileRow;
   readonly onClose: () => void;
   readonly onAllowed?: (reason: string) => void;
 }
 
 /** Asks for the name of the profile, then allows changes on it. */
-export function AllowDialog({ row, onClose, onAllowed }: AllowDialogProps) {
+export function AllowChangesDialog({ row, onClose, onAllowed }: AllowChangesDialogProps) {
   const t = useWords(en);
   const audit = useWords(auditEn);
   const [typed, setTyped] = useState('');

@@ -6,31 +6,31 @@ import { Toasts } from '../../components/Toasts.tsx';
 import { useWords, wordsOf } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';
 import { doorOf, SCREEN_DOORS } from '../../screens.ts';
-import { ConnectGate } from '../profiles/ConnectGate.tsx';
-import { useChosenProfile, editorStore } from '../profiles/use-chosen-profile.ts';
-import { useWaitingMessage, useWaitingTitle } from '../run/RunAttention.tsx';
-import { NoticeAnnouncer } from '../schedules/NoticeAnnouncer.tsx';
-import { Banners } from './Banners.tsx';
-import { KeysDialog } from './KeysDialog.tsx';
-import { Navigation, TabsOfPlace } from './Navigation.tsx';
-import { Palette } from './Palette.tsx';
+import { RequireConnection } from '../profiles/ConnectGate.tsx';
+import { useAutoSelectProfile, profileEditorStore } from '../profiles/use-chosen-profile.ts';
+import { useWaitingRunToast, useWaitingRunTitlePrefix } from '../run/RunAttention.tsx';
+import { ScheduleResultNotifier } from '../schedules/NoticeAnnouncer.tsx';
+import { GlobalBanners } from './Banners.tsx';
+import { KeyboardShortcutsDialog } from './KeysDialog.tsx';
+import { Navigation, NavigationItemTabs } from './Navigation.tsx';
+import { CommandPalette } from './Palette.tsx';
 import { SignInPrompts } from './SignInPrompts.tsx';
 import { TopBar } from './TopBar.tsx';
-import { useKeys } from './use-keys.ts';
-import { useSettingsApplied } from './use-settings.ts';
+import { useKeyboardShortcuts } from './use-keys.ts';
+import { useApplyThemeAndLanguage } from './use-settings.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import en from './en.json';
 
-export function Shell({ children }: { readonly children: ReactNode }) {
+export function AppShell({ children }: { readonly children: ReactNode }) {
   const t = useWords(en);
   const { screen } = useRoute();
   const name = useWords(doorOf(screen).words)('screen');
   useDesktopMenu();
-  useKeys();
-  useSettingsApplied();
-  useChosenProfile();
-  useWaitingMessage();
-  const waiting = useWaitingTitle();
+  useKeyboardShortcuts();
+  useApplyThemeAndLanguage();
+  useAutoSelectProfile();
+  useWaitingRunToast();
+  const waiting = useWaitingRunTitlePrefix();
 
   useEffect(() => {
     document.title = `${waiting}${name} · ${t('brand')}`;
@@ -47,7 +47,7 @@ export function Shell({ children }: { readonly children: ReactNode }) {
         {t('skip')}
       </a>
       <TopBar />
-      <Banners />
+      <GlobalBanners />
       <div className="relative flex flex-1 min-h-0">
         <Navigation />
         <main
@@ -55,15 +55,15 @@ export function Shell({ children }: { readonly children: ReactNode }) {
           className="@container-size/screen stack flex-1 min-w-0 overflow-auto bg-background outline-none has-data-sticky-bottom:scroll-pb-140"
           tabIndex={-1}
         >
-          <TabsOfPlace />
-          <ConnectGate>{children}</ConnectGate>
+          <NavigationItemTabs />
+          <RequireConnection>{children}</RequireConnection>
         </main>
         <HelpHost />
       </div>
-      <Palette />
-      <KeysDialog />
+      <CommandPalette />
+      <KeyboardShortcutsDialog />
       <ProfileEditorHost />
-      <NoticeAnnouncer />
+      <ScheduleResultNotifier />
       <SignInPrompts />
       <Toasts />
     </div>
@@ -99,7 +99,7 @@ const ProfileEditor = lazy(() =>
 );
 
 function ProfileEditorHost() {
-  const editing = useStore(editorStore, (state) => state.editing);
+  const editing = useStore(profileEditorStore, (state) => state.editing);
   if (!editing) return null;
   return (
     <Suspense fallback={null}>

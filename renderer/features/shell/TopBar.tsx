@@ -10,7 +10,7 @@ import { useProfileRow } from '../../stores/profile-store.ts';
 import { uiStore, useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { ProfileMenu } from '../profiles/ProfileMenu.tsx';
-import { Chip, LiveControl } from './LiveControl.tsx';
+import { TopBarChip, PollIntervalControl } from './LiveControl.tsx';
 import { ReadOnlyControl } from './ReadOnlyControl.tsx';
 import { chooseTheme, OTHER_LANGUAGE, switchLanguage } from './use-settings.ts';
 import markUrl from '../../../assets/mark.svg';
@@ -31,7 +31,7 @@ export function TopBar() {
         <span className="text-[15px] font-title max-narrow:sr-only">{t('brand')}</span>
       </a>
       <ProfileMenu />
-      {row && row.connection !== 'idle' && <LiveControl profileId={row.profile.id} />}
+      {row && row.connection !== 'idle' && <PollIntervalControl profileId={row.profile.id} />}
       <OtherConnections />
       <div className="flex flex-1 justify-end gap-[inherit] min-w-0 max-small:flex-[1_0_auto]">
         <bdi className="small self-center flex-none" title={t('zone')}>
@@ -81,12 +81,12 @@ function LanguageSwitch() {
   const t = useWords(en);
   const other = OTHER_LANGUAGE[useUi((state) => state.language)];
   return (
-    <Chip aria-label={t('language.label', { language: t('language.name') })} onPress={switchLanguage}>
+    <TopBarChip aria-label={t('language.label', { language: t('language.name') })} onPress={switchLanguage}>
       <Languages size={15} aria-hidden className="hidden max-medium:block" />
       <span className="max-medium:sr-only" lang={other}>
         {t('language.name')}
       </span>
-    </Chip>
+    </TopBarChip>
   );
 }
 
@@ -95,12 +95,12 @@ function ThemeSwitch() {
   const themeChoice = useUi((state) => state.themeChoice);
   const Icon = THEME_ICONS[themeChoice];
   return (
-    <Chip
+    <TopBarChip
       className="justify-center w-30 px-0 border-line-strong"
       aria-label={t('theme.label', { theme: t(`theme.${themeChoice}`) })}
       onPress={() => chooseTheme(NEXT_THEME[themeChoice])}
     >
       <Icon size={15} aria-hidden />
-    </Chip>
+    </TopBarChip>
   );
 }

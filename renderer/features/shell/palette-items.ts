@@ -9,18 +9,18 @@ import { shardsOf } from '../../../shared/model/redis.ts';
 import type { RunbookInfo, RunsState } from '../../../shared/model/run.ts';
 import type { Text } from '../../../shared/text.ts';
 import { href } from '../../route.ts';
-import type { PaletteItem } from './palette-search.ts';
+import type { CommandPaletteItem } from './palette-search.ts';
 import { parseWhole } from '../../../shared/input/numbers.ts';
 import { plainTyped } from '../../../shared/input/typed-text.ts';
 
-export interface PaletteSources {
+export interface CommandPaletteSources {
   readonly fleet: FleetState | undefined;
   readonly backups: BackupsState | undefined;
   readonly runs: RunsState | undefined;
   readonly runbooks: readonly RunbookInfo[];
 }
 
-export interface PaletteWords {
+export interface CommandPaletteLabels {
   readonly group: (
     group: 'runbooks' | 'nodes' | 'members' | 'collections' | 'sets' | 'runs' | 'slots' | 'data',
   ) => string;
@@ -36,7 +36,10 @@ export interface PaletteWords {
 
 const RECENT = 20;
 
-export function paletteItems({ fleet, backups, runs, runbooks }: PaletteSources, words: PaletteWords): PaletteItem[] {
+export function commandPaletteItems(
+  { fleet, backups, runs, runbooks }: CommandPaletteSources,
+  words: CommandPaletteLabels,
+): CommandPaletteItem[] {
   return [
     ...runbooks.map((runbook) => ({
       id: `runbook ${runbook.id}`,
@@ -86,7 +89,7 @@ export function paletteItems({ fleet, backups, runs, runbooks }: PaletteSources,
 }
 
 /** A slot number leads to the slot; anything else may be a key, whose slot it finds. */
-export function slotItems(query: string, words: PaletteWords): PaletteItem[] {
+export function slotPaletteItems(query: string, words: CommandPaletteLabels): CommandPaletteItem[] {
   const typed = query.trim();
   if (typed === '') return [];
   // Only digits name a slot: `1e3` may be a key.
@@ -109,7 +112,7 @@ export function slotItems(query: string, words: PaletteWords): PaletteItem[] {
 }
 
 /** Whatever is typed may be a key or a pattern, and `shop.orders 118` is a document by its `_id`. */
-export function dataItems(query: string, words: PaletteWords): PaletteItem[] {
+export function dataLookupPaletteItems(query: string, words: CommandPaletteLabels): CommandPaletteItem[] {
   const pattern = query.trim();
   if (pattern === '') return [];
   const group = words.group('data');
@@ -130,8 +133,8 @@ export function dataItems(query: string, words: PaletteWords): PaletteItem[] {
 function failoverItems(
   fleet: FleetState | undefined,
   runbooks: readonly RunbookInfo[],
-  words: PaletteWords,
-): PaletteItem[] {
+  words: CommandPaletteLabels,
+): CommandPaletteItem[] {
   const failover = runbooks.find(({ id }) => id === 'redis.failover');
   if (failover === undefined) return [];
   return shardsOf(fleet?.redisNodes ?? {}).flatMap(({ index, replicas }) =>
@@ -145,7 +148,7 @@ function failoverItems(
   );
 }
 
-function nodeItems(fleet: FleetState | undefined, words: PaletteWords): PaletteItem[] {
+function nodeItems(fleet: FleetState | undefined, words: CommandPaletteLabels): CommandPaletteItem[] {
   return shardsOf(fleet?.redisNodes ?? {}).flatMap(({ index, primary, replicas }) =>
     [primary, ...replicas].map((node) => ({
       id: `node ${node.id}`,

@@ -1,8 +1,8 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { searchItems, type PaletteItem } from './palette-search.ts';
+import { searchCommandPalette, type CommandPaletteItem } from './palette-search.ts';
 
-const items: readonly PaletteItem[] = [
+const items: readonly CommandPaletteItem[] = [
   { id: 'topology', group: 'Screens', label: 'Topology' },
   { id: '7004', group: 'Redis nodes', label: '127.0.0.1:7004', detail: 'replica, shard 2' },
   { id: '7001', group: 'Redis nodes', label: '127.0.0.1:7001', detail: 'primary, shard 2' },
@@ -10,7 +10,7 @@ const items: readonly PaletteItem[] = [
   { id: 'port', group: 'Screens', label: 'Report of 7001' },
 ];
 
-const found = (query: string): string[] => searchItems(items, query).map(({ id }) => id);
+const found = (query: string): string[] => searchCommandPalette(items, query).map(({ id }) => id);
 
 test('everything is offered while nothing is typed', () => {
   assert.deepEqual(found('  '), ['topology', '7004', '7001', 'failover', 'port']);
@@ -27,13 +27,13 @@ test('every typed word must be there, in the label or the detail', () => {
 });
 
 test('words in a label come before words in a detail, and no sentence is found by its letters', () => {
-  const runbooks: readonly PaletteItem[] = [
+  const runbooks: readonly CommandPaletteItem[] = [
     { id: 'unpack', group: 'Runbooks', label: 'Unpack a backup', detail: 'A folder to restore from, users beside it' },
     { id: 'copy', group: 'Runbooks', label: 'Copy a backup', detail: 'Use it to restore others' },
     { id: 'restore', group: 'Runbooks', label: 'Restore a backup', detail: 'Loads MongoDB', about: 'Users and roles' },
   ];
   assert.deepEqual(
-    searchItems(runbooks, 'restore users').map(({ id }) => id),
+    searchCommandPalette(runbooks, 'restore users').map(({ id }) => id),
     ['restore', 'unpack'],
   );
 });

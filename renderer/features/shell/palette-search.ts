@@ -2,7 +2,7 @@
 
 import { matchesKeyword } from '../../../shared/manual/keywords.ts';
 
-export interface PaletteItem {
+export interface CommandPaletteItem {
   readonly id: string;
   readonly group: string;
   readonly label: string;
@@ -25,7 +25,10 @@ const KEYWORD_SCORE = 3;
  * The items that hold every typed word, best first; all of them, in their order, while nothing is typed. An item that has more of
  * the words in its label always comes before one that has them in its detail.
  */
-export function searchItems(items: readonly PaletteItem[], query: string): readonly PaletteItem[] {
+export function searchCommandPalette(
+  items: readonly CommandPaletteItem[],
+  query: string,
+): readonly CommandPaletteItem[] {
   const words = query.toLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) return items.slice(0, SHOWN);
   return items
@@ -40,7 +43,7 @@ export function searchItems(items: readonly PaletteItem[], query: string): reado
 
 /** Null: a word is missing. `inLabel`: how many words the label has. */
 function matchOf(
-  { label, detail = '', about = '', keywords = [] }: PaletteItem,
+  { label, detail = '', about = '', keywords = [] }: CommandPaletteItem,
   words: readonly string[],
 ): { readonly inLabel: number; readonly score: number } | null {
   let inLabel = 0;

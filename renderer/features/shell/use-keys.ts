@@ -7,7 +7,7 @@ import { SCREEN_DOORS } from '../../screens.ts';
 
 const SECOND_KEY_MS = 1_500;
 
-export function useKeys(): void {
+export function useKeyboardShortcuts(): void {
   useEffect(() => {
     let wentAtMs = -SECOND_KEY_MS;
     const onKeyDown = (event: KeyboardEvent): void => {

@@ -32,7 +32,7 @@ export function switchLanguage(): void {
 }
 
 /** Paints the page as the settings say. */
-export function useSettingsApplied(): void {
+export function useApplyThemeAndLanguage(): void {
   const settings = useSettings();
   const theme = settings?.theme;
   const language = settings?.language;

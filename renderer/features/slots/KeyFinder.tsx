@@ -9,7 +9,7 @@ import { parseWhole } from '../../../shared/input/numbers.ts';
 import en from './en.json';
 import styles from './KeyFinder.module.css';
 
-export const KeyFinder = memo(function KeyFinder({ onFound }: { readonly onFound: (slot: number) => void }) {
+export const KeySlotLookup = memo(function KeyFinder({ onFound }: { readonly onFound: (slot: number) => void }) {
   const t = useWords(en);
   const [key, setKey] = useState('');
   const [number, setNumber] = useState('');

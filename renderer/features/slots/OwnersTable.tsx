@@ -9,12 +9,12 @@ import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import styles from './OwnersTable.module.css';
 
-export interface OwnersTableProps {
+export interface SlotOwnersTableProps {
   readonly fleet: FleetState;
   readonly onPoint: (shardIndex: number | null) => void;
 }
 
-export function OwnersTable({ fleet, onPoint }: OwnersTableProps) {
+export function SlotOwnersTable({ fleet, onPoint }: SlotOwnersTableProps) {
   const t = useWords(en);
   return (
     <ViewTable

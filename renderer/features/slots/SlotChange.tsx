@@ -10,7 +10,7 @@ import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
 /** Nothing where the plan leaves all slots where they are. Nodes that the plan does not name keep their slots. */
-export function SlotChange({ changes }: { readonly changes: readonly PlannedChange[] }) {
+export function SlotMapBeforeAfter({ changes }: { readonly changes: readonly PlannedChange[] }) {
   const t = useWords(en);
   const nodes = useFleet(({ data }) => data?.redisNodes);
   const slots = changes.flatMap((change) => change.slots ?? []);

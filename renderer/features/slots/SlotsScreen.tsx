@@ -22,10 +22,10 @@ import { href, useRoute } from '../../route.ts';
 import { useNamedRunbook } from '../../stores/runbooks-store.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { SegmentedControl } from '../../components/Field.tsx';
-import { useSlotWeights, type SlotWeighing } from './use-slot-weights.ts';
+import { useSlotWeights, type SlotWeightsState } from './use-slot-weights.ts';
 import { RedisTabs } from '../redis/RedisTabs.tsx';
-import { KeyFinder } from './KeyFinder.tsx';
-import { OwnersTable } from './OwnersTable.tsx';
+import { KeySlotLookup } from './KeyFinder.tsx';
+import { SlotOwnersTable } from './OwnersTable.tsx';
 import { SlotInspector } from './SlotInspector.tsx';
 import { useSlotText } from './slot-text.ts';
 import en from './en.json';
@@ -170,13 +170,13 @@ function ClusterSlots({ shards, fleet, asked }: ClusterSlotsProps) {
         </Panel>
         <div className={styles.side}>
           <Panel title={t('findKey')}>
-            <KeyFinder onFound={choose} />
+            <KeySlotLookup onFound={choose} />
           </Panel>
           <Panel title={t('inspector')} className={styles.inspector}>
             <SlotInspector shards={shards} slot={chosen} />
           </Panel>
           <Panel title={say('slots.owners')}>
-            <OwnersTable fleet={fleet} onPoint={setEmphasis} />
+            <SlotOwnersTable fleet={fleet} onPoint={setEmphasis} />
           </Panel>
         </div>
       </div>
@@ -207,7 +207,7 @@ function useSelection(asked: number | null) {
 
 interface HeaviestProps {
   readonly by: SlotWeight;
-  readonly weighing: SlotWeighing;
+  readonly weighing: SlotWeightsState;
   readonly onChoose: (slot: number) => void;
 }
 

@@ -8,7 +8,7 @@ import { slotColourIntensities, type SlotColourIntensities } from '../../charts/
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 
-export interface SlotWeighing {
+export interface SlotWeightsState {
   readonly slots: SlotWeights['slots'] | null;
   readonly strengths: SlotColourIntensities | null;
   /** Null: there is nothing in any slot. */
@@ -27,10 +27,17 @@ interface Answer {
 }
 
 const EVERY_MS = 10_000;
-const NOTHING: SlotWeighing = { slots: null, strengths: null, heaviest: null, unread: 0, scan: null, error: undefined };
+const NOTHING: SlotWeightsState = {
+  slots: null,
+  strengths: null,
+  heaviest: null,
+  unread: 0,
+  scan: null,
+  error: undefined,
+};
 
 /** Null: by owner alone. `givesUp`: servers that refuse are not asked again, since each refusal is counted in their error statistics. */
-export function useSlotWeights(by: SlotWeight | null, { givesUp = false } = {}): SlotWeighing {
+export function useSlotWeights(by: SlotWeight | null, { givesUp = false } = {}): SlotWeightsState {
   const profileId = useShownProfileId();
   const [answer, setAnswer] = useState<Answer>();
   const wanted = `${profileId} ${by}`;

@@ -12,15 +12,15 @@ import { useWords } from '../../words/words.ts';
 import { saveSettings, useSettings } from '../shell/use-settings.ts';
 import en from './en.json';
 
-export function StartReminder() {
+export function OnboardingReminder() {
   const profile = useProfileRow()?.profile;
-  const { isShown, show } = useReminder(profile?.id);
+  const { isShown, show } = useOnboardingReminder(profile?.id);
   return profile && isShown ? <Reminder profile={profile} onHide={() => show(false)} /> : null;
 }
 
 function Reminder({ profile, onHide }: { readonly profile: Profile; readonly onHide: () => void }) {
   const t = useWords(en);
-  const steps = useFirstSteps(profile);
+  const steps = useOnboardingSteps(profile);
   // What is wrong or not read, the board says by itself.
   const next = steps.find(({ state }) => state === 'open');
   if (next === undefined) return null;
@@ -32,7 +32,7 @@ function Reminder({ profile, onHide }: { readonly profile: Profile; readonly onH
     <div className="row gap-4 ps-12 pe-4 py-3 border border-line rounded-small bg-panel animate-appear">
       <a href={href('start')} className="row gap-8 min-h-30 whitespace-nowrap hover:underline">
         <Footprints size={15} aria-hidden className="text-information" />
-        <span className="text-muted">{t('progress', progressOf(steps))}</span>
+        <span className="text-muted">{t('progress', onboardingProgress(steps))}</span>
         <span className="font-semibold">{t(`${next.name}.title`)}</span>
       </a>
       <Button kind="quiet" icon aria-label={t('hide')} onPress={hide}>
@@ -42,12 +42,12 @@ function Reminder({ profile, onHide }: { readonly profile: Profile; readonly onH
   );
 }
 
-export function progressOf(steps: readonly FirstStep[]): { readonly done: number; readonly all: number } {
+export function onboardingProgress(steps: readonly FirstStep[]): { readonly done: number; readonly all: number } {
   return { done: steps.filter(({ state }) => state === 'done').length, all: steps.length };
 }
 
 /** Of the connection that is shown, while it is connected. */
-export function useFirstSteps({ id: profileId, stores }: Profile): readonly FirstStep[] {
+export function useOnboardingSteps({ id: profileId, stores }: Profile): readonly FirstStep[] {
   return firstSteps({
     profileId,
     hasStore: stores.length > 0,
@@ -58,7 +58,7 @@ export function useFirstSteps({ id: profileId, stores }: Profile): readonly Firs
 }
 
 /** Each connection has first steps of its own. */
-export function useReminder(profileId = ''): { readonly isShown: boolean; show(isShown: boolean): void } {
+export function useOnboardingReminder(profileId = ''): { readonly isShown: boolean; show(isShown: boolean): void } {
   const hidden = useSettings()?.firstStepsHidden;
   const others = hidden?.filter((id) => id !== profileId) ?? [];
   return {

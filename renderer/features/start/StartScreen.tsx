@@ -13,10 +13,10 @@ import { StepStatusIcon, type StepDisplayStatus } from '../../components/StepLin
 import { href } from '../../route.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
-import { sayProfile } from '../profiles/profile-name.ts';
+import { profileDisplayName } from '../profiles/profile-name.ts';
 import profilesEn from '../profiles/en.json';
-import { openEditor } from '../profiles/use-chosen-profile.ts';
-import { progressOf, useFirstSteps, useReminder } from './StartReminder.tsx';
+import { openProfileEditor } from '../profiles/use-chosen-profile.ts';
+import { onboardingProgress, useOnboardingSteps, useOnboardingReminder } from './StartReminder.tsx';
 import en from './en.json';
 
 const SIGNS: Readonly<Record<FirstStep['state'], StepDisplayStatus>> = {
@@ -44,15 +44,15 @@ export function StartScreen() {
 }
 
 function Connected({ row }: { readonly row: ProfileRow }) {
-  return <Steps row={row} steps={useFirstSteps(row.profile)} />;
+  return <Steps row={row} steps={useOnboardingSteps(row.profile)} />;
 }
 
 function Steps({ row, steps }: { readonly row: ProfileRow | undefined; readonly steps: readonly FirstStep[] }) {
   const t = useWords(en);
-  const { isShown, show } = useReminder(row?.profile.id);
+  const { isShown, show } = useOnboardingReminder(row?.profile.id);
   const next = steps.find(({ state }) => state !== 'done');
   const set = steps.find(({ name }) => name === 'backup')?.subject ?? '';
-  const { done, all } = progressOf(steps);
+  const { done, all } = onboardingProgress(steps);
   return (
     <ScreenBody>
       <ScreenHeader title={t('screen')} subtitle={t('subtitle')} />
@@ -66,7 +66,7 @@ function Steps({ row, steps }: { readonly row: ProfileRow | undefined; readonly 
             {t('allDoneText')}
           </Notice>
         )}
-        <Panel title={row ? <bdi>{sayProfile(row.profile)}</bdi> : t('own')} aside={t('count', { done, all })}>
+        <Panel title={row ? <bdi>{profileDisplayName(row.profile)}</bdi> : t('own')} aside={t('count', { done, all })}>
           <ProgressBar share={done / all} label={t('screen')} />
           <ol className="mt-4">
             {steps.map((step) => (
@@ -124,7 +124,7 @@ function Action({ name, state, row, set }: ActionProps) {
   );
   if (row === undefined || (name === 'store' && state === 'open' && !row.fromLab))
     return (
-      <Button kind="primary" onPress={() => openEditor(row?.profile ?? null)}>
+      <Button kind="primary" onPress={() => openProfileEditor(row?.profile ?? null)}>
         {t(`${name}.action`)}
       </Button>
     );
@@ -141,7 +141,7 @@ function Recover() {
   return (
     <Panel title={t('recover.title')} aside={<HelpLink task="recover-from-a-store" />}>
       <p className="mb-12 text-muted">{t('recover.text')}</p>
-      <Button onPress={() => openEditor(null)}>{t('recover.action')}</Button>
+      <Button onPress={() => openProfileEditor(null)}>{t('recover.action')}</Button>
     </Panel>
   );
 }

@@ -15,7 +15,7 @@ interface AppsProps {
   readonly servers: FleetState['appServers'];
 }
 
-export function AppActions({ servers }: AppsProps) {
+export function AppServerActions({ servers }: AppsProps) {
   const t = useWords(en);
   if (!Object.values(servers).some(({ traffic }) => traffic === 'serving')) return null;
   return (
@@ -25,7 +25,7 @@ export function AppActions({ servers }: AppsProps) {
   );
 }
 
-export function AppCards({ servers }: AppsProps) {
+export function AppServerCards({ servers }: AppsProps) {
   return (
     <ul className="grid grid-cols-[repeat(auto-fill,minmax(200px,1fr))] gap-10">
       {Object.values(servers).map((server) => (

@@ -8,43 +8,43 @@ import { sayError, sayWording, useWords } from '../../words/words.ts';
 import { Code } from '../../components/Code.tsx';
 import { href } from '../../route.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { AppActions, AppCards } from './AppCards.tsx';
-import { MemberCard, MemberSet } from './MemberSet.tsx';
+import { AppServerActions, AppServerCards } from './AppCards.tsx';
+import { MemberCard, ReplicaSetDiagram } from './MemberSet.tsx';
 import { DeferOffscreen } from '../../components/Screen.tsx';
 import { LongList } from '../../views/LongList.tsx';
-import { arrangementOf, hostsOf, isOneHost } from './node-facts.ts';
+import { computeShardLayout, groupServersByHost, isSingleHostFleet } from './node-facts.ts';
 import { ShardRows } from './ShardRows.tsx';
 import { NodeCard } from './NodeCard.tsx';
 import { SentinelCards } from './SentinelCards.tsx';
 import { ServerCard } from './ServerCard.tsx';
 import en from './en.json';
 
-export type View = 'shards' | 'hosts';
+export type TopologyGrouping = 'shards' | 'hosts';
 
 export interface FleetSectionsProps {
   readonly fleet: FleetState;
-  readonly view: View;
+  readonly view: TopologyGrouping;
   readonly selected: string | undefined;
 }
 
 export function FleetSections({ fleet, view, selected }: FleetSectionsProps) {
   const t = useWords(en);
-  const isPortEnough = isOneHost(fleet);
+  const isPortEnough = isSingleHostFleet(fleet);
   const { redis, mongo, trouble } = fleet;
   const stores = (
     <Section title={t('stores')} trouble={trouble.backup}>
-      <StoreCards profileId={fleet.profile.id} />
+      <BackupStoreCards profileId={fleet.profile.id} />
     </Section>
   );
   const apps = Object.keys(fleet.appServers).length > 0 && (
-    <Section title={t('apps')} aside={<AppActions servers={fleet.appServers} />} trouble={null}>
-      <AppCards servers={fleet.appServers} />
+    <Section title={t('apps')} aside={<AppServerActions servers={fleet.appServers} />} trouble={null}>
+      <AppServerCards servers={fleet.appServers} />
     </Section>
   );
   if (view === 'hosts') {
     return (
       <>
-        <HostGroups fleet={fleet} selected={selected} />
+        <ServersByHost fleet={fleet} selected={selected} />
         {apps}
         {stores}
       </>
@@ -64,7 +64,7 @@ export function FleetSections({ fleet, view, selected }: FleetSectionsProps) {
       </Section>
       <Section title={t('mongo')} aside={mongo && <SetWords fleet={fleet} />} trouble={trouble.mongo}>
         {mongo ? (
-          <MemberSet fleet={fleet} selected={selected} isPortEnough={isPortEnough} />
+          <ReplicaSetDiagram fleet={fleet} selected={selected} isPortEnough={isPortEnough} />
         ) : (
           trouble.mongo === null && <Absent kind={t('mongo')} />
         )}
@@ -129,20 +129,20 @@ function Absent({ kind }: { readonly kind: string }) {
   return <p className="text-muted">{t('absent', { kind })}</p>;
 }
 
-export interface HostGroupsProps {
+export interface ServersByHostProps {
   readonly fleet: FleetState;
   readonly selected: string | undefined;
 }
 
 /** The same nodes by machine: what stands together falls together. */
-export function HostGroups({ fleet, selected }: HostGroupsProps) {
-  const { shards } = arrangementOf(fleet.redisNodes);
+export function ServersByHost({ fleet, selected }: ServersByHostProps) {
+  const { shards } = computeShardLayout(fleet.redisNodes);
   const shardOf = new Map(
     shards.flatMap(({ index, primary, replicas }) => [primary, ...replicas].map(({ id }) => [id, index])),
   );
   return (
     <LongList
-      items={hostsOf(fleet)}
+      items={groupServersByHost(fleet)}
       namesOf={({ host, nodes }) => [host, ...nodes.map(({ id }) => id)].join(' ')}
       isUnwell={({ nodes, members }) => nodes.some(isUnwell) || members.some(isUnwell)}
       isSelected={({ nodes, members }) =>
@@ -191,7 +191,7 @@ export function HostGroups({ fleet, selected }: HostGroupsProps) {
 }
 
 /** Where backup sets are kept: room, sets, and what is wrong with the place. */
-export function StoreCards({ profileId }: { readonly profileId: string }) {
+export function BackupStoreCards({ profileId }: { readonly profileId: string }) {
   const t = useWords(en);
   const data = useStream('backups.watch', { profileId }, (stream) => stream.data);
   const stores = Object.values(data?.stores ?? {});

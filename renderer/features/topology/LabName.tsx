@@ -10,7 +10,7 @@ interface LabNameProps {
 }
 
 /** Nothing on other connections, which do not open the lab's stream either. */
-export function LabName({ address }: LabNameProps) {
+export function LabServerName({ address }: LabNameProps) {
   return useProfileId() === CLASS_LAB_PROFILE && <NameOf address={address} />;
 }
 

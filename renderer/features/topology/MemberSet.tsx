@@ -9,18 +9,18 @@ import { Code } from '../../components/Code.tsx';
 import { formatNumber, formatRate } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';
-import { memberLink, membersInOrder } from './node-facts.ts';
+import { memberReplicationLink, membersInOrder } from './node-facts.ts';
 import { ReplicationTree } from './ReplicationTree.tsx';
 import { ServerCard } from './ServerCard.tsx';
 import en from './en.json';
 
-export interface MemberSetProps {
+export interface ReplicaSetDiagramProps {
   readonly fleet: FleetState;
   readonly selected: string | undefined;
   readonly isPortEnough: boolean;
 }
 
-export function MemberSet({ fleet, selected, isPortEnough }: MemberSetProps) {
+export function ReplicaSetDiagram({ fleet, selected, isPortEnough }: ReplicaSetDiagramProps) {
   const t = useWords(en);
   const members = membersInOrder(fleet.mongoMembers);
   const primary = members.find(({ key }) => key === fleet.mongo?.primary || fleet.mongo?.mode === 'standalone');
@@ -51,7 +51,7 @@ export function MemberSet({ fleet, selected, isPortEnough }: MemberSetProps) {
         .filter((member) => member !== primary)
         .map((member) => ({
           key: member.key,
-          link: memberLink(member, fleet.mongoFigures[member.key]),
+          link: memberReplicationLink(member, fleet.mongoFigures[member.key]),
           card: cardOf(member),
         }))}
     />
@@ -80,7 +80,7 @@ export function MemberCard({ member, source, figures, isSelected, isPortEnough }
       title={formatAddress(member)}
       presence={standingOf(member)}
       isSelected={isSelected}
-      tag={<StateWord state={member.state} />}
+      tag={<MemberStateLabel state={member.state} />}
       tagName={isPrimary ? 'primary of the set' : undefined}
       id={member.key}
       colour={isPrimary ? 'var(--healthy)' : undefined}
@@ -140,7 +140,7 @@ function MemberWords({
 type KnownState = keyof typeof en extends infer Key ? (Key extends `state.${infer State}` ? State : never) : never;
 
 /** A member's state in a word; one the catalogue does not know is shown as the server says it. */
-export function StateWord({ state }: { readonly state: string }) {
+export function MemberStateLabel({ state }: { readonly state: string }) {
   const t = useWords(en);
   return isKnown(state) ? t(`state.${state}`) : <Code>{state}</Code>;
 }

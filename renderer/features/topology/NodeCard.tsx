@@ -8,7 +8,7 @@ import { RelativeTime } from '../../components/Age.tsx';
 import { formatNumber, formatRate, formatSize } from '../../words/format.ts';
 import { useWords, type Say } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';
-import { conditionOf } from './node-facts.ts';
+import { redisNodeCondition } from './node-facts.ts';
 import { ServerCard } from './ServerCard.tsx';
 import en from './en.json';
 
@@ -108,7 +108,7 @@ function memoryPercent(figures: FiguresRow | undefined): number | null {
 }
 
 function wordsOn(node: RedisNode, figures: FiguresRow | undefined, t: Say<typeof en>): string {
-  const condition = conditionOf(node, figures);
+  const condition = redisNodeCondition(node, figures);
   if (condition !== 'serving') return t(`node.${condition}`);
   const ops = redisFigure(figures, 'opsPerSecond');
   const memory = redisFigure(figures, 'usedMemoryBytes');

@@ -2,20 +2,20 @@
 
 import type { ReactNode } from 'react';
 import { useWords } from '../../words/words.ts';
-import type { LinkFacts } from './node-facts.ts';
+import type { ReplicationLinkInfo } from './node-facts.ts';
 import en from './en.json';
 import styles from './ReplicationTree.module.css';
 
-export interface Follower {
+export interface ReplicationTreeChild {
   readonly key: string;
   /** Null for an arbiter, which replicates nothing. */
-  readonly link: LinkFacts | null;
+  readonly link: ReplicationLinkInfo | null;
   readonly card: ReactNode;
 }
 
 export interface ReplicationTreeProps {
   readonly primary: ReactNode;
-  readonly followers: readonly Follower[];
+  readonly followers: readonly ReplicationTreeChild[];
   /** So many fit side by side. More stand under each other, on branches of one line. */
   readonly abreast: number;
 }
@@ -39,7 +39,7 @@ export function ReplicationTree({ primary, followers, abreast }: ReplicationTree
   );
 }
 
-function LinkWords({ link: { kind, lagBytes, lagMs } }: { readonly link: LinkFacts }) {
+function LinkWords({ link: { kind, lagBytes, lagMs } }: { readonly link: ReplicationLinkInfo }) {
   const t = useWords(en);
   const words = (): string => {
     if (kind === 'down' || kind === 'syncing') return t(`link.${kind}`);

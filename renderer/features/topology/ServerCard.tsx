@@ -6,7 +6,7 @@ import type { Health } from '../../../shared/model/health.ts';
 import type { RedisNode } from '../../../shared/model/redis.ts';
 import { Code } from '../../components/Code.tsx';
 import { HealthIcon, Tag } from '../../components/Health.tsx';
-import { LabName } from './LabName.tsx';
+import { LabServerName } from './LabName.tsx';
 
 const PRESENCES: Readonly<Record<RedisNode['presence'], string>> = {
   live: 'bg-raised',
@@ -72,7 +72,7 @@ export function ServerCard({
     >
       <span className="row flex-wrap gap-x-8 gap-y-2 min-w-0">
         <HealthIcon health={health} />
-        <LabName address={title ?? name} />
+        <LabServerName address={title ?? name} />
         {/* On one line with the mark; the tag goes below a long name. In a narrow shard the card's place tells its role. */}
         <Code className="min-w-0 max-w-[calc(100%-20px)] overflow-hidden font-semibold text-ellipsis">{name}</Code>
         {tag !== undefined && (

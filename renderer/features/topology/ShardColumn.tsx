@@ -9,7 +9,7 @@ import { shardColour } from '../../charts/shard-colour.ts';
 import { Code } from '../../components/Code.tsx';
 import { useWords } from '../../words/words.ts';
 import { NodeCard } from './NodeCard.tsx';
-import { movingSlots, replicationLink } from './node-facts.ts';
+import { migratingSlotSummary, replicationLink } from './node-facts.ts';
 import { ReplicationTree } from './ReplicationTree.tsx';
 import en from './en.json';
 import styles from './ShardColumn.module.css';
@@ -50,7 +50,7 @@ export function ShardColumn({ fleet, shard, shards, selected, isPortEnough, comp
           index={shard.index}
           primary={shard.primary}
           mostSlots={mostSlotsOf(shards)}
-          movesTo={movingSlots(shard, shards).to}
+          movesTo={migratingSlotSummary(shard, shards).to}
           traffic={traffic}
         />
       )}

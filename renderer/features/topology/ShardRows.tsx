@@ -9,7 +9,13 @@ import { DeferOffscreen } from '../../components/Screen.tsx';
 import { LongList } from '../../views/LongList.tsx';
 import { useWords } from '../../words/words.ts';
 import { NodeCard } from './NodeCard.tsx';
-import { arrangementOf, companionsOf, isShardUnwell, nodesIn, type Arrangement } from './node-facts.ts';
+import {
+  computeShardLayout,
+  shardPeersByPrimary,
+  isShardUnhealthy,
+  nodesOfShard,
+  type ShardLayout,
+} from './node-facts.ts';
 import { ShardColumn } from './ShardColumn.tsx';
 import en from './en.json';
 
@@ -23,23 +29,23 @@ export interface ShardRowsProps {
 }
 
 /** Remembers who stood together, so that a deposed primary stays in its shard. */
-export function useArrangement(nodes: FleetState['redisNodes']): Arrangement {
+export function useShardLayout(nodes: FleetState['redisNodes']): ShardLayout {
   const [companions] = useState(() => new Map<string, readonly string[]>());
-  const arrangement = useMemo(() => arrangementOf(nodes, companions), [nodes, companions]);
+  const arrangement = useMemo(() => computeShardLayout(nodes, companions), [nodes, companions]);
   useEffect(() => {
-    for (const [id, replicas] of companionsOf(arrangement)) companions.set(id, replicas);
+    for (const [id, replicas] of shardPeersByPrimary(arrangement)) companions.set(id, replicas);
   }, [arrangement, companions]);
   return arrangement;
 }
 
 export function ShardRows(props: ShardRowsProps) {
   const { fleet, selected } = props;
-  const { shards, strays } = useArrangement(fleet.redisNodes);
+  const { shards, strays } = useShardLayout(fleet.redisNodes);
   const compact = rowsIn(fleet.redisNodes).length > ROOMY;
-  const hasSelected = (shard: Shard): boolean => nodesIn(shard).some(({ id }) => id === selected);
+  const hasSelected = (shard: Shard): boolean => nodesOfShard(shard).some(({ id }) => id === selected);
   return (
     <>
-      <LongList items={shards} namesOf={namesInShard} isUnwell={isShardUnwell} isSelected={hasSelected}>
+      <LongList items={shards} namesOf={namesInShard} isUnwell={isShardUnhealthy} isSelected={hasSelected}>
         {(part) => (
           <ul className="grid grid-cols-[repeat(auto-fit,minmax(190px,1fr))] gap-x-10 gap-y-18">
             {part.map((shard) => (
@@ -50,7 +56,7 @@ export function ShardRows(props: ShardRowsProps) {
           </ul>
         )}
       </LongList>
-      <Strays {...props} nodes={strays} compact={compact} />
+      <NodesWithoutShard {...props} nodes={strays} compact={compact} />
     </>
   );
 }
@@ -60,7 +66,7 @@ interface StraysProps extends ShardRowsProps {
   readonly compact: boolean;
 }
 
-export function Strays({ fleet, nodes, selected, ...card }: StraysProps) {
+export function NodesWithoutShard({ fleet, nodes, selected, ...card }: StraysProps) {
   const t = useWords(en);
   if (nodes.length === 0) return null;
   return (
@@ -83,5 +89,5 @@ export function Strays({ fleet, nodes, selected, ...card }: StraysProps) {
 }
 
 function namesInShard(shard: Shard): string {
-  return [shard.index + 1, ...nodesIn(shard).flatMap((node) => [formatAddress(node), node.id])].join(' ');
+  return [shard.index + 1, ...nodesOfShard(shard).flatMap((node) => [formatAddress(node), node.id])].join(' ');
 }

@@ -14,13 +14,13 @@ import { href } from '../../route.ts';
 import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
 import { streamStore } from '../../stores/use-stream.ts';
 import { SlotMap } from '../../charts/SlotMap.tsx';
-import { OwnersTable } from '../slots/OwnersTable.tsx';
+import { SlotOwnersTable } from '../slots/OwnersTable.tsx';
 import { useSlotText } from '../slots/slot-text.ts';
-import { FleetSections, type View } from './FleetSections.tsx';
+import { FleetSections, type TopologyGrouping } from './FleetSections.tsx';
 import { MemberInspector } from './inspector/MemberInspector.tsx';
 import { NodeInspector } from './inspector/NodeInspector.tsx';
 import { useChosenServer } from './use-chosen-server.ts';
-import { useMoves } from './use-moves.ts';
+import { useTopologyAnimations } from './use-moves.ts';
 import en from './en.json';
 
 export function TopologyScreen() {
@@ -37,9 +37,9 @@ export function TopologyScreen() {
 
 function Topology({ fleet }: { readonly fleet: FleetState }) {
   const t = useWords(en);
-  const [view, setView] = useState<View>('shards');
+  const [view, setView] = useState<TopologyGrouping>('shards');
   const picture = useRef<HTMLDivElement>(null);
-  useMoves(picture);
+  useTopologyAnimations(picture);
   const { node, member } = useChosenServer(fleet);
   const isCluster = fleet.redis?.mode === 'cluster';
   const side = node ? (
@@ -72,8 +72,8 @@ function Topology({ fleet }: { readonly fleet: FleetState }) {
 }
 
 interface ActionsProps {
-  readonly view: View;
-  readonly onView: (view: View) => void;
+  readonly view: TopologyGrouping;
+  readonly onView: (view: TopologyGrouping) => void;
   readonly isCluster: boolean;
   /** An inspector is open, and has the accent. */
   readonly isQuiet: boolean;
@@ -141,7 +141,7 @@ export function SlotPanel({ fleet }: { readonly fleet: FleetState }) {
           />
         </div>
         <p className="small text-center">{shown === null ? '\u00a0' : slotText(shown)}</p>
-        <OwnersTable fleet={fleet} onPoint={setEmphasis} />
+        <SlotOwnersTable fleet={fleet} onPoint={setEmphasis} />
       </div>
     </Panel>
   );

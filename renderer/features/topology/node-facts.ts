@@ -20,16 +20,16 @@ import { isBehind } from '../../../shared/readings/reading.ts';
 import { rowsIn } from '../../../shared/wire/table.ts';
 import { groupBy } from '../../group-by.ts';
 
-export type LinkKind = 'close' | 'behind' | 'down' | 'syncing' | 'unknown';
+export type ReplicationLinkStatus = 'close' | 'behind' | 'down' | 'syncing' | 'unknown';
 
-export interface LinkFacts {
-  readonly kind: LinkKind;
+export interface ReplicationLinkInfo {
+  readonly kind: ReplicationLinkStatus;
   readonly lagBytes: number | null;
   readonly lagMs: number | null;
 }
 
 /** How a replica stands to its primary. Without figures it says so: no figure is ever made up for a node that is silent. */
-export function replicationLink(replica: RedisNode, figures: FiguresRow | undefined): LinkFacts {
+export function replicationLink(replica: RedisNode, figures: FiguresRow | undefined): ReplicationLinkInfo {
   const lagBytes = redisFigure(figures, 'lagBytes');
   const lagMs = redisFigure(figures, 'lagMs');
   if (replica.presence === 'down' || replica.presence === 'gone' || replica.replicationLink === 'down') {
@@ -40,7 +40,7 @@ export function replicationLink(replica: RedisNode, figures: FiguresRow | undefi
   return { kind: lagMs === null ? 'unknown' : 'close', lagBytes, lagMs };
 }
 
-export type Condition =
+export type RedisNodeCondition =
   | 'inSync'
   | 'unfit'
   | 'behind'
@@ -53,7 +53,7 @@ export type Condition =
   | Exclude<RedisNode['presence'], 'live'>;
 
 /** What to say of a node in a few words; `serving` stands for its figures. */
-export function conditionOf(node: RedisNode, figures: FiguresRow | undefined): Condition {
+export function redisNodeCondition(node: RedisNode, figures: FiguresRow | undefined): RedisNodeCondition {
   if (node.presence !== 'live') return node.presence;
   if (node.loadingMs !== null) return 'loading';
   if (node.role === 'primary' && !holdsKeys(node)) return 'slotless';
@@ -75,7 +75,10 @@ export function memberIsBehind(member: MongoMember, figures: FiguresRow | undefi
 }
 
 /** How a member stands to the primary, against which its lag is measured wherever it syncs from. An arbiter has no link. */
-export function memberLink(member: MongoMember, figures: FiguresRow | undefined): LinkFacts | null {
+export function memberReplicationLink(
+  member: MongoMember,
+  figures: FiguresRow | undefined,
+): ReplicationLinkInfo | null {
   const standing = standingOf(member);
   const none = { lagBytes: null, lagMs: null };
   if (standing === 'down' || standing === 'gone') return { kind: 'down', ...none };
@@ -85,26 +88,29 @@ export function memberLink(member: MongoMember, figures: FiguresRow | undefined)
   return { kind: lagMs === null ? 'unknown' : memberIsBehind(member, figures) ? 'behind' : 'close', ...none, lagMs };
 }
 
-export const nodesIn = ({ primary, replicas }: Shard): readonly RedisNode[] => [primary, ...replicas];
+export const nodesOfShard = ({ primary, replicas }: Shard): readonly RedisNode[] => [primary, ...replicas];
 
-export function isShardUnwell({ primary, replicas }: Shard): boolean {
+export function isShardUnhealthy({ primary, replicas }: Shard): boolean {
   return replicas.length === 0 || isUnwell(primary) || replicas.some(isUnwell);
 }
 
-export interface Arrangement {
+export interface ShardLayout {
   readonly shards: readonly Shard[];
   /** Nodes no shard holds: gone from the cluster, or following nobody that is known. */
   readonly strays: readonly RedisNode[];
 }
 
 /** Who stood together when a primary last had slots: its node id → the ids of its shard. */
-export type Companions = ReadonlyMap<string, readonly string[]>;
+export type LastKnownShardPeers = ReadonlyMap<string, readonly string[]>;
 
 /**
  * The picture of the cluster. Right after a failover the old primary is, for a moment, a primary without slots and without
  * replicas; it stays in the row of its successor, so that nothing jumps before it follows.
  */
-export function arrangementOf(nodes: FleetState['redisNodes'], companions: Companions = new Map()): Arrangement {
+export function computeShardLayout(
+  nodes: FleetState['redisNodes'],
+  companions: LastKnownShardPeers = new Map(),
+): ShardLayout {
   const all = shardsOf(nodes);
   const isDeposed = ({ primary, replicas }: Shard): boolean =>
     primary.ranges.length === 0 && replicas.length === 0 && successorOf(all, primary.id, companions) !== undefined;
@@ -117,14 +123,14 @@ export function arrangementOf(nodes: FleetState['redisNodes'], companions: Compa
   return { shards, strays: straysOf(nodes) };
 }
 
-/** What {@link arrangementOf} has to remember of the present picture. */
-export function companionsOf({ shards }: Arrangement): Map<string, readonly string[]> {
+/** What {@link computeShardLayout} has to remember of the present picture. */
+export function shardPeersByPrimary({ shards }: ShardLayout): Map<string, readonly string[]> {
   const withSlots = shards.filter(({ primary }) => primary.ranges.length > 0);
   return new Map(withSlots.map(({ primary, replicas }) => [primary.id, replicas.map(({ id }) => id)]));
 }
 
 /** The former replica that has the slots now. */
-function successorOf(shards: readonly Shard[], id: string, companions: Companions): string | undefined {
+function successorOf(shards: readonly Shard[], id: string, companions: LastKnownShardPeers): string | undefined {
   const former = companions.get(id);
   return shards.find(({ primary }) => primary.ranges.length > 0 && former?.includes(primary.id))?.primary.id;
 }
@@ -136,7 +142,7 @@ export interface HostGroup {
 }
 
 /** What stands together falls together: nodes and members by the machine they are on. */
-export function hostsOf(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>): HostGroup[] {
+export function groupServersByHost(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>): HostGroup[] {
   const byPort = (a: { port: number }, b: { port: number }): number => a.port - b.port;
   const nodes = groupBy(Object.values(fleet.redisNodes), machineOf);
   const members = groupBy(Object.values(fleet.mongoMembers), ({ host }) => host);
@@ -148,7 +154,7 @@ export function hostsOf(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>):
 }
 
 /** True if all are on one host, where the port alone says which. */
-export function isOneHost(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>): boolean {
+export function isSingleHostFleet(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>): boolean {
   const hosts = [
     ...rowsIn(fleet.redisNodes).map(machineOf),
     ...Object.values(fleet.mongoMembers).map(({ host }) => host),
@@ -157,7 +163,7 @@ export function isOneHost(fleet: Pick<FleetState, 'redisNodes' | 'mongoMembers'>
 }
 
 /** How many slots a primary moves, and to which shard most of them. */
-export function movingSlots(
+export function migratingSlotSummary(
   shard: Shard,
   shards: readonly Shard[],
 ): { readonly count: number; readonly to: number | null } {

@@ -22,7 +22,7 @@ const EASING = 'cubic-bezier(0.3, 0, 0.2, 1)';
  * Inside `container`, elements with `data-card="<id>"` are cards and elements with `data-tag="<role of what>"` are tags: each
  * name once. A tag lies in its card.
  */
-export function useMoves(container: RefObject<HTMLElement | null>): void {
+export function useTopologyAnimations(container: RefObject<HTMLElement | null>): void {
   const before = useRef<Picture>(undefined);
   const changes = useRef<Changes>(undefined);
 

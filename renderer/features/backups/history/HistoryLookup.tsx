@@ -12,7 +12,7 @@ import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 
 /** `databases`: at least one. */
-export function HistoryLookup({ databases }: { readonly databases: readonly Database[] }) {
+export function ValueHistoryLookup({ databases }: { readonly databases: readonly Database[] }) {
   const t = useWords(en);
   const say = useViewWords();
   const [database, setDatabase] = useState(databases.at(-1)!);

@@ -13,8 +13,8 @@ import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { formatExactTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
-import { SavedValue } from '../revert/RevertRows.tsx';
-import { PreviewProgress, usePreview } from '../timeline/PreviewProgress.tsx';
+import { BackedUpValueCell } from '../revert/RevertRows.tsx';
+import { BackupPreviewProgress, useBackupPreview } from '../timeline/PreviewProgress.tsx';
 
 export function ValueHistory({ of }: { readonly of: HistoryTarget }) {
   const t = useWords(en);
@@ -22,13 +22,13 @@ export function ValueHistory({ of }: { readonly of: HistoryTarget }) {
   const profileId = useShownProfileId();
   const asked = JSON.stringify(of);
   const request = useMemo(() => ({ profileId, of: JSON.parse(asked) as HistoryTarget }), [profileId, asked]);
-  const { state, error } = usePreview('timeline.history', request);
+  const { state, error } = useBackupPreview('timeline.history', request);
   const history = state?.result;
   return (
     <div className="stack gap-10 min-w-0">
       {error && <ErrorNote error={error} />}
       <output className="stack gap-6">
-        <PreviewProgress state={state} />
+        <BackupPreviewProgress state={state} />
         {history && (
           <span className="text-muted">
             {say(
@@ -67,12 +67,12 @@ function ChangeItem({ change: { atMs, operation, fields, moreFields, revert } }:
       {fields.map((change, index) => (
         <div key={index} className="grid grid-cols-[minmax(0,1fr)_minmax(0,3fr)_minmax(0,3fr)] gap-x-12">
           <p>
-            <SavedValue value={change.field} />
+            <BackedUpValueCell value={change.field} />
           </p>
           {(['before', 'after'] as const).map((side) => (
             <p key={side}>
               <span className="small">{say(`revert.history.${side}`)}</span>{' '}
-              <SavedValue value={orAbsent(change[side])} />
+              <BackedUpValueCell value={orAbsent(change[side])} />
             </p>
           ))}
         </div>

@@ -13,7 +13,7 @@ import { ErrorNote } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import { RevertRows, saveRows } from './RevertRows.tsx';
+import { RevertValuesTable, downloadRevertCsv } from './RevertRows.tsx';
 
 export function RevertResult({ run: { id: runId, profileId } }: { readonly run: RunSummary }) {
   const t = useWords(en);
@@ -26,7 +26,7 @@ export function RevertResult({ run: { id: runId, profileId } }: { readonly run: 
   );
   const save = (): void =>
     void allConflicts((page) => call('timeline.conflicts', { profileId, runId, page })).then(
-      (all) => saveRows(all, `conflicts-${runId}.csv`),
+      (all) => downloadRevertCsv(all, `conflicts-${runId}.csv`),
       setError,
     );
   const hasConflicts = rows !== undefined && rows.length > 0;
@@ -41,7 +41,7 @@ export function RevertResult({ run: { id: runId, profileId } }: { readonly run: 
           <ButtonLink href={href('runbooks', 'backup.revert', { undo: runId })}>{t('result.undo')}</ButtonLink>
         </div>
         {error && <ErrorNote error={error} />}
-        {hasConflicts && <RevertRows caption={t('result.rows')} rows={rows} />}
+        {hasConflicts && <RevertValuesTable caption={t('result.rows')} rows={rows} />}
       </div>
     </Panel>
   );

@@ -5,7 +5,7 @@ import type { RevertRow } from '../../../../shared/model/revert.ts';
 import { revertColumns, revertCsv } from '../../../../shared/timeline/revert-view.ts';
 import { DataTable } from '../../../components/DataTable.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
-import { saveBlob } from '../../run/save-document.ts';
+import { downloadBlob } from '../../run/save-document.ts';
 
 const COLOURS = {
   healthy: 'text-healthy',
@@ -16,7 +16,13 @@ const COLOURS = {
 const SHOWN_ROWS = 200;
 const SHOWN_CHARACTERS = 2000;
 
-export function RevertRows({ caption, rows }: { readonly caption: string; readonly rows: readonly RevertRow[] }) {
+export function RevertValuesTable({
+  caption,
+  rows,
+}: {
+  readonly caption: string;
+  readonly rows: readonly RevertRow[];
+}) {
   const say = useViewWords();
   const shown = rows.slice(0, SHOWN_ROWS);
   const columns = revertColumns(shown).map((column) => ({
@@ -24,7 +30,7 @@ export function RevertRows({ caption, rows }: { readonly caption: string; readon
     header: say(column.title),
     cell: (row: RevertRow) => (
       <div className="line-clamp-2">
-        <SavedValue {...cellOf(column, row)} />
+        <BackedUpValueCell {...cellOf(column, row)} />
       </div>
     ),
   }));
@@ -35,7 +41,7 @@ export function RevertRows({ caption, rows }: { readonly caption: string; readon
   );
 }
 
-export function SavedValue({ value, tone }: Cell) {
+export function BackedUpValueCell({ value, tone }: Cell) {
   const say = useViewWords();
   if (typeof value !== 'string') return <span className={COLOURS[tone ?? 'muted']}>{wordsOf({ value }, say)}</span>;
   const shown = value.slice(0, SHOWN_CHARACTERS + 1);
@@ -46,6 +52,6 @@ export function SavedValue({ value, tone }: Cell) {
   );
 }
 
-export function saveRows(rows: readonly RevertRow[], fileName: string): void {
-  saveBlob(new Blob([revertCsv(rows)], { type: 'text/csv' }), fileName);
+export function downloadRevertCsv(rows: readonly RevertRow[], fileName: string): void {
+  downloadBlob(new Blob([revertCsv(rows)], { type: 'text/csv' }), fileName);
 }

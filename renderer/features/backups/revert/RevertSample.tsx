@@ -12,8 +12,8 @@ import { ErrorNote } from '../../../components/States.tsx';
 import { ViewFigure } from '../../../views/ViewTable.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import { PreviewProgress, usePreview } from '../timeline/PreviewProgress.tsx';
-import { RevertRows, saveRows } from './RevertRows.tsx';
+import { BackupPreviewProgress, useBackupPreview } from '../timeline/PreviewProgress.tsx';
+import { RevertValuesTable, downloadRevertCsv } from './RevertRows.tsx';
 
 export function RevertSample({ plan: { profileId, parameters } }: { readonly plan: Plan }) {
   const t = useWords(en);
@@ -23,13 +23,13 @@ export function RevertSample({ plan: { profileId, parameters } }: { readonly pla
     () => ({ profileId, parameters: JSON.parse(asked) as Plan['parameters'] }),
     [profileId, asked],
   );
-  const { state, error } = usePreview('timeline.revert', request);
+  const { state, error } = useBackupPreview('timeline.revert', request);
   if (state?.result) return state.result.map((preview) => <OfDatabase key={preview.database} preview={preview} />);
   return (
     <Panel title={t('sample.pending')}>
       {error && <ErrorNote error={error} />}
       <output className="stack gap-6">
-        <PreviewProgress state={state} />
+        <BackupPreviewProgress state={state} />
       </output>
     </Panel>
   );
@@ -57,7 +57,7 @@ function OfDatabase({ preview }: { readonly preview: RevertPreview }) {
               />
             )}
             {preview.sample.length > 0 && (
-              <Button onPress={() => saveRows(preview[shown], `revert-${shown}.csv`)}>
+              <Button onPress={() => downloadRevertCsv(preview[shown], `revert-${shown}.csv`)}>
                 {t('sample.save', { rows: preview[shown].length })}
               </Button>
             )}
@@ -66,7 +66,7 @@ function OfDatabase({ preview }: { readonly preview: RevertPreview }) {
         {revertNotes(preview).map((note, index) => (
           <p key={index}>{say(note)}</p>
         ))}
-        {preview.sample.length > 0 && <RevertRows caption={t(`sample.${shown}`)} rows={preview[shown]} />}
+        {preview.sample.length > 0 && <RevertValuesTable caption={t(`sample.${shown}`)} rows={preview[shown]} />}
       </div>
     </Panel>
   );

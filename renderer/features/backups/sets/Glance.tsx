@@ -8,11 +8,11 @@ import { useViewWords } from '../../../views/view-words.ts';
 import { ViewFigure } from '../../../views/ViewTable.tsx';
 import { formatDateTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
-import { stripBars, type StripBar } from './set-strip.ts';
+import { backupChartBars, type BackupChartBar } from './set-strip.ts';
 import en from '../en.json';
 import styles from './Glance.module.css';
 
-export interface GlanceProps {
+export interface BackupSummaryPanelProps {
   /** Newest first. */
   readonly sets: readonly BackupSet[];
   readonly state: BackupsState;
@@ -20,9 +20,9 @@ export interface GlanceProps {
   readonly onSelect: (id: string) => void;
 }
 
-const TRUSTS: readonly StripBar['trust'][] = ['proven', 'verified', 'unverified', 'marked', 'damaged'];
+const TRUSTS: readonly BackupChartBar['trust'][] = ['proven', 'verified', 'unverified', 'marked', 'damaged'];
 
-export function Glance({ state, sets, selectedId, onSelect }: GlanceProps) {
+export function BackupSummaryPanel({ state, sets, selectedId, onSelect }: BackupSummaryPanelProps) {
   const t = useWords(en);
   const { last, lastProven, verified, damaged, total } = backupFacts(state, useNow());
   return (
@@ -37,10 +37,10 @@ export function Glance({ state, sets, selectedId, onSelect }: GlanceProps) {
   );
 }
 
-function Strip({ sets, selectedId, onSelect }: Omit<GlanceProps, 'state'>) {
+function Strip({ sets, selectedId, onSelect }: Omit<BackupSummaryPanelProps, 'state'>) {
   const t = useWords(en);
   const say = useViewWords();
-  const bars = stripBars(sets);
+  const bars = backupChartBars(sets);
   return (
     <figure className={styles.strip}>
       <p className="visually-hidden">{t('glance.strip', countTrust(sets))}</p>

@@ -9,7 +9,7 @@ import { href } from '../../../route.ts';
 import en from '../en.json';
 import styles from './SetChecks.module.css';
 
-export function SetChecks({ set: { verified, proven, drill } }: { readonly set: BackupSet }) {
+export function BackupCheckResults({ set: { verified, proven, drill } }: { readonly set: BackupSet }) {
   const t = useWords(en);
   return (
     <section>

@@ -13,18 +13,18 @@ import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import { NameValueList } from '../../../components/Figure.tsx';
 import { RedisSettingsDialog } from '../RedisSettingsDialog.tsx';
-import { SetChecks } from './SetChecks.tsx';
-import { SetMarks } from './SetMarks.tsx';
-import { TrustWord } from './SetTable.tsx';
+import { BackupCheckResults } from './SetChecks.tsx';
+import { BackupWarnings } from './SetMarks.tsx';
+import { BackupStatusLabel } from './SetTable.tsx';
 import en from '../en.json';
 import styles from './SetInspector.module.css';
 
-export interface SetInspectorProps {
+export interface BackupInspectorProps {
   readonly set: BackupSet | undefined;
   readonly retention: readonly StoreRetention[];
 }
 
-export function SetInspector({ set, retention }: SetInspectorProps) {
+export function BackupInspector({ set, retention }: BackupInspectorProps) {
   const t = useWords(en);
   if (set === undefined) {
     return (
@@ -34,7 +34,7 @@ export function SetInspector({ set, retention }: SetInspectorProps) {
     );
   }
   return (
-    <Panel title={formatDateTime(set.finishedMs)} aside={<TrustWord set={set} />}>
+    <Panel title={formatDateTime(set.finishedMs)} aside={<BackupStatusLabel set={set} />}>
       <div className={styles.set}>
         <div className={styles.actions}>
           <ButtonLink href={href('runbooks', 'backup.verify', { set: set.id })}>{t('sets.verify')}</ButtonLink>
@@ -44,7 +44,7 @@ export function SetInspector({ set, retention }: SetInspectorProps) {
           <ButtonLink href={href('runbooks', 'backup.unpack', { set: set.id })}>{t('sets.unpack')}</ButtonLink>
           <CopyButton kind="quiet" label={t('set.copyId')} text={set.id} />
         </div>
-        <SetMarks set={set} />
+        <BackupWarnings set={set} />
         <NameValueList
           facts={[
             [t('set.id'), <Code key="id">{set.id}</Code>],
@@ -61,7 +61,7 @@ export function SetInspector({ set, retention }: SetInspectorProps) {
             ],
           ]}
         />
-        <SetChecks set={set} />
+        <BackupCheckResults set={set} />
         <SetKeeping setId={set.id} retention={retention} />
         <MongoPart set={set} />
         <RedisPart set={set} />

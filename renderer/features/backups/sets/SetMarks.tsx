@@ -11,7 +11,7 @@ import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
 import styles from './SetChecks.module.css';
 
-export function SetMarks({ set }: { readonly set: BackupSet }) {
+export function BackupWarnings({ set }: { readonly set: BackupSet }) {
   const say = useViewWords();
   return markSections(set).map(({ title, health, lines }) => (
     <section key={title}>
@@ -25,7 +25,7 @@ export function SetMarks({ set }: { readonly set: BackupSet }) {
         ))}
         {title === 'mark.shrunk.title' && openShrinks(set).length > 0 && (
           <li>
-            <AcceptLink setId={set.id} />
+            <AcceptBackupSizeLink setId={set.id} />
           </li>
         )}
       </ul>
@@ -33,7 +33,7 @@ export function SetMarks({ set }: { readonly set: BackupSet }) {
   ));
 }
 
-export function AcceptLink({ setId }: { readonly setId: string }) {
+export function AcceptBackupSizeLink({ setId }: { readonly setId: string }) {
   const t = useWords(en);
   return <ButtonLink href={href('runbooks', 'backup.accept-size', { set: setId })}>{t('sets.accept')}</ButtonLink>;
 }

@@ -13,14 +13,14 @@ import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
 import styles from './SetTable.module.css';
 
-export interface SetTableProps {
+export interface BackupTableProps {
   readonly sets: readonly BackupSet[];
   readonly retention: readonly StoreRetention[];
   readonly selectedId: string | undefined;
   readonly onSelect: (id: string) => void;
 }
 
-export function SetTable({ sets, retention, selectedId, onSelect }: SetTableProps) {
+export function BackupTable({ sets, retention, selectedId, onSelect }: BackupTableProps) {
   const t = useWords(en);
   return (
     <ViewTable
@@ -41,7 +41,7 @@ export function SetTable({ sets, retention, selectedId, onSelect }: SetTableProp
             {finished}
           </button>
         ),
-        trust: (set) => <TrustWord set={set} />,
+        trust: (set) => <BackupStatusLabel set={set} />,
       }}
       actions={{
         title: t('sets.actions'),
@@ -58,7 +58,7 @@ export function SetTable({ sets, retention, selectedId, onSelect }: SetTableProp
 }
 
 /** What can be said of a set, in the one health grammar. */
-export function TrustWord({ set }: { readonly set: BackupSet }) {
+export function BackupStatusLabel({ set }: { readonly set: BackupSet }) {
   const say = useViewWords();
   const { health, words } = standingOf(set);
   return <HealthLabel health={health}>{words.map(say).join(' · ')}</HealthLabel>;

@@ -1,12 +1,12 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
-import { stripBars } from './set-strip.ts';
+import { backupChartBars } from './set-strip.ts';
 
 const set = (id: string, finishedMs: number, more: object = {}) =>
   ({ id, finishedMs, sizeBytes: 100, verified: null, proven: null, drill: null, ...more }) as never;
 
 test('bars run with time, end with the newest set, and the smallest is still seen', () => {
-  const bars = stripBars(
+  const bars = backupChartBars(
     [set('b', 2, { sizeBytes: 1000 }), set('a', 1, { sizeBytes: 0 }), set('c', 3, { sizeBytes: 500 })],
     2,
   );
@@ -17,5 +17,5 @@ test('bars run with time, end with the newest set, and the smallest is still see
       ['c', 0.5],
     ],
   );
-  assert.ok(stripBars([set('a', 1, { sizeBytes: 0 })])[0]!.height > 0);
+  assert.ok(backupChartBars([set('a', 1, { sizeBytes: 0 })])[0]!.height > 0);
 });

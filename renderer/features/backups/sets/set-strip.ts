@@ -3,7 +3,7 @@
 import { newestFirst, type BackupSet } from '../../../../shared/model/backup.ts';
 import { standingOf, trustOf, type Trust } from '../../../../shared/views/backups.ts';
 
-export interface StripBar {
+export interface BackupChartBar {
   readonly id: string;
   readonly finishedMs: number;
   /** 0 … 1 of the largest set; never so low that it cannot be seen. */
@@ -15,7 +15,7 @@ export interface StripBar {
 const LOWEST = 0.08;
 
 /** The newest `limit` sets, oldest first, as time runs. */
-export function stripBars(sets: readonly BackupSet[], limit = 60): StripBar[] {
+export function backupChartBars(sets: readonly BackupSet[], limit = 60): BackupChartBar[] {
   const shown = newestFirst(sets).slice(0, limit).reverse();
   const largest = Math.max(1, ...shown.map((set) => set.sizeBytes));
   return shown.map((set) => ({
@@ -27,7 +27,7 @@ export function stripBars(sets: readonly BackupSet[], limit = 60): StripBar[] {
 }
 
 /** A set with a mark never has the colour of a proven one. */
-function barTrust(set: BackupSet): StripBar['trust'] {
+function barTrust(set: BackupSet): BackupChartBar['trust'] {
   const trust = trustOf(set);
   if (standingOf(set).health === 'attention') return 'marked';
   return trust === 'proven' && set.inconsistent ? 'verified' : trust;

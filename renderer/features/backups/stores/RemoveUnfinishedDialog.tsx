@@ -14,17 +14,17 @@ import en from '../en.json';
 import commonEn from '../../../words/en.json';
 import styles from './RemoveUnfinishedDialog.module.css';
 
-export interface UnfinishedFolder {
+export interface UnfinishedBackupFolder {
   readonly store: string;
   readonly folder: string;
 }
 
-export interface RemoveUnfinishedDialogProps {
-  readonly unfinished: UnfinishedFolder;
+export interface RemovePartialBackupProps {
+  readonly unfinished: UnfinishedBackupFolder;
   readonly onClose: () => void;
 }
 
-export function RemoveUnfinishedDialog({ unfinished, onClose }: RemoveUnfinishedDialogProps) {
+export function RemovePartialBackupDialog({ unfinished, onClose }: RemovePartialBackupProps) {
   const t = useWords(en);
   const common = useWords(commonEn);
   const profileId = useShownProfileId();

@@ -11,22 +11,22 @@ import { Code } from '../../../components/Code.tsx';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import { AcceptLink } from '../sets/SetMarks.tsx';
-import { RemoveUnfinishedDialog, type UnfinishedFolder } from './RemoveUnfinishedDialog.tsx';
-import { UnfinishedList } from './UnfinishedList.tsx';
+import { AcceptBackupSizeLink } from '../sets/SetMarks.tsx';
+import { RemovePartialBackupDialog, type UnfinishedBackupFolder } from './RemoveUnfinishedDialog.tsx';
+import { UnfinishedBackupList } from './UnfinishedList.tsx';
 import en from '../en.json';
 import styles from './StoreList.module.css';
 import { ButtonLink } from '../../../components/Button.tsx';
 import { href } from '../../../route.ts';
 
-export interface StoreListProps {
+export interface BackupStoreListProps {
   readonly stores: readonly BackupStoreState[];
   readonly retention: readonly StoreRetention[];
 }
 
-export function StoreList({ stores, retention }: StoreListProps) {
+export function BackupStoreList({ stores, retention }: BackupStoreListProps) {
   const t = useWords(en);
-  const [removing, setRemoving] = useState<UnfinishedFolder | null>(null);
+  const [removing, setRemoving] = useState<UnfinishedBackupFolder | null>(null);
   return (
     <Panel title={t('stores.title')} aside={<HelpLink task="backup-store" />}>
       {stores.length === 0 && <p className={styles.muted}>{t('stores.none')}</p>}
@@ -41,7 +41,7 @@ export function StoreList({ stores, retention }: StoreListProps) {
           </li>
         ))}
       </ul>
-      {removing !== null && <RemoveUnfinishedDialog unfinished={removing} onClose={() => setRemoving(null)} />}
+      {removing !== null && <RemovePartialBackupDialog unfinished={removing} onClose={() => setRemoving(null)} />}
     </Panel>
   );
 }
@@ -64,7 +64,7 @@ function Store({ store, fates, onRemove }: StoreProps) {
       </div>
       <Code className={styles.place!}>{store.place}</Code>
       {fates && <StoreRule fates={fates} />}
-      <UnfinishedList store={store} onRemove={onRemove} />
+      <UnfinishedBackupList store={store} onRemove={onRemove} />
     </div>
   );
 }
@@ -83,7 +83,7 @@ function StoreRule({ fates: { store, rule, fates, holds } }: { readonly fates: S
       {holds[0] && (
         <div className={styles.folder}>
           <HealthLabel health="attention">{say('store.held')}</HealthLabel>
-          <AcceptLink setId={holds[0].set.id} />
+          <AcceptBackupSizeLink setId={holds[0].set.id} />
         </div>
       )}
       {count > 0 && (

@@ -12,13 +12,13 @@ import { useRunningBackup } from '../RunningBackup.tsx';
 import en from '../en.json';
 import styles from './UnfinishedList.module.css';
 
-export interface UnfinishedListProps {
+export interface UnfinishedBackupListProps {
   readonly store: BackupStoreState;
   readonly onRemove: (name: string) => void;
 }
 
 /** Nothing where all is finished. */
-export function UnfinishedList({ store, onRemove }: UnfinishedListProps) {
+export function UnfinishedBackupList({ store, onRemove }: UnfinishedBackupListProps) {
   const t = useWords(en);
   const isWriting = useRunningBackup() !== undefined;
   if (store.unfinished.length === 0) return null;

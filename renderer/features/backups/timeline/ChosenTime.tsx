@@ -15,14 +15,14 @@ import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { formatExactTime } from '../../../words/format.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { useCoverage } from '../use-retention.ts';
-import { Preview } from './Preview.tsx';
+import { useOplogCoverage } from '../use-retention.ts';
+import { PointInTimePreview } from './Preview.tsx';
 import en from './en.json';
 
 /** Whoever asks for a time wants the values of that time. The plan says what is overwritten. */
 const REPLACING = { redisConflict: 'replace' };
 
-export interface Chosen {
+export interface SelectedRestoreTime {
   readonly atMs: number;
   /** Where it is just before a mark: that mark, and the time as exactly as it is known. */
   readonly mark?: TimelineMark;
@@ -34,11 +34,11 @@ export interface Chosen {
 interface ChosenTimeProps {
   readonly sets: readonly BackupSet[];
   readonly lanes: readonly TimelineLane[];
-  readonly chosen: Chosen | null;
-  readonly onChoose: (chosen: Chosen | null) => void;
+  readonly chosen: SelectedRestoreTime | null;
+  readonly onChoose: (chosen: SelectedRestoreTime | null) => void;
 }
 
-export function ChosenTime({ sets, lanes, chosen, onChoose }: ChosenTimeProps) {
+export function RestoreTimePanel({ sets, lanes, chosen, onChoose }: ChosenTimeProps) {
   const t = useWords(en);
   const [draft, setDraft] = useState('');
   const { fault } = parseDateTime(draft);
@@ -64,12 +64,16 @@ export function ChosenTime({ sets, lanes, chosen, onChoose }: ChosenTimeProps) {
   );
 }
 
-function Answers({ sets, lanes, chosen }: Pick<ChosenTimeProps, 'sets' | 'lanes'> & { readonly chosen: Chosen }) {
+function Answers({
+  sets,
+  lanes,
+  chosen,
+}: Pick<ChosenTimeProps, 'sets' | 'lanes'> & { readonly chosen: SelectedRestoreTime }) {
   const t = useWords(en);
   const say = useViewWords();
   const [mongo, redis] = (['mongo', 'redis'] as const).map((name) => lanes.find(({ database }) => database === name));
   // Asked again only while the answer may still change.
-  const coverage = useCoverage(sets, String(Math.min(mongo?.spans.at(-1)?.toMs ?? 0, chosen.atMs + 1000)));
+  const coverage = useOplogCoverage(sets, String(Math.min(mongo?.spans.at(-1)?.toMs ?? 0, chosen.atMs + 1000)));
   const time = new Date(chosen.atMs).toISOString();
   const until = { mongo: chosen.until ?? time, redis: time };
   const moment = parseMoment(until.mongo).value ?? momentOfMs(chosen.atMs);
@@ -109,7 +113,7 @@ function Answers({ sets, lanes, chosen }: Pick<ChosenTimeProps, 'sets' | 'lanes'
         )}
       </output>
       {databases.length > 0 && (
-        <Preview key={chosen.until ?? ''} databases={databases} until={until} mark={chosen.mark} />
+        <PointInTimePreview key={chosen.until ?? ''} databases={databases} until={until} mark={chosen.mark} />
       )}
     </>
   );

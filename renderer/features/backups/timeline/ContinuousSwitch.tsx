@@ -13,16 +13,16 @@ import { useAskedAgain } from '../../../stores/use-asked-again.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { RtoSetting } from './Rto.tsx';
-import { TIMELINE_PERIOD_MS } from './use-timeline.ts';
+import { TIMELINE_POLL_INTERVAL_MS } from './use-timeline.ts';
 import en from './en.json';
 
-export function ContinuousSwitch() {
+export function ContinuousBackupSwitch() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const [changes, setChanges] = useState(0);
   const [refusal, setRefusal] = useState<DisplayableError | null>(null);
   const read = (signal: AbortSignal) => call('continuous.status', { profileId }, { signal });
-  const status = useAskedAgain(profileId, String(changes), read, TIMELINE_PERIOD_MS);
+  const status = useAskedAgain(profileId, String(changes), read, TIMELINE_POLL_INTERVAL_MS);
   const set = (enabled: boolean): void => {
     setRefusal(null);
     call('continuous.set', { profileId, enabled }).then(() => setChanges((count) => count + 1), setRefusal);

@@ -5,7 +5,7 @@ import { laneParts } from '../../../../shared/timeline/parts.ts';
 import { HealthLabel } from '../../../components/Health.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 
-export function LaneParts({ lanes }: { readonly lanes: readonly LaneCoverage[] }) {
+export function TimelineCoverageText({ lanes }: { readonly lanes: readonly LaneCoverage[] }) {
   const say = useViewWords();
   return (
     <div className="flex flex-wrap gap-x-32 gap-y-8">

@@ -24,7 +24,7 @@ function dataHref(mark: TimelineMark): string | undefined {
   return pattern && href('redis', undefined, { tab: 'keys', pattern });
 }
 
-export function MarkList({ timeline: { marks, moreMarks }, onLook }: MarkListProps) {
+export function DataLossEventList({ timeline: { marks, moreMarks }, onLook }: MarkListProps) {
   const t = useWords(en);
   const say = useViewWords();
   const list = (shown: readonly TimelineMark[]) => (

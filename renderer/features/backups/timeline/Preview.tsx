@@ -15,7 +15,7 @@ import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
-import { PreviewProgress, usePreview } from './PreviewProgress.tsx';
+import { BackupPreviewProgress, useBackupPreview } from './PreviewProgress.tsx';
 
 interface PreviewProps {
   /** Those that can be restored to the time; at least one. */
@@ -24,7 +24,7 @@ interface PreviewProps {
   readonly mark: TimelineMark | undefined;
 }
 
-export function Preview({ databases, until, mark }: PreviewProps) {
+export function PointInTimePreview({ databases, until, mark }: PreviewProps) {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
@@ -37,7 +37,7 @@ export function Preview({ databases, until, mark }: PreviewProps) {
   const database = databases.find((each) => each === wanted) ?? databases[0]!;
   const at = until[database];
   // An answer about another time or database is not shown.
-  const { state, error } = usePreview(
+  const { state, error } = useBackupPreview(
     'timeline.preview',
     asked?.at === at && asked.database === database ? asked : null,
   );
@@ -86,7 +86,7 @@ export function Preview({ databases, until, mark }: PreviewProps) {
       </div>
       {error && <ErrorNote error={error} />}
       <output className="stack gap-6">
-        <PreviewProgress state={state} />
+        <BackupPreviewProgress state={state} />
         {state?.result && <Result result={state.result} />}
       </output>
       {asked && state?.result && <RestoreLink asked={asked} result={state.result} />}

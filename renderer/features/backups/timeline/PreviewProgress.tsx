@@ -16,7 +16,7 @@ interface Previewed<State> {
 }
 
 /** It begins anew for every new `request` object. Not a shared stream: those are opened again when they end, and closed while the page is hidden. */
-export function usePreview<Name extends PreviewName>(
+export function useBackupPreview<Name extends PreviewName>(
   name: Name,
   request: RequestOf<Name> | null,
 ): Previewed<StateOf<Name>> {
@@ -37,7 +37,7 @@ export function usePreview<Name extends PreviewName>(
   >;
 }
 
-export function PreviewProgress({ state }: { readonly state: PreviewState<unknown> | undefined }) {
+export function BackupPreviewProgress({ state }: { readonly state: PreviewState<unknown> | undefined }) {
   const say = useViewWords();
   if (state === undefined || state.result !== null) return null;
   const label = say(`timeline.stage.${state.stage}`);

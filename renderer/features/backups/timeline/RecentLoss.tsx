@@ -13,7 +13,7 @@ import { useStream } from '../../../stores/use-stream.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { formatTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
-import { TIMELINE_PERIOD_MS } from './use-timeline.ts';
+import { TIMELINE_POLL_INTERVAL_MS } from './use-timeline.ts';
 import en from './en.json';
 import type { RunSummary } from '../../../../shared/model/run.ts';
 
@@ -26,7 +26,7 @@ function hasBroughtBack({ runbookId, status }: RunSummary): boolean {
     : runbookId === 'backup.restore' && status === 'done';
 }
 
-export function RecentLoss({ isOnTimeline = false }: { readonly isOnTimeline?: boolean }) {
+export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTimeline?: boolean }) {
   const t = useWords(en);
   const say = useViewWords();
   const profileId = useShownProfileId();
@@ -39,7 +39,9 @@ export function RecentLoss({ isOnTimeline = false }: { readonly isOnTimeline?: b
   );
   const sinceMs = Math.max(restoredMs, Number(localStorage.getItem(remembered)));
   const read = (signal: AbortSignal) => call('timeline.losses', { profileId }, { signal });
-  const recent = (useAskedAgain(profileId, '', read, TIMELINE_PERIOD_MS) ?? []).filter(({ atMs }) => atMs > sinceMs);
+  const recent = (useAskedAgain(profileId, '', read, TIMELINE_POLL_INTERVAL_MS) ?? []).filter(
+    ({ atMs }) => atMs > sinceMs,
+  );
   const latest = recent.filter(
     (mark) => mark === recent.find((each) => each.database === mark.database && isBurst(each) === isBurst(mark)),
   );

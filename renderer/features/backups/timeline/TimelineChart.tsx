@@ -26,7 +26,7 @@ interface TimelineChartProps {
   readonly onChoose: (atMs: number) => void;
 }
 
-export function TimelineChart({ timeline, isOfPast, chosenMs, onChoose }: TimelineChartProps) {
+export function BackupTimelineChart({ timeline, isOfPast, chosenMs, onChoose }: TimelineChartProps) {
   const t = useWords(en);
   const { fromMs, toMs } = timeline;
   const lengthMs = toMs - fromMs;

@@ -12,14 +12,14 @@ import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { Skeleton } from '../../../components/States.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import { ChosenTime, type Chosen } from './ChosenTime.tsx';
-import { ContinuousSwitch } from './ContinuousSwitch.tsx';
-import { MarkList } from './MarkList.tsx';
-import { TimelineChart } from './TimelineChart.tsx';
-import { useTimeline } from './use-timeline.ts';
+import { RestoreTimePanel, type SelectedRestoreTime } from './ChosenTime.tsx';
+import { ContinuousBackupSwitch } from './ContinuousSwitch.tsx';
+import { DataLossEventList } from './MarkList.tsx';
+import { BackupTimelineChart } from './TimelineChart.tsx';
+import { useBackupTimeline } from './use-timeline.ts';
 import en from './en.json';
-import { LaneParts } from './LaneParts.tsx';
-import { HistoryLookup } from '../history/HistoryLookup.tsx';
+import { TimelineCoverageText } from './LaneParts.tsx';
+import { ValueHistoryLookup } from '../history/HistoryLookup.tsx';
 
 const MINUTE_MS = 60_000;
 const ZOOMS = { '5m': 5, '1h': 60, '6h': 360, '1d': 1440, '7d': 7 * 1440, '30d': 30 * 1440 } as const;
@@ -50,13 +50,13 @@ function firstView(sets: readonly BackupSet[]): View {
 }
 
 /** `sets`: newest first. */
-export function TimelinePanel({ sets }: { readonly sets: readonly BackupSet[] }) {
+export function BackupTimelinePanel({ sets }: { readonly sets: readonly BackupSet[] }) {
   const t = useWords(en);
   const say = useViewWords();
   const [view, setView] = useState(() => firstView(sets));
-  const [chosen, setChosen] = useState<Chosen | null>(null);
-  const timeline = useTimeline(ZOOMS[view.zoom] * MINUTE_MS, view.toMs);
-  const choose = (next: Chosen | null): void => {
+  const [chosen, setChosen] = useState<SelectedRestoreTime | null>(null);
+  const timeline = useBackupTimeline(ZOOMS[view.zoom] * MINUTE_MS, view.toMs);
+  const choose = (next: SelectedRestoreTime | null): void => {
     setChosen(next);
     if (next && timeline && (next.atMs < timeline.fromMs || next.atMs > timeline.toMs))
       setView(viewAround(view.zoom, next.atMs));
@@ -69,7 +69,7 @@ export function TimelinePanel({ sets }: { readonly sets: readonly BackupSet[] })
     <Panel title={say('timeline.title')} aside={<HelpLink task="restore-to-a-moment" />}>
       <div className="stack gap-14">
         <div className="flex flex-wrap items-start justify-between gap-12">
-          <ContinuousSwitch />
+          <ContinuousBackupSwitch />
           {hasLanes && (
             <div className="row flex-wrap gap-8">
               <div className="row" dir="ltr">
@@ -102,18 +102,18 @@ export function TimelinePanel({ sets }: { readonly sets: readonly BackupSet[] })
         {timeline?.lanes.length === 0 && <p className="text-muted">{say('coverage.none')}</p>}
         {hasLanes && (
           <>
-            <TimelineChart
+            <BackupTimelineChart
               timeline={timeline}
               isOfPast={view.toMs !== undefined}
               chosenMs={chosen?.atMs}
               onChoose={(atMs) => setChosen({ atMs })}
             />
             <Disclosure summary={t('parts')}>
-              <LaneParts lanes={timeline.lanes} />
+              <TimelineCoverageText lanes={timeline.lanes} />
             </Disclosure>
-            <MarkList timeline={timeline} onLook={lookBefore} />
-            <HistoryLookup databases={timeline.lanes.map(({ database }) => database)} />
-            <ChosenTime sets={sets} lanes={timeline.lanes} chosen={chosen} onChoose={choose} />
+            <DataLossEventList timeline={timeline} onLook={lookBefore} />
+            <ValueHistoryLookup databases={timeline.lanes.map(({ database }) => database)} />
+            <RestoreTimePanel sets={sets} lanes={timeline.lanes} chosen={chosen} onChoose={choose} />
           </>
         )}
       </div>

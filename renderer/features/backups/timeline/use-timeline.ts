@@ -5,12 +5,12 @@ import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useAskedAgain } from '../../../stores/use-asked-again.ts';
 
-export const TIMELINE_PERIOD_MS = 4000;
+export const TIMELINE_POLL_INTERVAL_MS = 4000;
 
 /** Without `toMs` it ends now. Undefined until the first answer. */
-export function useTimeline(lengthMs: number, toMs?: number): Timeline | undefined {
+export function useBackupTimeline(lengthMs: number, toMs?: number): Timeline | undefined {
   const profileId = useShownProfileId();
   const input = { profileId, lengthMs, ...(toMs !== undefined && { toMs }) };
   const read = (signal: AbortSignal): Promise<Timeline> => call('timeline.read', input, { signal });
-  return useAskedAgain(profileId, `${lengthMs} ${toMs}`, read, TIMELINE_PERIOD_MS);
+  return useAskedAgain(profileId, `${lengthMs} ${toMs}`, read, TIMELINE_POLL_INTERVAL_MS);
 }

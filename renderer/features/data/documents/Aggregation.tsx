@@ -11,35 +11,35 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
 import { ChangeDialog } from '../ChangeDialog.tsx';
-import type { FieldName } from '../completions.ts';
-import { Editor } from '../Editor.tsx';
-import { Notation } from '../Notation.tsx';
-import { Results, RunButton } from './Results.tsx';
+import type { AutocompleteField } from '../completions.ts';
+import { CodeEditor } from '../Editor.tsx';
+import { HighlightedMongoshValue } from '../Notation.tsx';
+import { DocumentQueryResults, RunQueryButton } from './Results.tsx';
 import { SavedQueries } from './SavedQueries.tsx';
-import { NO_TEXTS, useDocuments, type CollectionAddress } from './use-documents.ts';
+import { EMPTY_QUERY_TEXTS, useDocumentQuery, type CollectionAddress } from './use-documents.ts';
 import en from './en.json';
 
 const EXAMPLE = "[{$match: {status: 'open'}}, {$group: {_id: '$city', total: {$sum: '$total'}}}]";
 
-export function Aggregation({
+export function AggregationEditor({
   address,
   fields,
 }: {
   readonly address: CollectionAddress;
-  readonly fields: readonly FieldName[];
+  readonly fields: readonly AutocompleteField[];
 }) {
   const t = useWords(en);
   const [typed, setTyped] = useState(useRoute().parameters['pipeline'] ?? '');
   const [sampled, setSampled] = useState('');
   const [isWriting, setIsWriting] = useState(false);
-  const documents = useDocuments(address, null);
+  const documents = useDocumentQuery(address, null);
   const query = { ...address, pipeline: sampled, readFrom: 'replica' } as const;
   const round = String(documents.sent.round);
   const stages = useAnswer(round, async (signal) => (sampled ? call('mongo.stages', query, { signal }) : null));
   const plan = useAnswer(round, async (signal) => (sampled ? call('mongo.queryPlan', query, { signal }) : null));
   const send = (pipeline: string, isWhole: boolean): void => {
     setSampled(pipeline.trim());
-    documents.run(isWhole && pipeline.trim() ? { ...NO_TEXTS, pipeline } : null);
+    documents.run(isWhole && pipeline.trim() ? { ...EMPTY_QUERY_TEXTS, pipeline } : null);
     if (pipeline) changeRoute({ pipeline }, true);
   };
   const writer = documents.answer.error?.details?.['stage'] ?? stages.data?.find(({ writes }) => writes)?.name;
@@ -47,7 +47,7 @@ export function Aggregation({
     <div className="stack gap-14">
       <div className="grid gap-14 grid-cols-[minmax(0,1fr)] @min-[720px]/screen:grid-cols-[minmax(0,2.4fr)_minmax(0,1fr)]">
         <Panel className="gap-10">
-          <Editor
+          <CodeEditor
             label={t('pipeline')}
             value={typed}
             onChange={setTyped}
@@ -57,7 +57,7 @@ export function Aggregation({
             minLines={6}
           />
           <div className="row flex-wrap gap-10">
-            <RunButton
+            <RunQueryButton
               label={t('run')}
               isRunning={sampled !== '' && (documents.answer.isAsking || stages.isAsking)}
               onRun={() => send(typed, true)}
@@ -66,7 +66,7 @@ export function Aggregation({
             <Button onPress={() => send(typed, false)}>{t('runOnSample')}</Button>
             <SavedQueries
               address={address}
-              typed={{ ...NO_TEXTS, pipeline: typed }}
+              typed={{ ...EMPTY_QUERY_TEXTS, pipeline: typed }}
               isPipeline
               onChoose={({ pipeline }) => {
                 setTyped(pipeline);
@@ -83,7 +83,7 @@ export function Aggregation({
               </code>
               {plan.data.steps.includes('COLLSCAN') && <p className="small">{t('explain.scan')}</p>}
               <Disclosure summary={t('explain.whole')}>
-                <Editor label="queryPlanner" value={plan.data.text} />
+                <CodeEditor label="queryPlanner" value={plan.data.text} />
               </Disclosure>
             </div>
           ) : plan.error && stages.data?.every(({ error }) => !error) ? (
@@ -102,7 +102,7 @@ export function Aggregation({
       ) : (
         documents.sent.texts && (
           <Panel title={t('result')} className="gap-12 [&>header]:mb-0">
-            <Results documents={documents} idle="" />
+            <DocumentQueryResults documents={documents} idle="" />
           </Panel>
         )
       )}
@@ -146,7 +146,7 @@ function Stage({
   return (
     <li className="stack gap-6">
       <code dir="ltr" className="truncate font-semibold">
-        {position}. <Notation text={text} />
+        {position}. <HighlightedMongoshValue text={text} />
       </code>
       {error ? (
         <ErrorNote error={error} />
@@ -156,7 +156,7 @@ function Stage({
         <Scrollable label={`${position}. ${name}`} dir="ltr" className="grid grid-cols-3 gap-8 max-h-180 overflow-auto">
           {documents.map((document, index) => (
             <CodeBlock key={index}>
-              <Notation text={document} />
+              <HighlightedMongoshValue text={document} />
             </CodeBlock>
           ))}
         </Scrollable>

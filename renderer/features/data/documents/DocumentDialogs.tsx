@@ -9,21 +9,21 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
 import { ValueHistory } from '../../backups/history/ValueHistory.tsx';
-import { ChangeDialog, type Closing } from '../ChangeDialog.tsx';
-import type { FieldName } from '../completions.ts';
-import { Editor } from '../Editor.tsx';
+import { ChangeDialog, type ChangeDialogCloseProps } from '../ChangeDialog.tsx';
+import type { AutocompleteField } from '../completions.ts';
+import { CodeEditor } from '../Editor.tsx';
 import type { CollectionAddress } from './use-documents.ts';
 import en from './en.json';
 
-interface OfCollection extends Closing {
+interface OfCollection extends ChangeDialogCloseProps {
   readonly address: CollectionAddress;
-  readonly fields: readonly FieldName[];
+  readonly fields: readonly AutocompleteField[];
 }
 
 const TABS = ['document', 'history', 'delete'] as const;
 
 /** It reads the document anew from the primary: the list may show only some fields, or come from a lagging secondary. */
-export function DocumentDialog({ address, fields, id, onClose }: OfCollection & { readonly id: string }) {
+export function EditDocumentDialog({ address, fields, id, onClose }: OfCollection & { readonly id: string }) {
   const t = useWords(en);
   const { namespace } = address;
   const [tab, setTab] = useState<(typeof TABS)[number]>('document');
@@ -76,7 +76,7 @@ export function DocumentDialog({ address, fields, id, onClose }: OfCollection & 
           }
         />
       ) : (
-        <Editor
+        <CodeEditor
           key={document.version}
           label={t('tab.document')}
           value={text ?? document.shellText}
@@ -89,7 +89,7 @@ export function DocumentDialog({ address, fields, id, onClose }: OfCollection & 
   );
 }
 
-export function InsertDialog({ address: { namespace }, fields, onClose }: OfCollection) {
+export function InsertDocumentDialog({ address: { namespace }, fields, onClose }: OfCollection) {
   const t = useWords(en);
   const [document, setDocument] = useState('');
   return (
@@ -100,7 +100,7 @@ export function InsertDialog({ address: { namespace }, fields, onClose }: OfColl
       action={t('insert')}
       onClose={onClose}
     >
-      <Editor
+      <CodeEditor
         label={t('tab.document')}
         value={document}
         onChange={setDocument}
@@ -114,7 +114,7 @@ export function InsertDialog({ address: { namespace }, fields, onClose }: OfColl
 }
 
 /** Its plan counts documents, so it is made on request and not while typing. */
-export function BulkDialog({
+export function BulkDocumentChangeDialog({
   address: { namespace },
   fields,
   kind,
@@ -143,9 +143,9 @@ export function BulkDialog({
       hasDraft={typed.update !== '' || typed.filter !== filter}
       onClose={onClose}
     >
-      <Editor label={t('find.filter')} {...bound('filter')} placeholder="{status: 'open'}" isOneLine />
+      <CodeEditor label={t('find.filter')} {...bound('filter')} placeholder="{status: 'open'}" isOneLine />
       {!isDeletion && (
-        <Editor
+        <CodeEditor
           label={t('updateText')}
           {...bound('update')}
           placeholder="{$set: {status: 'closed'}}"

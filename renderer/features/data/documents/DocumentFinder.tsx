@@ -6,13 +6,13 @@ import { MenuButton } from '../../../components/Menu.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { changeRoute, useRoute } from '../../../route.ts';
 import { useWords } from '../../../words/words.ts';
-import type { FieldName } from '../completions.ts';
-import { Editor } from '../Editor.tsx';
-import { BulkDialog, DocumentDialog, InsertDialog } from './DocumentDialogs.tsx';
-import { ImportDialog } from './ImportDialog.tsx';
-import { Results, RunButton } from './Results.tsx';
+import type { AutocompleteField } from '../completions.ts';
+import { CodeEditor } from '../Editor.tsx';
+import { BulkDocumentChangeDialog, EditDocumentDialog, InsertDocumentDialog } from './DocumentDialogs.tsx';
+import { ImportDocumentsDialog } from './ImportDialog.tsx';
+import { DocumentQueryResults, RunQueryButton } from './Results.tsx';
 import { SavedQueries } from './SavedQueries.tsx';
-import { NO_TEXTS, useDocuments, type CollectionAddress, type QueryTexts } from './use-documents.ts';
+import { EMPTY_QUERY_TEXTS, useDocumentQuery, type CollectionAddress, type QueryTexts } from './use-documents.ts';
 import en from './en.json';
 
 const CHANGES = ['insert', 'import', 'update', 'delete'] as const;
@@ -24,15 +24,15 @@ export function DocumentFinder({
   fields,
 }: {
   readonly address: CollectionAddress;
-  readonly fields: readonly FieldName[];
+  readonly fields: readonly AutocompleteField[];
 }) {
   const t = useWords(en);
   const { filter = '', sort = '', fields: projection = '', shape, id } = useRoute().parameters;
-  const linked = { ...NO_TEXTS, filter, sort, fields: projection };
+  const linked = { ...EMPTY_QUERY_TEXTS, filter, sort, fields: projection };
   // The shape of a slow query has `?` for its values, and is not sent until they are filled in.
   const [, shapeFilter = filter, shapeSort = sort] = SHAPE.exec(shape ?? '') ?? [];
   const [typed, setTyped] = useState({ ...linked, filter: shapeFilter, sort: shapeSort });
-  const documents = useDocuments(address, shape === undefined ? linked : null);
+  const documents = useDocumentQuery(address, shape === undefined ? linked : null);
   const [shown, setShown] = useState(JSON.stringify(linked));
   if (shown !== JSON.stringify(linked)) {
     setShown(JSON.stringify(linked));
@@ -62,7 +62,7 @@ export function DocumentFinder({
       <div className="flex flex-wrap items-end gap-10">
         {(['filter', 'sort', 'fields'] as const).map((name) => (
           <div key={name} className={name === 'filter' ? 'flex-[3_1_260px] min-w-0' : 'flex-[1_1_130px] min-w-0'}>
-            <Editor
+            <CodeEditor
               label={t(`find.${name}`)}
               value={typed[name]}
               onChange={(value) => setTyped((before) => ({ ...before, [name]: value }))}
@@ -73,7 +73,7 @@ export function DocumentFinder({
             />
           </div>
         ))}
-        <RunButton
+        <RunQueryButton
           label={t('find')}
           isRunning={documents.answer.isAsking}
           onRun={() => run(typed)}
@@ -85,15 +85,17 @@ export function DocumentFinder({
           actions={CHANGES.map((name) => ({ id: name, label: t(`change.${name}`), onAction: () => setDialog(name) }))}
         />
       </div>
-      <Results
+      <DocumentQueryResults
         documents={documents}
         idle={t(shape === undefined ? 'stopped' : 'find.shape')}
         onOpen={(opened) => changeRoute({ id: opened }, true)}
       />
-      {id !== undefined && <DocumentDialog key={id} {...common} id={id} />}
-      {dialog === 'insert' && <InsertDialog {...common} />}
-      {dialog === 'import' && <ImportDialog namespace={address.namespace} onClose={close} />}
-      {(dialog === 'update' || dialog === 'delete') && <BulkDialog {...common} kind={dialog} filter={typed.filter} />}
+      {id !== undefined && <EditDocumentDialog key={id} {...common} id={id} />}
+      {dialog === 'insert' && <InsertDocumentDialog {...common} />}
+      {dialog === 'import' && <ImportDocumentsDialog namespace={address.namespace} onClose={close} />}
+      {(dialog === 'update' || dialog === 'delete') && (
+        <BulkDocumentChangeDialog {...common} kind={dialog} filter={typed.filter} />
+      )}
     </Panel>
   );
 }

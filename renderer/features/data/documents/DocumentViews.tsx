@@ -7,11 +7,11 @@ import { Button, CopyButton } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
 import { DataTable, type DataTableColumn } from '../../../components/DataTable.tsx';
 import { useWords } from '../../../words/words.ts';
-import { Notation } from '../Notation.tsx';
-import { VirtualTree, type Branch } from '../VirtualTree.tsx';
+import { HighlightedMongoshValue } from '../Notation.tsx';
+import { VirtualTree, type VirtualTreeNode } from '../VirtualTree.tsx';
 import en from './en.json';
 
-export interface DocumentsProps {
+export interface DocumentViewProps {
   readonly documents: readonly FoundDocument[];
   /** Absent for the results of a pipeline, which are not stored documents. */
   readonly onOpen?: ((id: string) => void) | undefined;
@@ -20,7 +20,7 @@ export interface DocumentsProps {
 const MAX_COLUMNS = 40;
 const MAX_LINE_LENGTH = 300;
 
-function OpenButton({ id, onOpen }: Pick<DocumentsProps, 'onOpen'> & { readonly id: string }) {
+function OpenButton({ id, onOpen }: Pick<DocumentViewProps, 'onOpen'> & { readonly id: string }) {
   const t = useWords(en);
   if (!onOpen || id === '') return null;
   return (
@@ -34,12 +34,12 @@ function OneLine({ text, className = '' }: { readonly text: string; readonly cla
   const start = text.length > MAX_LINE_LENGTH ? `${text.slice(0, MAX_LINE_LENGTH)}…` : text;
   return (
     <code dir="ltr" className={`rtl:text-end block truncate ${className}`} title={start}>
-      <Notation text={start} />
+      <HighlightedMongoshValue text={start} />
     </code>
   );
 }
 
-export function DocumentTable({ documents, onOpen }: DocumentsProps) {
+export function DocumentTable({ documents, onOpen }: DocumentViewProps) {
   const t = useWords(en);
   const names = [...new Set(documents.flatMap(({ tree }) => tree?.map(({ name }) => name) ?? '_id'))];
   const columns = names.slice(0, MAX_COLUMNS).map((name): DataTableColumn<FoundDocument> => ({
@@ -74,7 +74,7 @@ export function DocumentTable({ documents, onOpen }: DocumentsProps) {
   );
 }
 
-interface Node extends Branch<Node>, Pick<FieldNode, 'text' | 'type'> {
+interface Node extends VirtualTreeNode<Node>, Pick<FieldNode, 'text' | 'type'> {
   readonly document?: FoundDocument;
 }
 
@@ -85,7 +85,7 @@ function nodesOf(fields: readonly FieldNode[] | undefined, parent: string): read
   });
 }
 
-export function DocumentTree({ documents, onOpen }: DocumentsProps) {
+export function DocumentTree({ documents, onOpen }: DocumentViewProps) {
   const t = useWords(en);
   const nodes = useMemo(
     () =>
@@ -124,13 +124,13 @@ export function DocumentTree({ documents, onOpen }: DocumentsProps) {
   );
 }
 
-export function DocumentTexts({ documents, onOpen }: DocumentsProps) {
+export function DocumentTextView({ documents, onOpen }: DocumentViewProps) {
   const t = useWords(en);
   return (
     <ol className="stack gap-10 m-0 p-0 list-none">
       {documents.map(({ shellId: id, shellText: text }, index) => (
         <li key={index} className="relative [&>pre]:pe-80">
-          <CodeBlock>{text === null ? t('tooLarge', { id }) : <Notation text={text} />}</CodeBlock>
+          <CodeBlock>{text === null ? t('tooLarge', { id }) : <HighlightedMongoshValue text={text} />}</CodeBlock>
           <div className="absolute top-4 right-4 row gap-4">
             {text !== null && <CopyButton text={text} kind="quiet" iconOnly />}
             <OpenButton id={id} onOpen={onOpen} />

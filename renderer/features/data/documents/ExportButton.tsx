@@ -11,13 +11,13 @@ import { showErrorToast, showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import { saveBlob } from '../../run/save-document.ts';
+import { downloadBlob } from '../../run/save-document.ts';
 import en from './en.json';
 
 /** A download is put together before it is saved. The command line has no limit. */
 const MAX_SAVED = 100_000;
 
-export function ExportButton({ query }: { readonly query: RequestOf<'mongo.queryPlan'> }) {
+export function ExportDocumentsButton({ query }: { readonly query: RequestOf<'mongo.queryPlan'> }) {
   const t = useWords(en);
   const say = useViewWords();
   const [running, setRunning] = useState<AbortController>();
@@ -42,7 +42,7 @@ export function ExportButton({ query }: { readonly query: RequestOf<'mongo.query
       };
       for await (const text of chunksOf(opened, onChunk)) parts.push(new Blob([text]));
       for (const text of warnings) showToast({ health: 'attention', text });
-      saveBlob(
+      downloadBlob(
         new Blob(parts, { type: format === 'csv' ? 'text/csv' : 'application/jsonl' }),
         `${query.namespace}.${format}`,
       );

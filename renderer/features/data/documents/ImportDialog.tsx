@@ -17,8 +17,8 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useRunbooks } from '../../../stores/runbooks-store.ts';
 import { sayText, useWords } from '../../../words/words.ts';
-import { bytesOf, saveBlob } from '../../run/save-document.ts';
-import { ChangeDialog, type Closing } from '../ChangeDialog.tsx';
+import { base64ToBytes, downloadBlob } from '../../run/save-document.ts';
+import { ChangeDialog, type ChangeDialogCloseProps } from '../ChangeDialog.tsx';
 import en from './en.json';
 
 const RUNBOOK = 'mongo.import';
@@ -26,7 +26,10 @@ const PART_BYTES = 1024 * 1024;
 
 type Values = Readonly<Record<string, string>>;
 
-export function ImportDialog({ namespace: initial, onClose }: Closing & { readonly namespace: string }) {
+export function ImportDocumentsDialog({
+  namespace: initial,
+  onClose,
+}: ChangeDialogCloseProps & { readonly namespace: string }) {
   const t = useWords(en);
   const runbook = findRunbook(useRunbooks().runbooks, RUNBOOK);
   const [namespace, setNamespace] = useState(initial);
@@ -198,7 +201,7 @@ async function saveRejected(runId: string, fileName: string): Promise<void> {
   let blob = new Blob();
   for (;;) {
     const part = await call('mongo.rejectedRows', { runId, offset: blob.size });
-    if (part === '') return saveBlob(blob, fileName);
-    blob = new Blob([blob, bytesOf(part)], { type: 'text/csv' });
+    if (part === '') return downloadBlob(blob, fileName);
+    blob = new Blob([blob, base64ToBytes(part)], { type: 'text/csv' });
   }
 }

@@ -8,24 +8,24 @@ import { SegmentedControl } from '../../../components/Field.tsx';
 import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
-import { DocumentTable, DocumentTexts, DocumentTree, type DocumentsProps } from './DocumentViews.tsx';
-import { ExportButton } from './ExportButton.tsx';
-import type { Documents } from './use-documents.ts';
+import { DocumentTable, DocumentTextView, DocumentTree, type DocumentViewProps } from './DocumentViews.tsx';
+import { ExportDocumentsButton } from './ExportButton.tsx';
+import type { DocumentQueryState } from './use-documents.ts';
 import en from './en.json';
 
-const VIEWS = { table: DocumentTable, tree: DocumentTree, text: DocumentTexts };
+const VIEWS = { table: DocumentTable, tree: DocumentTree, text: DocumentTextView };
 type View = keyof typeof VIEWS;
 
 /** The choice lasts from one collection to the next. */
 const useView = create<{ readonly view: View }>()(() => ({ view: 'table' }));
 
-interface ResultsProps extends Pick<DocumentsProps, 'onOpen'> {
-  readonly documents: Documents;
+interface ResultsProps extends Pick<DocumentViewProps, 'onOpen'> {
+  readonly documents: DocumentQueryState;
   /** Shown while no query is sent. */
   readonly idle: string;
 }
 
-export function Results({ documents: { answer, sent, query, change }, idle, onOpen }: ResultsProps) {
+export function DocumentQueryResults({ documents: { answer, sent, query, change }, idle, onOpen }: ResultsProps) {
   const t = useWords(en);
   const say = useViewWords();
   const { view } = useView();
@@ -57,7 +57,7 @@ export function Results({ documents: { answer, sent, query, change }, idle, onOp
             onChange={(next) => useView.setState({ view: next })}
             choices={(Object.keys(VIEWS) as View[]).map((value) => ({ value, label: t(`view.${value}`) }))}
           />
-          {end > 0 && <ExportButton query={query} />}
+          {end > 0 && <ExportDocumentsButton query={query} />}
         </span>
       </div>
       {end === skip ? (
@@ -87,7 +87,7 @@ interface RunButtonProps {
   readonly onStop: () => void;
 }
 
-export function RunButton({ label, isRunning, onRun, onStop }: RunButtonProps) {
+export function RunQueryButton({ label, isRunning, onRun, onStop }: RunButtonProps) {
   const t = useWords(en);
   return (
     <span className="grid min-w-80">

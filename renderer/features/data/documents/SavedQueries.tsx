@@ -12,7 +12,7 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
-import { Notation } from '../Notation.tsx';
+import { HighlightedMongoshValue } from '../Notation.tsx';
 import type { CollectionAddress, QueryTexts } from './use-documents.ts';
 import en from './en.json';
 
@@ -58,7 +58,7 @@ function QueryLists({ address, typed, isPipeline, onChoose }: SavedQueriesProps)
       >
         <bdi className="self-start font-semibold">{name}</bdi>
         <code dir="ltr" className="w-full truncate">
-          <Notation text={queryText(texts).slice(0, 200)} />
+          <HighlightedMongoshValue text={queryText(texts).slice(0, 200)} />
         </code>
       </button>
       {name !== '' && (

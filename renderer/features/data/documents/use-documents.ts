@@ -9,7 +9,7 @@ import { useAnswer, type Answer } from '../../../rpc/use-answer.ts';
 
 export type QueryTexts = Omit<SavedQuery, 'name' | 'namespace'>;
 
-export const NO_TEXTS: QueryTexts = { filter: '', sort: '', fields: '', pipeline: '' };
+export const EMPTY_QUERY_TEXTS: QueryTexts = { filter: '', sort: '', fields: '', pipeline: '' };
 
 export interface CollectionAddress {
   readonly profileId: string;
@@ -26,7 +26,7 @@ interface Sent {
   readonly round: number;
 }
 
-export interface Documents {
+export interface DocumentQueryState {
   readonly sent: Sent;
   readonly query: RequestOf<'mongo.queryPlan'>;
   readonly answer: Answer<DocumentPage | null>;
@@ -36,7 +36,7 @@ export interface Documents {
 
 const PAGE = 25;
 
-export function useDocuments(address: CollectionAddress, initial: QueryTexts | null): Documents {
+export function useDocumentQuery(address: CollectionAddress, initial: QueryTexts | null): DocumentQueryState {
   const first = { skips: [], count: 'quick', readFrom: 'replica' } as const;
   const [sent, setSent] = useState<Sent>({ ...first, texts: initial, round: 0 });
   const { texts, skips, count, readFrom, round } = sent;

@@ -15,10 +15,10 @@ import { changeRoute, useRoute } from '../../../route.ts';
 import { formatNumber } from '../../../words/format.ts';
 import { sayError, useWords } from '../../../words/words.ts';
 import { VirtualTree } from '../VirtualTree.tsx';
-import { AddDialog } from './KeyDialogs.tsx';
-import { foldersToOpen, keyTree, literalPattern } from './key-tree.ts';
+import { AddKeyOrElementDialog } from './KeyDialogs.tsx';
+import { initiallyOpenKeyFolders, keyTree, escapeKeyGlob } from './key-tree.ts';
 import { KeyPanel } from './KeyPanel.tsx';
-import { MAX_KEYS, useKeyList } from './use-key-list.ts';
+import { MAX_BROWSED_KEYS, useKeyList } from './use-key-list.ts';
 import en from './en.json';
 
 const ANY = 'any';
@@ -122,7 +122,7 @@ export function KeyBrowser({ profileId, database, analysis }: KeyBrowserProps) {
         </div>
       </div>
       {isCreating && (
-        <AddDialog
+        <AddKeyOrElementDialog
           database={database}
           onClose={(hasRun, name) => {
             setIsCreating(false);
@@ -160,7 +160,7 @@ function FoundKeys({ typed, search, separator, current, deleted }: FoundKeysProp
   } = useKeyList(typed, search, (exact) => open(exact, true));
   const keys = useMemo(() => found.filter(({ key }) => !deleted.includes(key.base64!)), [found, deleted]);
   const nodes = useMemo(() => keyTree(keys, separator), [keys, separator]);
-  const isFull = next !== null && keys.length >= MAX_KEYS;
+  const isFull = next !== null && keys.length >= MAX_BROWSED_KEYS;
   const state = isFull
     ? 'full'
     : next === null && unread.length === 0
@@ -191,7 +191,7 @@ function FoundKeys({ typed, search, separator, current, deleted }: FoundKeysProp
         <VirtualTree
           label={t('list')}
           nodes={nodes}
-          initiallyOpen={foldersToOpen(nodes, keys.length <= FEW_KEYS)}
+          initiallyOpen={initiallyOpenKeyFolders(nodes, keys.length <= FEW_KEYS)}
           currentId={`key ${current}`}
           className="flex-1 min-h-0"
           onOpenLeaf={(node) => open(node.keys[0]!)}
@@ -207,7 +207,7 @@ function FoundKeys({ typed, search, separator, current, deleted }: FoundKeysProp
                     kind="quiet"
                     icon
                     aria-label={t('list.within', { prefix })}
-                    onPress={() => changeRoute({ pattern: `${literalPattern(prefix)}*` })}
+                    onPress={() => changeRoute({ pattern: `${escapeKeyGlob(prefix)}*` })}
                   >
                     <Search size={13} aria-hidden />
                   </Button>

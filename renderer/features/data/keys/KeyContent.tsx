@@ -22,7 +22,7 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { ViewTable } from '../../../views/ViewTable.tsx';
 import { useWords } from '../../../words/words.ts';
-import { Editor } from '../Editor.tsx';
+import { CodeEditor } from '../Editor.tsx';
 import en from './en.json';
 
 export interface KeyAddress {
@@ -35,7 +35,7 @@ export interface KeyAddress {
 type Word = keyof typeof en;
 
 /** What the two columns of each type are called. */
-export const ELEMENT_WORDS: Readonly<Record<string, { readonly name?: Word; readonly value: Word }>> = {
+export const KEY_ELEMENT_COLUMN_LABELS: Readonly<Record<string, { readonly name?: Word; readonly value: Word }>> = {
   hash: { name: 'field', value: 'value' },
   list: { name: 'index', value: 'value' },
   array: { name: 'index', value: 'value' },
@@ -57,7 +57,7 @@ export function ValueEditor({ label, value: { format, compression, text, isOverL
   const names = [label, FORMAT_NAMES[format], compression === 'none' ? '' : compression];
   return (
     <>
-      <Editor
+      <CodeEditor
         label={names.filter(Boolean).join(' · ')}
         value={text}
         onChange={onChange}
@@ -77,7 +77,7 @@ interface SingleValueProps {
   readonly onEdit: () => void;
 }
 
-export function SingleValue({ address, readFrom, round, onEdit }: SingleValueProps) {
+export function KeyValueViewer({ address, readFrom, round, onEdit }: SingleValueProps) {
   const t = useWords(en);
   const [hex, setHex] = useState(false);
   const { data, error } = useAnswer(
@@ -105,11 +105,11 @@ interface ElementsProps {
   readonly onEdit: (action: 'set' | 'remove', element: string) => void;
 }
 
-export function Elements({ details: { type, elements, next }, onEdit }: ElementsProps) {
+export function KeyElementsTable({ details: { type, elements, next }, onEdit }: ElementsProps) {
   const t = useWords(en);
   if (elements.length === 0) return <p className="text-muted">{t(next === null ? 'page.none' : 'page.noneYet')}</p>;
   const columns = (['name', 'value'] as const).flatMap((id): DataTableColumn<KeyElement>[] => {
-    const word = ELEMENT_WORDS[type]?.[id];
+    const word = KEY_ELEMENT_COLUMN_LABELS[type]?.[id];
     const cell = (row: KeyElement) => (
       <code
         dir="ltr"

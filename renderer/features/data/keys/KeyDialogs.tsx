@@ -8,9 +8,9 @@ import { ErrorNote, Skeleton } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
-import { ChangeDialog, type Closing } from '../ChangeDialog.tsx';
-import { Editor } from '../Editor.tsx';
-import { ELEMENT_WORDS, ValueEditor, type KeyAddress } from './KeyContent.tsx';
+import { ChangeDialog, type ChangeDialogCloseProps } from '../ChangeDialog.tsx';
+import { CodeEditor } from '../Editor.tsx';
+import { KEY_ELEMENT_COLUMN_LABELS, ValueEditor, type KeyAddress } from './KeyContent.tsx';
 import en from './en.json';
 
 const RUNBOOK = 'redis.edit-key';
@@ -23,7 +23,7 @@ interface ElementEdit {
 
 export type KeyEdit = ElementEdit | { readonly action: 'add' | 'expire' | 'delete' };
 
-interface OfKey extends Closing {
+interface OfKey extends ChangeDialogCloseProps {
   readonly address: KeyAddress;
   readonly details: KeyDetails;
 }
@@ -34,7 +34,8 @@ export function KeyEditDialog({ edit, ...props }: OfKey & { readonly edit: KeyEd
   const t = useWords(en);
   const { details, onClose } = props;
   if ('element' in edit) return <ValueDialog {...props} {...edit} />;
-  if (edit.action === 'add') return <AddDialog database={details.database} details={details} onClose={onClose} />;
+  if (edit.action === 'add')
+    return <AddKeyOrElementDialog database={details.database} details={details} onClose={onClose} />;
   if (edit.action === 'expire') return <ExpiryDialog {...props} />;
   const parameters = { ...parametersOf(details), action: 'delete', expected: details.version };
   return (
@@ -67,7 +68,7 @@ function ValueDialog({ address, details, action, element, onClose }: OfKey & Ele
       : part === 'rename'
         ? name !== element && name !== '' && { action: part, value: name }
         : data && isEdited && { action, value: text, format: data.format, compression: data.compression };
-  const label = t(type === 'zset' ? 'score' : (ELEMENT_WORDS[type]?.value ?? 'value'));
+  const label = t(type === 'zset' ? 'score' : (KEY_ELEMENT_COLUMN_LABELS[type]?.value ?? 'value'));
   const nameLabel = t(type === 'hash' ? 'fieldName' : 'member');
   return (
     <ChangeDialog
@@ -161,7 +162,7 @@ interface AddDialogProps {
   readonly onClose: (hasRun: boolean, name: string) => void;
 }
 
-export function AddDialog({ database, details, onClose }: AddDialogProps) {
+export function AddKeyOrElementDialog({ database, details, onClose }: AddDialogProps) {
   const t = useWords(en);
   const [typed, setTyped] = useState({
     key: details?.name ?? '',
@@ -177,7 +178,11 @@ export function AddDialog({ database, details, onClose }: AddDialogProps) {
   });
   const { key, type, element, value } = typed;
   const elementWord =
-    type === 'zset' ? 'member' : type === 'hash' || type === 'array' ? ELEMENT_WORDS[type]!.name : undefined;
+    type === 'zset'
+      ? 'member'
+      : type === 'hash' || type === 'array'
+        ? KEY_ELEMENT_COLUMN_LABELS[type]!.name
+        : undefined;
   const takesBytes = !['stream', 'zset', JSON_TYPE].includes(type);
   const isReady =
     key !== '' && (elementWord ? element !== '' && (takesBytes || value !== '') : value !== '' || type === 'string');
@@ -208,9 +213,9 @@ export function AddDialog({ database, details, onClose }: AddDialogProps) {
         </div>
       )}
       {elementWord && <TextField label={t(elementWord)} {...bound('element')} autoFocus={details !== undefined} code />}
-      <Editor
+      <CodeEditor
         key={type}
-        label={t(type === 'zset' ? 'score' : (ELEMENT_WORDS[type]?.value ?? 'value'))}
+        label={t(type === 'zset' ? 'score' : (KEY_ELEMENT_COLUMN_LABELS[type]?.value ?? 'value'))}
         {...bound('value')}
         isPlain={type !== JSON_TYPE}
         minLines={type === 'zset' ? 1 : 3}

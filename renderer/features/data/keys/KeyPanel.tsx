@@ -18,10 +18,10 @@ import { useViewWords } from '../../../views/view-words.ts';
 import { ViewCell } from '../../../views/ViewTable.tsx';
 import { useWords } from '../../../words/words.ts';
 import { ValueHistory } from '../../backups/history/ValueHistory.tsx';
-import { bytesOf } from '../../run/save-document.ts';
-import { ConsumerGroups, Elements, SingleValue, type KeyAddress } from './KeyContent.tsx';
+import { base64ToBytes } from '../../run/save-document.ts';
+import { ConsumerGroups, KeyElementsTable, KeyValueViewer, type KeyAddress } from './KeyContent.tsx';
 import { KeyEditDialog, type KeyEdit } from './KeyDialogs.tsx';
-import { patternsOf } from './key-tree.ts';
+import { keySearchPatterns } from './key-tree.ts';
 import en from './en.json';
 
 const SEARCHABLE = ['hash', 'set', 'zset'];
@@ -40,7 +40,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
     address.key,
     async (signal) => {
       const read = (pattern: string) => call('redis.key', { ...address, from, match: pattern, readFrom }, { signal });
-      const { exact, scan } = patternsOf(match);
+      const { exact, scan } = keySearchPatterns(match);
       const found = await read(match && (from === '' ? (exact ?? scan) : scan));
       // A large key is searched only when no element has exactly that name.
       return exact && from === '' && found && (found.elements.length === 0 || found.length! < 1000)
@@ -135,7 +135,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
       ) : details.hidden !== null ? (
         <p className="text-muted">{say(viewText(`keys.hidden.${details.hidden}`))}</p>
       ) : isWhole ? (
-        <SingleValue
+        <KeyValueViewer
           address={address}
           readFrom={readFrom}
           round={round}
@@ -179,7 +179,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
           {answer.error ? null : details.type === 'string' ? (
             <CodeBlock>{details.elements[0]?.value}</CodeBlock>
           ) : (
-            <Elements details={details} onEdit={(action, element) => setEdit({ action, element })} />
+            <KeyElementsTable details={details} onEdit={(action, element) => setEdit({ action, element })} />
           )}
         </>
       )}
@@ -203,7 +203,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
 
 function nameOf(base64: string): string {
   try {
-    return new TextDecoder().decode(bytesOf(base64));
+    return new TextDecoder().decode(base64ToBytes(base64));
   } catch {
     return base64; // an address that was typed by hand
   }

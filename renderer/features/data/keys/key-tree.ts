@@ -3,29 +3,29 @@
 import type { ListedKey } from '../../../../shared/contract/redis/insight.ts';
 import { groupBy } from '../../../group-by.ts';
 
-export interface KeyNode {
+export interface KeyTreeNode {
   readonly id: string;
   readonly label: string;
   /** Of a folder: what all names in it begin with. */
   readonly prefix: string;
   readonly keys: readonly ListedKey[];
-  readonly children?: readonly KeyNode[];
+  readonly children?: readonly KeyTreeNode[];
 }
 
 const ORDER = new Intl.Collator('en', { numeric: true });
 
-export const idOfKey = ({ key }: ListedKey): string => `key ${key.base64 ?? key.text}`;
+export const keyTreeNodeId = ({ key }: ListedKey): string => `key ${key.base64 ?? key.text}`;
 
 /** A folder with a single entry is joined with it, so no click leads to just one more. */
-export function keyTree(all: readonly ListedKey[], separator: string, parent = ''): readonly KeyNode[] {
+export function keyTree(all: readonly ListedKey[], separator: string, parent = ''): readonly KeyTreeNode[] {
   const groups = groupBy(all, ({ key: { text } }) => {
     const at = separator === '' ? -1 : text.indexOf(separator, parent.length);
     return at < 0 ? '' : text.slice(0, at + separator.length);
   });
-  const nodes = [...groups].flatMap(([prefix, keys]): KeyNode[] => {
+  const nodes = [...groups].flatMap(([prefix, keys]): KeyTreeNode[] => {
     if (prefix === '' || keys.length === 1)
       return keys.map((each) => ({
-        id: idOfKey(each),
+        id: keyTreeNodeId(each),
         label: each.key.text.slice(parent.length) || '""',
         prefix,
         keys: [each],
@@ -38,19 +38,19 @@ export function keyTree(all: readonly ListedKey[], separator: string, parent = '
 }
 
 /** All folders if the keys are few, and otherwise only one that stands alone. */
-export function foldersToOpen(nodes: readonly KeyNode[], areFew: boolean): readonly string[] {
+export function initiallyOpenKeyFolders(nodes: readonly KeyTreeNode[], areFew: boolean): readonly string[] {
   if (!areFew && nodes.length > 1) return [];
-  return nodes.flatMap(({ id, children }) => (children ? [id, ...foldersToOpen(children, areFew)] : []));
+  return nodes.flatMap(({ id, children }) => (children ? [id, ...initiallyOpenKeyFolders(children, areFew)] : []));
 }
 
 /** Text without `*` is searched for as it is. `exact`: the pattern of the one name that equals it. */
-export function patternsOf(typed: string): { readonly exact: string | null; readonly scan: string } {
+export function keySearchPatterns(typed: string): { readonly exact: string | null; readonly scan: string } {
   if (typed === '' || typed.includes('*')) return { exact: null, scan: typed || '*' };
-  const exact = literalPattern(typed);
+  const exact = escapeKeyGlob(typed);
   return { exact, scan: `*${exact}*` };
 }
 
 /** From a name as it is shown, or typed with single backslashes. */
-export function literalPattern(shown: string): string {
+export function escapeKeyGlob(shown: string): string {
   return shown.replaceAll(/\\(?:\\|x[\da-f]{2})|[*?[\]\\]/g, (found) => (found.length > 1 ? found : `\\${found}`));
 }

@@ -5,14 +5,14 @@ import type { RequestOf } from '../../../../shared/contract/index.ts';
 import type { KeyList, ListedKey } from '../../../../shared/contract/redis/insight.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
-import { idOfKey, patternsOf } from './key-tree.ts';
+import { keyTreeNodeId, keySearchPatterns } from './key-tree.ts';
 
 const STEP_KEYS = 500;
 /** Enough to fill the screen, and drawn sooner. */
 const FIRST_KEYS = 100;
 /** A search that finds little pauses after so many keys, so that a forgotten tab does not scan a whole cluster. */
 const STEP_SCANNED = 1_000_000;
-export const MAX_KEYS = 10_000;
+export const MAX_BROWSED_KEYS = 10_000;
 
 export interface KeyScan extends KeyList {
   readonly isScanning: boolean;
@@ -26,7 +26,7 @@ export function useKeyList(typed: string, search: RequestOf<'redis.keys'>, onExa
   const [isScanning, setScanning] = useState(true);
   const [error, setError] = useState<AppError>();
   const scan = useEffectEvent(async (signal: AbortSignal): Promise<void> => {
-    const patterns = patternsOf(typed);
+    const patterns = keySearchPatterns(typed);
     let now = list;
     if (patterns.exact !== null && now.next === '' && now.keys.length === 0 && search.slot === null) {
       // The scan names a shard that cannot be read.
@@ -50,7 +50,7 @@ export function useKeyList(typed: string, search: RequestOf<'redis.keys'>, onExa
         keys:
           page.keys.length === 0
             ? now.keys
-            : [...new Map([...now.keys, ...page.keys].map((each) => [idOfKey(each), each])).values()],
+            : [...new Map([...now.keys, ...page.keys].map((each) => [keyTreeNodeId(each), each])).values()],
         next: page.next,
         scanned: now.scanned + page.scanned,
         unread: [...now.unread, ...page.unread],

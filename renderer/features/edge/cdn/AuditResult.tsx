@@ -17,7 +17,7 @@ import { Panel } from '../../../components/Screen.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { formatNumber } from '../../../words/format.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { ExportButton } from '../ExportButton.tsx';
+import { ExportJsonButton } from '../ExportButton.tsx';
 import en from './en.json';
 
 /** The worst first. */
@@ -26,7 +26,7 @@ const STATES = Object.keys(ADDRESS_HEALTH);
 const partsOf = (tally: Tally | null) =>
   tally?.hitRate == null ? null : { value: formatNumber(tally.hitRate * 100), unit: '%' };
 
-export function AuditResult({ audit }: { readonly audit: CdnAudit }) {
+export function CdnAuditResult({ audit }: { readonly audit: CdnAudit }) {
   const t = useWords(en);
   const { own, log, atMs } = audit;
   const rows = [...audit.addresses].sort((a, b) => STATES.indexOf(a.state) - STATES.indexOf(b.state));
@@ -38,7 +38,7 @@ export function AuditResult({ audit }: { readonly audit: CdnAudit }) {
       <Notice
         {...(health && { health })}
         title={t(`found.${worst === 'private' ? 'follows' : worst}`, { count, all: rows.length })}
-        action={<ExportButton name="cdn-audit" data={audit} />}
+        action={<ExportJsonButton name="cdn-audit" data={audit} />}
       >
         <RelativeTime atMs={atMs} />
       </Notice>

@@ -15,18 +15,18 @@ import { call, toAppError } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useProfileRow, useShownProfileId } from '../../../stores/profile-store.ts';
 import { useWords } from '../../../words/words.ts';
-import { openEditor } from '../../profiles/use-chosen-profile.ts';
-import { SiteGate } from '../SiteGate.tsx';
-import { AuditResult } from './AuditResult.tsx';
+import { openProfileEditor } from '../../profiles/use-chosen-profile.ts';
+import { RequireSiteUrls } from '../SiteGate.tsx';
+import { CdnAuditResult } from './AuditResult.tsx';
 import en from './en.json';
 
 export function CdnTab() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   return (
-    <SiteGate header={<ScreenHeader title={t('title')} subtitle={t('subtitle')} />}>
+    <RequireSiteUrls header={<ScreenHeader title={t('title')} subtitle={t('subtitle')} />}>
       {(site) => <Audited key={`${profileId} ${JSON.stringify(site)}`} profileId={profileId} site={site} />}
-    </SiteGate>
+    </RequireSiteUrls>
   );
 }
 
@@ -58,7 +58,7 @@ function Audited({ profileId, site }: SiteProps) {
         actions={
           <>
             <HelpLink task="check-cache-headers" />
-            {row?.fromLab === false && <Button onPress={() => openEditor(row.profile)}>{t('edit')}</Button>}
+            {row?.fromLab === false && <Button onPress={() => openProfileEditor(row.profile)}>{t('edit')}</Button>}
             <Button kind="primary" onPress={run} isPending={isRunning}>
               {t(isRunning ? 'running' : 'run')}
             </Button>
@@ -72,7 +72,7 @@ function Audited({ profileId, site }: SiteProps) {
           <EmptyState title={t('none')} text={t('none.text')} />
         </Panel>
       )}
-      {audit && <AuditResult audit={audit} />}
+      {audit && <CdnAuditResult audit={audit} />}
       <div className="grid grid-cols-[minmax(0,3fr)_minmax(0,2fr)] items-start gap-14">
         <Rules profileId={profileId} />
         <Purging site={site} />

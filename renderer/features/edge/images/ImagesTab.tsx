@@ -22,8 +22,8 @@ import { call, toAppError } from '../../../rpc/connection.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayError, useWords } from '../../../words/words.ts';
 import en from './en.json';
-import { ImageList, SizePanels } from './Results.tsx';
-import { downloadResults, filesOf, sendFile } from './transfer.ts';
+import { ImageList, ImageSavingsPanels } from './Results.tsx';
+import { downloadOptimisedImages, collectDroppedFiles, uploadImageFile } from './transfer.ts';
 
 const QUALITIES = ['40', '50', '60', '70', '80', '90'].map((value) => ({ value, label: value }));
 
@@ -61,7 +61,7 @@ function DropArea({ images, progress }: DropState) {
       }
       setSending(file.name);
       try {
-        await sendFile(file, Number(quality), signal);
+        await uploadImageFile(file, Number(quality), signal);
       } catch (thrown) {
         if (signal.aborted) break;
         const { message = '', hint = '' } = sayError(toAppError(thrown));
@@ -81,7 +81,7 @@ function DropArea({ images, progress }: DropState) {
 
   function download(imageId?: string): void {
     setIsPacking(true);
-    downloadResults(base, imageId)
+    downloadOptimisedImages(base, imageId)
       .catch(showErrorToast)
       .finally(() => setIsPacking(false));
   }
@@ -94,7 +94,7 @@ function DropArea({ images, progress }: DropState) {
       <DropZone
         className={`stack shrink-0 items-center justify-center gap-8 p-16 text-center border border-dashed border-line-strong rounded-panel transition-colors data-drop-target:border-information data-drop-target:bg-raised data-focus-visible:border-information ${rows.length === 0 ? 'min-h-260' : ''}`}
         aria-label={t('drop')}
-        onDrop={({ items }) => void filesOf(items).then(send).catch(showErrorToast)}
+        onDrop={({ items }) => void collectDroppedFiles(items).then(send).catch(showErrorToast)}
       >
         {rows.length === 0 && <ImagePlus size={26} className="text-muted" aria-hidden />}
         <div className="row gap-12">
@@ -122,7 +122,7 @@ function DropArea({ images, progress }: DropState) {
         </Notice>
       )}
       {progress !== null && <ProgressIndicator progress={progress} label={t('working')} />}
-      {report !== null && <SizePanels report={report} />}
+      {report !== null && <ImageSavingsPanels report={report} />}
       {rows.length > 0 && (
         <Panel
           title={t('list')}

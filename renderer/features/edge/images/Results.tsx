@@ -42,7 +42,7 @@ const sizeIn = ({ formats, againstBytes }: SizeRow, format: ImageFormat) => (
   <Size sizeBytes={formats.find((each) => each.format === format)!.sizeBytes} againstBytes={againstBytes} />
 );
 
-export function SizePanels({ report: { widest, byWidth } }: { readonly report: SizeReport }) {
+export function ImageSavingsPanels({ report: { widest, byWidth } }: { readonly report: SizeReport }) {
   const t = useWords(en);
   return (
     <div className="grid gap-14 shrink-0 grid-cols-[minmax(0,2fr)_minmax(0,3fr)]">

@@ -4,9 +4,9 @@
 import { DROP_LIMITS } from '../../../../shared/model/ready/images.ts';
 import type { DropItem } from 'react-aria-components';
 import { call } from '../../../rpc/connection.ts';
-import { bytesOf, saveBlob } from '../../run/save-document.ts';
+import { base64ToBytes, downloadBlob } from '../../run/save-document.ts';
 
-export async function sendFile(file: File, quality: number, signal: AbortSignal): Promise<void> {
+export async function uploadImageFile(file: File, quality: number, signal: AbortSignal): Promise<void> {
   const about = { name: file.name.slice(-300), sizeBytes: file.size, quality };
   let begun = {};
   let offset = 0;
@@ -27,7 +27,7 @@ function base64Of(piece: Blob): Promise<string> {
 }
 
 /** The files among what was dropped, and the images in its folders. It ends one behind the limit, so that the limit is noticed. */
-export async function filesOf(items: readonly DropItem[]): Promise<readonly File[]> {
+export async function collectDroppedFiles(items: readonly DropItem[]): Promise<readonly File[]> {
   const files: File[] = [];
   async function take(item: DropItem, isInFolder: boolean): Promise<void> {
     if (files.length > DROP_LIMITS.files || item.kind === 'text') return;
@@ -39,11 +39,11 @@ export async function filesOf(items: readonly DropItem[]): Promise<readonly File
 }
 
 /** Of one image, or of all. */
-export async function downloadResults(base: string, imageId?: string): Promise<void> {
+export async function downloadOptimisedImages(base: string, imageId?: string): Promise<void> {
   const { archiveId, sizeBytes } = await call('images.pack', { base, ...(imageId !== undefined && { imageId }) });
   const pieces: Blob[] = [];
   for (let offset = 0; offset < sizeBytes; offset += DROP_LIMITS.pieceBytes) {
-    pieces.push(new Blob([bytesOf((await call('images.fetch', { archiveId, offset })).base64)]));
+    pieces.push(new Blob([base64ToBytes((await call('images.fetch', { archiveId, offset })).base64)]));
   }
-  saveBlob(new Blob(pieces, { type: 'application/zip' }), 'web-images.zip');
+  downloadBlob(new Blob(pieces, { type: 'application/zip' }), 'web-images.zip');
 }

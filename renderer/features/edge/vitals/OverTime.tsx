@@ -15,13 +15,13 @@ import { SegmentedControl } from '../../../components/Field.tsx';
 import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { formatDateTime, formatDay, formatMinute } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
-import { ExportButton } from '../ExportButton.tsx';
+import { ExportJsonButton } from '../ExportButton.tsx';
 import en from './en.json';
 
 const MIN_MARGIN_MS = 120_000;
 const DAY_MS = 86_400_000;
 
-export function OverTime({ measurements }: { readonly measurements: readonly Measurement[] }) {
+export function WebVitalsTrendChart({ measurements }: { readonly measurements: readonly Measurement[] }) {
   const t = useWords(en);
   const [vital, setVital] = useState<Vital>('LCP');
   const points = measurements.flatMap(({ atMs, figures }) => (figures[vital] ? { atMs, ...figures[vital] } : []));
@@ -49,7 +49,7 @@ export function OverTime({ measurements }: { readonly measurements: readonly Mea
             onChange={setVital}
             choices={VITALS.map((value) => ({ value, label: value }))}
           />
-          <ExportButton name="web-vitals" data={measurements} />
+          <ExportJsonButton name="web-vitals" data={measurements} />
         </div>
       }
     >

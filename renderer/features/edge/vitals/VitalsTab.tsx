@@ -28,8 +28,8 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { SiteGate } from '../SiteGate.tsx';
-import { OverTime } from './OverTime.tsx';
+import { RequireSiteUrls } from '../SiteGate.tsx';
+import { WebVitalsTrendChart } from './OverTime.tsx';
 import en from './en.json';
 
 export function VitalsTab() {
@@ -38,7 +38,7 @@ export function VitalsTab() {
   return (
     <>
       <ScreenHeader title={t('title')} subtitle={t('subtitle')} actions={<HelpLink task="measure-a-page" />} />
-      <SiteGate>{(site) => <Measuring key={profileId} profileId={profileId} site={site} />}</SiteGate>
+      <RequireSiteUrls>{(site) => <Measuring key={profileId} profileId={profileId} site={site} />}</RequireSiteUrls>
     </>
   );
 }
@@ -107,7 +107,7 @@ function Measuring({ profileId, site }: { readonly profileId: string; readonly s
       {shown.length > 0 && (
         <>
           <Latest {...shown.at(-1)!} />
-          <OverTime measurements={shown} />
+          <WebVitalsTrendChart measurements={shown} />
         </>
       )}
       <p className="small">

@@ -11,14 +11,14 @@ import { formatWhen } from '../../../words/format.ts';
 import { sayError, useWords } from '../../../words/words.ts';
 import en from '../en.json';
 
-export interface AreaPanelProps {
+export interface OverviewAreaPanelProps {
   readonly fleet: FleetState;
   readonly area: Area;
   readonly aside: ReactNode;
   readonly children: ReactNode;
 }
 
-export function AreaPanel({ fleet, area, aside, children }: AreaPanelProps) {
+export function OverviewAreaPanel({ fleet, area, aside, children }: OverviewAreaPanelProps) {
   const t = useWords(en);
   const say = useViewWords();
   const { name, health } = areaView(fleet, area);

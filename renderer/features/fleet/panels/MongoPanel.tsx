@@ -2,14 +2,14 @@
 
 import { mongoFacts } from '../../../../shared/views/fleet.ts';
 import { useWords } from '../../../words/words.ts';
-import { MemberSet, type MemberSetProps } from '../../topology/MemberSet.tsx';
-import { AreaPanel } from './AreaPanel.tsx';
-import { LAG_SCALE_MS, Trend, TRENDS } from './Trend.tsx';
+import { ReplicaSetDiagram, type ReplicaSetDiagramProps } from '../../topology/MemberSet.tsx';
+import { OverviewAreaPanel } from './AreaPanel.tsx';
+import { LAG_CHART_MIN_SCALE_MS, MetricTrend, TREND_GRID_CLASSES } from './Trend.tsx';
 import en from '../en.json';
 
 const COLOUR = 'var(--shard-3)';
 
-export function MongoPanel(props: MemberSetProps) {
+export function MongoOverviewPanel(props: ReplicaSetDiagramProps) {
   const t = useWords(en);
   const { fleet } = props;
   const { voters = null, votersUp = null, oplogWindowMs = null, mode, version = '' } = fleet.mongo ?? {};
@@ -20,27 +20,32 @@ export function MongoPanel(props: MemberSetProps) {
     oplogWindowMs === null ? version : t('mongo.oplog', { window: oplogWindowMs }),
   ];
   return (
-    <AreaPanel fleet={fleet} area="mongo" aside={aside.join(' · ')}>
+    <OverviewAreaPanel fleet={fleet} area="mongo" aside={aside.join(' · ')}>
       {fleet.mongo && (
         <>
           {/* Beside a cluster, whose shards are taller, the links take up the difference. */}
           <div className={fleet.redis?.mode === 'cluster' ? '@min-[1100px]/screen:[--link-length:76px]' : ''}>
-            <MemberSet {...props} />
+            <ReplicaSetDiagram {...props} />
           </div>
-          <div className={TRENDS}>
-            <Trend fact={ops} screen="mongo" colour={COLOUR} line={{ chart: 'mongo-ops', figure: 'opsPerSecond' }} />
+          <div className={TREND_GRID_CLASSES}>
+            <MetricTrend
+              fact={ops}
+              screen="mongo"
+              colour={COLOUR}
+              line={{ chart: 'mongo-ops', figure: 'opsPerSecond' }}
+            />
             {isSet && (
-              <Trend
+              <MetricTrend
                 fact={lag}
                 screen="lag"
                 colour={COLOUR}
-                line={{ chart: 'mongo-lag', figure: 'lagMs', scale: LAG_SCALE_MS }}
+                line={{ chart: 'mongo-lag', figure: 'lagMs', scale: LAG_CHART_MIN_SCALE_MS }}
               />
             )}
-            <Trend fact={cache} screen="mongo" colour={COLOUR} />
+            <MetricTrend fact={cache} screen="mongo" colour={COLOUR} />
           </div>
         </>
       )}
-    </AreaPanel>
+    </OverviewAreaPanel>
   );
 }

@@ -13,11 +13,11 @@ import { useViewWords } from '../../../views/view-words.ts';
 import { ViewCell, ViewFigure } from '../../../views/ViewTable.tsx';
 import { formatExactTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
-import { PromiseLine, useOwnSets } from '../../backups/PromisePanel.tsx';
+import { BackupReliabilityLine, useConnectionBackups } from '../../backups/PromisePanel.tsx';
 import { RtoLine } from '../../backups/timeline/Rto.tsx';
-import { TimelineChart } from '../../backups/timeline/TimelineChart.tsx';
-import { useTimeline } from '../../backups/timeline/use-timeline.ts';
-import { AreaPanel } from './AreaPanel.tsx';
+import { BackupTimelineChart } from '../../backups/timeline/TimelineChart.tsx';
+import { useBackupTimeline } from '../../backups/timeline/use-timeline.ts';
+import { OverviewAreaPanel } from './AreaPanel.tsx';
 import en from '../en.json';
 
 const MINUTE_MS = 60_000;
@@ -25,7 +25,7 @@ const DAY_MS = 1440 * MINUTE_MS;
 /** A day, unless all backups are younger: then they would be a sliver at its end. */
 const SHORTER_MS = [5, 60, 360].map((minutes) => minutes * MINUTE_MS);
 
-export function RecoveryPanel({ fleet }: { readonly fleet: FleetState }) {
+export function BackupOverviewPanel({ fleet }: { readonly fleet: FleetState }) {
   const t = useWords(en);
   const say = useViewWords();
   const state = useStream('backups.watch', { profileId: fleet.profile.id }, ({ data }) => data);
@@ -37,7 +37,7 @@ export function RecoveryPanel({ fleet }: { readonly fleet: FleetState }) {
   ));
   const hasStore = fleet.backups !== null || fleet.trouble.backup !== null;
   return (
-    <AreaPanel
+    <OverviewAreaPanel
       fleet={fleet}
       area="backup"
       aside={
@@ -46,16 +46,16 @@ export function RecoveryPanel({ fleet }: { readonly fleet: FleetState }) {
     >
       {!hasStore && <p className="text-muted">{t('backup.noStore')}</p>}
       {hasStore && (state ? <Recovery state={state} /> : <Skeleton lines={3} height={30} />)}
-    </AreaPanel>
+    </OverviewAreaPanel>
   );
 }
 
 const Recovery = memo(function Recovery({ state }: { readonly state: BackupsState }) {
   const t = useWords(en);
   const nowMs = useNow();
-  const sets = newestFirst(useOwnSets(state));
+  const sets = newestFirst(useConnectionBackups(state));
   const ageMs = nowMs - (sets.at(-1)?.startedMs ?? nowMs);
-  const timeline = useTimeline(SHORTER_MS.find((lengthMs) => ageMs < lengthMs * 0.9) ?? DAY_MS);
+  const timeline = useBackupTimeline(SHORTER_MS.find((lengthMs) => ageMs < lengthMs * 0.9) ?? DAY_MS);
   const [chosenMs, setChosenMs] = useState<number>();
   const facts = backupFacts({ ...state, sets: Object.fromEntries(sets.map((set) => [set.id, set])) }, nowMs);
   return (
@@ -73,7 +73,7 @@ const Recovery = memo(function Recovery({ state }: { readonly state: BackupsStat
       )}
       <div className="row gap-12 mt-auto pt-8 border-t border-line">
         <p className="flex-1 min-w-0">
-          <PromiseLine state={state} /> {sets.length > 0 && <RtoLine />}
+          <BackupReliabilityLine state={state} /> {sets.length > 0 && <RtoLine />}
         </p>
         {chosenMs !== undefined && (
           <ButtonLink
@@ -88,4 +88,4 @@ const Recovery = memo(function Recovery({ state }: { readonly state: BackupsStat
   );
 });
 
-const Chart = memo(TimelineChart);
+const Chart = memo(BackupTimelineChart);

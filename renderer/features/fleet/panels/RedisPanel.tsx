@@ -13,10 +13,10 @@ import { useWords } from '../../../words/words.ts';
 import { useSlotWeights } from '../../slots/use-slot-weights.ts';
 import { SentinelCards } from '../../topology/SentinelCards.tsx';
 import { ShardColumn } from '../../topology/ShardColumn.tsx';
-import { Strays, useArrangement, type ShardRowsProps } from '../../topology/ShardRows.tsx';
-import { AreaPanel } from './AreaPanel.tsx';
-import { exceptionsOf, healthOfShard, trafficOf } from './shard-picture.ts';
-import { LAG_SCALE_MS, Trend, TRENDS } from './Trend.tsx';
+import { NodesWithoutShard, useShardLayout, type ShardRowsProps } from '../../topology/ShardRows.tsx';
+import { OverviewAreaPanel } from './AreaPanel.tsx';
+import { unhealthyShards, healthOfShard, slotTrafficByShard } from './shard-picture.ts';
+import { LAG_CHART_MIN_SCALE_MS, MetricTrend, TREND_GRID_CLASSES } from './Trend.tsx';
 import en from '../en.json';
 
 /** So many shards stand side by side with full cards. */
@@ -26,15 +26,15 @@ const MOST_SHARDS = 12;
 const MOST_NODES = 36;
 const COLOUR = 'var(--shard-1)';
 
-export function RedisPanel(props: ShardRowsProps) {
+export function RedisOverviewPanel(props: ShardRowsProps) {
   const t = useWords(en);
   const say = useViewWords();
   const { fleet } = props;
   const { redis } = fleet;
-  const { shards, strays } = useArrangement(fleet.redisNodes);
+  const { shards, strays } = useShardLayout(fleet.redisNodes);
   const nodes = rowsIn(fleet.redisNodes).length;
   const isLarge = shards.length > MOST_SHARDS || (nodes > MOST_NODES && shards.length > ABREAST);
-  const exceptions = useMemo(() => (isLarge ? exceptionsOf(shards) : []), [isLarge, shards]);
+  const exceptions = useMemo(() => (isLarge ? unhealthyShards(shards) : []), [isLarge, shards]);
   const shown = isLarge ? exceptions.slice(0, ABREAST - 1) : shards;
   const traffic = useTraffic(redis, isLarge ? null : shards);
   const compact = shown.length > ABREAST || shown.some(({ replicas }) => replicas.length > 1 && shards.length > 1);
@@ -55,7 +55,7 @@ export function RedisPanel(props: ShardRowsProps) {
   const cache = (figure: string, scale = 1) =>
     ({ screen: 'cache', colour: COLOUR, line: { chart: 'cache-cluster', figure, scale } }) as const;
   return (
-    <AreaPanel fleet={fleet} area="redis" aside={aside}>
+    <OverviewAreaPanel fleet={fleet} area="redis" aside={aside}>
       {redis && (
         <>
           {isLarge && <ShardCells shards={shards} exceptions={exceptions.length} shown={shown.length} />}
@@ -75,7 +75,7 @@ export function RedisPanel(props: ShardRowsProps) {
                 </li>
               ))}
             </ul>
-            <Strays {...props} nodes={strays.slice(0, ABREAST - 1)} compact />
+            <NodesWithoutShard {...props} nodes={strays.slice(0, ABREAST - 1)} compact />
             {strays.length >= ABREAST && (
               <a className="small underline" href={href('topology')}>
                 {t('redis.strays', { nodes: strays.length })}
@@ -83,23 +83,23 @@ export function RedisPanel(props: ShardRowsProps) {
             )}
             {redis.sentinel && <SentinelCards group={redis.sentinel} />}
           </div>
-          <div className={TRENDS}>
-            <Trend fact={hitRate} {...cache('hitRatio')} />
-            <Trend fact={ops} {...cache('opsPerSecond')} />
-            <Trend fact={memory} {...cache('usedMemoryBytes', maxMemoryBytes || 1)} />
-            <Trend fact={evicted} {...cache('evictedPerSecond')} />
+          <div className={TREND_GRID_CLASSES}>
+            <MetricTrend fact={hitRate} {...cache('hitRatio')} />
+            <MetricTrend fact={ops} {...cache('opsPerSecond')} />
+            <MetricTrend fact={memory} {...cache('usedMemoryBytes', maxMemoryBytes || 1)} />
+            <MetricTrend fact={evicted} {...cache('evictedPerSecond')} />
             {nodes > shards.length && (
-              <Trend
+              <MetricTrend
                 fact={lag}
                 screen="lag"
                 colour={COLOUR}
-                line={isLarge ? undefined : { chart: 'redis-lag', figure: 'lagMs', scale: LAG_SCALE_MS }}
+                line={isLarge ? undefined : { chart: 'redis-lag', figure: 'lagMs', scale: LAG_CHART_MIN_SCALE_MS }}
               />
             )}
           </div>
         </>
       )}
-    </AreaPanel>
+    </OverviewAreaPanel>
   );
 }
 
@@ -107,7 +107,7 @@ export function RedisPanel(props: ShardRowsProps) {
 function useTraffic(redis: FleetState['redis'], shards: readonly Shard[] | null) {
   const mayCount = shards !== null && redis?.mode === 'cluster' && Number(/\d+/.exec(redis.version)?.[0]) >= 8;
   const { slots } = useSlotWeights(mayCount ? 'traffic' : null, { givesUp: true });
-  return useMemo(() => slots && shards && trafficOf(shards, slots), [slots, shards]);
+  return useMemo(() => slots && shards && slotTrafficByShard(shards, slots), [slots, shards]);
 }
 
 interface ShardCellsProps {

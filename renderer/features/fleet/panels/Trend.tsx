@@ -10,14 +10,14 @@ import { useStream } from '../../../stores/use-stream.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { ViewFigure } from '../../../views/ViewTable.tsx';
 import { useWords } from '../../../words/words.ts';
-import { seriesOf } from '../history-series.ts';
+import { aggregateHistorySeries } from '../history-series.ts';
 import en from '../en.json';
 
-export const TRENDS =
+export const TREND_GRID_CLASSES =
   'grid flex-1 grid-flow-col auto-cols-fr gap-14 max-h-[clamp(112px,calc(30vh-130px),260px)] mt-auto pt-4 [--size-figure:24px]';
 
 /** A lag below this is drawn as the little that it is. */
-export const LAG_SCALE_MS = 200;
+export const LAG_CHART_MIN_SCALE_MS = 200;
 
 interface LineProps {
   readonly chart: Chart;
@@ -26,7 +26,7 @@ interface LineProps {
   readonly scale?: number;
 }
 
-export interface TrendProps {
+export interface MetricTrendProps {
   readonly fact: Fact;
   /** It tells more. */
   readonly screen: Screen;
@@ -35,7 +35,7 @@ export interface TrendProps {
   readonly line?: LineProps | undefined;
 }
 
-export function Trend({ fact, screen, colour, line }: TrendProps) {
+export function MetricTrend({ fact, screen, colour, line }: MetricTrendProps) {
   const shown = fact.tone === 'attention' || fact.tone === 'critical' ? `var(--${fact.tone})` : colour;
   const share = fact.as === 'percent' && typeof fact.value === 'number' ? fact.value : null;
   return (
@@ -53,7 +53,7 @@ export function Trend({ fact, screen, colour, line }: TrendProps) {
   );
 }
 
-function Line({ chart, figure, scale = 1, fact, colour }: LineProps & Pick<TrendProps, 'fact' | 'colour'>) {
+function Line({ chart, figure, scale = 1, fact, colour }: LineProps & Pick<MetricTrendProps, 'fact' | 'colour'>) {
   const t = useWords(en);
   const say = useViewWords();
   const history = useStream(
@@ -61,6 +61,6 @@ function Line({ chart, figure, scale = 1, fact, colour }: LineProps & Pick<Trend
     { profileId: useShownProfileId(), chart, window: '5m' },
     ({ data }) => data,
   );
-  const values = useMemo(() => seriesOf(history, figure), [history, figure]);
+  const values = useMemo(() => aggregateHistorySeries(history, figure), [history, figure]);
   return <Sparkline values={values} scale={scale} label={t('history', { figure: say(fact.title) })} colour={colour} />;
 }

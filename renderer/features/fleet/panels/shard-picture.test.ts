@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import { shardsOf } from '../../../../shared/model/redis.ts';
 import { redisReading } from '../../../../test/fixtures/fleet-rows.ts';
-import { exceptionsOf, trafficOf } from './shard-picture.ts';
+import { unhealthyShards, slotTrafficByShard } from './shard-picture.ts';
 
 test('the exceptions are the shards that are not healthy, the worst first', () => {
   const shards = shardsOf(redisReading(3).nodes);
@@ -13,7 +13,7 @@ test('the exceptions are the shards that are not healthy, the worst first', () =
     { ...third!, primary: { ...third!.primary, health: 'critical' as const } },
   ];
   assert.deepEqual(
-    exceptionsOf(unwell).map(({ index }) => index),
+    unhealthyShards(unwell).map(({ index }) => index),
     [2, 0],
   );
 });
@@ -21,8 +21,8 @@ test('the exceptions are the shards that are not healthy, the worst first', () =
 test('slots are shaded against the busiest part of the cluster, and not at all without traffic', () => {
   const shards = shardsOf(redisReading(3).nodes);
   const weights = Array<number | null>(16_384).fill(null);
-  assert.equal(trafficOf(shards, weights), null);
+  assert.equal(slotTrafficByShard(shards, weights), null);
   weights[16_383] = 500;
-  const traffic = trafficOf(shards, weights)!;
+  const traffic = slotTrafficByShard(shards, weights)!;
   assert.deepEqual([Math.max(...traffic.get(0)!), traffic.get(2)!.at(-1), traffic.get(2)![0]], [0, 1, 0]);
 });

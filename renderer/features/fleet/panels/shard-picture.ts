@@ -13,14 +13,14 @@ export function healthOfShard({ primary, replicas }: Shard): Health {
 }
 
 /** Those that are not healthy: the worst first, and a dead primary before all else of its rank. */
-export function exceptionsOf(shards: readonly Shard[]): readonly Shard[] {
+export function unhealthyShards(shards: readonly Shard[]): readonly Shard[] {
   const rank = (shard: Shard): number =>
     WORST_FIRST.indexOf(healthOfShard(shard)) * 2 + (shard.primary.presence === 'down' ? 0 : 1);
   return shards.filter((shard) => healthOfShard(shard) !== 'healthy').sort((a, b) => rank(a) - rank(b));
 }
 
 /** By shard: the traffic of each part of its slots, as a share of the busiest part of the cluster. Null without any traffic. */
-export function trafficOf(
+export function slotTrafficByShard(
   shards: readonly Shard[],
   weights: readonly (number | null)[],
 ): ReadonlyMap<number, readonly number[]> | null {

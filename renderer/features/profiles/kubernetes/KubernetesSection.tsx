@@ -15,11 +15,11 @@ import { ErrorNote } from '../../../components/States.tsx';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
-import { withAddress, type SectionProps } from '../profile-form.ts';
+import { applyUriToProfileDraft, type ProfileSectionProps } from '../profile-form.ts';
 
 const NOWHERE: KubernetesTarget = { context: '', namespace: '' };
 
-export function KubernetesSection({ draft, change, problems }: SectionProps) {
+export function KubernetesSection({ draft, change, problems }: ProfileSectionProps) {
   const t = useWords(en);
   const place = draft.kubernetes;
   const [contexts, setContexts] = useState<readonly KubernetesContext[]>([]);
@@ -65,7 +65,7 @@ export function KubernetesSection({ draft, change, problems }: SectionProps) {
       ([name]) => (name === 'mongoPassword') === (mongo === undefined),
     );
     const passwords = readsSecrets ? { ...Object.fromEntries(ofOthers), ...keys } : undefined;
-    change({ ...withAddress(draft, { redis, mongo }), kubernetes: { ...from, passwords } });
+    change({ ...applyUriToProfileDraft(draft, { redis, mongo }), kubernetes: { ...from, passwords } });
   };
 
   const names = contexts.length > 0 ? contexts.map(({ name }) => name) : place?.context ? [place.context] : [];

@@ -4,11 +4,20 @@ import { Button } from '../../../components/Button.tsx';
 import { CheckboxField, FORM_FIELD_CLASSES, FormSection, SelectField, TextField } from '../../../components/Field.tsx';
 import { useFormFieldProps } from '../../../components/use-fields.ts';
 import { useWords } from '../../../words/words.ts';
-import type { SectionProps } from '../profile-form.ts';
-import { MANAGERS, placeDraft, type PlaceDraft, type PlaceProblems } from './restarts-form.ts';
+import type { ProfileSectionProps } from '../profile-form.ts';
+import {
+  SERVICE_MANAGERS,
+  restartTargetToDraft,
+  type RestartTargetDraft,
+  type RestartTargetFormErrors,
+} from './restarts-form.ts';
 import en from './en.json';
 
-export function RestartsSection({ draft: { restarts, restartsPods, kubernetes }, change, problems }: SectionProps) {
+export function RestartTargetsSection({
+  draft: { restarts, restartsPods, kubernetes },
+  change,
+  problems,
+}: ProfileSectionProps) {
   const t = useWords(en);
   return (
     <FormSection title={t('restarts.title')}>
@@ -36,7 +45,9 @@ export function RestartsSection({ draft: { restarts, restartsPods, kubernetes },
         </>
       ) : (
         <div>
-          <Button onPress={() => change({ restarts: [...restarts, placeDraft()] })}>{t('restarts.add')}</Button>
+          <Button onPress={() => change({ restarts: [...restarts, restartTargetToDraft()] })}>
+            {t('restarts.add')}
+          </Button>
         </div>
       )}
     </FormSection>
@@ -45,9 +56,9 @@ export function RestartsSection({ draft: { restarts, restartsPods, kubernetes },
 
 interface PlaceProps {
   readonly number: number;
-  readonly draft: PlaceDraft;
-  readonly problems: PlaceProblems;
-  readonly change: (part: Partial<PlaceDraft>) => void;
+  readonly draft: RestartTargetDraft;
+  readonly problems: RestartTargetFormErrors;
+  readonly change: (part: Partial<RestartTargetDraft>) => void;
   readonly onRemove: () => void;
 }
 
@@ -62,7 +73,7 @@ function Place({ number, draft, problems, change, onRemove }: PlaceProps) {
   return (
     <FormSection title={t('restarts.place', { number })}>
       <div className={FORM_FIELD_CLASSES.grid}>
-        <SelectField {...choice('manager', MANAGERS, (value) => t(`restarts.manager.${value}`))} />
+        <SelectField {...choice('manager', SERVICE_MANAGERS, (value) => t(`restarts.manager.${value}`))} />
         {draft.manager === 'systemd' ? (
           <TextField {...text('units')} placeholder="mongod, redis-server@7001" code />
         ) : (

@@ -4,12 +4,17 @@ import { CheckboxField, FORM_FIELD_CLASSES, SelectField, TextField } from '../..
 import { useFormFieldProps } from '../../../components/use-fields.ts';
 import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
-import type { SectionProps } from '../profile-form.ts';
-import { METHODS } from './sign-in-form.ts';
+import type { ProfileSectionProps } from '../profile-form.ts';
+import { SIGN_IN_METHODS } from './sign-in-form.ts';
 
 const EXAMPLE = 'vault\nread\n-format=json\ndatabase/creds/marsad';
 
-export function SignInFields({ part, draft, change, problems }: SectionProps & { readonly part: 'redis' | 'mongo' }) {
+export function SignInFields({
+  part,
+  draft,
+  change,
+  problems,
+}: ProfileSectionProps & { readonly part: 'redis' | 'mongo' }) {
   const t = useWords(en);
   const name = `${part}SignIn` as const;
   const signIn = draft[name];
@@ -21,7 +26,7 @@ export function SignInFields({ part, draft, change, problems }: SectionProps & {
   });
   return (
     <>
-      <SelectField {...choice('method', METHODS, (value) => t(`editor.signIn.by.${value}`))} />
+      <SelectField {...choice('method', SIGN_IN_METHODS, (value) => t(`editor.signIn.by.${value}`))} />
       {method === 'certificate' && <p className="small">{t(`editor.signIn.certificate.${part}`)}</p>}
       {method === 'command' && <TextField {...text('argv')} rows={4} placeholder={EXAMPLE} code />}
       {method === 'aws' && <TextField {...text('awsProfile')} placeholder="default" code />}

@@ -2,10 +2,10 @@
 
 import { MongoSignIn, RedisSignIn } from '../../../../shared/model/access/sign-in.ts';
 
-export const METHODS = ['password', 'certificate', 'command', 'aws'] as const;
+export const SIGN_IN_METHODS = ['password', 'certificate', 'command', 'aws'] as const;
 
 export interface SignInDraft {
-  readonly method: (typeof METHODS)[number];
+  readonly method: (typeof SIGN_IN_METHODS)[number];
   /** One word a line, so that nothing needs quotes. */
   readonly argv: string;
   readonly awsProfile: string;
@@ -14,7 +14,7 @@ export interface SignInDraft {
   readonly serverless: boolean;
 }
 
-export function signInDraft(signIn: RedisSignIn | MongoSignIn | undefined): SignInDraft {
+export function signInToDraft(signIn: RedisSignIn | MongoSignIn | undefined): SignInDraft {
   const { awsProfile = '', cacheName = '', region = '', serverless = false, argv = [] }: Parts = signIn ?? {};
   return { method: signIn?.method ?? 'password', argv: argv.join('\n'), awsProfile, cacheName, region, serverless };
 }
@@ -29,7 +29,7 @@ interface Parts {
 }
 
 /** Nothing for a password; undefined where a field is wrong. */
-export function signInOf(
+export function parseSignInDraft(
   part: 'redis' | 'mongo',
   draft: SignInDraft,
 ): { signIn?: RedisSignIn | MongoSignIn } | undefined {

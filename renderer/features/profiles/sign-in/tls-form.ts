@@ -10,7 +10,7 @@ export interface TlsDraft {
   readonly serverName: string;
 }
 
-export function tlsDraft(tls: Tls | undefined): TlsDraft {
+export function tlsToDraft(tls: Tls | undefined): TlsDraft {
   return {
     isOn: tls !== undefined,
     caFile: tls?.caFile ?? '',
@@ -20,18 +20,18 @@ export function tlsDraft(tls: Tls | undefined): TlsDraft {
   };
 }
 
-export function tlsOf({ isOn, caFile, certFile, keyFile, serverName }: TlsDraft): { tls?: Tls } {
+export function parseTlsDraft({ isOn, caFile, certFile, keyFile, serverName }: TlsDraft): { tls?: Tls } {
   if (!isOn) return {};
   return {
     tls: {
-      ...optional('caFile', caFile),
-      ...optional('certFile', certFile),
-      ...optional('keyFile', keyFile),
-      ...optional('serverName', serverName),
+      ...propertyUnlessBlank('caFile', caFile),
+      ...propertyUnlessBlank('certFile', certFile),
+      ...propertyUnlessBlank('keyFile', keyFile),
+      ...propertyUnlessBlank('serverName', serverName),
     },
   };
 }
 
-export function optional<Name extends string>(name: Name, value: string): { [K in Name]?: string } {
+export function propertyUnlessBlank<Name extends string>(name: Name, value: string): { [K in Name]?: string } {
   return (value.trim() === '' ? {} : { [name]: value.trim() }) as { [K in Name]?: string };
 }

@@ -42,7 +42,7 @@ function matters(part: Part, name: AnswerName, answers: TypedAnswers): boolean {
   return true;
 }
 
-export function AnswersForm({ answers, problems, onChange }: AnswersFormProps) {
+export function ProvisioningForm({ answers, problems, onChange }: AnswersFormProps) {
   const t = useWords(en);
   const say = t as (key: string) => string;
 

@@ -24,7 +24,13 @@ import en from './en.json';
 
 const HEALTH = { differs: 'attention', unknown: 'unknown', same: 'healthy' } as const;
 
-export function Comparison({ profileId, answers }: { readonly profileId: string; readonly answers: TypedAnswers }) {
+export function ProvisioningDriftPanel({
+  profileId,
+  answers,
+}: {
+  readonly profileId: string;
+  readonly answers: TypedAnswers;
+}) {
   const t = useWords(en);
   const [showsAll, setShowsAll] = useState(false);
   const { data, error, isAsking, ask } = useAnswer(JSON.stringify([profileId, answers]), (signal) =>

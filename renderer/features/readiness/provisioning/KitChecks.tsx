@@ -19,7 +19,7 @@ interface Progress {
   readonly error?: AppError;
 }
 
-export function useKitCheck(wanted: { readonly answers: TypedAnswers; readonly profileId: string }) {
+export function useProvisioningFileCheck(wanted: { readonly answers: TypedAnswers; readonly profileId: string }) {
   const about = JSON.stringify(wanted);
   const [progress, setProgress] = useState<Progress>({});
   const underWay = useRef<AbortController>(null);
@@ -43,7 +43,7 @@ export function useKitCheck(wanted: { readonly answers: TypedAnswers; readonly p
 const STATES = ['refused', 'unchecked', 'accepted'] as const;
 const HEALTH = { refused: 'critical', unchecked: 'unknown', accepted: 'healthy' } as const;
 
-export function KitChecks({ check }: { readonly check: ReturnType<typeof useKitCheck> }) {
+export function ProvisioningFileChecks({ check }: { readonly check: ReturnType<typeof useProvisioningFileCheck> }) {
   const t = useWords(en);
   const { checks, error, isRunning, start, stop } = check;
   if (error) return <ErrorState error={error} onRetry={start} />;

@@ -13,7 +13,7 @@ const HEIGHT = 'max-h-[max(320px,calc(100vh-330px))] overflow-auto';
 
 const folderOf = ({ path }: KitFile): string => path.slice(0, path.indexOf('/') + 1);
 
-export function KitFiles({ files }: { readonly files: readonly KitFile[] }) {
+export function ProvisioningFiles({ files }: { readonly files: readonly KitFile[] }) {
   const t = useWords(en);
   const [chosen, setChosen] = useState<string>();
   const file = files.find(({ path }) => path === chosen) ?? files[0]!;

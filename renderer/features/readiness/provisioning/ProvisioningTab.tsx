@@ -15,12 +15,12 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { saveDocument } from '../../run/save-document.ts';
-import { AnswersForm } from './AnswersForm.tsx';
-import { Comparison } from './Comparison.tsx';
+import { downloadDocument } from '../../run/save-document.ts';
+import { ProvisioningForm } from './AnswersForm.tsx';
+import { ProvisioningDriftPanel } from './Comparison.tsx';
 import en from './en.json';
-import { KitChecks, useKitCheck } from './KitChecks.tsx';
-import { KitFiles } from './KitFiles.tsx';
+import { ProvisioningFileChecks, useProvisioningFileCheck } from './KitChecks.tsx';
+import { ProvisioningFiles } from './KitFiles.tsx';
 
 const VIEWS = ['answers', 'files', 'check', 'compare'] as const;
 
@@ -50,7 +50,7 @@ function Kit({ profileId, running }: { readonly profileId: string; readonly runn
   const answers = { ...running.answers, ...typed };
   const wanted = { answers, profileId };
   const kit = useAnswer(profileId, (signal) => call('provision.files', wanted, { signal }), JSON.stringify(answers));
-  const check = useKitCheck(wanted);
+  const check = useProvisioningFileCheck(wanted);
   const [isPacking, setIsPacking] = useState(false);
   const isWrong = Object.keys(kit.data?.problems ?? {}).length > 0;
 
@@ -60,20 +60,24 @@ function Kit({ profileId, running }: { readonly profileId: string; readonly runn
   const download = (): void => {
     setIsPacking(true);
     call('provision.archive', wanted)
-      .then(saveDocument, showErrorToast)
+      .then(downloadDocument, showErrorToast)
       .finally(() => setIsPacking(false));
   };
 
   const shown = () => {
     if (view === 'answers') {
       const change = (part: Partial<TypedAnswers>): void => typedStore.setState({ [profileId]: { ...typed, ...part } });
-      return <AnswersForm answers={answers} problems={kit.data?.problems ?? {}} onChange={change} />;
+      return <ProvisioningForm answers={answers} problems={kit.data?.problems ?? {}} onChange={change} />;
     }
     if (kit.error) return <ErrorState error={kit.error} onRetry={kit.ask} />;
     if (kit.data === undefined) return <Skeleton lines={6} height={22} />;
     if (isWrong) return null;
-    if (view === 'files') return <KitFiles files={kit.data.files} />;
-    return view === 'check' ? <KitChecks check={check} /> : <Comparison profileId={profileId} answers={answers} />;
+    if (view === 'files') return <ProvisioningFiles files={kit.data.files} />;
+    return view === 'check' ? (
+      <ProvisioningFileChecks check={check} />
+    ) : (
+      <ProvisioningDriftPanel profileId={profileId} answers={answers} />
+    );
   };
 
   return (

@@ -15,8 +15,8 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useProfileRow, useShownProfileId } from '../../../stores/profile-store.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { openEditor } from '../../profiles/use-chosen-profile.ts';
-import { Score, Visitors } from './Witnesses.tsx';
+import { openProfileEditor } from '../../profiles/use-chosen-profile.ts';
+import { RoadScoreComparison, ShopVisitorImpact } from './Witnesses.tsx';
 import en from './en.json';
 
 const SIGNS: Readonly<Record<Station['state'], StepDisplayStatus>> = {
@@ -60,9 +60,9 @@ export function RoadTab() {
           <div className="stack gap-14">
             <Next road={road} />
             <WithoutNginx road={road} />
-            <Score profileId={profileId} road={road} />
+            <RoadScoreComparison profileId={profileId} road={road} />
             {profileId === CLASS_LAB_PROFILE ? (
-              <Visitors />
+              <ShopVisitorImpact />
             ) : (
               <Panel title={t('practise')}>
                 <div className="stack items-start gap-8">
@@ -114,7 +114,7 @@ function Next({ road: { stations, next, unfinishedRunId } }: { readonly road: Ro
           </ButtonLink>
         )}
         {offer === null && next === 'nginx' && row?.fromLab === false && (
-          <Button kind="primary" onPress={() => openEditor(row.profile)}>
+          <Button kind="primary" onPress={() => openProfileEditor(row.profile)}>
             {t('edit')}
           </Button>
         )}

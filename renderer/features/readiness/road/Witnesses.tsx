@@ -29,7 +29,7 @@ function usePress(work: () => Promise<unknown>) {
   return { button: { isPending, onPress }, error };
 }
 
-export function Score({ profileId, road }: { readonly profileId: string; readonly road: Road }) {
+export function RoadScoreComparison({ profileId, road }: { readonly profileId: string; readonly road: Road }) {
   const t = useWords(en);
   const history = useAnswer(profileId, (signal) => call('scorecard.history', { profileId }, { signal }));
   const read = usePress(() => call('scorecard.read', { profileId }).then(history.ask));
@@ -64,7 +64,7 @@ export function Score({ profileId, road }: { readonly profileId: string; readonl
 }
 
 /** Nothing in a lab without a shop. */
-export function Visitors() {
+export function ShopVisitorImpact() {
   const t = useWords(en);
   const lab = useStream('classLab.watch', {}, ({ data }) => data);
   const isRunning = lab?.load?.status === 'running';

@@ -12,7 +12,7 @@ import { Notice } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayError, sayWording, useWords } from '../../../words/words.ts';
-import { saveDocument } from '../../run/save-document.ts';
+import { downloadDocument } from '../../run/save-document.ts';
 import { formatDate } from './Weeks.tsx';
 import { describeFault } from '../../../../shared/input/fault.ts';
 import type { Wording } from '../../../../shared/text.ts';
@@ -24,7 +24,7 @@ interface Asking {
   readonly onClose: () => void;
 }
 
-export function StartDialog({ roadmap, onChange, onClose }: Asking & { readonly roadmap: Roadmap }) {
+export function RoadmapStartDateDialog({ roadmap, onChange, onClose }: Asking & { readonly roadmap: Roadmap }) {
   const t = useWords(en);
   const [startDay, setStartDay] = useState(roadmap.calendar?.startDay ?? roadmap.today);
   const [weekend, setWeekend] = useState<Weekend>(roadmap.calendar?.weekend ?? 'fri-sat');
@@ -56,7 +56,7 @@ export function StartDialog({ roadmap, onChange, onClose }: Asking & { readonly 
   );
 }
 
-export interface Question {
+export interface RoadmapPrompt {
   readonly kind: 'owner' | 'aside' | 'obstacle' | 'solve' | 'tick';
   /** The task, stage or obstacle that it is about. */
   readonly about: string;
@@ -64,7 +64,7 @@ export interface Question {
   readonly changeOf: (answer: string) => RoadmapChange;
 }
 
-export function WordsDialog({ question, onChange, onClose }: Asking & { readonly question: Question }) {
+export function RoadmapPromptDialog({ question, onChange, onClose }: Asking & { readonly question: RoadmapPrompt }) {
   const t = useWords(en);
   const { kind, about, initial = '', changeOf } = question;
   const [answer, setAnswer] = useState(initial);
@@ -98,7 +98,7 @@ interface ImportDialogProps {
   readonly onClose: () => void;
 }
 
-export function ImportDialog({ profileId, onImported, onClose }: ImportDialogProps) {
+export function ImportRoadmapDialog({ profileId, onImported, onClose }: ImportDialogProps) {
   const t = useWords(en);
   const [refused, setRefused] = useState<{
     readonly title: string;
@@ -123,7 +123,7 @@ export function ImportDialog({ profileId, onImported, onClose }: ImportDialogPro
       onClose={onClose}
       footer={
         <>
-          <Button onPress={() => void call('roadmap.template', {}).then(saveDocument, showErrorToast)}>
+          <Button onPress={() => void call('roadmap.template', {}).then(downloadDocument, showErrorToast)}>
             {t('import.template')}
           </Button>
           <FileTrigger

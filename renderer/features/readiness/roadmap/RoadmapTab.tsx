@@ -15,12 +15,12 @@ import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useUi } from '../../../stores/ui-store.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { saveDocument } from '../../run/save-document.ts';
+import { downloadDocument } from '../../run/save-document.ts';
 import en from './en.json';
-import { ImportDialog, StartDialog, WordsDialog, type Question } from './Questions.tsx';
-import { StagePanel, type Doing } from './StagePanel.tsx';
-import { useRoadmap, type RoadmapInPage } from './use-roadmap.ts';
-import { Legend, Weeks } from './Weeks.tsx';
+import { ImportRoadmapDialog, RoadmapStartDateDialog, RoadmapPromptDialog, type RoadmapPrompt } from './Questions.tsx';
+import { RoadmapStagePanel, type RoadmapTaskActions } from './StagePanel.tsx';
+import { useRoadmap, type UseRoadmapResult } from './use-roadmap.ts';
+import { RoadmapLegend, RoadmapWeeklyProgress } from './Weeks.tsx';
 
 export function RoadmapTab() {
   const profileId = useShownProfileId();
@@ -45,16 +45,16 @@ function presentWeek({ weeks, today }: Roadmap): number {
   return weeks.findIndex(({ stages }) => (stages.at(-1)?.due ?? today) >= today) + 1 || weeks.length;
 }
 
-function Plan(props: RoadmapInPage & { readonly roadmap: Roadmap; readonly profileId: string }) {
+function Plan(props: UseRoadmapResult & { readonly roadmap: Roadmap; readonly profileId: string }) {
   const { roadmap, profileId, error, isChecking, check, change } = props;
   const { planId, plans, weeks, tally, calendar, readAtMs, obstacles, trouble } = roadmap;
   const t = useWords(en);
   const language = useUi((state) => state.language);
   const { show } = useRoute().parameters;
-  const [asked, setAsked] = useState<Question | 'start' | 'import' | 'remove' | null>(null);
+  const [asked, setAsked] = useState<RoadmapPrompt | 'start' | 'import' | 'remove' | null>(null);
   const close = (): void => setAsked(null);
   const onChange = (made: RoadmapChange, of?: string): void => void change(made, of).catch(showErrorToast);
-  const doing: Doing = { obstacles, onChange, onAsk: setAsked };
+  const doing: RoadmapTaskActions = { obstacles, onChange, onAsk: setAsked };
 
   const week = show === 'behind' ? null : weeks[Number(show) - 1] ? Number(show) : presentWeek(roadmap);
   const stages = (week === null ? weeks : [weeks[week - 1]!])
@@ -86,7 +86,7 @@ function Plan(props: RoadmapInPage & { readonly roadmap: Roadmap; readonly profi
     ...(['csv', 'markdown'] as const).map((format) => ({
       id: format,
       label: t(`export.${format}`),
-      onAction: () => exported(format).then(saveDocument, showErrorToast),
+      onAction: () => exported(format).then(downloadDocument, showErrorToast),
     })),
     { id: 'copy', label: t('export.copy'), onAction: () => void copy().catch(showErrorToast) },
   ];
@@ -127,15 +127,15 @@ function Plan(props: RoadmapInPage & { readonly roadmap: Roadmap; readonly profi
       {calendar === null && (
         <Notice title={t('start.none')} action={<Button onPress={() => setAsked('start')}>{t('start.open')}</Button>} />
       )}
-      <Legend tally={tally} />
-      <Weeks roadmap={roadmap} shown={week} />
+      <RoadmapLegend tally={tally} />
+      <RoadmapWeeklyProgress roadmap={roadmap} shown={week} />
       {obstacles.length > 0 && <Obstacles roadmap={roadmap} onAsk={setAsked} />}
       {stages.map((stage) => (
-        <StagePanel key={stage.id} stage={stage} {...doing} />
+        <RoadmapStagePanel key={stage.id} stage={stage} {...doing} />
       ))}
       {stages.length === 0 && <EmptyState title={t('behind.none')} />}
-      {asked === 'start' && <StartDialog roadmap={roadmap} onChange={change} onClose={close} />}
-      {asked === 'import' && <ImportDialog profileId={profileId} onImported={check} onClose={close} />}
+      {asked === 'start' && <RoadmapStartDateDialog roadmap={roadmap} onChange={change} onClose={close} />}
+      {asked === 'import' && <ImportRoadmapDialog profileId={profileId} onImported={check} onClose={close} />}
       {asked === 'remove' && (
         <ConfirmActionDialog
           isQuestion
@@ -149,13 +149,16 @@ function Plan(props: RoadmapInPage & { readonly roadmap: Roadmap; readonly profi
         </ConfirmActionDialog>
       )}
       {typeof asked === 'object' && asked !== null && (
-        <WordsDialog question={asked} onChange={change} onClose={close} />
+        <RoadmapPromptDialog question={asked} onChange={change} onClose={close} />
       )}
     </>
   );
 }
 
-function Obstacles({ roadmap: { obstacles, weeks }, onAsk }: Pick<Doing, 'onAsk'> & { readonly roadmap: Roadmap }) {
+function Obstacles({
+  roadmap: { obstacles, weeks },
+  onAsk,
+}: Pick<RoadmapTaskActions, 'onAsk'> & { readonly roadmap: Roadmap }) {
   const t = useWords(en);
   const list = (isSolved: boolean) => (
     <ul className="stack gap-8 m-0 p-0 list-none empty:hidden">

@@ -19,13 +19,13 @@ import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { href } from '../../../route.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
-import type { Question } from './Questions.tsx';
+import type { RoadmapPrompt } from './Questions.tsx';
 import { formatDate } from './Weeks.tsx';
 
-export interface Doing {
+export interface RoadmapTaskActions {
   readonly obstacles: readonly Obstacle[];
   readonly onChange: (change: RoadmapChange) => void;
-  readonly onAsk: (question: Question) => void;
+  readonly onAsk: (question: RoadmapPrompt) => void;
 }
 
 const STATE_TONES: Readonly<Record<TaskState, ColourTone>> = {
@@ -45,7 +45,7 @@ const EVIDENCE_HEALTH: Readonly<Record<Evidence['state'], Health>> = {
 };
 const LINK = 'text-information underline';
 
-export function StagePanel({ stage, ...doing }: Doing & { readonly stage: RoadmapStage }) {
+export function RoadmapStagePanel({ stage, ...doing }: RoadmapTaskActions & { readonly stage: RoadmapStage }) {
   const t = useWords(en);
   const { id, firstDay, lastDay, due, tasks } = stage;
   const title = sayWording(stage.title);
@@ -77,11 +77,11 @@ export function StagePanel({ stage, ...doing }: Doing & { readonly stage: Roadma
   );
 }
 
-function TaskRow({ task, obstacles, onChange, onAsk }: Doing & { readonly task: RoadmapTask }) {
+function TaskRow({ task, obstacles, onChange, onAsk }: RoadmapTaskActions & { readonly task: RoadmapTask }) {
   const t = useWords(en);
   const { id: taskId, kind, state, signed, owner, runbookId } = task;
   const title = sayWording(task.title);
-  const asking = (id: Question['kind'], changeOf: Question['changeOf'], initial = ''): MenuAction => ({
+  const asking = (id: RoadmapPrompt['kind'], changeOf: RoadmapPrompt['changeOf'], initial = ''): MenuAction => ({
     id,
     label: t(`menu.${id}`),
     onAction: () => onAsk({ kind: id, about: title, initial, changeOf }),

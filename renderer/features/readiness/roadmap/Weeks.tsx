@@ -23,7 +23,7 @@ function TallyBar({ tally: { total, proven, ticked } }: { readonly tally: Tally 
   );
 }
 
-export function Legend({ tally }: { readonly tally: Tally }) {
+export function RoadmapLegend({ tally }: { readonly tally: Tally }) {
   const t = useWords(en);
   const mark = (look: string) => <span className={`inline-block size-10 me-6 rounded-[2px] ${look}`} aria-hidden />;
   return (
@@ -50,7 +50,13 @@ export function Legend({ tally }: { readonly tally: Tally }) {
 }
 
 /** `shown`: the number of a week, from 1. */
-export function Weeks({ roadmap, shown }: { readonly roadmap: Roadmap; readonly shown: number | null }) {
+export function RoadmapWeeklyProgress({
+  roadmap,
+  shown,
+}: {
+  readonly roadmap: Roadmap;
+  readonly shown: number | null;
+}) {
   const t = useWords(en);
   const id = useId();
   return (

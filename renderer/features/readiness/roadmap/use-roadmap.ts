@@ -10,7 +10,7 @@ const ASK_EVERY_MS = 15_000;
 /** Opening the tab asks the servers only where the evidence is older. */
 const FRESH_MS = 10 * 60_000;
 
-export interface RoadmapInPage {
+export interface UseRoadmapResult {
   readonly roadmap: Roadmap | undefined;
   readonly error: AppError | undefined;
   readonly isChecking: boolean;
@@ -19,7 +19,7 @@ export interface RoadmapInPage {
   readonly change: (change: RoadmapChange, planId?: string) => Promise<void>;
 }
 
-export function useRoadmap(profileId: string): RoadmapInPage {
+export function useRoadmap(profileId: string): UseRoadmapResult {
   const [roadmap, setRoadmap] = useState<Roadmap>();
   const [errors, setErrors] = useState<{ readonly get?: AppError | undefined; readonly check?: AppError | undefined }>(
     {},

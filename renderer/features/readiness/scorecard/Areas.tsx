@@ -21,10 +21,10 @@ import { useRunbook } from '../../../stores/runbooks-store.ts';
 import { sayText, sayWording, useWords, wordsOf } from '../../../words/words.ts';
 import { planHref } from '../../runbooks/plan-address.ts';
 import screenEn from '../en.json';
-import { TABS } from '../tabs.ts';
+import { READINESS_TABS } from '../tabs.ts';
 import en from './en.json';
 
-export const HEALTHS: Readonly<Record<JudgedPoint['state'], Health>> = {
+export const SCORECARD_POINT_HEALTH: Readonly<Record<JudgedPoint['state'], Health>> = {
   earned: 'healthy',
   missing: 'critical',
   stale: 'attention',
@@ -32,11 +32,11 @@ export const HEALTHS: Readonly<Record<JudgedPoint['state'], Health>> = {
   'not-used': 'unknown',
 };
 
-export const BARS = { good: 'bg-healthy', fair: 'bg-attention', poor: 'bg-critical' };
+export const SCORE_BAR_CLASSES = { good: 'bg-healthy', fair: 'bg-attention', poor: 'bg-critical' };
 /** What is wrong comes first. */
 const ORDER: readonly JudgedPoint['state'][] = ['missing', 'stale', 'unknown', 'earned', 'not-used'];
 
-export function AreaList({ areas, chosen }: { readonly areas: readonly AreaScore[]; readonly chosen: Area }) {
+export function ScorecardAreaList({ areas, chosen }: { readonly areas: readonly AreaScore[]; readonly chosen: Area }) {
   const t = useWords(en);
   const share = (figure: number) => ({ inlineSize: `${(100 * figure) / FULL}%` });
   return (
@@ -54,7 +54,7 @@ export function AreaList({ areas, chosen }: { readonly areas: readonly AreaScore
                 className={`flex h-7 overflow-hidden rounded-[4px] ${isPoor(each) ? 'bg-critical/30' : 'bg-line-strong'}`}
                 aria-hidden
               >
-                <span className={BARS[levelOf(each)]} style={share(each.score)} />
+                <span className={SCORE_BAR_CLASSES[levelOf(each)]} style={share(each.score)} />
                 <span
                   className="bg-[repeating-linear-gradient(135deg,var(--unknown)_0_2px,transparent_2px_5px)]"
                   style={share(each.atMost - each.score)}
@@ -71,7 +71,7 @@ export function AreaList({ areas, chosen }: { readonly areas: readonly AreaScore
   );
 }
 
-export function AreaPoints({ score: { area, points, isCounted } }: { readonly score: AreaScore }) {
+export function ScorecardAreaPoints({ score: { area, points, isCounted } }: { readonly score: AreaScore }) {
   const t = useWords(en);
   return (
     <Panel title={sayWording(cardWords(`area.${area}`))} aside={sayWording(cardWords(`asks.${area}`))}>
@@ -93,9 +93,9 @@ function PointRow({ point }: { readonly point: JudgedPoint }) {
   return (
     <li className="stack gap-3 py-12 border-t border-line last:pb-0">
       <div className="row gap-8">
-        <HealthIcon health={HEALTHS[state]} decorative />
+        <HealthIcon health={SCORECARD_POINT_HEALTH[state]} decorative />
         <h3 className="flex-1 min-w-0 text-body font-semibold">{sayWording(title)}</h3>
-        <Tag tone={HEALTHS[state] === 'unknown' ? 'plain' : HEALTHS[state]}>
+        <Tag tone={SCORECARD_POINT_HEALTH[state] === 'unknown' ? 'plain' : SCORECARD_POINT_HEALTH[state]}>
           {sayWording(cardWords(`state.${state}`))}
         </Tag>
       </div>
@@ -124,7 +124,8 @@ export function RemedyLink({ remedy }: { readonly remedy: Remedy }) {
   if ('place' in remedy) {
     const route = parseRoute(remedy.place);
     // The reader is on this screen already: only the name of the tab tells where the button leads.
-    const tab = route.screen === 'readiness' ? TABS.find((name) => name === route.parameters['tab']) : undefined;
+    const tab =
+      route.screen === 'readiness' ? READINESS_TABS.find((name) => name === route.parameters['tab']) : undefined;
     const screen = tab ? tabWords(`tab.${tab}`) : wordsOf(doorOf(route.screen).words)('screen');
     return (
       <div className="row flex-wrap gap-x-10 gap-y-4 mt-4">

@@ -20,7 +20,7 @@ import { ErrorState, Skeleton } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { BARS, HEALTHS } from './Areas.tsx';
+import { SCORE_BAR_CLASSES, SCORECARD_POINT_HEALTH } from './Areas.tsx';
 import en from './en.json';
 
 const MAX_BARS = 60;
@@ -30,7 +30,7 @@ interface HistoryProps {
   readonly look: ScorecardReading;
 }
 
-export function HistoryPanel({ profileId, look }: HistoryProps) {
+export function ScorecardHistoryPanel({ profileId, look }: HistoryProps) {
   const t = useWords(en);
   const [chosenMs, setChosenMs] = useState<number>();
   const { data, error, ask } = useAnswer(
@@ -64,7 +64,7 @@ export function HistoryPanel({ profileId, look }: HistoryProps) {
             {data.slice(-MAX_BARS).map((past) => (
               <span key={past.atMs} title={label(past)} className="flex flex-1 items-end max-w-24 bg-raised">
                 <span
-                  className={`w-full ${BARS[levelOf(past)]}`}
+                  className={`w-full ${SCORE_BAR_CLASSES[levelOf(past)]}`}
                   style={{ blockSize: `${(100 * past.score) / FULL}%` }}
                 />
               </span>
@@ -98,7 +98,7 @@ function Changes({ profileId, look, atMs }: HistoryProps & { readonly atMs: numb
     <ul className="stack gap-8">
       {changes.map((change) => (
         <li key={change.point.id} className="row gap-8">
-          <HealthIcon health={HEALTHS[change.point.state]} decorative />
+          <HealthIcon health={SCORECARD_POINT_HEALTH[change.point.state]} decorative />
           <span className="flex-1 min-w-0">{sayWording(change.point.title)}</span>
           <span className="small">{sayWording(changeWords(change))}</span>
         </li>

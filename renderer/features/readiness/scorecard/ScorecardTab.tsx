@@ -29,10 +29,10 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useNow } from '../../../stores/now-store.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { sayError, sayWording, useWords } from '../../../words/words.ts';
-import { saveDocument } from '../../run/save-document.ts';
-import { AreaList, AreaPoints, RemedyLink } from './Areas.tsx';
+import { downloadDocument } from '../../run/save-document.ts';
+import { ScorecardAreaList, ScorecardAreaPoints, RemedyLink } from './Areas.tsx';
 import en from './en.json';
-import { HistoryPanel } from './HistoryPanel.tsx';
+import { ScorecardHistoryPanel } from './HistoryPanel.tsx';
 
 const MINUTE_MS = 60_000;
 const READ_AGAIN_MS = 60 * MINUTE_MS;
@@ -59,7 +59,7 @@ function Scorecard({ profileId }: { readonly profileId: string }) {
   const newest = data ?? saved.data;
   const look = newest ? agedLook(newest, nowMs) : undefined;
   const savePage = (language: Language) => () =>
-    call('scorecard.pdf', { profileId, language }).then(saveDocument, showErrorToast);
+    call('scorecard.pdf', { profileId, language }).then(downloadDocument, showErrorToast);
   const readAgain = (): void => {
     saved.ask(); // what is shown if this reading fails
     press();
@@ -135,10 +135,10 @@ function Card({ profileId, look }: { readonly profileId: string; readonly look: 
         </Panel>
       </div>
       <div className="grid grid-cols-[minmax(280px,2fr)_minmax(0,3fr)] items-start gap-14">
-        <AreaList areas={score.areas} chosen={chosen.area} />
-        <AreaPoints score={chosen} />
+        <ScorecardAreaList areas={score.areas} chosen={chosen.area} />
+        <ScorecardAreaPoints score={chosen} />
       </div>
-      <HistoryPanel profileId={profileId} look={look} />
+      <ScorecardHistoryPanel profileId={profileId} look={look} />
     </>
   );
 }

@@ -13,7 +13,7 @@ import en from './en.json';
 
 const FILES = { redis: 'redis.conf', mongo: 'mongod.conf', site: 'nginx.conf' } as const;
 
-export function healthOf({ state, severity }: Finding): Health {
+export function securityFindingHealth({ state, severity }: Finding): Health {
   if (state !== 'failed') return state === 'passed' ? 'healthy' : 'unknown';
   return isAtLeast(severity, 'high') ? 'critical' : 'attention';
 }
@@ -24,11 +24,11 @@ function byEvidence(group: readonly Finding[]): readonly (readonly [string, read
   return [...new Set(texts)].map((lines) => [lines, group.filter((_, index) => texts[index] === lines)]);
 }
 
-export function FindingRow({ group }: { readonly group: readonly Finding[] }) {
+export function SecurityFindingRow({ group }: { readonly group: readonly Finding[] }) {
   const t = useWords(en);
   const first = group[0]!;
   const { kind, title, state, severity, target, says, fix } = first;
-  const health = healthOf(first);
+  const health = securityFindingHealth(first);
   return (
     <li className="border-t border-line first:border-t-0">
       <details className="group">

@@ -17,10 +17,10 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useUi } from '../../../stores/ui-store.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { saveDocument } from '../../run/save-document.ts';
+import { downloadDocument } from '../../run/save-document.ts';
 import en from './en.json';
-import { FindingRow, healthOf } from './FindingRow.tsx';
-import { SiteDialog } from './SiteDialog.tsx';
+import { SecurityFindingRow, securityFindingHealth } from './FindingRow.tsx';
+import { SiteProbeDialog } from './SiteDialog.tsx';
 
 export function SecurityTab() {
   const profileId = useShownProfileId();
@@ -70,7 +70,7 @@ function Probes({ profileId }: { readonly profileId: string }) {
                 actions={(['pdf', 'markdown'] as const).map((id) => ({
                   id,
                   label: t(`export.${id}`),
-                  onAction: () => document(id).then(saveDocument, showErrorToast),
+                  onAction: () => document(id).then(downloadDocument, showErrorToast),
                 }))}
               />
             )}
@@ -100,7 +100,7 @@ function Probes({ profileId }: { readonly profileId: string }) {
           )}
         </Panel>
       )}
-      {isAsked && data && <SiteDialog state={data} onClose={() => setIsAsked(false)} onRun={probe} />}
+      {isAsked && data && <SiteProbeDialog state={data} onClose={() => setIsAsked(false)} onRun={probe} />}
     </>
   );
 }
@@ -117,7 +117,7 @@ function Report({ report, text }: { readonly report: SecurityReport; readonly te
   return (
     <>
       <Notice
-        health={worst ? healthOf(worst) : 'unknown'}
+        health={worst ? securityFindingHealth(worst) : 'unknown'}
         title={headline}
         action={<CopyButton text={text} label={t('copy')} />}
       >
@@ -129,7 +129,7 @@ function Report({ report, text }: { readonly report: SecurityReport; readonly te
           <Panel key={state} title={t(`state.${state}`)} className="flex-none">
             <ul>
               {groupsOf(findings.filter((finding) => finding.state === state)).map((group) => (
-                <FindingRow key={`${group[0]!.kind} ${group[0]!.probe} ${group[0]!.target}`} group={group} />
+                <SecurityFindingRow key={`${group[0]!.kind} ${group[0]!.probe} ${group[0]!.target}`} group={group} />
               ))}
             </ul>
           </Panel>

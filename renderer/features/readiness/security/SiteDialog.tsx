@@ -12,7 +12,7 @@ import en from './en.json';
 
 const MAX_PATHS = 20;
 
-export interface SiteDialogProps {
+export interface SiteProbeDialogProps {
   readonly state: SecurityState;
   readonly onClose: () => void;
   readonly onRun: (chosen: { loginPaths: string[]; burstPath?: string }) => void;
@@ -20,7 +20,7 @@ export interface SiteDialogProps {
 
 const isPath = (path: string): boolean => SitePath.safeParse(path).success;
 
-export function SiteDialog({ state, onClose, onRun }: SiteDialogProps) {
+export function SiteProbeDialog({ state, onClose, onRun }: SiteProbeDialogProps) {
   const t = useWords(en);
   const [typed, setTyped] = useState(state.loginPaths.join('\n'));
   const [isBurst, setIsBurst] = useState(false);

@@ -10,18 +10,18 @@ import { TextField } from '../../../components/Field.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { sayText, useWords } from '../../../words/words.ts';
 import { call } from '../../../rpc/connection.ts';
-import type { NoteDrafts } from '../notes/RunNotes.tsx';
+import type { RunNoteDrafts } from '../notes/RunNotes.tsx';
 import type { StepRow } from '../step-rows.ts';
 import en from './en.json';
 
-export interface AnswerBarProps {
+export interface ManualStepAnswerBarProps {
   readonly state: RunState;
   readonly row: StepRow;
   readonly texts: RunbookInfo['texts'] | undefined;
-  readonly drafts: NoteDrafts;
+  readonly drafts: RunNoteDrafts;
 }
 
-export function AnswerBar({ state: { run }, row, texts, drafts }: AnswerBarProps) {
+export function ManualStepAnswerBar({ state: { run }, row, texts, drafts }: ManualStepAnswerBarProps) {
   const t = useWords(en);
   const [isSending, setIsSending] = useState(false);
   const [ending, setEnding] = useState<ManualAnswer | null>(null);

@@ -6,9 +6,9 @@ import { Button as AriaButton } from 'react-aria-components';
 import type { RunbookInfo, RunState } from '../../../../shared/model/run.ts';
 import { Button } from '../../../components/Button.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
-import type { NoteDrafts } from '../notes/RunNotes.tsx';
-import { byPhase, currentRow, signOf, type StepRow } from '../step-rows.ts';
-import { answerLabel } from './answer-label.ts';
+import type { RunNoteDrafts } from '../notes/RunNotes.tsx';
+import { groupStepsByPhase, currentStepRow, stepDisplayStatus, type StepRow } from '../step-rows.ts';
+import { manualStepAnswerLabel } from './answer-label.ts';
 import { Panel } from '../../../components/Screen.tsx';
 import { StepStatusIcon } from '../../../components/StepLine.tsx';
 import { formatDurationIn } from '../../../words/format.ts';
@@ -20,14 +20,14 @@ export interface GuidedRunProps {
   readonly state: RunState;
   readonly rows: readonly StepRow[];
   readonly texts: RunbookInfo['texts'] | undefined;
-  readonly drafts: NoteDrafts;
+  readonly drafts: RunNoteDrafts;
   readonly nowMs: number;
 }
 
 export function GuidedRun({ state, rows, texts, drafts, nowMs }: GuidedRunProps) {
   const t = useWords(en);
   const [readId, setReadId] = useState<string | null>(null);
-  const current = currentRow(rows);
+  const current = currentStepRow(rows);
   const read = rows.find((row) => row.id === readId);
   const shown = read ?? current;
   const card = useRef<HTMLDivElement>(null);
@@ -69,7 +69,7 @@ function useFocusOnStep(card: React.RefObject<HTMLDivElement | null>, shownId: s
   }, [card, shownId]);
 }
 
-export interface StepRailProps {
+export interface StepSidebarProps {
   readonly rows: readonly StepRow[];
   readonly shownId: string;
   readonly currentId: string | undefined;
@@ -78,7 +78,7 @@ export interface StepRailProps {
 }
 
 /** All steps of a run at the side, under their phases: which are done and how they were answered, where it is, what comes. */
-function StepRail({ rows, shownId, currentId, texts, onShow }: StepRailProps) {
+function StepRail({ rows, shownId, currentId, texts, onShow }: StepSidebarProps) {
   const t = useWords(en);
   const list = useRef<HTMLElement>(null);
   useEffect(() => {
@@ -94,7 +94,7 @@ function StepRail({ rows, shownId, currentId, texts, onShow }: StepRailProps) {
       className="sticky top-0 max-h-[calc(100cqh-40px)] @max-[760px]/screen:static @max-[760px]/screen:max-h-none"
     >
       <nav ref={list} className="overflow-auto pb-8" aria-label={t('steps')}>
-        {byPhase(rows).map(({ phase, rows: own }, index) => (
+        {groupStepsByPhase(rows).map(({ phase, rows: own }, index) => (
           <section key={index}>
             {phase !== null && <h3 className="small px-16 pt-10 pb-4 font-semibold">{sayText(phase, texts)}</h3>}
             <ol>
@@ -105,7 +105,7 @@ function StepRail({ rows, shownId, currentId, texts, onShow }: StepRailProps) {
                     aria-pressed={row.id === shownId}
                     onPress={() => onShow(row.id)}
                   >
-                    <StepStatusIcon sign={signOf(row)} />
+                    <StepStatusIcon sign={stepDisplayStatus(row)} />
                     <span className="stack min-w-0 wrap-anywhere">
                       <span className={row.id === currentId ? 'font-semibold' : row.wasReached ? '' : 'text-muted'}>
                         {row.position}. {sayText(row.title, texts)}
@@ -124,14 +124,14 @@ function StepRail({ rows, shownId, currentId, texts, onShow }: StepRailProps) {
 }
 
 /** The answer where there is one, else the state in a word and how long it took. */
-function StepSays({ row, texts }: { readonly row: StepRow; readonly texts: StepRailProps['texts'] }) {
+function StepSays({ row, texts }: { readonly row: StepRow; readonly texts: StepSidebarProps['texts'] }) {
   const t = useWords(runEn);
   if (!row.wasReached) return <span className="sr-only">{t('step.pending')}</span>;
-  const answer = answerLabel(row, texts);
+  const answer = manualStepAnswerLabel(row, texts);
   const took = row.tookMs === null || row.status === 'running' ? null : formatDurationIn(row.tookMs);
   return (
     <span className="small">
-      {[answer ?? t(`step.${signOf(row)}`), took].filter(Boolean).join(' · ')}
+      {[answer ?? t(`step.${stepDisplayStatus(row)}`), took].filter(Boolean).join(' · ')}
       {row.answer !== null && row.answer.note !== '' && <span className="block italic">“{row.answer.note}”</span>}
     </span>
   );

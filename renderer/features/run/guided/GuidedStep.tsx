@@ -10,13 +10,13 @@ import { StepStatusIcon } from '../../../components/StepLine.tsx';
 import { Tag } from '../../../components/Health.tsx';
 import { formatDurationIn } from '../../../words/format.ts';
 import { sayError, sayText, useWords } from '../../../words/words.ts';
-import { againFromHref } from '../../runbooks/plan-address.ts';
-import { NoteLines, type NoteDrafts } from '../notes/RunNotes.tsx';
-import { ProgressParts, StepGuideView, useStepWord } from '../StepDetails.tsx';
-import { progressShare, signOf, type StepRow } from '../step-rows.ts';
-import { answerLabel } from './answer-label.ts';
+import { rerunFromStepHref } from '../../runbooks/plan-address.ts';
+import { RunNoteList, type RunNoteDrafts } from '../notes/RunNotes.tsx';
+import { StepProgressBreakdown, StepGuideView, useStepStatusLabel } from '../StepDetails.tsx';
+import { progressFraction, stepDisplayStatus, type StepRow } from '../step-rows.ts';
+import { manualStepAnswerLabel } from './answer-label.ts';
 import { Code } from '../../../components/Code.tsx';
-import { AnswerBar } from './AnswerBar.tsx';
+import { ManualStepAnswerBar } from './AnswerBar.tsx';
 import { OfferedRunbooks } from './OfferedRunbooks.tsx';
 import en from './en.json';
 import runEn from '../en.json';
@@ -26,14 +26,14 @@ export interface GuidedStepProps {
   readonly row: StepRow;
   readonly rows: readonly StepRow[];
   readonly texts: RunbookInfo['texts'] | undefined;
-  readonly drafts: NoteDrafts;
+  readonly drafts: RunNoteDrafts;
   readonly nowMs: number;
 }
 
 export function GuidedStep({ state, row, rows, texts, drafts, nowMs }: GuidedStepProps) {
   const t = useWords(en);
   const run = useWords(runEn);
-  const wordOf = useStepWord();
+  const wordOf = useStepStatusLabel();
   const { planned } = row;
   const guide = planned.guide;
   return (
@@ -46,7 +46,7 @@ export function GuidedStep({ state, row, rows, texts, drafts, nowMs }: GuidedSte
         <Timer label={t('runTime')} ms={Math.max(0, (state.run.endedMs ?? nowMs) - state.run.startedMs)} />
       </header>
       <div className="flex items-start gap-14 [&>svg]:w-28 [&>svg]:h-28">
-        <StepStatusIcon sign={signOf(row)} />
+        <StepStatusIcon sign={stepDisplayStatus(row)} />
         <h2 className="text-[22px] font-title leading-[1.28] wrap-anywhere focus:outline-none" tabIndex={-1}>
           {sayText(row.title, texts)}
         </h2>
@@ -65,13 +65,13 @@ export function GuidedStep({ state, row, rows, texts, drafts, nowMs }: GuidedSte
       {guide !== undefined && <StepGuideView guide={guide} texts={texts} parts={['worked', 'otherwise']} />}
       <OfferedRunbooks state={state} offers={planned.offers ?? []} />
       <Answer row={row} texts={texts} />
-      <NoteLines notes={Object.values(state.notes).filter((note) => note.stepId === row.id)} />
+      <RunNoteList notes={Object.values(state.notes).filter((note) => note.stepId === row.id)} />
       {isOver(state.run.status) && (
         <div>
-          <ButtonLink href={againFromHref(state, row.id)}>{run('steps.runFrom')}</ButtonLink>
+          <ButtonLink href={rerunFromStepHref(state, row.id)}>{run('steps.runFrom')}</ButtonLink>
         </div>
       )}
-      {state.waitingFor === row.id && <AnswerBar state={state} row={row} texts={texts} drafts={drafts} />}
+      {state.waitingFor === row.id && <ManualStepAnswerBar state={state} row={row} texts={texts} drafts={drafts} />}
     </Panel>
   );
 }
@@ -107,8 +107,8 @@ function StepReading({ row, error, texts }: StepReadingProps) {
       {row.progress !== null && row.status === 'running' && (
         <>
           <p>{progressWords(row.progress)}</p>
-          <ProgressBar share={progressShare(row.progress)} label={t('reading')} className="h-6 bg-line-strong" />
-          <ProgressParts progress={row.progress} />
+          <ProgressBar share={progressFraction(row.progress)} label={t('reading')} className="h-6 bg-line-strong" />
+          <StepProgressBreakdown progress={row.progress} />
         </>
       )}
     </Box>
@@ -117,7 +117,7 @@ function StepReading({ row, error, texts }: StepReadingProps) {
 
 function Answer({ row, texts }: { readonly row: StepRow; readonly texts: GuidedStepProps['texts'] }) {
   const t = useWords(en);
-  const label = answerLabel(row, texts);
+  const label = manualStepAnswerLabel(row, texts);
   if (row.answer === null || label === null) return null;
   return (
     <Box title={t('answered', { by: row.answer.by })}>

@@ -6,9 +6,9 @@ import { sayText, useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import { useRunbooks } from '../../../stores/runbooks-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
-import { OfferLinks } from '../../runbooks/OfferLinks.tsx';
+import { OfferedRunbookLinks } from '../../runbooks/OfferLinks.tsx';
 import { childRuns } from '../run-list.ts';
-import { RunStatusWord } from '../RunTable.tsx';
+import { RunStatusLabel } from '../RunTable.tsx';
 import en from './en.json';
 
 export interface OfferedRunbooksProps {
@@ -26,7 +26,7 @@ export function OfferedRunbooks({ state: { run }, offers }: OfferedRunbooksProps
   return (
     <section className="stack gap-8">
       <h3 className="small font-semibold">{t('offers')}</h3>
-      <OfferLinks offers={offers} belongs={{ parentRunId: run.id, incidentId: run.incidentId }} />
+      <OfferedRunbookLinks offers={offers} belongs={{ parentRunId: run.id, incidentId: run.incidentId }} />
       <ul>
         {childRuns(runs, run.id, ids).map((child) => (
           <li key={child.id} className="row flex-wrap gap-x-12 gap-y-2 py-6 border-t border-line">
@@ -36,7 +36,7 @@ export function OfferedRunbooks({ state: { run }, offers }: OfferedRunbooksProps
             <span className="small">
               <RelativeTime atMs={child.startedMs} />
             </span>
-            <RunStatusWord status={child.status} />
+            <RunStatusLabel status={child.status} />
           </li>
         ))}
       </ul>

@@ -15,7 +15,7 @@ import guidedEn from '../guided/en.json';
 export interface RunNotesProps {
   readonly state: RunState;
   readonly texts: RunbookInfo['texts'] | undefined;
-  readonly drafts: NoteDrafts;
+  readonly drafts: RunNoteDrafts;
 }
 
 export function RunNotes({ state, texts, drafts }: RunNotesProps) {
@@ -27,7 +27,7 @@ export function RunNotes({ state, texts, drafts }: RunNotesProps) {
   return (
     <Panel title={t('notes.title')}>
       <div className="stack gap-12">
-        <NoteLines notes={Object.values(state.notes)} stepOf={titleOf} />
+        <RunNoteList notes={Object.values(state.notes)} stepOf={titleOf} />
         <form
           className="stack gap-12 gap-8 [&>button]:self-end"
           onSubmit={(event) => {
@@ -51,14 +51,14 @@ export function RunNotes({ state, texts, drafts }: RunNotesProps) {
   );
 }
 
-export interface NoteLinesProps {
+export interface RunNoteListProps {
   readonly notes: readonly RunNote[];
   /** The step's title, where notes of several steps stand together. */
   readonly stepOf?: (stepId: string) => string | undefined;
 }
 
 /** Notes and changes of hands, oldest first: who wrote what, when. */
-export function NoteLines({ notes, stepOf }: NoteLinesProps) {
+export function RunNoteList({ notes, stepOf }: RunNoteListProps) {
   const t = useWords(guidedEn);
   if (notes.length === 0) return null;
   const inOrder = [...notes].sort((a, b) => a.atMs - b.atMs);
@@ -89,7 +89,7 @@ export function NoteLines({ notes, stepOf }: NoteLinesProps) {
 const LONGEST_NAME = 80;
 
 /** Hands a run to another operator: to whom, and what they must know. Their name stands in the journal from then on. */
-export function HandOverDialog({ run, onClose }: { readonly run: RunSummary; readonly onClose: () => void }) {
+export function HandOverRunDialog({ run, onClose }: { readonly run: RunSummary; readonly onClose: () => void }) {
   const t = useWords(guidedEn);
   const [to, setTo] = useState('');
   const [note, setNote] = useState('');
@@ -116,7 +116,7 @@ export function HandOverDialog({ run, onClose }: { readonly run: RunSummary; rea
 
 // What is being written beside the steps of one run, kept while its screen is open: looking at another step loses nothing.
 
-export interface NoteDrafts {
+export interface RunNoteDrafts {
   /** A step's draft; `null` is the run's own. */
   of(stepId: string | null): string;
   write(stepId: string | null, words: string): void;
@@ -124,7 +124,7 @@ export interface NoteDrafts {
   keep(stepId: string | null): void;
 }
 
-export function useNoteDrafts(runId: string): NoteDrafts {
+export function useRunNoteDrafts(runId: string): RunNoteDrafts {
   const [drafts, setDrafts] = useState<ReadonlyMap<string | null, string>>(new Map());
   const write = (stepId: string | null, words: string): void =>
     setDrafts((before) => new Map(before).set(stepId, words));

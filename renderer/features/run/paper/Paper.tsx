@@ -8,14 +8,14 @@ import type { Plan, RunbookInfo, RunState } from '../../../../shared/model/run.t
 import { formatDateTime } from '../../../words/format.ts';
 import { sayText, useWords } from '../../../words/words.ts';
 import { useProfileRow } from '../../../stores/profile-store.ts';
-import { byPhase, type StepRow } from '../step-rows.ts';
-import { answerLabel } from '../guided/answer-label.ts';
-import { StepGuideView, useStepWord } from '../StepDetails.tsx';
-import { type ChecklistRow, checklistRows, type ChecklistWords } from './checklist.ts';
+import { groupStepsByPhase, type StepRow } from '../step-rows.ts';
+import { manualStepAnswerLabel } from '../guided/answer-label.ts';
+import { StepGuideView, useStepStatusLabel } from '../StepDetails.tsx';
+import { type ChecklistRow, runChecklistRows, type ChecklistLabels } from './checklist.ts';
 import guidedEn from '../guided/en.json';
 import en from '../en.json';
 
-export interface PaperProps {
+export interface PrintableChecklistProps {
   readonly plan: Plan;
   readonly rows: readonly ChecklistRow[];
   readonly texts: RunbookInfo['texts'] | undefined;
@@ -23,7 +23,7 @@ export interface PaperProps {
   readonly facts?: readonly string[];
 }
 
-export function Paper(props: PaperProps) {
+export function PrintableChecklist(props: PrintableChecklistProps) {
   return usePrinting() ? createPortal(<Sheet {...props} />, document.body) : null;
 }
 
@@ -48,7 +48,7 @@ function usePrinting(): boolean {
   return isPrinting;
 }
 
-function Sheet({ plan, rows, texts, facts = [] }: PaperProps): ReactNode {
+function Sheet({ plan, rows, texts, facts = [] }: PrintableChecklistProps): ReactNode {
   const t = useWords(guidedEn);
   const profile = useProfileRow()?.profile.name ?? plan.target;
   return (
@@ -71,7 +71,7 @@ function Sheet({ plan, rows, texts, facts = [] }: PaperProps): ReactNode {
           </p>
         )}
       </header>
-      {byPhase(rows).map(({ phase, rows: own }, index) => (
+      {groupStepsByPhase(rows).map(({ phase, rows: own }, index) => (
         <section key={index}>
           {phase !== null && <h2>{sayText(phase, texts)}</h2>}
           {own.map((row) => (
@@ -83,7 +83,7 @@ function Sheet({ plan, rows, texts, facts = [] }: PaperProps): ReactNode {
   );
 }
 
-function PaperStep({ row, texts }: { readonly row: ChecklistRow; readonly texts: PaperProps['texts'] }) {
+function PaperStep({ row, texts }: { readonly row: ChecklistRow; readonly texts: PrintableChecklistProps['texts'] }) {
   const t = useWords(guidedEn);
   const kind = useWords(en);
   const { planned } = row;
@@ -118,37 +118,37 @@ function PaperStep({ row, texts }: { readonly row: ChecklistRow; readonly texts:
   );
 }
 
-export interface Checklist {
+export interface RunChecklist {
   readonly rows: readonly ChecklistRow[];
-  readonly words: ChecklistWords;
+  readonly words: ChecklistLabels;
   readonly facts: readonly string[];
 }
 
 /** The checklist of a run in the reader's words: what each step said, how it was answered, and who ran it. */
-export function useChecklist(
+export function useRunChecklist(
   { run }: Pick<RunState, 'run'>,
   rows: readonly StepRow[],
   texts: RunbookInfo['texts'] | undefined,
-): Checklist {
-  const words = useChecklistWords(texts);
+): RunChecklist {
+  const words = useChecklistLabels(texts);
   const status = useWords(en);
-  const wordOf = useStepWord();
+  const wordOf = useStepStatusLabel();
   const sayStep = (row: StepRow): string[] => {
     if (!row.wasReached || row.status === 'running' || row.status === 'waiting') return [];
-    const answer = answerLabel(row, texts);
+    const answer = manualStepAnswerLabel(row, texts);
     const given = answer === null || row.answer === null ? null : `${answer} (${row.answer.by})`;
     const reading = row.reading === null ? null : sayText(row.reading, texts);
     const word = row.status === 'done' && (given ?? reading) !== null ? null : wordOf(row);
     return [word, given, row.answer?.note, reading].filter((line): line is string => Boolean(line));
   };
   return {
-    rows: checklistRows(rows, sayStep),
+    rows: runChecklistRows(rows, sayStep),
     words,
     facts: [formatDateTime(run.startedMs), run.operator, status(`status.${run.status}`), run.id].filter(Boolean),
   };
 }
 
-export function useChecklistWords(texts: RunbookInfo['texts'] | undefined): ChecklistWords {
+export function useChecklistLabels(texts: RunbookInfo['texts'] | undefined): ChecklistLabels {
   const t = useWords(guidedEn);
   return { say: (text) => sayText(text, texts), part: (part) => t(`guide.${part}`), answers: t('paper.answers') };
 }

@@ -1,7 +1,7 @@
 import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { PlannedStep } from '../../../../shared/model/run.ts';
-import { checklistText, plannedRows } from './checklist.ts';
+import { checklistText, planChecklistRows } from './checklist.ts';
 
 const step = (id: string, more: Partial<PlannedStep> = {}): PlannedStep => ({
   id,
@@ -13,7 +13,7 @@ const step = (id: string, more: Partial<PlannedStep> = {}): PlannedStep => ({
 });
 
 test('a checklist has a box for every step, and everything to read stands under it', () => {
-  const rows = plannedRows([
+  const rows = planChecklistRows([
     step('Look', { phase: { key: 'Before' } }),
     step('Restart', {
       kind: 'manual',
@@ -46,7 +46,7 @@ test('a checklist has a box for every step, and everything to read stands under 
 });
 
 test('what a step said stands in the place of its answers', () => {
-  const [row] = plannedRows([
+  const [row] = planChecklistRows([
     step('Restart', { answers: [{ value: 'done', label: { key: 'Done' }, outcome: 'done' }] }),
   ]);
   const words = { say: ({ key }: { readonly key: string }) => key, part: (part: string) => part, answers: 'Answer:' };

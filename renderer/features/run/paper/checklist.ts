@@ -2,10 +2,10 @@
 
 import type { PlannedStep } from '../../../../shared/model/run.ts';
 import type { Text } from '../../../../shared/text.ts';
-import { byPhase } from '../step-rows.ts';
+import { groupStepsByPhase } from '../step-rows.ts';
 import type { StepRow } from '../step-rows.ts';
 
-export interface ChecklistWords {
+export interface ChecklistLabels {
   say(text: Text): string;
   /** Why, what to do, … as headings of their parts. */
   part(part: 'why' | 'how' | 'worked' | 'otherwise'): string;
@@ -22,7 +22,7 @@ export interface ChecklistRow {
   readonly says: readonly string[];
 }
 
-export function plannedRows(steps: readonly PlannedStep[]): ChecklistRow[] {
+export function planChecklistRows(steps: readonly PlannedStep[]): ChecklistRow[] {
   return steps.map((planned, index) => ({
     planned,
     ...(planned.phase === undefined ? {} : { phase: planned.phase }),
@@ -32,7 +32,10 @@ export function plannedRows(steps: readonly PlannedStep[]): ChecklistRow[] {
   }));
 }
 
-export function checklistRows(rows: readonly StepRow[], sayStep: (row: StepRow) => readonly string[]): ChecklistRow[] {
+export function runChecklistRows(
+  rows: readonly StepRow[],
+  sayStep: (row: StepRow) => readonly string[],
+): ChecklistRow[] {
   return rows.map((row) => ({
     planned: row.planned,
     ...(row.phase === undefined ? {} : { phase: row.phase }),
@@ -42,9 +45,9 @@ export function checklistRows(rows: readonly StepRow[], sayStep: (row: StepRow) 
   }));
 }
 
-export function checklistText(title: string, rows: readonly ChecklistRow[], words: ChecklistWords): string {
+export function checklistText(title: string, rows: readonly ChecklistRow[], words: ChecklistLabels): string {
   const lines = [title];
-  for (const { phase, rows: own } of byPhase(rows)) {
+  for (const { phase, rows: own } of groupStepsByPhase(rows)) {
     lines.push('');
     if (phase !== null) lines.push(words.say(phase).toUpperCase());
     for (const row of own) lines.push(...stepLines(row, words));
@@ -52,7 +55,7 @@ export function checklistText(title: string, rows: readonly ChecklistRow[], word
   return `${lines.join('\n')}\n`;
 }
 
-function stepLines({ planned, position, isDone, says }: ChecklistRow, words: ChecklistWords): string[] {
+function stepLines({ planned, position, isDone, says }: ChecklistRow, words: ChecklistLabels): string[] {
   const under = (lines: readonly string[]): string[] => lines.flatMap((line) => line.trim().split('\n')).map(indent);
   const parts = (['why', 'how', 'worked', 'otherwise'] as const).flatMap((part) => {
     const text = planned.guide?.[part];

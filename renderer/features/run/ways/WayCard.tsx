@@ -8,7 +8,7 @@ import { HealthIcon, COLOUR_TONE_CLASSES, type ColourTone } from '../../../compo
 import { sayText, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
-export interface WayCardProps {
+export interface RecoveryOptionCardProps {
   readonly way: RecoveryOption;
   readonly texts: RunbookInfo['texts'] | undefined;
   readonly isDisabled: boolean;
@@ -27,7 +27,7 @@ const DOINGS: Readonly<
   unknown: { Icon: CircleHelp, tone: 'attention' },
 };
 
-export function WayCard({ way, texts, isDisabled, isTaking, onTake }: WayCardProps) {
+export function RecoveryOptionCard({ way, texts, isDisabled, isTaking, onTake }: RecoveryOptionCardProps) {
   const t = useWords(en);
   const Icon = ICON_OF_WAY[way.way];
   const say = (text: Text): string => sayText(text, texts);

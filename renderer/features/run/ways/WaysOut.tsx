@@ -13,21 +13,21 @@ import { Panel } from '../../../components/Screen.tsx';
 import { useWords } from '../../../words/words.ts';
 import { useProfileId, useProfileRow } from '../../../stores/profile-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
-import { chooseProfile } from '../../profiles/use-chosen-profile.ts';
-import { StartRefused } from '../../runbooks/StartRefused.tsx';
-import { AllowDialog } from '../../shell/ReadOnlyControl.tsx';
-import { useWays, type WaysDesk } from './use-ways.ts';
-import { WayCard } from './WayCard.tsx';
-import { sayProfile } from '../../profiles/profile-name.ts';
+import { selectAndRememberProfile } from '../../profiles/use-chosen-profile.ts';
+import { RunRefusedNotice } from '../../runbooks/StartRefused.tsx';
+import { AllowChangesDialog } from '../../shell/ReadOnlyControl.tsx';
+import { useRunRecovery, type RunRecoveryState } from './use-ways.ts';
+import { RecoveryOptionCard } from './WayCard.tsx';
+import { profileDisplayName } from '../../profiles/profile-name.ts';
 import en from './en.json';
 
-export interface WaysOutProps {
+export interface RunRecoveryPanelProps {
   readonly state: RunState;
   readonly texts: RunbookInfo['texts'] | undefined;
 }
 
 /** Shown where the run was interrupted, and where it ended but left something that can still be cleaned up. */
-export function WaysOut({ state, texts }: WaysOutProps) {
+export function RunRecoveryPanel({ state, texts }: RunRecoveryPanelProps) {
   const { status, profileId } = state.run;
   const shownId = useProfileId();
   const own = useStream('profiles.watch', {}, ({ data }) => data?.profiles[profileId]?.profile);
@@ -44,16 +44,16 @@ function Elsewhere({ profile: { id, name } }: { readonly profile: Profile }) {
     <Notice
       health="attention"
       title={t('elsewhere.title', { name })}
-      action={<Button onPress={() => chooseProfile(id)}>{t('elsewhere.show', { name })}</Button>}
+      action={<Button onPress={() => selectAndRememberProfile(id)}>{t('elsewhere.show', { name })}</Button>}
     >
       {t('elsewhere.text')}
     </Notice>
   );
 }
 
-function Ways({ state, texts }: WaysOutProps) {
+function Ways({ state, texts }: RunRecoveryPanelProps) {
   const t = useWords(en);
-  const desk = useWays(state.run);
+  const desk = useRunRecovery(state.run);
   const { ways, error } = desk;
   return (
     <Panel
@@ -88,8 +88,8 @@ function Ways({ state, texts }: WaysOutProps) {
   );
 }
 
-interface ChoiceProps extends WaysOutProps {
-  readonly desk: WaysDesk;
+interface ChoiceProps extends RunRecoveryPanelProps {
+  readonly desk: RunRecoveryState;
   readonly ways: readonly RecoveryOption[];
 }
 
@@ -111,7 +111,7 @@ function Choice({ state, desk, ways, texts }: ChoiceProps) {
         isRequired={isReasonAsked}
       />
       {desk.error !== null && (
-        <StartRefused
+        <RunRefusedNotice
           error={desk.error}
           onRetry={() => desk.takeAgain(reason, null)}
           onTakeOver={(why) => desk.takeAgain(reason, { reason: why })}
@@ -120,13 +120,13 @@ function Choice({ state, desk, ways, texts }: ChoiceProps) {
       {isReadOnly && row !== undefined && (
         <Notice
           health="attention"
-          title={t('readOnly', { name: sayProfile(row.profile) })}
+          title={t('readOnly', { name: profileDisplayName(row.profile) })}
           action={<Button onPress={() => setIsAllowing(true)}>{t('allow')}</Button>}
         />
       )}
       <div className="grid grid-cols-[repeat(auto-fit,minmax(280px,1fr))] gap-12 items-stretch">
         {ways.map((way) => (
-          <WayCard
+          <RecoveryOptionCard
             key={way.way}
             way={way}
             texts={texts}
@@ -141,12 +141,12 @@ function Choice({ state, desk, ways, texts }: ChoiceProps) {
           />
         ))}
       </div>
-      {isAllowing && row !== undefined && <AllowDialog row={row} onClose={() => setIsAllowing(false)} />}
+      {isAllowing && row !== undefined && <AllowChangesDialog row={row} onClose={() => setIsAllowing(false)} />}
     </>
   );
 }
 
-function ReadWhen({ desk: { ways, isReading, readAgain } }: { readonly desk: WaysDesk }) {
+function ReadWhen({ desk: { ways, isReading, readAgain } }: { readonly desk: RunRecoveryState }) {
   const t = useWords(en);
   if (ways === null) return null;
   return (

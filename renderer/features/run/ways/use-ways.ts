@@ -6,7 +6,7 @@ import { isCancelled, type AppError } from '../../../../shared/errors.ts';
 import type { RunSummary, RecoveryOption, RecoveryOptions } from '../../../../shared/model/run.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
 
-export interface WaysDesk {
+export interface RunRecoveryState {
   readonly ways: RecoveryOptions | null;
   readonly isReading: boolean;
   /** Why they could not be read, or why the last one was refused. */
@@ -19,7 +19,7 @@ export interface WaysDesk {
   readonly takeAgain: (reason: string, takeOver: { readonly reason: string } | null) => void;
 }
 
-export function useWays({ id: runId, profileId }: Pick<RunSummary, 'id' | 'profileId'>): WaysDesk {
+export function useRunRecovery({ id: runId, profileId }: Pick<RunSummary, 'id' | 'profileId'>): RunRecoveryState {
   const [ways, setWays] = useState<RecoveryOptions | null>(null);
   const [error, setError] = useState<AppError | null>(null);
   const [isReading, setIsReading] = useState(true);

@@ -15,14 +15,14 @@ import { call } from '../../../rpc/connection.ts';
 import { sayError, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
-export interface PlaceChoiceProps {
+export interface WorkerLocationPickerProps {
   readonly place: WorkerLocation;
   /** Null: in this console. */
   readonly on: WorkerLocation | null;
   readonly onChange: (on: WorkerLocation | null) => void;
 }
 
-export function PlaceChoice({ place, on, onChange }: PlaceChoiceProps) {
+export function WorkerLocationPicker({ place, on, onChange }: WorkerLocationPickerProps) {
   const t = useWords(en);
   return (
     <Panel title={t('choice.title')}>
@@ -39,13 +39,13 @@ export function PlaceChoice({ place, on, onChange }: PlaceChoiceProps) {
   );
 }
 
-export function PlaceTag({ run: { on } }: { readonly run: RunSummary }) {
+export function WorkerLocationTag({ run: { on } }: { readonly run: RunSummary }) {
   const t = useWords(en);
   return on === undefined ? null : <Tag>{t(`on.${on}`)}</Tag>;
 }
 
 /** Other people's runs are known only to the worker. */
-export function AskWorkerButton({ profile }: { readonly profile: Profile }) {
+export function RefreshWorkerRunsButton({ profile }: { readonly profile: Profile }) {
   const t = useWords(en);
   const [isAsking, setIsAsking] = useState(false);
   const on = workerLocationOf(profile);
@@ -63,11 +63,11 @@ export function AskWorkerButton({ profile }: { readonly profile: Profile }) {
   );
 }
 
-export function ContactNotice({ contact }: { readonly contact: WorkerContact | undefined }) {
-  return contact?.status === 'failed' ? <OutOfReach error={contact.error} /> : null;
+export function WorkerConnectionNotice({ contact }: { readonly contact: WorkerContact | undefined }) {
+  return contact?.status === 'failed' ? <WorkerUnreachableNotice error={contact.error} /> : null;
 }
 
-export function OutOfReach({ error }: { readonly error: DisplayableError }) {
+export function WorkerUnreachableNotice({ error }: { readonly error: DisplayableError }) {
   const t = useWords(en);
   const { message, hint } = sayError(error);
   return (

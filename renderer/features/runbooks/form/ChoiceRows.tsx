@@ -6,7 +6,7 @@ import { SearchBox } from '../../../components/Field.tsx';
 import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
 
-export interface ChoiceRow {
+export interface RadioListRow {
   readonly value: string;
   /** The name, in the face it deserves. */
   readonly name: ReactNode;
@@ -15,28 +15,28 @@ export interface ChoiceRow {
   readonly facts: readonly ReactNode[];
 }
 
-export interface ChoiceGroup {
+export interface RadioListGroup {
   readonly id: string;
   readonly heading?: ReactNode;
-  readonly rows: readonly ChoiceRow[];
+  readonly rows: readonly RadioListRow[];
   /** Said where the group has no row. */
   readonly empty?: string;
 }
 
-export interface ChoiceRowsProps {
+export interface RadioListProps {
   readonly label: string;
   readonly help?: string | undefined;
   readonly isRequired: boolean;
   readonly value: string;
   readonly onChange: (value: string) => void;
-  readonly groups: readonly ChoiceGroup[];
+  readonly groups: readonly RadioListGroup[];
   /** Said where there is nothing at all to choose from. */
   readonly empty: ReactNode;
 }
 
 const FILTER_FROM = 9;
 
-export function ChoiceRows({ label, help, isRequired, value, onChange, groups, empty }: ChoiceRowsProps) {
+export function RadioList({ label, help, isRequired, value, onChange, groups, empty }: RadioListProps) {
   const t = useWords(en);
   const [filter, setFilter] = useState('');
   const all = groups.flatMap((group) => group.rows);
@@ -86,7 +86,7 @@ export function ChoiceRows({ label, help, isRequired, value, onChange, groups, e
   );
 }
 
-function Row({ row }: { readonly row: ChoiceRow }) {
+function Row({ row }: { readonly row: RadioListRow }) {
   return (
     <Radio
       value={row.value}
@@ -108,10 +108,10 @@ function Row({ row }: { readonly row: ChoiceRow }) {
   );
 }
 
-function filterGroups(groups: readonly ChoiceGroup[], filter: string): ChoiceGroup[] {
+function filterGroups(groups: readonly RadioListGroup[], filter: string): RadioListGroup[] {
   const words = filter.toLocaleLowerCase().split(/\s+/).filter(Boolean);
   if (words.length === 0) return [...groups];
-  const matches = (row: ChoiceRow): boolean => words.every((word) => row.search.toLocaleLowerCase().includes(word));
+  const matches = (row: RadioListRow): boolean => words.every((word) => row.search.toLocaleLowerCase().includes(word));
   return groups
     .map((group) => ({ ...group, rows: group.rows.filter(matches) }))
     .filter((group) => group.rows.length > 0);

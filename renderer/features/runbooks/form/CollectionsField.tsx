@@ -12,35 +12,35 @@ import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useRestoresLeft } from '../../../stores/use-asked-again.ts';
 import {
-  canBeTicked,
-  chosenOf,
-  unknownOf,
-  withoutWord,
-  withTicks,
+  isCollectionSelectable,
+  selectedNamespaces,
+  unmatchedNamespacePatterns,
+  removeNamespacePattern,
+  updateCollectionSelection,
   type CollectionChoice,
 } from './collection-choice.ts';
-import type { Parameters } from './form.ts';
+import type { RunbookFormValues } from './form.ts';
 import en from '../en.json';
 
-export interface CollectionsFieldProps {
+export interface BackupCollectionsFieldProps {
   readonly label: string;
   readonly help: string | undefined;
   readonly value: string;
   readonly onChange: (value: string) => void;
   /** Of the whole form: they name the backup (`set`) or the restore (`restored`). */
-  readonly values: Parameters;
+  readonly values: RunbookFormValues;
 }
 
 const FILTER_FROM = 9;
 
-export function CollectionsField(props: CollectionsFieldProps) {
+export function BackupCollectionsField(props: BackupCollectionsFieldProps) {
   const { set, restored } = props.values;
   if (restored) return <OfRestore {...props} restored={restored} />;
   if (set) return <OfBackup key={set} {...props} setId={set} />;
   return null; // nothing to choose from yet
 }
 
-function OfRestore({ restored, ...field }: CollectionsFieldProps & { readonly restored: string }) {
+function OfRestore({ restored, ...field }: BackupCollectionsFieldProps & { readonly restored: string }) {
   const left = useRestoresLeft(useShownProfileId());
   const found = left?.find(({ id }) => id === restored);
   return (
@@ -51,7 +51,7 @@ function OfRestore({ restored, ...field }: CollectionsFieldProps & { readonly re
   );
 }
 
-function OfBackup({ setId, ...field }: CollectionsFieldProps & { readonly setId: string }) {
+function OfBackup({ setId, ...field }: BackupCollectionsFieldProps & { readonly setId: string }) {
   const profileId = useShownProfileId();
   const [all, setAll] = useState<readonly CollectionChoice[] | null>();
   useEffect(() => {
@@ -74,17 +74,17 @@ function Ticks({
   onChange,
   values,
   all,
-}: CollectionsFieldProps & { readonly all: readonly CollectionChoice[] | undefined }) {
+}: BackupCollectionsFieldProps & { readonly all: readonly CollectionChoice[] | undefined }) {
   const t = useWords(en);
   const [filter, setFilter] = useState('');
   if (all === undefined) return <Skeleton lines={3} height={30} />;
   // The oplog creates collections and changes counts, so the backup alone says nothing certain of either.
   const isReplayed = Boolean(values['until']);
-  const chosen = chosenOf(value, all);
-  const unknown = unknownOf(value, all);
+  const chosen = selectedNamespaces(value, all);
+  const unknown = unmatchedNamespacePatterns(value, all);
   const shown = all.filter(({ namespace }) => namespace.toLowerCase().includes(filter.trim().toLowerCase()));
   const tick = (changed: readonly CollectionChoice[], isTicked: boolean): void =>
-    onChange([withTicks(value, all, changed, isTicked), ...unknown].filter(Boolean).join(', '));
+    onChange([updateCollectionSelection(value, all, changed, isTicked), ...unknown].filter(Boolean).join(', '));
   return (
     <fieldset className="stack gap-6 min-w-0 m-0 p-0 border-0">
       <legend className="small flex justify-between gap-12 w-full mb-5 p-0 font-medium">
@@ -108,7 +108,7 @@ function Ticks({
               <div key={each.namespace} className="row justify-between gap-12 ps-24">
                 <CheckboxField
                   label={<Code>{each.namespace.slice(database.length + 1)}</Code>}
-                  isDisabled={!canBeTicked(each)}
+                  isDisabled={!isCollectionSelectable(each)}
                   isSelected={chosen.has(each.namespace)}
                   onChange={(isTicked) => tick([each], isTicked)}
                 />
@@ -130,7 +130,7 @@ function Ticks({
             key={word}
             label={t('form.gone', { value: word })}
             isSelected
-            onChange={() => onChange(withoutWord(value, word))}
+            onChange={() => onChange(removeNamespacePattern(value, word))}
           />
         ))
       )}

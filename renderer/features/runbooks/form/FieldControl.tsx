@@ -13,33 +13,33 @@ import { RelativeTime } from '../../../components/Age.tsx';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useRestoresLeft } from '../../../stores/use-asked-again.ts';
 import { useStream } from '../../../stores/use-stream.ts';
-import { CollectionsField } from './CollectionsField.tsx';
-import type { Parameters } from './form.ts';
+import { BackupCollectionsField } from './CollectionsField.tsx';
+import type { RunbookFormValues } from './form.ts';
 import {
   CollectionField,
   DatabaseField,
   MemberField,
   NodeField,
   ReplicaField,
-  SetField,
+  BackupPickerField,
   type TargetFieldProps,
-  UnfinishedField,
+  UnfinishedBackupField,
 } from './TargetFields.tsx';
 import { LiveCollectionsField } from './LiveCollectionsField.tsx';
 import { NewPasswordField } from './NewPasswordField.tsx';
-import type { Offers } from './use-offers.ts';
-import { ChoiceRows } from './ChoiceRows.tsx';
-import type { StoreOption } from './field-options.ts';
-import { sayProfile } from '../../profiles/profile-name.ts';
+import type { RunbookFieldChoices } from './use-offers.ts';
+import { RadioList } from './ChoiceRows.tsx';
+import type { BackupStoreSelectOption } from './field-options.ts';
+import { profileDisplayName } from '../../profiles/profile-name.ts';
 import en from '../en.json';
 
-export interface FieldControlProps {
+export interface RunbookFieldControlProps {
   readonly field: ParameterField;
   readonly value: string;
   readonly onChange: (value: string) => void;
-  readonly offers: Offers;
+  readonly offers: RunbookFieldChoices;
   /** Of the whole form. */
-  readonly values: Parameters;
+  readonly values: RunbookFormValues;
   readonly texts: RunbookInfo['texts'];
 }
 
@@ -56,7 +56,7 @@ function ConnectionField({ value, onChange, ...field }: Omit<TargetFieldProps<ne
   const shownId = useShownProfileId();
   const rows = useStream('profiles.watch', {}, ({ data }) => data?.profiles) ?? {};
   const others = Object.values(rows).filter(({ profile }) => profile.id !== shownId);
-  const choices = others.map(({ profile }) => ({ value: profile.id, label: sayProfile(profile) }));
+  const choices = others.map(({ profile }) => ({ value: profile.id, label: profileDisplayName(profile) }));
   const isUnlisted = value !== '' && !choices.some((choice) => choice.value === value);
   return (
     <SelectField
@@ -72,7 +72,7 @@ function ConnectionField({ value, onChange, ...field }: Omit<TargetFieldProps<ne
   );
 }
 
-export function FieldControl({ field, value, onChange, offers, values, texts }: FieldControlProps) {
+export function RunbookFieldControl({ field, value, onChange, offers, values, texts }: RunbookFieldControlProps) {
   const label = sayText(field.label, texts);
   const help = field.help === undefined ? undefined : sayText(field.help, texts);
   const helpProps = help === undefined ? {} : { help };
@@ -94,7 +94,7 @@ export function FieldControl({ field, value, onChange, offers, values, texts }: 
     case 'mongo-collections':
       return <LiveCollectionsField {...common} offered={offers.collections} />;
     case 'collections':
-      return <CollectionsField {...common} values={values} />;
+      return <BackupCollectionsField {...common} values={values} />;
     case 'mongo-restored':
       return <RestoredField {...common} />;
     case 'app-instance':
@@ -102,9 +102,9 @@ export function FieldControl({ field, value, onChange, offers, values, texts }: 
     case 'connection':
       return <ConnectionField {...common} />;
     case 'backup-set':
-      return <SetField {...common} offered={offers.sets} />;
+      return <BackupPickerField {...common} offered={offers.sets} />;
     case 'backup-unfinished':
-      return <UnfinishedField {...common} offered={offers.unfinished} />;
+      return <UnfinishedBackupField {...common} offered={offers.unfinished} />;
     case 'backup-store':
       return <StoreField {...common} offered={offers.stores} />;
     case 'backup-stores':
@@ -166,7 +166,7 @@ function MomentField({ help, ...field }: Omit<TargetFieldProps<never>, 'offered'
 }
 
 /** Backup stores in a form: one of them, or several. */
-function StoreField({ offered, ...field }: TargetFieldProps<StoreOption>) {
+function StoreField({ offered, ...field }: TargetFieldProps<BackupStoreSelectOption>) {
   const t = useWords(en);
   if (offered === null) return <Skeleton lines={2} height={30} />;
   const rows = offered.map((store) => ({
@@ -179,11 +179,11 @@ function StoreField({ offered, ...field }: TargetFieldProps<StoreOption>) {
       store.isInTrouble ? <HealthIcon key="health" health="critical" /> : null,
     ].filter((fact) => fact !== null),
   }));
-  return <ChoiceRows {...field} groups={[{ id: 'stores', rows }]} empty={t('form.noStores')} />;
+  return <RadioList {...field} groups={[{ id: 'stores', rows }]} empty={t('form.noStores')} />;
 }
 
 /** None chosen: the first one, and it shows so. The last one that is ticked stays: a form that asks for none says nothing. */
-function StoresField({ label, help, value, onChange, offered }: TargetFieldProps<StoreOption>) {
+function StoresField({ label, help, value, onChange, offered }: TargetFieldProps<BackupStoreSelectOption>) {
   const t = useWords(en);
   if (offered === null) return <Skeleton lines={2} height={30} />;
   const typed = value.split(',').filter((id) => id !== '');
@@ -237,5 +237,5 @@ function RestoredField(field: Omit<TargetFieldProps<never>, 'offered'>) {
       kept.collections === 0 ? null : t('form.kept', { count: kept.collections, bytes: kept.sizeBytes }),
     ].filter((fact) => fact !== null),
   }));
-  return <ChoiceRows {...field} groups={[{ id: 'restores', rows }]} empty={t('form.noRestores')} />;
+  return <RadioList {...field} groups={[{ id: 'restores', rows }]} empty={t('form.noRestores')} />;
 }

@@ -6,49 +6,57 @@ import type { ParameterField, RunbookInfo } from '../../../../shared/model/run.t
 import { Disclosure } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
-import { withAdvice } from './advice.ts';
-import { FieldControl } from './FieldControl.tsx';
-import { likelySet } from './field-options.ts';
-import { applies, changedRare, formSections, type Parameters } from './form.ts';
-import type { Offers } from './use-offers.ts';
+import { errorWithFieldLabels } from './advice.ts';
+import { RunbookFieldControl } from './FieldControl.tsx';
+import { defaultMongoBackupId } from './field-options.ts';
+import { isFieldApplicable, changedAdvancedFields, formSections, type RunbookFormValues } from './form.ts';
+import type { RunbookFieldChoices } from './use-offers.ts';
 import en from '../en.json';
 
-export interface FieldListProps {
+export interface RunbookFieldListProps {
   readonly runbook: Pick<RunbookInfo, 'fields' | 'texts'>;
-  readonly values: Parameters;
+  readonly values: RunbookFormValues;
   readonly onChange: (name: string, value: string) => void;
-  readonly offers: Offers;
+  readonly offers: RunbookFieldChoices;
   /** Shown at the field it names; others are shown by whoever asked. */
   readonly error?: AppError | null | undefined;
 }
 
 /** The field whose value is what is wrong, if it is on the form. */
-export function faultyField(
+export function findInvalidField(
   fields: readonly ParameterField[],
-  values: Parameters,
+  values: RunbookFormValues,
   error: AppError | null | undefined,
 ): ParameterField | undefined {
   const name = error?.details?.['field'];
-  return name === undefined ? undefined : fields.find((field) => field.name === name && applies(field, fields, values));
+  return name === undefined
+    ? undefined
+    : fields.find((field) => field.name === name && isFieldApplicable(field, fields, values));
 }
 
-export function FieldList({ runbook: { fields, texts }, values, onChange, offers, error }: FieldListProps) {
+export function RunbookFieldList({
+  runbook: { fields, texts },
+  values,
+  onChange,
+  offers,
+  error,
+}: RunbookFieldListProps) {
   const t = useWords(en);
   // What the address set is not folded away. No field moves under the reader's hands.
-  const [preset] = useState(() => new Set(changedRare(fields, values).map(({ name }) => name)));
-  const changed = changedRare(fields, values).filter(({ name }) => !preset.has(name)).length;
-  const shown = fields.filter((field) => applies(field, fields, values) && !isOnlyChoice(field, offers));
-  const faulty = faultyField(fields, values, error);
+  const [preset] = useState(() => new Set(changedAdvancedFields(fields, values).map(({ name }) => name)));
+  const changed = changedAdvancedFields(fields, values).filter(({ name }) => !preset.has(name)).length;
+  const shown = fields.filter((field) => isFieldApplicable(field, fields, values) && !isOnlyChoice(field, offers));
+  const faulty = findInvalidField(fields, values, error);
   // A form may ask for collections before the backup.
   const newest = fields.some(({ kind }) => kind === 'backup-set')
-    ? likelySet(offers.sets ?? [], values['until'])
+    ? defaultMongoBackupId(offers.sets ?? [], values['until'])
     : undefined;
   const isNamed = (values['set'] || 'newest') !== 'newest';
   const known = newest === undefined || isNamed ? values : { ...values, set: newest };
   const controls = (some: readonly ParameterField[]) =>
     some.map((field) => (
       <div key={field.name} className="stack gap-8">
-        <FieldControl
+        <RunbookFieldControl
           field={field}
           value={values[field.name] ?? ''}
           onChange={(value) => onChange(field.name, value)}
@@ -57,7 +65,7 @@ export function FieldList({ runbook: { fields, texts }, values, onChange, offers
           texts={texts}
         />
         {error && field === faulty && !error.details?.['isUnanswered'] && (
-          <ErrorNote error={withAdvice(error, { fields, texts })} />
+          <ErrorNote error={errorWithFieldLabels(error, { fields, texts })} />
         )}
       </div>
     ));
@@ -99,6 +107,6 @@ function Section({ title, children }: { readonly title: string; readonly childre
 }
 
 /** Where there is one store, nobody needs to choose it. */
-function isOnlyChoice({ kind, required }: ParameterField, { stores }: Offers): boolean {
+function isOnlyChoice({ kind, required }: ParameterField, { stores }: RunbookFieldChoices): boolean {
   return !required && (kind === 'backup-store' || kind === 'backup-stores') && stores !== null && stores.length < 2;
 }

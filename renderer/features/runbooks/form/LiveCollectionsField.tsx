@@ -1,7 +1,7 @@
 // Collections of the connected servers, to be ticked.
 
 import type { TargetFieldProps } from './TargetFields.tsx';
-import type { CollectionOption } from './field-options.ts';
+import type { CollectionSelectOption } from './field-options.ts';
 import { Code } from '../../../components/Code.tsx';
 import { CheckboxField } from '../../../components/Field.tsx';
 import { Scrollable } from '../../../components/Screen.tsx';
@@ -10,7 +10,13 @@ import { formatSize } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
 
-export function LiveCollectionsField({ label, help, value, onChange, offered }: TargetFieldProps<CollectionOption>) {
+export function LiveCollectionsField({
+  label,
+  help,
+  value,
+  onChange,
+  offered,
+}: TargetFieldProps<CollectionSelectOption>) {
   const t = useWords(en);
   if (offered === null) return <Skeleton lines={3} height={30} />;
   const chosen = value.split(/[\s,]+/).filter((name) => name !== '');

@@ -10,15 +10,15 @@ import { formatDateTime, formatSize } from '../../../words/format.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords, type Say } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
-import { ChoiceRows, type ChoiceGroup, type ChoiceRow } from './ChoiceRows.tsx';
+import { RadioList, type RadioListGroup, type RadioListRow } from './ChoiceRows.tsx';
 import type {
-  CollectionOption,
-  MemberOption,
-  NodeOption,
-  ReplicaGroup,
+  CollectionSelectOption,
+  MongoMemberSelectOption,
+  RedisNodeSelectOption,
+  ShardReplicaOptions,
   ReplicaOption,
-  SetOption,
-  UnfinishedOption,
+  BackupSelectOption,
+  ResumableBackupOption,
 } from './field-options.ts';
 import en from '../en.json';
 
@@ -34,10 +34,10 @@ export interface TargetFieldProps<Option> {
 
 type Words = Say<typeof en>;
 
-export function ReplicaField({ offered, ...field }: TargetFieldProps<ReplicaGroup>) {
+export function ReplicaField({ offered, ...field }: TargetFieldProps<ShardReplicaOptions>) {
   const t = useWords(en);
   if (offered === null) return <Skeleton lines={3} height={30} />;
-  const groups: ChoiceGroup[] = offered.map((group) => ({
+  const groups: RadioListGroup[] = offered.map((group) => ({
     id: group.primary,
     heading: (
       <>
@@ -53,7 +53,7 @@ export function ReplicaField({ offered, ...field }: TargetFieldProps<ReplicaGrou
     })),
     empty: t('form.noReplica'),
   }));
-  return <ChoiceRows {...field} groups={groups} empty={t('form.noReplicas')} />;
+  return <RadioList {...field} groups={groups} empty={t('form.noReplicas')} />;
 }
 
 function replicaFacts(replica: ReplicaOption, t: Words): ReactNode[] {
@@ -72,10 +72,10 @@ function lagWords(lagMs: number | null, lagBytes: number | null, t: Words): stri
   return lagBytes ? t('form.lagBoth', { lag: lagMs, bytes: lagBytes }) : t('form.lag', { lag: lagMs });
 }
 
-export function NodeField({ offered, ...field }: TargetFieldProps<NodeOption>) {
+export function NodeField({ offered, ...field }: TargetFieldProps<RedisNodeSelectOption>) {
   const t = useWords(en);
   if (offered === null) return <Skeleton lines={3} height={30} />;
-  const rows: ChoiceRow[] = offered.map((node) => ({
+  const rows: RadioListRow[] = offered.map((node) => ({
     value: node.value,
     name: <Code>{node.address}</Code>,
     search: `${node.address} ${node.role}`,
@@ -87,13 +87,13 @@ export function NodeField({ offered, ...field }: TargetFieldProps<NodeOption>) {
       <HealthIcon key="health" health={node.health} />,
     ].filter((fact) => fact !== null),
   }));
-  return <ChoiceRows {...field} groups={[{ id: 'nodes', rows }]} empty={t('form.noNodes')} />;
+  return <RadioList {...field} groups={[{ id: 'nodes', rows }]} empty={t('form.noNodes')} />;
 }
 
-export function MemberField({ offered, ...field }: TargetFieldProps<MemberOption>) {
+export function MemberField({ offered, ...field }: TargetFieldProps<MongoMemberSelectOption>) {
   const t = useWords(en);
   if (offered === null) return <Skeleton lines={3} height={30} />;
-  const rows: ChoiceRow[] = offered.map((member) => ({
+  const rows: RadioListRow[] = offered.map((member) => ({
     value: member.value,
     name: <Code>{member.address}</Code>,
     search: `${member.address} ${member.state}`,
@@ -106,13 +106,13 @@ export function MemberField({ offered, ...field }: TargetFieldProps<MemberOption
       <HealthIcon key="health" health={member.health} />,
     ].filter((fact) => fact !== null),
   }));
-  return <ChoiceRows {...field} groups={[{ id: 'members', rows }]} empty={t('form.noMembers')} />;
+  return <RadioList {...field} groups={[{ id: 'members', rows }]} empty={t('form.noMembers')} />;
 }
 
-export function CollectionField({ offered, ...field }: TargetFieldProps<CollectionOption>) {
+export function CollectionField({ offered, ...field }: TargetFieldProps<CollectionSelectOption>) {
   const t = useWords(en);
   if (offered === null) return <Skeleton lines={3} height={30} />;
-  const rows: ChoiceRow[] = offered.map((option) => ({
+  const rows: RadioListRow[] = offered.map((option) => ({
     value: option.value,
     name: (
       <Code>
@@ -126,32 +126,32 @@ export function CollectionField({ offered, ...field }: TargetFieldProps<Collecti
       `${t('form.indexes', { count: option.indexes })}, ${formatSize(option.indexBytes)}`,
     ],
   }));
-  return <ChoiceRows {...field} groups={[{ id: 'collections', rows }]} empty={t('form.noCollections')} />;
+  return <RadioList {...field} groups={[{ id: 'collections', rows }]} empty={t('form.noCollections')} />;
 }
 
-export function DatabaseField({ offered, ...field }: TargetFieldProps<CollectionOption>) {
+export function DatabaseField({ offered, ...field }: TargetFieldProps<CollectionSelectOption>) {
   const t = useWords(en);
   if (offered === null) return <Skeleton lines={3} height={30} />;
-  const rows: ChoiceRow[] = [...new Set(offered.map((option) => option.database))].map((database) => {
+  const rows: RadioListRow[] = [...new Set(offered.map((option) => option.database))].map((database) => {
     const inside = offered.filter((option) => option.database === database);
     const facts = [t('form.documents', { count: inside.reduce((sum, { documents }) => sum + documents, 0) })];
     return { value: database, name: <Code>{database}</Code>, search: database, facts };
   });
-  return <ChoiceRows {...field} groups={[{ id: 'databases', rows }]} empty={t('form.noCollections')} />;
+  return <RadioList {...field} groups={[{ id: 'databases', rows }]} empty={t('form.noCollections')} />;
 }
 
 const HEALTH_OF_VERIFICATION = { ok: 'healthy', failed: 'critical', never: 'unknown' } as const;
 
-function healthOf(set: SetOption) {
+function healthOf(set: BackupSelectOption) {
   if (set.marks.length > 0 && set.verification !== 'failed') return 'attention';
   return isProven(set) ? 'healthy' : HEALTH_OF_VERIFICATION[set.verification];
 }
 
-export function SetField({ offered, ...field }: TargetFieldProps<SetOption>) {
+export function BackupPickerField({ offered, ...field }: TargetFieldProps<BackupSelectOption>) {
   const t = useWords(en);
   const say = useViewWords();
   if (offered === null) return <Skeleton lines={3} height={30} />;
-  const rows: ChoiceRow[] = offered.map((set) => ({
+  const rows: RadioListRow[] = offered.map((set) => ({
     value: set.value,
     name: formatDateTime(set.finishedMs),
     search: `${set.value} ${formatDateTime(set.finishedMs)}`,
@@ -173,28 +173,28 @@ export function SetField({ offered, ...field }: TargetFieldProps<SetOption>) {
   // Schedules and links name no set: the plan chooses it.
   if (field.value === 'newest' && rows.length > 0)
     rows.unshift({ value: 'newest', name: t('form.newest'), search: 'newest', facts: [] });
-  return <ChoiceRows {...field} groups={[{ id: 'sets', rows }]} empty={empty} />;
+  return <RadioList {...field} groups={[{ id: 'sets', rows }]} empty={empty} />;
 }
 
-export function UnfinishedField({ offered, ...field }: TargetFieldProps<UnfinishedOption>) {
+export function UnfinishedBackupField({ offered, ...field }: TargetFieldProps<ResumableBackupOption>) {
   const t = useWords(en);
   if (offered === null) return <Skeleton lines={2} height={30} />;
-  const rows: ChoiceRow[] = offered.map(({ value, startedMs, sizeBytes, store }) => ({
+  const rows: RadioListRow[] = offered.map(({ value, startedMs, sizeBytes, store }) => ({
     value,
     name: formatDateTime(startedMs),
     search: `${value} ${formatDateTime(startedMs)}`,
     facts: [<RelativeTime key="age" atMs={startedMs} />, formatSize(sizeBytes), store],
   }));
-  return <ChoiceRows {...field} groups={[{ id: 'unfinished', rows }]} empty={t('form.noUnfinished')} />;
+  return <RadioList {...field} groups={[{ id: 'unfinished', rows }]} empty={t('form.noUnfinished')} />;
 }
 
-function holds(set: SetOption): 'both' | 'mongo' | 'redis' | 'none' {
+function holds(set: BackupSelectOption): 'both' | 'mongo' | 'redis' | 'none' {
   if (set.holdsMongo && set.holdsRedis) return 'both';
   if (set.holdsMongo) return 'mongo';
   return set.holdsRedis ? 'redis' : 'none';
 }
 
 /** Proven once is no comfort for a set that was found damaged since. */
-function isProven({ proven, verification }: SetOption): boolean {
+function isProven({ proven, verification }: BackupSelectOption): boolean {
   return proven && verification !== 'failed';
 }

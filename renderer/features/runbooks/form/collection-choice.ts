@@ -10,7 +10,7 @@ export interface CollectionChoice {
 }
 
 /** The namespaces that the words name. */
-export function chosenOf(value: string, all: readonly CollectionChoice[]): ReadonlySet<string> {
+export function selectedNamespaces(value: string, all: readonly CollectionChoice[]): ReadonlySet<string> {
   const patterns = wordsOf(value);
   return new Set(
     all.flatMap(({ namespace }) => (patterns.some((pattern) => matches(pattern, namespace)) ? namespace : [])),
@@ -18,24 +18,24 @@ export function chosenOf(value: string, all: readonly CollectionChoice[]): Reado
 }
 
 /** Words that no collection fits. */
-export function unknownOf(value: string, all: readonly CollectionChoice[]): readonly string[] {
+export function unmatchedNamespacePatterns(value: string, all: readonly CollectionChoice[]): readonly string[] {
   return wordsOf(value).filter((pattern) => !all.some(({ namespace }) => matches(pattern, namespace)));
 }
 
-export function withoutWord(value: string, word: string): string {
+export function removeNamespacePattern(value: string, word: string): string {
   return wordsOf(value)
     .filter((each) => each !== word)
     .join(', ');
 }
 
 /** The words for the ticks after these were set or taken away. */
-export function withTicks(
+export function updateCollectionSelection(
   value: string,
   all: readonly CollectionChoice[],
   changed: readonly CollectionChoice[],
   isTicked: boolean,
 ): string {
-  const chosen = new Set(chosenOf(value, all));
+  const chosen = new Set(selectedNamespaces(value, all));
   for (const { namespace } of changed) {
     if (isTicked) chosen.add(namespace);
     else chosen.delete(namespace);
@@ -44,13 +44,13 @@ export function withTicks(
   const words = databases.flatMap((database) => {
     const own = all.filter((each) => each.database === database);
     const ticked = own.filter(({ namespace }) => chosen.has(namespace));
-    const isWhole = ticked.length === own.length && (own.length > 1 || !own.every(canBeTicked));
-    return isWhole ? [`${database}.*`] : ticked.filter(canBeTicked).map(({ namespace }) => namespace);
+    const isWhole = ticked.length === own.length && (own.length > 1 || !own.every(isCollectionSelectable));
+    return isWhole ? [`${database}.*`] : ticked.filter(isCollectionSelectable).map(({ namespace }) => namespace);
   });
   return words.join(', ');
 }
 
 /** A comma parts words, so a name with one can only be chosen with its whole database. */
-export function canBeTicked({ namespace }: CollectionChoice): boolean {
+export function isCollectionSelectable({ namespace }: CollectionChoice): boolean {
   return !namespace.includes(',');
 }

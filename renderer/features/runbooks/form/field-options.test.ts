@@ -2,12 +2,12 @@ import { test } from 'node:test';
 import { redisFigures } from '../../../../test/fixtures/fleet-rows.ts';
 import assert from 'node:assert/strict';
 import {
-  collectionOptions,
-  memberOptions,
-  nodeOptions,
-  replicaGroups,
-  setOptions,
-  valueOfServer,
+  collectionSelectOptions,
+  mongoMemberSelectOptions,
+  redisNodeSelectOptions,
+  replicaOptionsByShard,
+  backupSelectOptions,
+  serverKeyForAddress,
 } from './field-options.ts';
 
 const node = (id: string, port: number, more: object = {}) => ({ id, host: '127.0.0.1', port, ranges: [], ...more });
@@ -15,7 +15,7 @@ const node = (id: string, port: number, more: object = {}) => ({ id, host: '127.
 test('a link may name a server by its key or by its address', () => {
   const servers = [{ value: 'a1', address: '127.0.0.1:7000' }];
   assert.deepEqual(
-    ['a1', '127.0.0.1:7000', '127.0.0.1:7009'].map((asked) => valueOfServer(servers, asked)),
+    ['a1', '127.0.0.1:7000', '127.0.0.1:7009'].map((asked) => serverKeyForAddress(servers, asked)),
     ['a1', 'a1', '127.0.0.1:7009'],
   );
 });
@@ -25,11 +25,14 @@ test('a node that has just joined is not offered under the id of its handshake',
     madeUp: node('madeUp', 7006, { role: 'primary', flags: ['handshake'] }),
     own: node('own', 7006, { role: 'primary', flags: [] }),
   };
-  assert.equal(valueOfServer(nodeOptions({ redisNodes, redisFigures: {} } as never), '127.0.0.1:7006'), 'own');
+  assert.equal(
+    serverKeyForAddress(redisNodeSelectOptions({ redisNodes, redisFigures: {} } as never), '127.0.0.1:7006'),
+    'own',
+  );
 });
 
 test('replicas stand under their shard with their own lag', () => {
-  const groups = replicaGroups({
+  const groups = replicaOptionsByShard({
     redisNodes: {
       a: node('a', 7000, { role: 'primary', ranges: [{ from: 0, to: 99 }] }),
       b: node('b', 7003, { role: 'replica', primary: 'a', replicationLink: 'up', health: 'healthy' }),
@@ -57,7 +60,7 @@ test('the member most likely to be elected is on top, the primary and those that
     arbiter: false,
     ...more,
   });
-  const options = memberOptions({
+  const options = mongoMemberSelectOptions({
     mongo: { primary: 'rs/0' },
     mongoMembers: {
       'rs/0': member('rs/0', { priority: 2 }),
@@ -76,7 +79,7 @@ test('the member most likely to be elected is on top, the primary and those that
 });
 
 test('a collection is split at the first dot only', () => {
-  const [option] = collectionOptions({
+  const [option] = collectionSelectOptions({
     mongoCollections: {
       x: {
         namespace: 'shop.orders.archive',
@@ -102,7 +105,7 @@ test('sets are newest first and say whether they were ever verified', () => {
     mongo: null,
     redis: null,
   });
-  const options = setOptions({
+  const options = backupSelectOptions({
     a: set('a', 1, null),
     b: set('b', 3, { ok: false }),
     c: set('c', 2, { ok: true }),

@@ -22,7 +22,7 @@ export interface ReplicaOption {
   readonly lagBytes: number | null;
 }
 
-export interface ReplicaGroup {
+export interface ShardReplicaOptions {
   /** Counted from 1, as the screens do. */
   readonly shard: number;
   readonly primary: string;
@@ -30,7 +30,7 @@ export interface ReplicaGroup {
   readonly replicas: readonly ReplicaOption[];
 }
 
-export function replicaGroups(fleet: Pick<FleetState, 'redisNodes' | 'redisFigures'>): ReplicaGroup[] {
+export function replicaOptionsByShard(fleet: Pick<FleetState, 'redisNodes' | 'redisFigures'>): ShardReplicaOptions[] {
   return shardsOf(fleet.redisNodes).map(({ index, primary, replicas }) => ({
     shard: index + 1,
     primary: formatAddress(primary),
@@ -47,7 +47,7 @@ export function replicaGroups(fleet: Pick<FleetState, 'redisNodes' | 'redisFigur
   }));
 }
 
-export interface NodeOption {
+export interface RedisNodeSelectOption {
   readonly value: string;
   readonly address: string;
   readonly role: RedisNode['role'];
@@ -58,7 +58,9 @@ export interface NodeOption {
 }
 
 /** Shard by shard, as the topology shows them. */
-export function nodeOptions(fleet: Pick<FleetState, 'redisNodes' | 'redisFigures'>): NodeOption[] {
+export function redisNodeSelectOptions(
+  fleet: Pick<FleetState, 'redisNodes' | 'redisFigures'>,
+): RedisNodeSelectOption[] {
   return shardsOf(fleet.redisNodes)
     .flatMap(({ primary, replicas }) => [primary, ...replicas])
     .filter((node) => isPresent(node) && !isBeingMet(node)) // in a handshake its id is made up, and soon names nobody
@@ -74,7 +76,7 @@ export function nodeOptions(fleet: Pick<FleetState, 'redisNodes' | 'redisFigures
 }
 
 /** `host:port`, as people write it into a link, becomes the server's key. What no server is called stays as it is. */
-export function valueOfServer(
+export function serverKeyForAddress(
   servers: readonly { readonly value: string; readonly address: string }[],
   asked: string,
 ): string {
@@ -82,7 +84,7 @@ export function valueOfServer(
   return servers.find(({ address }) => address === asked)?.value ?? asked;
 }
 
-export interface MemberOption {
+export interface MongoMemberSelectOption {
   readonly value: string;
   readonly address: string;
   readonly state: string;
@@ -98,7 +100,9 @@ export interface MemberOption {
 }
 
 /** Electable secondaries first, the one with the highest priority on top; then the rest, by address. */
-export function memberOptions(fleet: Pick<FleetState, 'mongo' | 'mongoMembers' | 'mongoFigures'>): MemberOption[] {
+export function mongoMemberSelectOptions(
+  fleet: Pick<FleetState, 'mongo' | 'mongoMembers' | 'mongoFigures'>,
+): MongoMemberSelectOption[] {
   return presentIn(fleet.mongoMembers)
     .map((member) => ({
       value: member.key,
@@ -121,7 +125,7 @@ export function memberOptions(fleet: Pick<FleetState, 'mongo' | 'mongoMembers' |
     );
 }
 
-export interface CollectionOption {
+export interface CollectionSelectOption {
   readonly value: string;
   readonly database: string;
   readonly collection: string;
@@ -132,7 +136,7 @@ export interface CollectionOption {
 }
 
 /** Largest indexes first: those are the ones a rebuild is for. */
-export function collectionOptions(fleet: Pick<FleetState, 'mongoCollections'>): CollectionOption[] {
+export function collectionSelectOptions(fleet: Pick<FleetState, 'mongoCollections'>): CollectionSelectOption[] {
   return Object.values(fleet.mongoCollections)
     .map(({ namespace, documents, dataBytes, indexes }) => {
       const dot = namespace.indexOf('.');
@@ -149,7 +153,7 @@ export function collectionOptions(fleet: Pick<FleetState, 'mongoCollections'>): 
     .sort((a, b) => b.indexBytes - a.indexBytes || a.value.localeCompare(b.value));
 }
 
-export interface SetOption {
+export interface BackupSelectOption {
   readonly value: string;
   readonly finishedMs: number;
   readonly sizeBytes: number;
@@ -163,7 +167,7 @@ export interface SetOption {
 }
 
 /** Newest first. */
-export function setOptions(sets: Readonly<Record<string, BackupSet>>): SetOption[] {
+export function backupSelectOptions(sets: Readonly<Record<string, BackupSet>>): BackupSelectOption[] {
   return newestFirst(Object.values(sets)).map((set) => ({
     value: set.id,
     finishedMs: set.finishedMs,
@@ -178,13 +182,13 @@ export function setOptions(sets: Readonly<Record<string, BackupSet>>): SetOption
 }
 
 /** The backup whose collections are listed while none is chosen: the newest of MongoDB, before the point in time if there is one. */
-export function likelySet(sets: readonly SetOption[], until = ''): string | undefined {
+export function defaultMongoBackupId(sets: readonly BackupSelectOption[], until = ''): string | undefined {
   const { value: moment } = parseMoment(until);
   const ofMongo = sets.filter(({ holdsMongo }) => holdsMongo);
   return (ofMongo.find(({ finishedMs }) => !moment || finishedMs <= msOfMoment(moment)) ?? ofMongo.at(-1))?.value;
 }
 
-export interface UnfinishedOption {
+export interface ResumableBackupOption {
   readonly value: string;
   readonly startedMs: number;
   readonly sizeBytes: number;
@@ -192,7 +196,7 @@ export interface UnfinishedOption {
 }
 
 /** Those a backup can go on with, newest first. */
-export function unfinishedOptions(stores: Readonly<Record<string, BackupStoreState>>): UnfinishedOption[] {
+export function resumableBackupOptions(stores: Readonly<Record<string, BackupStoreState>>): ResumableBackupOption[] {
   return Object.values(stores)
     .flatMap(({ id: store, unfinished }) =>
       unfinished
@@ -202,7 +206,7 @@ export function unfinishedOptions(stores: Readonly<Record<string, BackupStoreSta
     .sort((a, b) => b.startedMs - a.startedMs);
 }
 
-export interface StoreOption {
+export interface BackupStoreSelectOption {
   readonly value: string;
   /** A folder, or `s3://bucket/prefix`. */
   readonly place: string;
@@ -212,7 +216,9 @@ export interface StoreOption {
 }
 
 /** In the order of the profile: the first is the one that counts where none is chosen. */
-export function storeOptions(stores: Readonly<Record<string, BackupStoreState>>): StoreOption[] {
+export function backupStoreSelectOptions(
+  stores: Readonly<Record<string, BackupStoreState>>,
+): BackupStoreSelectOption[] {
   return Object.values(stores).map(({ id, place, freeBytes, trouble }) => ({
     value: id,
     place,

@@ -1,7 +1,7 @@
 import { test } from 'node:test';
 import assert from 'node:assert/strict';
 import type { ParameterField } from '../../../../shared/model/run.ts';
-import { changedRare, formSections, initialParameters, missingFields, sentParameters } from './form.ts';
+import { changedAdvancedFields, formSections, initialParameters, missingFields, parametersToSubmit } from './form.ts';
 
 const field = (name: string, more: Partial<ParameterField> = {}): ParameterField => ({
   name,
@@ -43,7 +43,7 @@ test('a switch starts off, a required choice starts with its first value, an opt
 test('names the runbook does not know are not taken from the address, and empty values are not sent', () => {
   const fields = [field('member'), field('note')];
   assert.deepEqual(initialParameters(fields, { member: 'rs/1', evil: 'x' }), { member: 'rs/1' });
-  assert.deepEqual(sentParameters(fields, { member: 'rs/1', note: '', evil: 'x' }), { member: 'rs/1' });
+  assert.deepEqual(parametersToSubmit(fields, { member: 'rs/1', note: '', evil: 'x' }), { member: 'rs/1' });
 });
 
 test('a field that means nothing beside the others is neither missed nor sent', () => {
@@ -52,15 +52,15 @@ test('a field that means nothing beside the others is neither missed nor sent', 
     field('lag', { required: true, when: { name: 'from', in: ['secondary'] } }),
   ];
   assert.deepEqual(missingFields(fields, { from: 'primary' }), []);
-  assert.deepEqual(sentParameters(fields, { from: 'primary', lag: '5' }), { from: 'primary' });
+  assert.deepEqual(parametersToSubmit(fields, { from: 'primary', lag: '5' }), { from: 'primary' });
   assert.deepEqual(missingFields(fields, { from: 'secondary' }), [fields[1]]);
-  assert.deepEqual(sentParameters(fields, { from: 'secondary', lag: '5' }), { from: 'secondary', lag: '5' });
+  assert.deepEqual(parametersToSubmit(fields, { from: 'secondary', lag: '5' }), { from: 'secondary', lag: '5' });
 });
 
 test('a rare field that was changed is told', () => {
   const fields = [field('rate', { rare: true }), field('mode', { rare: true, initial: 'zstd' }), field('what')];
-  assert.deepEqual(changedRare(fields, { rate: '', mode: 'zstd', what: 'all' }), []);
-  assert.deepEqual(changedRare(fields, { rate: '5', mode: 'zstd', what: 'all' }), [fields[0]]);
+  assert.deepEqual(changedAdvancedFields(fields, { rate: '', mode: 'zstd', what: 'all' }), []);
+  assert.deepEqual(changedAdvancedFields(fields, { rate: '5', mode: 'zstd', what: 'all' }), [fields[0]]);
 });
 
 test('fields are grouped by section, in the order of the sections, after those without one', () => {

@@ -5,14 +5,14 @@ import type { ParameterField } from '../../../../shared/model/run.ts';
 import { withLocalZone } from '../../../../shared/input/date-time.ts';
 import type { Text } from '../../../../shared/text.ts';
 
-export type Parameters = Readonly<Record<string, string>>;
+export type RunbookFormValues = Readonly<Record<string, string>>;
 
 /** The address wins over the runbook's own initial value; a field that offers exactly one thing is filled with it. */
 export function initialParameters(
   fields: readonly ParameterField[],
-  asked: Parameters,
+  asked: RunbookFormValues,
   offered: Readonly<Record<string, readonly string[]>> = {},
-): Parameters {
+): RunbookFormValues {
   const parameters: Record<string, string> = {};
   for (const field of fields) {
     const only = offered[field.name]?.length === 1 ? offered[field.name]![0] : undefined;
@@ -23,32 +23,44 @@ export function initialParameters(
 }
 
 /** True if a field has a meaning beside what the others are set to. */
-export function applies({ when }: ParameterField, fields: readonly ParameterField[], parameters: Parameters): boolean {
+export function isFieldApplicable(
+  { when }: ParameterField,
+  fields: readonly ParameterField[],
+  parameters: RunbookFormValues,
+): boolean {
   if (when === undefined) return true;
   const other = fields.find(({ name }) => name === when.name);
-  return other !== undefined && applies(other, fields, parameters) && when.in.includes(parameters[when.name] ?? '');
+  return (
+    other !== undefined && isFieldApplicable(other, fields, parameters) && when.in.includes(parameters[when.name] ?? '')
+  );
 }
 
 /** Required fields without a value. A plan is asked for only when there are none. */
-export function missingFields(fields: readonly ParameterField[], parameters: Parameters): ParameterField[] {
+export function missingFields(fields: readonly ParameterField[], parameters: RunbookFormValues): ParameterField[] {
   return fields.filter(
-    (field) => field.required && applies(field, fields, parameters) && (parameters[field.name] ?? '') === '',
+    (field) => field.required && isFieldApplicable(field, fields, parameters) && (parameters[field.name] ?? '') === '',
   );
 }
 
 /** What is sent: known fields that apply, and an optional one left empty is left out. */
-export function sentParameters(fields: readonly ParameterField[], parameters: Parameters): Parameters {
+export function parametersToSubmit(
+  fields: readonly ParameterField[],
+  parameters: RunbookFormValues,
+): RunbookFormValues {
   return Object.fromEntries(
     fields.flatMap((field) => {
       const value = parameters[field.name] ?? '';
-      if (value === '' || !applies(field, fields, parameters)) return [];
+      if (value === '' || !isFieldApplicable(field, fields, parameters)) return [];
       return [[field.name, field.isMoment ? withLocalZone(value) : value]];
     }),
   );
 }
 
 /** Rare fields that are set to something else than they start with. */
-export function changedRare(fields: readonly ParameterField[], parameters: Parameters): ParameterField[] {
+export function changedAdvancedFields(
+  fields: readonly ParameterField[],
+  parameters: RunbookFormValues,
+): ParameterField[] {
   const atFirst = initialParameters(fields, {});
   return fields.filter(({ rare, name }) => rare === true && (parameters[name] ?? '') !== (atFirst[name] ?? ''));
 }
@@ -69,7 +81,11 @@ export function formSections(fields: readonly ParameterField[]): FormSection[] {
 }
 
 /** Plans and errors give advice as the command line takes it, `redisNewer=remove`. Beside the form it names the field and its choice. */
-export function inFormWords(sentence: string, fields: readonly ParameterField[], say: (text: Text) => string): string {
+export function substituteFieldLabels(
+  sentence: string,
+  fields: readonly ParameterField[],
+  say: (text: Text) => string,
+): string {
   // Arabic sentences hold such advice in a left-to-right isolate.
   return sentence.replace(/\u2066(\w+=[\w-]+)\u2069|(\w+=[\w-]+)/g, (whole, isolated?: string, bare?: string) => {
     const [name, value] = (isolated ?? bare)!.split('=');

@@ -6,73 +6,77 @@ import type { Profile } from '../../../../shared/model/profile.ts';
 import type { ParameterField } from '../../../../shared/model/run.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import {
-  collectionOptions,
-  memberOptions,
-  nodeOptions,
-  replicaGroups,
-  setOptions,
-  storeOptions,
-  unfinishedOptions,
-  valueOfServer,
+  collectionSelectOptions,
+  mongoMemberSelectOptions,
+  redisNodeSelectOptions,
+  replicaOptionsByShard,
+  backupSelectOptions,
+  backupStoreSelectOptions,
+  resumableBackupOptions,
+  serverKeyForAddress,
 } from './field-options.ts';
 import type {
-  CollectionOption,
-  MemberOption,
-  NodeOption,
-  ReplicaGroup,
-  SetOption,
-  StoreOption,
-  UnfinishedOption,
+  CollectionSelectOption,
+  MongoMemberSelectOption,
+  RedisNodeSelectOption,
+  ShardReplicaOptions,
+  BackupSelectOption,
+  BackupStoreSelectOption,
+  ResumableBackupOption,
 } from './field-options.ts';
 
 /** Null: not read yet. */
-export interface Offers {
-  readonly replicas: readonly ReplicaGroup[] | null;
-  readonly nodes: readonly NodeOption[] | null;
-  readonly members: readonly MemberOption[] | null;
-  readonly collections: readonly CollectionOption[] | null;
-  readonly sets: readonly SetOption[] | null;
-  readonly stores: readonly StoreOption[] | null;
-  readonly unfinished: readonly UnfinishedOption[] | null;
+export interface RunbookFieldChoices {
+  readonly replicas: readonly ShardReplicaOptions[] | null;
+  readonly nodes: readonly RedisNodeSelectOption[] | null;
+  readonly members: readonly MongoMemberSelectOption[] | null;
+  readonly collections: readonly CollectionSelectOption[] | null;
+  readonly sets: readonly BackupSelectOption[] | null;
+  readonly stores: readonly BackupStoreSelectOption[] | null;
+  readonly unfinished: readonly ResumableBackupOption[] | null;
 }
 
-export function useOffers(profileId: string): Offers {
+export function useRunbookFieldChoices(profileId: string): RunbookFieldChoices {
   const fleet = useStream('fleet.watch', { profileId }, ({ data }) => data);
   const backups = useStream('backups.watch', { profileId }, ({ data }) => data);
   return offersOf(fleet, backups);
 }
 
-function offersOf(fleet: FleetState | undefined, backups: BackupsState | undefined): Offers {
+function offersOf(fleet: FleetState | undefined, backups: BackupsState | undefined): RunbookFieldChoices {
   return {
-    replicas: fleet === undefined ? null : replicaGroups(fleet),
-    nodes: fleet === undefined ? null : nodeOptions(fleet),
-    members: fleet === undefined ? null : memberOptions(fleet),
-    collections: fleet === undefined ? null : collectionOptions(fleet),
-    sets: backups === undefined ? null : setOptions(backups.sets),
-    stores: backups === undefined ? null : storeOptions(backups.stores),
-    unfinished: backups === undefined ? null : unfinishedOptions(backups.stores),
+    replicas: fleet === undefined ? null : replicaOptionsByShard(fleet),
+    nodes: fleet === undefined ? null : redisNodeSelectOptions(fleet),
+    members: fleet === undefined ? null : mongoMemberSelectOptions(fleet),
+    collections: fleet === undefined ? null : collectionSelectOptions(fleet),
+    sets: backups === undefined ? null : backupSelectOptions(backups.sets),
+    stores: backups === undefined ? null : backupStoreSelectOptions(backups.stores),
+    unfinished: backups === undefined ? null : resumableBackupOptions(backups.stores),
   };
 }
 
 /** A worker cannot reach the folders of this machine. */
-export function inBuckets(offers: Offers, { stores }: Profile): Offers {
+export function limitChoicesToBuckets(offers: RunbookFieldChoices, { stores }: Profile): RunbookFieldChoices {
   const isBucket = (storeId: string): boolean => stores.some(({ id, kind }) => id === storeId && kind === 's3');
   return { ...offers, stores: offers.stores?.filter(({ value }) => isBucket(value)) ?? null };
 }
 
 /** The value a field offers for what a link asks for: a server may be named by its address, too. */
-export function offeredValue({ kind }: ParameterField, asked: string, { replicas, nodes, members }: Offers): string {
+export function resolveFieldChoice(
+  { kind }: ParameterField,
+  asked: string,
+  { replicas, nodes, members }: RunbookFieldChoices,
+): string {
   if (kind === 'redis-replica')
-    return valueOfServer(
+    return serverKeyForAddress(
       (replicas ?? []).flatMap((group) => group.replicas),
       asked,
     );
-  if (kind === 'redis-node' || kind === 'redis-primary') return valueOfServer(nodes ?? [], asked);
-  return kind === 'mongo-member' ? valueOfServer(members ?? [], asked) : asked;
+  if (kind === 'redis-node' || kind === 'redis-primary') return serverKeyForAddress(nodes ?? [], asked);
+  return kind === 'mongo-member' ? serverKeyForAddress(members ?? [], asked) : asked;
 }
 
 /** The values a field offers; undefined where anything may be typed or where they are not read yet. */
-export function valuesOf(field: ParameterField, offers: Offers): readonly string[] | undefined {
+export function allowedFieldValues(field: ParameterField, offers: RunbookFieldChoices): readonly string[] | undefined {
   switch (field.kind) {
     case 'redis-replica':
       return offers.replicas?.flatMap((group) => group.replicas.map((replica) => replica.value));

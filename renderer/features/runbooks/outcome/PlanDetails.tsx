@@ -4,9 +4,9 @@ import { useState, type ReactNode } from 'react';
 import { ChevronRight } from 'lucide-react';
 import { Panel } from '../../../components/Screen.tsx';
 import { useWords } from '../../../words/words.ts';
-import { commandsOf, PlanChanges, PlanCommands, PlanTarget } from '../../run/PlanExactly.tsx';
+import { plannedWriteCommands, PlanChanges, PlanCommands, PlanTarget } from '../../run/PlanExactly.tsx';
 import { PlannedSteps } from '../PlannedSteps.tsx';
-import { checksOf, type PlanOutcomeProps } from './PlanOutcome.tsx';
+import { countPlanChecks, type PlanOutcomeProps } from './PlanOutcome.tsx';
 import en from '../en.json';
 
 export function PlanDetails({ plan, runbook: { texts, fields, guided } }: PlanOutcomeProps) {
@@ -14,7 +14,7 @@ export function PlanDetails({ plan, runbook: { texts, fields, guided } }: PlanOu
   // Steps by hand refer to the checks between them, so they stay together.
   const checks = guided ? [] : plan.steps.filter(({ reading }) => reading !== undefined);
   const steps = plan.steps.filter((step) => !checks.includes(step));
-  const commands = commandsOf(plan).length;
+  const commands = plannedWriteCommands(plan).length;
   const isAllThereIs = plan.changes.length === 0;
   // Where data could be lost, the checks count and name it, unless the plan's own outcome does.
   const isPreview = plan.effect === 'destroy' && plan.outcome === undefined;
@@ -29,7 +29,7 @@ export function PlanDetails({ plan, runbook: { texts, fields, guided } }: PlanOu
         {checks.length > 0 && (
           <Fold
             title={t('plan.checks')}
-            aside={t('plan.checksPass', checksOf(plan))}
+            aside={t('plan.checksPass', countPlanChecks(plan))}
             startsOpen={isAllThereIs || isPreview}
           >
             <PlannedSteps plan={{ steps: checks }} fields={fields} texts={texts} />

@@ -7,7 +7,7 @@ import { RunbookEffectLabel } from '../../../components/Health.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
 import { durationParts, formatNumber, sizeParts, type FigureParts } from '../../../words/format.ts';
 import { sayText, useWords } from '../../../words/words.ts';
-import { WayBack } from '../PlanNotes.tsx';
+import { PlanRollbackNote } from '../PlanNotes.tsx';
 import en from '../en.json';
 
 /** So many changes can be told in a sentence. */
@@ -21,7 +21,7 @@ export interface PlanOutcomeProps {
 export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomeProps) {
   const t = useWords(en);
   const tookMs = useLastDuration(plan);
-  const { passed, all } = checksOf(plan);
+  const { passed, all } = countPlanChecks(plan);
   const figures = plan.outcome?.figures ?? [];
   return (
     <section className="stack gap-12 p-16 border border-line rounded-panel bg-panel" aria-label={t('outcome.title')}>
@@ -52,7 +52,7 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
         )}
         {tookMs !== null && <MetricTile parts={durationParts(tookMs)} label={t('outcome.lastTook')} />}
       </div>
-      <WayBack plan={plan} texts={texts} />
+      <PlanRollbackNote plan={plan} texts={texts} />
     </section>
   );
 }
@@ -75,7 +75,7 @@ function Sentence({
 }
 
 /** Of those that were read while planning. */
-export function checksOf({ steps }: Plan): { readonly passed: number; readonly all: number } {
+export function countPlanChecks({ steps }: Plan): { readonly passed: number; readonly all: number } {
   const readings = steps.flatMap(({ reading }) => reading ?? []);
   return { passed: readings.filter(({ ok, text }) => ok && !tellsUnmet(text)).length, all: readings.length };
 }

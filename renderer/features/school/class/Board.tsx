@@ -11,12 +11,12 @@ import { EmptyState, Notice } from '../../../components/States.tsx';
 import { showErrorToast, showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { FileChoice } from '../../approval/FileChoice.tsx';
-import { Said } from '../exam/Said.tsx';
-import { OpenDialog } from './OpenClass.tsx';
-import { OrderDialog, type Asking } from './OrderDialog.tsx';
-import { Results } from './Results.tsx';
-import { Trainees } from './Trainees.tsx';
+import { TextFilePicker } from '../../approval/FileChoice.tsx';
+import { TextWithInlineCode } from '../exam/Said.tsx';
+import { OpenClassDialog } from './OpenClass.tsx';
+import { TrainerCommandDialog, type PendingTrainerCommand } from './OrderDialog.tsx';
+import { ClassResultsPanel } from './Results.tsx';
+import { TraineeTable } from './Trainees.tsx';
 import en from './en.json';
 
 interface BoardProps {
@@ -25,9 +25,9 @@ interface BoardProps {
   readonly onChoose: (classId: string) => void;
 }
 
-export function Board({ state, board, onChoose }: BoardProps) {
+export function TrainerBoard({ state, board, onChoose }: BoardProps) {
   const t = useWords(en);
-  const [asking, setAsking] = useState<Asking>();
+  const [asking, setAsking] = useState<PendingTrainerCommand>();
   const [opening, setOpening] = useState<'new' | 'again'>();
   const { id: classId, status, isFrozen, trainees, commonWrong } = board;
   const isOpen = status === 'open';
@@ -57,7 +57,7 @@ export function Board({ state, board, onChoose }: BoardProps) {
         subtitle={t(`status.${status}`, { untilMs: board.openUntilMs ?? 0 })}
         actions={
           <>
-            <FileChoice kind="classFile" label={t('take')} onText={take} />
+            <TextFilePicker kind="classFile" label={t('take')} onText={take} />
             <MenuButton label={t('more')} actions={more} />
             {status !== 'closed' && (
               <Button onPress={() => void call('classroom.close', { classId }).catch(showErrorToast)}>
@@ -95,7 +95,7 @@ export function Board({ state, board, onChoose }: BoardProps) {
         {trainees.length === 0 ? (
           <EmptyState icon={<Users size={22} />} title={t('nobody')} text={t('nobody.how')} />
         ) : (
-          <Trainees board={board} onAsk={setAsking} />
+          <TraineeTable board={board} onAsk={setAsking} />
         )}
       </Panel>
       {commonWrong.length > 0 && (
@@ -105,17 +105,17 @@ export function Board({ state, board, onChoose }: BoardProps) {
               <li key={words.en} className="flex items-baseline gap-10">
                 <Tag tone="attention">{t('common.count', { count })}</Tag>
                 <span className="min-w-0 wrap-anywhere">
-                  <Said words={words} />
+                  <TextWithInlineCode words={words} />
                 </span>
               </li>
             ))}
           </ol>
         </Panel>
       )}
-      {trainees.length > 0 && <Results board={board} />}
-      {asking && <OrderDialog {...asking} board={board} onClose={() => setAsking(undefined)} />}
+      {trainees.length > 0 && <ClassResultsPanel board={board} />}
+      {asking && <TrainerCommandDialog {...asking} board={board} onClose={() => setAsking(undefined)} />}
       {opening && (
-        <OpenDialog
+        <OpenClassDialog
           addresses={state.addresses}
           known={opening === 'again' ? board : undefined}
           onOpened={onChoose}

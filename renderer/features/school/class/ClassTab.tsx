@@ -6,9 +6,9 @@ import { ScreenHeader } from '../../../components/Screen.tsx';
 import { StreamLoader } from '../../../components/States.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useWords } from '../../../words/words.ts';
-import { Board } from './Board.tsx';
-import { OpenPanel } from './OpenClass.tsx';
-import { JoinPanel, SeatPanel } from './Seat.tsx';
+import { TrainerBoard } from './Board.tsx';
+import { OpenClassPanel } from './OpenClass.tsx';
+import { JoinClassPanel, TraineeClassPanel } from './Seat.tsx';
 import en from './en.json';
 
 export function ClassTab() {
@@ -35,11 +35,11 @@ interface SidesProps {
 function Sides({ state, seat, onChoose }: SidesProps) {
   const t = useWords(en);
   const isSeated = seat.status !== 'none';
-  const own = isSeated ? <SeatPanel seat={seat} /> : <JoinPanel seat={seat} />;
+  const own = isSeated ? <TraineeClassPanel seat={seat} /> : <JoinClassPanel seat={seat} />;
   if (state.board !== null)
     return (
       <>
-        <Board state={state} board={state.board} onChoose={onChoose} />
+        <TrainerBoard state={state} board={state.board} onChoose={onChoose} />
         {(isSeated || state.board.status === 'closed') && own}
       </>
     );
@@ -48,7 +48,7 @@ function Sides({ state, seat, onChoose }: SidesProps) {
       <ScreenHeader title={t('title')} subtitle={t('subtitle')} />
       <div className={`grid items-start gap-14 ${isSeated ? '' : 'grid-cols-2'}`}>
         {own}
-        {!isSeated && <OpenPanel addresses={state.addresses} onOpened={onChoose} />}
+        {!isSeated && <OpenClassPanel addresses={state.addresses} onOpened={onChoose} />}
       </div>
     </>
   );

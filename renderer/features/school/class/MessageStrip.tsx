@@ -6,7 +6,7 @@ import { Banner } from '../../../components/States.tsx';
 import { useRoute } from '../../../route.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useWords } from '../../../words/words.ts';
-import { Message } from './SeatNotice.tsx';
+import { TrainerMessage } from './SeatNotice.tsx';
 import en from './en.json';
 
 /** What is older than this when the page opens belongs to an earlier task. */
@@ -22,7 +22,7 @@ export function MessageStrip() {
   return (
     <Banner tone="attention" Icon={MessageSquare} role="status">
       <div className="flex-1 min-w-0">
-        <Message {...message} />
+        <TrainerMessage {...message} />
       </div>
       <button
         type="button"

@@ -14,7 +14,7 @@ interface OpenProps {
   readonly onOpened: (classId: string) => void;
 }
 
-export function OpenPanel(props: OpenProps) {
+export function OpenClassPanel(props: OpenProps) {
   const t = useWords(en);
   const [isAsking, setIsAsking] = useState(false);
   return (
@@ -23,7 +23,7 @@ export function OpenPanel(props: OpenProps) {
         <p className="text-muted">{t('open.why')}</p>
         <Button onPress={() => setIsAsking(true)}>{t('open.new')}</Button>
       </div>
-      {isAsking && <OpenDialog {...props} onClose={() => setIsAsking(false)} />}
+      {isAsking && <OpenClassDialog {...props} onClose={() => setIsAsking(false)} />}
     </Panel>
   );
 }
@@ -34,7 +34,7 @@ interface OpenDialogProps extends OpenProps {
   readonly onClose: () => void;
 }
 
-export function OpenDialog({ addresses, known, onOpened, onClose }: OpenDialogProps) {
+export function OpenClassDialog({ addresses, known, onOpened, onClose }: OpenDialogProps) {
   const t = useWords(en);
   const [name, setName] = useState(known?.name ?? '');
   const [address, setAddress] = useState(addresses.find((each) => each === known?.address) ?? addresses[0]!);

@@ -13,22 +13,31 @@ import en from './en.json';
 const MINUTES = ['5', '10', '15', '30'] as const;
 const MAX_LETTERS = 500;
 
-export interface Asking {
+export interface PendingTrainerCommand {
   readonly kind: 'message' | 'time' | 'reset' | 'delete';
   readonly trainee?: TraineeRow;
 }
 
-export async function sendOrder(classId: string, traineeId: string | undefined, order: TrainerOrder): Promise<void> {
+export async function sendTrainerCommand(
+  classId: string,
+  traineeId: string | undefined,
+  order: TrainerOrder,
+): Promise<void> {
   const sent = await call('classroom.order', { classId, order, ...(traineeId !== undefined && { traineeId }) });
   showToast({ health: 'healthy', text: wordsOf(en)('ordered', sent) });
 }
 
-export function OrderDialog({ kind, trainee, board, onClose }: Asking & { board: ClassBoard; onClose: () => void }) {
+export function TrainerCommandDialog({
+  kind,
+  trainee,
+  board,
+  onClose,
+}: PendingTrainerCommand & { board: ClassBoard; onClose: () => void }) {
   const t = useWords(en);
   const [text, setText] = useState('');
   const [minutes, setMinutes] = useState<(typeof MINUTES)[number]>('10');
   const common = { title: t(`${kind}.title`, { name: (trainee ?? board).name }), action: t(`${kind}.action`), onClose };
-  const send = (order: TrainerOrder) => () => sendOrder(board.id, trainee?.id, order);
+  const send = (order: TrainerOrder) => () => sendTrainerCommand(board.id, trainee?.id, order);
   switch (kind) {
     case 'message':
       return (

@@ -14,8 +14,8 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useUi } from '../../../stores/ui-store.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { saveDocument } from '../../run/save-document.ts';
-import { Said } from '../exam/Said.tsx';
+import { downloadDocument } from '../../run/save-document.ts';
+import { TextWithInlineCode } from '../exam/Said.tsx';
 import en from './en.json';
 
 type Row = ClassResults['trainees'][number];
@@ -28,10 +28,10 @@ const HEALTHS: Readonly<Record<Row['standing'], Health>> = {
   incomplete: 'unknown',
 };
 
-export const gradingAddress = (candidate: string): string =>
+export const traineeGradingHref = (candidate: string): string =>
   href('school', undefined, { tab: 'exam', part: 'certificate', candidate });
 
-export function Results({ board: { id: classId, trainees } }: { readonly board: ClassBoard }) {
+export function ClassResultsPanel({ board: { id: classId, trainees } }: { readonly board: ClassBoard }) {
   const t = useWords(en);
   const language = useUi((state) => state.language);
   // Results change only when an attempt or a sitting ends.
@@ -74,13 +74,15 @@ export function Results({ board: { id: classId, trainees } }: { readonly board: 
       id: 'grade',
       header: <span className="sr-only">{t('grade')}</span>,
       width: '1%',
-      cell: ({ id }) => <ButtonLink href={gradingAddress(id)}>{t('grade')}</ButtonLink>,
+      cell: ({ id }) => <ButtonLink href={traineeGradingHref(id)}>{t('grade')}</ButtonLink>,
     },
   ];
   const exports = (['csv', 'pdf'] as const).map((format) => (
     <Button
       key={format}
-      onPress={() => void call('classroom.export', { classId, format, language }).then(saveDocument, showErrorToast)}
+      onPress={() =>
+        void call('classroom.export', { classId, format, language }).then(downloadDocument, showErrorToast)
+      }
     >
       <Download size={14} aria-hidden /> {t(`export.${format}`)}
     </Button>
@@ -107,7 +109,7 @@ function Questions({ questions }: Pick<ClassResults, 'questions'>) {
       id: 'stem',
       header: t('question'),
       isRowHeader: true,
-      cell: ({ id, stem }) => (stem ? <Said words={stem} /> : id),
+      cell: ({ id, stem }) => (stem ? <TextWithInlineCode words={stem} /> : id),
     },
     {
       id: 'right',

@@ -11,13 +11,13 @@ import { ErrorNote } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { saveDocument } from '../../run/save-document.ts';
-import { Message, SeatLine } from './SeatNotice.tsx';
+import { downloadDocument } from '../../run/save-document.ts';
+import { TrainerMessage, TraineeStatusBar } from './SeatNotice.tsx';
 import en from './en.json';
 
-const handIn = (name: string): void => void call('classroom.handIn', { name }).then(saveDocument, showErrorToast);
+const handIn = (name: string): void => void call('classroom.handIn', { name }).then(downloadDocument, showErrorToast);
 
-export function JoinPanel({ seat }: { readonly seat: SeatState }) {
+export function JoinClassPanel({ seat }: { readonly seat: SeatState }) {
   const t = useWords(en);
   const [token, setToken] = useState('');
   const [name, setName] = useState(seat.name);
@@ -57,16 +57,16 @@ export function JoinPanel({ seat }: { readonly seat: SeatState }) {
   );
 }
 
-export function SeatPanel({ seat }: { readonly seat: SeatState }) {
+export function TraineeClassPanel({ seat }: { readonly seat: SeatState }) {
   const t = useWords(en);
   return (
     <div className="stack gap-14">
-      <SeatLine seat={seat} />
+      <TraineeStatusBar seat={seat} />
       <Panel title={t('messages')}>
         <div className="stack gap-6" role="log" aria-label={t('messages')}>
           {seat.messages.length === 0 && <p className="text-muted">{t('messages.none')}</p>}
           {seat.messages.map((message, index) => (
-            <Message key={`${message.atMs} ${index}`} {...message} />
+            <TrainerMessage key={`${message.atMs} ${index}`} {...message} />
           ))}
         </div>
       </Panel>

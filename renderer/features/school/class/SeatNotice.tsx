@@ -14,15 +14,15 @@ import en from './en.json';
 const ICONS = { stuck: Hand, done: Check };
 
 /** Nothing for whoever is in no class. */
-export function SeatNotice() {
+export function TraineeClassNotice() {
   const seat = useStream('classroom.seat', {}, ({ data }) => data);
   const message = seat?.messages.at(-1);
   if (seat === undefined || seat.status === 'none' || seat.status === 'removed') return null;
-  return <SeatLine seat={seat} message={message} />;
+  return <TraineeStatusBar seat={seat} message={message} />;
 }
 
 /** True while the line of the class, which stands above every tab of the school, says that it is frozen. */
-export function useSeatFrozen(): boolean {
+export function useIsClassFrozen(): boolean {
   return useStream('classroom.seat', {}, ({ data }) => data?.status === 'joined' && data.isFrozen);
 }
 
@@ -31,7 +31,7 @@ interface SeatLineProps {
   readonly message?: SeatState['messages'][number] | undefined;
 }
 
-export function SeatLine({ seat: { status, className, name, isFrozen, report }, message }: SeatLineProps) {
+export function TraineeStatusBar({ seat: { status, className, name, isFrozen, report }, message }: SeatLineProps) {
   const t = useWords(en);
   const signals = SIGNALS.map((signal) => {
     const isRaised = report.signal === signal;
@@ -49,12 +49,12 @@ export function SeatLine({ seat: { status, className, name, isFrozen, report }, 
       title={status === 'joined' && isFrozen ? t('frozen.trainee') : t(`seat.${status}`, { className, name })}
       action={status !== 'removed' && <div className="row gap-8">{signals}</div>}
     >
-      <div role="status">{message && <Message {...message} />}</div>
+      <div role="status">{message && <TrainerMessage {...message} />}</div>
     </Notice>
   );
 }
 
-export function Message({ atMs, text }: SeatState['messages'][number]) {
+export function TrainerMessage({ atMs, text }: SeatState['messages'][number]) {
   const t = useWords(en);
   return (
     <p className="text-text wrap-anywhere">

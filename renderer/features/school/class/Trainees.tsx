@@ -9,9 +9,9 @@ import { HealthLabel, Tag } from '../../../components/Health.tsx';
 import { MenuButton } from '../../../components/Menu.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { Said } from '../exam/Said.tsx';
-import { sendOrder, type Asking } from './OrderDialog.tsx';
-import { gradingAddress } from './Results.tsx';
+import { TextWithInlineCode } from '../exam/Said.tsx';
+import { sendTrainerCommand, type PendingTrainerCommand } from './OrderDialog.tsx';
+import { traineeGradingHref } from './Results.tsx';
 import en from './en.json';
 
 const HEALTHS: Readonly<Record<TraineeRow['presence'], Health>> = {
@@ -23,22 +23,22 @@ const HEALTHS: Readonly<Record<TraineeRow['presence'], Health>> = {
 
 interface TraineesProps {
   readonly board: ClassBoard;
-  readonly onAsk: (asking: Asking) => void;
+  readonly onAsk: (asking: PendingTrainerCommand) => void;
 }
 
-export function Trainees({ board, onAsk }: TraineesProps) {
+export function TraineeTable({ board, onAsk }: TraineesProps) {
   const t = useWords(en);
 
   function actionsOf(trainee: TraineeRow) {
     const isReached = board.status === 'open' && ['here', 'silent'].includes(trainee.presence);
     const outcome = isReached ? trainee.current?.outcome : undefined;
-    const ask = (kind: Asking['kind']) => ({
+    const ask = (kind: PendingTrainerCommand['kind']) => ({
       id: kind,
       label: t(`one.${kind}`),
       onAction: () => onAsk({ kind, trainee }),
     });
-    const hint = (): void => void sendOrder(board.id, trainee.id, { kind: 'hint' }).catch(showErrorToast);
-    const grade = (): void => location.assign(gradingAddress(candidateId(board.id, trainee.id)));
+    const hint = (): void => void sendTrainerCommand(board.id, trainee.id, { kind: 'hint' }).catch(showErrorToast);
+    const grade = (): void => location.assign(traineeGradingHref(candidateId(board.id, trainee.id)));
     return [
       ...(outcome === 'working' ? [{ id: 'hint', label: t('one.hint'), onAction: hint }] : []),
       ...(isReached ? [ask('message')] : []),
@@ -68,7 +68,11 @@ export function Trainees({ board, onAsk }: TraineesProps) {
       header: t('wrong'),
       cell: ({ current, refused }) => (
         <div className="wrap-anywhere">
-          {current?.lastWrong ? <Said words={current.lastWrong} /> : <span className="text-muted">–</span>}
+          {current?.lastWrong ? (
+            <TextWithInlineCode words={current.lastWrong} />
+          ) : (
+            <span className="text-muted">–</span>
+          )}
           {refused && <p className="small">{t('refused', { why: refused })}</p>}
         </div>
       ),
@@ -113,7 +117,11 @@ function Work({ current, presence }: TraineeRow) {
     <div className="wrap-anywhere">
       <p>{sayWording(title)}</p>
       <p className="small">
-        {outcome === 'working' && step ? <Said words={step.title} /> : t(`outcome.${outcome}`, { points })}
+        {outcome === 'working' && step ? (
+          <TextWithInlineCode words={step.title} />
+        ) : (
+          t(`outcome.${outcome}`, { points })
+        )}
         {outcome === 'working' && step && presence === 'here' && (
           <>
             {' · '}

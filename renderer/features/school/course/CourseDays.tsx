@@ -11,9 +11,9 @@ import { Notice } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { DemoLink } from '../exercise/StepButtons.tsx';
-import { sessionHref } from './addresses.ts';
+import { courseSessionHref } from './addresses.ts';
 import en from './en.json';
-import { HandoutMenu, MissedButton } from './Papers.tsx';
+import { HandoutMenu, MissedQuestionsPdfButton } from './Papers.tsx';
 
 const DAYS = [1, 2, 3] as const;
 
@@ -34,7 +34,7 @@ export function CourseDays({ sessions, learning, broken }: CourseDaysProps) {
         subtitle={t('subtitle', { done, all: sessions.length })}
         actions={
           <>
-            {missed > 0 && <MissedButton missed={missed} />}
+            {missed > 0 && <MissedQuestionsPdfButton missed={missed} />}
             <DemoLink />
             <HandoutMenu />
           </>
@@ -86,7 +86,7 @@ function NextStep({ sessions, learning, isOver }: Omit<CourseDaysProps, 'broken'
         action={
           <>
             <ButtonLink href={href('school', undefined, { tab: 'lab', check: 'now' })}>{t('first.check')}</ButtonLink>
-            {primary(sessionHref(1), t('first.begin'))}
+            {primary(courseSessionHref(1), t('first.begin'))}
           </>
         }
       >
@@ -97,7 +97,7 @@ function NextStep({ sessions, learning, isOver }: Omit<CourseDaysProps, 'broken'
   return (
     <Notice
       title={t('session', { session, title: sessions[session - 1]!.title })}
-      action={primary(sessionHref(session, stage, section), t('goOn'))}
+      action={primary(courseSessionHref(session, stage, section), t('goOn'))}
     >
       {t('goOn.text', { stage: t(`stage.${stage}`) })}
     </Notice>
@@ -116,7 +116,7 @@ function SessionCard({ session, learning }: { readonly session: CourseSession; r
         <span className="text-muted font-semibold">{session.session}</span>
         <h3 className="flex-1 text-[14px] font-semibold">
           {/* The whole card can be pressed. */}
-          <a className="after:absolute after:inset-0" href={sessionHref(session.session, next)}>
+          <a className="after:absolute after:inset-0" href={courseSessionHref(session.session, next)}>
             {sayWording(session.title)}
           </a>
         </h3>

@@ -9,12 +9,12 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useWords } from '../../../words/words.ts';
 import { ExercisePage } from '../exercise/ExercisePage.tsx';
-import { useStripWoken } from '../exercise/StripHost.tsx';
+import { useEnableSchoolBanners } from '../exercise/StripHost.tsx';
 import { COURSE_HREF } from './addresses.ts';
 import { CourseDays } from './CourseDays.tsx';
 import en from './en.json';
-import { SessionPage } from './SessionPage.tsx';
-import { useProgress } from './use-progress.ts';
+import { CourseSessionPage } from './SessionPage.tsx';
+import { useCourseProgress } from './use-progress.ts';
 
 export function CourseTab() {
   const t = useWords(en);
@@ -26,9 +26,9 @@ export function CourseTab() {
     ]);
     return { sessions, list };
   });
-  const progress = useProgress();
+  const progress = useCourseProgress();
   const school = useStream('school.watch', {});
-  useStripWoken(school.data?.current?.attempt.outcome === 'working');
+  useEnableSchoolBanners(school.data?.current?.attempt.outcome === 'working');
 
   if (material.error) return <ErrorState error={material.error} onRetry={material.ask} />;
   if (progress.error) return <ErrorState error={progress.error} onRetry={progress.ask} />;
@@ -54,7 +54,13 @@ export function CourseTab() {
         const section =
           allSections(session).findIndex(({ id }, index) => asked === id || asked === String(index + 1)) + 1 || 1;
         return (
-          <SessionPage key={session.session} session={session} stage={stage} section={section} learning={learning} />
+          <CourseSessionPage
+            key={session.session}
+            session={session}
+            stage={stage}
+            section={section}
+            learning={learning}
+          />
         );
       }}
     </StreamLoader>

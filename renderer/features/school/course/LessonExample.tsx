@@ -9,7 +9,7 @@ import { ErrorNote } from '../../../components/States.tsx';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useWords } from '../../../words/words.ts';
-import { LabOffer } from '../diagram/LabDiagram.tsx';
+import { StartLabPrompt } from '../diagram/LabDiagram.tsx';
 import en from './en.json';
 
 export interface LessonExampleProps {
@@ -76,7 +76,7 @@ export function LessonExample({ session, example, isPresented }: LessonExamplePr
       {(error || (wasPressed && lab && !hasLab)) && (
         <div className="stack gap-8 p-12 border-t border-line text-body">
           {error && <ErrorNote error={error} />}
-          {lab && !hasLab && <LabOffer lab={lab} shape={shape} why={t('example.needsLab', { shape })} />}
+          {lab && !hasLab && <StartLabPrompt lab={lab} shape={shape} why={t('example.needsLab', { shape })} />}
         </div>
       )}
     </div>

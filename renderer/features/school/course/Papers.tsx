@@ -9,7 +9,7 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useUi } from '../../../stores/ui-store.ts';
 import { useWords } from '../../../words/words.ts';
-import { saveDocument } from '../../run/save-document.ts';
+import { downloadDocument } from '../../run/save-document.ts';
 import en from './en.json';
 
 /** Of one session, or of all. A trainer prints for a class that may read the other language. */
@@ -19,7 +19,7 @@ export function HandoutMenu(which: { readonly session?: number }) {
     id: `${language} ${withNotes}`,
     label: t(withNotes ? `handout.notes.${language}` : `handout.${language}`),
     icon: <FileType size={14} aria-hidden />,
-    onAction: () => call('course.handout', { ...which, language, withNotes }).then(saveDocument, showErrorToast),
+    onAction: () => call('course.handout', { ...which, language, withNotes }).then(downloadDocument, showErrorToast),
   });
   return (
     <MenuButton
@@ -29,13 +29,13 @@ export function HandoutMenu(which: { readonly session?: number }) {
   );
 }
 
-export function MissedButton({ missed }: { readonly missed: number }) {
+export function MissedQuestionsPdfButton({ missed }: { readonly missed: number }) {
   const t = useWords(en);
   const language = useUi((state) => state.language);
   const [isPending, setPending] = useState(false);
   async function save(): Promise<void> {
     setPending(true);
-    await call('course.missed', { language }).then(saveDocument, showErrorToast);
+    await call('course.missed', { language }).then(downloadDocument, showErrorToast);
     setPending(false);
   }
   return (

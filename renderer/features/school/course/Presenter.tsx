@@ -13,20 +13,20 @@ import { useUi } from '../../../stores/ui-store.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { LabDiagram } from '../diagram/LabDiagram.tsx';
 import { Stopwatch } from '../Stopwatch.tsx';
-import { sessionHref } from './addresses.ts';
+import { courseSessionHref } from './addresses.ts';
 import en from './en.json';
-import { SectionBody } from './SectionBody.tsx';
+import { LessonSectionBody } from './SectionBody.tsx';
 
 const MINUTE_MS = 60_000;
 
-export interface PresenterProps {
+export interface CourseSlideshowProps {
   readonly session: CourseSession;
   /** 0 is the goal; the sections follow, then the review. */
   readonly first: number;
   readonly onClose: () => void;
 }
 
-export function Presenter({ session, first, onClose }: PresenterProps) {
+export function CourseSlideshow({ session, first, onClose }: CourseSlideshowProps) {
   const t = useWords(en);
   const { sections, review } = session;
   const last = sections.length + 1;
@@ -39,7 +39,7 @@ export function Presenter({ session, first, onClose }: PresenterProps) {
     const next = Math.min(last, Math.max(0, slide + by));
     setSlide(next);
     // The page behind follows: who leaves to show something in the lab comes back to the same section.
-    if (sections[next - 1]) window.location.replace(sessionHref(session.session, 'text', next));
+    if (sections[next - 1]) window.location.replace(courseSessionHref(session.session, 'text', next));
   };
   const frame = useRef<HTMLDivElement>(null);
   /** A remote control has only these two keys, so they show the rest of a long section before they turn the page. */
@@ -79,7 +79,7 @@ export function Presenter({ session, first, onClose }: PresenterProps) {
             <div className="stack gap-[0.7em] text-[clamp(17px,1.55vw,34px)] leading-[1.5] [&>div]:gap-[0.6em]! [&_ol]:ps-[1.4em]!">
               <h3 className="text-[1.5em] font-title leading-[1.25]">{heading}</h3>
               {section ? (
-                <SectionBody session={session.session} section={section} isPresented />
+                <LessonSectionBody session={session.session} section={section} isPresented />
               ) : (
                 <Markdown>{slide === last ? questions : sayWording(session.goal)}</Markdown>
               )}

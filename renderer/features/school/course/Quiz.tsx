@@ -12,9 +12,9 @@ import { ErrorNote, ErrorState, Skeleton } from '../../../components/States.tsx'
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { Choices } from '../Choices.tsx';
+import { QuestionChoices } from '../Choices.tsx';
 import en from './en.json';
-import { keep } from './use-progress.ts';
+import { applyCourseProgress } from './use-progress.ts';
 
 interface QuizProps {
   readonly session: number;
@@ -53,7 +53,7 @@ function OneQuestion({ asked, on }: { readonly asked: AskedQuestion; readonly on
       const round = await call('course.answer', { ...on, questionId: id, option: Number(chosen) });
       setQuestion(round.find((one) => one.id === id) ?? asked);
       setError(undefined);
-      keep(call('course.progress', {}));
+      applyCourseProgress(call('course.progress', {}));
     } catch (failure) {
       setError(toAppError(failure));
     }
@@ -68,7 +68,7 @@ function OneQuestion({ asked, on }: { readonly asked: AskedQuestion; readonly on
       <div className="text-[14px] font-medium">
         <Markdown>{sayWording(stem)}</Markdown>
       </div>
-      <Choices
+      <QuestionChoices
         label={sayWording(stem)}
         value={verdict ? String(verdict.chosen) : chosen}
         onChange={setChosen}

@@ -7,13 +7,17 @@ import en from './en.json';
 import { LessonExample } from './LessonExample.tsx';
 import { LessonPicture } from './LessonPicture.tsx';
 
-export interface SectionBodyProps {
+export interface LessonSectionBodyProps {
   readonly session: number;
   readonly section: StudySection;
   readonly isPresented?: boolean;
 }
 
-export function SectionBody({ session, section: { id, parts, mistake }, isPresented = false }: SectionBodyProps) {
+export function LessonSectionBody({
+  session,
+  section: { id, parts, mistake },
+  isPresented = false,
+}: LessonSectionBodyProps) {
   const t = useWords(en);
   return (
     <div key={id} className="stack gap-[1em]">

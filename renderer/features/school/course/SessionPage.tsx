@@ -20,37 +20,40 @@ import { StepStatusIcon } from '../../../components/StepLine.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { LabDiagram } from '../diagram/LabDiagram.tsx';
-import { COURSE_HREF, sessionHref } from './addresses.ts';
+import { COURSE_HREF, courseSessionHref } from './addresses.ts';
 import en from './en.json';
-import { HandoutMenu, MissedButton } from './Papers.tsx';
-import { Presenter } from './Presenter.tsx';
+import { HandoutMenu, MissedQuestionsPdfButton } from './Papers.tsx';
+import { CourseSlideshow } from './Presenter.tsx';
 import { Quiz } from './Quiz.tsx';
 import { SessionExercises } from './SessionExercises.tsx';
-import { SessionText } from './SessionText.tsx';
-import { keep, visit } from './use-progress.ts';
+import { CourseSessionText } from './SessionText.tsx';
+import { applyCourseProgress, saveCoursePosition } from './use-progress.ts';
 
-export interface SessionPageProps {
+export interface CourseSessionPageProps {
   readonly session: CourseSession;
   readonly stage: Stage;
   readonly section: number;
   readonly learning: Learning;
 }
 
-export function SessionPage({ session: shown, stage, section, learning }: SessionPageProps) {
+export function CourseSessionPage({ session: shown, stage, section, learning }: CourseSessionPageProps) {
   const t = useWords(en);
   const { session, day, minutes, title, goal, sections } = shown;
   const [isPresenting, setPresenting] = useState(false);
-  useEffect(() => visit({ session, stage, section }), [session, stage, section]);
+  useEffect(() => saveCoursePosition({ session, stage, section }), [session, stage, section]);
   useEffect(() => void document.getElementById('screen')?.scrollTo(0, 0), [stage, section]);
   // The sections for study may be left for later, so the main text has a last page of its own.
   const isRead = stage === 'text' && [sections.length, allSections(shown).length].includes(section);
-  useEffect(() => void (isRead && keep(call('course.finish', { session, stage: 'text' }))), [session, isRead]);
+  useEffect(
+    () => void (isRead && applyCourseProgress(call('course.finish', { session, stage: 'text' }))),
+    [session, isRead],
+  );
 
   const next = STAGES[STAGES.indexOf(stage) + 1];
   const goOn = (): void => {
-    if (stage !== 'text') keep(call('course.finish', { session, stage }));
-    const after = session < SESSION_COUNT ? sessionHref(session + 1) : COURSE_HREF;
-    window.location.hash = next ? sessionHref(session, next) : after;
+    if (stage !== 'text') applyCourseProgress(call('course.finish', { session, stage }));
+    const after = session < SESSION_COUNT ? courseSessionHref(session + 1) : COURSE_HREF;
+    window.location.hash = next ? courseSessionHref(session, next) : after;
   };
   const isPractice = stage === 'guided' || stage === 'alone';
   const done = stagesDone(session, learning);
@@ -83,14 +86,16 @@ export function SessionPage({ session: shown, stage, section, learning }: Sessio
       <Stages session={session} here={stage} done={done} />
       <div className="grid grid-cols-[minmax(0,1fr)_minmax(410px,38%)] items-start gap-14 max-small:grid-cols-1">
         <LayoutColumn>
-          {stage === 'text' && <SessionText session={shown} section={section} onward={onward} />}
+          {stage === 'text' && <CourseSessionText session={shown} section={section} onward={onward} />}
           {isPractice && <SessionExercises session={session} later={shown.later} level={stage} learning={learning} />}
           {stage === 'review' && <Review session={shown} />}
           {stage === 'recall' && session === 1 && <HowItGoes />}
           {(stage === 'review' || (stage === 'recall' && session > 1)) && <Quiz session={session} round={stage} />}
           {stage !== 'text' && (
             <div className="flex flex-wrap justify-end gap-10">
-              {stage === 'review' && learning.progress.missed > 0 && <MissedButton missed={learning.progress.missed} />}
+              {stage === 'review' && learning.progress.missed > 0 && (
+                <MissedQuestionsPdfButton missed={learning.progress.missed} />
+              )}
               {onward}
             </div>
           )}
@@ -101,7 +106,7 @@ export function SessionPage({ session: shown, stage, section, learning }: Sessio
         </LayoutColumn>
       </div>
       {isPresenting && (
-        <Presenter
+        <CourseSlideshow
           session={shown}
           first={stage === 'text' ? Math.min(section, sections.length) : 0}
           onClose={() => setPresenting(false)}
@@ -121,7 +126,7 @@ function Stages(props: { readonly session: number; readonly here: Stage; readonl
           <li key={stage}>
             <a
               className="row justify-center gap-8 h-full px-8 py-6 rounded-small font-medium text-muted transition-colors hover:text-text aria-[current]:bg-hover aria-[current]:font-semibold aria-[current]:text-text"
-              href={sessionHref(session, stage)}
+              href={courseSessionHref(session, stage)}
               aria-current={stage === here ? 'step' : undefined}
             >
               <StepStatusIcon sign={done.includes(stage) ? 'done' : 'pending'} />
@@ -135,7 +140,7 @@ function Stages(props: { readonly session: number; readonly here: Stage; readonl
   );
 }
 
-function Timetable({ session, learning }: Pick<SessionPageProps, 'session' | 'learning'>) {
+function Timetable({ session, learning }: Pick<CourseSessionPageProps, 'session' | 'learning'>) {
   const t = useWords(en);
   return (
     <Panel title={t('timetable')} aside={t('hours', { count: session.minutes / 60 })}>

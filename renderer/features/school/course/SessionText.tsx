@@ -5,11 +5,11 @@ import { allSections, type CourseSession } from '../../../../shared/model/school
 import { ButtonLink } from '../../../components/Button.tsx';
 import { Tag } from '../../../components/Health.tsx';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { sessionHref } from './addresses.ts';
+import { courseSessionHref } from './addresses.ts';
 import en from './en.json';
-import { SectionBody } from './SectionBody.tsx';
+import { LessonSectionBody } from './SectionBody.tsx';
 
-export interface SessionTextProps {
+export interface CourseSessionTextProps {
   readonly session: CourseSession;
   /** From 1. */
   readonly section: number;
@@ -17,12 +17,12 @@ export interface SessionTextProps {
   readonly onward: ReactNode;
 }
 
-export function SessionText({ session, section, onward }: SessionTextProps) {
+export function CourseSessionText({ session, section, onward }: CourseSessionTextProps) {
   const t = useWords(en);
   const sections = allSections(session);
   const mainCount = session.sections.length;
   const shown = sections[section - 1]!;
-  const to = (number: number): string => sessionHref(session.session, 'text', number);
+  const to = (number: number): string => courseSessionHref(session.session, 'text', number);
   return (
     <article className="stack gap-14 min-h-440 p-20 border border-line rounded-panel bg-panel">
       <div className="stack flex-1 gap-12" aria-live="polite">
@@ -31,7 +31,7 @@ export function SessionText({ session, section, onward }: SessionTextProps) {
           {section > mainCount && <Tag>{t('study')}</Tag>}
         </div>
         <div className="text-[14px] leading-[1.65]">
-          <SectionBody session={session.session} section={shown} />
+          <LessonSectionBody session={session.session} section={shown} />
         </div>
       </div>
       <footer className="row flex-wrap gap-10 pt-14 border-t border-line">

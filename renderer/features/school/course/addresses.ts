@@ -7,7 +7,7 @@ import { href } from '../../../route.ts';
 export const COURSE_HREF = href('school', undefined, { tab: 'course' });
 
 /** `section` is its number or its id. */
-export function sessionHref(
+export function courseSessionHref(
   session: number,
   stage: CoursePosition['stage'] = 'recall',
   section: number | string = 1,

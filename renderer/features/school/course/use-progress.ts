@@ -11,7 +11,7 @@ const store = createStore<{ readonly progress?: CourseProgress; readonly unsaved
   unsaved: null,
 }));
 
-export function useProgress(): Answer<CourseProgress> {
+export function useCourseProgress(): Answer<CourseProgress> {
   const answer = useAnswer('progress', async (signal) =>
     store.setState({ progress: await call('course.progress', {}, { signal }) }),
   );
@@ -20,14 +20,14 @@ export function useProgress(): Answer<CourseProgress> {
 }
 
 /** The place counts at once: on a slow disk, "Continue" would otherwise lead to the page before. */
-export function visit(place: CoursePosition): void {
+export function saveCoursePosition(place: CoursePosition): void {
   store.setState({ unsaved: place });
-  keep(
+  applyCourseProgress(
     call('course.visit', place).finally(() => store.getState().unsaved === place && store.setState({ unsaved: null })),
   );
 }
 
 /** `keep(call('course.finish', done))` */
-export function keep(change: Promise<CourseProgress>): void {
+export function applyCourseProgress(change: Promise<CourseProgress>): void {
   change.then((progress) => store.setState({ progress }), showErrorToast);
 }

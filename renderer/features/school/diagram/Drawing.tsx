@@ -6,21 +6,28 @@ import type { DiagramPart } from '../../../../shared/model/school/course.ts';
 import { Code } from '../../../components/Code.tsx';
 import { HealthIcon } from '../../../components/Health.tsx';
 import { useWords } from '../../../words/words.ts';
-import { partOf, shardsOf, type DiagramNode } from './diagram-nodes.ts';
+import { diagramPartOfNode, diagramNodesByShard, type DiagramNode } from './diagram-nodes.ts';
 import en from './en.json';
 
-export interface DrawingProps {
+export interface PlatformDiagramProps {
   readonly nodes: readonly DiagramNode[];
   /** What the text beside it speaks of. */
   readonly lights: readonly DiagramPart[];
 }
 
-export function Drawing({ nodes, lights }: DrawingProps) {
+export function PlatformDiagram({ nodes, lights }: PlatformDiagramProps) {
   const t = useWords(en);
   const chips = (some: readonly DiagramNode[]): ReactNode =>
-    some.map((node) => <Server key={node.name} node={node} isLit={lights.some((part) => part === partOf(node))} />);
+    some.map((node) => (
+      <Server key={node.name} node={node} isLit={lights.some((part) => part === diagramPartOfNode(node))} />
+    ));
   const ofKind = (kind: DiagramNode['kind']) => nodes.filter((node) => node.kind === kind);
-  const [apps, members, sentinels, shards] = [ofKind('app'), ofKind('mongod'), ofKind('sentinel'), shardsOf(nodes)];
+  const [apps, members, sentinels, shards] = [
+    ofKind('app'),
+    ofKind('mongod'),
+    ofKind('sentinel'),
+    diagramNodesByShard(nodes),
+  ];
   const hasBoth = shards.length > 0 && members.length > 0;
   const stem = apps.length > 0 && <Line />;
   return (

@@ -18,8 +18,8 @@ import { href } from '../../../route.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { liveNodes, plannedNodes } from './diagram-nodes.ts';
-import { Drawing } from './Drawing.tsx';
+import { liveDiagramNodes, plannedDiagramNodes } from './diagram-nodes.ts';
+import { PlatformDiagram } from './Drawing.tsx';
 import en from './en.json';
 
 export interface LabDiagramProps {
@@ -47,10 +47,10 @@ export function LabDiagram({ session, lights = [] }: LabDiagramProps) {
             {isLive ? (
               <LiveDrawing servers={lab.servers} lights={lights} />
             ) : (
-              <Drawing nodes={plannedNodes(session?.servers ?? [])} lights={lights} />
+              <PlatformDiagram nodes={plannedDiagramNodes(session?.servers ?? [])} lights={lights} />
             )}
             {(!isLive || (session && lab.shape !== session.shape)) && (
-              <LabOffer lab={lab} shape={session?.shape} why={t(isLive ? 'otherShape' : 'off')} />
+              <StartLabPrompt lab={lab} shape={session?.shape} why={t(isLive ? 'otherShape' : 'off')} />
             )}
           </div>
         )}
@@ -59,7 +59,7 @@ export function LabDiagram({ session, lights = [] }: LabDiagramProps) {
   );
 }
 
-export interface LabOfferProps {
+export interface StartLabPromptProps {
   readonly lab: ClassLabState;
   /** What its button builds. */
   readonly shape: ShapeName | undefined;
@@ -67,7 +67,7 @@ export interface LabOfferProps {
 }
 
 /** For where another lab is needed than there is: says why, starts it, and shows how far it is. */
-export function LabOffer({ lab: { status, doing }, shape, why }: LabOfferProps) {
+export function StartLabPrompt({ lab: { status, doing }, shape, why }: StartLabPromptProps) {
   const t = useWords(en);
   return status === 'building' ? (
     <div className="stack gap-4">
@@ -141,7 +141,7 @@ function LiveDrawing(props: LiveProps) {
   if (connection !== undefined && connection !== 'idle') return <ReadDrawing {...props} />;
   return (
     <>
-      <Drawing nodes={liveNodes(props.servers, undefined)} lights={props.lights} />
+      <PlatformDiagram nodes={liveDiagramNodes(props.servers, undefined)} lights={props.lights} />
       {error && <ErrorNote error={error} />}
     </>
   );
@@ -151,5 +151,5 @@ function ReadDrawing({ servers, lights }: LiveProps) {
   const roles = useStream('fleet.watch', { profileId: CLASS_LAB_PROFILE }, ({ data, status }) =>
     data && status !== 'failed' ? { redisNodes: data.redisNodes, mongoMembers: data.mongoMembers } : undefined,
   );
-  return <Drawing nodes={liveNodes(servers, roles)} lights={lights} />;
+  return <PlatformDiagram nodes={liveDiagramNodes(servers, roles)} lights={lights} />;
 }

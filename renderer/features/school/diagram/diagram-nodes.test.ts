@@ -2,7 +2,7 @@ import assert from 'node:assert/strict';
 import { test } from 'node:test';
 import type { RedisNode } from '../../../../shared/model/redis.ts';
 import type { ClassServer } from '../../../../shared/model/school/class-lab.ts';
-import { liveNodes, shardsOf } from './diagram-nodes.ts';
+import { liveDiagramNodes, diagramNodesByShard } from './diagram-nodes.ts';
 
 const server = (number: number, process: ClassServer['process'] = 'running'): ClassServer => ({
   name: `redis-${number}`,
@@ -25,7 +25,7 @@ test('after a failover the diagram shows the roles that the servers tell, and le
   ]) as Record<string, RedisNode>;
   const servers = [server(1), server(2), server(3), server(4, 'paused'), server(5)];
   assert.deepEqual(
-    shardsOf(liveNodes(servers, { redisNodes, mongoMembers: {} })).map((shard) =>
+    diagramNodesByShard(liveDiagramNodes(servers, { redisNodes, mongoMembers: {} })).map((shard) =>
       shard.map(({ name, role, state }) => `${name} ${role} ${state}`),
     ),
     [
@@ -38,5 +38,5 @@ test('after a failover the diagram shows the roles that the servers tell, and le
 });
 
 test('before the servers are read, no role is claimed', () => {
-  assert.equal(liveNodes([server(1)], undefined)[0]!.role, 'unknown');
+  assert.equal(liveDiagramNodes([server(1)], undefined)[0]!.role, 'unknown');
 });

@@ -13,7 +13,7 @@ export interface DiagramNode extends Omit<PlannedServer, 'role'> {
   readonly state: ClassServer['process'] | 'silent' | 'planned';
 }
 
-export type Roles = Pick<FleetState, 'redisNodes' | 'mongoMembers'>;
+export type FleetServerRoles = Pick<FleetState, 'redisNodes' | 'mongoMembers'>;
 
 const MEMBER_ROLES: Readonly<Record<string, DiagramNode['role']>> = {
   PRIMARY: 'primary',
@@ -21,12 +21,15 @@ const MEMBER_ROLES: Readonly<Record<string, DiagramNode['role']>> = {
   ARBITER: 'arbiter',
 };
 
-export function plannedNodes(servers: readonly PlannedServer[]): readonly DiagramNode[] {
+export function plannedDiagramNodes(servers: readonly PlannedServer[]): readonly DiagramNode[] {
   return servers.map((server) => ({ ...server, state: 'planned' }));
 }
 
 /** `roles` is undefined while the servers are not read. */
-export function liveNodes(servers: readonly ClassServer[], roles: Roles | undefined): readonly DiagramNode[] {
+export function liveDiagramNodes(
+  servers: readonly ClassServer[],
+  roles: FleetServerRoles | undefined,
+): readonly DiagramNode[] {
   const nodes = presentIn(roles?.redisNodes ?? {});
   const members = presentIn(roles?.mongoMembers ?? {});
   const isAt = (server: ClassServer, { port }: { readonly port: number }): boolean =>
@@ -51,13 +54,13 @@ export function liveNodes(servers: readonly ClassServer[], roles: Roles | undefi
 }
 
 /** Each primary with its replicas under it; a node that follows nobody who is drawn stands alone. */
-export function shardsOf(nodes: readonly DiagramNode[]): readonly (readonly DiagramNode[])[] {
+export function diagramNodesByShard(nodes: readonly DiagramNode[]): readonly (readonly DiagramNode[])[] {
   const redis = nodes.filter(({ kind }) => kind === 'redis');
   const heads = redis.filter(({ follows }) => !redis.some((other) => other.name === follows && other.follows === null));
   return heads.map((head) => [head, ...redis.filter((node) => node.follows === head.name && !heads.includes(node))]);
 }
 
-export function partOf({ kind, role }: DiagramNode): DiagramPart | undefined {
+export function diagramPartOfNode({ kind, role }: DiagramNode): DiagramPart | undefined {
   if (kind === 'app') return 'apps';
   if (kind === 'nginx') return 'nginx';
   if (kind === 'redis' && (role === 'outside' || role === 'empty')) return 'redis-new';

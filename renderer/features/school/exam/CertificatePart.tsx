@@ -17,13 +17,13 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
-import { IssueDialog } from './IssueDialog.tsx';
-import { TrainerKey } from './TrainerKey.tsx';
+import { IssueCertificateDialog } from './IssueDialog.tsx';
+import { TrainerSigningKey } from './TrainerKey.tsx';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 
 const HEALTH = { passed: 'healthy', close: 'attention', failed: 'attention', incomplete: 'unknown' } as const;
 
-export function CertificatePart({ wanted = OWN }: { readonly wanted: string | undefined }) {
+export function CertificateGradingView({ wanted = OWN }: { readonly wanted: string | undefined }) {
   const t = useWords(en);
   const [isIssuing, setIsIssuing] = useState(false);
   const { data, error, ask } = useAnswer('candidates', (signal) =>
@@ -68,11 +68,11 @@ export function CertificatePart({ wanted = OWN }: { readonly wanted: string | un
         )}
       </LayoutColumn>
       <LayoutColumn>
-        <TrainerKey ownKey={key} onKey={ask} />
+        <TrainerSigningKey ownKey={key} onKey={ask} />
         <Register certificates={register} />
       </LayoutColumn>
       {isIssuing && candidate && (
-        <IssueDialog
+        <IssueCertificateDialog
           candidate={candidate}
           lastTrainer={register.at(-1)?.trainer ?? ''}
           needsPassphrase={key.place === 'file'}

@@ -13,7 +13,7 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
-export function CheckPart() {
+export function VerifyCertificateView() {
   const t = useWords(en);
   const [key, setKey] = useState('');
   const [chosen, setChosen] = useState<{ readonly file: File; readonly turn: number }>();

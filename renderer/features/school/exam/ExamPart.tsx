@@ -13,10 +13,10 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
-import { Result } from './Result.tsx';
-import { SittingView } from './SittingView.tsx';
+import { ExamResultView } from './Result.tsx';
+import { ExamInProgressView } from './SittingView.tsx';
 
-export function ExamPart() {
+export function TakeExamView() {
   const t = useWords(en);
   const [asking, setAsking] = useState<'start' | 'forget'>();
   const [picked, setPicked] = useState<string>();
@@ -28,7 +28,7 @@ export function ExamPart() {
   if (error) return <ErrorState error={error} onRetry={ask} />;
   if (!data) return <Skeleton lines={6} height={22} />;
   const { sitting, results, endsMs } = data;
-  if (sitting) return <SittingView key={sitting.number} sitting={sitting} endsMs={endsMs} onStale={ask} />;
+  if (sitting) return <ExamInProgressView key={sitting.number} sitting={sitting} endsMs={endsMs} onStale={ask} />;
 
   const shown = picked ?? String(results.length);
   const act = async (): Promise<void> => {
@@ -59,7 +59,7 @@ export function ExamPart() {
               {t('forget')}
             </Button>
           </div>
-          <Result sitting={Number(shown)} />
+          <ExamResultView sitting={Number(shown)} />
         </>
       )}
       {asking && (

@@ -4,10 +4,10 @@ import { SegmentedControl } from '../../../components/Field.tsx';
 import { ScreenHeader } from '../../../components/Screen.tsx';
 import { goTo, useRoute } from '../../../route.ts';
 import { useWords } from '../../../words/words.ts';
-import { CertificatePart } from './CertificatePart.tsx';
-import { CheckPart } from './CheckPart.tsx';
+import { CertificateGradingView } from './CertificatePart.tsx';
+import { VerifyCertificateView } from './CheckPart.tsx';
 import en from './en.json';
-import { ExamPart } from './ExamPart.tsx';
+import { TakeExamView } from './ExamPart.tsx';
 
 const PARTS = ['exam', 'certificate', 'check'] as const;
 
@@ -29,9 +29,9 @@ export function ExamTab() {
           />
         }
       />
-      {part === 'exam' && <ExamPart />}
-      {part === 'certificate' && <CertificatePart wanted={parameters['candidate']} />}
-      {part === 'check' && <CheckPart />}
+      {part === 'exam' && <TakeExamView />}
+      {part === 'certificate' && <CertificateGradingView wanted={parameters['candidate']} />}
+      {part === 'check' && <VerifyCertificateView />}
     </>
   );
 }

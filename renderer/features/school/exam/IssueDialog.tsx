@@ -7,7 +7,7 @@ import { CheckboxField, TextField } from '../../../components/Field.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useUi } from '../../../stores/ui-store.ts';
 import { useWords } from '../../../words/words.ts';
-import { saveDocument } from '../../run/save-document.ts';
+import { downloadDocument } from '../../run/save-document.ts';
 import en from './en.json';
 
 interface IssueDialogProps {
@@ -18,7 +18,13 @@ interface IssueDialogProps {
   onClose(): void;
 }
 
-export function IssueDialog({ candidate, lastTrainer, needsPassphrase, onIssued, onClose }: IssueDialogProps) {
+export function IssueCertificateDialog({
+  candidate,
+  lastTrainer,
+  needsPassphrase,
+  onIssued,
+  onClose,
+}: IssueDialogProps) {
   const t = useWords(en);
   const language = useUi((state) => state.language);
   const [name, setName] = useState(candidate.name ?? '');
@@ -32,7 +38,7 @@ export function IssueDialog({ candidate, lastTrainer, needsPassphrase, onIssued,
   const issue = async (): Promise<void> => {
     const order = { candidate: candidate.id, name, trainer, practicalDecides, passphrase: passphrase || null };
     const arabic = { arabicName: arabicName.trim() || undefined, arabicTrainer: arabicTrainer.trim() || undefined };
-    saveDocument((await call('certificate.issue', { ...order, ...arabic, language })).document);
+    downloadDocument((await call('certificate.issue', { ...order, ...arabic, language })).document);
     onIssued();
   };
   return (

@@ -10,7 +10,7 @@ import en from './en.json';
 const SOON_SECONDS = 5 * 60;
 
 /** Only shows the time. The engine ends the sitting, so `onOver` asks it. */
-export function TimeLeft({ endsMs, onOver }: { readonly endsMs: number; onOver(): void }) {
+export function ExamCountdown({ endsMs, onOver }: { readonly endsMs: number; onOver(): void }) {
   const t = useWords(en);
   const nowMs = useNow();
   const seconds = Math.max(0, Math.floor((endsMs - nowMs) / 1000));
@@ -37,7 +37,7 @@ interface QuestionMapProps {
   onGo(number: number): void;
 }
 
-export function QuestionMap({ questions, here, onGo }: QuestionMapProps) {
+export function ExamQuestionNavigator({ questions, here, onGo }: QuestionMapProps) {
   const t = useWords(en);
   return (
     <nav aria-label={t('map')} className="grid grid-cols-8 gap-4">

@@ -14,11 +14,11 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { formatDateTime } from '../../../words/format.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { sessionHref } from '../course/addresses.ts';
+import { courseSessionHref } from '../course/addresses.ts';
 import en from './en.json';
-import { Said } from './Said.tsx';
+import { TextWithInlineCode } from './Said.tsx';
 
-export function Result({ sitting }: { readonly sitting: number }) {
+export function ExamResultView({ sitting }: { readonly sitting: number }) {
   const t = useWords(en);
   const [which, setWhich] = useState<'missed' | 'all'>('missed');
   const { data, error, ask } = useAnswer(String(sitting), (signal) => call('exam.review', { sitting }, { signal }));
@@ -111,7 +111,7 @@ function Reviewed({ question }: { readonly question: ExamReview['questions'][num
     <article className="stack gap-8 py-14 border-t border-line">
       <div className="flex items-baseline justify-between gap-16">
         <h3 className="text-[14px] font-semibold">
-          {number}. <Said words={stem} />
+          {number}. <TextWithInlineCode words={stem} />
         </h3>
         <span className="flex-none">
           <HealthLabel health={isRight ? 'healthy' : 'attention'}>
@@ -127,20 +127,20 @@ function Reviewed({ question }: { readonly question: ExamReview['questions'][num
           >
             <div className="row flex-wrap gap-8">
               <span>
-                <Said words={option.words} />
+                <TextWithInlineCode words={option.words} />
               </span>
               {option.isRight && <Tag tone="healthy">{t('rightAnswer')}</Tag>}
               {place === chosen && <Tag>{t('yourAnswer')}</Tag>}
             </div>
             <p className="text-muted">
-              <Said words={option.why} />
+              <TextWithInlineCode words={option.why} />
             </p>
           </li>
         ))}
       </ul>
       {!isRight && (
         <div className="flex">
-          <ButtonLink href={sessionHref(session, 'text', section)}>{t('toSection', { session })}</ButtonLink>
+          <ButtonLink href={courseSessionHref(session, 'text', section)}>{t('toSection', { session })}</ButtonLink>
         </div>
       )}
       <p className="small">

@@ -4,7 +4,7 @@ import type { Wording } from '../../../../shared/text.ts';
 import { Code } from '../../../components/Code.tsx';
 import { sayWording } from '../../../words/words.ts';
 
-export function Said({ words }: { readonly words: Wording }) {
+export function TextWithInlineCode({ words }: { readonly words: Wording }) {
   return sayWording(words)
     .split('`')
     .map((part, index) => (index % 2 === 1 ? <Code key={index}>{part}</Code> : part));

@@ -11,8 +11,8 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
-import { QuestionMap, TimeLeft } from './QuestionMap.tsx';
-import { Said } from './Said.tsx';
+import { ExamQuestionNavigator, ExamCountdown } from './QuestionMap.tsx';
+import { TextWithInlineCode } from './Said.tsx';
 
 type Change = Partial<Pick<AskedQuestion, 'chosen' | 'isMarked'>>;
 
@@ -23,7 +23,7 @@ interface SittingViewProps {
   readonly onStale: () => void;
 }
 
-export function SittingView({ sitting, endsMs, onStale }: SittingViewProps) {
+export function ExamInProgressView({ sitting, endsMs, onStale }: SittingViewProps) {
   const t = useWords(en);
   const [changes, setChanges] = useState<Readonly<Record<number, Change>>>({});
   const [number, setNumber] = useState(sitting.questions.find(({ chosen }) => chosen === null)?.number ?? 1);
@@ -71,8 +71,8 @@ export function SittingView({ sitting, endsMs, onStale }: SittingViewProps) {
       </Panel>
       <Panel>
         <div className="stack gap-14">
-          <TimeLeft endsMs={endsMs} onOver={onStale} />
-          <QuestionMap questions={questions} here={number} onGo={setNumber} />
+          <ExamCountdown endsMs={endsMs} onOver={onStale} />
+          <ExamQuestionNavigator questions={questions} here={number} onGo={setNumber} />
           <p className="small">{t('progress', { open, marked })}</p>
           <Button onPress={() => setIsHandingIn(true)}>{t('handIn')}</Button>
         </div>
@@ -101,7 +101,7 @@ function Asked({ question, onChoose }: { readonly question: AskedQuestion; onCho
   return (
     <div className="stack gap-16 min-h-280 pb-16">
       <p id="exam-stem" ref={stem} tabIndex={-1} className="text-[16px] font-medium leading-[1.6] outline-none!">
-        <Said words={question.stem} />
+        <TextWithInlineCode words={question.stem} />
       </p>
       <RadioGroup
         aria-labelledby="exam-stem"
@@ -122,7 +122,7 @@ function Asked({ question, onChoose }: { readonly question: AskedQuestion; onCho
               {place + 1}
             </span>
             <span className="min-w-0">
-              <Said words={words} />
+              <TextWithInlineCode words={words} />
             </span>
           </Radio>
         ))}

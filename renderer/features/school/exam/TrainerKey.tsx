@@ -5,10 +5,10 @@ import { Button, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { useWords } from '../../../words/words.ts';
-import { MakeKey, type OwnKeyProps } from '../../approval/OwnKey.tsx';
+import { CreateApprovalKeyDialog, type ApprovalKeyPanelProps } from '../../approval/OwnKey.tsx';
 import en from './en.json';
 
-export function TrainerKey({ ownKey, onKey }: OwnKeyProps) {
+export function TrainerSigningKey({ ownKey, onKey }: ApprovalKeyPanelProps) {
   const t = useWords(en);
   const [isMaking, setIsMaking] = useState(false);
   const { publicKey, fingerprint } = ownKey;
@@ -25,7 +25,7 @@ export function TrainerKey({ ownKey, onKey }: OwnKeyProps) {
           </>
         )}
       </div>
-      {isMaking && <MakeKey ownKey={ownKey} onKey={onKey} onClose={() => setIsMaking(false)} />}
+      {isMaking && <CreateApprovalKeyDialog ownKey={ownKey} onKey={onKey} onClose={() => setIsMaking(false)} />}
     </Panel>
   );
 }

@@ -13,11 +13,11 @@ import { Button } from '../../../components/Button.tsx';
 import { SelectField } from '../../../components/Field.tsx';
 import { Markdown } from '../../../components/Markdown.tsx';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { Choices } from '../Choices.tsx';
+import { QuestionChoices } from '../Choices.tsx';
 import en from './en.json';
-import { useDraft } from './use-draft.ts';
+import { useAnswerDraft } from './use-draft.ts';
 
-export interface AnswerProps {
+export interface ExerciseAnswerProps {
   readonly label: string;
   /** The last answer that the engine got. */
   readonly given: StepAnswer | null;
@@ -30,7 +30,12 @@ export interface AnswerProps {
 const idsOf = (given: StepAnswer | null): readonly string[] | null => (typeof given === 'string' ? null : given);
 
 /** `answer` is null until it is whole. */
-function Send({ answer, isLocked, isPending, onAnswer }: AnswerProps & { readonly answer: readonly string[] | null }) {
+function Send({
+  answer,
+  isLocked,
+  isPending,
+  onAnswer,
+}: ExerciseAnswerProps & { readonly answer: readonly string[] | null }) {
   const t = useWords(en);
   return (
     <div className="row flex-wrap gap-x-12 gap-y-4">
@@ -42,9 +47,12 @@ function Send({ answer, isLocked, isPending, onAnswer }: AnswerProps & { readonl
   );
 }
 
-export function OrderAnswer({ parts, ...props }: AnswerProps & { readonly parts: readonly ExercisePart[] }) {
+export function OrderingAnswerInput({
+  parts,
+  ...props
+}: ExerciseAnswerProps & { readonly parts: readonly ExercisePart[] }) {
   const t = useWords(en);
-  const [order, setOrder] = useDraft(props.draftName, idsOf(props.given) ?? parts.map(({ id }) => id));
+  const [order, setOrder] = useAnswerDraft(props.draftName, idsOf(props.given) ?? parts.map(({ id }) => id));
   const [moved, setMoved] = useState<string>();
   const nameOf = (id: string): string => sayWording(parts.find((part) => part.id === id)?.label ?? { en: id, ar: id });
   const move = (id: string, to: number): void => {
@@ -94,9 +102,13 @@ export function OrderAnswer({ parts, ...props }: AnswerProps & { readonly parts:
   );
 }
 
-export function PlaceAnswer({ places, parts, ...props }: AnswerProps & Extract<ExerciseQuestion, { kind: 'place' }>) {
+export function MatchingAnswerInput({
+  places,
+  parts,
+  ...props
+}: ExerciseAnswerProps & Extract<ExerciseQuestion, { kind: 'place' }>) {
   const t = useWords(en);
-  const [placed, setPlaced] = useDraft<readonly (string | null)[]>(
+  const [placed, setPlaced] = useAnswerDraft<readonly (string | null)[]>(
     props.draftName,
     idsOf(props.given) ?? places.map(() => null),
   );
@@ -132,11 +144,14 @@ export function PlaceAnswer({ places, parts, ...props }: AnswerProps & Extract<E
   );
 }
 
-export function ChooseAnswer({ options, ...props }: AnswerProps & { readonly options: readonly ExercisePart[] }) {
-  const [chosen, setChosen] = useDraft(props.draftName, idsOf(props.given)?.[0] ?? null);
+export function SingleChoiceAnswerInput({
+  options,
+  ...props
+}: ExerciseAnswerProps & { readonly options: readonly ExercisePart[] }) {
+  const [chosen, setChosen] = useAnswerDraft(props.draftName, idsOf(props.given)?.[0] ?? null);
   return (
     <>
-      <Choices
+      <QuestionChoices
         label={props.label}
         value={chosen}
         onChange={setChosen}

@@ -11,15 +11,15 @@ import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { LabDiagram } from '../diagram/LabDiagram.tsx';
 import en from './en.json';
-import { ExerciseStep, Findings } from './ExerciseStep.tsx';
+import { ExerciseStep, ExerciseFindingList } from './ExerciseStep.tsx';
 
-export interface AttemptBodyProps {
+export interface ExerciseAttemptBodyProps {
   readonly view: AttemptView;
   readonly isFrozen: boolean;
   readonly onRebuild: () => void;
 }
 
-export function AttemptBody({ view, isFrozen, onRebuild }: AttemptBodyProps) {
+export function ExerciseAttemptBody({ view, isFrozen, onRebuild }: ExerciseAttemptBodyProps) {
   const t = useWords(en);
   const { attempt, goal, phase, doing, steps, always, shape } = view;
   const held = steps.filter(({ status }) => status === 'holds').length;
@@ -96,7 +96,7 @@ function Always({ conditions }: { readonly conditions: readonly AlwaysView[] }) 
                 <HealthLabel health={HEALTH[status]}>{t(`always.${status}`)}</HealthLabel>
               </span>
             </div>
-            {status !== 'holds' && <Findings findings={findings} />}
+            {status !== 'holds' && <ExerciseFindingList findings={findings} />}
             {wrong && <Markdown>{sayWording(wrong)}</Markdown>}
           </li>
         ))}

@@ -4,7 +4,7 @@ import type { AttemptView } from '../../../../shared/model/school/exercise.ts';
 import { useNow } from '../../../stores/now-store.ts';
 import { Stopwatch } from '../Stopwatch.tsx';
 
-export function AttemptClock({ view: { usedMs, runningSinceMs, allowedMs } }: { readonly view: AttemptView }) {
+export function ExerciseTimer({ view: { usedMs, runningSinceMs, allowedMs } }: { readonly view: AttemptView }) {
   const runMs = useNow((nowMs) => (runningSinceMs === null ? 0 : Math.max(0, nowMs - runningSinceMs)));
   return <Stopwatch usedMs={usedMs + runMs} allowedMs={allowedMs} />;
 }

@@ -3,23 +3,31 @@
 import { useId } from 'react';
 import { Button } from '../../../components/Button.tsx';
 import { useWords } from '../../../words/words.ts';
-import { SourceArea } from '../../editor/SourceArea.tsx';
-import type { AnswerProps } from './Answers.tsx';
+import { SourceTextArea } from '../../editor/SourceArea.tsx';
+import type { ExerciseAnswerProps } from './Answers.tsx';
 import en from './en.json';
-import { useDraft } from './use-draft.ts';
+import { useAnswerDraft } from './use-draft.ts';
 
-export interface CodeAnswerProps extends AnswerProps {
+export interface CodeAnswerInputProps extends ExerciseAnswerProps {
   readonly starter: string;
 }
 
-export function CodeAnswer({ label, given, starter, draftName, isLocked, isPending, onAnswer }: CodeAnswerProps) {
+export function CodeAnswerInput({
+  label,
+  given,
+  starter,
+  draftName,
+  isLocked,
+  isPending,
+  onAnswer,
+}: CodeAnswerInputProps) {
   const t = useWords(en);
   const helpId = useId();
-  const [source, change] = useDraft(draftName, typeof given === 'string' ? given : starter);
+  const [source, change] = useAnswerDraft(draftName, typeof given === 'string' ? given : starter);
   return (
     <>
       <div className="stack h-380 min-h-200 overflow-hidden resize-y border border-line-strong rounded-small">
-        <SourceArea label={label} source={source} onChange={change} problems={[]} describedBy={helpId} />
+        <SourceTextArea label={label} source={source} onChange={change} problems={[]} describedBy={helpId} />
       </div>
       <div className="row flex-wrap gap-x-12 gap-y-4">
         <Button kind="primary" isDisabled={isLocked} isPending={isPending} onPress={() => onAnswer(source)}>

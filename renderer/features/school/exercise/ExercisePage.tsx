@@ -12,14 +12,14 @@ import { href } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { COURSE_HREF, sessionHref } from '../course/addresses.ts';
-import { useSeatFrozen } from '../class/SeatNotice.tsx';
-import { AttemptBody } from './AttemptBody.tsx';
-import { AttemptClock } from './AttemptClock.tsx';
+import { COURSE_HREF, courseSessionHref } from '../course/addresses.ts';
+import { useIsClassFrozen } from '../class/SeatNotice.tsx';
+import { ExerciseAttemptBody } from './AttemptBody.tsx';
+import { ExerciseTimer } from './AttemptClock.tsx';
 import en from './en.json';
-import { leadOn, ResetDemo } from './StepButtons.tsx';
-import { useAct } from './use-act.ts';
-import { forgetDraft } from './use-draft.ts';
+import { goToDemoStepScreen, ResetDemoButton } from './StepButtons.tsx';
+import { useAsyncAction } from './use-act.ts';
+import { clearAnswerDraft } from './use-draft.ts';
 
 export interface ExercisePageProps {
   readonly exercise: ExerciseSummary;
@@ -29,7 +29,7 @@ export interface ExercisePageProps {
 
 export function ExercisePage({ exercise, level, school: { current, attempts, isFrozen } }: ExercisePageProps) {
   const t = useWords(en);
-  const isSeatFrozen = useSeatFrozen();
+  const isSeatFrozen = useIsClassFrozen();
   const { id: exerciseId, session, isDemo } = exercise;
   const view = current?.attempt.exerciseId === exerciseId && current.attempt.level === level ? current : null;
   const isWorking = view?.attempt.outcome === 'working';
@@ -38,16 +38,16 @@ export function ExercisePage({ exercise, level, school: { current, attempts, isF
   const replacesLab =
     useStream('classLab.watch', {}, ({ data }) => data?.status === 'ready') && exercise.shape !== null;
   const [asking, setAsking] = useState<'start' | 'reset' | 'leave'>();
-  const act = useAct();
+  const act = useAsyncAction();
   const acts = {
-    start: () => act.run(call('school.start', { exerciseId, level }).then(leadOn)),
+    start: () => act.run(call('school.start', { exerciseId, level }).then(goToDemoStepScreen)),
     reset() {
-      forgetDraft();
+      clearAnswerDraft();
       act.run(call('school.reset', {}));
     },
     leave: () => act.run(call('school.leave', {})),
   };
-  const back = session === null ? href('school', undefined, { tab: 'exam' }) : sessionHref(session, level);
+  const back = session === null ? href('school', undefined, { tab: 'exam' }) : courseSessionHref(session, level);
   const backWords = session === null ? t('toExam') : t('toSession', { session });
   const start = (kind: 'primary' | 'plain', words: string) => (
     <Button
@@ -81,11 +81,11 @@ export function ExercisePage({ exercise, level, school: { current, attempts, isF
             <div className="row gap-10">
               {!isDemo && <span className="text-muted">{t('points', { points: view.attempt.points })}</span>}
               <span className="flex mx-6">
-                <AttemptClock view={view} />
+                <ExerciseTimer view={view} />
               </span>
               {isDemo && (
                 <>
-                  <ResetDemo isDisabled={isFrozen || view.phase === 'preparing'} />
+                  <ResetDemoButton isDisabled={isFrozen || view.phase === 'preparing'} />
                   <Button onPress={acts.leave}>{t('demo.leave')}</Button>
                 </>
               )}
@@ -129,7 +129,7 @@ export function ExercisePage({ exercise, level, school: { current, attempts, isF
         </Notice>
       )}
       {view ? (
-        <AttemptBody key={view.attempt.startedMs} view={view} isFrozen={isFrozen} onRebuild={acts.reset} />
+        <ExerciseAttemptBody key={view.attempt.startedMs} view={view} isFrozen={isFrozen} onRebuild={acts.reset} />
       ) : (
         <Panel title={t('goal')} className="max-w-820">
           <div className="text-[14px] leading-[1.6]">

@@ -11,12 +11,12 @@ import { ErrorNote } from '../../../components/States.tsx';
 import { StepStatusIcon, type StepDisplayStatus } from '../../../components/StepLine.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { ChooseAnswer, OrderAnswer, PlaceAnswer } from './Answers.tsx';
-import { CodeAnswer } from './CodeAnswer.tsx';
+import { SingleChoiceAnswerInput, OrderingAnswerInput, MatchingAnswerInput } from './Answers.tsx';
+import { CodeAnswerInput } from './CodeAnswer.tsx';
 import en from './en.json';
-import { GiveUp } from './GiveUp.tsx';
-import { NextButton, WayThere } from './StepButtons.tsx';
-import { useAct } from './use-act.ts';
+import { GiveUpStepButton } from './GiveUp.tsx';
+import { NextStepButton, OpenStepScreenButton } from './StepButtons.tsx';
+import { useAsyncAction } from './use-act.ts';
 
 export interface ExerciseStepProps {
   readonly step: StepView;
@@ -53,7 +53,7 @@ export function ExerciseStep(props: ExerciseStepProps) {
       {/* What the tests said of code that passed is worth a look, too. */}
       {status === 'holds' && step.question?.kind === 'code' && (
         <div className="ps-32">
-          <Findings findings={step.findings} />
+          <ExerciseFindingList findings={step.findings} />
         </div>
       )}
     </li>
@@ -63,7 +63,7 @@ export function ExerciseStep(props: ExerciseStepProps) {
 function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
   const t = useWords(en);
   const { id: stepId, how, link, question, answer, findings, printed, wrong } = step;
-  const act = useAct();
+  const act = useAsyncAction();
   const isButton = question?.kind === 'choose' && question.options.length === 1;
   const answering = {
     label: sayWording(step.title),
@@ -84,9 +84,13 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
       {(link || isButton || (hasLab && !question)) && !isLocked && (
         <div className="flex flex-wrap gap-10">
           {(link || !question) && (
-            <WayThere link={link ?? { screen: 'fleet', id: null, parameters: {} }} isMain={!question} hasLab={hasLab} />
+            <OpenStepScreenButton
+              link={link ?? { screen: 'fleet', id: null, parameters: {} }}
+              isMain={!question}
+              hasLab={hasLab}
+            />
           )}
-          <NextButton step={step} />
+          <NextStepButton step={step} />
           {!question && (
             <Button isPending={act.isPending} onPress={() => act.run(call('school.check', { settle: true }))}>
               {t(act.isPending ? 'checking' : 'check')}
@@ -94,10 +98,12 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
           )}
         </div>
       )}
-      {question?.kind === 'order' && <OrderAnswer {...answering} parts={question.parts} />}
-      {question?.kind === 'place' && <PlaceAnswer {...answering} {...question} />}
-      {question?.kind === 'choose' && !isButton && <ChooseAnswer {...answering} options={question.options} />}
-      {question?.kind === 'code' && <CodeAnswer {...answering} starter={question.starter} />}
+      {question?.kind === 'order' && <OrderingAnswerInput {...answering} parts={question.parts} />}
+      {question?.kind === 'place' && <MatchingAnswerInput {...answering} {...question} />}
+      {question?.kind === 'choose' && !isButton && (
+        <SingleChoiceAnswerInput {...answering} options={question.options} />
+      )}
+      {question?.kind === 'code' && <CodeAnswerInput {...answering} starter={question.starter} />}
       {act.error && <ErrorNote error={act.error} />}
       <div role="status" className="empty:-mt-12">
         {wrong && (
@@ -107,7 +113,7 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
           </div>
         )}
       </div>
-      <Findings findings={findings} />
+      <ExerciseFindingList findings={findings} />
       {printed !== '' && (
         <section className="stack gap-4">
           <h4 className="small font-medium">{t('code.printed')}</h4>
@@ -115,12 +121,12 @@ function OpenStep({ step, attempt, isLocked, hasLab }: ExerciseStepProps) {
         </section>
       )}
       <Hints step={step} isLocked={isLocked} />
-      {step.mayGiveUp && !isLocked && <GiveUp step={step} />}
+      {step.mayGiveUp && !isLocked && <GiveUpStepButton step={step} />}
     </div>
   );
 }
 
-export function Findings({ findings }: { readonly findings: readonly ExerciseFinding[] }) {
+export function ExerciseFindingList({ findings }: { readonly findings: readonly ExerciseFinding[] }) {
   const t = useWords(en);
   if (findings.length === 0) return null;
   return (
@@ -138,7 +144,7 @@ export function Findings({ findings }: { readonly findings: readonly ExerciseFin
 /** The cost stands on the button: nobody learns it by paying it. */
 function Hints({ step: { hints }, isLocked }: Pick<ExerciseStepProps, 'step' | 'isLocked'>) {
   const t = useWords(en);
-  const act = useAct();
+  const act = useAsyncAction();
   const index = hints.findIndex(({ words }) => words === null);
   const next = hints[index];
   if (hints.length === 0) return null;

@@ -10,18 +10,18 @@ import { useRoute } from '../../../route.ts';
 import { useProfileId } from '../../../stores/profile-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { chooseProfile } from '../../profiles/use-chosen-profile.ts';
-import { useSeatFrozen } from '../class/SeatNotice.tsx';
+import { selectAndRememberProfile } from '../../profiles/use-chosen-profile.ts';
+import { useIsClassFrozen } from '../class/SeatNotice.tsx';
 import { exerciseHref } from '../course/addresses.ts';
-import { AttemptClock } from './AttemptClock.tsx';
+import { ExerciseTimer } from './AttemptClock.tsx';
 import en from './en.json';
-import { NextButton, ResetDemo, WayThere } from './StepButtons.tsx';
+import { NextStepButton, ResetDemoButton, OpenStepScreenButton } from './StepButtons.tsx';
 
 export function ExerciseStrip() {
   const t = useWords(en);
   const { screen, parameters } = useRoute();
   const profileId = useProfileId();
-  const isFrozenTold = useSeatFrozen() && screen === 'school';
+  const isFrozenTold = useIsClassFrozen() && screen === 'school';
   const { current, isFrozen } = useStream('school.watch', {}, ({ data }) => ({
     current: data?.current,
     isFrozen: data?.isFrozen,
@@ -58,19 +58,23 @@ export function ExerciseStrip() {
         <strong>{sayWording(title)}</strong> · {standing()}
       </span>
       {isAstray && (
-        <button type="button" className="p-0 underline cursor-pointer" onClick={() => chooseProfile(CLASS_LAB_PROFILE)}>
+        <button
+          type="button"
+          className="p-0 underline cursor-pointer"
+          onClick={() => selectAndRememberProfile(CLASS_LAB_PROFILE)}
+        >
           {t('strip.astray')}
         </button>
       )}
       {isWorking && (
         <span aria-hidden className="flex">
-          <AttemptClock view={current} />
+          <ExerciseTimer view={current} />
         </span>
       )}
       <a className="flex-none font-semibold underline" href={exerciseHref(attempt.exerciseId, attempt.level)}>
         {t(isDemo ? 'demo.back' : 'strip.back')}
       </a>
-      {isDemo && <ResetDemo isDisabled={Boolean(isFrozen) || phase === 'preparing'} />}
+      {isDemo && <ResetDemoButton isDisabled={Boolean(isFrozen) || phase === 'preparing'} />}
       {isWorking && phase === 'working' && !isFrozen && (step?.how || step?.wrong) && (
         <div className="flex items-end gap-10 basis-full min-w-0 ps-25 pb-4">
           <div className="stack gap-4 flex-1 min-w-0">
@@ -82,9 +86,9 @@ export function ExerciseStrip() {
             )}
           </div>
           {isDemo && step.link && step.link.screen !== screen && (
-            <WayThere link={step.link} isMain={false} hasLab={shape !== null} />
+            <OpenStepScreenButton link={step.link} isMain={false} hasLab={shape !== null} />
           )}
-          <NextButton step={step} />
+          <NextStepButton step={step} />
         </div>
       )}
     </Banner>

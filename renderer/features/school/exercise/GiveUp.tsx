@@ -8,11 +8,11 @@ import { ErrorNote } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
-import { useAct } from './use-act.ts';
+import { useAsyncAction } from './use-act.ts';
 
-export function GiveUp({ step: { id: stepId, title } }: { readonly step: StepView }) {
+export function GiveUpStepButton({ step: { id: stepId, title } }: { readonly step: StepView }) {
   const t = useWords(en);
-  const act = useAct();
+  const act = useAsyncAction();
   const [isAsking, setAsking] = useState(false);
   return (
     <div className="stack items-start gap-8">

@@ -8,10 +8,10 @@ import { goTo, SCREENS } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { doorOf } from '../../../screens.ts';
 import { sayWording, useWords, wordsOf } from '../../../words/words.ts';
-import { chooseProfile } from '../../profiles/use-chosen-profile.ts';
+import { selectAndRememberProfile } from '../../profiles/use-chosen-profile.ts';
 import { exerciseHref } from '../course/addresses.ts';
 import en from './en.json';
-import { useAct } from './use-act.ts';
+import { useAsyncAction } from './use-act.ts';
 
 type Link = NonNullable<StepView['link']>;
 
@@ -20,17 +20,21 @@ const screenOf = (link: Link) => SCREENS.find((name) => name === link.screen);
 /** The screen must show the class lab: on another connection the trainee would change real servers. */
 function open(link: Link, hasLab: boolean): void {
   const screen = screenOf(link);
-  if (hasLab) chooseProfile(CLASS_LAB_PROFILE);
+  if (hasLab) selectAndRememberProfile(CLASS_LAB_PROFILE);
   if (screen) goTo(screen, link.id ?? undefined, link.parameters);
 }
 
 /** A demo opens the screen of its next stop by itself. */
-export function leadOn({ current }: SchoolState): void {
+export function goToDemoStepScreen({ current }: SchoolState): void {
   const link = current?.steps.find(({ id }) => id === current.attempt.step?.id)?.link;
   if (link && current.isDemo) open(link, current.shape !== null);
 }
 
-export function WayThere(props: { readonly link: Link; readonly isMain: boolean; readonly hasLab: boolean }) {
+export function OpenStepScreenButton(props: {
+  readonly link: Link;
+  readonly isMain: boolean;
+  readonly hasLab: boolean;
+}) {
   const t = useWords(en);
   const { link, isMain, hasLab } = props;
   const screen = screenOf(link);
@@ -49,11 +53,11 @@ export function WayThere(props: { readonly link: Link; readonly isMain: boolean;
 }
 
 /** For a step with a single option. Nothing for any other. */
-export function NextButton({ step: { id: stepId, question } }: { readonly step: StepView }) {
-  const act = useAct();
+export function NextStepButton({ step: { id: stepId, question } }: { readonly step: StepView }) {
+  const act = useAsyncAction();
   if (question?.kind !== 'choose' || question.options.length > 1) return null;
   const { id, label } = question.options[0]!;
-  const next = () => act.run(call('school.answer', { stepId, answer: [id] }).then(leadOn, showErrorToast));
+  const next = () => act.run(call('school.answer', { stepId, answer: [id] }).then(goToDemoStepScreen, showErrorToast));
   return (
     <Button kind="primary" isPending={act.isPending} onPress={next}>
       {sayWording(label)}
@@ -67,10 +71,13 @@ export function DemoLink() {
 }
 
 /** It asks nothing: a demo holds no work, and a class is waiting. */
-export function ResetDemo({ isDisabled }: { readonly isDisabled: boolean }) {
+export function ResetDemoButton({ isDisabled }: { readonly isDisabled: boolean }) {
   const t = useWords(en);
   return (
-    <Button isDisabled={isDisabled} onPress={() => void call('school.reset', {}).then(leadOn, showErrorToast)}>
+    <Button
+      isDisabled={isDisabled}
+      onPress={() => void call('school.reset', {}).then(goToDemoStepScreen, showErrorToast)}
+    >
       {t('demo.reset')}
     </Button>
   );

@@ -12,13 +12,13 @@ const Message = lazy(() => import('../class/MessageStrip.tsx').then((file) => ({
 
 const woken = createStore<boolean>(() => false);
 
-export function useStripWoken(isWorking: boolean): void {
+export function useEnableSchoolBanners(isWorking: boolean): void {
   useEffect(() => {
     if (isWorking) woken.setState(true);
   }, [isWorking]);
 }
 
-export function StripHost() {
+export function SchoolBannerHost() {
   const hasLab = useStream('profiles.watch', {}, ({ data }) => data?.profiles[CLASS_LAB_PROFILE] !== undefined);
   if (!(useStore(woken) || hasLab)) return null;
   return (

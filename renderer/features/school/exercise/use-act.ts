@@ -4,13 +4,13 @@ import { useState } from 'react';
 import { isCancelled, type AppError } from '../../../../shared/errors.ts';
 import { toAppError } from '../../../rpc/connection.ts';
 
-export interface Act {
+export interface AsyncActionState {
   readonly isPending: boolean;
   readonly error: AppError | undefined;
   run(asked: Promise<unknown>): void;
 }
 
-export function useAct(): Act {
+export function useAsyncAction(): AsyncActionState {
   const [isPending, setPending] = useState(false);
   const [error, setError] = useState<AppError>();
   return {

@@ -6,12 +6,12 @@ import { useState } from 'react';
 const DRAFT = 'marsad.exercise.draft';
 const NAME = `${DRAFT}.name`;
 
-export function forgetDraft(): void {
+export function clearAnswerDraft(): void {
   sessionStorage.removeItem(NAME);
 }
 
 /** `name` tells this step of this attempt from all others. */
-export function useDraft<Value>(name: string, initial: Value): readonly [Value, (value: Value) => void] {
+export function useAnswerDraft<Value>(name: string, initial: Value): readonly [Value, (value: Value) => void] {
   const [draft, setDraft] = useState(() => {
     const kept = sessionStorage.getItem(NAME) === name ? sessionStorage.getItem(DRAFT) : null;
     return kept === null ? initial : (JSON.parse(kept) as Value);

@@ -5,9 +5,9 @@ import { Button, type ButtonProps } from '../../../components/Button.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 
 /** For a panel with a button beside its title, where words are muted: a muted button looks disabled. */
-export const BUTTON_ASIDE = '[&>header_button]:text-text';
+export const PANEL_HEADER_BUTTON_CLASS = '[&>header_button]:text-text';
 
-export function ActButton({ act, ...props }: ButtonProps & { readonly act: () => Promise<unknown> }) {
+export function AsyncActionButton({ act, ...props }: ButtonProps & { readonly act: () => Promise<unknown> }) {
   const [isPending, setIsPending] = useState(false);
   const press = (): void => {
     setIsPending(true);

@@ -8,7 +8,7 @@ import { Panel } from '../../../components/Screen.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { ActButton, BUTTON_ASIDE } from './ActButton.tsx';
+import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './ActButton.tsx';
 import en from './en.json';
 
 export function ActiveFaults({ lab, faults }: { readonly lab: ClassLabState; readonly faults: readonly FaultInfo[] }) {
@@ -18,7 +18,11 @@ export function ActiveFaults({ lab, faults }: { readonly lab: ClassLabState; rea
     showToast({ health: 'healthy', text: undone === 0 ? t('undone.none') : t('undone', { undone }) });
   };
   return (
-    <Panel className={BUTTON_ASIDE} title={t('active')} aside={<ActButton act={undoAll}>{t('undo.all')}</ActButton>}>
+    <Panel
+      className={PANEL_HEADER_BUTTON_CLASS}
+      title={t('active')}
+      aside={<AsyncActionButton act={undoAll}>{t('undo.all')}</AsyncActionButton>}
+    >
       {lab.faults.length === 0 && <p className="text-muted">{t('active.none')}</p>}
       <ul className="stack gap-10">
         {lab.faults.map(({ id, fault, words, sinceMs }) => {
@@ -33,9 +37,9 @@ export function ActiveFaults({ lab, faults }: { readonly lab: ClassLabState; rea
                   {title} · <RelativeTime atMs={sinceMs} />
                 </p>
               </div>
-              <ActButton aria-label={t('undo.named', { title })} act={() => call('classLab.undo', { id })}>
+              <AsyncActionButton aria-label={t('undo.named', { title })} act={() => call('classLab.undo', { id })}>
                 {t('undo')}
-              </ActButton>
+              </AsyncActionButton>
             </li>
           );
         })}

@@ -9,7 +9,7 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { useRoute } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { ActButton, BUTTON_ASIDE } from './ActButton.tsx';
+import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './ActButton.tsx';
 import en from './en.json';
 
 const HEALTH: Readonly<Record<ReadinessRow['verdict'], Health>> = {
@@ -19,7 +19,7 @@ const HEALTH: Readonly<Record<ReadinessRow['verdict'], Health>> = {
   unknown: 'unknown',
 };
 
-export function BeforeClass() {
+export function ClassPreflightPanel() {
   const t = useWords(en);
   const [lines, setLines] = useState<readonly ReadinessRow[]>([]);
   const list = useRef<HTMLUListElement>(null);
@@ -32,12 +32,12 @@ export function BeforeClass() {
   }, [lines]);
   return (
     <Panel
-      className={BUTTON_ASIDE}
+      className={PANEL_HEADER_BUTTON_CLASS}
       title={t('check')}
       aside={
-        <ActButton act={() => call('classLab.check', {}).then(({ rows }) => setLines(rows))}>
+        <AsyncActionButton act={() => call('classLab.check', {}).then(({ rows }) => setLines(rows))}>
           {t('check.run')}
-        </ActButton>
+        </AsyncActionButton>
       }
     >
       {lines.length === 0 && <p className="text-muted">{t('check.text')}</p>}

@@ -5,7 +5,7 @@ import { Code } from '../../../components/Code.tsx';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
 
-export function Command({ words }: { readonly words: string }) {
+export function ClassLabCommandHint({ words }: { readonly words: string }) {
   const t = useWords(en);
   const command = `marsad class-lab ${words}`;
   return (

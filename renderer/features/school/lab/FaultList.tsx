@@ -8,14 +8,14 @@ import { Disclosure, Panel } from '../../../components/Screen.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { ActButton } from './ActButton.tsx';
-import { Command } from './Command.tsx';
+import { AsyncActionButton } from './ActButton.tsx';
+import { ClassLabCommandHint } from './Command.tsx';
 import en from './en.json';
 
 /** No server has this name: the lab picks one. */
 const ANY = '*';
 
-export function FaultList({ lab, faults }: { readonly lab: ClassLabState; readonly faults: readonly FaultInfo[] }) {
+export function LabFaultList({ lab, faults }: { readonly lab: ClassLabState; readonly faults: readonly FaultInfo[] }) {
   const t = useWords(en);
   return (
     <Panel title={t('faults')} aside={t('faults.only')}>
@@ -82,14 +82,14 @@ function FaultCard({ lab, info }: { readonly lab: ClassLabState; readonly info: 
                 />
               </div>
             )}
-            <ActButton kind="danger" aria-label={t('fault.make.named', { title })} act={inject}>
+            <AsyncActionButton kind="danger" aria-label={t('fault.make.named', { title })} act={inject}>
               {t('fault.make')}
-            </ActButton>
-            <ActButton isDisabled={made.length === 0} aria-label={t('undo.named', { title })} act={undo}>
+            </AsyncActionButton>
+            <AsyncActionButton isDisabled={made.length === 0} aria-label={t('undo.named', { title })} act={undo}>
               {t('undo')}
-            </ActButton>
+            </AsyncActionButton>
           </div>
-          <Command words={`fault ${fault}${on === undefined ? '' : ` --on ${on}`}`} />
+          <ClassLabCommandHint words={`fault ${fault}${on === undefined ? '' : ` --on ${on}`}`} />
         </>
       ) : (
         <p className="small">{t('needs', { shapes: shapes.join(', ') })}</p>

@@ -12,14 +12,14 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { chooseProfile } from '../../profiles/use-chosen-profile.ts';
+import { selectAndRememberProfile } from '../../profiles/use-chosen-profile.ts';
 import { ActiveFaults } from './ActiveFaults.tsx';
-import { BeforeClass } from './BeforeClass.tsx';
-import { FaultList } from './FaultList.tsx';
-import { Scenarios } from './Scenarios.tsx';
-import { Servers } from './Servers.tsx';
-import { Shapes } from './Shapes.tsx';
-import { Snapshots } from './Snapshots.tsx';
+import { ClassPreflightPanel } from './BeforeClass.tsx';
+import { LabFaultList } from './FaultList.tsx';
+import { FaultScenariosPanel } from './Scenarios.tsx';
+import { LabServersPanel } from './Servers.tsx';
+import { LabTopologyPicker } from './Shapes.tsx';
+import { LabSnapshotsPanel } from './Snapshots.tsx';
 import en from './en.json';
 
 export function LabTab() {
@@ -42,7 +42,7 @@ function Actions({ lab }: { readonly lab: ClassLabState }) {
   const isKnown = useStream('profiles.watch', {}, ({ data }) => data?.profiles[CLASS_LAB_PROFILE] !== undefined);
   const isForRoad = lab.shape === 'single';
   const open = (): void => {
-    chooseProfile(CLASS_LAB_PROFILE);
+    selectAndRememberProfile(CLASS_LAB_PROFILE);
     if (isForRoad) goTo('readiness', undefined, { tab: 'road' });
     else goTo('fleet');
   };
@@ -90,10 +90,10 @@ function NoLab({ lab }: { readonly lab: ClassLabState }) {
           {doing}
         </Notice>
       )}
-      <Shapes lab={lab} />
+      <LabTopologyPicker lab={lab} />
       <LayoutColumns className="flex-none grid-cols-2 items-start">
-        <BeforeClass />
-        <Snapshots lab={lab} />
+        <ClassPreflightPanel />
+        <LabSnapshotsPanel lab={lab} />
       </LayoutColumns>
     </>
   );
@@ -106,18 +106,18 @@ function ReadyLab({ lab }: { readonly lab: ClassLabState }) {
   return (
     <>
       <LayoutColumns className="flex-none grid-cols-1 min-[1200px]:grid-cols-2 items-start">
-        <Servers lab={lab} />
+        <LabServersPanel lab={lab} />
         <LayoutColumn>
           <ActiveFaults lab={lab} faults={data.faults} />
-          <Scenarios lab={lab} scenarios={data.scenarios} />
+          <FaultScenariosPanel lab={lab} scenarios={data.scenarios} />
         </LayoutColumn>
       </LayoutColumns>
-      <FaultList lab={lab} faults={data.faults} />
+      <LabFaultList lab={lab} faults={data.faults} />
       <LayoutColumns className="flex-none grid-cols-2 items-start">
-        <Snapshots lab={lab} />
-        <BeforeClass />
+        <LabSnapshotsPanel lab={lab} />
+        <ClassPreflightPanel />
       </LayoutColumns>
-      <Shapes lab={lab} />
+      <LabTopologyPicker lab={lab} />
     </>
   );
 }

@@ -10,8 +10,8 @@ import { SelectField, TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { ActButton, BUTTON_ASIDE } from './ActButton.tsx';
-import { Command } from './Command.tsx';
+import { AsyncActionButton, PANEL_HEADER_BUTTON_CLASS } from './ActButton.tsx';
+import { ClassLabCommandHint } from './Command.tsx';
 import { parseWhole } from '../../../../shared/input/numbers.ts';
 import en from './en.json';
 
@@ -20,15 +20,17 @@ interface ScenariosProps {
   readonly scenarios: readonly ScenarioInfo[];
 }
 
-export function Scenarios({ lab, scenarios }: ScenariosProps) {
+export function FaultScenariosPanel({ lab, scenarios }: ScenariosProps) {
   const t = useWords(en);
   const [revealed, setRevealed] = useState<RevealedFault>();
   const running = scenarios.find(({ id }) => id === lab.scenario?.id);
   return (
     <Panel
-      className={BUTTON_ASIDE}
+      className={PANEL_HEADER_BUTTON_CLASS}
       title={t('scenarios')}
-      aside={<ActButton act={() => call('classLab.reveal', {}).then(setRevealed)}>{t('reveal')}</ActButton>}
+      aside={
+        <AsyncActionButton act={() => call('classLab.reveal', {}).then(setRevealed)}>{t('reveal')}</AsyncActionButton>
+      }
     >
       {running && lab.scenario ? (
         <div className="stack gap-6">
@@ -77,15 +79,15 @@ function ScenarioChoice({ scenarios }: Pick<ScenariosProps, 'scenarios'>) {
       <p>{sayWording(scenario.complaint)}</p>
       <div className="row justify-between gap-10">
         <p className="small">{t('seed.help')}</p>
-        <ActButton
+        <AsyncActionButton
           kind="danger"
           isDisabled={!isSeed}
           act={() => call('classLab.scenario', { id: scenario.id, seed: seed! })}
         >
           {t('scenario.start')}
-        </ActButton>
+        </AsyncActionButton>
       </div>
-      {isSeed && <Command words={`scenario ${scenario.id} --seed ${typed}`} />}
+      {isSeed && <ClassLabCommandHint words={`scenario ${scenario.id} --seed ${typed}`} />}
     </div>
   );
 }

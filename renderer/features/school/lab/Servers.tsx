@@ -8,7 +8,7 @@ import { HealthLabel } from '../../../components/Health.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { ActButton } from './ActButton.tsx';
+import { AsyncActionButton } from './ActButton.tsx';
 import en from './en.json';
 
 const HEALTH: Readonly<Record<ClassServer['process'], Health>> = {
@@ -17,7 +17,7 @@ const HEALTH: Readonly<Record<ClassServer['process'], Health>> = {
   down: 'critical',
 };
 
-export function Servers({ lab }: { readonly lab: ClassLabState }) {
+export function LabServersPanel({ lab }: { readonly lab: ClassLabState }) {
   const t = useWords(en);
   return (
     <Panel title={t('servers')} aside={lab.shape === null ? undefined : t(`shape.${lab.shape}`)}>
@@ -50,7 +50,7 @@ function ServerActions({ server: { name, process } }: { readonly server: ClassSe
   const first = ({ running: 'pause', paused: 'wake', down: 'start' } as const)[process];
   return (
     <div className="row justify-end gap-4">
-      <ActButton
+      <AsyncActionButton
         kind={process === 'running' ? 'quiet' : 'plain'}
         aria-label={t(`server.${first}.named`, { name })}
         act={() =>
@@ -60,15 +60,15 @@ function ServerActions({ server: { name, process } }: { readonly server: ClassSe
         }
       >
         {t(`server.${first}`)}
-      </ActButton>
-      <ActButton
+      </AsyncActionButton>
+      <AsyncActionButton
         kind="quiet"
         isDisabled={process === 'down'}
         aria-label={t('server.kill.named', { name })}
         act={() => call('classLab.inject', { fault: 'kill', on: name })}
       >
         {t('server.kill')}
-      </ActButton>
+      </AsyncActionButton>
     </div>
   );
 }

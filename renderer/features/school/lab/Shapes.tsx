@@ -9,10 +9,10 @@ import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { ActButton } from './ActButton.tsx';
+import { AsyncActionButton } from './ActButton.tsx';
 import en from './en.json';
 
-export function Shapes({ lab }: { readonly lab: ClassLabState }) {
+export function LabTopologyPicker({ lab }: { readonly lab: ClassLabState }) {
   const t = useWords(en);
   const [asked, setAsked] = useState<ShapeName>();
   const isRunning = lab.status === 'ready';
@@ -32,13 +32,13 @@ export function Shapes({ lab }: { readonly lab: ClassLabState }) {
                     {t('build.ask')}
                   </Button>
                 ) : (
-                  <ActButton
+                  <AsyncActionButton
                     kind={shape === 'platform' ? 'primary' : 'plain'}
                     aria-label={label}
                     act={() => call('classLab.build', { shape })}
                   >
                     {t('build')}
-                  </ActButton>
+                  </AsyncActionButton>
                 )}
               </div>
             </li>

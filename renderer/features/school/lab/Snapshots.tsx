@@ -11,7 +11,7 @@ import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useWords } from '../../../words/words.ts';
-import { BUTTON_ASIDE } from './ActButton.tsx';
+import { PANEL_HEADER_BUTTON_CLASS } from './ActButton.tsx';
 import en from './en.json';
 
 interface Asked {
@@ -19,7 +19,7 @@ interface Asked {
   readonly name: string;
 }
 
-export function Snapshots({ lab }: { readonly lab: ClassLabState }) {
+export function LabSnapshotsPanel({ lab }: { readonly lab: ClassLabState }) {
   const t = useWords(en);
   const [asked, setAsked] = useState<Asked>();
   const isRunning = lab.status === 'ready';
@@ -28,7 +28,7 @@ export function Snapshots({ lab }: { readonly lab: ClassLabState }) {
   const close = (): void => setAsked(undefined);
   return (
     <Panel
-      className={BUTTON_ASIDE}
+      className={PANEL_HEADER_BUTTON_CLASS}
       title={t('snapshots')}
       aside={
         isRunning && <Button onPress={() => setAsked({ what: 'save', name: '' })}>{t('snapshot.save.ask')}</Button>

@@ -9,20 +9,20 @@ import { ErrorNote, ErrorState, Skeleton } from '../../../components/States.tsx'
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
-import { SourceArea } from '../../editor/SourceArea.tsx';
-import { ActButton } from '../lab/ActButton.tsx';
+import { SourceTextArea } from '../../editor/SourceArea.tsx';
+import { AsyncActionButton } from '../lab/ActButton.tsx';
 import en from './en.json';
 
 /** Rules that nginx has not taken yet outlive the tab: a trainee leaves it to read a lesson or a hint. Another lab begins afresh. */
-let unsent: { readonly builtMs: CacheRulesProps['builtMs']; readonly text: string } | null = null;
+let unsent: { readonly builtMs: NginxCacheRulesEditorProps['builtMs']; readonly text: string } | null = null;
 
-export interface CacheRulesProps {
+export interface NginxCacheRulesEditorProps {
   readonly file: string;
   readonly builtMs: number | null;
   readonly isOpen: boolean;
 }
 
-export function CacheRules({ file, builtMs, isOpen }: CacheRulesProps) {
+export function NginxCacheRulesEditor({ file, builtMs, isOpen }: NginxCacheRulesEditorProps) {
   const t = useWords(en);
   const { data, error, ask } = useAnswer(file, (signal) => call('shop.cacheRules', {}, { signal }));
   const [draft, setDraft] = useState(unsent?.builtMs === builtMs ? unsent.text : null);
@@ -55,7 +55,7 @@ export function CacheRules({ file, builtMs, isOpen }: CacheRulesProps) {
       {data && (
         <div className="stack gap-10">
           <div className="stack h-320 min-h-200 overflow-hidden resize-y border border-line-strong rounded-small">
-            <SourceArea
+            <SourceTextArea
               label={t('rules.file')}
               source={text}
               onChange={edit}
@@ -68,9 +68,9 @@ export function CacheRules({ file, builtMs, isOpen }: CacheRulesProps) {
           </p>
           {refusal && <ErrorNote error={refusal} />}
           <div className="row flex-wrap gap-8">
-            <ActButton kind="primary" act={apply}>
+            <AsyncActionButton kind="primary" act={apply}>
               {t('rules.apply')}
-            </ActButton>
+            </AsyncActionButton>
             <Button onPress={readAgain}>{t('rules.read')}</Button>
             <output>{outcome === 'applied' && t('rules.applied')}</output>
           </div>

@@ -14,7 +14,7 @@ import { useUi } from '../../../stores/ui-store.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
-export function Lesson({
+export function ShopSwitchLesson({
   name,
   comparison,
 }: {

@@ -15,13 +15,13 @@ import { call } from '../../../rpc/connection.ts';
 import { useUi } from '../../../stores/ui-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
-import { ActButton } from '../lab/ActButton.tsx';
-import { CacheRules } from './CacheRules.tsx';
+import { AsyncActionButton } from '../lab/ActButton.tsx';
+import { NginxCacheRulesEditor } from './CacheRules.tsx';
 import { LatencyChart } from './LatencyChart.tsx';
-import { Lesson } from './Lesson.tsx';
-import { LoadPanel } from './load/LoadPanel.tsx';
-import { Source } from './Source.tsx';
-import { Switches } from './Switches.tsx';
+import { ShopSwitchLesson } from './Lesson.tsx';
+import { LoadTestPanel } from './load/LoadPanel.tsx';
+import { ShopSourceViewer } from './Source.tsx';
+import { ShopFeatureSwitches } from './Switches.tsx';
 import en from './en.json';
 
 const HEALTHS = { ok: 'healthy', failing: 'critical', silent: 'unknown' } as const;
@@ -34,15 +34,15 @@ export function ShopTab() {
   const isAboutRules = useRoute().parameters['show'] === 'rules';
   const builtMs = stream.data?.builtMs ?? null;
   const rules = shop?.cacheRulesFile && (
-    <CacheRules key={builtMs} file={shop.cacheRulesFile} builtMs={builtMs} isOpen={isAboutRules} />
+    <NginxCacheRulesEditor key={builtMs} file={shop.cacheRulesFile} builtMs={builtMs} isOpen={isAboutRules} />
   );
   const actions = shop && (
     <>
       <Code className="self-center">{shop.url}</Code>
       <CopyButton text={shop.url} kind="quiet" iconOnly />
-      <ActButton isDisabled={shop.comparison?.status === 'running'} act={() => call('shop.emptyCaches', {})}>
+      <AsyncActionButton isDisabled={shop.comparison?.status === 'running'} act={() => call('shop.emptyCaches', {})}>
         {t('empty')}
-      </ActButton>
+      </AsyncActionButton>
     </>
   );
   return (
@@ -52,9 +52,9 @@ export function ShopTab() {
       <StreamLoader stream={stream}>
         {(lab) => (shop ? <RunningShop shop={shop} load={lab.load} /> : <NoShop lab={lab} />)}
       </StreamLoader>
-      <LoadPanel />
+      <LoadTestPanel />
       {!isAboutRules && rules}
-      <Source />
+      <ShopSourceViewer />
     </>
   );
 }
@@ -109,8 +109,8 @@ function RunningShop({ shop, load }: { readonly shop: ShopState; readonly load: 
         <LatencyChart seconds={[...(load?.seconds ?? []), ...(shop.comparison?.seconds ?? [])]} marks={shop.marks} />
       </Panel>
       <LayoutColumns className="flex-none grid-cols-[minmax(0,6fr)_minmax(0,5fr)] items-start">
-        <Switches shop={shop} chosen={chosen} onChoose={choose} />
-        <Lesson name={chosen} comparison={shop.comparison} />
+        <ShopFeatureSwitches shop={shop} chosen={chosen} onChoose={choose} />
+        <ShopSwitchLesson name={chosen} comparison={shop.comparison} />
       </LayoutColumns>
     </>
   );

@@ -10,7 +10,7 @@ import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
 import en from './en.json';
 
-export function Source() {
+export function ShopSourceViewer() {
   const t = useWords(en);
   const { data: files, error, ask } = useAnswer('source', (signal) => call('shop.source', {}, { signal }));
   const [chosen, choose] = useState('');

@@ -21,7 +21,7 @@ interface SwitchesProps {
   readonly onChoose: (name: ShopSwitch) => void;
 }
 
-export function Switches({ shop, chosen, onChoose }: SwitchesProps) {
+export function ShopFeatureSwitches({ shop, chosen, onChoose }: SwitchesProps) {
   const t = useWords(en);
   const isComparing = shop.comparison?.status === 'running';
   const turn = (name: ShopSwitch, isOn: boolean): void => {

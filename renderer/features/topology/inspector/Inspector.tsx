@@ -10,12 +10,12 @@ import type { Health } from '../../../../shared/model/health.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { goTo, parseRoute } from '../../../route.ts';
 import en from '../en.json';
-import { LabName } from '../LabName.tsx';
+import { LabServerName } from '../LabName.tsx';
 import type { Wording } from '../../../../shared/text.ts';
 
 const close = (): void => goTo(parseRoute(window.location.hash).screen);
 
-export interface InspectorProps {
+export interface ServerInspectorProps {
   readonly kind: string;
   readonly address: string;
   readonly tag: ReactNode;
@@ -25,7 +25,7 @@ export interface InspectorProps {
   readonly children: ReactNode;
 }
 
-export function Inspector({ kind, address, tag, health, trouble, actions, children }: InspectorProps) {
+export function ServerInspector({ kind, address, tag, health, trouble, actions, children }: ServerInspectorProps) {
   const t = useWords(en);
   useEffect(() => {
     const onKeyDown = (event: KeyboardEvent): void => {
@@ -41,7 +41,7 @@ export function Inspector({ kind, address, tag, health, trouble, actions, childr
       className="overflow-hidden animate-appear"
       title={
         <span className="row flex-wrap gap-x-8 min-w-0">
-          {kind} <LabName address={address} /> <Code>{address}</Code> <Tag>{tag}</Tag>
+          {kind} <LabServerName address={address} /> <Code>{address}</Code> <Tag>{tag}</Tag>
         </span>
       }
       aside={
@@ -62,10 +62,16 @@ export function Inspector({ kind, address, tag, health, trouble, actions, childr
   );
 }
 
-export type Fact = readonly [label: string, value: ReactNode];
+export type InspectorProperty = readonly [label: string, value: ReactNode];
 
 /** A titled list of facts; a value of null is not shown. */
-export function Facts({ title, facts }: { readonly title: string; readonly facts: readonly Fact[] }) {
+export function InspectorPropertyList({
+  title,
+  facts,
+}: {
+  readonly title: string;
+  readonly facts: readonly InspectorProperty[];
+}) {
   return (
     <section>
       <h3 className="mb-6 text-[11px] font-semibold text-muted">{title}</h3>

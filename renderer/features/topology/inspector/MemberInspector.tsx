@@ -10,25 +10,25 @@ import { formatDateTime, formatDurationIn, formatNumber, formatSize } from '../.
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
-import { type Fact, Facts, Inspector } from './Inspector.tsx';
-import { StateWord } from '../MemberSet.tsx';
+import { type InspectorProperty, InspectorPropertyList, ServerInspector } from './Inspector.tsx';
+import { MemberStateLabel } from '../MemberSet.tsx';
 import en from '../en.json';
 
 export function MemberInspector({ member, fleet }: { readonly member: MongoMember; readonly fleet: FleetState }) {
   const t = useWords(en);
   return (
-    <Inspector
+    <ServerInspector
       kind={t('mongo')}
       address={formatAddress(member)}
-      tag={<StateWord state={member.state} />}
+      tag={<MemberStateLabel state={member.state} />}
       health={member.health}
       trouble={member.trouble}
       actions={<Actions member={member} />}
     >
-      <Facts title={t('inspector.state')} facts={useStateFacts(member, fleet)} />
-      <Facts title={t('inspector.figures')} facts={useFigureFacts(member, fleet)} />
-      <Facts title={t('inspector.identity')} facts={useIdentityFacts(member)} />
-    </Inspector>
+      <InspectorPropertyList title={t('inspector.state')} facts={useStateFacts(member, fleet)} />
+      <InspectorPropertyList title={t('inspector.figures')} facts={useFigureFacts(member, fleet)} />
+      <InspectorPropertyList title={t('inspector.identity')} facts={useIdentityFacts(member)} />
+    </ServerInspector>
   );
 }
 
@@ -52,7 +52,7 @@ function Actions({ member }: { readonly member: MongoMember }) {
   );
 }
 
-function useStateFacts(member: MongoMember, fleet: FleetState): Fact[] {
+function useStateFacts(member: MongoMember, fleet: FleetState): InspectorProperty[] {
   const t = useWords(en);
   const source = member.syncSource === null ? undefined : fleet.mongoMembers[member.syncSource];
   return [
@@ -70,7 +70,7 @@ function useStateFacts(member: MongoMember, fleet: FleetState): Fact[] {
   ];
 }
 
-function useFigureFacts(member: MongoMember, fleet: FleetState): Fact[] {
+function useFigureFacts(member: MongoMember, fleet: FleetState): InspectorProperty[] {
   const t = useWords(en);
   const say = useViewWords();
   if (member.arbiter) return [];
@@ -98,7 +98,7 @@ function useFigureFacts(member: MongoMember, fleet: FleetState): Fact[] {
   ];
 }
 
-function useIdentityFacts(member: MongoMember): Fact[] {
+function useIdentityFacts(member: MongoMember): InspectorProperty[] {
   const t = useWords(en);
   return [
     [t('inspector.field.version'), member.version],

@@ -14,13 +14,13 @@ import { formatDurationIn, formatNumber, formatPercent, formatSize, listWords } 
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
-import { Facts, Inspector, type Fact } from './Inspector.tsx';
+import { InspectorPropertyList, ServerInspector, type InspectorProperty } from './Inspector.tsx';
 import en from '../en.json';
 
 export function NodeInspector({ node, fleet }: { readonly node: RedisNode; readonly fleet: FleetState }) {
   const t = useWords(en);
   return (
-    <Inspector
+    <ServerInspector
       kind={t('redis')}
       address={formatAddress(node)}
       tag={t(`role.${node.role}`)}
@@ -28,10 +28,10 @@ export function NodeInspector({ node, fleet }: { readonly node: RedisNode; reado
       trouble={node.trouble}
       actions={<Actions node={node} fleet={fleet} />}
     >
-      <Facts title={t('inspector.state')} facts={useStateFacts(node, fleet)} />
-      <Facts title={t('inspector.figures')} facts={useFigureFacts(node, fleet)} />
-      <Facts title={t('inspector.identity')} facts={useIdentityFacts(node)} />
-    </Inspector>
+      <InspectorPropertyList title={t('inspector.state')} facts={useStateFacts(node, fleet)} />
+      <InspectorPropertyList title={t('inspector.figures')} facts={useFigureFacts(node, fleet)} />
+      <InspectorPropertyList title={t('inspector.identity')} facts={useIdentityFacts(node)} />
+    </ServerInspector>
   );
 }
 
@@ -72,7 +72,7 @@ function Actions({ node, fleet }: { readonly node: RedisNode; readonly fleet: Fl
   );
 }
 
-function useStateFacts(node: RedisNode, fleet: FleetState): Fact[] {
+function useStateFacts(node: RedisNode, fleet: FleetState): InspectorProperty[] {
   const t = useWords(en);
   const primary = node.primary === null ? undefined : fleet.redisNodes[node.primary];
   const follows =
@@ -103,7 +103,7 @@ function useStateFacts(node: RedisNode, fleet: FleetState): Fact[] {
   ];
 }
 
-function useFigureFacts(node: RedisNode, fleet: FleetState): Fact[] {
+function useFigureFacts(node: RedisNode, fleet: FleetState): InspectorProperty[] {
   const t = useWords(en);
   const say = useViewWords();
   const row = fleet.redisFigures[node.id];
@@ -136,7 +136,7 @@ function useFigureFacts(node: RedisNode, fleet: FleetState): Fact[] {
   ];
 }
 
-function useIdentityFacts(node: RedisNode): Fact[] {
+function useIdentityFacts(node: RedisNode): InspectorProperty[] {
   const t = useWords(en);
   return [
     [t('inspector.field.version'), node.version],

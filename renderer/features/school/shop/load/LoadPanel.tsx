@@ -21,7 +21,7 @@ import { useStream } from '../../../../stores/use-stream.ts';
 import { ViewFigure } from '../../../../views/ViewTable.tsx';
 import { formatDurationIn } from '../../../../words/format.ts';
 import { useWords } from '../../../../words/words.ts';
-import { LoadResult } from './LoadResult.tsx';
+import { LoadTestResultView } from './LoadResult.tsx';
 import en from './en.json';
 
 const SECONDS = [10, 20, 60, 300];
@@ -29,7 +29,7 @@ const SKEWS = { even: 0, mild: 0.8, usual: 1.2, steep: 2 } as const;
 const PLANS = ['light', ...USER_STAGES.map(String), 'all'];
 
 /** Nothing while no lab is ready. */
-export function LoadPanel() {
+export function LoadTestPanel() {
   const t = useWords(en);
   const lab = useStream('classLab.watch', {}, ({ data }) => data);
   const [chosen, setForm] = useState({ plan: '', seconds: '20', mix: 'everyday', skew: 'usual', isGuarded: true });
@@ -112,7 +112,7 @@ export function LoadPanel() {
           <p className="text-muted">{t('none')}</p>
         ) : (
           <>
-            <LoadResult load={load} />
+            <LoadTestResultView load={load} />
             <Clients key={load.startedMs} />
           </>
         )}

@@ -29,7 +29,7 @@ const LINES = {
 } as const;
 type Line = keyof typeof LINES;
 
-export function LoadResult({ load }: { readonly load: LoadState }) {
+export function LoadTestResultView({ load }: { readonly load: LoadState }) {
   const t = useWords(en);
   const say = useViewWords();
   const health = load.total.failed > 0 || load.passed !== null ? 'attention' : 'healthy';
