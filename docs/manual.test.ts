@@ -7,7 +7,7 @@ import { test } from 'node:test';
 import type { Command } from 'commander';
 import { createCliProgram } from '../main/cli/program.ts';
 import { loadManualTasks } from '../main/features/manual/tasks.ts';
-import { placeOf } from '../renderer/places.ts';
+import { navigationItemOfScreen } from '../renderer/places.ts';
 import { groupRunbooks } from '../renderer/features/runbooks/runbook-list.ts';
 import { commandPaletteItems, type CommandPaletteLabels } from '../renderer/features/shell/palette-items.ts';
 import { searchCommandPalette } from '../renderer/features/shell/palette-search.ts';
@@ -142,7 +142,9 @@ test('a task that names what is not there is noticed', () => {
 
 test('every screen has a place and a task, and every link to the help leads to a task', () => {
   assert.deepEqual(
-    SCREENS.filter((screen) => placeOf(screen) === undefined || tasksOfScreen(tasks, screen).length === 0),
+    SCREENS.filter(
+      (screen) => navigationItemOfScreen(screen) === undefined || tasksOfScreen(tasks, screen).length === 0,
+    ),
     [],
   );
   const linked = filesLike('renderer/**/*.tsx').flatMap((path) =>

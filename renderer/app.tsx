@@ -6,11 +6,11 @@ import { ScreenBody } from './components/Screen.tsx';
 import { Skeleton } from './components/States.tsx';
 import { AppShell } from './features/shell/Shell.tsx';
 import { useRoute, type Route } from './route.ts';
-import { SCREEN_DOORS } from './screens.ts';
+import { SCREEN_DEFINITIONS } from './screens.ts';
 import { useUi } from './stores/ui-store.ts';
 
 const SCREENS = new Map(
-  SCREEN_DOORS.map(({ id, load, loadOne }) => [id, { All: lazyOf(load), One: loadOne && lazyOf(loadOne) }]),
+  SCREEN_DEFINITIONS.map(({ id, load, loadOne }) => [id, { All: lazyOf(load), One: loadOne && lazyOf(loadOne) }]),
 );
 
 function lazyOf<Props>(load: () => Promise<ComponentType<Props>>) {

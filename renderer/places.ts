@@ -2,10 +2,10 @@
 
 import type { Screen } from './route.ts';
 
-export const GROUPS = ['observe', 'operate', 'improve'] as const;
+export const NAVIGATION_GROUPS = ['observe', 'operate', 'improve'] as const;
 
-export interface Place {
-  readonly group: (typeof GROUPS)[number] | 'foot';
+export interface NavigationItem {
+  readonly group: (typeof NAVIGATION_GROUPS)[number] | 'foot';
   /** `place.<name>` in the words of the shell. Without one, it has the name of its first screen. */
   readonly name?: 'overview' | 'history';
   readonly screens: readonly [Screen, ...Screen[]];
@@ -13,7 +13,7 @@ export interface Place {
   readonly hasOwnTabs?: true;
 }
 
-export const PLACES: readonly Place[] = [
+export const NAVIGATION_ITEMS: readonly NavigationItem[] = [
   { group: 'observe', name: 'overview', screens: ['fleet', 'topology', 'lag', 'connections'] },
   { group: 'observe', screens: ['redis', 'slots', 'cache'], hasOwnTabs: true },
   { group: 'observe', screens: ['mongo'] },
@@ -28,6 +28,6 @@ export const PLACES: readonly Place[] = [
   { group: 'foot', screens: ['about'] },
 ];
 
-export function placeOf(screen: Screen): Place {
-  return PLACES.find(({ screens }) => screens.includes(screen))!;
+export function navigationItemOfScreen(screen: Screen): NavigationItem {
+  return NAVIGATION_ITEMS.find(({ screens }) => screens.includes(screen))!;
 }

@@ -50,7 +50,7 @@ export function goTo(screen: Screen, id?: string, parameters?: Readonly<Record<s
 }
 
 /** Sets parameters of the current address, and removes those that are undefined. `isReplacing`: the back button skips this step. */
-export function changeRoute(changes: Readonly<Record<string, string | undefined>>, isReplacing = false): void {
+export function updateRouteParams(changes: Readonly<Record<string, string | undefined>>, isReplacing = false): void {
   const { screen, id, parameters } = parseRoute(window.location.hash);
   const kept = Object.entries({ ...parameters, ...changes }).flatMap(([name, value]) =>
     value === undefined ? [] : [[name, value]],

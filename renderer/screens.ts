@@ -6,7 +6,7 @@ import type { LucideIcon } from 'lucide-react';
 import type { Catalogue } from '../shared/text.ts';
 import { SCREENS, type Screen } from './route.ts';
 
-export interface ScreenDoor {
+export interface ScreenDefinition {
   readonly id: Screen;
   /** Follows `g` on the keyboard. */
   readonly letter?: string;
@@ -17,23 +17,25 @@ export interface ScreenDoor {
   readonly words: Catalogue & { readonly screen: string };
   load(): Promise<ComponentType>;
   /** For addresses that name one thing: `#/runs/<id>`. */
-  loadOne?(): Promise<ComponentType<OneProps>>;
+  loadOne?(): Promise<ComponentType<DetailScreenProps>>;
 }
 
-export interface OneProps {
+export interface DetailScreenProps {
   readonly id: string;
   readonly parameters: Readonly<Record<string, string>>;
 }
 
-const doors = Object.values(import.meta.glob<ScreenDoor>('./features/*/screen.ts', { eager: true, import: 'screen' }));
+const doors = Object.values(
+  import.meta.glob<ScreenDefinition>('./features/*/screen.ts', { eager: true, import: 'screen' }),
+);
 
 /** In the order of route.ts. */
-export const SCREEN_DOORS: readonly ScreenDoor[] = SCREENS.map((id) => {
+export const SCREEN_DEFINITIONS: readonly ScreenDefinition[] = SCREENS.map((id) => {
   const door = doors.find((each) => each.id === id);
   if (!door) throw new Error(`No features/*/screen.ts is ${id}`);
   return door;
 });
 
-export function doorOf(screen: Screen): ScreenDoor {
-  return SCREEN_DOORS.find(({ id }) => id === screen)!;
+export function screenDefinition(screen: Screen): ScreenDefinition {
+  return SCREEN_DEFINITIONS.find(({ id }) => id === screen)!;
 }

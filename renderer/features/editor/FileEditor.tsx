@@ -16,7 +16,7 @@ import { RunbookFilePreview } from './Preview.tsx';
 import { moveCursorToProblem, SourceTextArea } from './SourceArea.tsx';
 import { useRunbookFile, type RunbookFileOrigin } from './use-file.ts';
 import en from './en.json';
-import type { OneProps } from '../../screens.ts';
+import type { DetailScreenProps } from '../../screens.ts';
 
 export function RunbookFileEditor({ origin }: { readonly origin: RunbookFileOrigin }) {
   const t = useWords(en);
@@ -165,7 +165,7 @@ function useSaveKey(save: () => void): void {
 }
 
 /** `#/editor/<file>` opens a runbook of one's own, `#/editor/new` begins one from a template or from a copy. */
-export function EditorScreen({ id, parameters }: OneProps) {
+export function EditorScreen({ id, parameters }: DetailScreenProps) {
   const origin = {
     fileName: id === 'new' ? null : id,
     template: parameters['template'],

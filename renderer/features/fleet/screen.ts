@@ -1,8 +1,8 @@
 import { LayoutGrid } from 'lucide-react';
-import type { ScreenDoor } from '../../screens.ts';
+import type { ScreenDefinition } from '../../screens.ts';
 import words from './en.json';
 
-export const screen: ScreenDoor = {
+export const screen: ScreenDefinition = {
   id: 'fleet',
   letter: 'f',
   needs: 'servers',

@@ -10,7 +10,7 @@ import { EmptyState, StreamLoader } from '../../components/States.tsx';
 import { LayoutColumn, LayoutColumns, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { SegmentedControl, SelectField, TextField } from '../../components/Field.tsx';
 import { sayText, sayWording, useWords } from '../../words/words.ts';
-import type { OneProps } from '../../screens.ts';
+import type { DetailScreenProps } from '../../screens.ts';
 import { href } from '../../route.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { NameValueList } from '../../components/Figure.tsx';
@@ -28,7 +28,7 @@ import { dateTimeText, parseDateTime } from '../../../shared/input/date-time.ts'
 import { profileDisplayName } from '../profiles/profile-name.ts';
 import en from './en.json';
 
-export function IncidentScreen({ id: incidentId }: Pick<OneProps, 'id'>) {
+export function IncidentScreen({ id: incidentId }: Pick<DetailScreenProps, 'id'>) {
   const t = useWords(en);
   const stream = useStream('incident.watch', { incidentId });
   if (stream.error?.code === 'not_found' && stream.data === undefined)

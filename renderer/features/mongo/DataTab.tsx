@@ -13,7 +13,7 @@ import { Code } from '../../components/Code.tsx';
 import { SegmentedControl } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
-import { changeRoute, href, useRoute } from '../../route.ts';
+import { updateRouteParams, href, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
@@ -110,7 +110,7 @@ function InsideCollection(address: { readonly profileId: string; readonly namesp
           <SegmentedControl
             label={t('inside')}
             value={part}
-            onChange={(next) => changeRoute({ part: next }, true)}
+            onChange={(next) => updateRouteParams({ part: next }, true)}
             choices={PARTS.map((value) => ({ value, label: t(`inside.${value}`) }))}
           />
         </div>

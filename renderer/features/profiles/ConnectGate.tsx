@@ -11,7 +11,7 @@ import { Panel, ScreenBody } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { href, type Route, useRoute } from '../../route.ts';
-import { doorOf } from '../../screens.ts';
+import { screenDefinition } from '../../screens.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { TextField } from '../../components/Field.tsx';
@@ -20,7 +20,7 @@ import en from './en.json';
 
 const TRY_AGAIN_MS = 1_000;
 
-const StartScreen = lazy(async () => ({ default: await doorOf('start').load() }));
+const StartScreen = lazy(async () => ({ default: await screenDefinition('start').load() }));
 
 /** The first screen ever seen: what would put something here. */
 function FirstStart() {
@@ -41,7 +41,7 @@ export function RequireConnection({ children }: { readonly children: ReactNode }
   }));
   if (error && count === undefined)
     return <ErrorState error={error} onRetry={() => streamStore('profiles.watch', {}).retry()} />;
-  if (doorOf(route.screen).needs === 'nothing') return children;
+  if (screenDefinition(route.screen).needs === 'nothing') return children;
   if (count === 0) return <FirstStart />;
   if (!row) return <Waiting />;
   if (row.connection !== 'idle') return children;
@@ -65,7 +65,7 @@ export function RequireConnection({ children }: { readonly children: ReactNode }
 
 /** A plan reads the servers it is for; the list of runbooks does not. */
 function needsServers({ screen, id }: Route): boolean {
-  return doorOf(screen).needs === 'servers' || (screen === 'runbooks' && id !== undefined);
+  return screenDefinition(screen).needs === 'servers' || (screen === 'runbooks' && id !== undefined);
 }
 
 /** Opens the session, and tries again until there is one: the engine may just be starting anew. */

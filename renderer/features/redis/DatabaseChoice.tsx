@@ -6,7 +6,7 @@ import { parseWhole } from '../../../shared/input/numbers.ts';
 import { databaseOf } from '../../../shared/model/profile.ts';
 import { someOf } from '../../../shared/text.ts';
 import { SelectField } from '../../components/Field.tsx';
-import { changeRoute, useRoute } from '../../route.ts';
+import { updateRouteParams, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
@@ -17,7 +17,7 @@ const useChoices = create<Readonly<Record<string, number>>>()(() => ({}));
 
 export function selectRedisDatabase(profileId: string, database: number): void {
   useChoices.setState({ [profileId]: database });
-  changeRoute({ database: String(database), key: undefined }, true);
+  updateRouteParams({ database: String(database), key: undefined }, true);
 }
 
 export function useSelectedRedisDatabase(): number {

@@ -21,7 +21,7 @@ import { ProgressBar } from '../../components/Progress.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorNote, ErrorState, Notice, StreamLoader } from '../../components/States.tsx';
 import type { AppError } from '../../../shared/errors.ts';
-import { changeRoute, href } from '../../route.ts';
+import { updateRouteParams, href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -207,7 +207,7 @@ function KeyTable<Row extends LargeKey>({ title, columns, rows, note = null }: K
             key.base64 === null ? (
               cell
             ) : (
-              <Button kind="quiet" onPress={() => changeRoute({ key: key.base64! })}>
+              <Button kind="quiet" onPress={() => updateRouteParams({ key: key.base64! })}>
                 <Code>{key.text}</Code>
               </Button>
             ),

@@ -15,7 +15,7 @@ import { LayoutColumn, LayoutColumns, Panel, LayoutRows, ScreenBody, ScreenHeade
 import { SegmentedControl } from '../../components/Field.tsx';
 import { Tag } from '../../components/Health.tsx';
 import { sayText, useWords } from '../../words/words.ts';
-import type { OneProps } from '../../screens.ts';
+import type { DetailScreenProps } from '../../screens.ts';
 import { href } from '../../route.ts';
 import { useRunbook, useRunbooks, useRunTexts } from '../../stores/runbooks-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
@@ -34,7 +34,7 @@ import en from './en.json';
 import guidedEn from './guided/en.json';
 import { RevertResult } from '../backups/revert/RevertResult.tsx';
 
-export function RunScreen({ id: runId }: Pick<OneProps, 'id'>) {
+export function RunScreen({ id: runId }: Pick<DetailScreenProps, 'id'>) {
   const t = useWords(en);
   const stream = useStream('run.watch', { runId });
   const missing = stream.error?.code === 'not_found' && stream.data === undefined;

@@ -12,7 +12,7 @@ import { sayError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { loadRunbooks, useRunbooks } from '../../stores/runbooks-store.ts';
-import type { OneProps } from '../../screens.ts';
+import type { DetailScreenProps } from '../../screens.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { useUi } from '../../stores/ui-store.ts';
 import { AllowChangesDialog } from '../shell/ReadOnlyControl.tsx';
@@ -37,7 +37,7 @@ import commonEn from '../../words/en.json';
 import guidedEn from '../run/guided/en.json';
 import { RevertSample } from '../backups/revert/RevertSample.tsx';
 
-export function PlanScreen({ id: runbookId, parameters }: OneProps) {
+export function PlanScreen({ id: runbookId, parameters }: DetailScreenProps) {
   const t = useWords(en);
   const profile = useProfileRow();
   const { status, runbooks, error } = useRunbooks();

@@ -4,7 +4,7 @@ import { Fragment } from 'react';
 import { Dialog } from '../../components/Dialog.tsx';
 import { useWords, wordsOf } from '../../words/words.ts';
 import { uiStore, useUi } from '../../stores/ui-store.ts';
-import { SCREEN_DOORS } from '../../screens.ts';
+import { SCREEN_DEFINITIONS } from '../../screens.ts';
 import en from './en.json';
 
 export function KeyboardShortcutsDialog() {
@@ -24,7 +24,7 @@ export function KeyboardShortcutsDialog() {
         <Entry keys={['Esc']} words={t('keys.close')} />
         <Entry keys={['Ctrl', 'Enter']} words={t('keys.start')} />
         <Entry keys={['Enter', '1', '2']} between="/" words={t('keys.answer')} />
-        {SCREEN_DOORS.map(
+        {SCREEN_DEFINITIONS.map(
           ({ id, letter, words }) =>
             letter && (
               <Entry

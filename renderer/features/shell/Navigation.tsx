@@ -5,9 +5,9 @@ import { CircleHelp } from 'lucide-react';
 import { worse, type Area, type Health } from '../../../shared/model/health.ts';
 import { COLOUR_TONE_CLASSES } from '../../components/Health.tsx';
 import { NavigationTabs } from '../../components/Screen.tsx';
-import { GROUPS, placeOf, PLACES, type Place } from '../../places.ts';
+import { NAVIGATION_GROUPS, navigationItemOfScreen, NAVIGATION_ITEMS, type NavigationItem } from '../../places.ts';
 import { href, useRoute } from '../../route.ts';
-import { doorOf } from '../../screens.ts';
+import { screenDefinition } from '../../screens.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { toggleHelp, useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -26,7 +26,7 @@ export function Navigation() {
       className="stack flex-none gap-20 w-204 px-10 pt-22 pb-12 overflow-auto border-e border-line bg-panel max-narrow:w-56"
       aria-label={t('navigation')}
     >
-      {GROUPS.map((group) => (
+      {NAVIGATION_GROUPS.map((group) => (
         <div key={group}>
           <div className="small px-10 mb-8 font-semibold tracking-[0.06em] uppercase rtl:tracking-normal max-narrow:sr-only">
             {t(group)}
@@ -53,12 +53,14 @@ export function Navigation() {
   );
 }
 
-function Items({ group }: Pick<Place, 'group'>) {
-  return PLACES.filter((place) => place.group === group).map((place) => <Item key={place.screens[0]} place={place} />);
+function Items({ group }: Pick<NavigationItem, 'group'>) {
+  return NAVIGATION_ITEMS.filter((place) => place.group === group).map((place) => (
+    <Item key={place.screens[0]} place={place} />
+  ));
 }
 
-function Item({ place }: { readonly place: Place }) {
-  const { id: screen, letter, Icon } = doorOf(place.screens[0]);
+function Item({ place }: { readonly place: NavigationItem }) {
+  const { id: screen, letter, Icon } = screenDefinition(place.screens[0]);
   const name = useNameOf(place);
   const here = place.screens.includes(useRoute().screen);
   const row = useProfileRow();
@@ -80,26 +82,26 @@ function Item({ place }: { readonly place: Place }) {
   );
 }
 
-function useNameOf({ name, screens }: Place): string {
+function useNameOf({ name, screens }: NavigationItem): string {
   const t = useWords(en);
-  return name === undefined ? wordsOf(doorOf(screens[0]).words)('screen') : t(`place.${name}`);
+  return name === undefined ? wordsOf(screenDefinition(screens[0]).words)('screen') : t(`place.${name}`);
 }
 
 /** The screens of the place that is open. They stand outside of the screen, so that the focus stays on them when it changes. */
 export function NavigationItemTabs() {
   const { screen, id } = useRoute();
-  const place = placeOf(screen);
+  const place = navigationItemOfScreen(screen);
   const name = useNameOf(place);
   const hasConnection = useProfileRow() !== undefined;
   // One plan, run or incident has its way back above its title.
-  const showsOne = id !== undefined && doorOf(screen).loadOne !== undefined;
+  const showsOne = id !== undefined && screenDefinition(screen).loadOne !== undefined;
   if (place.screens.length === 1 || place.hasOwnTabs || showsOne || !hasConnection) return null;
   return (
     <div className="flex-none px-20 pt-8 -mb-6">
       <NavigationTabs
         label={name}
         tabs={place.screens.map((each) => ({
-          name: wordsOf(doorOf(each).words)('screen'),
+          name: wordsOf(screenDefinition(each).words)('screen'),
           href: href(each),
           isHere: each === screen,
         }))}

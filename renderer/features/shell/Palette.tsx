@@ -23,7 +23,7 @@ import { MENU_CLASSES } from '../../components/Menu.tsx';
 import { formatWhen } from '../../words/format.ts';
 import { sayText, sayWording, useWords, wordsOf } from '../../words/words.ts';
 import { groupBy } from '../../group-by.ts';
-import { placeOf } from '../../places.ts';
+import { navigationItemOfScreen } from '../../places.ts';
 import { href } from '../../route.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { openHelp, uiStore, useUi } from '../../stores/ui-store.ts';
@@ -38,7 +38,7 @@ import {
 } from './palette-items.ts';
 import { searchCommandPalette, type CommandPaletteItem } from './palette-search.ts';
 import { chooseTheme, switchLanguage, THEMES } from './use-settings.ts';
-import { SCREEN_DOORS } from '../../screens.ts';
+import { SCREEN_DEFINITIONS } from '../../screens.ts';
 import en from './en.json';
 
 const close = (): void => uiStore.setState({ isPaletteOpen: false });
@@ -88,8 +88,8 @@ function Finder({ items }: { readonly items: readonly CommandPaletteItem[] }) {
   const [query, setQuery] = useState('');
   const screens = useMemo(
     () =>
-      SCREEN_DOORS.map(({ id, words: own }) => {
-        const { name } = placeOf(id);
+      SCREEN_DEFINITIONS.map(({ id, words: own }) => {
+        const { name } = navigationItemOfScreen(id);
         const label = wordsOf(own)('screen');
         const about = name ? t(`place.${name}`) : '';
         return { id, group: t('palette.screens'), label, about, keywords: screenKeywords(id), href: href(id) };

@@ -5,7 +5,7 @@ import { useStore } from 'zustand';
 import { Toasts } from '../../components/Toasts.tsx';
 import { useWords, wordsOf } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';
-import { doorOf, SCREEN_DOORS } from '../../screens.ts';
+import { screenDefinition, SCREEN_DEFINITIONS } from '../../screens.ts';
 import { RequireConnection } from '../profiles/ConnectGate.tsx';
 import { useAutoSelectProfile, profileEditorStore } from '../profiles/use-chosen-profile.ts';
 import { useWaitingRunToast, useWaitingRunTitlePrefix } from '../run/RunAttention.tsx';
@@ -24,7 +24,7 @@ import en from './en.json';
 export function AppShell({ children }: { readonly children: ReactNode }) {
   const t = useWords(en);
   const { screen } = useRoute();
-  const name = useWords(doorOf(screen).words)('screen');
+  const name = useWords(screenDefinition(screen).words)('screen');
   useDesktopMenu();
   useKeyboardShortcuts();
   useApplyThemeAndLanguage();
@@ -80,7 +80,7 @@ function skipToScreen(event: { preventDefault(): void }): void {
 function useDesktopMenu(): void {
   const language = useUi((state) => state.language);
   useEffect(() => {
-    const screens = SCREEN_DOORS.map(({ id, words }) => ({ name: wordsOf(words)('screen'), address: href(id) }));
+    const screens = SCREEN_DEFINITIONS.map(({ id, words }) => ({ name: wordsOf(words)('screen'), address: href(id) }));
     window.marsad?.showMenu?.({ language, screens });
   }, [language]);
 }

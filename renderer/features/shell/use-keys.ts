@@ -3,7 +3,7 @@
 import { useEffect } from 'react';
 import { goTo } from '../../route.ts';
 import { toggleHelp, uiStore } from '../../stores/ui-store.ts';
-import { SCREEN_DOORS } from '../../screens.ts';
+import { SCREEN_DEFINITIONS } from '../../screens.ts';
 
 const SECOND_KEY_MS = 1_500;
 
@@ -26,7 +26,7 @@ export function useKeyboardShortcuts(): void {
         uiStore.setState({ isKeysOpen: true });
       } else if (event.timeStamp - wentAtMs < SECOND_KEY_MS) {
         wentAtMs = -SECOND_KEY_MS;
-        const door = SCREEN_DOORS.find(({ letter }) => letter === event.key.toLowerCase());
+        const door = SCREEN_DEFINITIONS.find(({ letter }) => letter === event.key.toLowerCase());
         if (door) goTo(door.id);
       } else if (event.key === 'g') {
         wentAtMs = event.timeStamp;

@@ -6,7 +6,7 @@ import { Button } from '../../../components/Button.tsx';
 import { CodeBlock } from '../../../components/Code.tsx';
 import { Disclosure, Panel, Scrollable } from '../../../components/Screen.tsx';
 import { ErrorNote, Notice, Skeleton } from '../../../components/States.tsx';
-import { changeRoute, useRoute } from '../../../route.ts';
+import { updateRouteParams, useRoute } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useWords } from '../../../words/words.ts';
@@ -40,7 +40,7 @@ export function AggregationEditor({
   const send = (pipeline: string, isWhole: boolean): void => {
     setSampled(pipeline.trim());
     documents.run(isWhole && pipeline.trim() ? { ...EMPTY_QUERY_TEXTS, pipeline } : null);
-    if (pipeline) changeRoute({ pipeline }, true);
+    if (pipeline) updateRouteParams({ pipeline }, true);
   };
   const writer = documents.answer.error?.details?.['stage'] ?? stages.data?.find(({ writes }) => writes)?.name;
   return (

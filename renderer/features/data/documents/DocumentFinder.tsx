@@ -4,7 +4,7 @@
 import { useState } from 'react';
 import { MenuButton } from '../../../components/Menu.tsx';
 import { Panel } from '../../../components/Screen.tsx';
-import { changeRoute, useRoute } from '../../../route.ts';
+import { updateRouteParams, useRoute } from '../../../route.ts';
 import { useWords } from '../../../words/words.ts';
 import type { AutocompleteField } from '../completions.ts';
 import { CodeEditor } from '../Editor.tsx';
@@ -43,7 +43,7 @@ export function DocumentFinder({
   const run = (texts: QueryTexts): void => {
     setTyped(texts);
     if (texts.filter === filter && texts.sort === sort && texts.fields === projection) documents.run(texts);
-    changeRoute({
+    updateRouteParams({
       filter: texts.filter || undefined,
       sort: texts.sort || undefined,
       fields: texts.fields || undefined,
@@ -52,7 +52,7 @@ export function DocumentFinder({
   };
   const close = (hasRun: boolean): void => {
     setDialog(undefined);
-    changeRoute({ id: undefined }, true);
+    updateRouteParams({ id: undefined }, true);
     // A secondary may not have the change yet.
     if (hasRun) documents.change({ readFrom: 'primary', round: documents.sent.round + 1 });
   };
@@ -88,7 +88,7 @@ export function DocumentFinder({
       <DocumentQueryResults
         documents={documents}
         idle={t(shape === undefined ? 'stopped' : 'find.shape')}
-        onOpen={(opened) => changeRoute({ id: opened }, true)}
+        onOpen={(opened) => updateRouteParams({ id: opened }, true)}
       />
       {id !== undefined && <EditDocumentDialog key={id} {...common} id={id} />}
       {dialog === 'insert' && <InsertDocumentDialog {...common} />}

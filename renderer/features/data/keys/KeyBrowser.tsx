@@ -11,7 +11,7 @@ import { SelectField, TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ErrorNote, Notice } from '../../../components/States.tsx';
 import { showToast } from '../../../components/toasts.ts';
-import { changeRoute, useRoute } from '../../../route.ts';
+import { updateRouteParams, useRoute } from '../../../route.ts';
 import { formatNumber } from '../../../words/format.ts';
 import { sayError, useWords } from '../../../words/words.ts';
 import { VirtualTree } from '../VirtualTree.tsx';
@@ -41,8 +41,8 @@ export function KeyBrowser({ profileId, database, analysis }: KeyBrowserProps) {
   const [round, setRound] = useState(0);
   const [deleted, setDeleted] = useState<readonly string[]>([]);
   const search = { profileId, database, type, slot: slot === undefined ? null : Number(slot) };
-  const searchFor = (parameters: Parameters<typeof changeRoute>[0]): void => {
-    changeRoute(parameters);
+  const searchFor = (parameters: Parameters<typeof updateRouteParams>[0]): void => {
+    updateRouteParams(parameters);
     setRound(round + 1);
     setDeleted([]);
     setListHidden(false);
@@ -80,7 +80,7 @@ export function KeyBrowser({ profileId, database, analysis }: KeyBrowserProps) {
           <TextField label={t('search.separator')} value={separator} onChange={setSeparator} code />
         </div>
         {slot !== undefined && (
-          <Button onPress={() => changeRoute({ slot: undefined })}>
+          <Button onPress={() => updateRouteParams({ slot: undefined })}>
             {t('search.slot', { slot })} <X size={13} aria-hidden />
           </Button>
         )}
@@ -148,7 +148,7 @@ function FoundKeys({ typed, search, separator, current, deleted }: FoundKeysProp
   const open = ({ key }: ListedKey, isReplacing = false): void =>
     key.base64 === null
       ? showToast({ health: 'attention', text: t('list.longName') })
-      : changeRoute({ key: key.base64 }, isReplacing);
+      : updateRouteParams({ key: key.base64 }, isReplacing);
   const {
     keys: found,
     next,
@@ -207,7 +207,7 @@ function FoundKeys({ typed, search, separator, current, deleted }: FoundKeysProp
                     kind="quiet"
                     icon
                     aria-label={t('list.within', { prefix })}
-                    onPress={() => changeRoute({ pattern: `${escapeKeyGlob(prefix)}*` })}
+                    onPress={() => updateRouteParams({ pattern: `${escapeKeyGlob(prefix)}*` })}
                   >
                     <Search size={13} aria-hidden />
                   </Button>

@@ -11,7 +11,7 @@ import { CodeBlock } from '../../../components/Code.tsx';
 import { SearchBox, SegmentedControl } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx';
-import { changeRoute, href } from '../../../route.ts';
+import { updateRouteParams, href } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useViewWords } from '../../../views/view-words.ts';
@@ -78,7 +78,7 @@ export function KeyPanel({ address, onDeleted }: { readonly address: KeyAddress;
           >
             <RefreshCw size={14} aria-hidden />
           </Button>
-          <Button kind="quiet" icon aria-label={t('key.close')} onPress={() => changeRoute({ key: undefined })}>
+          <Button kind="quiet" icon aria-label={t('key.close')} onPress={() => updateRouteParams({ key: undefined })}>
             <X size={15} aria-hidden />
           </Button>
         </span>

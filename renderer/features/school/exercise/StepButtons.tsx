@@ -6,7 +6,7 @@ import { Button, ButtonLink } from '../../../components/Button.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { goTo, SCREENS } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
-import { doorOf } from '../../../screens.ts';
+import { screenDefinition } from '../../../screens.ts';
 import { sayWording, useWords, wordsOf } from '../../../words/words.ts';
 import { selectAndRememberProfile } from '../../profiles/use-chosen-profile.ts';
 import { exerciseHref } from '../course/addresses.ts';
@@ -43,7 +43,7 @@ export function OpenStepScreenButton(props: {
   const words = (): string => {
     if (tab) return t(`open.${tab}`);
     if (screen === 'runbooks' && link.id !== null) return t('open.runbook');
-    return t('open', { screen: wordsOf(doorOf(screen).words)('screen') });
+    return t('open', { screen: wordsOf(screenDefinition(screen).words)('screen') });
   };
   return (
     <Button kind={isMain ? 'primary' : 'plain'} onPress={() => open(link, hasLab)}>
