@@ -10,7 +10,7 @@ import '@fontsource/ibm-plex-sans-arabic/arabic-600.css';
 import './styles/index.css';
 import { App } from './app.tsx';
 import { startLanguage } from './words/words.ts';
-import { keepConnected } from './rpc/connection.ts';
+import { keepEngineConnected } from './rpc/connection.ts';
 import { electronWire, openSocketWire } from './rpc/wires.ts';
 import { paintDocument } from './stores/ui-store.ts';
 
@@ -18,7 +18,7 @@ paintDocument();
 await startLanguage().catch(() => undefined); // words that cannot be loaded: English
 
 const { marsad } = window;
-keepConnected(marsad ? () => Promise.resolve(electronWire(marsad)) : openSocketWire);
+keepEngineConnected(marsad ? () => Promise.resolve(electronWire(marsad)) : openSocketWire);
 
 const root = document.getElementById('root');
 if (!root) throw new Error('index.html has no #root');

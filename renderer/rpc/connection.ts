@@ -7,7 +7,7 @@ import { AppError } from '../../shared/errors.ts';
 import { createRpcClient, type CallOptions, type RpcClient, type Watcher } from '../../shared/wire/rpc-client.ts';
 import { notConnected, type Wire } from '../../shared/wire/wire.ts';
 
-export interface ConnectionState {
+export interface EngineConnectionState {
   readonly status: 'connecting' | 'open' | 'lost';
   /** When the present status began. */
   readonly sinceMs: number;
@@ -19,12 +19,15 @@ const LONGEST_PAUSE_MS = 2_000;
 const QUIET_MS = 5_000;
 const MAX_UNANSWERED = 3;
 
-export const connectionStore = createStore<ConnectionState>(() => ({ status: 'connecting', sinceMs: Date.now() }));
+export const engineConnectionStore = createStore<EngineConnectionState>(() => ({
+  status: 'connecting',
+  sinceMs: Date.now(),
+}));
 
 let client: RpcClient | undefined;
 
 /** Opens the connection and keeps it open as long as the page lives. */
-export function keepConnected(openWire: () => Promise<Wire>): void {
+export function keepEngineConnected(openWire: () => Promise<Wire>): void {
   let pauseMs = FIRST_PAUSE_MS;
   const retry = (): void => {
     setTimeout(connect, pauseMs);
@@ -32,7 +35,8 @@ export function keepConnected(openWire: () => Promise<Wire>): void {
   };
   const lose = (): void => {
     client = undefined;
-    if (connectionStore.getState().status !== 'lost') connectionStore.setState({ status: 'lost', sinceMs: Date.now() });
+    if (engineConnectionStore.getState().status !== 'lost')
+      engineConnectionStore.setState({ status: 'lost', sinceMs: Date.now() });
     retry();
   };
   const connect = (): void => {
@@ -45,7 +49,7 @@ export function keepConnected(openWire: () => Promise<Wire>): void {
       client = createRpcClient(wire);
       const stopWatching = watchHeartbeat(wire, client);
       pauseMs = FIRST_PAUSE_MS;
-      connectionStore.setState({ status: 'open', sinceMs: Date.now() });
+      engineConnectionStore.setState({ status: 'open', sinceMs: Date.now() });
     }, lose);
   };
   connect();
@@ -83,7 +87,11 @@ export function call<K extends CallName>(name: K, input: RequestOf<K>, options?:
 }
 
 /** Watches a stream on the present connection; `onEnd` is called when it ends, also because the connection dropped. */
-export function watch<K extends StreamName>(name: K, input: RequestOf<K>, watcher: Watcher<StateOf<K>>): () => void {
+export function watchEngineStream<K extends StreamName>(
+  name: K,
+  input: RequestOf<K>,
+  watcher: Watcher<StateOf<K>>,
+): () => void {
   if (!client) return () => {};
   return client.watch(name, input, watcher);
 }

@@ -9,7 +9,7 @@ import type { Text } from '../../shared/text.ts';
 import { textsOfRun } from '../../shared/texts/texts.ts';
 import { findRunbook } from '../../shared/runbook-id.ts';
 import { sayText } from '../words/words.ts';
-import { call, connectionStore, toAppError } from '../rpc/connection.ts';
+import { call, engineConnectionStore, toAppError } from '../rpc/connection.ts';
 
 export interface RunbooksState {
   readonly status: 'idle' | 'loading' | 'ready' | 'failed';
@@ -21,7 +21,7 @@ export const runbooksStore = createStore<RunbooksState>(() => ({ status: 'idle',
 
 /** The runbooks, asked for on first use and again when a connection comes back after a failure. */
 export function useRunbooks(): RunbooksState {
-  const connection = useStore(connectionStore, (state) => state.status);
+  const connection = useStore(engineConnectionStore, (state) => state.status);
   useEffect(() => {
     const { status } = runbooksStore.getState();
     if (connection === 'open' && (status === 'idle' || status === 'failed')) void loadRunbooks();

@@ -4,7 +4,7 @@
 import { createStore, type StoreApi } from 'zustand/vanilla';
 import type { RequestOf, StateOf, StreamName } from '../../shared/contract/index.ts';
 import type { AppError } from '../../shared/errors.ts';
-import { connectionStore, watch } from '../rpc/connection.ts';
+import { engineConnectionStore, watchEngineStream } from '../rpc/connection.ts';
 
 export type StreamStatus = 'connecting' | 'live' | 'stale' | 'failed';
 
@@ -69,7 +69,7 @@ export function createStreamStore<K extends StreamName>(name: K, input: RequestO
 
   const onEnd = (error: AppError | undefined): void => {
     unwatch = undefined;
-    if (connectionStore.getState().status !== 'open') return markStale(); // opened again with the connection
+    if (engineConnectionStore.getState().status !== 'open') return markStale(); // opened again with the connection
     if (store.getState().status !== 'failed') store.setState({ status: 'failed', error, sinceMs: Date.now() });
     reopening = setTimeout(open, reopenMs);
     reopenMs = Math.min(reopenMs * 2, REOPEN_MS.longest);
@@ -77,8 +77,8 @@ export function createStreamStore<K extends StreamName>(name: K, input: RequestO
 
   const open = (): void => {
     clearTimeout(reopening);
-    if (unwatch || document.hidden || connectionStore.getState().status !== 'open') return;
-    unwatch = watch(name, input, { onState, onEnd });
+    if (unwatch || document.hidden || engineConnectionStore.getState().status !== 'open') return;
+    unwatch = watchEngineStream(name, input, { onState, onEnd });
   };
 
   const close = (): void => {
@@ -102,7 +102,7 @@ export function createStreamStore<K extends StreamName>(name: K, input: RequestO
   };
 
   const start = (): void => {
-    const forgetConnection = connectionStore.subscribe((connection) => {
+    const forgetConnection = engineConnectionStore.subscribe((connection) => {
       if (connection.status === 'open') open();
       else {
         clearTimeout(reopening);

@@ -8,7 +8,7 @@ import type { AlertNotice, Notice } from '../../../shared/model/alerting/notific
 import { showToast } from '../../components/toasts.ts';
 import { sayError, sayWording, useWords } from '../../words/words.ts';
 import { goTo } from '../../route.ts';
-import { connectionStore, watch } from '../../rpc/connection.ts';
+import { engineConnectionStore, watchEngineStream } from '../../rpc/connection.ts';
 import en from './en.json';
 
 /** What was told before this page was opened is history. */
@@ -17,10 +17,10 @@ const reported = new Set<string>();
 
 export function ScheduleResultNotifier() {
   const t = useWords(en);
-  const status = useStore(connectionStore, (connection) => connection.status);
+  const status = useStore(engineConnectionStore, (connection) => connection.status);
   useEffect(() => {
     if (status !== 'open') return undefined;
-    return watch(
+    return watchEngineStream(
       'notifications.watch',
       {},
       {

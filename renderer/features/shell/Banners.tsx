@@ -5,7 +5,7 @@ import { FileWarning, ShieldAlert, Unplug } from 'lucide-react';
 import { Banner } from '../../components/States.tsx';
 import { formatTime } from '../../words/format.ts';
 import { sayWording, useWords } from '../../words/words.ts';
-import { connectionStore } from '../../rpc/connection.ts';
+import { engineConnectionStore } from '../../rpc/connection.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { useProfileRow } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -34,7 +34,7 @@ const LONG_LOST_MS = 10_000;
 
 function LostBanner() {
   const t = useWords(en);
-  const { status, sinceMs } = useStore(connectionStore);
+  const { status, sinceMs } = useStore(engineConnectionStore);
   const isLong = useNow() - sinceMs > LONG_LOST_MS;
   if (status !== 'lost') return null;
   return (

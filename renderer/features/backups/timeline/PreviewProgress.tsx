@@ -5,7 +5,7 @@ import type { RequestOf, StateOf } from '../../../../shared/contract/index.ts';
 import { AppError } from '../../../../shared/errors.ts';
 import type { PreviewState } from '../../../../shared/model/timeline.ts';
 import { ProgressBar } from '../../../components/Progress.tsx';
-import { watch } from '../../../rpc/connection.ts';
+import { watchEngineStream } from '../../../rpc/connection.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 
 type PreviewName = 'timeline.preview' | 'timeline.history' | 'timeline.revert';
@@ -23,7 +23,7 @@ export function useBackupPreview<Name extends PreviewName>(
   const [seen, setSeen] = useState<Previewed<PreviewState<unknown>> & { readonly of: unknown }>();
   useEffect(() => {
     if (request === null) return undefined;
-    return watch(name, request, {
+    return watchEngineStream(name, request, {
       onState: (state) => setSeen({ of: request, state: state as PreviewState<unknown> }),
       onEnd: (error) =>
         setSeen((last) =>
