@@ -12,9 +12,9 @@ import { App } from './app.tsx';
 import { startLanguage } from './words/words.ts';
 import { keepEngineConnected } from './rpc/connection.ts';
 import { electronWire, openSocketWire } from './rpc/wires.ts';
-import { paintDocument } from './stores/ui-store.ts';
+import { syncHtmlThemeAndLanguage } from './stores/ui-store.ts';
 
-paintDocument();
+syncHtmlThemeAndLanguage();
 await startLanguage().catch(() => undefined); // words that cannot be loaded: English
 
 const { marsad } = window;

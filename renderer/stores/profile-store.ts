@@ -37,7 +37,7 @@ export function useFleet<Selected>(selector: (fleet: StreamState<FleetState>) =>
 }
 
 /** The shown profile's row (environment, colour, read-only, connection), while profiles are known. */
-export function useProfileRow(): ProfileRow | undefined {
+export function useSelectedProfileRow(): ProfileRow | undefined {
   const profileId = useProfileId();
   return useStream('profiles.watch', {}, ({ data }) => (profileId === null ? undefined : data?.profiles[profileId]));
 }

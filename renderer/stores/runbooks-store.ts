@@ -34,11 +34,11 @@ export function useRunbook(id: string): RunbookInfo | undefined {
 }
 
 /** The engine writes down a runbook's id where it speaks of one; readers know it by its title. */
-export function useNamedRunbook(text: Text): Text {
-  return withNamedRunbook(text, useRunbooks().runbooks);
+export function useTextWithRunbookTitle(text: Text): Text {
+  return textWithRunbookTitle(text, useRunbooks().runbooks);
 }
 
-export function withNamedRunbook({ key, values }: Text, runbooks: readonly RunbookInfo[]): Text {
+export function textWithRunbookTitle({ key, values }: Text, runbooks: readonly RunbookInfo[]): Text {
   const runbook = runbooks.find(({ id }) => id === values?.['runbook']);
   return runbook
     ? { key, values: { ...values, runbook: sayText({ key: 'title' }, runbook.texts) } }

@@ -66,7 +66,7 @@ export function rememberedLanguage(): Language {
 }
 
 /** Keeps `<html>` in step with the store, from before the first paint on. */
-export function paintDocument(): void {
+export function syncHtmlThemeAndLanguage(): void {
   const paint = ({ theme, language }: UiState): void => {
     document.documentElement.dataset['theme'] = theme;
     document.documentElement.lang = language;

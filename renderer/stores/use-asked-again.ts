@@ -11,7 +11,7 @@ const PERIOD_MS = 60_000;
  * Undefined until the first answer. `profileId`: null asks nothing. `about` stands for all else that `ask` depends on: the last answer stays while a
  * newer one is on its way, but one of another connection never does.
  */
-export function useAskedAgain<Data>(
+export function usePolledQuery<Data>(
   profileId: string | null,
   about: string,
   ask: (signal: AbortSignal) => Promise<Data>,
@@ -55,12 +55,12 @@ const CHANGING: ReadonlySet<string> = new Set([
 ]);
 
 /** Undefined until the first answer. */
-export function useRestoresLeft(profileId: string): readonly RestoreLeft[] | undefined {
+export function useRestoreLeftovers(profileId: string): readonly RestoreLeft[] | undefined {
   const stamp = useStream('runs.watch', {}, ({ data }) =>
     Object.values(data?.runs ?? {})
       .filter((run) => run.profileId === profileId && CHANGING.has(run.runbookId) && run.endedMs !== null)
       .map(({ id }) => id)
       .join(' '),
   );
-  return useAskedAgain(profileId, stamp, (signal) => call('backups.restoresLeft', { profileId }, { signal }));
+  return usePolledQuery(profileId, stamp, (signal) => call('backups.restoresLeft', { profileId }, { signal }));
 }

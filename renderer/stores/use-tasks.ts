@@ -6,6 +6,6 @@ import { useAnswer, type Answer } from '../rpc/use-answer.ts';
 
 let known: readonly Task[] | undefined;
 
-export function useTasks(): Answer<readonly Task[]> {
+export function useHelpTasks(): Answer<readonly Task[]> {
   return useAnswer('tasks', async (signal) => (known ??= await call('manual.tasks', {}, { signal })));
 }

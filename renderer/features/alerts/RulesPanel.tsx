@@ -22,7 +22,7 @@ import { showErrorToast } from '../../components/toasts.ts';
 import { useFormFieldProps } from '../../components/use-fields.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
-import { useFleet, useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
+import { useFleet, useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
 import { formatDay, formatDurationIn, formatWhen } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
@@ -126,7 +126,7 @@ function PastTimes({ condition }: { readonly condition: AlertCondition }) {
 function RuleForm() {
   const t = useWords(en);
   const profileId = useShownProfileId();
-  const profile = useProfileRow()?.profile;
+  const profile = useSelectedProfileRow()?.profile;
   const sentence = useSentence();
   const has = (figure: RecordedFigure): boolean => hasFigure(profile, figure);
   const presets = ALERT_PRESETS.filter(({ figure }) => has(figure));

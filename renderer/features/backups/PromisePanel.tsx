@@ -10,7 +10,7 @@ import { SelectField } from '../../components/Field.tsx';
 import { HealthLabel } from '../../components/Health.tsx';
 import { href } from '../../route.ts';
 import { useNow } from '../../stores/now-store.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { saveSettings, useSettings } from '../shell/use-settings.ts';
@@ -56,6 +56,6 @@ export function BackupReliabilityLine({ state }: { readonly state: BackupsState 
 }
 
 export function useConnectionBackups(state: BackupsState): readonly BackupSet[] {
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   return row === undefined ? [] : setsOfConnection(state, row.profile);
 }

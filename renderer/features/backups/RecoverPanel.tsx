@@ -9,7 +9,7 @@ import { Panel } from '../../components/Screen.tsx';
 import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
-import { useAskedAgain } from '../../stores/use-asked-again.ts';
+import { usePolledQuery } from '../../stores/use-asked-again.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import { TimelineCoverageText } from './timeline/LaneParts.tsx';
@@ -19,7 +19,7 @@ export function OtherConnectionBackupsPanel({ sets }: { readonly sets: readonly 
   const say = useViewWords();
   const profileId = useShownProfileId();
   const foreign = sets.filter((set) => set.profileId !== profileId).map(({ id }) => id);
-  const all = useAskedAgain(foreign.length === 0 ? null : profileId, foreign.join(' '), (signal) =>
+  const all = usePolledQuery(foreign.length === 0 ? null : profileId, foreign.join(' '), (signal) =>
     call('backups.deployments', { profileId }, { signal }),
   );
   const others = all?.filter(({ id }) => id !== profileId) ?? [];

@@ -11,14 +11,14 @@ import { href } from '../../route.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
-import { useRestoresLeft } from '../../stores/use-asked-again.ts';
+import { useRestoreLeftovers } from '../../stores/use-asked-again.ts';
 import en from './en.json';
 import styles from './RestoresLeftPanel.module.css';
 
 export function RestoreLeftoversPanel() {
   const t = useWords(en);
   const say = useViewWords();
-  const left = useRestoresLeft(useShownProfileId());
+  const left = useRestoreLeftovers(useShownProfileId());
   if (left === undefined || left.length === 0) return null;
   return (
     <Panel title={say('left.title')} aside={<HelpLink task="restore" />}>

@@ -5,21 +5,21 @@ import type { BackupSet } from '../../../shared/model/backup.ts';
 import type { Coverage } from '../../../shared/model/coverage.ts';
 import { call } from '../../rpc/connection.ts';
 import { useNow } from '../../stores/now-store.ts';
-import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
-import { useAskedAgain } from '../../stores/use-asked-again.ts';
+import { useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
+import { usePolledQuery } from '../../stores/use-asked-again.ts';
 
 /** Undefined until that is known, and where there is no backup. A new `stamp` asks again. */
 export function useOplogCoverage(sets: readonly { readonly id: string }[], stamp = ''): Coverage | undefined {
   const profileId = useShownProfileId();
   const about = [stamp, ...sets.map(({ id }) => id)].join(' ');
-  return useAskedAgain(sets.length === 0 ? null : profileId, about, (signal) =>
+  return usePolledQuery(sets.length === 0 ? null : profileId, about, (signal) =>
     call('backups.coverage', { profileId }, { signal }),
   );
 }
 
 /** Of the stores that have a rule; none until it is known which sets the oplog's slices need. */
 export function useBackupRetention(sets: readonly BackupSet[]): readonly StoreRetention[] {
-  const profile = useProfileRow()?.profile;
+  const profile = useSelectedProfileRow()?.profile;
   const coverage = useOplogCoverage(sets);
   const nowMs = useNow();
   if (profile === undefined || coverage === undefined) return [];

@@ -12,7 +12,7 @@ import { TextField } from '../../components/Field.tsx';
 import { Disclosure } from '../../components/Screen.tsx';
 import { ErrorNote, Notice } from '../../components/States.tsx';
 import { call, toAppError } from '../../rpc/connection.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { ApprovalPanel } from '../approval/ApprovalPanel.tsx';
@@ -64,7 +64,7 @@ export function ChangeDialog({
 }: ChangeDialogProps) {
   const t = useWords(en);
   const planWords = useWords(planEn);
-  const row = useProfileRow()!;
+  const row = useSelectedProfileRow()!;
   const { id: profileId, environment } = row.profile;
   const { texts = { en: {} }, fields = [] } = findRunbook(useRunbooks().runbooks, runbookId) ?? {};
   const [run, setRun] = useState<{ readonly isStarting?: true; readonly id?: string; readonly refusal?: AppError }>({});

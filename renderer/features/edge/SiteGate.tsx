@@ -11,7 +11,7 @@ import { ErrorNote, Skeleton } from '../../components/States.tsx';
 import { href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import { profileToDraft, parseProfileDraft } from '../profiles/profile-form.ts';
 import { parseSiteUrls, EXAMPLE_SITE_URLS, siteToDraft } from '../profiles/site-form.ts';
@@ -27,7 +27,7 @@ export interface RequireSiteUrlsProps {
 }
 
 export function RequireSiteUrls({ header, children }: RequireSiteUrlsProps) {
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   if (row?.profile.site !== undefined) return children(row.profile.site);
   return (
     <>

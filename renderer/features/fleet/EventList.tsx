@@ -11,7 +11,7 @@ import { formatWhen } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useToday } from '../../stores/now-store.ts';
 import { href } from '../../route.ts';
-import { useNamedRunbook, useRunbooks, withNamedRunbook } from '../../stores/runbooks-store.ts';
+import { useTextWithRunbookTitle, useRunbooks, textWithRunbookTitle } from '../../stores/runbooks-store.ts';
 import { LongList } from '../../views/LongList.tsx';
 import { timeRangeAround, recorderHref } from '../recorder/range.ts';
 import { mergeSlotMigrationEvents } from './event-lines.ts';
@@ -44,7 +44,7 @@ export const FleetEventList = memo(function EventList({ events }: { readonly eve
       )}
       {shown.length > 0 && (
         <Scrollable label={t('events.title')} className={styles.list}>
-          <LongList key={filter} items={shown} namesOf={({ title }) => sayText(withNamedRunbook(title, runbooks))}>
+          <LongList key={filter} items={shown} namesOf={({ title }) => sayText(textWithRunbookTitle(title, runbooks))}>
             {(part) => (
               <ol key={today}>
                 {part.map((event) => (
@@ -63,7 +63,7 @@ export const FleetEventList = memo(function EventList({ events }: { readonly eve
 const Line = memo(function Line({ event }: { readonly event: FleetEvent }) {
   const t = useWords(en);
   const { atMs, health, runId } = event;
-  const title = useNamedRunbook(event.title);
+  const title = useTextWithRunbookTitle(event.title);
   return (
     <li className={styles.event}>
       <a className={`${styles.time} hover:underline`} href={recorderHref(timeRangeAround(atMs))} title={t('lookBack')}>

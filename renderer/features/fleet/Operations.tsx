@@ -12,7 +12,7 @@ import { isSame } from '../../../shared/wire/same.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
 import { href } from '../../route.ts';
-import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useWords, type Say } from '../../words/words.ts';
 import { unhealthyShards } from './panels/shard-picture.ts';
@@ -88,7 +88,7 @@ function mongoFailovers({ mongo, mongoMembers }: FleetState, t: Say<typeof en>):
 /** One choice for each database, because the newest backup may hold only the other. */
 const Restore = memo(function Restore() {
   const t = useWords(en);
-  const profile = useProfileRow()?.profile;
+  const profile = useSelectedProfileRow()?.profile;
   const state = useStream('backups.watch', { profileId: useShownProfileId() }, ({ data }) => data);
   const sets = state && profile ? newestFirst(setsOfConnection(state, profile)) : [];
   const newest = (['mongo', 'redis'] as const).flatMap((what) => {

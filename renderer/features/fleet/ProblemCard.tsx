@@ -8,7 +8,7 @@ import { ButtonLink } from '../../components/Button.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { href, type Screen } from '../../route.ts';
-import { useNamedRunbook, useRunbook } from '../../stores/runbooks-store.ts';
+import { useTextWithRunbookTitle, useRunbook } from '../../stores/runbooks-store.ts';
 import { timeRangeAround, recorderHref } from '../recorder/range.ts';
 import en from './en.json';
 import styles from './ProblemList.module.css';
@@ -24,7 +24,7 @@ export interface ProblemCardProps {
 export const ProblemCard = memo(function ProblemCard({ problem, isOver, isFirst }: ProblemCardProps) {
   const t = useWords(en);
   const { health, title, sinceMs, runbook, runId } = problem;
-  const cause = useNamedRunbook(problem.cause);
+  const cause = useTextWithRunbookTitle(problem.cause);
   if (isOver) {
     return (
       <li className={styles.problem} data-health="healthy">

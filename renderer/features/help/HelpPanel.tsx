@@ -13,12 +13,12 @@ import { useRoute } from '../../route.ts';
 import { closeHelp, openHelp, uiStore, useUi } from '../../stores/ui-store.ts';
 import { sayWording, useWords } from '../../words/words.ts';
 import { HELP_HEADING_CLASSES, HelpTaskPage } from './TaskPage.tsx';
-import { useTasks } from '../../stores/use-tasks.ts';
+import { useHelpTasks } from '../../stores/use-tasks.ts';
 import en from './en.json';
 
 export function HelpPanel({ taskId }: { readonly taskId: string | undefined }) {
   const t = useWords(en);
-  const { data: tasks, error, ask } = useTasks();
+  const { data: tasks, error, ask } = useHelpTasks();
   const [query, setQuery] = useState('');
   const task = tasks?.find(({ id }) => id === taskId);
   const panel = useRef<HTMLElement>(null);

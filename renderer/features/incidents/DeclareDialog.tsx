@@ -7,14 +7,14 @@ import { SelectField, TextField } from '../../components/Field.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
 import { goTo } from '../../route.ts';
-import { useFleet, useProfileRow } from '../../stores/profile-store.ts';
+import { useFleet, useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { Tag, type ColourTone } from '../../components/Health.tsx';
 import { profileDisplayName } from '../profiles/profile-name.ts';
 import en from './en.json';
 
 export function DeclareIncidentDialog({ onClose }: { readonly onClose: () => void }) {
   const t = useWords(en);
-  const profile = useProfileRow()?.profile;
+  const profile = useSelectedProfileRow()?.profile;
   const worst = useFleet(({ data }) =>
     Object.values(data?.problems ?? {})
       .filter(({ health }) => health === 'critical')

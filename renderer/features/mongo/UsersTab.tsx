@@ -7,7 +7,7 @@ import { EmptyState, Notice } from '../../components/States.tsx';
 import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
-import { useFleet, useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
+import { useFleet, useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
 import { ListPanel } from '../../views/ListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
@@ -22,7 +22,7 @@ export function MongoUsersTab() {
   const { data } = answer;
   // The runbook restarts one member after the other, which a single server cannot do.
   const isSet = useFleet((fleet) => fleet.data?.mongo?.mode === 'replica-set');
-  const hasTls = useProfileRow()?.profile.mongo?.tls !== undefined;
+  const hasTls = useSelectedProfileRow()?.profile.mongo?.tls !== undefined;
   const summary = data ? usersSummary(data).map(say) : [];
   return (
     <>

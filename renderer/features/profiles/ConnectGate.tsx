@@ -12,7 +12,7 @@ import { useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { href, type Route, useRoute } from '../../route.ts';
 import { screenDefinition } from '../../screens.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { TextField } from '../../components/Field.tsx';
 import { openProfileEditor } from './use-chosen-profile.ts';
@@ -34,7 +34,7 @@ function FirstStart() {
 export function RequireConnection({ children }: { readonly children: ReactNode }) {
   const t = useWords(en);
   const route = useRoute();
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   const { count, error } = useStream('profiles.watch', {}, (stream) => ({
     count: stream.data && Object.keys(stream.data.profiles).length + (stream.data.awaited ? 1 : 0),
     error: stream.error,

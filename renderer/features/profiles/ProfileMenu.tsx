@@ -9,7 +9,7 @@ import { HealthIcon } from '../../components/Health.tsx';
 import { showErrorToast } from '../../components/toasts.ts';
 import { useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { openProfileEditor, selectAndRememberProfile } from './use-chosen-profile.ts';
 import type { StateOf } from '../../../shared/contract/index.ts';
@@ -33,7 +33,7 @@ function lackingIn(lab: StateOf<'lab.watch'>['lab'] | undefined) {
 export function ProfileMenu() {
   const t = useWords(en);
   const shell = useWords(shellEn);
-  const shown = useProfileRow();
+  const shown = useSelectedProfileRow();
   const rows = useStream('profiles.watch', {}, ({ data }) => Object.values(data?.profiles ?? {}));
   const load = useStream('lab.watch', {}, ({ data }) => (data?.lab.running ? data.lab.load : undefined));
   const lacking = useStream('lab.watch', {}, ({ data }) => lackingIn(data?.lab));

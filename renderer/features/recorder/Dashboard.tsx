@@ -10,7 +10,7 @@ import { showErrorToast } from '../../components/toasts.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useNow } from '../../stores/now-store.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
 import { RecordedCharts, type RecordedChartsProps } from './RecordedCharts.tsx';
@@ -23,7 +23,7 @@ const nameOf = (figure: RecordedFigure): string => sayText(sharedText(`figure.${
 export function RecorderDashboard(props: Omit<RecordedChartsProps, 'figures' | 'toolsOf'>) {
   const t = useWords(en);
   const { profileId } = props;
-  const profile = useProfileRow()?.profile;
+  const profile = useSelectedProfileRow()?.profile;
   const { data, error, ask } = useAnswer(
     profileId,
     (signal) => call('recorder.dashboard', { profileId }, { signal }),

@@ -11,7 +11,7 @@ import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
 import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer, type Answer } from '../../rpc/use-answer.ts';
-import { useNamedRunbook } from '../../stores/runbooks-store.ts';
+import { useTextWithRunbookTitle } from '../../stores/runbooks-store.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useNow } from '../../stores/now-store.ts';
 import en from './en.json';
@@ -92,7 +92,7 @@ export function RecordedEventsPanel({
 
 function Line({ row, onLook }: { readonly row: Row; readonly onLook: (span: AbsoluteTimeRange) => void }) {
   const t = useWords(en);
-  const title = useNamedRunbook(row.title);
+  const title = useTextWithRunbookTitle(row.title);
   return (
     <TimestampedRow atMs={row.atMs} health={row.health} onLook={onLook}>
       <span className="flex-1 min-w-0 wrap-anywhere">{sayText(title)}</span>

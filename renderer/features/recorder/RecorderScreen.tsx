@@ -14,7 +14,7 @@ import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { useNow } from '../../stores/now-store.ts';
-import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { formatWhen } from '../../words/format.ts';
 import { sayError, useWords } from '../../words/words.ts';
@@ -61,7 +61,7 @@ const CHOICES = ['usual', 'all', 'own'] as const;
 export function RecorderScreen() {
   const t = useWords(en);
   const profileId = useShownProfileId();
-  const profile = useProfileRow()?.profile;
+  const profile = useSelectedProfileRow()?.profile;
   const state = useStream('recorder.watch', {}, ({ data }) => data);
   const nowMs = useNow();
   const { parameters } = useRoute();

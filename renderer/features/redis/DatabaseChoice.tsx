@@ -9,7 +9,7 @@ import { SelectField } from '../../components/Field.tsx';
 import { updateRouteParams, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
-import { useProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
@@ -27,7 +27,7 @@ export function useSelectedRedisDatabase(): number {
   useEffect(() => {
     if (linked !== undefined) useChoices.setState({ [profileId]: linked });
   }, [profileId, linked]);
-  return databaseOf(useProfileRow()?.profile ?? {}, linked ?? chosen);
+  return databaseOf(useSelectedProfileRow()?.profile ?? {}, linked ?? chosen);
 }
 
 /** Offers the databases that hold keys. Shows nothing where database 0 is the only one in use. */
@@ -35,7 +35,7 @@ export function RedisDatabasePicker() {
   const t = useWords(en);
   const profileId = useShownProfileId();
   const database = useSelectedRedisDatabase();
-  const own = databaseOf(useProfileRow()?.profile ?? {});
+  const own = databaseOf(useSelectedProfileRow()?.profile ?? {});
   const { data, ask } = useAnswer(profileId, (signal) => call('redis.databases', { profileId }, { signal }));
   const keys = new Map(data?.map((each) => [each.database, each.keys]));
   const offered = [...new Set([0, own, database, ...keys.keys()])].sort((a, b) => a - b);

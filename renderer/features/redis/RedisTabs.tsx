@@ -2,7 +2,7 @@
 
 import { NavigationTabs } from '../../components/Screen.tsx';
 import { href } from '../../route.ts';
-import { useFleet, useProfileRow } from '../../stores/profile-store.ts';
+import { useFleet, useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 
@@ -26,7 +26,7 @@ export function RedisTabs({ here }: { readonly here: RedisTab }) {
 
 /** Leaves out those that this connection has nothing for. */
 export function useRedisTabs(): readonly RedisTab[] {
-  const hasSentinels = useProfileRow()?.profile.redis?.sentinel !== undefined;
+  const hasSentinels = useSelectedProfileRow()?.profile.redis?.sentinel !== undefined;
   const isStandalone = useFleet(({ data }) => data?.redis?.mode === 'standalone');
   return TABS.filter((tab) => (tab === 'sentinel' ? hasSentinels : tab !== 'slots' || !isStandalone));
 }

@@ -6,7 +6,7 @@ import { EmptyState, StreamLoader } from '../../components/States.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
-import { useProfileId, useProfileRow } from '../../stores/profile-store.ts';
+import { useProfileId, useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { interruptedRuns, recentRuns } from './run-list.ts';
 import { InterruptedRun, RunTable } from './RunTable.tsx';
@@ -17,7 +17,7 @@ export function RunsScreen() {
   const t = useWords(en);
   const profileId = useProfileId();
   const stream = useStream('runs.watch', {});
-  const profile = useProfileRow()?.profile;
+  const profile = useSelectedProfileRow()?.profile;
   const workers = useStream('workers.watch', {}, ({ data }) => data);
   const contact = workers?.contacts[profileId ?? ''];
   return (

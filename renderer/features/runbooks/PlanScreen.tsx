@@ -10,7 +10,7 @@ import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/State
 import { LayoutColumn, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { sayError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { loadRunbooks, useRunbooks } from '../../stores/runbooks-store.ts';
 import type { DetailScreenProps } from '../../screens.ts';
 import { RelativeTime } from '../../components/Age.tsx';
@@ -39,7 +39,7 @@ import { RevertSample } from '../backups/revert/RevertSample.tsx';
 
 export function PlanScreen({ id: runbookId, parameters }: DetailScreenProps) {
   const t = useWords(en);
-  const profile = useProfileRow();
+  const profile = useSelectedProfileRow();
   const { status, runbooks, error } = useRunbooks();
   const runbook = findRunbook(runbooks, runbookId);
   return (

@@ -16,7 +16,7 @@ import { useProfileId } from '../../stores/profile-store.ts';
 import { loadRunbooks, runbooksStore, useRunbooks } from '../../stores/runbooks-store.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { useTasks } from '../../stores/use-tasks.ts';
+import { useHelpTasks } from '../../stores/use-tasks.ts';
 import { InterruptedRun, RunStatusLabel, RunTable } from '../run/RunTable.tsx';
 import { interruptedRuns, lastRunOf, recentRuns } from '../run/run-list.ts';
 import { RelativeTime } from '../../components/Age.tsx';
@@ -122,7 +122,7 @@ function Groups({ query, runs, profileId, onClear }: GroupsProps) {
 /** Not everything is done by a runbook: "acknowledge" or "FTDC" lead to the manual. */
 function MatchingTasks({ query }: { readonly query: string }) {
   const language = useUi((state) => state.language);
-  const found = findTasks(useTasks().data ?? [], query, language).slice(0, SHOWN_TASKS);
+  const found = findTasks(useHelpTasks().data ?? [], query, language).slice(0, SHOWN_TASKS);
   return (
     <div className="stack items-center">
       {found.map(({ id, title }) => (

@@ -2,9 +2,9 @@
 
 import type { ErrorData } from '../../../shared/errors.ts';
 import { call } from '../../rpc/connection.ts';
-import { useAskedAgain } from '../../stores/use-asked-again.ts';
+import { usePolledQuery } from '../../stores/use-asked-again.ts';
 
 export function useUnavailableRunbooks(profileId: string | null): Readonly<Record<string, ErrorData>> {
   const ask = (signal: AbortSignal) => call('runbooks.unavailable', { profileId: profileId! }, { signal });
-  return useAskedAgain(profileId, '', ask) ?? {};
+  return usePolledQuery(profileId, '', ask) ?? {};
 }

@@ -20,7 +20,7 @@ import { CheckboxField, FormSection, FormSections, SelectField, TextField } from
 import { showToast } from '../../components/toasts.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { findInvalidField, RunbookFieldList } from '../runbooks/form/FieldList.tsx';
 import { useRunbookFieldChoices } from '../runbooks/form/use-offers.ts';
@@ -75,7 +75,7 @@ function LoadedEditor({
 }: ScheduleEditorProps & { readonly choices: ScheduleChoices; readonly runbooks: readonly RunbookInfo[] }) {
   const t = useWords(en);
   const common = useWords(commonEn);
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   const offers = useRunbookFieldChoices(profileId);
   const [draft, setDraft] = useState<ScheduleDraft>(() => {
     if (schedule !== null) return scheduleToDraft(schedule);

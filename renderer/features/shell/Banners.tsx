@@ -7,7 +7,7 @@ import { formatTime } from '../../words/format.ts';
 import { sayWording, useWords } from '../../words/words.ts';
 import { engineConnectionStore } from '../../rpc/connection.ts';
 import { useNow } from '../../stores/now-store.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { IncidentBanner } from '../incidents/IncidentBanner.tsx';
 import { AuditBanner } from '../audit/AuditBanner.tsx';
@@ -63,7 +63,7 @@ function DamagedFilesBanner() {
 
 function ProductionBanner() {
   const t = useWords(en);
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   if (row?.profile.environment !== 'production') return null;
   const { readOnly, locksAtMs, profile } = row;
   return (

@@ -8,7 +8,7 @@ import { NavigationTabs } from '../../components/Screen.tsx';
 import { NAVIGATION_GROUPS, navigationItemOfScreen, NAVIGATION_ITEMS, type NavigationItem } from '../../places.ts';
 import { href, useRoute } from '../../route.ts';
 import { screenDefinition } from '../../screens.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { toggleHelp, useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useWords, wordsOf } from '../../words/words.ts';
@@ -63,7 +63,7 @@ function Item({ place }: { readonly place: NavigationItem }) {
   const { id: screen, letter, Icon } = screenDefinition(place.screens[0]);
   const name = useNameOf(place);
   const here = place.screens.includes(useRoute().screen);
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   const area = screen === 'backups' ? 'backup' : screen === 'fleet' ? 'all' : undefined;
   return (
     <li>
@@ -92,7 +92,7 @@ export function NavigationItemTabs() {
   const { screen, id } = useRoute();
   const place = navigationItemOfScreen(screen);
   const name = useNameOf(place);
-  const hasConnection = useProfileRow() !== undefined;
+  const hasConnection = useSelectedProfileRow() !== undefined;
   // One plan, run or incident has its way back above its title.
   const showsOne = id !== undefined && screenDefinition(screen).loadOne !== undefined;
   if (place.screens.length === 1 || place.hasOwnTabs || showsOne || !hasConnection) return null;

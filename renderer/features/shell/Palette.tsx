@@ -25,11 +25,11 @@ import { sayText, sayWording, useWords, wordsOf } from '../../words/words.ts';
 import { groupBy } from '../../group-by.ts';
 import { navigationItemOfScreen } from '../../places.ts';
 import { href } from '../../route.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { openHelp, uiStore, useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
-import { useTasks } from '../../stores/use-tasks.ts';
+import { useHelpTasks } from '../../stores/use-tasks.ts';
 import {
   dataLookupPaletteItems,
   commandPaletteItems,
@@ -46,7 +46,7 @@ const close = (): void => uiStore.setState({ isPaletteOpen: false });
 export function CommandPalette() {
   const t = useWords(en);
   const isOpen = useUi((state) => state.isPaletteOpen);
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   return (
     <ModalOverlay
       className="fixed inset-0 z-55 flex justify-center items-start px-24 pt-[11vh] pb-24 bg-veil"
@@ -109,7 +109,7 @@ function Finder({ items }: { readonly items: readonly CommandPaletteItem[] }) {
     label: t('theme.label', { theme: t(`theme.${theme}`) }),
     run: () => chooseTheme(theme),
   }));
-  const tasks = (useTasks().data ?? []).map(({ id, title, when, keywords }) => ({
+  const tasks = (useHelpTasks().data ?? []).map(({ id, title, when, keywords }) => ({
     id: `task ${id}`,
     group: t('help'),
     label: sayWording(title),

@@ -6,7 +6,7 @@ import { Code } from '../../components/Code.tsx';
 import { zoneName } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { uiStore, useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { ProfileMenu } from '../profiles/ProfileMenu.tsx';
@@ -23,7 +23,7 @@ const THEME_ICONS = { system: Monitor, dark: Moon, light: Sun };
 
 export function TopBar() {
   const t = useWords(en);
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   return (
     <header className="row flex-none gap-12 min-h-52 px-16 border-b border-line bg-panel max-small:flex-wrap max-small:gap-8 max-small:px-12 max-small:py-10">
       <a className="row gap-8 w-188 rounded-small max-narrow:w-auto max-narrow:me-4" href={href('fleet')}>

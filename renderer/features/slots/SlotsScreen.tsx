@@ -19,7 +19,7 @@ import { ViewTable } from '../../views/ViewTable.tsx';
 import { sayError, useWords } from '../../words/words.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { href, useRoute } from '../../route.ts';
-import { useNamedRunbook } from '../../stores/runbooks-store.ts';
+import { useTextWithRunbookTitle } from '../../stores/runbooks-store.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { SegmentedControl } from '../../components/Field.tsx';
 import { useSlotWeights, type SlotWeightsState } from './use-slot-weights.ts';
@@ -186,7 +186,7 @@ function ClusterSlots({ shards, fleet, asked }: ClusterSlotsProps) {
 
 function MovedBy({ problem: { cause, runId } }: { readonly problem: Problem }) {
   const t = useWords(en);
-  const runbook = String(useNamedRunbook(cause).values?.['runbook'] ?? '');
+  const runbook = String(useTextWithRunbookTitle(cause).values?.['runbook'] ?? '');
   return <ButtonLink href={href('runs', runId)}>{t('moving', { runbook })}</ButtonLink>;
 }
 

@@ -6,14 +6,14 @@ import type { Profile } from '../../../shared/model/profile.ts';
 import { Button } from '../../components/Button.tsx';
 import { showToast } from '../../components/toasts.ts';
 import { href } from '../../route.ts';
-import { useFleet, useProfileRow } from '../../stores/profile-store.ts';
+import { useFleet, useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useWords } from '../../words/words.ts';
 import { saveSettings, useSettings } from '../shell/use-settings.ts';
 import en from './en.json';
 
 export function OnboardingReminder() {
-  const profile = useProfileRow()?.profile;
+  const profile = useSelectedProfileRow()?.profile;
   const { isShown, show } = useOnboardingReminder(profile?.id);
   return profile && isShown ? <Reminder profile={profile} onHide={() => show(false)} /> : null;
 }

@@ -11,7 +11,7 @@ import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { Notice } from '../../components/States.tsx';
 import { StepStatusIcon, type StepDisplayStatus } from '../../components/StepLine.tsx';
 import { href } from '../../route.ts';
-import { useProfileRow } from '../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
 import { profileDisplayName } from '../profiles/profile-name.ts';
 import profilesEn from '../profiles/en.json';
@@ -35,7 +35,7 @@ const HELP = {
 };
 
 export function StartScreen() {
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   if (row === undefined) return <Steps row={undefined} steps={firstSteps(null)} />;
   if (row.connection !== 'idle') return <Connected row={row} />;
   const unread = { fleet: undefined, backups: undefined, schedules: undefined };

@@ -9,7 +9,7 @@ import { HelpLink } from '../../../components/HelpLink.tsx';
 import { ErrorNote, type DisplayableError } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
-import { useAskedAgain } from '../../../stores/use-asked-again.ts';
+import { usePolledQuery } from '../../../stores/use-asked-again.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { RtoSetting } from './Rto.tsx';
@@ -22,7 +22,7 @@ export function ContinuousBackupSwitch() {
   const [changes, setChanges] = useState(0);
   const [refusal, setRefusal] = useState<DisplayableError | null>(null);
   const read = (signal: AbortSignal) => call('continuous.status', { profileId }, { signal });
-  const status = useAskedAgain(profileId, String(changes), read, TIMELINE_POLL_INTERVAL_MS);
+  const status = usePolledQuery(profileId, String(changes), read, TIMELINE_POLL_INTERVAL_MS);
   const set = (enabled: boolean): void => {
     setRefusal(null);
     call('continuous.set', { profileId, enabled }).then(() => setChanges((count) => count + 1), setRefusal);

@@ -8,7 +8,7 @@ import { Notice } from '../../../components/States.tsx';
 import { href } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
-import { useAskedAgain } from '../../../stores/use-asked-again.ts';
+import { usePolledQuery } from '../../../stores/use-asked-again.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { formatTime } from '../../../words/format.ts';
@@ -39,7 +39,7 @@ export function RecentDataLossNotice({ isOnTimeline = false }: { readonly isOnTi
   );
   const sinceMs = Math.max(restoredMs, Number(localStorage.getItem(remembered)));
   const read = (signal: AbortSignal) => call('timeline.losses', { profileId }, { signal });
-  const recent = (useAskedAgain(profileId, '', read, TIMELINE_POLL_INTERVAL_MS) ?? []).filter(
+  const recent = (usePolledQuery(profileId, '', read, TIMELINE_POLL_INTERVAL_MS) ?? []).filter(
     ({ atMs }) => atMs > sinceMs,
   );
   const latest = recent.filter(

@@ -8,7 +8,7 @@ import { HealthLabel } from '../../../components/Health.tsx';
 import { ErrorNote, type DisplayableError } from '../../../components/States.tsx';
 import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
-import { useAskedAgain } from '../../../stores/use-asked-again.ts';
+import { usePolledQuery } from '../../../stores/use-asked-again.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import styles from '../PromisePanel.module.css';
@@ -20,7 +20,7 @@ const CHOICES_MS = [1, 5, 15, 30, 60, 120, 240, 480, 1440].map((minutes) => minu
 function useRto(changes = 0): RtoStatus | undefined {
   const profileId = useShownProfileId();
   const read = (signal: AbortSignal) => call('continuous.rto', { profileId }, { signal });
-  return useAskedAgain(profileId, String(changes), read, PERIOD_MS);
+  return usePolledQuery(profileId, String(changes), read, PERIOD_MS);
 }
 
 export function RtoLine() {

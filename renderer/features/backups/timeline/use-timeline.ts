@@ -3,7 +3,7 @@
 import type { Timeline } from '../../../../shared/model/timeline.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
-import { useAskedAgain } from '../../../stores/use-asked-again.ts';
+import { usePolledQuery } from '../../../stores/use-asked-again.ts';
 
 export const TIMELINE_POLL_INTERVAL_MS = 4000;
 
@@ -12,5 +12,5 @@ export function useBackupTimeline(lengthMs: number, toMs?: number): Timeline | u
   const profileId = useShownProfileId();
   const input = { profileId, lengthMs, ...(toMs !== undefined && { toMs }) };
   const read = (signal: AbortSignal): Promise<Timeline> => call('timeline.read', input, { signal });
-  return useAskedAgain(profileId, `${lengthMs} ${toMs}`, read, TIMELINE_POLL_INTERVAL_MS);
+  return usePolledQuery(profileId, `${lengthMs} ${toMs}`, read, TIMELINE_POLL_INTERVAL_MS);
 }

@@ -13,7 +13,7 @@ import { EmptyState, ErrorNote, Skeleton } from '../../../components/States.tsx'
 import { href } from '../../../route.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
-import { useProfileRow, useShownProfileId } from '../../../stores/profile-store.ts';
+import { useSelectedProfileRow, useShownProfileId } from '../../../stores/profile-store.ts';
 import { useWords } from '../../../words/words.ts';
 import { openProfileEditor } from '../../profiles/use-chosen-profile.ts';
 import { RequireSiteUrls } from '../SiteGate.tsx';
@@ -37,7 +37,7 @@ interface SiteProps {
 
 function Audited({ profileId, site }: SiteProps) {
   const t = useWords(en);
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   const latest = useAnswer(profileId, (signal) => call('cdn.latest', { profileId }, { signal }));
   const [made, setMade] = useState<CdnAudit>();
   const [failure, setFailure] = useState<AppError>();

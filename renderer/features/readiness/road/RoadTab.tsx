@@ -13,7 +13,7 @@ import { RunbookStepRow, type StepDisplayStatus } from '../../../components/Step
 import { href } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
-import { useProfileRow, useShownProfileId } from '../../../stores/profile-store.ts';
+import { useSelectedProfileRow, useShownProfileId } from '../../../stores/profile-store.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import { openProfileEditor } from '../../profiles/use-chosen-profile.ts';
 import { RoadScoreComparison, ShopVisitorImpact } from './Witnesses.tsx';
@@ -82,7 +82,7 @@ export function RoadTab() {
 
 function Next({ road: { stations, next, unfinishedRunId } }: { readonly road: Road }) {
   const t = useWords(en);
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   const station = stations.find(({ id }) => id === next);
   if (unfinishedRunId !== null)
     return (

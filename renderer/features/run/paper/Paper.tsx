@@ -7,7 +7,7 @@ import { createPortal, flushSync } from 'react-dom';
 import type { Plan, RunbookInfo, RunState } from '../../../../shared/model/run.ts';
 import { formatDateTime } from '../../../words/format.ts';
 import { sayText, useWords } from '../../../words/words.ts';
-import { useProfileRow } from '../../../stores/profile-store.ts';
+import { useSelectedProfileRow } from '../../../stores/profile-store.ts';
 import { groupStepsByPhase, type StepRow } from '../step-rows.ts';
 import { manualStepAnswerLabel } from '../guided/answer-label.ts';
 import { StepGuideView, useStepStatusLabel } from '../StepDetails.tsx';
@@ -50,7 +50,7 @@ function usePrinting(): boolean {
 
 function Sheet({ plan, rows, texts, facts = [] }: PrintableChecklistProps): ReactNode {
   const t = useWords(guidedEn);
-  const profile = useProfileRow()?.profile.name ?? plan.target;
+  const profile = useSelectedProfileRow()?.profile.name ?? plan.target;
   return (
     <article className="paper">
       <header>

@@ -11,7 +11,7 @@ import { ErrorState, Notice, Skeleton } from '../../../components/States.tsx';
 import { TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { useWords } from '../../../words/words.ts';
-import { useProfileId, useProfileRow } from '../../../stores/profile-store.ts';
+import { useProfileId, useSelectedProfileRow } from '../../../stores/profile-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { selectAndRememberProfile } from '../../profiles/use-chosen-profile.ts';
 import { RunRefusedNotice } from '../../runbooks/StartRefused.tsx';
@@ -95,7 +95,7 @@ interface ChoiceProps extends RunRecoveryPanelProps {
 
 function Choice({ state, desk, ways, texts }: ChoiceProps) {
   const t = useWords(en);
-  const row = useProfileRow();
+  const row = useSelectedProfileRow();
   const [reason, setReason] = useState('');
   const [isAllowing, setIsAllowing] = useState(false);
   const changes = state.plan.effect !== 'read';

@@ -10,7 +10,7 @@ import { formatSize } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import { call } from '../../../rpc/connection.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
-import { useRestoresLeft } from '../../../stores/use-asked-again.ts';
+import { useRestoreLeftovers } from '../../../stores/use-asked-again.ts';
 import {
   isCollectionSelectable,
   selectedNamespaces,
@@ -41,7 +41,7 @@ export function BackupCollectionsField(props: BackupCollectionsFieldProps) {
 }
 
 function OfRestore({ restored, ...field }: BackupCollectionsFieldProps & { readonly restored: string }) {
-  const left = useRestoresLeft(useShownProfileId());
+  const left = useRestoreLeftovers(useShownProfileId());
   const found = left?.find(({ id }) => id === restored);
   return (
     <Ticks

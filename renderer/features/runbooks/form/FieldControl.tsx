@@ -11,7 +11,7 @@ import { HealthIcon } from '../../../components/Health.tsx';
 import { Skeleton } from '../../../components/States.tsx';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
-import { useRestoresLeft } from '../../../stores/use-asked-again.ts';
+import { useRestoreLeftovers } from '../../../stores/use-asked-again.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { BackupCollectionsField } from './CollectionsField.tsx';
 import type { RunbookFormValues } from './form.ts';
@@ -224,7 +224,7 @@ function StoresField({ label, help, value, onChange, offered }: TargetFieldProps
 /** The choice among restores that have left something on the servers, with what each has left. */
 function RestoredField(field: Omit<TargetFieldProps<never>, 'offered'>) {
   const t = useWords(en);
-  const left = useRestoresLeft(useShownProfileId());
+  const left = useRestoreLeftovers(useShownProfileId());
   if (left === undefined) return <Skeleton lines={2} height={30} />;
   const rows = left.map(({ id, made, databases, beside, kept }) => ({
     value: id,
