@@ -15,7 +15,7 @@ import { ViewTable, type ViewTableProps } from './ViewTable.tsx';
 import type { AreaTrouble } from '../../shared/model/fleet.ts';
 import en from '../words/en.json';
 
-export interface ListPanelProps<Row> extends Pick<
+export interface MultiServerListPanelProps<Row> extends Pick<
   ViewTableProps<Row>,
   'rowKey' | 'actions' | 'around' | 'selectedKey'
 > {
@@ -27,7 +27,14 @@ export interface ListPanelProps<Row> extends Pick<
   readonly fill?: boolean;
 }
 
-export function ListPanel<Row>({ answer, title, columns, none, fill = true, ...table }: ListPanelProps<Row>) {
+export function MultiServerListPanel<Row>({
+  answer,
+  title,
+  columns,
+  none,
+  fill = true,
+  ...table
+}: MultiServerListPanelProps<Row>) {
   const t = useWords(en);
   const say = useViewWords();
   const { data, error, isAsking, ask } = answer;
@@ -77,14 +84,14 @@ export function ListPanel<Row>({ answer, title, columns, none, fill = true, ...t
 
 // It stands in place of a screen about Redis or MongoDB and says why: the connection has none, or it cannot be read now.
 
-export interface WithoutServersProps {
+export interface NoServersStateProps {
   readonly of: 'redis' | 'mongo';
   readonly trouble: AreaTrouble | null;
   /** Says what such a server would bring to this screen. */
   readonly text: string;
 }
 
-export function WithoutServers({ of, trouble, text }: WithoutServersProps) {
+export function NoServersState({ of, trouble, text }: NoServersStateProps) {
   const t = useWords(en);
   if (trouble === null) return <EmptyState title={t(`${of}.none`)} text={text} />;
   const { message = '', hint } = sayError(trouble);

@@ -13,7 +13,7 @@ const SHORT = 50;
 /** So many about fit on a screen, and fill a grid of two, three or four columns. The browser works on all of it in every tick, seen or not. */
 const PART = 24;
 
-export interface LongListProps<Item> {
+export interface SearchablePagedListProps<Item> {
   readonly items: readonly Item[];
   /** What it is found by. */
   readonly namesOf: (item: Item) => string;
@@ -31,7 +31,13 @@ interface Wish {
   readonly turned: number | null;
 }
 
-export function LongList<Item>({ items, namesOf, isUnwell, isSelected, children }: LongListProps<Item>) {
+export function SearchablePagedList<Item>({
+  items,
+  namesOf,
+  isUnwell,
+  isSelected,
+  children,
+}: SearchablePagedListProps<Item>) {
   const [wish, setWish] = useState<Wish>({ query: '', isUnwellOnly: false, turned: null });
   const { query, isUnwellOnly, turned } = wish;
   if (items.length <= SHORT) return children(items);

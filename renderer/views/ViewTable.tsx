@@ -15,8 +15,8 @@ import {
 } from '../../shared/views/view.ts';
 import { DataTable } from '../components/DataTable.tsx';
 import { useToday } from '../stores/now-store.ts';
-import { LongList } from './LongList.tsx';
-import { useViewWords, figureParts } from './view-words.ts';
+import { SearchablePagedList } from './LongList.tsx';
+import { useViewWords, cellValueAndUnit } from './view-words.ts';
 import { MetricTile } from '../components/Figure.tsx';
 import { HealthLabel, Tag, COLOUR_TONE_CLASSES } from '../components/Health.tsx';
 import { Code } from '../components/Code.tsx';
@@ -65,7 +65,7 @@ export function ViewTable<Row>({
   };
   const { rowKey, selectedKey } = table;
   return (
-    <LongList
+    <SearchablePagedList
       items={rows}
       namesOf={(row) => columns.map((column) => namesIn(cellOf(column, row).value)).join(' ')}
       isUnwell={isUnwell}
@@ -74,7 +74,7 @@ export function ViewTable<Row>({
       {(part) => (
         <DataTable key={today} {...table} rows={part} caption={say(title)} columns={last ? [...shown, last] : shown} />
       )}
-    </LongList>
+    </SearchablePagedList>
   );
 }
 
@@ -92,11 +92,11 @@ function capital(words: string): string {
 }
 
 /** The values of a view on a screen: as a large figure, or as a cell of a table. */
-export function ViewFigure({ fact }: { readonly fact: Fact }) {
+export function ViewMetricTile({ fact }: { readonly fact: Fact }) {
   const say = useViewWords();
   return (
     <MetricTile
-      parts={figureParts(fact, say)}
+      parts={cellValueAndUnit(fact, say)}
       label={say(fact.title)}
       {...(fact.missing && { reason: say(fact.missing) })}
       tone={fact.tone === 'attention' || fact.tone === 'critical' ? fact.tone : 'plain'}

@@ -12,7 +12,7 @@ export function useViewWords(): (text: Text | ViewKey) => string {
 }
 
 /** A figure split for display; null where there is none. */
-export function figureParts(cell: Cell, say: (text: Text) => string): FigureParts | null {
+export function cellValueAndUnit(cell: Cell, say: (text: Text) => string): FigureParts | null {
   if (cell.value === null) return null;
   if (cell.as === 'ms' && typeof cell.value === 'number') return durationParts(cell.value); // one unit is enough where it is large
   const count = typeof cell.value === 'number' && cell.as === 'number' ? cell.value : 0;

@@ -18,8 +18,8 @@ import { HealthIcon, LegendSwatch } from '../../components/Health.tsx';
 import { goTo, useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { useViewWords } from '../../views/view-words.ts';
-import { ViewFigure, ViewTable } from '../../views/ViewTable.tsx';
-import { WithoutServers } from '../../views/ListPanel.tsx';
+import { ViewMetricTile, ViewTable } from '../../views/ViewTable.tsx';
+import { NoServersState } from '../../views/ListPanel.tsx';
 import { useWords } from '../../words/words.ts';
 import { RecentRecordedCharts } from '../recorder/RecordedCharts.tsx';
 import { RedisDatabasePicker } from '../redis/DatabaseChoice.tsx';
@@ -86,7 +86,7 @@ function Cache({ fleet, window }: CacheProps) {
   if (fleet.redis === null) {
     return (
       <Panel fill>
-        <WithoutServers of="redis" trouble={fleet.trouble.redis} text={t('noRedisText')} />
+        <NoServersState of="redis" trouble={fleet.trouble.redis} text={t('noRedisText')} />
       </Panel>
     );
   }
@@ -96,7 +96,7 @@ function Cache({ fleet, window }: CacheProps) {
       <Panel>
         <div className={styles.figures}>
           {cacheFacts(cluster).map((fact) => (
-            <ViewFigure key={fact.title.key} fact={fact} />
+            <ViewMetricTile key={fact.title.key} fact={fact} />
           ))}
         </div>
       </Panel>

@@ -12,7 +12,7 @@ import { sayText, useWords } from '../../words/words.ts';
 import { useToday } from '../../stores/now-store.ts';
 import { href } from '../../route.ts';
 import { useTextWithRunbookTitle, useRunbooks, textWithRunbookTitle } from '../../stores/runbooks-store.ts';
-import { LongList } from '../../views/LongList.tsx';
+import { SearchablePagedList } from '../../views/LongList.tsx';
 import { timeRangeAround, recorderHref } from '../recorder/range.ts';
 import { mergeSlotMigrationEvents } from './event-lines.ts';
 import en from './en.json';
@@ -44,7 +44,11 @@ export const FleetEventList = memo(function EventList({ events }: { readonly eve
       )}
       {shown.length > 0 && (
         <Scrollable label={t('events.title')} className={styles.list}>
-          <LongList key={filter} items={shown} namesOf={({ title }) => sayText(textWithRunbookTitle(title, runbooks))}>
+          <SearchablePagedList
+            key={filter}
+            items={shown}
+            namesOf={({ title }) => sayText(textWithRunbookTitle(title, runbooks))}
+          >
             {(part) => (
               <ol key={today}>
                 {part.map((event) => (
@@ -52,7 +56,7 @@ export const FleetEventList = memo(function EventList({ events }: { readonly eve
                 ))}
               </ol>
             )}
-          </LongList>
+          </SearchablePagedList>
         </Scrollable>
       )}
     </Panel>

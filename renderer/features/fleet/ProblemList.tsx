@@ -2,7 +2,7 @@
 
 import type { Problem } from '../../../shared/model/health.ts';
 import { Scrollable } from '../../components/Screen.tsx';
-import { LongList } from '../../views/LongList.tsx';
+import { SearchablePagedList } from '../../views/LongList.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { sayText } from '../../words/words.ts';
 import { ProblemCard } from './ProblemCard.tsx';
@@ -17,7 +17,7 @@ export function ProblemList({ problems }: { readonly problems: readonly Problem[
   return (
     <section aria-label={say('fleet.problems')}>
       <Scrollable label={say('fleet.problems')} className={styles.frame}>
-        <LongList items={shown} namesOf={({ problem }) => sayText(problem.title)}>
+        <SearchablePagedList items={shown} namesOf={({ problem }) => sayText(problem.title)}>
           {(part) => (
             <ul className={styles.list} {...reading}>
               {part.map(({ problem, isOver }) => (
@@ -30,7 +30,7 @@ export function ProblemList({ problems }: { readonly problems: readonly Problem[
               ))}
             </ul>
           )}
-        </LongList>
+        </SearchablePagedList>
       </Scrollable>
     </section>
   );

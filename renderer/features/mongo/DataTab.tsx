@@ -17,7 +17,7 @@ import { updateRouteParams, href, useRoute } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
-import { ListPanel } from '../../views/ListPanel.tsx';
+import { MultiServerListPanel } from '../../views/ListPanel.tsx';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
@@ -60,7 +60,7 @@ function Collections() {
           }}
         />
       )}
-      <ListPanel
+      <MultiServerListPanel
         answer={answer}
         title="mongo.collections"
         columns={COLLECTION_COLUMNS.filter(({ id }) => hasGrowth || id !== 'grown')}

@@ -11,7 +11,7 @@ import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
-import { ListPanel } from '../../views/ListPanel.tsx';
+import { MultiServerListPanel } from '../../views/ListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
@@ -46,7 +46,7 @@ export function IndexesTab() {
           </div>
         </div>
       )}
-      <ListPanel
+      <MultiServerListPanel
         answer={data ? { ...answer, data: { ...data, rows } } : answer}
         title="mongo.indexes"
         columns={INDEX_COLUMNS}

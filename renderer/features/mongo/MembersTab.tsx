@@ -10,7 +10,7 @@ import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
-import { ListPanel } from '../../views/ListPanel.tsx';
+import { MultiServerListPanel } from '../../views/ListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
@@ -53,7 +53,7 @@ export function MongoMembersTab() {
         {summary && <p className="small mt-10">{say(summary)}</p>}
       </Panel>
       <ReadPreferencePanels />
-      <ListPanel
+      <MultiServerListPanel
         answer={events}
         title="mongo.events"
         columns={SET_EVENT_COLUMNS}

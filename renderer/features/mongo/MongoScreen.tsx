@@ -5,7 +5,7 @@ import { StreamLoader } from '../../components/States.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
 import { useWords } from '../../words/words.ts';
-import { WithoutServers } from '../../views/ListPanel.tsx';
+import { NoServersState } from '../../views/ListPanel.tsx';
 import { lazyComponent } from '../data/on-demand.tsx';
 import en from './en.json';
 import { MongoUsersTab } from './UsersTab.tsx';
@@ -51,7 +51,7 @@ export function MongoScreen() {
             <Shown />
           ) : (
             <Panel fill>
-              <WithoutServers of="mongo" trouble={trouble} text={t('noneText')} />
+              <NoServersState of="mongo" trouble={trouble} text={t('noneText')} />
             </Panel>
           )
         }

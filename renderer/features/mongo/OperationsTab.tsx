@@ -8,7 +8,7 @@ import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
-import { ListPanel } from '../../views/ListPanel.tsx';
+import { MultiServerListPanel } from '../../views/ListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
@@ -22,7 +22,7 @@ export function MongoCurrentOpsTab() {
   const pools = useAnswer(profileId, (signal) => call('mongo.pools', { profileId }, { signal }));
   return (
     <>
-      <ListPanel
+      <MultiServerListPanel
         fill={false}
         answer={operations}
         title="mongo.operations"
@@ -39,7 +39,7 @@ export function MongoCurrentOpsTab() {
           ),
         }}
       />
-      <ListPanel
+      <MultiServerListPanel
         fill={false}
         answer={pools}
         title="mongo.pools"

@@ -21,7 +21,7 @@ import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
-import { ListPanel } from '../../views/ListPanel.tsx';
+import { MultiServerListPanel } from '../../views/ListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
@@ -55,7 +55,7 @@ export function SlowQueriesTab() {
           <ButtonLink href={href('runbooks', 'mongo.profiler')}>{t('profiler')}</ButtonLink>
         </div>
       )}
-      <ListPanel
+      <MultiServerListPanel
         answer={answer}
         title="mongo.slowQueries"
         columns={SLOW_QUERY_COLUMNS}

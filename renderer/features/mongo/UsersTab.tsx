@@ -8,7 +8,7 @@ import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useFleet, useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
-import { ListPanel } from '../../views/ListPanel.tsx';
+import { MultiServerListPanel } from '../../views/ListPanel.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
@@ -45,7 +45,7 @@ export function MongoUsersTab() {
           <ButtonLink href={href('runbooks', 'mongo.create-users')}>{t('createUsers')}</ButtonLink>
         </span>
       </div>
-      <ListPanel
+      <MultiServerListPanel
         answer={answer}
         title="mongo.users"
         columns={USER_COLUMNS}

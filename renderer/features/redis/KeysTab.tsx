@@ -26,7 +26,7 @@ import { call, toAppError } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
-import { ViewFigure, ViewTable } from '../../views/ViewTable.tsx';
+import { ViewMetricTile, ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
 import { lazyComponent } from '../data/on-demand.tsx';
 import { RedisDatabasePicker, useSelectedRedisDatabase } from './DatabaseChoice.tsx';
@@ -140,7 +140,7 @@ function Found({ view, start, profileId }: FoundProps) {
         )}
         <div className="flex flex-wrap gap-x-40 gap-y-12 mt-16">
           {keysFacts(view).map((fact) => (
-            <ViewFigure key={fact.title.key} fact={fact} />
+            <ViewMetricTile key={fact.title.key} fact={fact} />
           ))}
         </div>
       </Panel>

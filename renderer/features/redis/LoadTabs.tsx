@@ -18,7 +18,7 @@ import { ViewTable } from '../../views/ViewTable.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { useAnswer } from '../../rpc/use-answer.ts';
-import { ListPanel } from '../../views/ListPanel.tsx';
+import { MultiServerListPanel } from '../../views/ListPanel.tsx';
 
 /** The commands that a large key makes slow. Their first argument is that key. */
 const FIRST_KEY =
@@ -29,7 +29,7 @@ export function SlowLogTab() {
   const profileId = useShownProfileId();
   const answer = useAnswer(profileId, (signal) => call('redis.slowLog', { profileId }, { signal }));
   return (
-    <ListPanel
+    <MultiServerListPanel
       answer={answer}
       title="load.slowLog"
       columns={SLOW_COLUMNS}
@@ -57,7 +57,7 @@ export function RedisClientsTab() {
   const profileId = useShownProfileId();
   const answer = useAnswer(profileId, (signal) => call('redis.clients', { profileId }, { signal }));
   return (
-    <ListPanel
+    <MultiServerListPanel
       answer={answer}
       title="load.clients"
       columns={CLIENT_COLUMNS}
@@ -101,7 +101,7 @@ export function RedisCommandStatsTab() {
           ))}
         </Panel>
       )}
-      <ListPanel
+      <MultiServerListPanel
         answer={answer}
         title="load.commands"
         columns={COMMAND_COLUMNS}

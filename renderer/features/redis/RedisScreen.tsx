@@ -5,7 +5,7 @@ import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { StreamLoader } from '../../components/States.tsx';
 import { useRoute } from '../../route.ts';
 import { useFleet } from '../../stores/profile-store.ts';
-import { WithoutServers } from '../../views/ListPanel.tsx';
+import { NoServersState } from '../../views/ListPanel.tsx';
 import { useWords } from '../../words/words.ts';
 import en from './en.json';
 import { KeyBrowser, KeysTab } from './KeysTab.tsx';
@@ -46,7 +46,7 @@ export function RedisScreen() {
         {(redis) =>
           redis === 'none' ? (
             <Panel fill>
-              <WithoutServers of="redis" trouble={null} text={t('noRedisText')} />
+              <NoServersState of="redis" trouble={null} text={t('noRedisText')} />
             </Panel>
           ) : (
             <Shown />

@@ -14,7 +14,7 @@ import { wordsOf } from '../../../shared/views/view.ts';
 import { shardColour } from '../../charts/shard-colour.ts';
 import { SlotMap } from '../../charts/SlotMap.tsx';
 import { useViewWords } from '../../views/view-words.ts';
-import { WithoutServers } from '../../views/ListPanel.tsx';
+import { NoServersState } from '../../views/ListPanel.tsx';
 import { ViewTable } from '../../views/ViewTable.tsx';
 import { sayError, useWords } from '../../words/words.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
@@ -47,7 +47,7 @@ function Slots({ fleet }: { readonly fleet: FleetState }) {
   if (fleet.redis === null)
     return (
       <Nothing>
-        <WithoutServers of="redis" trouble={fleet.trouble.redis} text={t('noRedisText')} />
+        <NoServersState of="redis" trouble={fleet.trouble.redis} text={t('noRedisText')} />
       </Nothing>
     );
   if (fleet.redis.mode === 'standalone')

@@ -11,7 +11,7 @@ import { useStream } from '../../stores/use-stream.ts';
 import { AppServerActions, AppServerCards } from './AppCards.tsx';
 import { MemberCard, ReplicaSetDiagram } from './MemberSet.tsx';
 import { DeferOffscreen } from '../../components/Screen.tsx';
-import { LongList } from '../../views/LongList.tsx';
+import { SearchablePagedList } from '../../views/LongList.tsx';
 import { computeShardLayout, groupServersByHost, isSingleHostFleet } from './node-facts.ts';
 import { ShardRows } from './ShardRows.tsx';
 import { NodeCard } from './NodeCard.tsx';
@@ -141,7 +141,7 @@ export function ServersByHost({ fleet, selected }: ServersByHostProps) {
     shards.flatMap(({ index, primary, replicas }) => [primary, ...replicas].map(({ id }) => [id, index])),
   );
   return (
-    <LongList
+    <SearchablePagedList
       items={groupServersByHost(fleet)}
       namesOf={({ host, nodes }) => [host, ...nodes.map(({ id }) => id)].join(' ')}
       isUnwell={({ nodes, members }) => nodes.some(isUnwell) || members.some(isUnwell)}
@@ -186,7 +186,7 @@ export function ServersByHost({ fleet, selected }: ServersByHostProps) {
           ))}
         </ul>
       )}
-    </LongList>
+    </SearchablePagedList>
   );
 }
 

@@ -6,7 +6,7 @@ import type { FleetState } from '../../../shared/model/fleet.ts';
 import type { RedisNode, Shard } from '../../../shared/model/redis.ts';
 import { rowsIn } from '../../../shared/wire/table.ts';
 import { DeferOffscreen } from '../../components/Screen.tsx';
-import { LongList } from '../../views/LongList.tsx';
+import { SearchablePagedList } from '../../views/LongList.tsx';
 import { useWords } from '../../words/words.ts';
 import { NodeCard } from './NodeCard.tsx';
 import {
@@ -45,7 +45,7 @@ export function ShardRows(props: ShardRowsProps) {
   const hasSelected = (shard: Shard): boolean => nodesOfShard(shard).some(({ id }) => id === selected);
   return (
     <>
-      <LongList items={shards} namesOf={namesInShard} isUnwell={isShardUnhealthy} isSelected={hasSelected}>
+      <SearchablePagedList items={shards} namesOf={namesInShard} isUnwell={isShardUnhealthy} isSelected={hasSelected}>
         {(part) => (
           <ul className="grid grid-cols-[repeat(auto-fit,minmax(190px,1fr))] gap-x-10 gap-y-18">
             {part.map((shard) => (
@@ -55,7 +55,7 @@ export function ShardRows(props: ShardRowsProps) {
             ))}
           </ul>
         )}
-      </LongList>
+      </SearchablePagedList>
       <NodesWithoutShard {...props} nodes={strays} compact={compact} />
     </>
   );

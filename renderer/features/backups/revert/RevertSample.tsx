@@ -9,7 +9,7 @@ import { Button } from '../../../components/Button.tsx';
 import { SegmentedControl } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { ErrorNote } from '../../../components/States.tsx';
-import { ViewFigure } from '../../../views/ViewTable.tsx';
+import { ViewMetricTile } from '../../../views/ViewTable.tsx';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { BackupPreviewProgress, useBackupPreview } from '../timeline/PreviewProgress.tsx';
@@ -45,7 +45,7 @@ function OfDatabase({ preview }: { readonly preview: RevertPreview }) {
       <div className="stack gap-12">
         <div className="flex flex-wrap items-end gap-x-44 gap-y-10 [--size-figure:24px]">
           {revertFacts(preview).map((fact) => (
-            <ViewFigure key={fact.title.key} fact={fact} />
+            <ViewMetricTile key={fact.title.key} fact={fact} />
           ))}
           <div className="row gap-8 ms-auto">
             {preview.conflicts.length > 0 && (

@@ -5,7 +5,7 @@ import { Panel } from '../../../components/Screen.tsx';
 import { backupFacts, countTrust } from '../../../../shared/views/backups.ts';
 import { useNow } from '../../../stores/now-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
-import { ViewFigure } from '../../../views/ViewTable.tsx';
+import { ViewMetricTile } from '../../../views/ViewTable.tsx';
 import { formatDateTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import { backupChartBars, type BackupChartBar } from './set-strip.ts';
@@ -29,7 +29,7 @@ export function BackupSummaryPanel({ state, sets, selectedId, onSelect }: Backup
     <Panel title={t('glance.title')}>
       <div className={styles.figures}>
         {[last, lastProven, verified, ...(damaged.value > 0 ? [damaged] : []), total].map((fact) => (
-          <ViewFigure key={fact.title.key} fact={fact} />
+          <ViewMetricTile key={fact.title.key} fact={fact} />
         ))}
       </div>
       {sets.length > 0 && <Strip sets={sets} selectedId={selectedId} onSelect={onSelect} />}

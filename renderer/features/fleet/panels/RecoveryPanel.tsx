@@ -10,7 +10,7 @@ import { href } from '../../../route.ts';
 import { useNow } from '../../../stores/now-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useViewWords } from '../../../views/view-words.ts';
-import { ViewCell, ViewFigure } from '../../../views/ViewTable.tsx';
+import { ViewCell, ViewMetricTile } from '../../../views/ViewTable.tsx';
 import { formatExactTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import { BackupReliabilityLine, useConnectionBackups } from '../../backups/PromisePanel.tsx';
@@ -67,7 +67,7 @@ const Recovery = memo(function Recovery({ state }: { readonly state: BackupsStat
       ) : (
         <div className="grid grid-cols-4 gap-14 [--size-figure:24px]">
           {[facts.last, facts.lastProven, facts.size, facts.free].map((fact) => (
-            <ViewFigure key={fact.title.key} fact={fact} />
+            <ViewMetricTile key={fact.title.key} fact={fact} />
           ))}
         </div>
       )}

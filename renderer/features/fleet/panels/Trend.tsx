@@ -8,7 +8,7 @@ import { href, type Screen } from '../../../route.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
 import { useStream } from '../../../stores/use-stream.ts';
 import { useViewWords } from '../../../views/view-words.ts';
-import { ViewFigure } from '../../../views/ViewTable.tsx';
+import { ViewMetricTile } from '../../../views/ViewTable.tsx';
 import { useWords } from '../../../words/words.ts';
 import { aggregateHistorySeries } from '../history-series.ts';
 import en from '../en.json';
@@ -40,7 +40,7 @@ export function MetricTrend({ fact, screen, colour, line }: MetricTrendProps) {
   const share = fact.as === 'percent' && typeof fact.value === 'number' ? fact.value : null;
   return (
     <a className="stack gap-4 min-w-0 text-balance rounded-small hover:[&_.small]:text-text" href={href(screen)}>
-      <ViewFigure fact={fact} />
+      <ViewMetricTile fact={fact} />
       <div className="relative flex-1 min-h-26 [contain:size_layout]">
         {line && <Line {...line} fact={fact} colour={shown} />}
         {!line && share !== null && (

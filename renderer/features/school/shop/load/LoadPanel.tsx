@@ -18,7 +18,7 @@ import { Panel } from '../../../../components/Screen.tsx';
 import { ErrorNote } from '../../../../components/States.tsx';
 import { call, toAppError } from '../../../../rpc/connection.ts';
 import { useStream } from '../../../../stores/use-stream.ts';
-import { ViewFigure } from '../../../../views/ViewTable.tsx';
+import { ViewMetricTile } from '../../../../views/ViewTable.tsx';
 import { formatDurationIn } from '../../../../words/format.ts';
 import { useWords } from '../../../../words/words.ts';
 import { LoadTestResultView } from './LoadResult.tsx';
@@ -149,7 +149,7 @@ function Clients() {
       </div>
       {error && <ErrorNote error={error} />}
       <div role="status" className="grid grid-cols-[repeat(auto-fill,minmax(150px,1fr))] gap-14">
-        {tally && tallyFacts(tally).map((fact) => <ViewFigure key={fact.title.key} fact={fact} />)}
+        {tally && tallyFacts(tally).map((fact) => <ViewMetricTile key={fact.title.key} fact={fact} />)}
       </div>
     </div>
   );
