@@ -9,13 +9,13 @@ import '@fontsource/ibm-plex-sans-arabic/arabic-500.css';
 import '@fontsource/ibm-plex-sans-arabic/arabic-600.css';
 import './styles/index.css';
 import { App } from './app.tsx';
-import { startLanguage } from './words/words.ts';
+import { loadInitialLanguage } from './words/words.ts';
 import { keepEngineConnected } from './rpc/connection.ts';
 import { electronWire, openSocketWire } from './rpc/wires.ts';
 import { syncHtmlThemeAndLanguage } from './stores/ui-store.ts';
 
 syncHtmlThemeAndLanguage();
-await startLanguage().catch(() => undefined); // words that cannot be loaded: English
+await loadInitialLanguage().catch(() => undefined); // words that cannot be loaded: English
 
 const { marsad } = window;
 keepEngineConnected(marsad ? () => Promise.resolve(electronWire(marsad)) : openSocketWire);

@@ -1,7 +1,7 @@
 // Figures: one a decision hangs on, names and values in two columns, and what a figure did lately.
 
 import { Fragment, useMemo, type ReactNode } from 'react';
-import type { FigureParts } from '../words/format.ts';
+import type { ValueAndUnit } from '../words/format.ts';
 import { useWords } from '../words/words.ts';
 import { COLOUR_TONE_CLASSES, type ColourTone } from './Health.tsx';
 import commonEn from '../words/en.json';
@@ -11,7 +11,7 @@ const SPARK_HEIGHT = 40;
 const SPARK_PADDING = 3;
 
 export interface MetricTileProps {
-  readonly parts: FigureParts | null;
+  readonly parts: ValueAndUnit | null;
   readonly label: ReactNode;
   /** Why there is no figure, where `parts` is null. */
   readonly reason?: string;

@@ -5,7 +5,7 @@ import type { LucideIcon } from 'lucide-react';
 import type { ErrorData } from '../../shared/errors.ts';
 import type { Health } from '../../shared/model/health.ts';
 import type { StreamState } from '../stores/stream-store.ts';
-import { sayError, useWords, type SaidError } from '../words/words.ts';
+import { translateError, useWords, type TranslatableError } from '../words/words.ts';
 import { Button } from './Button.tsx';
 import { HealthIcon } from './Health.tsx';
 import commonEn from '../words/en.json';
@@ -60,7 +60,7 @@ export function EmptyState({ title, text, icon, action, isError = false }: Empty
 }
 
 /** An AppError, or what crossed the wire of one. */
-export interface DisplayableError extends SaidError {
+export interface DisplayableError extends TranslatableError {
   readonly details?: ErrorData['details'] | undefined;
 }
 
@@ -75,7 +75,7 @@ export interface ErrorStateProps {
 export function ErrorState({ error, onRetry, action }: ErrorStateProps) {
   const t = useWords(commonEn);
   const trace = error.details?.['trace'];
-  const { message = '', hint } = sayError(error);
+  const { message = '', hint } = translateError(error);
   return (
     <EmptyState
       isError
@@ -103,7 +103,7 @@ export function ErrorState({ error, onRetry, action }: ErrorStateProps) {
 
 /** The same inside a form or dialog: one block above the buttons. */
 export function ErrorNote({ error }: { readonly error: DisplayableError }) {
-  const { message, hint } = sayError(error);
+  const { message, hint } = translateError(error);
   return (
     <div
       className="flex gap-10 px-12 py-10 border border-danger-line rounded-small bg-critical/8 [&>svg]:mt-3"

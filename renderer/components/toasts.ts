@@ -1,6 +1,6 @@
 // Short messages about something the user just did. What stays wrong belongs on a screen, not here.
 
-import { sayError, type SaidError } from '../words/words.ts';
+import { translateError, type TranslatableError } from '../words/words.ts';
 import { createStore } from 'zustand/vanilla';
 import type { Health } from '../../shared/model/health.ts';
 
@@ -28,6 +28,6 @@ export function dismissToast(id: number): void {
 
 /** What failed, and what to do next: `call(…).catch(showErrorToast)`. */
 export function showErrorToast(error: unknown): void {
-  const { message, hint } = sayError(error as SaidError);
+  const { message, hint } = translateError(error as TranslatableError);
   showToast({ health: 'critical', text: message ?? String(error), hint });
 }

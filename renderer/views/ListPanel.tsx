@@ -9,7 +9,7 @@ import { Button } from '../components/Button.tsx';
 import { Panel } from '../components/Screen.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../components/States.tsx';
 import type { Answer } from '../rpc/use-answer.ts';
-import { useWords, sayError } from '../words/words.ts';
+import { useWords, translateError } from '../words/words.ts';
 import { useViewWords } from './view-words.ts';
 import { ViewTable, type ViewTableProps } from './ViewTable.tsx';
 import type { AreaTrouble } from '../../shared/model/fleet.ts';
@@ -94,6 +94,6 @@ export interface NoServersStateProps {
 export function NoServersState({ of, trouble, text }: NoServersStateProps) {
   const t = useWords(en);
   if (trouble === null) return <EmptyState title={t(`${of}.none`)} text={text} />;
-  const { message = '', hint } = sayError(trouble);
+  const { message = '', hint } = translateError(trouble);
   return <EmptyState title={t(`${of}.unread`)} text={[message, hint].filter(Boolean).join(' ')} />;
 }

@@ -11,7 +11,7 @@ import {
 import { uiStore } from '../stores/ui-store.ts';
 
 /** A figure split for display: the number large, the unit small beside it. */
-export interface FigureParts {
+export interface ValueAndUnit {
   readonly value: string;
   readonly unit: string;
 }
@@ -24,7 +24,11 @@ function locale(): string {
 const THIN_SPACE = '\u202f';
 
 /** How texts are said on a screen. */
-export const SCREEN_MANNER: Manner = { groupMark: THIN_SPACE, when: formatWhen, zoned: formatZonedTime };
+export const SCREEN_FORMAT_OPTIONS: Manner = {
+  groupMark: THIN_SPACE,
+  when: formatTimeOrDateTime,
+  zoned: formatZonedTime,
+};
 
 export function formatNumber(value: number, digits = 1): string {
   return numberWords(value, uiStore.getState().language, digits, THIN_SPACE);
@@ -39,7 +43,7 @@ export function formatSize(bytes: number): string {
   return figure(formatBytes(bytes, uiStore.getState().language));
 }
 
-export function formatDurationIn(ms: number): string {
+export function formatLocalisedDuration(ms: number): string {
   return figure(formatDuration(ms, uiStore.getState().language));
 }
 
@@ -49,7 +53,7 @@ function figure(words: string): string {
 }
 
 /** Several things in one line, parted as the reader's language does. */
-export function listWords(parts: readonly string[]): string {
+export function formatLocalisedList(parts: readonly string[]): string {
   if (uiStore.getState().language === 'en') return parts.join(', ');
   // Without these marks a number at the end of one part changes places with that of the next.
   return parts.map((part) => `\u2068${part}\u2069`).join('، ');
@@ -61,7 +65,7 @@ export function formatRate(perSecond: number): string {
 }
 
 /** One number and one unit: `84` `ms`, `22` `min`, `9` `d`. */
-export function durationParts(ms: number): FigureParts {
+export function durationValueAndUnit(ms: number): ValueAndUnit {
   const magnitude = Math.abs(ms);
   if (magnitude < 1_000) return { value: formatNumber(ms, magnitude < 10 && magnitude > 0 ? 1 : 0), unit: 'ms' };
   if (magnitude < 60_000) return { value: formatNumber(ms / 1_000), unit: 's' };
@@ -72,7 +76,7 @@ export function durationParts(ms: number): FigureParts {
 }
 
 /** `1.9` `GB`. */
-export function sizeParts(bytes: number): FigureParts {
+export function sizeValueAndUnit(bytes: number): ValueAndUnit {
   const [value = '', unit = ''] = formatBytes(bytes, uiStore.getState().language).split(' ');
   return { value, unit };
 }
@@ -118,11 +122,11 @@ export function formatDateTime(ms: number): string {
 /** `20 Nov, 14:02:11`: a moment somebody wants back. */
 export function formatExactTime(ms: number): string {
   const day = dateFormat(locale() === 'en' ? 'en-GB' : locale(), { day: 'numeric', month: 'short' });
-  return listWords([day.format(ms), formatTime(ms)]);
+  return formatLocalisedList([day.format(ms), formatTime(ms)]);
 }
 
 /** `UTC+03:00`: the zone of every time on the screens. */
-export function zoneName(ms: number = Date.now()): string {
+export function formatUtcOffset(ms: number = Date.now()): string {
   const minutes = -new Date(ms).getTimezoneOffset();
   if (minutes === 0) return 'UTC';
   return `UTC${minutes < 0 ? '-' : '+'}${new Date(Math.abs(minutes) * 60_000).toISOString().slice(11, 16)}`;
@@ -131,10 +135,10 @@ export function zoneName(ms: number = Date.now()): string {
 /** `2026-11-20 17:32:00 UTC+03:00`, which forms take as it is. */
 export function formatZonedTime(ms: number): string {
   const wall = new Date(ms - new Date(ms).getTimezoneOffset() * 60_000).toISOString();
-  return `${wall.replace('T', ' ').replace(/(?:\.000)?Z/, '')} ${zoneName(ms)}`;
+  return `${wall.replace('T', ' ').replace(/(?:\.000)?Z/, '')} ${formatUtcOffset(ms)}`;
 }
 
 /** The time of day for today, date and time before. */
-export function formatWhen(ms: number): string {
+export function formatTimeOrDateTime(ms: number): string {
   return new Date(ms).toDateString() === new Date().toDateString() ? formatTime(ms) : formatDateTime(ms);
 }

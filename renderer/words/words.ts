@@ -13,7 +13,7 @@ import {
 } from '../../shared/text.ts';
 import { ENGLISH as ENGINE_ENGLISH } from '../../shared/texts/texts.ts';
 import { rememberLanguage, rememberedLanguage, uiStore, useUi } from '../stores/ui-store.ts';
-import { SCREEN_MANNER } from './format.ts';
+import { SCREEN_FORMAT_OPTIONS } from './format.ts';
 
 const ENGLISH = import.meta.glob<Catalogue>(['../**/en.json', '../../shared/views/en.json'], {
   eager: true,
@@ -27,12 +27,12 @@ const engineTexts: Partial<Record<Language, Catalogue>> = { en: ENGINE_ENGLISH }
 let errorsArabic: Catalogue = {};
 
 /** Resolves when the remembered language can be shown. */
-export function startLanguage(): Promise<void> {
-  return showLanguage(rememberedLanguage());
+export function loadInitialLanguage(): Promise<void> {
+  return setUiLanguage(rememberedLanguage());
 }
 
 /** Shows the page in that language from now on. Where its words cannot be loaded, the page stays as it is. */
-export async function showLanguage(language: Language): Promise<void> {
+export async function setUiLanguage(language: Language): Promise<void> {
   if (language === uiStore.getState().language) return;
   if (language === 'ar' && !engineTexts.ar) {
     const { ARABIC, ENGINE_ARABIC, ERRORS_ARABIC } = await import('./arabic.ts');
@@ -44,24 +44,24 @@ export async function showLanguage(language: Language): Promise<void> {
 }
 
 /** Says one text of a scope in the reader's language. A key that is not there does not compile. */
-export type Say<Words> = (key: KeyOf<Words>, values?: Text['values']) => string;
+export type UiTranslator<Words> = (key: KeyOf<Words>, values?: Text['values']) => string;
 
-const speakers = new Map<string, Say<Catalogue>>();
+const speakers = new Map<string, UiTranslator<Catalogue>>();
 
 /** `import en from './en.json'; const t = useWords(en); t('title')` */
-export function useWords<Words extends Catalogue>(english: Words): Say<Words> {
+export function useWords<Words extends Catalogue>(english: Words): UiTranslator<Words> {
   useUi((state) => state.language);
-  return wordsOf(english);
+  return getUiTranslator(english);
 }
 
 /** The same outside of components, for whoever draws anew when the language changes. */
-export function wordsOf<Words extends Catalogue>(english: Words): Say<Words> {
+export function getUiTranslator<Words extends Catalogue>(english: Words): UiTranslator<Words> {
   const scope = SCOPES.get(english) ?? '';
   const name = `${uiStore.getState().language} ${scope}`;
   const known = speakers.get(name);
   if (known) return known;
   const texts = { en: english, ar: arabic[scope] ?? {} };
-  const speaker: Say<Catalogue> = (key, values) => sayText({ key, ...(values && { values }) }, texts);
+  const speaker: UiTranslator<Catalogue> = (key, values) => sayText({ key, ...(values && { values }) }, texts);
   speakers.set(name, speaker);
   return speaker;
 }
@@ -72,9 +72,9 @@ export function sayText(text: Text, own: Readonly<Partial<Record<Language, Catal
   const has = (words: Catalogue | undefined, spoken: Language): words is Catalogue =>
     words !== undefined && templateOf(words, text.key, text.values ?? {}, spoken) !== undefined;
   for (const texts of [own, engineTexts, CARRIED_WORDS]) {
-    if (has(texts[language], language)) return say(texts[language], text, language, SCREEN_MANNER);
+    if (has(texts[language], language)) return say(texts[language], text, language, SCREEN_FORMAT_OPTIONS);
     // A language that lacks these words: English, and no other direction around its values.
-    if (has(texts.en, 'en')) return say(texts.en, text, 'en', SCREEN_MANNER);
+    if (has(texts.en, 'en')) return say(texts.en, text, 'en', SCREEN_FORMAT_OPTIONS);
   }
   return text.key;
 }
@@ -85,13 +85,16 @@ export function sayWording(words: Wording): string {
 }
 
 /** An error in the reader's language: errors bring their English words along, and the keys of others. */
-export function sayError(error: SaidError | null | undefined): { readonly message?: string; readonly hint?: string } {
+export function translateError(error: TranslatableError | null | undefined): {
+  readonly message?: string;
+  readonly hint?: string;
+} {
   if (!error) return {};
   const { message, hint, text, hintText } = error;
   return { message: inArabic(text) ?? message, ...(hint && { hint: inArabic(hintText) ?? hint }) };
 }
 
-export interface SaidError {
+export interface TranslatableError {
   readonly message: string;
   readonly hint?: string | null | undefined;
   readonly text?: Text | undefined;
@@ -101,5 +104,5 @@ export interface SaidError {
 function inArabic(text: Text | undefined): string | undefined {
   if (uiStore.getState().language !== 'ar' || text === undefined || !Object.hasOwn(errorsArabic, text.key))
     return undefined;
-  return say(errorsArabic, text, 'ar', SCREEN_MANNER);
+  return say(errorsArabic, text, 'ar', SCREEN_FORMAT_OPTIONS);
 }

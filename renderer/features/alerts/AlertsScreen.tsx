@@ -16,7 +16,7 @@ import { call } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { uiStore } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { formatDurationIn } from '../../words/format.ts';
+import { formatLocalisedDuration } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { timeRangeAround, recorderHref } from '../recorder/range.ts';
 import { NotificationsDialog } from '../schedules/ChannelsDialog.tsx';
@@ -108,7 +108,12 @@ function ShippedRules() {
             return isGrave ? t('shipped.grave', { what }) : what;
           },
         },
-        { id: 'after', header: t('shipped.after'), numeric: true, cell: ({ lastsMs }) => formatDurationIn(lastsMs) },
+        {
+          id: 'after',
+          header: t('shipped.after'),
+          numeric: true,
+          cell: ({ lastsMs }) => formatLocalisedDuration(lastsMs),
+        },
         { id: 'quiet', header: t('shipped.quiet'), cell: ({ level }) => t(`level.${level}`) },
       ]}
     />

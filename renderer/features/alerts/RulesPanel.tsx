@@ -23,7 +23,7 @@ import { useFormFieldProps } from '../../components/use-fields.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useFleet, useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
-import { formatDay, formatDurationIn, formatWhen } from '../../words/format.ts';
+import { formatDay, formatLocalisedDuration, formatTimeOrDateTime } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
 import { draftToAlertCondition, alertConditionToDraft, draftToAlertRule, type AlertRuleDraft } from './rule-form.ts';
@@ -52,7 +52,7 @@ function useSentence(): (condition: AlertCondition) => string {
     t(minutes === 0 ? `rule.${side}` : `rule.${side}For`, {
       figure: figureName(figure),
       limit: valueText(figure, limit),
-      lasting: formatDurationIn(minutes * 60_000),
+      lasting: formatLocalisedDuration(minutes * 60_000),
     });
 }
 
@@ -118,7 +118,12 @@ function PastTimes({ condition }: { readonly condition: AlertCondition }) {
     <>
       {lastMs === null
         ? t('past.never', { since })
-        : t('past.times', { count, since, last: formatWhen(lastMs), longest: formatDurationIn(longestMs) })}
+        : t('past.times', {
+            count,
+            since,
+            last: formatTimeOrDateTime(lastMs),
+            longest: formatLocalisedDuration(longestMs),
+          })}
     </>
   );
 }

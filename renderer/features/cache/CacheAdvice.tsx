@@ -24,7 +24,7 @@ import { call } from '../../rpc/connection.ts';
 import { useShownProfileId } from '../../stores/profile-store.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
-import { formatDurationIn } from '../../words/format.ts';
+import { formatLocalisedDuration } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
 import { useSelectedRedisDatabase } from '../redis/DatabaseChoice.tsx';
@@ -130,7 +130,7 @@ function ExpiryPanel({ report }: { readonly report: CacheReport }) {
   const say = useViewWords();
   const [expiry, setExpiry] = useState<SpanName>('1 d');
   const [after, setAfter] = useState<SpanName>('1 d');
-  const choices = SPAN_NAMES.map((value) => ({ value, label: formatDurationIn(SPANS[value]) }));
+  const choices = SPAN_NAMES.map((value) => ({ value, label: formatLocalisedDuration(SPANS[value]) }));
   const database = String(report.database);
   const outlooks = expiryOutlooks(report, { expiryMs: SPANS[expiry], afterMs: SPANS[after] });
   return (

@@ -12,7 +12,7 @@ import { call, toAppError } from '../../rpc/connection.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewCell } from '../../views/ViewTable.tsx';
-import { sayError, sayText, useWords } from '../../words/words.ts';
+import { translateError, sayText, useWords } from '../../words/words.ts';
 import { profileDisplayName } from '../profiles/profile-name.ts';
 import { selectAndRememberProfile } from '../profiles/use-chosen-profile.ts';
 import en from './en.json';
@@ -72,7 +72,9 @@ function Idle({ row }: { readonly row: ProfileRow }) {
     if (!lacksPassword)
       call('profiles.connect', { profileId, secrets: {} }).catch((failure) => setError(toAppError(failure)));
   }, [profileId, lacksPassword]);
-  return <Line row={row} fleet={null} why={sayError(error).message ?? t(lacksPassword ? 'password' : 'reading')} />;
+  return (
+    <Line row={row} fleet={null} why={translateError(error).message ?? t(lacksPassword ? 'password' : 'reading')} />
+  );
 }
 
 function Live({ row }: { readonly row: ProfileRow }) {

@@ -7,7 +7,7 @@ import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, ErrorNote, ErrorState, Skeleton } from '../../components/States.tsx';
 import { SegmentedControl, TextField } from '../../components/Field.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { sayError, useWords } from '../../words/words.ts';
+import { translateError, useWords } from '../../words/words.ts';
 import { goTo, href } from '../../route.ts';
 import { loadRunbooks } from '../../stores/runbooks-store.ts';
 import { useUi } from '../../stores/ui-store.ts';
@@ -112,8 +112,8 @@ export function RunbookFileEditor({ origin }: { readonly origin: RunbookFileOrig
                         {problem.line}:{problem.column}
                       </span>
                       <span>
-                        {sayError(problem).message}{' '}
-                        {problem.hint !== null && <span className="text-muted">{sayError(problem).hint}</span>}
+                        {translateError(problem).message}{' '}
+                        {problem.hint !== null && <span className="text-muted">{translateError(problem).hint}</span>}
                       </span>
                     </button>
                   </li>

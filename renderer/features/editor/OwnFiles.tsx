@@ -12,7 +12,7 @@ import { EmptyState, ErrorNote, Notice, StreamLoader } from '../../components/St
 import { MenuButton } from '../../components/Menu.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { Tag } from '../../components/Health.tsx';
-import { sayError, sayText, useWords } from '../../words/words.ts';
+import { translateError, sayText, useWords } from '../../words/words.ts';
 import { goTo, href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
 import { loadRunbooks, useRunbooks } from '../../stores/runbooks-store.ts';
@@ -105,7 +105,7 @@ function FileRow({ file, onRemove }: { readonly file: OwnFileRow; readonly onRem
             <bdi>
               {first.line}:{first.column}
             </bdi>{' '}
-            {sayError(first).message}
+            {translateError(first).message}
           </span>
         )}
       </a>

@@ -7,7 +7,7 @@ import { isSame } from '../../../shared/wire/same.ts';
 import { HealthIcon } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
 import { SegmentedControl } from '../../components/Field.tsx';
-import { formatWhen } from '../../words/format.ts';
+import { formatTimeOrDateTime } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useToday } from '../../stores/now-store.ts';
 import { href } from '../../route.ts';
@@ -72,7 +72,7 @@ const Line = memo(function Line({ event }: { readonly event: FleetEvent }) {
     <li className={styles.event}>
       <a className={`${styles.time} hover:underline`} href={recorderHref(timeRangeAround(atMs))} title={t('lookBack')}>
         <time dir="ltr" dateTime={new Date(atMs).toISOString()}>
-          {formatWhen(atMs)}
+          {formatTimeOrDateTime(atMs)}
         </time>
       </a>
       <HealthIcon health={health} />

@@ -14,7 +14,7 @@ import { MenuButton } from '../../components/Menu.tsx';
 import { href } from '../../route.ts';
 import { useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { useWords, type Say } from '../../words/words.ts';
+import { useWords, type UiTranslator } from '../../words/words.ts';
 import { unhealthyShards } from './panels/shard-picture.ts';
 import en from './en.json';
 
@@ -55,7 +55,10 @@ const Operation = memo(function Operation({
   return <MenuButton label={label} actions={actions} />;
 }, isSame);
 
-function redisFailovers({ redis, redisNodes, redisFigures }: FleetState, t: Say<typeof en>): readonly Choice[] {
+function redisFailovers(
+  { redis, redisNodes, redisFigures }: FleetState,
+  t: UiTranslator<typeof en>,
+): readonly Choice[] {
   if (redis?.sentinel)
     return [
       {
@@ -80,7 +83,7 @@ function redisFailovers({ redis, redisNodes, redisFigures }: FleetState, t: Say<
   return listed.length < shards.length ? [...listed, other] : listed;
 }
 
-function mongoFailovers({ mongo, mongoMembers }: FleetState, t: Say<typeof en>): readonly Choice[] {
+function mongoFailovers({ mongo, mongoMembers }: FleetState, t: UiTranslator<typeof en>): readonly Choice[] {
   if (mongo?.mode !== 'replica-set' || presentIn(mongoMembers).filter(isElectable).length < 2) return [];
   return [{ label: t('failOver.mongo', { name: mongo.name }), href: href('runbooks', 'mongo.failover') }];
 }
@@ -102,7 +105,7 @@ const Restore = memo(function Restore() {
 });
 
 /** Those with the largest indexes first. The index on `_id` cannot be rebuilt. */
-function reindexes({ mongo, mongoCollections }: FleetState, t: Say<typeof en>): readonly Choice[] {
+function reindexes({ mongo, mongoCollections }: FleetState, t: UiTranslator<typeof en>): readonly Choice[] {
   if (mongo === null) return [];
   const bytesOf = ({ indexes }: MongoCollection): number => indexes.reduce((sum, { sizeBytes }) => sum + sizeBytes, 0);
   const listed = Object.values(mongoCollections)

@@ -14,7 +14,7 @@ import type { DetailScreenProps } from '../../screens.ts';
 import { href } from '../../route.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { NameValueList } from '../../components/Figure.tsx';
-import { formatDurationIn } from '../../words/format.ts';
+import { formatLocalisedDuration } from '../../words/format.ts';
 import { call } from '../../rpc/connection.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { IncidentPhaseChecklist, IncidentRolesPanel } from './People.tsx';
@@ -209,7 +209,7 @@ function Situation({ state }: { readonly state: IncidentState }) {
   const { incident, measures } = state;
   const incidentId = incident.id;
   const impact = useSaveOnBlurDraft(state.impact, (value) => call('incidents.update', { incidentId, impact: value }));
-  const duration = (ms: number | null): string => (ms === null ? t('measures.notYet') : formatDurationIn(ms));
+  const duration = (ms: number | null): string => (ms === null ? t('measures.notYet') : formatLocalisedDuration(ms));
   return (
     <Panel title={t('facts.title')}>
       <div className="stack gap-14">

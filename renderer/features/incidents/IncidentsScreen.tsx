@@ -8,7 +8,7 @@ import { HelpLink } from '../../components/HelpLink.tsx';
 import { DataTable } from '../../components/DataTable.tsx';
 import { EmptyState, StreamLoader } from '../../components/States.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { formatDurationIn, formatWhen } from '../../words/format.ts';
+import { formatLocalisedDuration, formatTimeOrDateTime } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useNow } from '../../stores/now-store.ts';
@@ -70,7 +70,9 @@ function IncidentTable({ incidents }: { readonly incidents: readonly IncidentSum
           id: 'declared',
           header: t('list.declared'),
           width: '130px',
-          cell: ({ declaredMs }) => <time dateTime={new Date(declaredMs).toISOString()}>{formatWhen(declaredMs)}</time>,
+          cell: ({ declaredMs }) => (
+            <time dateTime={new Date(declaredMs).toISOString()}>{formatTimeOrDateTime(declaredMs)}</time>
+          ),
         },
         { id: 'severity', header: t('list.severity'), width: '90px', cell: (one) => <SeverityTag incident={one} /> },
         {
@@ -111,7 +113,9 @@ function IncidentTable({ incidents }: { readonly incidents: readonly IncidentSum
 /** From the declaration to its end; for open ones until now, in whole minutes. */
 function Lasted({ incident: { declaredMs, closedMs } }: { readonly incident: IncidentSummary }) {
   const nowMs = useNow();
-  if (closedMs !== null) return formatDurationIn(closedMs - declaredMs);
+  if (closedMs !== null) return formatLocalisedDuration(closedMs - declaredMs);
   const openMs = Math.max(0, nowMs - declaredMs);
-  return formatDurationIn(openMs < 60_000 ? Math.floor(openMs / 1000) * 1000 : Math.floor(openMs / 60_000) * 60_000);
+  return formatLocalisedDuration(
+    openMs < 60_000 ? Math.floor(openMs / 1000) * 1000 : Math.floor(openMs / 60_000) * 60_000,
+  );
 }

@@ -7,7 +7,7 @@ import { CheckboxField, TextField } from '../../components/Field.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { sayText, useWords } from '../../words/words.ts';
 import { call } from '../../rpc/connection.ts';
-import { formatWhen } from '../../words/format.ts';
+import { formatTimeOrDateTime } from '../../words/format.ts';
 import { SaveOnBlurGroup, useSaveOnBlurDraft, callWithErrorToast } from './editing.tsx';
 import en from './en.json';
 
@@ -80,7 +80,9 @@ export function IncidentPhaseChecklist({ state }: { readonly state: IncidentStat
                 onChange={(isDone) => void callWithErrorToast('incidents.tick', { incidentId, task, done: isDone })}
               />
               {done !== null && (
-                <p className="small ms-24">{t('checklist.doneBy', { name: done.by, when: formatWhen(done.atMs) })}</p>
+                <p className="small ms-24">
+                  {t('checklist.doneBy', { name: done.by, when: formatTimeOrDateTime(done.atMs) })}
+                </p>
               )}
             </li>
           ))}

@@ -23,7 +23,7 @@ import {
 import { COLOUR_TONE_CLASSES } from '../../components/Health.tsx';
 import { Panel, Scrollable } from '../../components/Screen.tsx';
 import { SegmentedControl } from '../../components/Field.tsx';
-import { formatWhen } from '../../words/format.ts';
+import { formatTimeOrDateTime } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
@@ -110,7 +110,7 @@ function Line({ entry, isBefore }: { readonly entry: TimelineEntry; readonly isB
         dir="ltr"
         dateTime={new Date(atMs).toISOString()}
       >
-        {formatWhen(atMs)}
+        {formatTimeOrDateTime(atMs)}
       </time>
       <span
         className={`inline-flex items-center h-20 ${COLOUR_TONE_CLASSES[health]}`}

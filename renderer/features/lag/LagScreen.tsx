@@ -29,7 +29,7 @@ import { useNow } from '../../stores/now-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewTable } from '../../views/ViewTable.tsx';
-import { formatDurationIn } from '../../words/format.ts';
+import { formatLocalisedDuration } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { RecentRecordedCharts } from '../recorder/RecordedCharts.tsx';
 import en from './en.json';
@@ -182,7 +182,7 @@ function LagPanel<Row extends LagRow>({ kind, rows, columns, window }: LagPanelP
               history={history}
               window={shown}
               series={lines}
-              format={formatDurationIn}
+              format={formatLocalisedDuration}
               mark={{ value: LAG_ALERT_MS, label: t('alert', { limit: LAG_ALERT_MS }), colour: 'var(--attention)' }}
               atLeast={LAG_ALERT_MS * 1.2}
               height={CHART_HEIGHT}

@@ -3,7 +3,7 @@
 import type { ProfileTest, ServerTest } from '../../../shared/contract/fleet.ts';
 import { Button } from '../../components/Button.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
-import { sayError, sayText, useWords } from '../../words/words.ts';
+import { translateError, sayText, useWords } from '../../words/words.ts';
 import en from './en.json';
 
 export interface ConnectionTestResultProps {
@@ -65,7 +65,7 @@ function shardsIn(reported: unknown): readonly Shard[] {
 function Line({ kind, test }: { readonly kind: string; readonly test: ServerTest }) {
   const t = useWords(en);
   const { ok, found, error, tookMs } = test;
-  const { message = '', hint } = found === null ? sayError(error) : { message: sayText(found) };
+  const { message = '', hint } = found === null ? translateError(error) : { message: sayText(found) };
   return (
     <div className="flex gap-8 [&>svg]:mt-4">
       <HealthIcon health={ok ? 'healthy' : 'critical'} />

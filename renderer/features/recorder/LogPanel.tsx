@@ -7,7 +7,7 @@ import { Panel } from '../../components/Screen.tsx';
 import { EmptyState, ErrorState, Skeleton } from '../../components/States.tsx';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
-import { formatDurationIn, formatWhen } from '../../words/format.ts';
+import { formatLocalisedDuration, formatTimeOrDateTime } from '../../words/format.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { useWords } from '../../words/words.ts';
@@ -70,7 +70,9 @@ export function ServerLogPanel({ profileId, span: { fromMs, toMs }, onLook, choi
           {t('logs.unread', { server, why: why[language] })}
         </p>
       ))}
-      {data?.heldSinceMs != null && <p className="small">{t('logs.held', { when: formatWhen(data.heldSinceMs) })}</p>}
+      {data?.heldSinceMs != null && (
+        <p className="small">{t('logs.held', { when: formatTimeOrDateTime(data.heldSinceMs) })}</p>
+      )}
       {data?.lines.length === 0 && isAsking && <Skeleton lines={3} height={18} />}
       {data?.lines.length === 0 && !isAsking && data.unread.length === 0 && (
         <EmptyState title={t('logs.none')} text={shown === 'trouble' && search === '' && t('logs.noneText')} />
@@ -94,8 +96,10 @@ function Line({ line, onLook }: { readonly line: LogLine; readonly onLook: (span
       <span className="flex-1 min-w-0 wrap-anywhere text-start font-code text-[12px]" dir="ltr">
         {text}
       </span>
-      {untilMs !== null && <span className="small">{t('logs.times', { count, until: formatWhen(untilMs) })}</span>}
-      {tookMs !== null && <span className="small">{formatDurationIn(tookMs)}</span>}
+      {untilMs !== null && (
+        <span className="small">{t('logs.times', { count, until: formatTimeOrDateTime(untilMs) })}</span>
+      )}
+      {tookMs !== null && <span className="small">{formatLocalisedDuration(tookMs)}</span>}
     </TimestampedRow>
   );
 }

@@ -7,7 +7,7 @@ import type { Health } from '../../../shared/model/health.ts';
 import { Button } from '../../components/Button.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
 import { href } from '../../route.ts';
-import { formatWhen } from '../../words/format.ts';
+import { formatTimeOrDateTime } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { timeRangeAround, type AbsoluteTimeRange } from './range.ts';
 import en from './en.json';
@@ -21,7 +21,7 @@ export interface TimestampedRowProps {
 
 export function TimestampedRow({ atMs, health, onLook, children }: TimestampedRowProps) {
   const t = useWords(en);
-  const when = formatWhen(atMs);
+  const when = formatTimeOrDateTime(atMs);
   return (
     <li
       className="row gap-14 min-h-34 py-4 border-b border-line last:border-b-0"

@@ -15,7 +15,7 @@ import { useAnswer } from '../../rpc/use-answer.ts';
 import {
   formatDateTime,
   formatDay,
-  formatDurationIn,
+  formatLocalisedDuration,
   formatExactTime,
   formatMinute,
   formatNumber,
@@ -24,7 +24,7 @@ import {
   formatSize,
   formatTime,
 } from '../../words/format.ts';
-import { sayText, useWords, type Say } from '../../words/words.ts';
+import { sayText, useWords, type UiTranslator } from '../../words/words.ts';
 import { setChartCursor, useChartCursor } from './Moment.tsx';
 import { useNow } from '../../stores/now-store.ts';
 import en from './en.json';
@@ -43,7 +43,7 @@ const UNSEEN_SHARE = 0.2;
 const FORMATS: Readonly<Record<string, (value: number) => string>> = {
   rate: formatRate,
   bytes: formatSize,
-  ms: formatDurationIn,
+  ms: formatLocalisedDuration,
   percent: (share) => formatPercent(share, 0),
   number: formatNumber,
   ratio: formatNumber,
@@ -96,7 +96,7 @@ export function RecordedChart(props: RecordedChartProps) {
 }
 
 /** How much of it is shown, and where it comes from. */
-function asideOf({ left, lines, prometheus }: RecordedLines, t: Say<typeof en>): string {
+function asideOf({ left, lines, prometheus }: RecordedLines, t: UiTranslator<typeof en>): string {
   return [
     ...(left > 0 ? [t('chart.most', { lines: lines.length, all: left + lines.length })] : []),
     ...(prometheus === null ? [] : [t(`chart.${prometheus}`)]),

@@ -16,8 +16,8 @@ import { useUi } from '../../stores/ui-store.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { useSelectedProfileRow, useShownProfileId } from '../../stores/profile-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { formatWhen } from '../../words/format.ts';
-import { sayError, useWords } from '../../words/words.ts';
+import { formatTimeOrDateTime } from '../../words/format.ts';
+import { translateError, useWords } from '../../words/words.ts';
 import en from './en.json';
 import { downloadDocument } from '../run/save-document.ts';
 import { LabServerName } from '../topology/LabName.tsx';
@@ -98,7 +98,10 @@ export function RecorderScreen() {
     <ScreenBody>
       <ScreenHeader
         title={t('title')}
-        subtitle={t('subtitle', { from: formatWhen(fromMs), to: isNewest ? t('untilNow') : formatWhen(toMs) })}
+        subtitle={t('subtitle', {
+          from: formatTimeOrDateTime(fromMs),
+          to: isNewest ? t('untilNow') : formatTimeOrDateTime(toMs),
+        })}
         actions={
           <>
             <Button kind="quiet" onPress={() => void takeReport()}>
@@ -133,7 +136,7 @@ export function RecorderScreen() {
       />
       {state?.trouble && (
         <Notice title={t('trouble')} health="attention" isUrgent>
-          {sayError(state.trouble).message} {sayError(state.trouble).hint}
+          {translateError(state.trouble).message} {translateError(state.trouble).hint}
         </Notice>
       )}
       {state?.writer === 'another' && <Notice title={t('writer.another')} />}

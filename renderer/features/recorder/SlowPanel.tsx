@@ -3,7 +3,7 @@
 import { Panel } from '../../components/Screen.tsx';
 import { call } from '../../rpc/connection.ts';
 import { useAnswer } from '../../rpc/use-answer.ts';
-import { formatWhen } from '../../words/format.ts';
+import { formatTimeOrDateTime } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useNow } from '../../stores/now-store.ts';
 import en from './en.json';
@@ -28,7 +28,7 @@ export function SlowOperationsPanel({ profileId, span, onLook }: SlowOperationsP
   return (
     <Panel
       title={t('slow.title')}
-      aside={data.sinceMs === null ? t('slow.order') : t('slow.since', { when: formatWhen(data.sinceMs) })}
+      aside={data.sinceMs === null ? t('slow.order') : t('slow.since', { when: formatTimeOrDateTime(data.sinceMs) })}
     >
       <ol>
         {data.kinds.map(({ worst, why, count, totalMs }) => (

@@ -7,8 +7,8 @@ import { EmptyState, Notice, StreamLoader } from '../../components/States.tsx';
 import { NameValueList } from '../../components/Figure.tsx';
 import { StepStatusIcon } from '../../components/StepLine.tsx';
 import { text } from '../../../shared/text.ts';
-import { formatDurationIn, formatNumber, formatSize } from '../../words/format.ts';
-import { sayError, sayText, useWords } from '../../words/words.ts';
+import { formatLocalisedDuration, formatNumber, formatSize } from '../../words/format.ts';
+import { translateError, sayText, useWords } from '../../words/words.ts';
 import { useRunbook } from '../../stores/runbooks-store.ts';
 import { streamStore, useStream } from '../../stores/use-stream.ts';
 import { RehearsalPlanDiff } from './PlanComparison.tsx';
@@ -62,7 +62,7 @@ function Rehearsed({ state }: { readonly state: RehearsalState }) {
           title={t('measured')}
           facts={measures.map(([, { label, value, unit }]) => [
             sayText(label, texts),
-            unit === 'ms' ? formatDurationIn(value) : unit === 'bytes' ? formatSize(value) : formatNumber(value),
+            unit === 'ms' ? formatLocalisedDuration(value) : unit === 'bytes' ? formatSize(value) : formatNumber(value),
           ])}
         />
       )}
@@ -84,7 +84,7 @@ function Outcome({ state }: { readonly state: RehearsalState }) {
   if (rehearsal.status === 'failed')
     return (
       <Notice title={t('failed')} health="critical">
-        {Object.values(sayError(rehearsal.error)).filter(Boolean).join(' ')}
+        {Object.values(translateError(rehearsal.error)).filter(Boolean).join(' ')}
       </Notice>
     );
   if (rehearsal.result === null || labPlan?.blocked) {
@@ -97,7 +97,7 @@ function Outcome({ state }: { readonly state: RehearsalState }) {
   if (rehearsal.result !== 'done')
     return (
       <Notice title={t('runEnded', { status: run(`status.${rehearsal.result}`) })} health="critical">
-        {Object.values(sayError(rehearsal.runError)).filter(Boolean).join(' ')}
+        {Object.values(translateError(rehearsal.runError)).filter(Boolean).join(' ')}
       </Notice>
     );
   const took = Math.max(0, (rehearsal.runEndedMs ?? 0) - (rehearsal.runStartedMs ?? 0));
@@ -122,7 +122,7 @@ function Phases({ state }: { readonly state: RehearsalState }) {
     <ol className="stack">
       {REHEARSAL_PHASES.map((id) => {
         const { status, startedMs, endedMs, detail } = state.phases[id]!;
-        const took = startedMs === null || endedMs === null ? '' : ` · ${formatDurationIn(endedMs - startedMs)}`;
+        const took = startedMs === null || endedMs === null ? '' : ` · ${formatLocalisedDuration(endedMs - startedMs)}`;
         return (
           <li
             key={id}
@@ -162,7 +162,8 @@ function LabSteps({
         .sort((a, b) => a.index - b.index)
         .map(({ id, status, startedMs, endedMs, reading }) => {
           const title = titles.get(id);
-          const took = startedMs === null || endedMs === null ? '' : ` · ${formatDurationIn(endedMs - startedMs)}`;
+          const took =
+            startedMs === null || endedMs === null ? '' : ` · ${formatLocalisedDuration(endedMs - startedMs)}`;
           return (
             <li
               key={id}

@@ -6,8 +6,8 @@ import { unmetSteps } from '../../../shared/unmet.ts';
 import { HealthIcon } from '../../components/Health.tsx';
 import { StepStatusIcon } from '../../components/StepLine.tsx';
 import { ButtonLink } from '../../components/Button.tsx';
-import { formatDurationIn } from '../../words/format.ts';
-import { sayError, sayText, type Say, useWords } from '../../words/words.ts';
+import { formatLocalisedDuration } from '../../words/format.ts';
+import { translateError, sayText, type UiTranslator, useWords } from '../../words/words.ts';
 import { OfferedRunbookLinks } from '../runbooks/OfferLinks.tsx';
 import { rerunHref } from '../runbooks/plan-address.ts';
 import { countSteps, type StepRow } from './step-rows.ts';
@@ -78,14 +78,14 @@ function useSentence(
   switch (run.status) {
     case 'running':
       if (current === undefined)
-        return { title: t(isBetween ? 'banner.finishing' : 'banner.starting'), text: formatDurationIn(took) };
+        return { title: t(isBetween ? 'banner.finishing' : 'banner.starting'), text: formatLocalisedDuration(took) };
       return {
         title: t(isBetween ? 'banner.next' : 'banner.running', {
           position: currentIndex + 1,
           total: rows.length,
           step: sayText(current.title, texts),
         }),
-        text: isBetween ? formatDurationIn(took) : cancelText(state, current.id, t),
+        text: isBetween ? formatLocalisedDuration(took) : cancelText(state, current.id, t),
       };
     case 'waiting':
       return { title: t('banner.waiting', { step: titleOf(state.waitingFor) }), text: t('banner.waitingText') };
@@ -105,20 +105,20 @@ function useSentence(
       return {
         title: isHarmed ? t('banner.harmed') : t('banner.incomplete', { took }),
         text: [
-          isHarmed ? sayError(error).hint : sayError(error).message,
+          isHarmed ? translateError(error).hint : translateError(error).message,
           ...Object.values(state.missing).map((what) => sayText(what, texts)),
         ]
           .filter(Boolean)
           .join(' · '),
       };
     case 'blocked':
-      return { title: t('banner.blocked'), text: sentence(...Object.values(sayError(error))) };
+      return { title: t('banner.blocked'), text: sentence(...Object.values(translateError(error))) };
     case 'failed':
       return {
-        title: sayError(error).message ?? t('banner.failed', { took }),
+        title: translateError(error).message ?? t('banner.failed', { took }),
         text: sentence(
           hasRolledBack ? t('banner.rolledBack') : undefined,
-          sayError(error).hint ?? t('banner.failed', { took }),
+          translateError(error).hint ?? t('banner.failed', { took }),
         ),
       };
     case 'cancelled':
@@ -146,7 +146,7 @@ function doneText({ run, plan, steps }: RunState) {
 }
 
 /** What a cancel would do now: said before the button is pressed. */
-function cancelText(state: RunState, stepId: string, t: Say<typeof en>): string {
+function cancelText(state: RunState, stepId: string, t: UiTranslator<typeof en>): string {
   if (!state.canCancel) return t('cancel.never');
   const planned = state.plan.steps.find((step) => step.id === stepId);
   if (!planned?.cancellable) return t('cancel.afterStepText');

@@ -9,8 +9,8 @@ import { Code } from '../../components/Code.tsx';
 import { MenuButton } from '../../components/Menu.tsx';
 import { useProgressFormatter } from '../../components/Progress.tsx';
 import { RunbookStepRow } from '../../components/StepLine.tsx';
-import { formatDurationIn, formatWhen } from '../../words/format.ts';
-import { sayError, sayText, useWords } from '../../words/words.ts';
+import { formatLocalisedDuration, formatTimeOrDateTime } from '../../words/format.ts';
+import { translateError, sayText, useWords } from '../../words/words.ts';
 import { rerunFromStepHref } from '../runbooks/plan-address.ts';
 import { progressFraction, stepDisplayStatus, type StepRow } from './step-rows.ts';
 import { manualStepAnswerLabel } from './guided/answer-label.ts';
@@ -46,7 +46,7 @@ function Step({ row, state, texts, drafts }: RunStepsProps & { readonly row: Ste
   const t = useWords(en);
   const wordOf = useStepStatusLabel();
   const tries = row.attempt > 1 ? t('steps.attempt', { attempt: row.attempt }) : null;
-  const took = row.tookMs === null ? null : formatDurationIn(row.tookMs);
+  const took = row.tookMs === null ? null : formatLocalisedDuration(row.tookMs);
   return (
     <RunbookStepRow
       sign={stepDisplayStatus(row)}
@@ -122,7 +122,7 @@ function Origin({ state: { run } }: { readonly state: RunState }) {
           <Code>{shortHash(run.planHash)}</Code>
         </span>
       </span>
-      <span>{formatWhen(run.startedMs)}</span>
+      <span>{formatTimeOrDateTime(run.startedMs)}</span>
       {run.operator !== '' && <span>{t('steps.by', { operator: run.operator })}</span>}
       {run.approvedBy !== null && <span>{t('steps.approvedBy', { name: run.approvedBy })}</span>}
       {run.reason !== '' && (
@@ -151,7 +151,7 @@ function Detail({ row, error, texts }: DetailProps) {
   const answer = manualStepAnswerLabel(row, texts);
   if (answer !== null && row.answer !== null) return `${answer} · ${t('answered', { by: row.answer.by })}`;
   if (row.reading !== null) return sayText(row.reading, texts);
-  if (row.status === 'failed' && error !== null) return sayError(error).message;
+  if (row.status === 'failed' && error !== null) return translateError(error).message;
   return row.kind === 'act' || row.kind === 'manual' ? <StepCommandSummary commands={row.commands} /> : null;
 }
 

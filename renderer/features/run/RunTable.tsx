@@ -4,8 +4,8 @@ import { isGoingOn, RUN_HEALTH, type RunStatus, type RunSummary } from '../../..
 import { findRunbook, runbookIdOfRun } from '../../../shared/runbook-id.ts';
 import { DataTable } from '../../components/DataTable.tsx';
 import { HealthLabel, Tag } from '../../components/Health.tsx';
-import { formatDurationIn, formatWhen } from '../../words/format.ts';
-import { sayError, sayText, useWords } from '../../words/words.ts';
+import { formatLocalisedDuration, formatTimeOrDateTime } from '../../words/format.ts';
+import { translateError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useRunbook, useRunbooks } from '../../stores/runbooks-store.ts';
 import { StepStatusIcon } from '../../components/StepLine.tsx';
@@ -39,7 +39,9 @@ export function RunTable({ caption, runs, hearsWorker = false }: RunTableProps) 
           id: 'started',
           header: t('list.started'),
           width: '120px',
-          cell: (run) => <time dateTime={new Date(run.startedMs).toISOString()}>{formatWhen(run.startedMs)}</time>,
+          cell: (run) => (
+            <time dateTime={new Date(run.startedMs).toISOString()}>{formatTimeOrDateTime(run.startedMs)}</time>
+          ),
         },
         {
           id: 'what',
@@ -65,7 +67,8 @@ export function RunTable({ caption, runs, hearsWorker = false }: RunTableProps) 
           header: t('list.took'),
           numeric: true,
           width: '90px',
-          cell: (run) => (run.endedMs === null ? '' : formatDurationIn(Math.max(0, run.endedMs - run.startedMs))),
+          cell: (run) =>
+            run.endedMs === null ? '' : formatLocalisedDuration(Math.max(0, run.endedMs - run.startedMs)),
         },
         { id: 'operator', header: t('list.operator'), width: '120px', cell: (run) => run.operator },
         {
@@ -83,7 +86,7 @@ function Result({ run, isCurrent }: { readonly run: RunSummary; readonly isCurre
   if (!isCurrent && isGoingOn(run.status))
     return <HealthLabel health="unknown">{worker('lastSeen', { status: t(`status.${run.status}`) })}</HealthLabel>;
   return (
-    <span title={run.error === null ? undefined : Object.values(sayError(run.error)).join(' ')}>
+    <span title={run.error === null ? undefined : Object.values(translateError(run.error)).join(' ')}>
       <RunStatusLabel status={run.status} />
     </span>
   );

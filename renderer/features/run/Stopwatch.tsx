@@ -3,7 +3,13 @@
 import { isOver, type Measure, type RunbookInfo, type RunState } from '../../../shared/model/run.ts';
 import { NameValueList, MetricTile } from '../../components/Figure.tsx';
 import { Panel } from '../../components/Screen.tsx';
-import { durationParts, type FigureParts, formatDurationIn, formatNumber, sizeParts } from '../../words/format.ts';
+import {
+  durationValueAndUnit,
+  type ValueAndUnit,
+  formatLocalisedDuration,
+  formatNumber,
+  sizeValueAndUnit,
+} from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import {
   failoverStartOffsetMs,
@@ -39,7 +45,7 @@ export function RunMetricsPanel({ state, nowMs, texts }: RunMetricsPanelProps) {
       <div className="grid grid-cols-3 gap-x-20 gap-y-12 min-h-54">
         {run.status !== 'interrupted' && (
           <MetricTile
-            parts={durationParts(elapsedMs)}
+            parts={durationValueAndUnit(elapsedMs)}
             label={t(run.endedMs === null ? 'stopwatch.elapsed' : 'stopwatch.took')}
           />
         )}
@@ -62,13 +68,13 @@ export function RunMetricsPanel({ state, nowMs, texts }: RunMetricsPanelProps) {
   );
 }
 
-function partsOf({ value, unit }: Measure): FigureParts {
-  if (unit === 'ms') return durationParts(value);
-  if (unit === 'bytes') return sizeParts(value);
+function partsOf({ value, unit }: Measure): ValueAndUnit {
+  if (unit === 'ms') return durationValueAndUnit(value);
+  if (unit === 'bytes') return sizeValueAndUnit(value);
   return { value: formatNumber(value, 0), unit: '' };
 }
 
-function inWords({ value, unit }: FigureParts): string {
+function inWords({ value, unit }: ValueAndUnit): string {
   return unit === '' ? value : `${value} ${unit}`;
 }
 
@@ -105,7 +111,7 @@ function ProbeChartView({ chart, isOver }: ProbeChartViewProps) {
             style={{ insetBlockEnd: latencyBarHeight(lineMs, chart.scale) * HEIGHT }}
           >
             <span className="absolute end-0 bottom-0 ps-4 bg-panel text-[10px] leading-[12px] text-muted">
-              {formatDurationIn(lineMs)}
+              {formatLocalisedDuration(lineMs)}
             </span>
           </div>
         ))}
@@ -179,11 +185,11 @@ function useSummary(): (chart: WriteProbeChart) => string {
   return ({ readings, failed, slowestMs }) =>
     slowestMs === null
       ? t('stopwatch.summaryNoAnswer', { readings })
-      : t('stopwatch.summary', { readings, failed, slowest: formatDurationIn(slowestMs) });
+      : t('stopwatch.summary', { readings, failed, slowest: formatLocalisedDuration(slowestMs) });
 }
 
 /** `−1 s`, `+120 ms` around the hand-over; the time of the run before there was one. */
 function timeLabel(ms: number, isRelative: boolean): string {
   const sign = !isRelative || ms === 0 ? '' : ms < 0 ? '\u2212' : '+';
-  return `${sign}${formatDurationIn(Math.abs(ms))}`;
+  return `${sign}${formatLocalisedDuration(Math.abs(ms))}`;
 }

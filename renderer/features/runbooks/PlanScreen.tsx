@@ -8,7 +8,7 @@ import { displacedBy, findRunbook } from '../../../shared/runbook-id.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/States.tsx';
 import { LayoutColumn, Panel, LayoutRows, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
-import { sayError, sayText, useWords } from '../../words/words.ts';
+import { translateError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { loadRunbooks, useRunbooks } from '../../stores/runbooks-store.ts';
@@ -105,8 +105,8 @@ function PlanWorkspace({ runbook, profile, asked }: PlanWorkspaceProps) {
       />
       {/* Once the form is filled in, the plan gives the same reason. */}
       {refusal && desk.missing.length > 0 && (
-        <Notice health="attention" title={sayError(refusal).message ?? ''}>
-          {sayError(refusal).hint}
+        <Notice health="attention" title={translateError(refusal).message ?? ''}>
+          {translateError(refusal).hint}
         </Notice>
       )}
       {displaced && (
@@ -209,7 +209,7 @@ function NoPlan({
     if (missing.length > 0)
       return t('plan.incomplete', { fields: list.format(missing.map((field) => sayText(field.label, texts))) });
     if (live.error === null) return <Skeleton lines={4} height={36} />;
-    if (live.error.details?.['isUnanswered']) return sayError(live.error).message;
+    if (live.error.details?.['isUnanswered']) return translateError(live.error).message;
     if (faulty) return t('plan.faulty', { field: sayText(faulty.label, texts) });
     return <ErrorState error={errorWithFieldLabels(live.error, { fields, texts })} onRetry={live.readAgain} />;
   };

@@ -6,7 +6,7 @@ import { tellsUnmet } from '../../../shared/unmet.ts';
 import { Disclosure } from '../../components/Screen.tsx';
 import { RunbookStepRow } from '../../components/StepLine.tsx';
 import { Tag } from '../../components/Health.tsx';
-import { formatDurationIn } from '../../words/format.ts';
+import { formatLocalisedDuration } from '../../words/format.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { StepCommandSummary } from '../run/PlanExactly.tsx';
@@ -48,7 +48,9 @@ function Step({ step, fields, texts }: RunbookFormInfo & { readonly step: Planne
           translateWithFieldLabels(step.reading.text, { fields, texts })
         )
       }
-      kind={step.limitMs === undefined ? kind : words('plan.atMost', { kind, limit: formatDurationIn(step.limitMs) })}
+      kind={
+        step.limitMs === undefined ? kind : words('plan.atMost', { kind, limit: formatLocalisedDuration(step.limitMs) })
+      }
       word={words(`plan.${wordOf(step)}`)}
       more={
         <>

@@ -10,7 +10,7 @@ import { EmptyState, ErrorState, Notice, Skeleton } from '../../components/State
 import { Markdown } from '../../components/Markdown.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { SearchBox } from '../../components/Field.tsx';
-import { sayError, sayText, sayWording, useWords } from '../../words/words.ts';
+import { translateError, sayText, sayWording, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useProfileId } from '../../stores/profile-store.ts';
 import { loadRunbooks, runbooksStore, useRunbooks } from '../../stores/runbooks-store.ts';
@@ -76,7 +76,7 @@ function FaultyFiles() {
         title={t('faulty.title', { file: fileName })}
         action={<ButtonLink href={href('editor', fileName)}>{t('faulty.mend')}</ButtonLink>}
       >
-        <Markdown>{sayError(problems[0]).message ?? ''}</Markdown>
+        <Markdown>{translateError(problems[0]).message ?? ''}</Markdown>
       </Notice>
     ));
 }
@@ -194,7 +194,7 @@ function RunbookCard({ runbook, last, refusal }: RunbookCardProps) {
         <RunbookEffectLabel effect={runbook.effect} byHand={runbook.guided} />
       </span>
       <span className="text-muted">{sayText({ key: 'summary' }, runbook.texts)}</span>
-      {refusal && <span className="small text-attention">{sayError(refusal).message}</span>}
+      {refusal && <span className="small text-attention">{translateError(refusal).message}</span>}
       <span className="row small flex-wrap gap-x-8 gap-y-3 justify-between has-[span>*]:mt-4">
         <span className="row flex-wrap gap-x-8 gap-y-3">
           {runbook.guided && <Tag tone="information">{t('badge.guided')}</Tag>}

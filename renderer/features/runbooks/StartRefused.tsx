@@ -9,7 +9,7 @@ import { ErrorNote } from '../../components/States.tsx';
 import { NameValueList } from '../../components/Figure.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
 import { ReasonDialog } from '../../components/Dialog.tsx';
-import { sayError, sayText, useWords } from '../../words/words.ts';
+import { translateError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useRunbook } from '../../stores/runbooks-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -63,8 +63,8 @@ function Held({ error, conflict, onRetry, onTakeOver }: RunRefusedNoticeProps & 
         <HealthIcon health="attention" decorative />
         <div>
           <p className="font-semibold">{t('held.title')}</p>
-          <p className="text-muted wrap-anywhere">{sayError(error).message}</p>
-          {error.hint !== undefined && <p className="text-muted wrap-anywhere">{sayError(error).hint}</p>}
+          <p className="text-muted wrap-anywhere">{translateError(error).message}</p>
+          {error.hint !== undefined && <p className="text-muted wrap-anywhere">{translateError(error).hint}</p>}
         </div>
       </div>
       <NameValueList facts={facts} />

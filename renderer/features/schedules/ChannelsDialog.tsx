@@ -24,7 +24,7 @@ import {
 import { useFormFieldProps } from '../../components/use-fields.ts';
 import { HealthLabel } from '../../components/Health.tsx';
 import { showToast } from '../../components/toasts.ts';
-import { formatWhen } from '../../words/format.ts';
+import { formatTimeOrDateTime } from '../../words/format.ts';
 import { useAppInfo } from '../../stores/use-app-info.ts';
 import { sayText, useWords } from '../../words/words.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -328,7 +328,9 @@ function Section({ title, state, isOn, isTesting, onTest, error, children }: Sec
           </Button>
           {state !== undefined && state.lastMs !== null && (
             <HealthLabel health={state.error === null ? 'healthy' : 'critical'}>
-              {t(state.error === null ? 'channels.last' : 'channels.lastFailed', { when: formatWhen(state.lastMs) })}
+              {t(state.error === null ? 'channels.last' : 'channels.lastFailed', {
+                when: formatTimeOrDateTime(state.lastMs),
+              })}
             </HealthLabel>
           )}
         </div>

@@ -6,7 +6,7 @@ import { useStore } from 'zustand';
 import type { Health } from '../../../shared/model/health.ts';
 import type { AlertNotice, Notice } from '../../../shared/model/alerting/notification.ts';
 import { showToast } from '../../components/toasts.ts';
-import { sayError, sayWording, useWords } from '../../words/words.ts';
+import { translateError, sayWording, useWords } from '../../words/words.ts';
 import { goTo } from '../../route.ts';
 import { engineConnectionStore, watchEngineStream } from '../../rpc/connection.ts';
 import en from './en.json';
@@ -73,9 +73,13 @@ const HEALTH: Readonly<Partial<Record<Notice['outcome']['result'], Health>>> = {
 };
 
 function announce({ profileName, outcome }: Notice, title: string): void {
-  showToast({ health: HEALTH[outcome.result] ?? 'attention', text: title, hint: sayError(outcome.error).message });
+  showToast({
+    health: HEALTH[outcome.result] ?? 'attention',
+    text: title,
+    hint: translateError(outcome.error).message,
+  });
   if (!mayNotify()) return;
-  const body = [profileName, sayError(outcome.error).message].filter(Boolean).join('\n');
+  const body = [profileName, translateError(outcome.error).message].filter(Boolean).join('\n');
   const shown = new Notification(title, { body, tag: outcome.id });
   shown.addEventListener('click', () => {
     window.focus();

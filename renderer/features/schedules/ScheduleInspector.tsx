@@ -8,8 +8,8 @@ import { Code } from '../../components/Code.tsx';
 import { NameValueList } from '../../components/Figure.tsx';
 import { Panel } from '../../components/Screen.tsx';
 import { showErrorToast, showToast } from '../../components/toasts.ts';
-import { formatDateTime, formatDurationIn, listWords } from '../../words/format.ts';
-import { sayError, sayText, useWords } from '../../words/words.ts';
+import { formatDateTime, formatLocalisedDuration, formatLocalisedList } from '../../words/format.ts';
+import { translateError, sayText, useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { call } from '../../rpc/connection.ts';
 import { useRunbook } from '../../stores/runbooks-store.ts';
@@ -31,7 +31,7 @@ export function ScheduleInspector({ row, outcomes, onEdit }: ScheduleInspectorPr
   const runbook = useRunbook(row.runbookId);
   const { name, runbookId, parameters, cron, timeZone, missed, notify, confirmed } = row.schedule;
   const given = Object.entries(parameters);
-  const channels = listWords(notify.channels.map((channel) => t(`channel.${channel}`)));
+  const channels = formatLocalisedList(notify.channels.map((channel) => t(`channel.${channel}`)));
   return (
     <Panel title={name}>
       <div className="stack gap-16">
@@ -107,10 +107,10 @@ function HistoryLine({ outcome }: { readonly outcome: ScheduleOutcome }) {
           {formatDueTime(dueMs)}
         </time>
       </div>
-      {error !== null && <p className="my-2">{sayError(error).message}</p>}
+      {error !== null && <p className="my-2">{translateError(error).message}</p>}
       <p className="small flex flex-wrap gap-x-10 gap-y-0">
         {kind !== 'due' && <span>{t(`kind.${kind}`)}</span>}
-        {endedMs !== null && runId !== null && <span>{formatDurationIn(Math.max(0, endedMs - claimedMs))}</span>}
+        {endedMs !== null && runId !== null && <span>{formatLocalisedDuration(Math.max(0, endedMs - claimedMs))}</span>}
         {missedBefore > 0 && <span>{t('one.missedBefore', { count: missedBefore })}</span>}
         {runId !== null && (
           <a className="text-information hover:underline" href={href('runs', runId)}>

@@ -3,7 +3,7 @@
 import { Switch } from 'react-aria-components';
 import { isTrouble, type Schedule, type ScheduleOutcome, type ScheduleRow } from '../../../shared/model/schedule.ts';
 import { DataTable } from '../../components/DataTable.tsx';
-import { sayError, sayText, useWords } from '../../words/words.ts';
+import { translateError, sayText, useWords } from '../../words/words.ts';
 import { useRunbooks } from '../../stores/runbooks-store.ts';
 import { useUi } from '../../stores/ui-store.ts';
 import { href } from '../../route.ts';
@@ -89,7 +89,7 @@ export function ScheduleTable({ rows, selectedId }: ScheduleTableProps) {
             return shown === null ? (
               <span className="text-muted">{t('table.never')}</span>
             ) : (
-              <span title={sayError(shown.error).message}>
+              <span title={translateError(shown.error).message}>
                 <ScheduleOutcomeLabel outcome={shown} />
               </span>
             );

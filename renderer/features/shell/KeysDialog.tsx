@@ -2,7 +2,7 @@
 
 import { Fragment } from 'react';
 import { Dialog } from '../../components/Dialog.tsx';
-import { useWords, wordsOf } from '../../words/words.ts';
+import { useWords, getUiTranslator } from '../../words/words.ts';
 import { uiStore, useUi } from '../../stores/ui-store.ts';
 import { SCREEN_DEFINITIONS } from '../../screens.ts';
 import en from './en.json';
@@ -31,7 +31,7 @@ export function KeyboardShortcutsDialog() {
                 key={id}
                 keys={['g', letter]}
                 between={t('keys.then')}
-                words={t('keys.goTo', { screen: wordsOf(words)('screen') })}
+                words={t('keys.goTo', { screen: getUiTranslator(words)('screen') })}
               />
             ),
         )}

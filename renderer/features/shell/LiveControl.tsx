@@ -16,7 +16,7 @@ import { Code } from '../../components/Code.tsx';
 import { FORM_FIELD_CLASSES } from '../../components/Field.tsx';
 import { HealthIcon } from '../../components/Health.tsx';
 import { MENU_CLASSES } from '../../components/Menu.tsx';
-import { formatDurationIn } from '../../words/format.ts';
+import { formatLocalisedDuration } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { useNow } from '../../stores/now-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -45,7 +45,7 @@ export function PollIntervalControl({ profileId }: { readonly profileId: string 
         {status === 'live' && (
           <>
             <span className="text-muted">{t('live.live')}</span>
-            <Code>{formatDurationIn(intervalMs)}</Code>
+            <Code>{formatLocalisedDuration(intervalMs)}</Code>
           </>
         )}
         {status === 'connecting' && <span className="text-muted">{t('live.connecting')}</span>}
@@ -80,7 +80,7 @@ export function PollIntervalControl({ profileId }: { readonly profileId: string 
                 key={each}
                 id={String(each)}
                 className={FORM_FIELD_CLASSES.option}
-                textValue={formatDurationIn(each)}
+                textValue={formatLocalisedDuration(each)}
               >
                 {({ isSelected }) => (
                   <>
@@ -101,7 +101,7 @@ export function PollIntervalControl({ profileId }: { readonly profileId: string 
 
 function StaleFor({ sinceMs }: { readonly sinceMs: number }) {
   const nowMs = useNow();
-  return <Code>{formatDurationIn(Math.max(0, Math.floor((nowMs - sinceMs) / 1_000) * 1_000))}</Code>;
+  return <Code>{formatLocalisedDuration(Math.max(0, Math.floor((nowMs - sinceMs) / 1_000) * 1_000))}</Code>;
 }
 
 /** The small controls of the top bar. */

@@ -11,7 +11,7 @@ import { screenDefinition } from '../../screens.ts';
 import { useSelectedProfileRow } from '../../stores/profile-store.ts';
 import { toggleHelp, useUi } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
-import { useWords, wordsOf } from '../../words/words.ts';
+import { useWords, getUiTranslator } from '../../words/words.ts';
 import en from './en.json';
 
 const ITEM =
@@ -84,7 +84,7 @@ function Item({ place }: { readonly place: NavigationItem }) {
 
 function useNameOf({ name, screens }: NavigationItem): string {
   const t = useWords(en);
-  return name === undefined ? wordsOf(screenDefinition(screens[0]).words)('screen') : t(`place.${name}`);
+  return name === undefined ? getUiTranslator(screenDefinition(screens[0]).words)('screen') : t(`place.${name}`);
 }
 
 /** The screens of the place that is open. They stand outside of the screen, so that the focus stays on them when it changes. */
@@ -101,7 +101,7 @@ export function NavigationItemTabs() {
       <NavigationTabs
         label={name}
         tabs={place.screens.map((each) => ({
-          name: wordsOf(screenDefinition(each).words)('screen'),
+          name: getUiTranslator(screenDefinition(each).words)('screen'),
           href: href(each),
           isHere: each === screen,
         }))}

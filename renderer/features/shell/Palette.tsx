@@ -20,8 +20,8 @@ import { Search } from 'lucide-react';
 import { screenKeywords } from '../../../shared/manual/keywords.ts';
 import { FORM_FIELD_CLASSES } from '../../components/Field.tsx';
 import { MENU_CLASSES } from '../../components/Menu.tsx';
-import { formatWhen } from '../../words/format.ts';
-import { sayText, sayWording, useWords, wordsOf } from '../../words/words.ts';
+import { formatTimeOrDateTime } from '../../words/format.ts';
+import { sayText, sayWording, useWords, getUiTranslator } from '../../words/words.ts';
 import { groupBy } from '../../group-by.ts';
 import { navigationItemOfScreen } from '../../places.ts';
 import { href } from '../../route.ts';
@@ -90,7 +90,7 @@ function Finder({ items }: { readonly items: readonly CommandPaletteItem[] }) {
     () =>
       SCREEN_DEFINITIONS.map(({ id, words: own }) => {
         const { name } = navigationItemOfScreen(id);
-        const label = wordsOf(own)('screen');
+        const label = getUiTranslator(own)('screen');
         const about = name ? t(`place.${name}`) : '';
         return { id, group: t('palette.screens'), label, about, keywords: screenKeywords(id), href: href(id) };
       }),
@@ -199,7 +199,7 @@ function usePaletteWords(): CommandPaletteLabels {
       findKeys: (pattern) => t('palette.findKeys', { pattern }),
       findIn: (collection, wanted) => t('palette.findIn', { collection, wanted }),
       slotOf: (key) => t('palette.slotOf', { key }),
-      when: formatWhen,
+      when: formatTimeOrDateTime,
     }),
     [t],
   );

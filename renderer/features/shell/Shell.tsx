@@ -3,7 +3,7 @@
 import { useEffect, useLayoutEffect, lazy, Suspense, type ReactNode } from 'react';
 import { useStore } from 'zustand';
 import { Toasts } from '../../components/Toasts.tsx';
-import { useWords, wordsOf } from '../../words/words.ts';
+import { useWords, getUiTranslator } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';
 import { screenDefinition, SCREEN_DEFINITIONS } from '../../screens.ts';
 import { RequireConnection } from '../profiles/ConnectGate.tsx';
@@ -80,7 +80,10 @@ function skipToScreen(event: { preventDefault(): void }): void {
 function useDesktopMenu(): void {
   const language = useUi((state) => state.language);
   useEffect(() => {
-    const screens = SCREEN_DEFINITIONS.map(({ id, words }) => ({ name: wordsOf(words)('screen'), address: href(id) }));
+    const screens = SCREEN_DEFINITIONS.map(({ id, words }) => ({
+      name: getUiTranslator(words)('screen'),
+      address: href(id),
+    }));
     window.marsad?.showMenu?.({ language, screens });
   }, [language]);
 }

@@ -3,7 +3,7 @@
 import { Button } from 'react-aria-components';
 import { Languages, Monitor, Moon, Search, Sun } from 'lucide-react';
 import { Code } from '../../components/Code.tsx';
-import { zoneName } from '../../words/format.ts';
+import { formatUtcOffset } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useSelectedProfileRow } from '../../stores/profile-store.ts';
@@ -35,7 +35,7 @@ export function TopBar() {
       <OtherConnections />
       <div className="flex flex-1 justify-end gap-[inherit] min-w-0 max-small:flex-[1_0_auto]">
         <bdi className="small self-center flex-none" title={t('zone')}>
-          {zoneName()}
+          {formatUtcOffset()}
         </bdi>
         <SearchButton />
         <LanguageSwitch />

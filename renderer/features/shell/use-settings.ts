@@ -4,7 +4,7 @@ import { useEffect } from 'react';
 import type { Settings } from '../../../shared/model/settings.ts';
 import { showErrorToast } from '../../components/toasts.ts';
 import { call } from '../../rpc/connection.ts';
-import { showLanguage } from '../../words/words.ts';
+import { setUiLanguage } from '../../words/words.ts';
 import { applyTheme, uiStore } from '../../stores/ui-store.ts';
 import { useStream } from '../../stores/use-stream.ts';
 
@@ -28,7 +28,7 @@ export function chooseTheme(theme: Settings['theme']): void {
 
 export function switchLanguage(): void {
   const language = OTHER_LANGUAGE[uiStore.getState().language];
-  showLanguage(language).then(() => saveSettings({ language }), showErrorToast);
+  setUiLanguage(language).then(() => saveSettings({ language }), showErrorToast);
 }
 
 /** Paints the page as the settings say. */
@@ -41,6 +41,6 @@ export function useApplyThemeAndLanguage(): void {
   }, [theme]);
   useEffect(() => {
     if (language === undefined) return;
-    showLanguage(language).catch(showErrorToast);
+    setUiLanguage(language).catch(showErrorToast);
   }, [language]);
 }

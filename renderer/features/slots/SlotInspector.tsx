@@ -12,7 +12,7 @@ import { Code } from '../../components/Code.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { ViewCell } from '../../views/ViewTable.tsx';
 import { formatNumber } from '../../words/format.ts';
-import { sayError, useWords } from '../../words/words.ts';
+import { translateError, useWords } from '../../words/words.ts';
 import { ButtonLink } from '../../components/Button.tsx';
 import { href } from '../../route.ts';
 import { call, toAppError } from '../../rpc/connection.ts';
@@ -76,7 +76,7 @@ type Answer = SlotKeys | AppError | undefined;
 function Keys({ answer }: { readonly answer: Answer }) {
   const t = useWords(en);
   if (answer === undefined) return <span className={styles.hint}>…</span>;
-  if ('code' in answer) return <span className={styles.trouble}>{sayError(answer).message}</span>;
+  if ('code' in answer) return <span className={styles.trouble}>{translateError(answer).message}</span>;
   if (answer.count === 0) return <span className={styles.hint}>{t('noKeys')}</span>;
   return (
     <>

@@ -16,7 +16,7 @@ import { SlotMap } from '../../charts/SlotMap.tsx';
 import { useViewWords } from '../../views/view-words.ts';
 import { NoServersState } from '../../views/ListPanel.tsx';
 import { ViewTable } from '../../views/ViewTable.tsx';
-import { sayError, useWords } from '../../words/words.ts';
+import { translateError, useWords } from '../../words/words.ts';
 import { Button, ButtonLink } from '../../components/Button.tsx';
 import { href, useRoute } from '../../route.ts';
 import { useTextWithRunbookTitle } from '../../stores/runbooks-store.ts';
@@ -214,7 +214,7 @@ interface HeaviestProps {
 function Heaviest({ by, weighing: { heaviest, unread, scan: scanned, error, strengths }, onChoose }: HeaviestProps) {
   const t = useWords(en);
   if (by === 'memory' && error?.code === 'not_found') {
-    const { message, hint } = sayError(error);
+    const { message, hint } = translateError(error);
     const scan = <ButtonLink href={href('redis', undefined, { tab: 'keys' })}>{t('scanKeys')}</ButtonLink>;
     return (
       <Notice title={message} action={scan}>

@@ -4,7 +4,7 @@ import type { ReactNode } from 'react';
 import type { AreaTrouble, FleetState } from '../../../shared/model/fleet.ts';
 import { isUnwell } from '../../../shared/model/health.ts';
 import { HealthIcon } from '../../components/Health.tsx';
-import { sayError, sayWording, useWords } from '../../words/words.ts';
+import { translateError, sayWording, useWords } from '../../words/words.ts';
 import { Code } from '../../components/Code.tsx';
 import { href } from '../../route.ts';
 import { useStream } from '../../stores/use-stream.ts';
@@ -91,7 +91,7 @@ function Section({ title, aside, trouble, children }: SectionProps) {
       </div>
       {trouble && (
         <p className="text-critical mb-10">
-          <HealthIcon health="critical" /> {sayError(trouble).message} {sayError(trouble).hint}
+          <HealthIcon health="critical" /> {translateError(trouble).message} {translateError(trouble).hint}
         </p>
       )}
       {children}

@@ -6,7 +6,7 @@ import { holdsKeys, redisFigure, type FiguresRow, type RedisNode } from '../../.
 import { shardColour } from '../../charts/shard-colour.ts';
 import { RelativeTime } from '../../components/Age.tsx';
 import { formatNumber, formatRate, formatSize } from '../../words/format.ts';
-import { useWords, type Say } from '../../words/words.ts';
+import { useWords, type UiTranslator } from '../../words/words.ts';
 import { href, useRoute } from '../../route.ts';
 import { redisNodeCondition } from './node-facts.ts';
 import { ServerCard } from './ServerCard.tsx';
@@ -107,7 +107,7 @@ function memoryPercent(figures: FiguresRow | undefined): number | null {
   return used === null || !limit ? null : Math.round((used / limit) * 100);
 }
 
-function wordsOn(node: RedisNode, figures: FiguresRow | undefined, t: Say<typeof en>): string {
+function wordsOn(node: RedisNode, figures: FiguresRow | undefined, t: UiTranslator<typeof en>): string {
   const condition = redisNodeCondition(node, figures);
   if (condition !== 'serving') return t(`node.${condition}`);
   const ops = redisFigure(figures, 'opsPerSecond');

@@ -8,7 +8,7 @@ import { ButtonLink } from '../../components/Button.tsx';
 import { Panel, ScreenBody, ScreenHeader } from '../../components/Screen.tsx';
 import { SegmentedControl } from '../../components/Field.tsx';
 import { StreamLoader } from '../../components/States.tsx';
-import { listWords } from '../../words/format.ts';
+import { formatLocalisedList } from '../../words/format.ts';
 import { useWords } from '../../words/words.ts';
 import { href } from '../../route.ts';
 import { useFleet, useShownProfileId } from '../../stores/profile-store.ts';
@@ -115,7 +115,7 @@ function Subtitle({ fleet }: { readonly fleet: FleetState }) {
     redis?.exported ? t('exported', { nodes: String(redis.exported.nodes) }) : null,
     members > 0 ? t('members', { count: members }) : null,
   ].filter((word) => word !== null);
-  return <span>{listWords(words)}</span>;
+  return <span>{formatLocalisedList(words)}</span>;
 }
 
 /** The slot map, small: the picture of who owns what, beside the nodes. The slot map screen inspects. */

@@ -8,7 +8,13 @@ import { Button, ButtonLink, CopyButton } from '../../../components/Button.tsx';
 import { Code } from '../../../components/Code.tsx';
 import { EmptyState } from '../../../components/States.tsx';
 import { Panel } from '../../../components/Screen.tsx';
-import { formatDateTime, formatDurationIn, formatNumber, formatSize, formatTime } from '../../../words/format.ts';
+import {
+  formatDateTime,
+  formatLocalisedDuration,
+  formatNumber,
+  formatSize,
+  formatTime,
+} from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import { NameValueList } from '../../../components/Figure.tsx';
@@ -50,7 +56,7 @@ export function BackupInspector({ set, retention }: BackupInspectorProps) {
             [t('set.id'), <Code key="id">{set.id}</Code>],
             [t('set.store'), set.copies.map(({ store }) => store).join(', ') || set.store],
             [t('set.taken'), <RelativeTime key="age" atMs={set.finishedMs} />],
-            [t('set.took'), formatDurationIn(set.finishedMs - set.startedMs)],
+            [t('set.took'), formatLocalisedDuration(set.finishedMs - set.startedMs)],
             [t('set.checkpoint'), <Checkpoint key="checkpoint" set={set} />],
             [t('set.size'), formatSize(set.sizeBytes)],
             [

@@ -8,7 +8,7 @@ import { href } from '../../../route.ts';
 import { useNow } from '../../../stores/now-store.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { ViewTable } from '../../../views/ViewTable.tsx';
-import { formatWhen } from '../../../words/format.ts';
+import { formatTimeOrDateTime } from '../../../words/format.ts';
 import { useWords } from '../../../words/words.ts';
 import en from '../en.json';
 import styles from './SetTable.module.css';
@@ -34,7 +34,7 @@ export function BackupTable({ sets, retention, selectedId, onSelect }: BackupTab
           <button
             type="button"
             className={styles.select}
-            aria-label={t('sets.show', { when: formatWhen(finishedMs) })}
+            aria-label={t('sets.show', { when: formatTimeOrDateTime(finishedMs) })}
             aria-pressed={id === selectedId}
             onClick={() => onSelect(id)}
           >

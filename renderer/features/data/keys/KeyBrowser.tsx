@@ -13,7 +13,7 @@ import { ErrorNote, Notice } from '../../../components/States.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { updateRouteParams, useRoute } from '../../../route.ts';
 import { formatNumber } from '../../../words/format.ts';
-import { sayError, useWords } from '../../../words/words.ts';
+import { translateError, useWords } from '../../../words/words.ts';
 import { VirtualTree } from '../VirtualTree.tsx';
 import { AddKeyOrElementDialog } from './KeyDialogs.tsx';
 import { initiallyOpenKeyFolders, keyTree, escapeKeyGlob } from './key-tree.ts';
@@ -184,7 +184,7 @@ function FoundKeys({ typed, search, separator, current, deleted }: FoundKeysProp
       {error && !isScanning && <ErrorNote error={error} />}
       {unread[0] && (
         <Notice health="critical" title={t('list.unread', { servers: someOf(unread.map(({ server }) => server)) })}>
-          {sayError(unread[0].error).message}
+          {translateError(unread[0].error).message}
         </Notice>
       )}
       {keys.length > 0 && (

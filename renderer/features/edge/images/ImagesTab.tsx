@@ -20,7 +20,7 @@ import { Notice, StreamLoader } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call, toAppError } from '../../../rpc/connection.ts';
 import { useStream } from '../../../stores/use-stream.ts';
-import { sayError, useWords } from '../../../words/words.ts';
+import { translateError, useWords } from '../../../words/words.ts';
 import en from './en.json';
 import { ImageList, ImageSavingsPanels } from './Results.tsx';
 import { downloadOptimisedImages, collectDroppedFiles, uploadImageFile } from './transfer.ts';
@@ -64,7 +64,7 @@ function DropArea({ images, progress }: DropState) {
         await uploadImageFile(file, Number(quality), signal);
       } catch (thrown) {
         if (signal.aborted) break;
-        const { message = '', hint = '' } = sayError(toAppError(thrown));
+        const { message = '', hint = '' } = translateError(toAppError(thrown));
         refuse(`${t('notSent', { name: file.name })} ${message} ${hint}`);
         break;
       }

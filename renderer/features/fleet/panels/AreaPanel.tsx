@@ -7,8 +7,8 @@ import { areaView } from '../../../../shared/views/fleet.ts';
 import { HealthIcon } from '../../../components/Health.tsx';
 import { href } from '../../../route.ts';
 import { useViewWords } from '../../../views/view-words.ts';
-import { formatWhen } from '../../../words/format.ts';
-import { sayError, useWords } from '../../../words/words.ts';
+import { formatTimeOrDateTime } from '../../../words/format.ts';
+import { translateError, useWords } from '../../../words/words.ts';
 import en from '../en.json';
 
 export interface OverviewAreaPanelProps {
@@ -35,14 +35,14 @@ export function OverviewAreaPanel({ fleet, area, aside, children }: OverviewArea
             {say(name)}
           </a>
         </h2>
-        <p className="small">{trouble ? t('card.since', { time: formatWhen(trouble.sinceMs) }) : aside}</p>
+        <p className="small">{trouble ? t('card.since', { time: formatTimeOrDateTime(trouble.sinceMs) }) : aside}</p>
       </header>
       {trouble && (
         <p className="wrap-anywhere">
           <strong className={`font-semibold ${health === 'critical' ? 'text-critical' : ''}`}>
-            {sayError(trouble).message}
+            {translateError(trouble).message}
           </strong>{' '}
-          {sayError(trouble).hint}
+          {translateError(trouble).hint}
         </p>
       )}
       {children}

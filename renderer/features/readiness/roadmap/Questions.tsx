@@ -11,7 +11,7 @@ import { SegmentedControl, TextField } from '../../../components/Field.tsx';
 import { Notice } from '../../../components/States.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
-import { sayError, sayWording, useWords } from '../../../words/words.ts';
+import { translateError, sayWording, useWords } from '../../../words/words.ts';
 import { downloadDocument } from '../../run/save-document.ts';
 import { formatDate } from './Weeks.tsx';
 import { describeFault } from '../../../../shared/input/fault.ts';
@@ -141,7 +141,7 @@ export function ImportRoadmapDialog({ profileId, onImported, onClose }: ImportDi
           <Notice health="critical" title={refused.title} isUrgent>
             {refused.cause && sayWording(refused.cause)}
             {refused.problems.map((problem, index) => {
-              const { message = '', hint = '' } = sayError(problem);
+              const { message = '', hint = '' } = translateError(problem);
               return (
                 <span key={index} className="block mt-4 wrap-anywhere">
                   <b>{t('import.line', { line: problem.line })}</b> {message} {hint}

@@ -18,7 +18,7 @@ import { Panel } from '../../../components/Screen.tsx';
 import { href, parseRoute } from '../../../route.ts';
 import { screenDefinition } from '../../../screens.ts';
 import { useRunbook } from '../../../stores/runbooks-store.ts';
-import { sayText, sayWording, useWords, wordsOf } from '../../../words/words.ts';
+import { sayText, sayWording, useWords, getUiTranslator } from '../../../words/words.ts';
 import { planHref } from '../../runbooks/plan-address.ts';
 import screenEn from '../en.json';
 import { READINESS_TABS } from '../tabs.ts';
@@ -126,7 +126,7 @@ export function RemedyLink({ remedy }: { readonly remedy: Remedy }) {
     // The reader is on this screen already: only the name of the tab tells where the button leads.
     const tab =
       route.screen === 'readiness' ? READINESS_TABS.find((name) => name === route.parameters['tab']) : undefined;
-    const screen = tab ? tabWords(`tab.${tab}`) : wordsOf(screenDefinition(route.screen).words)('screen');
+    const screen = tab ? tabWords(`tab.${tab}`) : getUiTranslator(screenDefinition(route.screen).words)('screen');
     return (
       <div className="row flex-wrap gap-x-10 gap-y-4 mt-4">
         {remedy.place !== CARD_PLACE && <ButtonLink href={remedy.place}>{t('open', { screen })}</ButtonLink>}

@@ -28,7 +28,7 @@ import { call } from '../../../rpc/connection.ts';
 import { useAnswer } from '../../../rpc/use-answer.ts';
 import { useNow } from '../../../stores/now-store.ts';
 import { useShownProfileId } from '../../../stores/profile-store.ts';
-import { sayError, sayWording, useWords } from '../../../words/words.ts';
+import { translateError, sayWording, useWords } from '../../../words/words.ts';
 import { downloadDocument } from '../../run/save-document.ts';
 import { ScorecardAreaList, ScorecardAreaPoints, RemedyLink } from './Areas.tsx';
 import en from './en.json';
@@ -87,7 +87,7 @@ function Scorecard({ profileId }: { readonly profileId: string }) {
       />
       {error && look && (
         <Notice health="attention" title={t('notRead')}>
-          {sayError(error).message} {sayError(error).hint}
+          {translateError(error).message} {translateError(error).hint}
         </Notice>
       )}
       {look ? (

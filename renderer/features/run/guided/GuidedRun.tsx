@@ -11,7 +11,7 @@ import { groupStepsByPhase, currentStepRow, stepDisplayStatus, type StepRow } fr
 import { manualStepAnswerLabel } from './answer-label.ts';
 import { Panel } from '../../../components/Screen.tsx';
 import { StepStatusIcon } from '../../../components/StepLine.tsx';
-import { formatDurationIn } from '../../../words/format.ts';
+import { formatLocalisedDuration } from '../../../words/format.ts';
 import { GuidedStep } from './GuidedStep.tsx';
 import en from './en.json';
 import runEn from '../en.json';
@@ -128,7 +128,7 @@ function StepSays({ row, texts }: { readonly row: StepRow; readonly texts: StepS
   const t = useWords(runEn);
   if (!row.wasReached) return <span className="sr-only">{t('step.pending')}</span>;
   const answer = manualStepAnswerLabel(row, texts);
-  const took = row.tookMs === null || row.status === 'running' ? null : formatDurationIn(row.tookMs);
+  const took = row.tookMs === null || row.status === 'running' ? null : formatLocalisedDuration(row.tookMs);
   return (
     <span className="small">
       {[answer ?? t(`step.${stepDisplayStatus(row)}`), took].filter(Boolean).join(' · ')}

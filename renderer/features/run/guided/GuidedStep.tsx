@@ -8,8 +8,8 @@ import { Panel } from '../../../components/Screen.tsx';
 import { ProgressBar, useProgressFormatter } from '../../../components/Progress.tsx';
 import { StepStatusIcon } from '../../../components/StepLine.tsx';
 import { Tag } from '../../../components/Health.tsx';
-import { formatDurationIn } from '../../../words/format.ts';
-import { sayError, sayText, useWords } from '../../../words/words.ts';
+import { formatLocalisedDuration } from '../../../words/format.ts';
+import { translateError, sayText, useWords } from '../../../words/words.ts';
 import { rerunFromStepHref } from '../../runbooks/plan-address.ts';
 import { RunNoteList, type RunNoteDrafts } from '../notes/RunNotes.tsx';
 import { StepProgressBreakdown, StepGuideView, useStepStatusLabel } from '../StepDetails.tsx';
@@ -81,7 +81,7 @@ function Timer({ label, ms }: { readonly label: string; readonly ms: number }) {
     <span>
       {label}{' '}
       <bdi className="font-semibold text-text">
-        {formatDurationIn(ms < 60_000 ? Math.floor(ms / 1_000) * 1_000 : ms)}
+        {formatLocalisedDuration(ms < 60_000 ? Math.floor(ms / 1_000) * 1_000 : ms)}
       </bdi>
     </span>
   );
@@ -98,7 +98,7 @@ function StepReading({ row, error, texts }: StepReadingProps) {
   const t = useWords(en);
   const progressWords = useProgressFormatter();
   const words = row.reading === null ? null : sayText(row.reading, texts);
-  const failure = row.status === 'failed' && error !== null ? Object.values(sayError(error)) : [];
+  const failure = row.status === 'failed' && error !== null ? Object.values(translateError(error)) : [];
   if (words === null && failure.length === 0 && row.progress === null) return null;
   return (
     <Box title={t(row.status === 'running' ? 'reading' : 'readingThen')} isFailure={row.status === 'failed'} isLive>

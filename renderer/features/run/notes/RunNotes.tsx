@@ -6,7 +6,7 @@ import { Button } from '../../../components/Button.tsx';
 import { TextField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { sayText, useWords } from '../../../words/words.ts';
-import { formatWhen } from '../../../words/format.ts';
+import { formatTimeOrDateTime } from '../../../words/format.ts';
 import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { showToast, showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
@@ -73,7 +73,7 @@ export function RunNoteList({ notes, stepOf }: RunNoteListProps) {
             data-kind={note.kind}
           >
             <p className="small flex flex-wrap gap-x-10 gap-y-0">
-              <time dateTime={new Date(note.atMs).toISOString()}>{formatWhen(note.atMs)}</time>
+              <time dateTime={new Date(note.atMs).toISOString()}>{formatTimeOrDateTime(note.atMs)}</time>
               <span>{note.by}</span>
               {note.handedOver && <strong>{t('notes.handedOver', { to: note.handedOver.to })}</strong>}
               {step !== undefined && <span>{step}</span>}

@@ -12,7 +12,7 @@ import { Panel } from '../../../components/Screen.tsx';
 import { Notice, type DisplayableError } from '../../../components/States.tsx';
 import { showErrorToast, showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
-import { sayError, useWords } from '../../../words/words.ts';
+import { translateError, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
 export interface WorkerLocationPickerProps {
@@ -69,7 +69,7 @@ export function WorkerConnectionNotice({ contact }: { readonly contact: WorkerCo
 
 export function WorkerUnreachableNotice({ error }: { readonly error: DisplayableError }) {
   const t = useWords(en);
-  const { message, hint } = sayError(error);
+  const { message, hint } = translateError(error);
   return (
     <Notice health="unknown" title={t('outOfReach')}>
       <p>{message}</p>

@@ -8,7 +8,7 @@ import { HealthIcon } from '../../../components/Health.tsx';
 import { Skeleton } from '../../../components/States.tsx';
 import { formatDateTime, formatSize } from '../../../words/format.ts';
 import { useViewWords } from '../../../views/view-words.ts';
-import { useWords, type Say } from '../../../words/words.ts';
+import { useWords, type UiTranslator } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
 import { RadioList, type RadioListGroup, type RadioListRow } from './ChoiceRows.tsx';
 import type {
@@ -32,7 +32,7 @@ export interface TargetFieldProps<Option> {
   readonly offered: readonly Option[] | null;
 }
 
-type Words = Say<typeof en>;
+type Words = UiTranslator<typeof en>;
 
 export function ReplicaField({ offered, ...field }: TargetFieldProps<ShardReplicaOptions>) {
   const t = useWords(en);

@@ -3,7 +3,7 @@
 import type { RunbookInfo } from '../../../../shared/model/run.ts';
 import type { AppError } from '../../../../shared/errors.ts';
 import type { Text } from '../../../../shared/text.ts';
-import { sayError, sayText } from '../../../words/words.ts';
+import { translateError, sayText } from '../../../words/words.ts';
 import { substituteFieldLabels } from './form.ts';
 
 export type RunbookFormInfo = Pick<RunbookInfo, 'fields' | 'texts'>;
@@ -13,6 +13,6 @@ export function translateWithFieldLabels(text: Text, { fields, texts }: RunbookF
 }
 
 export function errorWithFieldLabels(error: AppError, { fields, texts }: RunbookFormInfo) {
-  const hint = substituteFieldLabels(sayError(error).hint ?? '', fields, (label) => sayText(label, texts));
+  const hint = substituteFieldLabels(translateError(error).hint ?? '', fields, (label) => sayText(label, texts));
   return { ...error.toData(), hint, hintText: undefined };
 }

@@ -5,7 +5,7 @@ import { tellsUnmet } from '../../../../shared/unmet.ts';
 import { MetricTile } from '../../../components/Figure.tsx';
 import { RunbookEffectLabel } from '../../../components/Health.tsx';
 import { useStream } from '../../../stores/use-stream.ts';
-import { durationParts, formatNumber, sizeParts, type FigureParts } from '../../../words/format.ts';
+import { durationValueAndUnit, formatNumber, sizeValueAndUnit, type ValueAndUnit } from '../../../words/format.ts';
 import { sayText, useWords } from '../../../words/words.ts';
 import { PlanRollbackNote } from '../PlanNotes.tsx';
 import en from '../en.json';
@@ -50,7 +50,7 @@ export function PlanOutcome({ plan, runbook: { texts, guided } }: PlanOutcomePro
             tone={plan.blocked ? 'critical' : passed < all ? 'attention' : 'healthy'}
           />
         )}
-        {tookMs !== null && <MetricTile parts={durationParts(tookMs)} label={t('outcome.lastTook')} />}
+        {tookMs !== null && <MetricTile parts={durationValueAndUnit(tookMs)} label={t('outcome.lastTook')} />}
       </div>
       <PlanRollbackNote plan={plan} texts={texts} />
     </section>
@@ -80,10 +80,10 @@ export function countPlanChecks({ steps }: Plan): { readonly passed: number; rea
   return { passed: readings.filter(({ ok, text }) => ok && !tellsUnmet(text)).length, all: readings.length };
 }
 
-const count = (value: number): FigureParts => ({ value: formatNumber(value), unit: '' });
+const count = (value: number): ValueAndUnit => ({ value: formatNumber(value), unit: '' });
 
-function partsOf({ value, unit }: Measure): FigureParts {
-  return { ms: durationParts, bytes: sizeParts, count }[unit](value);
+function partsOf({ value, unit }: Measure): ValueAndUnit {
+  return { ms: durationValueAndUnit, bytes: sizeValueAndUnit, count }[unit](value);
 }
 
 /** Of the last real run of this runbook on these servers. */

@@ -7,7 +7,7 @@ import { ConfirmActionDialog } from '../../../components/Dialog.tsx';
 import { SegmentedControl, TextField } from '../../../components/Field.tsx';
 import { showToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
-import { useWords, wordsOf } from '../../../words/words.ts';
+import { useWords, getUiTranslator } from '../../../words/words.ts';
 import en from './en.json';
 
 const MINUTES = ['5', '10', '15', '30'] as const;
@@ -24,7 +24,7 @@ export async function sendTrainerCommand(
   order: TrainerOrder,
 ): Promise<void> {
   const sent = await call('classroom.order', { classId, order, ...(traineeId !== undefined && { traineeId }) });
-  showToast({ health: 'healthy', text: wordsOf(en)('ordered', sent) });
+  showToast({ health: 'healthy', text: getUiTranslator(en)('ordered', sent) });
 }
 
 export function TrainerCommandDialog({

@@ -7,7 +7,7 @@ import { showErrorToast } from '../../../components/toasts.ts';
 import { goTo, SCREENS } from '../../../route.ts';
 import { call } from '../../../rpc/connection.ts';
 import { screenDefinition } from '../../../screens.ts';
-import { sayWording, useWords, wordsOf } from '../../../words/words.ts';
+import { sayWording, useWords, getUiTranslator } from '../../../words/words.ts';
 import { selectAndRememberProfile } from '../../profiles/use-chosen-profile.ts';
 import { exerciseHref } from '../course/addresses.ts';
 import en from './en.json';
@@ -43,7 +43,7 @@ export function OpenStepScreenButton(props: {
   const words = (): string => {
     if (tab) return t(`open.${tab}`);
     if (screen === 'runbooks' && link.id !== null) return t('open.runbook');
-    return t('open', { screen: wordsOf(screenDefinition(screen).words)('screen') });
+    return t('open', { screen: getUiTranslator(screenDefinition(screen).words)('screen') });
   };
   return (
     <Button kind={isMain ? 'primary' : 'plain'} onPress={() => open(link, hasLab)}>

@@ -9,7 +9,7 @@ import { CheckboxField, SelectField } from '../../../components/Field.tsx';
 import { Panel } from '../../../components/Screen.tsx';
 import { showErrorToast } from '../../../components/toasts.ts';
 import { call } from '../../../rpc/connection.ts';
-import { formatDurationIn } from '../../../words/format.ts';
+import { formatLocalisedDuration } from '../../../words/format.ts';
 import { sayWording, useWords } from '../../../words/words.ts';
 import en from './en.json';
 
@@ -67,7 +67,10 @@ export function ShopFeatureSwitches({ shop, chosen, onChoose }: SwitchesProps) {
           label={t('ttl')}
           value={String(shop.ttlSeconds)}
           isDisabled={isComparing}
-          choices={lifetimes.map((seconds) => ({ value: String(seconds), label: formatDurationIn(seconds * 1000) }))}
+          choices={lifetimes.map((seconds) => ({
+            value: String(seconds),
+            label: formatLocalisedDuration(seconds * 1000),
+          }))}
           onChange={(seconds) => void call('shop.change', { ttlSeconds: Number(seconds) }).catch(showErrorToast)}
         />
       </div>

@@ -6,7 +6,7 @@ import { isElectable, mongoFigure, type MongoMember, standingOf } from '../../..
 import { MONGO_READINGS, type MongoFigure } from '../../../../shared/readings/mongo.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { ButtonLink } from '../../../components/Button.tsx';
-import { formatDateTime, formatDurationIn, formatNumber, formatSize } from '../../../words/format.ts';
+import { formatDateTime, formatLocalisedDuration, formatNumber, formatSize } from '../../../words/format.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
@@ -65,7 +65,10 @@ function useStateFacts(member: MongoMember, fleet: FleetState): InspectorPropert
     [t('inspector.field.priority'), member.priority === null ? null : formatNumber(member.priority, 2)],
     [t('inspector.field.votes'), member.votes === null ? null : formatNumber(member.votes)],
     [t('inspector.field.hidden'), member.hidden === null ? null : t(member.hidden ? 'inspector.yes' : 'inspector.no')],
-    [t('inspector.field.delay'), member.delaySeconds === 0 ? null : formatDurationIn(member.delaySeconds * 1_000)],
+    [
+      t('inspector.field.delay'),
+      member.delaySeconds === 0 ? null : formatLocalisedDuration(member.delaySeconds * 1_000),
+    ],
     [t('inspector.field.elected'), member.electedMs === null ? null : formatDateTime(member.electedMs)],
   ];
 }
@@ -85,7 +88,7 @@ function useFigureFacts(member: MongoMember, fleet: FleetState): InspectorProper
   return [
     [
       say(MONGO_READINGS.lagMs.title),
-      member.state === 'PRIMARY' ? null : shown('lagMs', (value) => formatDurationIn(Math.round(value))),
+      member.state === 'PRIMARY' ? null : shown('lagMs', (value) => formatLocalisedDuration(Math.round(value))),
     ],
     [say(MONGO_READINGS.opsPerSecond.title), shown('opsPerSecond', rate)],
     [t('inspector.field.inserts'), shown('insertsPerSecond', rate)],

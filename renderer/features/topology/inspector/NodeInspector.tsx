@@ -10,7 +10,13 @@ import { lagOf } from '../../../../shared/views/redis/nodes.ts';
 import { viewText } from '../../../../shared/views/view.ts';
 import { RelativeTime } from '../../../components/Age.tsx';
 import { ButtonLink, CopyButton } from '../../../components/Button.tsx';
-import { formatDurationIn, formatNumber, formatPercent, formatSize, listWords } from '../../../words/format.ts';
+import {
+  formatLocalisedDuration,
+  formatNumber,
+  formatPercent,
+  formatSize,
+  formatLocalisedList,
+} from '../../../words/format.ts';
 import { useViewWords } from '../../../views/view-words.ts';
 import { useWords } from '../../../words/words.ts';
 import { href } from '../../../route.ts';
@@ -77,7 +83,7 @@ function useStateFacts(node: RedisNode, fleet: FleetState): InspectorProperty[] 
   const primary = node.primary === null ? undefined : fleet.redisNodes[node.primary];
   const follows =
     node.role === 'replica' ? (primary ? formatAddress(primary) : (node.primary ?? t('inspector.none'))) : null;
-  const open = listWords(node.open.map(({ slot, kind }) => t(`inspector.open.${kind}`, { slot })));
+  const open = formatLocalisedList(node.open.map(({ slot, kind }) => t(`inspector.open.${kind}`, { slot })));
   return [
     [t('inspector.field.presence'), t(`inspector.presence.${node.presence}`)],
     [
@@ -115,7 +121,7 @@ function useFigureFacts(node: RedisNode, fleet: FleetState): InspectorProperty[]
   const leastMs = lagOf(node, row).leastLagMs;
   const lag =
     leastMs === null
-      ? shown('lagMs', (value) => formatDurationIn(Math.round(value)))
+      ? shown('lagMs', (value) => formatLocalisedDuration(Math.round(value)))
       : say(viewText('lag.atLeast', { lag: leastMs }));
   return [
     [say(REDIS_READINGS.opsPerSecond.title), shown('opsPerSecond', count)],

@@ -19,7 +19,7 @@ import { ErrorNote } from '../../../../components/States.tsx';
 import { call, toAppError } from '../../../../rpc/connection.ts';
 import { useStream } from '../../../../stores/use-stream.ts';
 import { ViewMetricTile } from '../../../../views/ViewTable.tsx';
-import { formatDurationIn } from '../../../../words/format.ts';
+import { formatLocalisedDuration } from '../../../../words/format.ts';
 import { useWords } from '../../../../words/words.ts';
 import { LoadTestResultView } from './LoadResult.tsx';
 import en from './en.json';
@@ -82,7 +82,7 @@ export function LoadTestPanel() {
             {!isLight &&
               select(
                 'seconds',
-                SECONDS.map((seconds) => [String(seconds), `\u2066${formatDurationIn(seconds * 1000)}\u2069`]),
+                SECONDS.map((seconds) => [String(seconds), `\u2066${formatLocalisedDuration(seconds * 1000)}\u2069`]),
               )}
             {shop &&
               select(

@@ -16,7 +16,7 @@ import { CopyButton } from '../../../../components/Button.tsx';
 import { HealthLabel, LegendSwatch } from '../../../../components/Health.tsx';
 import { useViewWords } from '../../../../views/view-words.ts';
 import { ViewTable } from '../../../../views/ViewTable.tsx';
-import { formatDurationIn, formatPercent, formatRate } from '../../../../words/format.ts';
+import { formatLocalisedDuration, formatPercent, formatRate } from '../../../../words/format.ts';
 import { useWords } from '../../../../words/words.ts';
 import en from './en.json';
 
@@ -94,7 +94,7 @@ function Chart({ load, title, lines, isLatency = false }: ChartProps) {
         window="5m"
         span={spanOf(load)}
         height={170}
-        format={isLatency ? formatDurationIn : formatRate}
+        format={isLatency ? formatLocalisedDuration : formatRate}
         {...(isLatency ? { atLeast: LOAD_GOAL.p95Ms } : { atLeast: 10 })}
       />
     </div>
